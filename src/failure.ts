@@ -4,7 +4,7 @@ import { ownFolder } from './package-files.ts';
 import { FaultlineError } from './errors.ts';
 import { SpecError } from './engine/verdict/trace.ts';
 import { fill, type TextOptions } from './report/text-layout.ts';
-import { traceText } from './report/text/trace-text.ts';
+import { wordTrace } from './report/text/trace-text.ts';
 import { exitCodes, type ExitCode } from './exit.ts';
 import { stackFrames } from './portable.ts';
 import { textOptions, writeOut } from './terminal.ts';
@@ -26,7 +26,7 @@ export function failureText(error: unknown, options: TextOptions): string {
   const says = errorText(isOfProperty(error) ? withPlace(error) : error, options.columns);
   if (!(error instanceof SpecError)) return says;
   if (error.trace.steps.length === 0) return `${says}\n\nThis happens in the initial state.`;
-  return `${says}\n\nThe steps that lead there:\n\n${traceText(error.trace, options).trimEnd()}`;
+  return `${says}\n\nThe steps that lead there:\n\n${wordTrace(error.trace, options).trimEnd()}`;
 }
 
 /** Whether the stack of an error leads to the line of a property. */

@@ -18,10 +18,10 @@ import { expectConforms, expectHolds, expectNever, expectNoViolation } from 'fau
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { assign, createMachine, emit, fromPromise, type AnyStateMachine } from 'xstate';
 import type { View } from '../../src/protocol/view.ts';
-import { checkSummary } from '../../src/report/text/check-summary.ts';
-import { checkText, levelsText } from '../../src/report/text/check-text.ts';
+import { summaryOf } from '../../src/report/worded.fixture.ts';
+import { checkText, levelsText } from '../../src/exports/reports.ts';
 import { plainPalette } from '../../src/report/text-layout.ts';
-import { walkText } from '../../src/report/text/walk-text.ts';
+import { walkText } from '../../src/exports/reports.ts';
 import { isExplained, LogFollower } from '../../src/traces/logs/follow-log.ts';
 import { modelForLogs } from '../../src/traces/logs/logged-event.ts';
 
@@ -191,7 +191,7 @@ describe('an expected violation', () => {
     const protocol = lamp([], { properties, expectations });
     const result = checkSync(protocol);
     return [
-      checkSummary(result, { ...layout, worst: undefined }),
+      summaryOf(result, layout),
       checkText(result, layout),
       levelsText(await checkFaultLevels(protocol, { faultsMax: 1 }), layout),
       walkText(walkSync(protocol, { walks: 2 }), layout),
@@ -240,7 +240,7 @@ describe('the summary of a counterexample', () => {
         properties: { fine: invariant('none is late', holds) },
       }),
     );
-    const text = checkSummary(result, { ...layout, columns: 80, worst: result.properties[0] });
+    const text = summaryOf(result, { ...layout, columns: 80 });
     expect(text).toMatch(/The property read:\s+site7\s+isLate=true/);
   });
 });

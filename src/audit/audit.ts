@@ -11,7 +11,7 @@ import { findUnofferedStimuli, type UnofferedStimuli } from './unoffered-stimuli
 import { withVacuity } from './vacuity.ts';
 
 /** What filled the tables. A `SearchResult` has these fields. */
-export interface Seen extends Partial<Pick<SearchResult, 'verdict' | 'ending'>> {
+export interface Seen extends Partial<Pick<SearchResult, 'ending'>> {
   readonly properties: readonly PropertyResult[];
   /** Whether the tables hold all reachable states. */
   readonly isExplored: boolean;
@@ -76,11 +76,10 @@ export function auditSteps(stateSlots: StateSlots, seen: Seen): Audited {
   return { properties, doubts: [...inReplies, ...absent, ...constant, ...unoffered] };
 }
 
-function extentOf({ isExplored, isRandom, verdict, ending }: Seen): Extent | undefined {
+function extentOf({ isExplored, isRandom, ending }: Seen): Extent | undefined {
   if (isExplored) return 'all';
   if (isRandom === true) return 'runs';
-  // If searches take turns, another one may have found the violation that has stopped this one.
-  return verdict === 'violated' || ending === 'stopped' ? 'until stopped' : undefined;
+  return ending === 'stopped' ? 'until stopped' : undefined;
 }
 
 function replyDoubts(fields: readonly AbsentReplyField[], extent: Extent): readonly AuditDoubt[] {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
 import { checkSync, defineProtocol, monitor, observer, role, type Protocol } from '../index.ts';
-import { doubtsAbout } from '../report/text/doubts.ts';
+import { wordedDoubts } from '../report/worded.fixture.ts';
 
 type Untyped = Readonly<Record<string, number | undefined>>;
 
@@ -18,7 +18,7 @@ const counter = createMachine({
   },
 });
 
-const said = (protocol: Protocol) => doubtsAbout(checkSync(protocol)).map(({ text }) => text);
+const said = (protocol: Protocol) => wordedDoubts(checkSync(protocol)).map(({ text }) => text);
 
 /** Reads a misspelled field for one of the 900 values. */
 const isTooLarge = (data: Untyped) => data.count === 898 && data.cuont! > 0;

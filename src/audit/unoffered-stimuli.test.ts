@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { assign, createMachine } from 'xstate';
 import { boolean, checkSync, defineProtocol, role } from '../index.ts';
-import { doubtsAbout } from '../report/text/doubts.ts';
+import { wordedDoubts } from '../report/worded.fixture.ts';
 import { expectHolds } from '../testing/expect-holds.ts';
 
 const shop = createMachine({
@@ -25,7 +25,7 @@ function shopWith(stimuli: (given: Untyped) => readonly string[]) {
 }
 
 const said = (protocol: ReturnType<typeof shopWith>) =>
-  doubtsAbout(checkSync(protocol), ['vacuous']).map(({ text }) => text);
+  wordedDoubts(checkSync(protocol), ['vacuous']).map(({ text }) => text);
 
 const subject = 'The function "stimuli" of role "shop"';
 const misspelled = shopWith(({ context }) => (context.stok! > 0 ? ['buy'] : []));

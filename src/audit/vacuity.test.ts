@@ -5,8 +5,8 @@ import { propertiesFor, type Property } from '../protocol/property.ts';
 import { defineProtocol } from '../protocol/protocol.ts';
 import { role } from '../protocol/role.ts';
 import type { View } from '../protocol/view.ts';
-import { checkJson } from '../report/formats/check-json.ts';
-import { doubtsAbout } from '../report/text/doubts.ts';
+import { checkJson } from '../exports/reports.ts';
+import { wordedDoubts } from '../report/worded.fixture.ts';
 
 const voter = createMachine({
   context: { epoch: 0, decided: null, log: [] },
@@ -42,7 +42,7 @@ function checked(asked: Property, options?: CheckOptions) {
 }
 
 function said(asked: Property, options?: CheckOptions) {
-  return doubtsAbout(checked(asked, options), ['vacuous']).map(({ text }) => text);
+  return wordedDoubts(checked(asked, options), ['vacuous']).map(({ text }) => text);
 }
 
 const always = (holds: (view: View) => boolean) => invariant('it holds', holds);

@@ -1,12 +1,64 @@
-import { auditSteps, type AuditDoubt } from '../audit/audit.ts';
-import type { StateSlots } from '../engine/system/state-slots.ts';
-import type { SearchResult } from '../engine/verdict/verdict.ts';
+import { auditSteps } from '../audit/audit.ts';
+import type { VariableFindings } from '../audit/variable-audit.ts';
+import type { PropertyResult } from '../engine/verdict/verdict.ts';
+import type { FindingOptions, MachineFindings } from '../machine/finding.ts';
+import { machineFindings } from '../machine/findings.ts';
+import type { Doubt } from './doubts.ts';
+import type { Outcome } from './search.ts';
 
-/** Adds the findings of the audit to the result of a search. */
-export function withAudit(
-  result: SearchResult,
-  stateSlots: StateSlots,
-): SearchResult & { readonly audited?: readonly AuditDoubt[] } {
-  const { properties, doubts } = auditSteps(stateSlots, result);
-  return { ...result, properties, ...(doubts.length > 0 && { audited: doubts }) };
+/** What the audits have found after a search. */
+export interface Audited {
+  /** The results of the search, with the names that they miss and the data that never changes. */
+  readonly properties: readonly PropertyResult[];
+  readonly doubts: readonly Doubt[];
+  /** The plain actions and the writes to outer variables that the verdict assumes to have no effect. */
+  readonly assumed: readonly string[];
+  readonly machine?: MachineFindings | undefined;
+}
+
+/** What is audited. Random walks have these fields, too. */
+type Searched = Pick<Outcome, 'properties' | 'knownSteps' | 'assumed' | 'doubts'> &
+  Partial<Pick<Outcome, 'ending'>> & { readonly isRandom?: boolean };
+
+/** Audits the steps of a search and, for a single machine, its states. */
+export function auditOutcome(
+  outcome: Outcome,
+  options: FindingOptions,
+  variables?: VariableFindings,
+): Audited {
+  const { model, run, growth } = outcome;
+  const { machine } = model.protocol;
+  const audited = auditKnownSteps(outcome, variables);
+  if (machine === undefined || run === undefined) return { ...audited, machine: outcome.machine };
+  const { system, search } = run;
+  const coverage = outcome.measureCoverage();
+  const searched = { model, machine, system, search, growth, coverage };
+  return { ...audited, machine: machineFindings(searched, options) };
+}
+
+/** Audits each property in the tables of the search that has decided it, and adds the findings about shared variables. */
+export function auditKnownSteps(searched: Searched, variables?: VariableFindings): Audited {
+  const { properties, knownSteps, ending, isRandom, assumed, doubts = [] } = searched;
+  const isViolated = properties.some(
+    ({ verdict, expected }) => verdict === 'violated' && expected === 'holds',
+  );
+  const audits = knownSteps.map(({ tables, isExplored, properties: names }) =>
+    auditSteps(tables, {
+      properties: properties.filter(({ name }) => names.includes(name)),
+      isExplored,
+      ...(isRandom === true ? { isRandom } : ending && { ending: isViolated ? 'stopped' : ending }),
+    }),
+  );
+  const audited = audits.flatMap((audit) => audit.properties);
+  const { assumed: writes = [], unseen = [], unsteadyFiles = [] } = variables ?? {};
+  return {
+    properties: properties.map((own) => audited.find(({ name }) => name === own.name) ?? own),
+    doubts: [
+      ...audits.flatMap((audit) => audit.doubts),
+      ...doubts,
+      ...(unseen.length === 0 ? [] : [{ kind: 'unseen variables', names: unseen } as const]),
+      ...unsteadyFiles.map((file) => ({ kind: 'unsteady file', file }) as const),
+    ],
+    assumed: writes.length === 0 ? assumed : [...new Set([...assumed, ...writes])].sort(),
+  };
 }

@@ -7,12 +7,13 @@ import { role } from '../protocol/role.ts';
 import { plainPalette } from '../report/text-layout.ts';
 import { turnLines } from '../report/text/turns-text.ts';
 import { expectHolds } from '../testing/expect-holds.ts';
-import { checkInTurns, checkInTurnsSync } from './auto-check.ts';
+import { searchInTurns } from './auto-check.ts';
+import { runCheck } from './plan.ts';
 import { check, checkSync, type CheckOptions, type CheckResult } from './check.ts';
 import type { SearchName } from './contenders.ts';
 
 function inShortTurns(protocol: Protocol, only: readonly SearchName[], options: CheckOptions = {}) {
-  return checkInTurnsSync(modelOf(protocol, options), options, { scale: 1e-4, only });
+  return checkInTurns(modelOf(protocol, options), options, { scale: 1e-4, only }) as CheckResult;
 }
 
 function textOf(result: CheckResult): string {
@@ -247,3 +248,7 @@ describe('Searches that take turns', () => {
     expect(result).toMatchObject({ ending: 'statesMax', unusedOptions: ["search: 'auto'"] });
   });
 });
+
+function checkInTurns(...[model, options, settings]: Parameters<typeof searchInTurns>) {
+  return runCheck(model, options, { search: () => searchInTurns(model, options, settings) });
+}

@@ -1,12 +1,11 @@
 import { newInference, type Inference } from '../engine/system/live-messages.ts';
 import { SharedSteps } from '../engine/system/shared-steps.ts';
 import { needsAllMessages } from '../engine/verdict/obsolete-reduction.ts';
-import { runInSlices } from '../engine/verdict/slices.ts';
 import type { CheckProgress } from '../engine/verdict/verdict.ts';
 import type { Model } from '../protocol/model.ts';
 import { isLiveness } from '../protocol/property.ts';
-import { progressNotes } from './check-run.ts';
-import type { AsyncCheckOptions, CheckResult } from './check.ts';
+import type { CheckRun } from './check-run.ts';
+import type { AsyncCheckOptions } from './check.ts';
 import {
   ExplicitContender,
   isRefusal,
@@ -16,7 +15,8 @@ import {
   type Contender,
   type SearchName,
 } from './contenders.ts';
-import { amended, Decisions } from './decisions.ts';
+import { Decisions } from './decisions.ts';
+import { searchInSlices, unknownCoverage, type Outcome, type SlicedSearch } from './search.ts';
 import {
   bestOf,
   entries,
@@ -27,7 +27,6 @@ import {
   turnShares,
   type Standing,
 } from './turn-shares.ts';
-import { withDefaultHorizon } from '../engine/system/horizon.ts';
 
 /** What only Faultline itself tells searches that take turns. */
 export interface TurnSettings {
@@ -46,56 +45,13 @@ const turnWork = 100_000;
 /** Several searches may use this share of the memory together. The rest is for a table that doubles. */
 const sharedBytesShare = 0.7;
 
-/**
- * Lets searches take turns until every property is decided, in slices.
- *
- * @returns If `options.signal` interrupts the check, the result so far.
- */
-export async function checkInTurns(
+/** Lets searches take turns until every property is decided. */
+export function searchInTurns(
   model: Model,
   options: AsyncCheckOptions,
   settings?: TurnSettings,
-): Promise<CheckResult> {
-  return withDefaultHorizon(model, (timed) => takeTurns(timed, options, settings));
-}
-
-async function takeTurns(
-  model: Model,
-  options: AsyncCheckOptions,
-  settings?: TurnSettings,
-): Promise<CheckResult> {
-  const check = new AutoCheck(model, options, settings);
-  const note = progressNotes(options);
-  const advance = () => {
-    if (!check.advance()) return false;
-    if (options.isShortOfMemory?.() === true) check.stop('bytesMax');
-    else if (options.isOutOfTime?.() === true) check.stop('statesMax');
-    return true;
-  };
-  const onProgress = (progress: CheckProgress) => note(progress, check.explicit?.run);
-  try {
-    await runInSlices({ advance, progress: () => check.progress() }, 1, { ...options, onProgress });
-    return check.result();
-  } finally {
-    check.close();
-  }
-}
-
-/** The same without pauses. */
-export function checkInTurnsSync(
-  model: Model,
-  options: AsyncCheckOptions,
-  settings?: TurnSettings,
-): CheckResult {
-  return withDefaultHorizon(model, (timed) => {
-    const check = new AutoCheck(timed, options, settings);
-    try {
-      while (check.advance());
-      return check.result();
-    } finally {
-      check.close();
-    }
-  });
+): Outcome | Promise<Outcome> {
+  return searchInSlices(model, options, (timed) => new AutoCheck(timed, options, settings));
 }
 
 /** A search that takes turns now. */
@@ -114,7 +70,7 @@ interface Runner {
  *
  * Turns are counted in work and never timed, so the result doesn't depend on the load of the machine. `turnShares` divides them.
  */
-class AutoCheck {
+class AutoCheck implements SlicedSearch {
   readonly #model: Model;
   readonly #options: AsyncCheckOptions;
   readonly #settings: TurnSettings;
@@ -127,8 +83,8 @@ class AutoCheck {
   #waiting: Standing[] = [];
   /** What the searches that have left the race had reached. */
   readonly #left = new Map<SearchName, { readonly states: number; readonly refusal?: string }>();
-  /** The result of the search that has come furthest among those that have ended. */
-  #best: CheckResult | undefined;
+  /** The outcome of the search that has come furthest among those that have ended. */
+  #best: Outcome | undefined;
   #isFirstTurn = true;
   #work = 0;
   #workBeforeTurn = 0;
@@ -136,7 +92,7 @@ class AutoCheck {
   #charged = { own: 0, steps: 0 };
   #limit: { readonly work: number; readonly ending: 'statesMax' | 'bytesMax' };
   #statesMin = 0;
-  #ending: CheckResult['ending'] | undefined;
+  #ending: Outcome['ending'] | undefined;
 
   constructor(model: Model, options: AsyncCheckOptions, settings: TurnSettings = {}) {
     this.#model = model;
@@ -280,23 +236,25 @@ class AutoCheck {
     this.#left.set(contender.name, { states: statesOf(contender), ...(refusal && { refusal }) });
   }
 
-  /** Takes the result of a search that has ended by itself. */
+  /** Takes the outcome of a search that has ended by itself. */
   #finish(contender: ExplicitContender | SymbolicContender): void {
-    const result = contender.result();
-    const { ending, isExplored } = result;
-    this.#decisions.addResult(result, contender.name);
+    const outcome = contender.outcome();
+    const { ending, isExplored } = outcome;
+    this.#decisions.addOutcome(outcome, contender.name);
     this.#leave(contender);
     if (ending === 'bytesMax') this.#dismissLargerThan(standingOf({ contender, work: 0 }));
     const isDecided =
       ending === 'stopped' || (ending === 'complete' && this.#decisions.open.length === 0);
     // A limit that the first turn reaches leaves no room for the tables of other searches.
     if (isDecided || this.#isFirstTurn) {
-      this.#best = result;
+      this.#best = outcome;
       this.#ending = ending;
     } else if (isExplored || (contender.name !== 'symbolic' && this.#best?.isExplored !== true)) {
       // Until it is computed, the coverage keeps all states in memory.
-      const coverage = ending === 'complete' ? result.coverage : { complete: false, items: [] };
-      this.#best = amended(result, { coverage });
+      const measureCoverage = ending === 'complete' ? outcome.measureCoverage : unknownCoverage;
+      measureCoverage();
+      const knownSteps = isExplored ? outcome.knownSteps : [];
+      this.#best = { ...outcome, knownSteps, measureCoverage, run: undefined };
     }
   }
 
@@ -309,7 +267,7 @@ class AutoCheck {
   }
 
   /** Chooses the next search. Returns the ending of the check instead, if it is over. */
-  #beginTurn(): CheckResult['ending'] | undefined {
+  #beginTurn(): Outcome['ending'] | undefined {
     if (this.#options.keepGoing !== true && this.#decisions.hasFinalViolation) return 'stopped';
     if (this.#best?.ending === 'complete' && this.#decisions.open.length === 0) return 'complete';
     this.#updateRunners();
@@ -395,6 +353,10 @@ class AutoCheck {
     return bestOf(contenders.filter((contender) => contender instanceof ExplicitContender));
   }
 
+  get explicitRun(): CheckRun | undefined {
+    return this.explicit?.run;
+  }
+
   /** The search that is closest to a result. */
   get #favorite(): ExplicitContender | SymbolicContender | undefined {
     const { contender } = this.#current;
@@ -430,10 +392,9 @@ class AutoCheck {
     };
   }
 
-  /** The result. If the check has not ended, the result so far. */
-  result(): CheckResult {
+  outcome(): Outcome {
     const ending = this.#ending ?? 'interrupted';
-    const main = this.#mainResult(ending);
+    const main = this.#mainOutcome(ending);
     if (this.#isFirstTurn) return main;
     const reached = new Map(this.#left);
     for (const { contender } of this.#runners) {
@@ -442,11 +403,11 @@ class AutoCheck {
     const searches = (Object.keys(entries) as SearchName[])
       .map((name) => ({ name, states: 0, ...reached.get(name) }))
       .filter(({ states, refusal }) => states > 0 || refusal !== undefined);
-    return this.#decisions.resultWith(main, ending, searches);
+    return this.#decisions.outcomeWith(main, ending, searches);
   }
 
-  /** The result of the search that has come furthest. */
-  #mainResult(ending: CheckResult['ending']): CheckResult {
+  /** The outcome of the search that has come furthest. */
+  #mainOutcome(ending: Outcome['ending']): Outcome {
     const best = this.#best;
     if (best?.ending === ending && (this.#isFirstTurn || ending !== 'bytesMax')) return best;
     const favorite = this.#favorite;
@@ -456,9 +417,9 @@ class AutoCheck {
     const running =
       hasAllStates === true ? favorite : (unexplored ?? (best ? undefined : favorite));
     if (running === undefined) return best!;
-    const result = running.result(ending);
-    this.#decisions.addResult(result, running.name);
-    return result;
+    const outcome = running.outcome(ending);
+    this.#decisions.addOutcome(outcome, running.name);
+    return outcome;
   }
 }
 

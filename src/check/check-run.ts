@@ -1,159 +1,110 @@
 import { requireKeys, type Keys } from '../errors.ts';
 import { ObsoleteReduction } from '../engine/verdict/obsolete-reduction.ts';
 import { SearchRun } from '../engine/verdict/search-run.ts';
-import { runInSlices } from '../engine/verdict/slices.ts';
-import type { CheckProgress, SearchResult } from '../engine/verdict/verdict.ts';
+import type { SearchResult } from '../engine/verdict/verdict.ts';
 import { specCoverage, type SpecCoverage } from '../coverage/coverage.ts';
 import { growthUntil } from '../coverage/growth.ts';
 import { largestParts } from '../coverage/value-counts.ts';
-import { withAudit } from './audited.ts';
-import { failedStart, machineStatesMax, withFindings } from '../machine/findings.ts';
+import { failedStart, machineStatesMax } from '../machine/findings.ts';
 import { isFailedStart } from '../machine/thrown-errors.ts';
-import { choiceKeys, modelOf, notAskedIn, type Model } from '../protocol/model.ts';
+import { choiceKeys, modelOf, type Model } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { judges } from '../engine/refinement.ts';
 import { symmetryReduction } from '../engine/symmetry/representatives.ts';
 import type { Inference } from '../engine/system/live-messages.ts';
-import type { AsyncCheckOptions, CheckOptions, CheckResult } from './check.ts';
-import { modesIn, requireCompatible } from './search-modes.ts';
-import { withDefaultHorizon } from '../engine/system/horizon.ts';
 import { savedHorizon, type Checkpoint } from '../engine/verdict/checkpoint.ts';
+import { auditOutcome } from './audited.ts';
+import type { AsyncCheckOptions, CheckOptions, CheckResult } from './check.ts';
+import { conclude } from './conclude.ts';
+import { modesIn, requireCompatible } from './search-modes.ts';
+import {
+  knownStepsOf,
+  once,
+  searchInSlices,
+  unknownCoverage,
+  type Outcome,
+  type Search,
+  type SlicedSearch,
+} from './search.ts';
 
 const statesPerSlice = 1000;
 /** With a time limit, slices are shorter: a state with many events can take a tenth of a second. */
 const statesPerTimedSlice = 5;
 
-/** The number of states after which a search looks for what grows. */
-const growthAfter = 10_000;
-
-/** Checks a protocol with the explicit search alone, in slices. */
-export async function checkExplicitly(
-  protocol: Protocol,
-  given: AsyncCheckOptions,
-): Promise<CheckResult> {
-  return checkToHorizon(modelToCheck(protocol, given), given, async (model, options) => {
-    const run = runFor(model, options);
-    if (!(run instanceof CheckRun)) return run;
-    const result = await runToEnd(run, options);
-    if (options.profile !== true) return result;
-    const { stateProfile } = await import('../coverage/profile.ts');
-    // A copy would compute the coverage.
-    return Object.assign(result, { profile: stateProfile(run.system, result.isExplored) });
-  });
-}
-
-/** The same without pauses. */
-export function checkExplicitlySync(protocol: Protocol, given: CheckOptions): CheckResult {
-  return checkToHorizon(modelToCheck(protocol, given), given, (model, options) => {
-    const run = runFor(model, options);
-    if (!(run instanceof CheckRun)) return run;
-    try {
-      while (run.advance(statesPerSlice)) saveIfDue(run, options);
-    } finally {
-      run.close();
-    }
-    saveAtEnd(run, options);
-    return run.result();
-  });
-}
-
-/** Runs a check with a default horizon, if it needs one. A saved check continues with its horizon, unless that has to grow. */
-function checkToHorizon<Result>(
-  given: Model,
-  options: AsyncCheckOptions,
-  check: (model: Model, options: AsyncCheckOptions) => Result,
-): Result {
+/** The explicit search alone. A saved search continues with its horizon, unless that has to grow. */
+export const searchExplicitly: Search = (given, options) => {
   const { checkpoint } = options;
-  const first = checkpoint?.saved && savedHorizon(checkpoint.saved);
-  const work = (model: Model) => {
-    const hasGrown = model !== given && model.time.horizon !== first;
-    if (checkpoint === undefined || !hasGrown) return check(model, options);
-    const anew: Checkpoint = {
-      code: checkpoint.code,
-      saved: undefined,
-      isDue: () => checkpoint.isDue(),
-      save: (snapshot) => checkpoint.save(snapshot),
-      remove: () => checkpoint.remove(),
-    };
-    return check(model, { ...options, checkpoint: anew });
+  const saved = checkpoint?.saved && savedHorizon(checkpoint.saved);
+  const start = (model: Model) => {
+    const hasGrown = model !== given && model.time.horizon !== saved;
+    const own = { ...options, checkpoint: checkpoint && hasGrown ? anew(checkpoint) : checkpoint };
+    try {
+      return inSlices(new CheckRun(model, own), own);
+    } catch (error) {
+      if (!isFailedStart(error, model)) throw error;
+      // A machine that throws an error when it starts has no states.
+      return ended({
+        ...failedStart(model, error),
+        knownSteps: [],
+        measureCoverage: unknownCoverage,
+      });
+    }
   };
-  return withDefaultHorizon(given, work, first);
+  return searchInSlices(given, options, start, saved);
+};
+
+/** A checkpoint that is overwritten instead of continued. */
+function anew(checkpoint: Checkpoint): Checkpoint {
+  return {
+    code: checkpoint.code,
+    saved: undefined,
+    isDue: () => checkpoint.isDue(),
+    save: (snapshot) => checkpoint.save(snapshot),
+    remove: () => checkpoint.remove(),
+  };
 }
 
-/**
- * Runs a check to its end in slices, like `check`, for callers that also need the search.
- *
- * @returns The result. If `options.signal` interrupts the check, the result so far.
- * @internal
- */
-export async function runToEnd(run: CheckRun, options: AsyncCheckOptions): Promise<CheckResult> {
-  const { isShortOfMemory, isOutOfTime } = options;
-  const isOver = () => {
-    const isFull = isShortOfMemory?.() === true;
-    if (!isFull && isOutOfTime?.() !== true) return false;
-    run.stop(isFull ? 'bytesMax' : 'statesMax');
-    return true;
+/** A search whose outcome is known from the start. */
+function ended(outcome: Outcome): SlicedSearch {
+  const progress = {
+    distinct: 0,
+    generated: 0,
+    frontier: 0,
+    depth: 0,
+    bytes: 0,
+    liveness: undefined,
   };
-  const search = {
-    advance: (states: number) => run.advance(states) && !isOver(),
+  return { advance: () => false, progress: () => progress, stop: () => {}, outcome: () => outcome };
+}
+
+function inSlices(run: CheckRun, { checkpoint, isOutOfTime }: AsyncCheckOptions): SlicedSearch {
+  let isStopped = false;
+  // After a failed allocation, there is no snapshot, and the last checkpoint stays.
+  const save = () => {
+    const snapshot = checkpoint && run.snapshot();
+    if (snapshot !== undefined) checkpoint?.save(snapshot);
+  };
+  return {
+    explicitRun: run,
+    advance: () => {
+      const states = isOutOfTime === undefined ? statesPerSlice : statesPerTimedSlice;
+      if (isStopped || !run.advance(states)) return false;
+      if (checkpoint?.isDue() === true) save();
+      return true;
+    },
     progress: () => run.progress(),
+    stop: (ending) => {
+      isStopped = true;
+      run.stop(ending);
+    },
+    outcome: () => {
+      run.close();
+      if (run.isDecided) checkpoint?.remove();
+      else save();
+      return run.outcome();
+    },
+    close: () => run.close(),
   };
-  const tell = progressNotes(options);
-  const note = (progress: CheckProgress) => {
-    tell(progress, run);
-    saveIfDue(run, options);
-  };
-  try {
-    const states = isOutOfTime === undefined ? statesPerSlice : statesPerTimedSlice;
-    await runInSlices(search, states, { ...options, onProgress: note });
-  } finally {
-    run.close();
-  }
-  saveAtEnd(run, options);
-  return run.result();
-}
-
-/** Makes the function that calls the callbacks for progress. It gets the explicit search to look into, if one is running. */
-export function progressNotes({ onProgress, onGrowth, onLargest }: AsyncCheckOptions) {
-  let lookAt = growthAfter;
-  return (progress: CheckProgress, run: CheckRun | undefined): void => {
-    onProgress?.(progress);
-    if (run === undefined) return;
-    const { system, search } = run;
-    if (progress.frontier > 0) onLargest?.(() => largestParts(system.stateSlots));
-    if (onGrowth === undefined || search.store.count < lookAt) return;
-    lookAt = 1.5 * search.store.count;
-    onGrowth(() => growthUntil('interrupted', system.stateSlots));
-  };
-}
-
-function saveIfDue(run: CheckRun, { checkpoint }: CheckOptions): void {
-  if (checkpoint?.isDue() !== true) return;
-  const snapshot = run.snapshot();
-  if (snapshot !== undefined) checkpoint.save(snapshot);
-}
-
-/**
- * Saves a check that a limit has ended. Keeps the last checkpoint if the check can't continue from its end, for example
- * after a failed allocation.
- */
-function saveAtEnd(run: CheckRun, { checkpoint }: CheckOptions): void {
-  if (run.isDecided) {
-    checkpoint?.remove();
-    return;
-  }
-  const snapshot = checkpoint && run.snapshot();
-  if (snapshot !== undefined) checkpoint?.save(snapshot);
-}
-
-/** Begins a check. A machine that throws an error when it starts has no states, so its result is known. */
-function runFor(model: Model, options: CheckOptions): CheckRun | CheckResult {
-  try {
-    return new CheckRun(model, options);
-  } catch (error) {
-    if (isFailedStart(error, model)) return failedStart(model, error);
-    throw error;
-  }
 }
 
 /**
@@ -207,35 +158,28 @@ export class CheckRun extends SearchRun {
     this.#options = options;
   }
 
-  override result(): CheckResult {
-    const searched = super.result();
+  /** The result. If the check has not ended, the result so far. */
+  result(): CheckResult {
+    const outcome = this.outcome();
+    return conclude(outcome, auditOutcome(outcome, this.#options), this.#options);
+  }
+
+  /** What the search has found so far. @internal */
+  outcome(): Outcome {
+    const found = this.found();
     const { system, search, model } = this;
-    const found = withAudit(searched, system.stateSlots);
-    // The protocol has properties, but none for these parameters.
-    const isUnasked = found.properties.length === 0 && notAskedIn(model).length > 0;
-    let known: SpecCoverage | undefined;
-    // The closure holds the whole search in memory, so it is released after its only call.
-    let compute: (() => SpecCoverage) | undefined = () => this.#coverage(found);
     const isCutShort = !found.isExplored && found.ending !== 'stopped';
     // Counting values takes memory.
     const hasLargest =
       isCutShort && found.ending !== 'bytesMax' && model.protocol.machine === undefined;
-    const result = {
+    return {
       ...found,
       ...(hasLargest && { largest: largestParts(system.stateSlots) }),
-      ...(isUnasked && found.verdict !== 'violated' && { verdict: 'unknown' as const }),
       growth: growthUntil(search.ending ?? found.ending, system.stateSlots),
-      get coverage() {
-        known ??= (compute as () => SpecCoverage)();
-        compute = undefined;
-        return known;
-      },
+      knownSteps: knownStepsOf(found, system.stateSlots),
+      measureCoverage: once(() => this.#coverage(found)),
+      run: this,
     };
-    const { machine } = model.protocol;
-    if (machine !== undefined) {
-      return withFindings(result, { model, machine, system, search }, this.#options);
-    }
-    return withIgnored(result, this.#options);
   }
 
   #coverage({ properties: results, isExplored }: SearchResult): SpecCoverage {
@@ -253,13 +197,6 @@ export class CheckRun extends SearchRun {
       throw this.withTraceToState(error, currentState);
     }
   }
-}
-
-/** Makes an ignored message a violation, if the options say so. */
-export function withIgnored(result: CheckResult, { ignored }: CheckOptions): CheckResult {
-  if (ignored !== 'error') return result;
-  const isIgnored = result.coverage.items.some(({ ignoredIn = [] }) => ignoredIn.length > 0);
-  return isIgnored ? { ...result, verdict: 'violated' } : result;
 }
 
 /** The keys of {@link AsyncCheckOptions}. */

@@ -1,27 +1,28 @@
 import { FaultlineError } from '../errors.ts';
 import type { SliceOptions } from '../engine/verdict/slices.ts';
-import type { CheckProgress, SearchOptions, SearchResult } from '../engine/verdict/verdict.ts';
+import type {
+  CheckProgress,
+  SearchOptions,
+  SearchResult,
+  Verdict,
+} from '../engine/verdict/verdict.ts';
 import type { SpecCoverage } from '../coverage/coverage.ts';
 import type { Growth } from '../coverage/growth.ts';
 import type { StateProfile } from '../coverage/profile.ts';
-import type { AuditDoubt } from '../audit/audit.ts';
 import type { ValueCount } from '../coverage/value-counts.ts';
 import type { FindingOptions, MachineFindings } from '../machine/finding.ts';
-import type { ModelChoices } from '../protocol/model.ts';
+import type { Model, ModelChoices } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
-import type { SymbolicTuning } from '../engine/symbolic/symbolic-run.ts';
-import { checkInTurns, checkInTurnsSync } from './auto-check.ts';
-import {
-  checkExplicitly,
-  checkExplicitlySync,
-  CheckRun,
-  modelToCheck,
-  withIgnored,
-} from './check-run.ts';
-import { amended, type SearchReport } from './decisions.ts';
+import { searchInTurns } from './auto-check.ts';
+import { CheckRun, modelToCheck, searchExplicitly } from './check-run.ts';
+import type { SearchReport } from './decisions.ts';
+import type { Doubt } from './doubts.ts';
+import type { FaultLevel } from './fault-levels.ts';
+import { runCheck } from './plan.ts';
 import { ignoredModes, modesIn, searchModes, takesTurns } from './search-modes.ts';
-import { checkSymbolically } from './symbolic-check.ts';
-import { withDefaultHorizon } from '../engine/system/horizon.ts';
+import type { Outcome, Search } from './search.ts';
+import { searchSymbolically } from './symbolic-check.ts';
+import { perform, wait, type Waiting } from './waiting.ts';
 
 export { CheckRun };
 
@@ -37,17 +38,8 @@ export { CheckRun };
  * const result = checkSync(twoPhaseCommit, { size: 'tiny' });
  */
 export function checkSync(protocol: Protocol, options: CheckOptions = {}): CheckResult {
-  if ((options as AsyncCheckOptions).symbolic === true) {
-    throw new FaultlineError(
-      'FL403',
-      'checkSync has no option "symbolic".',
-      'write `await check(protocol, { symbolic: true })`.',
-    );
-  }
-  const result = takesTurns(modesIn(options), protocol)
-    ? checkInTurnsSync(modelToCheck(protocol, options), options)
-    : checkExplicitlySync(protocol, options);
-  return withUnusedOptions(result, options);
+  const model = modelToCheck(protocol, options);
+  return runCheck(model, options, { search: searchAtOnce }) as CheckResult;
 }
 
 /**
@@ -59,46 +51,46 @@ export async function check(
   protocol: Protocol,
   options: AsyncCheckOptions = {},
 ): Promise<CheckResult> {
-  if (takesTurns(modesIn(options), protocol)) {
-    return checkInTurns(modelToCheck(protocol, options), options);
-  }
-  const search = options.symbolic === true ? checkWithDiagrams : checkExplicitly;
-  return withUnusedOptions(await search(protocol, options), options);
+  const pausing = { ...options, pause: options.pause ?? (() => Promise.resolve()) };
+  return runCheck(modelToCheck(protocol, options), pausing, { search: searchAsChosen });
 }
 
-function withUnusedOptions(result: CheckResult, options: AsyncCheckOptions): CheckResult {
-  const unusedOptions = ignoredModes(modesIn(options)).map(({ mode }) => searchModes[mode].option!);
-  // A copy would compute the coverage.
-  return unusedOptions.length === 0 ? result : Object.assign(result, { unusedOptions });
-}
+/** Runs the search that the options choose. @internal */
+export const searchAsChosen: Search = (model, options) => perform(chosenSearch(model, options));
 
 /**
- * {@link check} with `symbolic`.
+ * {@link searchAsChosen} for a caller that can't wait.
  *
- * @param tuning - For tests.
+ * @throws FaultlineError `FL403` for the option `symbolic`.
  * @internal
  */
-export async function checkWithDiagrams(
-  protocol: Protocol,
-  options: AsyncCheckOptions,
-  tuning?: SymbolicTuning,
-): Promise<CheckResult> {
-  return withDefaultHorizon(modelToCheck(protocol, options), async (model) => {
-    const explicit = new CheckRun(model, { ...options, symbolic: true });
-    const result = await checkSymbolically(explicit, options, tuning);
-    return result === undefined ? explicit.result() : withIgnored(result, options);
-  });
-}
+export const searchAtOnce: Search = (model, options) => {
+  if (options.symbolic === true) {
+    throw new FaultlineError(
+      'FL403',
+      'checkSync has no option "symbolic".',
+      'write `await check(protocol, { symbolic: true })`.',
+    );
+  }
+  return searchAsChosen(model, { ...options, pause: undefined, profile: undefined });
+};
 
-/** A result that also assumes that these things do nothing to the protocol. @internal */
-export function withAssumed(result: CheckResult, more: readonly string[]): CheckResult {
-  if (more.length === 0) return result;
-  const assumed = new Set([...result.assumed, ...more]);
-  return amended(result, { assumed: [...assumed].sort() });
+function* chosenSearch(model: Model, options: AsyncCheckOptions): Waiting<Outcome> {
+  const modes = modesIn(options);
+  if (takesTurns(modes, model.protocol)) return yield* wait(searchInTurns(model, options));
+  const search = options.symbolic === true ? searchSymbolically : searchExplicitly;
+  const found = yield* wait(search(model, options));
+  const unusedOptions = ignoredModes(modes).map(({ mode }) => searchModes[mode].option!);
+  const outcome = unusedOptions.length === 0 ? found : { ...found, unusedOptions };
+  if (options.profile !== true || outcome.run === undefined) return outcome;
+  const { stateProfile } = yield* wait(import('../coverage/profile.ts'));
+  return { ...outcome, profile: stateProfile(outcome.run.system, outcome.isExplored) };
 }
 
 /** The result of a check. */
-export interface CheckResult extends SearchResult {
+export interface CheckResult extends Omit<SearchResult, 'isBounded'> {
+  /** The worst verdict of all properties. Declared violations don't count. */
+  readonly verdict: Verdict;
   /**
    * What kept growing until the check was stopped, which may be the reason for it. Empty after a complete
    * check.
@@ -113,8 +105,13 @@ export interface CheckResult extends SearchResult {
   readonly searches?: readonly SearchReport[];
   /** The options that had no effect because of another, such as `workers`. Present only if there are some. */
   readonly unusedOptions?: readonly string[];
-  /** What the audit of the known steps has found. @internal */
-  readonly audited?: readonly AuditDoubt[];
+  /** The doubts that only the audits and the search know. `doubtsAbout` lists all. @internal */
+  readonly audited?: readonly Doubt[];
+  /** For the last check of `checkFaultLevels`: the levels before it, and how many faults the model allows. @internal */
+  readonly faultLevels?: {
+    readonly earlier: readonly FaultLevel[];
+    readonly faultsPossible: number;
+  };
   /** Where the states come from, if the option `profile` asks for it. */
   readonly profile?: StateProfile;
   /**

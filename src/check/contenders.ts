@@ -9,9 +9,10 @@ import { retraceActions, type Trace } from '../engine/verdict/trace.ts';
 import type { CheckProgress } from '../engine/verdict/verdict.ts';
 import type { Model } from '../protocol/model.ts';
 import { shortenTrace } from './walk/shorten.ts';
-import { CheckRun, withIgnored } from './check-run.ts';
-import type { AsyncCheckOptions, CheckResult } from './check.ts';
-import { symbolicResult } from './symbolic-check.ts';
+import { CheckRun } from './check-run.ts';
+import type { AsyncCheckOptions } from './check.ts';
+import type { Outcome } from './search.ts';
+import { symbolicOutcome } from './symbolic-check.ts';
 import type { RandomWalk } from './walk/random-walk.ts';
 import { WalkedModel } from './walk/walk.ts';
 
@@ -143,10 +144,10 @@ export class ExplicitContender {
     return this.run.progress();
   }
 
-  /** The result. With an ending, the result so far. */
-  result(ending?: CheckResult['ending']): CheckResult {
+  /** The outcome. With an ending, the outcome so far. */
+  outcome(ending?: Outcome['ending']): Outcome {
     if (ending !== undefined && ending !== 'interrupted') this.run.stop(ending);
-    return this.run.result();
+    return this.run.outcome();
   }
 }
 
@@ -167,7 +168,6 @@ export class SymbolicContender {
   readonly isFinishing = false;
   work = 0;
   readonly #explicit: CheckRun;
-  readonly #options: AsyncCheckOptions;
   #counted = 0;
   /** It takes time to compute, and is asked for in the turns of others, too. */
   #progress: CheckProgress | undefined;
@@ -176,7 +176,6 @@ export class SymbolicContender {
     // Its slices must not depend on the clock. That it has the function tells it to end at once after an interruption.
     const isPauseDue = options.isPauseDue && (() => false);
     const own = { ...options, isPauseDue, search: undefined, symbolic: true };
-    this.#options = options;
     this.#explicit = new CheckRun(model, own);
     this.run = new SymbolicRun(this.#explicit, own, { explicitStatesMax: 0 });
   }
@@ -203,10 +202,9 @@ export class SymbolicContender {
     return (this.#progress ??= this.run.progress());
   }
 
-  result(ending?: CheckResult['ending']): CheckResult {
+  outcome(ending?: Outcome['ending']): Outcome {
     if (ending === 'statesMax' || ending === 'bytesMax') this.run.stop(ending);
-    if (this.run.isExplicit) return this.#explicit.result();
-    return withIgnored(symbolicResult(this.run, this.#explicit), this.#options);
+    return symbolicOutcome(this.run, this.#explicit);
   }
 }
 

@@ -1,16 +1,15 @@
 import {
-  declaredOf,
   endsSearch,
   expectedOf,
-  overallVerdict,
   verdictOn,
   type PropertyResult,
 } from '../engine/verdict/verdict.ts';
-import { notAskedIn, type Model } from '../protocol/model.ts';
+import { groupedBy } from '../maps.ts';
+import type { Model } from '../protocol/model.ts';
 import { hasTrait } from '../protocol/property-scopes.ts';
 import { isLiveness } from '../protocol/property.ts';
-import type { CheckResult } from './check.ts';
 import type { EarlyTrace, SearchName } from './contenders.ts';
+import type { KnownSteps, Outcome } from './search.ts';
 import { provesLiveness } from './turn-shares.ts';
 
 /** What one of the searches that took turns has done. */
@@ -31,6 +30,8 @@ interface Decision {
   readonly by: SearchName;
   /** False if its trace may not be a shortest one. */
   readonly isShortest: boolean;
+  /** The steps of the search, if it has visited every state. */
+  readonly knownSteps?: KnownSteps | undefined;
 }
 
 /** Collects the verdicts of several searches of one model. */
@@ -72,14 +73,14 @@ export class Decisions {
   }
 
   /** Takes all that a search has decided by its end. */
-  addResult({ properties, ending, traces }: CheckResult, by: SearchName): void {
+  addOutcome({ properties, ending, traces, knownSteps }: Outcome, by: SearchName): void {
     for (const result of properties) {
       const isLeft =
         result.verdict === 'unknown' && (ending !== 'complete' || this.#isLeft(result, by));
       if (isLeft) continue;
       const isShortest =
         result.trace === undefined || (traces === 'shortest' && !deliversObsolete(result, by));
-      this.#add({ result, by, isShortest });
+      this.#add({ result, by, isShortest, knownSteps: knownSteps.find((one) => one.isExplored) });
     }
   }
 
@@ -100,53 +101,43 @@ export class Decisions {
   }
 
   /**
-   * The result of the check.
+   * The outcome of all searches together.
    *
-   * @param main - The result of the search whose counts it has.
+   * @param main - The outcome of the search whose counts it has.
    */
-  resultWith(
-    main: CheckResult,
-    ending: CheckResult['ending'],
+  outcomeWith(
+    main: Outcome,
+    ending: Outcome['ending'],
     searches: readonly Omit<SearchReport, 'decided' | 'maybeLonger'>[],
-  ): CheckResult {
+  ): Outcome {
     const decisions = main.properties.flatMap(({ name }) => this.#decisions.get(name) ?? []);
     const properties = main.properties.map((own) => this.#decisions.get(own.name)?.result ?? own);
     const namesOf = (some: readonly Decision[]) => some.map(({ result }) => result.name);
-    return amended(main, {
-      verdict: this.#verdict(main, properties),
+    // Only the tables of the search that has decided a property are sure to have its questions.
+    const byTables = groupedBy(
+      properties,
+      ({ name }) => this.#decisions.get(name)?.knownSteps ?? main.knownSteps[0],
+    );
+    const tables = new Set([...main.knownSteps, ...byTables.keys()].filter((one) => !!one));
+    return {
+      ...main,
       properties,
       ending,
+      knownSteps: [...tables].map((known) => ({
+        ...known,
+        properties: (byTables.get(known) ?? []).map(({ name }) => name),
+      })),
       traces: decisions.every(({ isShortest }) => isShortest) ? 'shortest' : 'as found',
       searches: searches.map((search) => {
         const own = decisions.filter(({ by }) => by === search.name);
         const maybeLonger = namesOf(own.filter(({ isShortest }) => !isShortest));
         return { ...search, decided: namesOf(own), maybeLonger };
       }),
-    });
-  }
-
-  #verdict(main: CheckResult, properties: readonly PropertyResult[]): CheckResult['verdict'] {
-    if (main.verdict === 'violated') return 'violated';
-    if (properties.length === 0 && notAskedIn(this.#model).length > 0) return 'unknown';
-    const isOwn = properties.every(({ verdict }, at) => verdict === main.properties[at]!.verdict);
-    if (isOwn) return main.verdict;
-    const coverage = {
-      complete: main.isExplored,
-      bounded: main.constrainedStates > 0 || this.#model.time.horizon !== undefined,
     };
-    return overallVerdict(properties, coverage, declaredOf(this.#model));
   }
 }
 
 /** The trace to a deadlock also delivers the obsolete messages. Another deadlock may have fewer of them. */
 function deliversObsolete(property: PropertyResult, by: SearchName): boolean {
   return hasTrait(property, 'readsDeadlocks') && (by === 'reduced' || by === 'symmetric');
-}
-
-/** A result with other values in some fields. Unlike a spread, it doesn't compute the coverage. */
-export function amended(result: CheckResult, fields: Partial<CheckResult>): CheckResult {
-  return Object.defineProperties({} as CheckResult, {
-    ...Object.getOwnPropertyDescriptors(result),
-    ...Object.getOwnPropertyDescriptors(fields),
-  });
 }

@@ -1,16 +1,16 @@
-import type { CoverageItem } from '../coverage/coverage.ts';
 import { allFaultKinds, budgetOf, limitOf } from '../protocol/faults.ts';
-import { modelOf, type Model } from '../protocol/model.ts';
-import { showsWitness } from '../protocol/property-scopes.ts';
+import type { Model } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
-import { check, type AsyncCheckOptions, type CheckResult } from './check.ts';
+import { declaredOf, type PropertyResult, type Verdict } from '../engine/verdict/verdict.ts';
+import { auditOutcome } from './audited.ts';
+import { modelToCheck } from './check-run.ts';
+import { searchAsChosen, type AsyncCheckOptions, type CheckResult } from './check.ts';
+import { conclude } from './conclude.ts';
+import { doubtsAbout } from './doubts.ts';
+import { explainProperties, type ExplainedCheck, type Shown } from './explain.ts';
+import { runCheck } from './plan.ts';
 import { requireCompatible } from './search-modes.ts';
-import {
-  declaredOf,
-  overallVerdict,
-  type PropertyResult,
-  type Verdict,
-} from '../engine/verdict/verdict.ts';
+import type { Outcome } from './search.ts';
 
 /** The result of a check with a limited number of faults. */
 export interface FaultLevel extends Pick<
@@ -75,67 +75,58 @@ export async function checkFaultLevels(
 ): Promise<FaultLevels> {
   const { faultsMax, onLevel, ...asked } = options;
   if (asked.symbolic === true) requireCompatible(['symbolic', 'faultsUpTo'], protocol);
+  const pausing = { ...options, pause: asked.pause ?? (() => Promise.resolve()) };
+  const search = (model: Model) => searchByLevels(model, pausing);
+  const last = await runCheck(modelToCheck(protocol, asked), asked, { search });
+  return { ...levelsUpTo(last), last };
+}
+
+/** The search of {@link checkFaultLevels}. Its outcome is that of the last level. */
+export async function searchByLevels(model: Model, options: FaultLevelOptions): Promise<Outcome> {
+  const { faultsMax, onLevel, ...asked } = options;
   // Each level reports the counts of the plain search.
-  const given = { ...asked, search: asked.search === 'auto' ? undefined : asked.search };
-  const declared = modelOf(protocol, given);
-  const faultsPossible = possibleIn(declared);
-  const last = Math.min(faultsMax, faultsPossible);
-  const levels: FaultLevel[] = [];
-  for (let faults = 0; ; faults += 1) {
+  const search = asked.search === 'auto' ? undefined : asked.search;
+  const faultsPossible = possibleIn(model);
+  const earlier: FaultLevel[] = [];
+  for (;;) {
+    const faults = earlier.length;
     onLevel?.(faults);
-    const bounded = { ...given, faults: { ...given.faults, total: faults } };
-    const result = await check(protocol, bounded);
-    const properties = faults < faultsPossible ? inBounds(result) : result.properties;
-    levels.push(levelOf(result, properties, faults));
-    const verdict = verdictOf(result, properties, faults < faultsPossible, given);
-    if (faults < last && isExplored(result) && verdict !== 'violated') continue;
-    return { levels, faultsPossible, verdict, model: result.model, properties, last: result };
+    const bounded = { ...asked, search, faults: { ...asked.faults, total: faults } };
+    const found = await searchAsChosen(modelToCheck(model.protocol, bounded), bounded);
+    const outcome = { ...found, faultLevels: { earlier, faultsPossible } };
+    const isComplete = found.isExplored && found.ending === 'complete';
+    if (!isComplete || faults >= Math.min(faultsMax, faultsPossible)) return outcome;
+    const result = conclude(outcome, auditOutcome(outcome, asked), asked);
+    if (result.verdict === 'violated') return outcome;
+    earlier.push(levelOf(result, faults));
   }
 }
 
-function isExplored(result: CheckResult): boolean {
-  return result.isExplored && result.ending === 'complete';
+/** {@link FaultLevels} with everything that a report needs. */
+export interface ExplainedLevels
+  extends Omit<FaultLevels, 'last' | 'properties'>, Pick<ExplainedCheck, 'properties' | 'doubts'> {}
+
+/** Computes once what the report of fault levels needs. */
+export function explainLevels({ last, ...levels }: FaultLevels, shown: Shown): ExplainedLevels {
+  const doubts = last === undefined ? [] : doubtsAbout(last);
+  return { ...levels, properties: explainProperties(levels, shown), doubts };
 }
 
-/** With more faults, a property that holds here could be violated, and an unreachable state could be reached. */
-function inBounds({ properties }: CheckResult): readonly PropertyResult[] {
-  return properties.map((property) => {
-    const { verdict, trace } = property;
-    if (showsWitness(property.kind)) {
-      return trace ? property : { ...property, verdict: 'unknown' };
-    }
-    return verdict === 'holds' ? { ...property, verdict: 'holds in bounds' } : property;
-  });
+/** All levels, from the result of {@link searchByLevels}. */
+export function levelsUpTo(last: Omit<CheckResult, 'coverage'>): FaultLevels {
+  const { verdict, model, properties } = last;
+  const { earlier, faultsPossible } = last.faultLevels!;
+  const levels = [...earlier, levelOf(last, earlier.length)];
+  return { levels, faultsPossible, verdict, model, properties };
 }
 
-function levelOf(
-  { model, distinctStates, generatedStates, depth, isExplored: explored, ending }: CheckResult,
-  properties: readonly PropertyResult[],
-  faults: number,
-): FaultLevel {
+function levelOf(result: Omit<CheckResult, 'coverage'>, faults: number): FaultLevel {
+  const { model, properties, distinctStates, generatedStates, depth, isExplored, ending } = result;
   const declared = declaredOf(model);
   const broken = properties
     .filter(({ name, verdict }) => verdict === 'violated' && declared[name] !== 'violated')
     .map(({ name }) => name);
-  const counts = { distinctStates, generatedStates, depth };
-  return { faults, broken, ...counts, isExplored: explored, ending };
-}
-
-function verdictOf(
-  result: CheckResult,
-  properties: readonly PropertyResult[],
-  isBounded: boolean,
-  { ignored }: AsyncCheckOptions,
-): Verdict {
-  const { model, verdict } = result;
-  // These verdicts don't follow from the properties alone.
-  if (!isBounded || (result.machine !== undefined && !verdict.startsWith('holds'))) return verdict;
-  if (verdict === 'unknown' && properties.length === 0) return verdict;
-  const isIgnored = ({ ignoredIn = [] }: CoverageItem) => ignoredIn.length > 0;
-  if (ignored === 'error' && result.coverage.items.some(isIgnored)) return 'violated';
-  // A `reachable` property may need more faults, so a missing witness doesn't count here.
-  const told = properties.filter(({ kind }) => !showsWitness(kind));
-  return overallVerdict(told, { complete: isExplored(result), bounded: true }, declaredOf(model));
+  return { faults, broken, distinctStates, generatedStates, depth, isExplored, ending };
 }
 
 /** The maximum number of faults that a model allows. */

@@ -43,8 +43,8 @@ function search(model: Model) {
       while (run.search.ending === undefined && run.system.localSteps < localStepsMax)
         run.advance(50);
       run.stop('statesMax');
-      const { coverage, isExplored, localSteps } = run.result();
-      return { items: coverage.items, isExplored, localSteps };
+      const { measureCoverage, isExplored, localSteps } = run.outcome();
+      return { items: measureCoverage().items, isExplored, localSteps };
     });
   } catch (error) {
     // A mistake in the spec is for a check with these parameters to report.

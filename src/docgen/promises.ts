@@ -5,6 +5,7 @@ import type { Protocol } from '../protocol/protocol.ts';
 import { counted } from '../report/text-layout.ts';
 import { sizesCatching } from './catching-sizes.ts';
 import { derivedCondition, expectsViolation, inWords, type Condition } from './conditions.ts';
+import { doubtList, doubtTexts, isVacuity } from './doubts.ts';
 import { code, codes, joined, plain, type Part } from './markdown.ts';
 import type { Study } from './study.ts';
 
@@ -16,6 +17,8 @@ interface ListedProperty {
   readonly scope?: string;
   /** Which sizes catch its mutations, as Markdown. */
   readonly catching?: Part;
+  /** The doubts that qualify it, as Markdown. */
+  readonly doubts?: readonly string[];
   readonly assumesFairness?: boolean;
 }
 
@@ -25,21 +28,28 @@ const titles = {
     'These properties hold within the bounds of the model. Nothing is guaranteed beyond them',
   broken: 'It does not guarantee',
   open: 'It does not guarantee these properties, which the checks for this page could not decide',
+  vacuous: 'It does not guarantee these properties, whose checks may have been unable to fail',
 } as const;
 
 /**
  * Lists what a protocol guarantees, each with its condition and what was checked, and then what it doesn't guarantee. Only a
- * check that has confirmed a property makes a guarantee. A violation that the spec expects, even in a model that this page
+ * check that has confirmed a property, and could have failed, makes a guarantee. A violation that the spec expects, even in a model that this page
  * doesn't cover, gives the guarantee a condition. Any other violation takes it back.
  */
 export function promisesSection(protocol: Protocol, study: Study): Part {
   const listed = [...listProperties(protocol, study).values()];
   if (listed.length === 0) return undefined;
   const guaranteed = listed.filter(({ scope }) => scope !== undefined);
-  const order = new Set([...guaranteed.map(({ title }) => title), titles.broken, titles.open]);
+  const order = new Set([
+    ...guaranteed.map(({ title }) => title),
+    titles.broken,
+    titles.open,
+    titles.vacuous,
+  ]);
   return joined(
     '## What it guarantees',
     ...[...order].map((title) => listText(listed.filter((item) => item.title === title))),
+    doubtList(doubtTexts(study.sizes, ({ properties = [] }) => properties.length === 0)),
     remarks(guaranteed, study),
   );
 }
@@ -81,21 +91,25 @@ function listProperty(name: string, evidence: Evidence): ListedProperty {
   const { protocol, models, study } = evidence;
   const property = protocol.properties[name]!;
   const { says } = property;
+  const checkOf = (model: Model) => study.sizes.find(({ size }) => size === (model.size ?? null));
   const verdictIn = (model: Model) =>
-    study.sizes
-      .find(({ size }) => size === (model.size ?? null))
-      ?.properties.find((result) => result.name === name)?.verdict;
+    checkOf(model)?.properties.find((result) => result.name === name)?.verdict;
   const isRefuted = models.some(
     (model) => verdictIn(model) === 'violated' && !expectsViolation(name, model),
   );
   const condition = isRefuted ? undefined : conditionOn(name, evidence);
   if (condition === undefined) return { title: titles.broken, says };
-  const verified = models.filter(
+  const held = models.filter(
     (model) => verdictIn(model)?.startsWith('holds') === true && condition.isMetBy(model),
   );
+  const verified = held.filter(
+    (model) => !checkOf(model)?.doubts?.some((doubt) => isVacuity(doubt, name)),
+  );
+  const doubts = doubtTexts(study.sizes, ({ properties = [] }) => properties.includes(name));
   if (verified.length === 0) {
     const proviso = condition.text === '' ? '' : ` (${uncapitalized(condition.text)})`;
-    return { title: titles.open, says: `${says}${proviso}` };
+    const title = held.length === 0 ? titles.open : titles.vacuous;
+    return { title, says: `${says}${proviso}`, doubts };
   }
   const isBounded = verified.some((model) => verdictIn(model) === 'holds in bounds');
   const bounds = isBounded && condition.text !== '' ? ', within the bounds of the model' : '';
@@ -104,6 +118,7 @@ function listProperty(name: string, evidence: Evidence): ListedProperty {
     says,
     scope: `${scopeText(verified)}${bounds}`,
     catching: catchingText(name, evidence),
+    doubts,
     assumesFairness: 'fairness' in property && property.fairness.length > 0,
   };
 }
@@ -184,9 +199,9 @@ function listText(items: readonly ListedProperty[]): Part {
   if (first === undefined) return undefined;
   const isShared = items.every(({ scope }) => scope === first.scope);
   const scoped = (text: string, scope: Part) => (scope ? `${text} (${plain(scope)})` : text);
-  const lines = items.map(({ says, scope, catching }) => {
+  const lines = items.map(({ says, scope, catching, doubts = [] }) => {
     const line = `- ${scoped(plain(says), isShared ? '' : scope)}`;
-    return catching === undefined ? line : `${line}<br />${catching}`;
+    return [line, ...doubts, ...(catching === undefined ? [] : [catching])].join('<br />');
   });
   return joined(`${scoped(first.title, isShared ? first.scope : '')}:`, lines.join('\n'));
 }

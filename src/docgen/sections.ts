@@ -5,12 +5,14 @@ import type { CheckJson, CheckJsonProperty } from '../report/formats/check-json.
 import { propertyText } from '../report/text/check-text.ts';
 import { counted } from '../report/text-layout.ts';
 import { sizesCatching, type CatchingSizes } from './catching-sizes.ts';
+import { doubtList, doubtTexts, isVacuity, type SizeDoubts } from './doubts.ts';
 import { code, codes, groupedDigits, joined, plain, table, type Part } from './markdown.ts';
 
 /** What the tables say about the check of a size. The JSON form of a check is one. */
 export interface SizeResult
   extends
-    Pick<CheckJson, 'size' | 'distinctStates' | 'generatedStates' | 'depth'>,
+    SizeDoubts,
+    Pick<CheckJson, 'distinctStates' | 'generatedStates' | 'depth'>,
     Partial<Pick<CheckJson, 'verdict' | 'ending' | 'symbolic'>> {
   /** Without them, the table of properties leaves this size out. */
   readonly properties?: readonly Outcome[] | undefined;
@@ -117,6 +119,7 @@ export function sizesTable(protocol: Protocol, sizes: readonly SizeResult[]): Pa
       rows,
     ),
     defaults.length === 0 ? undefined : `By default, ${settingsText(defaults)}.`,
+    doubtList(doubtTexts(sizes)),
   );
 }
 
@@ -154,7 +157,9 @@ export function propertiesTable(
     code(name),
     plain(propertyText({ kind, says })),
     plain(source ?? ''),
-    verdictsOn(name, judged),
+    [verdictsOn(name, judged), ...doubtTexts(judged, (doubt) => isVacuity(doubt, name))].join(
+      '<br />',
+    ),
     mutated === undefined ? '' : catchingCell(protocol, name, mutated),
   ]);
   return table(

@@ -2,14 +2,18 @@ import { FaultlineError } from '../errors.ts';
 import { modelOf, type Model, type ModelChoices } from '../protocol/model.ts';
 import type { Monitor, Protocol } from '../protocol/protocol.ts';
 import type { Role } from '../protocol/role.ts';
-import { checkJson, type CheckJson } from '../report/formats/check-json.ts';
+import { formatCheck, type CheckJson } from '../report/formats/check-json.ts';
 import { outlineWithCode, type ChartOutline } from '../engine/statechart/chart-outline.ts';
-import { checkInTurns } from '../check/auto-check.ts';
-import type { AsyncCheckOptions, CheckResult } from '../check/check.ts';
-import { CheckRun, runToEnd } from '../check/check-run.ts';
+import { searchInTurns } from '../check/auto-check.ts';
+import type { AsyncCheckOptions } from '../check/check.ts';
+import { searchExplicitly } from '../check/check-run.ts';
+import type { ExplainedCheck } from '../check/explain.ts';
+import { runPlan, type Abilities } from '../check/plan.ts';
+import type { Search } from '../check/search.ts';
+import type { SearchRun } from '../engine/verdict/search-run.ts';
+import { withQualified, type PageCheck } from './doubts.ts';
 import { exploredStepsOf, type ExploredSteps } from '../coverage/explored-steps.ts';
 import type { CoverageItem, CoverageKind } from '../coverage/coverage.ts';
-import { withProbedHorizon } from '../engine/system/clock-probe.ts';
 import {
   asking,
   isVerifiedBy,
@@ -39,7 +43,7 @@ export interface Selection {
 /** The results in any order, as plain data that can be saved. */
 export interface Found {
   /** The checks by name. Some are missing after an interruption. */
-  readonly checks: ReadonlyMap<string, CheckJson>;
+  readonly checks: ReadonlyMap<string, PageCheck>;
   /** The explored steps of the sizes, by the same names. */
   readonly steps: ReadonlyMap<string, CountedSteps>;
   /** The searches for mutations in the verified sizes, by names such as `mutation no-log in size tiny`. */
@@ -52,7 +56,7 @@ export type TrialOutcome = 'caught' | 'not caught' | 'out of memory';
 /** The results for a protocol, in page order. */
 export interface Study {
   /** The checks of the unmodified protocol: one for each size, in declaration order. */
-  readonly sizes: readonly CheckJson[];
+  readonly sizes: readonly PageCheck[];
   /** The explored steps of these checks, in the same order. */
   readonly steps: readonly ExploredSteps[];
   /** One for each mutation. */
@@ -78,6 +82,8 @@ export interface StudyOptions extends Pick<
   readonly mutationStatesMax: number;
   /** With `auto`, searches take turns for some seconds on each protocol that has more states than these limits. */
   readonly search?: 'auto' | undefined;
+  /** Watches the variables outside the charts while the sizes are checked. @internal */
+  readonly variables?: Abilities['variables'];
   /** The results of earlier runs. */
   readonly known?: Found;
   readonly selection?: Selection | undefined;
@@ -116,7 +122,7 @@ export function questionsOf(protocol: Protocol, selection: Selection = {}): read
  */
 export async function study(protocol: Protocol, options: StudyOptions): Promise<Required<Found>> {
   const { spec, known, selection, onProgress, signal } = options;
-  const checks = new Map<string, CheckJson>();
+  const checks = new Map<string, PageCheck>();
   const steps = new Map<string, CountedSteps>();
   for (const question of questionsOf(protocol, selection)) {
     const { name, choices } = question;
@@ -128,12 +134,10 @@ export async function study(protocol: Protocol, options: StudyOptions): Promise<
     }
     if (signal?.aborted === true) break;
     onProgress?.(question, 0);
-    const { run, result } = await answer(protocol, question, options);
-    const further = await furtherAnswer(result, question, options);
-    if ((further ?? result).ending === 'interrupted') break;
-    checks.set(name, jsonOfBoth(result, further, spec));
-    if (choices.mutation !== undefined) continue;
-    steps.set(name, countedSteps(run, result));
+    const { plain, further, run } = await answer(protocol, question, options);
+    if ((further ?? plain).ending === 'interrupted') break;
+    checks.set(name, jsonOfBoth(plain, further, spec));
+    if (choices.mutation === undefined) steps.set(name, countedSteps(run, plain));
   }
   return { checks, steps, trials: await tryMutations(protocol, [...checks.values()], options) };
 }
@@ -185,9 +189,8 @@ async function runTrial(
   // A bug can add states, even infinitely many, and each size may have to be tried.
   const statesMax = Math.min(options.mutationStatesMax, 4 * options.statesMax);
   try {
-    const run = new CheckRun(withProbedHorizon(model), { statesMax, bytesMax: options.bytesMax });
-    const plain = await runToEnd(run, callbacksFor(question, options));
-    const { ending, properties } = (await furtherAnswer(plain, question, options)) ?? plain;
+    const { plain, further } = await checkForPage(model, { statesMax }, question, options);
+    const { ending, properties } = further ?? plain;
     if (ending === 'interrupted') return undefined;
     const result = properties.find(({ name }) => name === protocol.mutations[mutation]!.violates);
     if (result?.verdict === 'violated') return 'caught';
@@ -218,8 +221,11 @@ function catchingSizes(
  * Counts the steps of a check. This takes as long as the search, so a machine that was not explored completely has no
  * counts: they would say little about it.
  */
-function countedSteps(run: CheckRun, { ending, distinctStates }: CheckResult): CountedSteps {
-  if (run.model.protocol.machine === undefined || ending === 'complete') {
+function countedSteps(
+  run: SearchRun | undefined,
+  { ending, distinctStates }: ExplainedCheck,
+): CountedSteps {
+  if (run !== undefined && (run.model.protocol.machine === undefined || ending === 'complete')) {
     const { model: _model, ...counted } = exploredStepsOf(run);
     return counted;
   }
@@ -227,59 +233,68 @@ function countedSteps(run: CheckRun, { ending, distinctStates }: CheckResult): C
 }
 
 /** A mutation is checked only against the property that should catch it. */
-async function answer(protocol: Protocol, question: Question, options: StudyOptions) {
-  const { statesMax, mutationStatesMax, bytesMax } = options;
+function answer(protocol: Protocol, question: Question, options: StudyOptions) {
   const { choices } = question;
   const declared = protocol.mutations[choices.mutation ?? ''];
   const asked = declared === undefined ? protocol : asking(protocol, declared.violates);
-  const run = new CheckRun(withProbedHorizon(modelOf(asked, choices)), {
-    statesMax: declared === undefined ? statesMax : mutationStatesMax,
-    bytesMax,
-    keepGoing: declared === undefined,
-  });
-  return { run, result: await runToEnd(run, callbacksFor(question, options)) };
+  const statesMax = declared === undefined ? options.statesMax : options.mutationStatesMax;
+  return checkForPage(modelOf(asked, choices), { statesMax, isShown: true }, question, options);
 }
 
 /** The work after which searches that take turns give up on a check for a page: about ten seconds. */
 const workMax = 10_000_000;
 
-/** Lets searches take turns if the plain one has reached its limit. Undefined if they neither finish nor find a first bug. */
-async function furtherAnswer(
-  { ending, model, verdict }: CheckResult,
+/**
+ * Runs the plan with the plain search and, if that reaches its limit, again with searches that take turns.
+ *
+ * @returns `further` only if those searches finish or find a first bug, and the plain search itself as `run`.
+ */
+async function checkForPage(
+  model: Model,
+  { statesMax, isShown = false }: { readonly statesMax: number; readonly isShown?: boolean },
   question: Question,
   options: StudyOptions,
-): Promise<CheckResult | undefined> {
-  const { search, bytesMax } = options;
-  if (search !== 'auto' || ending !== 'statesMax' || model.protocol.machine) return undefined;
-  const asked = { bytesMax, keepGoing: model.mutation === undefined };
-  const result = await checkInTurns(
-    model,
-    { ...asked, ...callbacksFor(question, options) },
-    { workMax },
-  );
-  const isCut = result.ending === 'statesMax' || result.ending === 'bytesMax';
-  const isFirstBug = result.verdict === 'violated' && verdict !== 'violated';
-  return isCut && !isFirstBug ? undefined : result;
-}
-
-function callbacksFor(question: Question, options: StudyOptions): AsyncCheckOptions {
-  const { onProgress, signal, isPauseDue, pause, isShortOfMemory } = options;
-  return {
-    onProgress: ({ distinct }) => onProgress?.(question, distinct),
+) {
+  const { onProgress, signal, isPauseDue, pause, isShortOfMemory, bytesMax } = options;
+  const keepGoing = model.mutation === undefined;
+  const limits: AsyncCheckOptions = {
     signal,
     isPauseDue,
     pause,
     isShortOfMemory,
+    bytesMax,
+    keepGoing,
+    onProgress: ({ distinct }) => onProgress?.(question, distinct),
   };
+  const shown = isShown ? ({ traces: 'files', coverage: 'all' } as const) : {};
+  const variables = keepGoing ? options.variables : undefined;
+  const checkWith = async (search: Search) =>
+    (await runPlan(model, limits, { search, variables }, shown)).explained;
+  let run: SearchRun | undefined;
+  const plain = await checkWith(async () => {
+    const outcome = await searchExplicitly(model, { ...limits, statesMax });
+    run = outcome.run;
+    return outcome;
+  });
+  if (options.search !== 'auto' || plain.ending !== 'statesMax' || model.protocol.machine) {
+    return { plain, run };
+  }
+  const further = await checkWith(() => searchInTurns(model, limits, { workMax }));
+  const isCut = further.ending === 'statesMax' || further.ending === 'bytesMax';
+  const isFirstBug = further.verdict === 'violated' && plain.verdict !== 'violated';
+  return isCut && !isFirstBug ? { plain, run } : { plain, further, run };
 }
 
 /** The better result as plain data. Its duration differs between runs, and no page shows it. */
-function jsonOfBoth(plain: CheckResult, further: CheckResult | undefined, spec: string): CheckJson {
-  const own = checkJson(plain, { spec, seconds: 0 });
-  if (further === undefined) return own;
-  const json = checkJson(further, { spec, seconds: 0 });
+function jsonOfBoth(
+  plain: ExplainedCheck,
+  further: ExplainedCheck | undefined,
+  spec: string,
+): PageCheck {
+  const json = withQualified(formatCheck(further ?? plain, { spec, seconds: 0 }), further ?? plain);
+  if (further === undefined) return json;
   // A search with symmetry has no coverage.
-  const coverage = (json.coverage?.items.length ?? 0) > 0 ? json.coverage : own.coverage;
+  const coverage = (json.coverage?.items.length ?? 0) > 0 ? json.coverage : plain.coverage;
   return { ...json, coverage, searches: json.searches ?? [] };
 }
 
@@ -316,7 +331,7 @@ export function inOrder(
   };
 }
 
-/** Names the checks that were cut off, or that didn't come out as the spec expects. No sentences if there are none. */
+/** Names the checks that were cut off, may be vacuous, or didn't come out as the spec expects. No sentences if there are none. */
 export function gapTexts(checks: readonly CheckJson[]): readonly string[] {
   const listed = (title: string, isWanted: (check: CheckJson) => boolean) => {
     const names = checks
@@ -332,6 +347,10 @@ export function gapTexts(checks: readonly CheckJson[]): readonly string[] {
     ...listed(
       'Not caught',
       (one) => one.mutation !== null && one.verdict !== 'violated' && !isOpen(one),
+    ),
+    ...listed(
+      'May be vacuous',
+      (one) => one.mutation === null && one.doubts?.some(({ kind }) => kind === 'vacuous') === true,
     ),
   ];
 }

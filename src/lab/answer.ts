@@ -1,5 +1,8 @@
-import { checkExplicitly, modelToCheck } from '../check/check-run.ts';
-import type { CheckResult } from '../check/check.ts';
+import { modelToCheck, searchExplicitly } from '../check/check-run.ts';
+import type { AsyncCheckOptions } from '../check/check.ts';
+import type { ExplainedCheck } from '../check/explain.ts';
+import { runPlan } from '../check/plan.ts';
+import type { Search } from '../check/search.ts';
 import type { SliceOptions } from '../engine/verdict/slices.ts';
 import type { CheckProgress } from '../engine/verdict/verdict.ts';
 import { FaultlineError } from '../errors.ts';
@@ -8,10 +11,10 @@ import type { Model } from '../protocol/model.ts';
 import { isLiveness, weak, type Property } from '../protocol/property.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { decidedTexts, turnWarnings } from '../report/text/turns-text.ts';
-import { doubtsAbout } from '../report/text/doubts.ts';
+import { wordDoubts } from '../report/text/doubts.ts';
 import { neverText } from '../report/text/unexercised-text.ts';
 import { choicesOf, linkText, modelFor, type Settings } from '../traces/files/link.ts';
-import { traceToJson } from '../traces/files/trace-file.ts';
+import { traceFileOf } from '../traces/files/trace-file.ts';
 import { linkToRun } from '../traces/files/trace-link.ts';
 import { begin, tipOf } from '../traces/simulation/run.ts';
 import { follow } from '../traces/simulation/script.ts';
@@ -147,10 +150,13 @@ async function checkFurther(
   isLimited: boolean,
   onProgress: SliceOptions<CheckProgress>['onProgress'],
 ): Promise<{ readonly checked: CheckedModel; readonly texts: readonly string[] }> {
-  const { checkInTurns } = await import('../check/auto-check.ts');
-  const model = modelToCheck(protocol, choicesOf(protocol, settings));
+  const { searchInTurns } = await import('../check/auto-check.ts');
   const limits = { workMax: isLimited ? workMax : undefined };
-  const result = await checkInTurns(model, { bytesMax, onProgress }, limits);
+  const result = await checkWith(
+    protocol,
+    { ...choicesOf(protocol, settings), onProgress },
+    (model, options) => searchInTurns(model, options, limits),
+  );
   const options = { ...plain, statesMax: undefined };
   const texts = [...decidedTexts(result), ...turnWarnings(result)];
   return { checked: { ...checkedOf(result, settings.spec), options }, texts };
@@ -204,8 +210,8 @@ export async function checkModel(
   options: LabSearchOptions,
   { wanted, ...slices }: SliceOptions<CheckProgress> & { readonly wanted?: string | undefined },
 ): Promise<CheckedModel> {
-  const asked = { ...choicesOf(protocol, settings), ...options, ...slices, bytesMax };
-  const first = await checkExplicitly(protocol, asked);
+  const asked = { ...choicesOf(protocol, settings), ...options, ...slices };
+  const first = await checkWith(protocol, asked);
   const statesMax = Math.min(options.statesMax ?? Infinity, statesAfterViolation);
   const isEnough = first.properties.some(
     (one) => one.name === wanted && one.verdict === 'violated',
@@ -213,16 +219,29 @@ export async function checkModel(
   const isEarly = first.ending === 'stopped' && first.distinctStates < statesMax;
   const result =
     isEarly && !isEnough
-      ? await checkExplicitly(protocol, { ...asked, statesMax, keepGoing: true })
+      ? await checkWith(protocol, { ...asked, statesMax, keepGoing: true })
       : first;
   return { ...checkedOf(result, settings.spec), options };
 }
 
+/** Runs the plan of a check within the memory of a page. */
+async function checkWith(
+  protocol: Protocol,
+  asked: AsyncCheckOptions,
+  search: Search = searchExplicitly,
+): Promise<ExplainedCheck> {
+  const options = { ...asked, bytesMax };
+  const shown = { traces: 'files', coverage: 'unexercised' } as const;
+  return (await runPlan(modelToCheck(protocol, options), options, { search }, shown)).explained;
+}
+
 /** A result as plain data, which a worker can send. */
-function checkedOf(result: CheckResult, spec: string): Omit<CheckedModel, 'options'> {
+function checkedOf(result: ExplainedCheck, spec: string): Omit<CheckedModel, 'options'> {
   const { verdict, ending, frontier, depth, bytes, symbolic, coverage } = result;
   // Only a complete search knows what never happens.
-  const unexercised = coverage.items.filter(({ exercised }) => coverage.complete && !exercised);
+  const unexercised = coverage?.complete
+    ? coverage.items.filter(({ exercised }) => !exercised)
+    : [];
   const untaken = new Map<string, string[]>();
   for (const { kind, role, name } of unexercised) {
     if (kind === 'transition' && role !== null)
@@ -230,7 +249,7 @@ function checkedOf(result: CheckResult, spec: string): Omit<CheckedModel, 'optio
   }
   const properties = result.properties.map((property) => {
     const { name, kind, says, verdict: own, expected, trace } = property;
-    const file = trace && traceToJson(trace, { spec, property });
+    const file = trace && traceFileOf(trace, { spec, property }, property.explanation);
     const fairBecause = trace?.cycle?.fairBecause ?? [];
     return { name, kind, says, verdict: own, expected, trace: file, fairBecause };
   });
@@ -245,7 +264,7 @@ function checkedOf(result: CheckResult, spec: string): Omit<CheckedModel, 'optio
     generated: result.generatedStates,
     symbolic,
     untaken: Object.fromEntries(untaken),
-    doubts: doubtsAbout(result).map(({ text }) => text),
+    doubts: wordDoubts(result),
     properties,
   };
 }

@@ -26,8 +26,6 @@ export interface SearchedMachine extends Measured {
   readonly machine: SingleMachine;
   readonly system: System;
   readonly search: BreadthFirst;
-  /** See {@link FindingOptions}. */
-  readonly restore?: boolean | undefined;
 }
 
 /** The start of a finding. */

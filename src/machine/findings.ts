@@ -50,47 +50,16 @@ export function machineStatesMax({ chart }: SingleMachine): number {
   return Math.max(usual, 2 * nodesOf(chart).length);
 }
 
-/** The result of the search of a machine. */
-type MachineResult = SearchResult & Measured & { readonly machine: MachineFindings };
-
-/**
- * Adds the findings to the result of a search, and takes them into account in the verdict.
- *
- * Many machines have more states than a quick check can visit, or infinitely many. Then every path up to a length was
- * tried, and the result holds in these bounds.
- */
-export function withFindings(
-  result: SearchResult & Measured,
-  searched: Omit<SearchedMachine, keyof Measured>,
-  { stuck, ignored, restore }: FindingOptions,
-): MachineResult {
-  const { coverage, growth, ending } = result;
-  const found = machineFindings({ ...searched, coverage, growth, restore });
-  const isError = ({ kind }: MachineFinding) =>
-    (kind === 'stuck' && stuck === 'error') || (kind === 'ignores' && ignored === 'error');
-  const machine: MachineFindings = {
-    ...found,
-    findings: found.findings.map((one) => (isError(one) ? { ...one, severity: 'error' } : one)),
-  };
-  const isBroken = machine.findings.some(({ severity }) => severity === 'error');
-  const isPartial =
-    machine.findings.some(({ kind }) => kind === 'notExplored') ||
-    // A limit has stopped the search before it tried an event.
-    (result.distinctStates === 1 && !coverage.complete);
-  const verdict = ending === 'statesMax' ? 'holds in bounds' : result.verdict;
-  return {
-    ...result,
-    coverage,
-    verdict: isBroken ? 'violated' : isPartial ? 'unknown' : verdict,
-    machine,
-  };
-}
+/** What the search of a machine has found. */
+type MachineResult = SearchResult &
+  Pick<Measured, 'growth'> & { readonly machine: MachineFindings };
 
 /** Whether a search never left the initial state, although a limit or an assumption may be the reason. */
 export function isUntried(
-  result: Pick<MachineResult, 'distinctStates' | 'coverage'> & {
-    readonly machine?: MachineFindings | undefined;
-  },
+  result: Pick<SearchResult, 'distinctStates'> &
+    Pick<Measured, 'coverage'> & {
+      readonly machine?: MachineFindings | undefined;
+    },
 ): boolean {
   const { distinctStates, coverage, machine } = result;
   const isOpen = ({ kind, severity }: MachineFinding) =>
@@ -98,14 +67,13 @@ export function isUntried(
   return distinctStates === 1 && (!coverage.complete || machine?.findings.some(isOpen) === true);
 }
 
-/** The result for a machine that fails when it starts, so that there is no state to search. */
+/** The outcome for a machine that fails when it starts, so that there is no state to search. */
 export function failedStart(model: Model, error: FaultlineError): MachineResult {
   const { machine } = model.protocol;
   const kind = kindOf(error);
   const finding = { ...about(kind, 'error', null), names: [], ...causeOf(error), path: [] };
   return {
     model,
-    verdict: 'violated',
     properties: [],
     distinctStates: 0,
     generatedStates: 0,
@@ -123,8 +91,8 @@ export function failedStart(model: Model, error: FaultlineError): MachineResult 
     traces: 'shortest',
     ending: 'stopped',
     isExplored: false,
+    isBounded: false,
     growth: [],
-    coverage: { complete: false, items: [] },
     machine: {
       reached: reachedIn([]),
       findings: [finding, ...(machine === undefined ? [] : unloadedParts(machine))],
@@ -138,9 +106,12 @@ export function failedStart(model: Model, error: FaultlineError): MachineResult 
  *
  * Cost: one expansion of each state, from tables.
  */
-export function machineFindings(searched: SearchedMachine): MachineFindings {
+export function machineFindings(
+  searched: SearchedMachine,
+  { stuck, ignored, restore }: FindingOptions,
+): MachineFindings {
   const { machine } = searched;
-  const explored = exploredStates(searched, searched.restore);
+  const explored = exploredStates(searched, restore);
   const { events = [] } = machine.assumed;
   const surroundings = {
     ...searched,
@@ -151,6 +122,8 @@ export function machineFindings(searched: SearchedMachine): MachineFindings {
     ]),
     whyOpen: whyOpen(searched),
   };
+  const isError = ({ kind }: MachineFinding) =>
+    (kind === 'stuck' && stuck === 'error') || (kind === 'ignores' && ignored === 'error');
   const ranks = ['error', 'warning', 'note'];
   return {
     reached: reachedIn(searched.coverage.items),
@@ -172,7 +145,9 @@ export function machineFindings(searched: SearchedMachine): MachineFindings {
       ...growingParts(surroundings),
       ...ignoredEvents(surroundings),
       ...hints(surroundings),
-    ].toSorted((one, other) => ranks.indexOf(one.severity) - ranks.indexOf(other.severity)),
+    ]
+      .toSorted((one, other) => ranks.indexOf(one.severity) - ranks.indexOf(other.severity))
+      .map((one) => (isError(one) ? { ...one, severity: 'error' } : one)),
     assumed: machine.assumed,
   };
 }

@@ -1,6 +1,6 @@
 import type { Pausable } from '../engine/explore/pausable.ts';
 import { betweenSlices, type SliceOptions } from '../engine/verdict/slices.ts';
-import type { PropertyResult, SearchResult } from '../engine/verdict/verdict.ts';
+import type { PropertyResult, SearchResult, Verdict } from '../engine/verdict/verdict.ts';
 import { FaultlineError, requireKeys, requireKind, type Keys } from '../errors.ts';
 import { modelOf, type Model, type ModelChoices } from '../protocol/model.ts';
 import { didYouMean } from '../protocol/nearest.ts';
@@ -91,7 +91,7 @@ export interface MutateResult {
   /** The model of the first size. */
   readonly model: Model;
   /** Its check. Undefined if that was interrupted. No mutant is checked unless it is explored. */
-  readonly original: SearchResult | undefined;
+  readonly original: (SearchResult & { readonly verdict: Verdict }) | undefined;
   readonly mutants: readonly MutantResult[];
   /** The properties that hold in the original. The others can't catch a mutant. */
   readonly properties: readonly PropertyCatches[];

@@ -7,7 +7,13 @@ import { System } from '../engine/system/system.ts';
 import { ObsoleteReduction } from '../engine/verdict/obsolete-reduction.ts';
 import { SearchRun } from '../engine/verdict/search-run.ts';
 import type { Trace } from '../engine/verdict/trace.ts';
-import type { PropertyResult, SearchOptions, SearchResult } from '../engine/verdict/verdict.ts';
+import type {
+  PropertyResult,
+  SearchOptions,
+  SearchResult,
+  Verdict,
+} from '../engine/verdict/verdict.ts';
+import { verdictOnProperties } from '../check/conclude.ts';
 import { FaultlineError } from '../errors.ts';
 import { isInScope, limitOf } from '../protocol/faults.ts';
 import type { Model } from '../protocol/model.ts';
@@ -75,7 +81,7 @@ const refusals = /^FL(?:1|21[01]|4)/;
 /** A checked model, against which mutants are judged. Call {@link release} when done. */
 export class Original {
   readonly model: Model;
-  readonly result: SearchResult;
+  readonly result: SearchResult & { readonly verdict: Verdict };
   /** The properties that can catch a mutant: those that the original satisfies, as it should. */
   readonly holding: readonly string[];
   readonly #system: System;
@@ -91,7 +97,8 @@ export class Original {
 
   private constructor(run: SearchRun, steps: SharedSteps, limits: SearchLimits) {
     this.model = run.model;
-    this.result = run.result();
+    const found = run.found();
+    this.result = { ...found, verdict: verdictOnProperties(found) };
     this.holding = this.result.properties.filter(isHolding).map(({ name }) => name);
     this.#system = run.system;
     this.#steps = steps;
@@ -157,7 +164,7 @@ export class Original {
         ),
       };
       const { run, isOutgrown } = yield* this.#search(model, mutant.name);
-      const found = run.result();
+      const found = run.found();
       const result = { ...found, properties: found.properties.map((one) => this.#withDoubt(one)) };
       const namesOf = (verdict: PropertyResult['verdict']) =>
         result.properties.filter((one) => one.verdict === verdict).map(({ name }) => name);

@@ -42,12 +42,13 @@ export const traceFormats = {
     mediaType: 'text/plain',
     hasTheme: false,
     write: async (trace, { property }, { text } = {}) => {
-      const [{ traceText }, { plainPalette }] = await Promise.all([
+      const [{ wordTrace }, { plainPalette }, { explainTrace }] = await Promise.all([
         import('../report/text/trace-text.ts'),
         import('../report/text-layout.ts'),
+        import('../traces/simulation/explain-trace.ts'),
       ]);
       const layout = text ?? { columns: 100, unicode: true, palette: plainPalette };
-      return `${traceText(trace, { ...layout, property })}\n`;
+      return `${wordTrace(trace, { ...layout, property }, explainTrace(trace, property))}\n`;
     },
   },
   json: {
@@ -109,8 +110,13 @@ export const traceFormats = {
     extension: 'itf.json',
     mediaType: 'application/json',
     hasTheme: false,
-    write: async (trace, about) =>
-      (await import('../report/formats/trace-itf.ts')).traceItfText(trace, about),
+    write: async (trace, about) => {
+      const [{ traceItf }, { jsonLines }] = await Promise.all([
+        import('../report/formats/trace-itf.ts'),
+        import('../report/text-layout.ts'),
+      ]);
+      return jsonLines(traceItf(trace, about));
+    },
   },
   shiviz: {
     title: 'ShiViz log',

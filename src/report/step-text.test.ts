@@ -15,7 +15,8 @@ import { spacetime } from '../pictures/spacetime/spacetime.ts';
 import { spacetimeSvg } from '../pictures/spacetime/svg.ts';
 import { cycleText, omissionsOf, stepList } from './step-text.ts';
 import { plainPalette, type TextOptions } from './text-layout.ts';
-import { refinementLines, traceText } from './text/trace-text.ts';
+import { refinementLines } from './text/trace-text.ts';
+import { traceText } from '../exports/reports.ts';
 
 const options: TextOptions = { columns: 80, unicode: true, palette: plainPalette };
 

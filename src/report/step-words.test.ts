@@ -9,7 +9,7 @@ import { mermaidSequence } from './formats/mermaid.ts';
 import { stepList } from './step-text.ts';
 import { actionSentence } from './step-words.ts';
 import { plainPalette } from './text-layout.ts';
-import { traceText } from './text/trace-text.ts';
+import { traceText } from '../exports/reports.ts';
 
 const asker = setup({
   types: {

@@ -9,7 +9,7 @@ import { fullLabelOf } from '../engine/system/action.ts';
 import { SpecError, traceAlong, type Trace } from '../engine/verdict/trace.ts';
 import type { VisitedParts } from '../coverage/coverage-record.ts';
 import { plainPalette } from '../report/text-layout.ts';
-import { traceText } from '../report/text/trace-text.ts';
+import { traceText } from '../exports/reports.ts';
 import { ChosenRuns, type FoundInRun } from '../check/walk/chosen-runs.ts';
 import { DrivenProcess, warnOfAnswers, warnOfTimers } from './implementation.ts';
 import {

@@ -1,13 +1,15 @@
 import type { Protocol } from '../protocol/protocol.ts';
 import { worstViolation } from '../engine/verdict/verdict.ts';
-import { doubtLines, doubtsAbout, shortestTrap, trapLines } from '../report/text/doubts.ts';
-import { checkText } from '../report/text/check-text.ts';
-import { counted, plainPalette, sectionsText } from '../report/text-layout.ts';
-import { checkSync, withAssumed, type CheckOptions, type CheckResult } from '../check/check.ts';
-import { shareTraceText } from './shared-page.ts';
 import { modelToCheck } from '../check/check-run.ts';
-import type { VariableFindings } from '../audit/variable-audit.ts';
+import { searchAtOnce, type CheckOptions, type CheckResult } from '../check/check.ts';
+import type { ExplainedCheck } from '../check/explain.ts';
+import { runCheck, runPlan, type Abilities, type FinishedPlan } from '../check/plan.ts';
 import { SharedVariables } from '../closures/shared-variables.ts';
+import { checkText } from '../exports/reports.ts';
+import { shortestTrap, trapLines } from '../report/text/check-text.ts';
+import { doubtLines } from '../report/text/doubts.ts';
+import { plainPalette, sectionsText } from '../report/text-layout.ts';
+import { shareTraceText } from './shared-page.ts';
 
 /**
  * Fails the test if a protocol doesn't hold. The message is the report of the check, with a diagram of each
@@ -29,16 +31,18 @@ import { SharedVariables } from '../closures/shared-variables.ts';
  * });
  */
 export function expectHolds(protocol: Protocol, options: CheckOptions = {}): CheckResult {
-  const checked = checkTimed(protocol, options);
-  const { verdict } = checked.result;
+  const started = performance.now();
+  const model = modelToCheck(protocol, options);
+  const { result, explained } = runPlan(model, options, abilities(), {}) as FinishedPlan;
+  const { verdict } = result;
   if (verdict === 'holds' || verdict === 'holds in bounds') {
-    warnOfDoubts(checked);
-    return checked.result;
+    warnOfDoubts(explained);
+    return result;
   }
   const { id } = protocol;
   const problem =
     verdict === 'unknown' ? `It is not known whether "${id}" holds.` : `"${id}" does not hold.`;
-  throw failure(problem, checked, expectHolds);
+  throw failure(problem, { result, started }, expectHolds);
 }
 
 /**
@@ -62,7 +66,9 @@ export function expectCaught(
   mutation: string,
   options: Omit<CheckOptions, 'mutation'> = {},
 ): CheckResult {
-  const checked = checkTimed(protocol, { ...options, mutation });
+  const started = performance.now();
+  const model = modelToCheck(protocol, { ...options, mutation });
+  const checked = { result: runCheck(model, options, abilities()) as CheckResult, started };
   const { violates = '', steps } = protocol.mutations[mutation] ?? {};
   const found = checked.result.properties.find(({ name }) => name === violates);
   const name = `The mutation "${mutation}" of "${protocol.id}"`;
@@ -81,46 +87,19 @@ export function expectCaught(
 
 const textOptions = { columns: 80, unicode: true, palette: plainPalette };
 
-function warnOfDoubts({ result, unseen, unsteadyFiles }: Checked): void {
-  const { model, properties, ending, distinctStates } = result;
-  // The limit of a machine is the only one that doesn't make the verdict `unknown`.
-  const isCut = ending === 'statesMax';
-  const lines = [
-    ...(isCut ? [`Only the first ${counted(distinctStates, 'state')} were visited.`] : []),
-    ...doubtLines(doubtsAbout(result), textOptions),
-    ...(unseen.length === 0
-      ? []
-      : [`Only \`faultline check\` can see whether the steps change ${unseen.join(', ')}.`]),
-    ...unsteadyFiles.map(
-      (file) =>
-        `Only \`faultline check\` can see whether the protocol differs each time that ${file} is loaded.`,
-    ),
-  ];
+/** None of them returns a promise. */
+function abilities(): Abilities {
+  return { search: searchAtOnce, variables: new SharedVariables() };
+}
+
+function warnOfDoubts(result: ExplainedCheck): void {
+  const { model, properties, ending } = result;
+  const lines = doubtLines(result, textOptions);
   if (lines.length === 0) return;
   const trapped = shortestTrap(properties);
   const path = trapped === undefined ? [] : trapLines(trapped, { ...textOptions, isBrief: true });
-  const where = isCut ? ' as far as it was searched' : '';
+  const where = ending === 'statesMax' ? ' as far as it was searched' : '';
   console.warn(sectionsText([[`"${model.protocol.id}" holds${where}, but:`], path, lines]));
-}
-
-/** The result of a check, and its duration. */
-interface Checked extends VariableFindings {
-  readonly result: CheckResult;
-  readonly seconds: number;
-}
-
-/** Checks a protocol and measures the time. */
-function checkTimed(protocol: Protocol, options: CheckOptions): Checked {
-  const started = performance.now();
-  const watch = new SharedVariables().begin(modelToCheck(protocol, options));
-  try {
-    const searched = checkSync(protocol, options);
-    const found = watch.end(searched) as VariableFindings;
-    const result = withAssumed(searched, found.assumed);
-    return { ...found, result, seconds: (performance.now() - started) / 1000 };
-  } finally {
-    watch.close();
-  }
 }
 
 /**
@@ -131,9 +110,10 @@ function checkTimed(protocol: Protocol, options: CheckOptions): Checked {
  */
 function failure(
   problem: string,
-  { result, seconds }: Checked,
+  { result, started }: { readonly result: CheckResult; readonly started: number },
   caller: (...given: never[]) => unknown,
 ): Error {
+  const seconds = (performance.now() - started) / 1000;
   const report = checkText(result, { ...textOptions, seconds });
   const worst = worstViolation(result);
   const shared = worst === undefined ? '' : shareTraceText(result.model.protocol, worst);

@@ -6,14 +6,14 @@ import { traceHtml } from '../pictures/network/network-player.ts';
 import { nodesOf, stateText, unnamed } from '../engine/statechart/chart.ts';
 import { protocolOfMachine } from '../machine/protocol-of-machine.ts';
 import { checkSync, type CheckOptions, type CheckResult } from '../check/check.ts';
+import { doubtsAbout } from '../check/doubts.ts';
 import { machineEventText } from '../machine/finding-context.ts';
 import type { MachineFinding } from '../machine/finding.ts';
 import { eventTypesOf } from '../engine/functions/event-types.ts';
 import { isUntried } from '../machine/findings.ts';
-import { conditionText } from '../report/text/doubts.ts';
+import { conditionText, doubtsOf, doubtText } from '../report/text/doubts.ts';
 import { counted } from '../report/text-layout.ts';
 import { shareText } from './share-text.ts';
-import { fixedSourcesOf } from '../machine/machine-policy.ts';
 
 /** What to assume about a machine, and how many of its states to try. */
 export interface NeverOptions extends Omit<MachineNotes, 'name'>, Pick<CheckOptions, 'statesMax'> {}
@@ -83,7 +83,10 @@ export function expectNever<Machine extends AnyStateMachine>(
     throw failure(`${name} gets into such a state. ${lines.join('\n')}`);
   }
   const tagged = nodesOf(machine).filter(({ tags }) => tags.some((tag) => asked.tags.has(tag)));
-  const doubt = doubtText(result, [...asked.states, ...tagged.map(({ path }) => path.join('.'))]);
+  const doubt = unansweredText(result, [
+    ...asked.states,
+    ...tagged.map(({ path }) => path.join('.')),
+  ]);
   if (doubt !== undefined) throw failure(`${name} may get into such a state: ${doubt}`);
   // A wildcard needs no warning once the test passes events for it.
   const open = eventTypesOf(
@@ -122,7 +125,7 @@ function noting<Machine extends AnyStateMachine>(
  *
  * @param asked - The paths of the states that the test asks for.
  */
-function doubtText(result: CheckResult, asked: readonly string[]): string | undefined {
+function unansweredText(result: CheckResult, asked: readonly string[]): string | undefined {
   const { findings = [] } = result.machine ?? {};
   const open = findings.find(({ kind }) => kind === 'notExplored');
   if (open !== undefined) {
@@ -164,13 +167,13 @@ function gapTexts(result: CheckResult): readonly string[] {
       : [];
   });
   const cut = `Only its first ${counted(distinctStates, 'state')} were visited. The option "statesMax" sets this limit.`;
-  const condition = conditionText(result, 'holds');
-  const clocks = fixedSourcesOf(result.model);
+  const doubts = doubtsAbout(result);
+  const condition = conditionText({ verdict: 'holds', doubts });
   return [
     ...(ending === 'statesMax' ? [cut] : []),
     ...lines,
     ...madeUpTexts(result),
-    ...(clocks.length === 0 ? [] : [`${clocks.join(' and ')} always returned the same.`]),
+    ...doubtsOf({ doubts }, 'constant sources').map(doubtText),
     ...(condition === '' ? [] : [`It never does${condition}.`]),
   ];
 }

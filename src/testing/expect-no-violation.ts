@@ -13,7 +13,7 @@ import { hasTrait, showsWitness } from '../protocol/property-scopes.ts';
 import { isLiveness, type Property } from '../protocol/property.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { counted, plainPalette, shellWord } from '../report/text-layout.ts';
-import { traceText } from '../report/text/trace-text.ts';
+import { traceText } from '../exports/reports.ts';
 import { backUpJson, firstFreeName, makeFolders, replaceFile } from '../report/write-files.ts';
 import { isEarlierTrace, traceToJson } from '../traces/files/trace-file.ts';
 import type { Trace } from '../engine/verdict/trace.ts';
@@ -23,6 +23,7 @@ import { testFolder } from './share-text.ts';
 import { runLive } from './live-runs.ts';
 import { keepingGlobals } from '../protocol/without-clock.ts';
 import { worstViolation } from '../engine/verdict/verdict.ts';
+import { explainWalks } from '../check/explain.ts';
 import { livePassText } from '../report/text/walk-text.ts';
 import { fileOf, saveRecordedPage } from './shared-page.ts';
 import { ChosenRuns } from '../check/walk/chosen-runs.ts';
@@ -145,7 +146,7 @@ async function runCharts(
 function reportLiveRuns(result: WalkResult, save: string | undefined): void {
   const { verdict, properties, steps, walks } = result;
   const { id } = result.model.protocol;
-  if (verdict === 'no violation found') return console.log(livePassText(result));
+  if (verdict === 'no violation found') return console.log(livePassText(explainWalks(result, {})));
   if (verdict === 'unknown') {
     const reasons = properties.flatMap(({ name, why }) => (why ? `${name}, because ${why}` : []));
     const problem =

@@ -11,12 +11,12 @@ import {
   type CheckResult,
 } from '../../../src/index.ts';
 import { completenessText } from '../../../src/report/text/check-text.ts';
-import { doubtsAbout } from '../../../src/report/text/doubts.ts';
+import { explained, wordedDoubts } from '../../../src/report/worded.fixture.ts';
 
 type Reply = Readonly<Record<string, unknown>>;
 type Guard = (given: { readonly event: Reply }) => boolean;
 
-const said = (result: CheckResult) => doubtsAbout(result, ['vacuous']).map(({ text }) => text);
+const said = (result: CheckResult) => wordedDoubts(result, ['vacuous']).map(({ text }) => text);
 
 /** A client that inserts a row, selects all rows, and must not end in the state `bad`. */
 function withTable(on: object, { guards = {}, isTimed = false } = {}) {
@@ -51,7 +51,7 @@ describe('A field that a reply never has', () => {
   it.each([false, true])('is named in the verdict (symbolic: %s)', async (symbolic) => {
     const result = await check(withTable(onRows(misspelled)), { symbolic });
     expect(result.verdict).toBe('holds');
-    expect(completenessText(result).text).toContain(
+    expect(completenessText(explained(result)).text).toContain(
       `Holds, but the ${rowCount} has. The nearest name is "rows".`,
     );
   });
@@ -59,7 +59,7 @@ describe('A field that a reply never has', () => {
   it('is named after a violation', () => {
     const result = checkSync(withTable(onRows(misspelled, 'bad')));
     expect(result.verdict).toBe('violated');
-    expect(completenessText(result).text).toContain(
+    expect(completenessText(explained(result)).text).toContain(
       `The ${rowCount} had before the search stopped. The nearest name is "rows".`,
     );
   });

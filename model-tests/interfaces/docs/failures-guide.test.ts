@@ -4,7 +4,7 @@ import { warmFaultline } from '../cli/support/warm.ts';
 import { codeBlocksIn } from './code-blocks.ts';
 import { readPage } from './page-files.ts';
 import { blockWith, protocolIn, visitorsWith } from './spec-fragments.ts';
-import { traceText } from '../../../src/report/text/trace-text.ts';
+import { traceText } from '../../../src/exports/reports.ts';
 import { plainPalette } from '../../../src/report/text-layout.ts';
 
 const guide = readPage('docs/guide/failures.md');

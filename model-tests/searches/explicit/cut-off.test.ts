@@ -3,9 +3,9 @@ import { expectHolds } from 'faultline/testing';
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
-import { checkJson } from '../../../src/report/formats/check-json.ts';
+import { checkJson } from '../../../src/exports/reports.ts';
 import { plainPalette } from '../../../src/report/text-layout.ts';
-import { checkSummary } from '../../../src/report/text/check-summary.ts';
+import { summaryOf } from '../../../src/report/worded.fixture.ts';
 
 /** A client that asks again with a higher number until its latest request is answered. */
 function retrying(isAnswered: (attempt: number) => boolean, attemptsMax = 5): Protocol {
@@ -61,7 +61,7 @@ const livelock = retrying((attempt) => attempt === 1);
 
 function lastLines(protocol: Protocol): string {
   const options = { columns: 300, unicode: true, palette: plainPalette, seconds: 0 };
-  return checkSummary(checkSync(protocol), { ...options, worst: undefined });
+  return summaryOf(checkSync(protocol), options);
 }
 
 describe('A liveness property under a constraint', () => {

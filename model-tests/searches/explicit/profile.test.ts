@@ -2,9 +2,9 @@ import { runInThisContext } from 'node:vm';
 import { check, checkSync, defineProtocol, role, type Protocol } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit, type AnyStateMachine } from 'xstate';
-import { checkJson } from '../../../src/report/formats/check-json.ts';
+import { checkJson } from '../../../src/exports/reports.ts';
 import { plainPalette } from '../../../src/report/text-layout.ts';
-import { checkSummary } from '../../../src/report/text/check-summary.ts';
+import { summaryOf as summaryOfResult } from '../../../src/report/worded.fixture.ts';
 import { profileSections } from '../../../src/report/text/profile-text.ts';
 import { everySpec } from '../../support/every-spec.ts';
 
@@ -160,7 +160,7 @@ describe('The profile of a check', () => {
 
 describe('A search that a limit stops', () => {
   const summaryOf = (protocol: Protocol, statesMax: number) =>
-    checkSummary(checkSync(protocol, { statesMax }), { ...options, seconds: 0, worst: undefined });
+    summaryOfResult(checkSync(protocol, { statesMax }), { ...options, seconds: 0 });
 
   it('names the two parts with the most values', () => {
     expect(summaryOf(sendingTo(listener, ['hello']), 15)).toContain(

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { modelOf, replayTrace, traceToJson } from '#faultline';
 import type { CheckOptions, CheckResult, Protocol, SearchName } from '#faultline';
-import { checkInTurnsSync } from '../../../src/check/auto-check.ts';
+import { searchInTurns } from '../../../src/check/auto-check.ts';
+import { runCheck } from '../../../src/check/plan.ts';
+import type { Search } from '../../../src/check/search.ts';
 
 /** The rivals of the plain search. Without it in the list, it waits after its first slice until the others have ended. */
 export const lineUps: readonly (readonly SearchName[])[] = [
@@ -17,7 +19,8 @@ export function inShortTurns(
   options: CheckOptions,
   only: readonly SearchName[],
 ): CheckResult {
-  return checkInTurnsSync(modelOf(protocol, options), options, { scale: 1e-3, only });
+  const search: Search = (model) => searchInTurns(model, options, { scale: 1e-3, only });
+  return runCheck(modelOf(protocol, options), options, { search }) as CheckResult;
 }
 
 /**

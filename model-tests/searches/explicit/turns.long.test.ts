@@ -2,7 +2,6 @@
 import { checkSync, type CheckResult, type Protocol } from '#faultline';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { amended } from '../../../src/check/decisions.ts';
 import { droppableProtocols } from '../../compared-with/naive-checker/droppable-protocols.ts';
 import { everySpec } from '../../support/every-spec.ts';
 import { inShortTurns, lineUps, requireSameVerdicts } from './turns-comparison.ts';
@@ -33,7 +32,10 @@ describe('Searches that take turns agree with the plain search', () => {
     if (found.length === 0) return skip();
     const auto = inShortTurns(protocol, choices, ['plain', ...lineUp]);
     const properties = auto.properties.filter((one) => one.name === name);
-    requireSameVerdicts(amended(auto, { properties }), amended(plain, { properties: found }));
+    requireSameVerdicts(
+      Object.assign(auto, { properties }),
+      Object.assign(Object.create(plain) as typeof plain, { properties: found }),
+    );
   });
 
   it('on random protocols', () => {

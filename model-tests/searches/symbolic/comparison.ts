@@ -1,15 +1,21 @@
 import { modelOf, type CheckOptions, type CheckResult, type Protocol } from '#faultline';
-import { CheckRun, checkWithDiagrams } from '../../../src/check/check.ts';
+import { CheckRun, type AsyncCheckOptions } from '../../../src/check/check.ts';
 import type { SymbolicTuning } from '../../../src/engine/symbolic/symbolic-run.ts';
 import { isLiveness } from '../../../src/protocol/property.ts';
+import { runCheck } from '../../../src/check/plan.ts';
+import type { Search } from '../../../src/check/search.ts';
+import { modelToCheck } from '../../../src/check/check-run.ts';
+import { searchSymbolically } from '../../../src/check/symbolic-check.ts';
 
 /** Checks with diagrams from the start, however small the model is. */
-export function withDiagrams(
+export async function withDiagrams(
   protocol: Protocol,
-  options: Parameters<typeof checkWithDiagrams>[1] = {},
+  options: AsyncCheckOptions = {},
   tuning: SymbolicTuning = {},
 ): Promise<CheckResult> {
-  return checkWithDiagrams(protocol, options, { explicitStatesMax: 0, ...tuning });
+  const search: Search = (model) =>
+    searchSymbolically(model, options, { explicitStatesMax: 0, ...tuning });
+  return runCheck(modelToCheck(protocol, options), options, { search });
 }
 
 /** What both searches must agree on. */

@@ -17,7 +17,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { assign, createMachine, sendTo, type AnyEventObject, type MachineContext } from 'xstate';
 import { startTime } from '../../../src/protocol/clock-time.ts';
 import type { View } from '../../../src/protocol/view.ts';
-import { doubtsAbout } from '../../../src/report/text/doubts.ts';
+import { wordedDoubts } from '../../../src/report/worded.fixture.ts';
 import { memoryNetwork, runProcess } from '../../../src/runtime/index.ts';
 import { expectConforms, expectRunsConform } from '../../../src/testing/index.ts';
 import { withDiagrams } from '../../searches/symbolic/comparison.ts';
@@ -55,8 +55,8 @@ const waiting = (guard: (given: Given) => boolean, ms = 0, fields: Fields = {}) 
   );
 
 const isOver = ({ context }: Given) => Date.now() >= context.until;
-const doubtsOf = (result: Parameters<typeof doubtsAbout>[0]) =>
-  doubtsAbout(result).map(({ text }) => text);
+const doubtsOf = (result: Parameters<typeof wordedDoubts>[0]) =>
+  wordedDoubts(result).map(({ text }) => text);
 
 describe('The clock of a process', () => {
   const timed = (guard: (given: Given) => boolean) =>

@@ -13,11 +13,12 @@ import {
 import type { Fairness, Protocol } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
-import { checkInTurnsSync } from '../../../src/check/auto-check.ts';
+import { searchInTurns } from '../../../src/check/auto-check.ts';
 import { naiveSearch } from '../../compared-with/naive-checker/naive-search.ts';
 import { countsOf, verdictsOf } from '../../compared-with/published-models/counts.ts';
 import { slow } from '../../support/slow.ts';
 import { withDiagrams } from '../../searches/symbolic/comparison.ts';
+import { runCheck } from '../../../src/check/plan.ts';
 
 /** A lease that only the stimulus `expire` ends. */
 function stuckLease(failures: readonly string[], fairness: readonly Fairness[]): Protocol {
@@ -176,7 +177,11 @@ describe('A list that arrives in any order', () => {
     const protocol = listing(network);
     const { distinct, generated, depth } = naiveSearch(protocol, Infinity);
     expect(countsOf(checkSync(protocol))).toEqual([distinct, generated, depth]);
-    const reduced = checkInTurnsSync(modelOf(protocol), {}, { scale: 1e-4, only: ['reduced'] });
+    const reduced = runCheck(
+      modelOf(protocol),
+      {},
+      { search: (model) => searchInTurns(model, {}, { scale: 1e-4, only: ['reduced'] }) },
+    ) as ReturnType<typeof checkSync>;
     for (const result of [checkSync(protocol), await withDiagrams(protocol), reduced]) {
       expect(verdictsOf(result)).toEqual({ reversed: 'holds' });
     }

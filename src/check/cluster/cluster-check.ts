@@ -6,6 +6,7 @@ import { SearchRun } from '../../engine/verdict/search-run.ts';
 import { mayStopTime } from '../../engine/verdict/time.ts';
 import { ShardSearch, type PathFound } from './shard-search.ts';
 import { modelOf, type Model } from '../../protocol/model.ts';
+import { hasTrait } from '../../protocol/property-scopes.ts';
 import { isLiveness } from '../../protocol/property.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { MergedForms } from '../../engine/system/merged-forms.ts';
@@ -21,9 +22,10 @@ import {
   type Features,
 } from '../../engine/verdict/search-result.ts';
 import type { AsyncCheckOptions, CheckResult } from '../check.ts';
+import { runCheck } from '../plan.ts';
+import { knownStepsOf, unknownCoverage, type Outcome } from '../search.ts';
 import { featuresFor } from '../check-run.ts';
 import { growthUntil } from '../../coverage/growth.ts';
-import { withAudit } from '../audited.ts';
 import { betweenSlices } from '../../engine/verdict/slices.ts';
 import { SpecError, traceAlong, verifyTrace, type Trace } from '../../engine/verdict/trace.ts';
 import { withProbedHorizon } from '../../engine/system/clock-probe.ts';
@@ -51,9 +53,15 @@ export async function checkTogether(
   protocol: Protocol,
   options: ClusterOptions,
 ): Promise<CheckResult> {
-  const run = new ClusterRun(withProbedHorizon(modelOf(protocol, options)), options);
+  const search = (model: Model) => searchTogether(model, options);
+  return runCheck(modelOf(protocol, options), options, { search });
+}
+
+/** The search of {@link checkTogether}. */
+export async function searchTogether(model: Model, options: ClusterOptions): Promise<Outcome> {
+  const run = new ClusterRun(withProbedHorizon(model), options);
   await run.run();
-  return run.result();
+  return run.outcome();
 }
 
 /** Ends a search that was interrupted. */
@@ -140,8 +148,8 @@ class ClusterRun {
     return Object.fromEntries(parts.map(([name, text]) => [name, digest(text)]));
   }
 
-  /** The result. If the check was interrupted, the result so far. */
-  result(): CheckResult {
+  /** The outcome. If the search was interrupted, the outcome so far. */
+  outcome(): Outcome {
     const ending = this.#ending ?? 'interrupted';
     const { stateSlots } = this.#system;
     const stopped = ending === 'complete' ? this.#stoppedTime() : undefined;
@@ -159,10 +167,15 @@ class ClusterRun {
           ? { why: 'a search of several processes decides no liveness properties' }
           : stopped,
     });
+    const skipsDeadlocks = found.properties.some(
+      (property) => hasTrait(property, 'readsDeadlocks') && property.verdict === 'holds in bounds',
+    );
     return {
-      ...withAudit(found, stateSlots),
+      ...found,
       growth: growthUntil(this.#search.ending ?? ending, stateSlots),
-      coverage: { complete: false, items: [] },
+      knownSteps: knownStepsOf(found, stateSlots),
+      measureCoverage: unknownCoverage,
+      doubts: skipsDeadlocks ? [{ kind: 'untested deadlocks' }] : [],
     };
   }
 

@@ -21,7 +21,8 @@ import { judges } from '../../engine/refinement.ts';
 import { ActionClasses } from '../../engine/verdict/fairness.ts';
 import { checkOf, compileLiveness, violatingCycle } from '../../engine/verdict/property-kinds.ts';
 import { shortenTrace } from './shorten.ts';
-import { runInSlices, type SliceOptions } from '../../engine/verdict/slices.ts';
+import { waitsIn } from '../../engine/verdict/search-result.ts';
+import type { SliceOptions } from '../../engine/verdict/slices.ts';
 import { lassoInTime } from '../../engine/verdict/time.ts';
 import { SpecError, traceAlong, verifyTrace, type Trace } from '../../engine/verdict/trace.ts';
 import {
@@ -32,6 +33,11 @@ import {
   type Verdict,
 } from '../../engine/verdict/verdict.ts';
 import { constraintOf, withDefaultHorizon } from '../../engine/system/horizon.ts';
+import { auditKnownSteps } from '../audited.ts';
+import { assumptions, ofTime, type Doubt } from '../doubts.ts';
+import { watchingVariables, type Abilities } from '../plan.ts';
+import type { Outcome } from '../search.ts';
+import { perform, wait, type Waiting } from '../waiting.ts';
 
 /** The result of random walks for one property. */
 export interface WalkedProperty extends PropertyResult {
@@ -63,6 +69,8 @@ export interface WalkResult {
   readonly ending: 'complete' | 'stopped' | 'interrupted';
   /** Present if the model has programs or connections. */
   readonly live?: LiveFigures;
+  /** The doubts that only the audits know. `doubtsAboutWalks` lists all. @internal */
+  readonly audited?: readonly Doubt[];
 }
 
 /** What has happened in all runs of a model with programs or connections. */
@@ -104,33 +112,71 @@ export async function walk(
   protocol: Protocol,
   options: AsyncWalkOptions = {},
 ): Promise<WalkResult> {
-  return withDefaultHorizon(modelToWalk(protocol, options), (model) =>
-    walkInSlices(model, options),
-  );
+  const pausing = { ...options, pause: options.pause ?? (() => Promise.resolve()) };
+  return runWalks(modelToWalk(protocol, options), pausing);
 }
 
-async function walkInSlices(model: Model, options: AsyncWalkOptions): Promise<WalkResult> {
+/** The synchronous version of {@link walk}. */
+export function walkSync(protocol: Protocol, options: WalkOptions = {}): WalkResult {
+  return runWalks(modelToWalk(protocol, options), { ...options, pause: undefined }) as WalkResult;
+}
+
+/**
+ * Takes random walks between the same audits as a check.
+ *
+ * @returns A promise only if an ability or `options.pause` has returned one.
+ */
+export function runWalks(
+  model: Model,
+  options: AsyncWalkOptions,
+  abilities: Pick<Abilities, 'variables'> = {},
+): WalkResult | Promise<WalkResult> {
+  function* stages(): Waiting<WalkResult> {
+    const search = () => withDefaultHorizon(model, (timed) => perform(takeWalks(timed, options)));
+    const { outcome, variables } = yield* watchingVariables(model, abilities, search);
+    const { result, unfailing, waits } = outcome;
+    const { assumed, doubts } = auditKnownSteps({ ...outcome, isRandom: true }, variables);
+    const audited = [
+      ...doubts,
+      ...assumptions({ assumed, unfailing }),
+      ...ofTime({ ...result, waits }),
+    ];
+    return audited.length === 0 ? result : { ...result, audited };
+  }
+  return perform(stages());
+}
+
+/** The result of walks, and what the audits need of them. */
+interface WalkOutcome extends Pick<
+  Outcome,
+  | 'model'
+  | 'properties'
+  | 'distinctStates'
+  | 'ending'
+  | 'knownSteps'
+  | 'assumed'
+  | 'unfailing'
+  | 'waits'
+> {
+  readonly result: WalkResult;
+}
+
+function* takeWalks(model: Model, options: AsyncWalkOptions): Waiting<WalkOutcome> {
   const run = new WalkRun(model, options);
-  const { isPauseDue } = options;
-  const advance = (steps: number) => {
-    if (isPauseDue === undefined) return run.advance(steps);
-    for (let step = 0; step < steps; step += 1) {
+  const { isPauseDue, signal, onProgress, pause } = options;
+  const advance = () => {
+    if (isPauseDue === undefined) return run.advance(stepsPerSlice);
+    for (let step = 0; step < stepsPerSlice; step += 1) {
       if (!run.advance(1)) return false;
       if (isPauseDue()) break;
     }
     return true;
   };
-  await runInSlices({ advance, progress: () => run.progress() }, stepsPerSlice, options);
-  return run.result();
-}
-
-/** The synchronous version of {@link walk}. */
-export function walkSync(protocol: Protocol, options: WalkOptions = {}): WalkResult {
-  return withDefaultHorizon(modelToWalk(protocol, options), (model) => {
-    const run = new WalkRun(model, options);
-    while (run.advance(stepsPerSlice));
-    return run.result();
-  });
+  while (signal?.aborted !== true && advance()) {
+    onProgress?.(run.progress());
+    yield* wait(pause?.());
+  }
+  return run.outcome();
 }
 
 function modelToWalk(protocol: Protocol, options: WalkOptions): Model {
@@ -170,7 +216,24 @@ class WalkRun {
   }
 
   /** The results so far. */
-  result(): WalkResult {
+  outcome(): WalkOutcome {
+    const { model, names, system } = this.#walked;
+    const result = this.#result();
+    return {
+      result,
+      model,
+      properties: result.properties,
+      ending: result.ending,
+      // Each step may have found a new state.
+      distinctStates: result.steps + 1,
+      knownSteps: [{ tables: system.stateSlots, isExplored: false, properties: names }],
+      assumed: system.assumed,
+      unfailing: system.unfailing,
+      ...(model.time.horizon !== undefined && { waits: waitsIn(system) }),
+    };
+  }
+
+  #result(): WalkResult {
     const { model, names, system } = this.#walked;
     const properties = names.map((name, check) => this.#propertyResult(name, check));
     const declared = declaredOf(model);

@@ -3,17 +3,17 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { moduleUrl } from '../../package-files.ts';
 import { FaultlineError } from '../../errors.ts';
-import { hasTrait } from '../../protocol/property-scopes.ts';
 import { importScript } from '../../embedded-scripts.ts';
+import type { Model } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
-import { checkTogether } from '../../check/cluster/cluster-check.ts';
+import { searchTogether } from '../../check/cluster/cluster-check.ts';
+import type { Outcome } from '../../check/search.ts';
 import { SpecError } from '../../engine/verdict/trace.ts';
-import type { AsyncCheckOptions, CheckOptions, CheckResult } from '../../check/check.ts';
+import type { AsyncCheckOptions, CheckOptions } from '../../check/check.ts';
 import type { CheckInput } from '../commands/check-options.ts';
 import { flagOf, heapTest, refuse, refuseOption } from '../options/options.ts';
 import { connectCluster, urlOf, type Cluster, type ClusterLink } from './nats-link.ts';
 import { progressLine, progressText, withProgress } from '../progress.ts';
-import type { FoundSpec } from '../../load/specs.ts';
 import { fill } from '../../report/text-layout.ts';
 import { textOptions, versionText, writeOut } from '../../terminal.ts';
 
@@ -62,19 +62,23 @@ export function clusterOf(given: CheckInput, protocol: Protocol): ClusterShare |
 }
 
 /**
- * Checks a protocol together with other processes. All have the same result, so only one of them prints it.
+ * Searches a model together with other processes. All have the same outcome, so only one of them prints the result.
  *
  * @throws FaultlineError `FL408` if the server can't be used or every shard has a process, and whatever `checkTogether`
  * throws.
  */
-export async function checkInCluster(
-  { spec, protocol }: FoundSpec,
+export async function searchInCluster(
+  spec: string,
+  model: Model,
   options: CheckOptions,
   cluster: ClusterShare,
-): Promise<{ readonly result: CheckResult; readonly isPrinted: boolean }> {
+): Promise<{ readonly outcome: Outcome; readonly isPrinted: boolean }> {
   const link = await connectCluster(cluster);
   if (link === undefined) throw noShard(cluster);
-  const task = { ...taskOf(spec, options, cluster), properties: Object.keys(protocol.properties) };
+  const task = {
+    ...taskOf(spec, options, cluster),
+    properties: Object.keys(model.protocol.properties),
+  };
   const threads = new ShardThreads(task, cluster.workers - 1);
   const line = progressLine(process.stderr, progressText);
   const say = (text: string) => {
@@ -91,22 +95,15 @@ export async function checkInCluster(
     const printer = isPrinted ? 'this process' : 'the process with shard 1';
     say(`Searching ${shardsText(shards)} of ${cluster.shardCount}; ${printer} prints the result.`);
     reminder = remind(link, say);
-    const result = await withProgress(line, ({ signal, onProgress, pause }) => {
+    const outcome = await withProgress(line, ({ signal, onProgress, pause }) => {
       const shown = { ...task.options, signal, onProgress: isPrinted ? onProgress : undefined };
-      return searchShard(protocol, shown, link, async () => {
+      return searchShard(model, shown, link, async () => {
         threads.requireWorking();
         await pause();
       });
     });
-    isDecided = result.ending !== 'interrupted';
-    const isBounded = (property: CheckResult['properties'][number]) =>
-      hasTrait(property, 'readsDeadlocks') && property.verdict === 'holds in bounds';
-    if (isPrinted && result.properties.some(isBounded)) {
-      say(
-        'States outside the constraint or at the maximum depth were not tested for deadlocks. A check on one machine tests them.',
-      );
-    }
-    return { result, isPrinted };
+    isDecided = outcome.ending !== 'interrupted';
+    return { outcome, isPrinted };
   } catch (error) {
     // All processes find the same error in a spec.
     isDecided = error instanceof SpecError;
@@ -118,15 +115,15 @@ export async function checkInCluster(
   }
 }
 
-/** Searches one shard. Returns the result of all. */
+/** Searches one shard. Returns the outcome of all. */
 export async function searchShard(
-  protocol: Protocol,
+  model: Model,
   options: AsyncCheckOptions,
   link: ClusterLink,
   pause: () => Promise<void>,
-): Promise<CheckResult> {
+): Promise<Outcome> {
   const { importedCode } = await import('../../load/import-file.ts');
-  return checkTogether(protocol, {
+  return searchTogether(model, {
     ...options,
     isShortOfMemory: heapTest(),
     pause: async () => {

@@ -2,6 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
 import { FaultlineError } from '../../errors.ts';
 import { SpecError } from '../../engine/verdict/trace.ts';
+import { modelOf } from '../../protocol/model.ts';
 import { withProperties } from '../../protocol/protocol.ts';
 import { searchShard, type FromShardThread, type ShardTask } from './cluster.ts';
 import { connectCluster } from './nats-link.ts';
@@ -15,7 +16,8 @@ try {
   // The first shard is for a main thread, which prints the result.
   const link = await connectCluster(cluster, 1);
   tell({ shard: link?.shard });
-  if (link !== undefined) await searchShard(protocol, options, link, () => setImmediate());
+  if (link !== undefined)
+    await searchShard(modelOf(protocol, options), options, link, () => setImmediate());
 } catch (error) {
   if (!(error instanceof FaultlineError)) throw error;
   const { code, problem, fix } = error;

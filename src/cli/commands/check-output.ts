@@ -1,21 +1,18 @@
 import type { Protocol } from '../../protocol/protocol.ts';
-import { checkJson } from '../../report/formats/check-json.ts';
+import { formatCheck } from '../../report/formats/check-json.ts';
 import { checkSummary } from '../../report/text/check-summary.ts';
-import { checkText } from '../../report/text/check-text.ts';
+import { wordCheck } from '../../report/text/check-text.ts';
 import { profileSections } from '../../report/text/profile-text.ts';
-import { unexercisedInCharts } from '../../report/text/unexercised-text.ts';
 import type { Theme } from '../../pictures/svg.ts';
 import { jsonText, onOneLine, wrap, type TextOptions } from '../../report/text-layout.ts';
 import { isExchangeFormat, traceFormats, type TraceFormat } from '../../pictures/trace-formats.ts';
-import type { CheckResult } from '../../check/check.ts';
-import { withoutTurnedOff, type UnexplainedParts } from '../../check/turned-off.ts';
-import { worstViolation } from '../../engine/verdict/verdict.ts';
+import type { ExplainedCheck, Shown } from '../../check/explain.ts';
 import { failureText } from '../../failure.ts';
 import { flagFor, withoutPassword } from '../options/options.ts';
 import { modeFlag, type SearchChoice } from '../options/search-flags.ts';
 import type { FoundSpec } from '../../load/specs.ts';
 import { textOptions, writeOut } from '../../terminal.ts';
-import { inShell, printText, replayHint, saveTraces, tooLong } from '../trace-files.ts';
+import { inShell, printText, replayHint, tooLong } from '../trace-files.ts';
 import type { CheckInput } from './check-options.ts';
 
 /** What a command line asks to check, and in which form it wants the result. */
@@ -37,7 +34,7 @@ interface Output {
 
 /** A check that has ended. */
 export interface FinishedCheck {
-  readonly result: CheckResult;
+  readonly result: ExplainedCheck;
   /** False in a cluster, if another process prints the result. */
   readonly isPrinted: boolean;
   readonly seconds: number;
@@ -46,16 +43,31 @@ export interface FinishedCheck {
   readonly saves: 'checkpoint' | 'cluster' | 'none';
 }
 
-/** Saves the traces of a check, and prints its result and what to do next. */
-export async function printCheck(request: CheckRequest, finished: FinishedCheck): Promise<void> {
-  const { given, found, output } = request;
+/** What the output that a command line asks for shows of a result. */
+export function shownFor(request: CheckRequest): Shown {
+  if (request.output.format === 'json') return { traces: 'files', coverage: 'all' };
+  return isBrief(request.protocol, request.given)
+    ? { traces: 'worst', coverage: 'unexplained' }
+    : { traces: 'violations', coverage: 'unexercised' };
+}
+
+/**
+ * Prints the result of a check, and what to do next.
+ *
+ * @param saving - Rejects if the traces couldn't be saved. The verdict is printed anyway.
+ */
+export async function printCheck(
+  request: CheckRequest,
+  finished: FinishedCheck,
+  saving: Promise<void>,
+): Promise<void> {
+  const { given, output } = request;
   const { result, isPrinted, chosen, saves } = finished;
   const stream = reportStream(output);
   if (isPrinted) {
     let hint: string | undefined;
-    // Neither the traces nor the verdict may be lost because the other cannot be written.
     try {
-      await saveTraces(result, { ...output, spec: found.spec });
+      await saving;
       hint = nextStepText(result, given, output);
     } finally {
       await printResult(request, finished, hint);
@@ -67,7 +79,7 @@ export async function printCheck(request: CheckRequest, finished: FinishedCheck)
 }
 
 /** Whether to print a summary. For a machine, there is only one text. */
-function isBrief({ machine }: CheckResult, given: CheckInput): boolean {
+function isBrief({ machine }: Protocol, given: CheckInput): boolean {
   return machine === undefined && given.options.verbose !== true;
 }
 
@@ -78,24 +90,23 @@ async function printResult(
   hint: string | undefined,
 ): Promise<void> {
   if (output.format === 'json') {
-    await printText(jsonText(withSkipped(checkJson(result, { seconds, spec }), skipped)));
+    await printText(jsonText(withSkipped(formatCheck(result, { seconds, spec }), skipped)));
     return;
   }
   const stream = reportStream(output);
-  const worst = worstViolation(result);
+  const { worst } = result;
   const linesAfter = hint?.split('\n').length ?? 0;
   const options = {
     ...textOptions(given, stream),
     seconds,
-    worst,
     machineImport,
     linesAfter,
     commandFor: (property: string) => weaknessCommand(result, given, property),
     isBrief: given.options.verbose !== true,
   };
-  const text = isBrief(result, given)
-    ? checkSummary(result, { ...options, unexplained: unexplainedIn(result) })
-    : checkText(result, options);
+  const text = isBrief(result.model.protocol, given)
+    ? checkSummary(result, options)
+    : wordCheck(result, options);
   writeLine(stream, [text, ...skippedLines(skipped, options)].join('\n'));
   for (const lines of profileSections(result, options)) writeLine(stream, `\n${lines.join('\n')}`);
   const { format, theme } = output;
@@ -108,14 +119,6 @@ async function printResult(
     // The verdict stands, and so does its exit code.
     writeLine(stream, `\n${failureText(error, textOptions(given, stream))}`);
   }
-}
-
-/** The summary of a complete search without a violation names the unexercised parts that the parameters don't explain. */
-function unexplainedIn(result: CheckResult): UnexplainedParts | undefined {
-  const showsViolation =
-    result.verdict === 'violated' && worstViolation(result)?.trace !== undefined;
-  if (!result.isExplored || showsViolation) return undefined;
-  return withoutTurnedOff(result.model, unexercisedInCharts(result));
 }
 
 /** Adds the properties that `--only` leaves out to a result in JSON. */
@@ -135,10 +138,14 @@ function reportStream({ format }: Output): NodeJS.WriteStream {
 }
 
 /** What the reader may want to do next. */
-function nextStepText(result: CheckResult, given: CheckInput, output: Output): string | undefined {
+function nextStepText(
+  result: ExplainedCheck,
+  given: CheckInput,
+  output: Output,
+): string | undefined {
   if (output.format === 'json') return undefined;
   const { columns } = textOptions(given, reportStream(output));
-  const isShort = isBrief(result, given);
+  const isShort = isBrief(result.model.protocol, given);
   if (isShort && result.verdict !== 'violated') {
     const next = howToBreak(result, given);
     if (next === undefined) return undefined;
@@ -146,7 +153,7 @@ function nextStepText(result: CheckResult, given: CheckInput, output: Output): s
     const line = `Now break it: ${next}`;
     return line.length <= columns ? line : `Now break it:\n  ${next}`;
   }
-  const worst = worstViolation(result);
+  const { worst } = result;
   const shown = isShort && worst !== undefined ? { ...result, properties: [worst] } : result;
   const { format, folder } = output;
   // The suggested commands write something else.
@@ -161,7 +168,7 @@ function nextStepText(result: CheckResult, given: CheckInput, output: Output): s
 }
 
 /** The command for the first mutation, if the protocol holds and has one. */
-function howToBreak({ verdict, model }: CheckResult, given: CheckInput): string | undefined {
+function howToBreak({ verdict, model }: ExplainedCheck, given: CheckInput): string | undefined {
   const [mutation] = Object.keys(model.protocol.mutations);
   const isWhole = verdict === 'holds' && model.mutation === undefined;
   if (!isWhole || mutation === undefined) return undefined;
@@ -174,7 +181,7 @@ function isNpmStart({ argv }: CheckInput): boolean {
 }
 
 /** The same check of a single property. */
-function weaknessCommand({ model }: CheckResult, given: CheckInput, property: string): string {
+function weaknessCommand({ model }: ExplainedCheck, given: CheckInput, property: string): string {
   const only = flagFor('only', model.protocol.parameters);
   if (isNpmStart(given)) return `npm start -- ${only} ${property}`;
   // These belong to a check of all properties.
@@ -208,7 +215,7 @@ function argvWithout(
 
 /** Tells how a check that has ended early goes on. */
 function sayHowToContinue(
-  result: CheckResult,
+  result: ExplainedCheck,
   saves: FinishedCheck['saves'],
   stream: NodeJS.WriteStream,
 ): void {
@@ -235,7 +242,7 @@ const largeStatesMin = 10_000;
 
 /** Names the flags that have kept other searches from helping one that didn't finish. */
 function sayWhatElseMayFinish(
-  { isExplored, ending, distinctStates, model }: CheckResult,
+  { isExplored, ending, distinctStates, model }: ExplainedCheck,
   { alone }: SearchChoice,
   stream: NodeJS.WriteStream,
 ): void {
@@ -249,7 +256,7 @@ function sayWhatElseMayFinish(
 }
 
 /** How to continue a check from its checkpoint. Undefined if it is decided. */
-function continuation({ ending, frontier }: CheckResult): string | undefined {
+function continuation({ ending, frontier }: ExplainedCheck): string | undefined {
   const repeat = 'run the same command with --resume';
   if (ending === 'statesMax') return `${repeat} and a higher --states-max`;
   if (ending === 'complete' && frontier > 0) return `${repeat} and a higher --depth-max`;

@@ -1,20 +1,21 @@
-import { withAssumed } from '../../check/check.ts';
-import { modelOf } from '../../protocol/model.ts';
 import { Worker } from 'node:worker_threads';
 import { FaultlineError } from '../../errors.ts';
-import type { ModelChoices } from '../../protocol/model.ts';
+import type { Model } from '../../protocol/model.ts';
 import { withProperties, type Protocol } from '../../protocol/protocol.ts';
-import { levelsJson } from '../../report/formats/check-json.ts';
-import { levelsText } from '../../report/text/check-text.ts';
+import { formatLevels } from '../../report/formats/check-json.ts';
+import { wordLevels } from '../../report/text/check-text.ts';
 import { growingLines } from '../../report/text/growth-text.ts';
 import { mostValuesLines } from '../../report/text/profile-text.ts';
 import { isExchangeFormat } from '../../pictures/trace-formats.ts';
+import { modelToCheck } from '../../check/check-run.ts';
 import {
-  check,
+  searchAsChosen,
   type AsyncCheckOptions,
   type CheckOptions,
   type CheckResult,
 } from '../../check/check.ts';
+import { runPlan } from '../../check/plan.ts';
+import type { Outcome, Search } from '../../check/search.ts';
 import type { CheckProgress } from '../../engine/verdict/verdict.ts';
 import type { ClusterShare } from '../cluster/cluster.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
@@ -23,16 +24,17 @@ import type { ExitCode } from '../../exit.ts';
 import { chooseSearch, type SearchChoice } from '../options/search-flags.ts';
 import { growthHint, largestHint } from '../growth-hint.ts';
 import { progressLine, progressText, withProgress } from '../progress.ts';
-import { withMissingAnswers } from '../../check/missing-answers.ts';
+import { assumingMissingAnswers } from '../../check/missing-answers.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
 import { processorLimit } from '../../load/processor-limit.ts';
 import { bundledNames, type FoundSpec } from '../../load/specs.ts';
 import { isProject } from '../project/source-files.ts';
 import { textOptions } from '../../terminal.ts';
-import { makeFolder, saveAndPrint, themeOf, traceFormatOf } from '../trace-files.ts';
+import { makeFolder, saveAndPrint, saveTraces, themeOf, traceFormatOf } from '../trace-files.ts';
 import type { CheckInput } from './check-options.ts';
 import {
   printCheck,
+  shownFor,
   skippedLines,
   withSkipped,
   writeLine,
@@ -50,11 +52,11 @@ export const checkCommand: CommandRun<CheckInput> = async (typed) => {
     return (await import('../project/check-project.ts')).checkProject(typed);
   }
   const request = await readRequest(typed);
-  const plan = await planSearch(request);
-  if (plan.faultsMax !== undefined) return checkLevels(request, plan, plan.faultsMax);
-  const checked = await runSearch(request, plan);
-  await printCheck(request, checked);
-  return exitCodeOf(checked.result);
+  const setup = await setUpSearch(request);
+  if (setup.faultsMax !== undefined) return checkLevels(request, setup, setup.faultsMax);
+  const { finished, saving } = await checkAndSave(request, setup);
+  await printCheck(request, finished, saving);
+  return exitCodeOf(finished.result);
 };
 
 async function readRequest(typed: CheckInput): Promise<CheckRequest> {
@@ -69,17 +71,15 @@ async function readRequest(typed: CheckInput): Promise<CheckRequest> {
 }
 
 /** How to search, and which model. */
-interface SearchPlan {
+interface SearchSetup {
   readonly chosen: SearchChoice;
-  readonly choices: ModelChoices;
-  readonly limits: AsyncCheckOptions;
+  readonly options: AsyncCheckOptions;
   readonly cluster: ClusterShare | undefined;
   readonly faultsMax: number | undefined;
-  readonly checkpoint: AsyncCheckOptions['checkpoint'];
 }
 
 /** Reads and checks the options of the search. What few checks need is loaded for them only: the others start faster. */
-async function planSearch({ given, found, protocol, output }: CheckRequest): Promise<SearchPlan> {
+async function setUpSearch({ given, found, protocol, output }: CheckRequest): Promise<SearchSetup> {
   const { written } = given;
   const chosen = chooseSearch(given, protocol, output.format === 'json');
   const limits = { ...(await limitsOf(given)), search: chosen.search };
@@ -94,29 +94,43 @@ async function planSearch({ given, found, protocol, output }: CheckRequest): Pro
   const checkpoint =
     (written.checkpoint ?? written.resume) &&
     (await import('../checkpoint.ts')).checkpointOf(given, await codeToSave(given));
-  return { chosen, choices, limits, cluster, faultsMax, checkpoint };
+  const options = { ...choices, ...limits, checkpoint, profile: given.options.profile };
+  return { chosen, options, cluster, faultsMax };
 }
 
-async function runSearch(
-  { given, found, protocol }: CheckRequest,
-  { chosen, choices, limits, cluster, checkpoint }: SearchPlan,
-): Promise<FinishedCheck> {
+/** Runs the plan. The traces are saved before the result is explained, because that can fail or take long. */
+async function checkAndSave(request: CheckRequest, { chosen, options, cluster }: SearchSetup) {
+  const { found, protocol, output } = request;
+  const elapsedSeconds = startTimer();
+  let [seconds, isPrinted, saving] = [0, true, Promise.resolve()];
+  const search: Search = async (model) => {
+    if (cluster === undefined) return searchVisibly(model, options);
+    const { searchInCluster } = await import('../cluster/cluster.ts');
+    const shared = await searchInCluster(found.spec, model, options, cluster);
+    isPrinted = shared.isPrinted;
+    return shared.outcome;
+  };
+  const onConcluded = (result: CheckResult) => {
+    seconds = elapsedSeconds();
+    if (isPrinted) saving = saveTraces(result, { ...output, spec: found.spec });
+    return Promise.allSettled([saving]);
+  };
+  const revise = assumingMissingAnswers(found.notes, options);
+  const abilities = { search, variables: found.variables, revise, onConcluded };
+  const { explained } = await runPlan(
+    modelToCheck(protocol, options),
+    options,
+    abilities,
+    shownFor(request),
+  );
+  const saves = savedBy(options.checkpoint, cluster);
+  return { finished: { result: explained, isPrinted, seconds, chosen, saves }, saving };
+}
+
+/** Returns a function that tells the seconds since this call, to the millisecond. */
+function startTimer(): () => number {
   const started = performance.now();
-  const options = { ...choices, ...limits, checkpoint, profile: given.options.profile };
-  const watch = found.variables?.begin(modelOf(protocol, choices));
-  const { result: searched, isPrinted } =
-    cluster === undefined
-      ? { result: await checkVisibly(protocol, options), isPrinted: true }
-      : await (
-          await import('../cluster/cluster.ts')
-        ).checkInCluster({ ...found, protocol }, options, cluster);
-  const checked = withAssumed(searched, (await watch?.end(searched))?.assumed ?? []);
-  const result =
-    protocol.machine === undefined
-      ? checked
-      : await withMissingAnswers(checked, found.notes, (again) => checkVisibly(again, options));
-  const seconds = Math.round(performance.now() - started) / 1000;
-  return { result, isPrinted, seconds, chosen, saves: savedBy(checkpoint, cluster) };
+  return () => Math.round(performance.now() - started) / 1000;
 }
 
 /** What keeps the progress of a check. */
@@ -176,8 +190,9 @@ async function limitsOf(given: CheckInput): Promise<AsyncCheckOptions> {
   };
 }
 
-/** Checks with a line of progress, until the end or Ctrl-C. */
-function checkVisibly(protocol: Protocol, options: AsyncCheckOptions): Promise<CheckResult> {
+/** Searches with a line of progress, until the end or Ctrl-C. */
+function searchVisibly(model: Model, options: AsyncCheckOptions): Promise<Outcome> {
+  const { protocol } = model;
   const afterMs = protocol.constraint === undefined ? growthAfterMs : boundedGrowthAfterMs;
   const hint = growthHint((growth) => {
     line.erase();
@@ -195,8 +210,8 @@ function checkVisibly(protocol: Protocol, options: AsyncCheckOptions): Promise<C
     const { columns } = textOptions(undefined, process.stderr);
     for (const text of mostValuesLines(largest, protocol, columns)) writeLine(process.stderr, text);
   }, processorLimit(largestAfterMs));
-  return withProgress(line, (visible) =>
-    check(protocol, {
+  return withProgress(line, async (visible) =>
+    searchAsChosen(model, {
       ...options,
       ...visible,
       onGrowth,
@@ -216,30 +231,34 @@ const largestAfterMs = 10_000;
 /** `faultline check --faults-up-to`. */
 async function checkLevels(
   { given, found: { spec, variables }, protocol, skipped, output: { format } }: CheckRequest,
-  { choices, limits }: SearchPlan,
+  { options }: SearchSetup,
   faultsMax: number,
 ): Promise<ExitCode> {
-  const options = { ...choices, ...limits, faultsMax };
   if (isExchangeFormat(format)) {
     return refuse('format', format, 'use text or json with --faults-up-to.');
   }
-  const { checkFaultLevels } = await import('../../check/fault-levels.ts');
-  const started = performance.now();
-  const watch = variables?.begin(modelOf(protocol, choices));
-  const found = await withProgress(progressLine(process.stderr, progressText), (visible) =>
-    checkFaultLevels(protocol, { ...options, ...visible, isShortOfMemory: heapTest() }),
+  const { levelsUpTo, searchByLevels } = await import('../../check/fault-levels.ts');
+  const elapsedSeconds = startTimer();
+  const search: Search = (model) =>
+    withProgress(progressLine(process.stderr, progressText), (visible) =>
+      searchByLevels(model, { ...options, ...visible, faultsMax, isShortOfMemory: heapTest() }),
+    );
+  const { explained: last } = await runPlan(
+    modelToCheck(protocol, options),
+    options,
+    { search, variables },
+    { traces: format === 'json' ? 'files' : 'violations' },
   );
-  const last = withAssumed(found.last!, (await watch?.end(found.last!))?.assumed ?? []);
-  const levels = { ...found, last };
-  const seconds = Math.round(performance.now() - started) / 1000;
+  const levels = { ...levelsUpTo(last), properties: last.properties, doubts: last.doubts };
+  const seconds = elapsedSeconds();
   const layout = { ...textOptions(given), seconds };
   await saveAndPrint(levels, given, {
     spec,
     json:
       format === 'json'
-        ? () => withSkipped(levelsJson(levels, { spec, seconds }), skipped)
+        ? () => withSkipped(formatLevels(levels, { spec, seconds }), skipped)
         : undefined,
-    text: () => [levelsText(levels, layout), ...skippedLines(skipped, layout)].join('\n'),
+    text: () => [wordLevels(levels, layout), ...skippedLines(skipped, layout)].join('\n'),
   });
-  return exitCodeOf({ verdict: levels.verdict, ending: last.ending });
+  return exitCodeOf(last);
 }

@@ -190,7 +190,7 @@ interface Wanted {
   readonly writes: boolean;
 }
 
-async function documented({ protocol, spec, file, readme }: FoundSpec, wanted: Wanted) {
+async function documented({ protocol, spec, file, readme, variables }: FoundSpec, wanted: Wanted) {
   // Entry points of src do not import each other, so this uses the public name.
   const { documentProtocol } = await import('faultline/docgen');
   const versions = [versionText().trim()];
@@ -202,6 +202,7 @@ async function documented({ protocol, spec, file, readme }: FoundSpec, wanted: W
       file,
       readme,
       versions,
+      variables,
       onDisk: unguarded,
     }),
   );
@@ -226,12 +227,12 @@ async function fillSections(
   } else if (!charted.hasCharts || docgen.hasProtocolSections(present)) {
     if (protocols.length > 1)
       refuse('into', path, 'name one spec; a file has the sections of one.');
-    const [{ protocol, spec }] = protocols as [FoundSpec];
+    const [{ protocol, spec, variables }] = protocols as [FoundSpec];
     // A file without sections is refused before the checks.
     docgen.withSections(present, protocol, []);
     const selection = { sizes, mutations: [] };
     const found = await visibly(spec, (options) =>
-      docgen.study(protocol, { ...limits, ...options, selection }),
+      docgen.study(protocol, { ...limits, ...options, selection, variables }),
     );
     const whole = docgen.inOrder(protocol, found, selection);
     if (whole.isPartial) return exitCodes.interrupted;

@@ -6,7 +6,7 @@ import {
 } from '../../mutate/mutate.ts';
 import { mutateJson } from '../../report/formats/mutate-json.ts';
 import { counted, jsonText, shellWord, wrap } from '../../report/text-layout.ts';
-import { mutateText } from '../../report/text/mutate-text.ts';
+import { mutateText } from '../../exports/reports.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
 import { flagFor, heapTest, memoryLimit, type CommandRun } from '../options/options.ts';
 import { exitCodes, type ExitCode } from '../../exit.ts';

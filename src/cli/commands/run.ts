@@ -8,7 +8,7 @@ import type { Property } from '../../protocol/property.ts';
 import { stepsOf } from '../../traces/simulation/step.ts';
 import { LiveSequenceChart } from '../../report/text/sequence-chart.ts';
 import { counted, durationText, onOneLine } from '../../report/text-layout.ts';
-import { traceText } from '../../report/text/trace-text.ts';
+import { traceText } from '../../exports/reports.ts';
 import { chaosCounts, planChaos, type ChaosEvent, type ChaosKind } from '../../runtime/chaos.ts';
 import { runProtocol } from '../../runtime/run-protocol.ts';
 import { modelForLogs, type LoggedEvent } from '../../traces/logs/logged-event.ts';

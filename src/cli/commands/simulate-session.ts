@@ -8,7 +8,7 @@ import {
   wholeStateText,
 } from '../../report/text/simulation-text.ts';
 import { jsonText, onOneLine, shellWord, type TextOptions } from '../../report/text-layout.ts';
-import { traceText } from '../../report/text/trace-text.ts';
+import { traceText } from '../../exports/reports.ts';
 import { traceToJson } from '../../traces/files/trace-file.ts';
 import type { Simulation } from '../../traces/simulation/simulation.ts';
 import { failureText } from '../../failure.ts';

@@ -1,9 +1,9 @@
 import { randomInt } from 'node:crypto';
 import type { WalkProgress } from '../../check/walk/random-walk.ts';
-import { walkJson } from '../../report/formats/check-json.ts';
+import { walkJson } from '../../exports/reports.ts';
 import { counted, grouped, jsonText } from '../../report/text-layout.ts';
-import { walkText } from '../../report/text/walk-text.ts';
-import { walk, type AsyncWalkOptions, type WalkOptions } from '../../check/walk/walk.ts';
+import { walkText } from '../../exports/reports.ts';
+import { runWalks, type AsyncWalkOptions, type WalkOptions } from '../../check/walk/walk.ts';
 import { betweenSlices } from '../../engine/verdict/slices.ts';
 import { wrapSources } from '../../programs/globals.ts';
 import { modelForRuns, needsLiveRuns, type Model } from '../../protocol/model.ts';
@@ -31,10 +31,10 @@ export const walkCommand: CommandRun<WalkInput> = async (typed) => {
   const argv = given.written.seed === undefined ? [...given.argv, ...seed] : given.argv;
   makeFolder(folder);
   const started = performance.now();
-  const result = await withProgress(progressLine(process.stderr, progressText), (visible) =>
+  const result = await withProgress(progressLine(process.stderr, progressText), async (visible) =>
     needsLiveRuns(model)
       ? walkLive(model, { ...plan, ...visible }, inShell(argv))
-      : walk(protocol, { ...choices, ...plan, ...visible }),
+      : runWalks(model, { ...plan, ...visible }, found),
   );
   const seconds = Math.round(performance.now() - started) / 1000;
   const json = isJson ? () => walkJson(result, { seconds, spec }) : undefined;

@@ -150,7 +150,7 @@ export class SymbolicRun {
       this.#attempt = undefined;
       if (yield* this.#searchExplicitly()) return;
       if (explicit.restartIfRefuted()) continue;
-      const known = explicit.result().properties.filter(({ trace }) => trace !== undefined);
+      const known = explicit.found().properties.filter(({ trace }) => trace !== undefined);
       try {
         const isStopped = yield* this.#searchSymbolically(known);
         this.#task = 'merging';
@@ -288,7 +288,7 @@ export class SymbolicRun {
    *
    * @throws FaultlineError for an error in a chart, if the check has ended before it found the trace.
    */
-  result(): SearchResult {
+  found(): SearchResult {
     const attempt = this.#attempt!;
     const { space, findings, decided, isExplored } = attempt;
     const { diagrams } = space.universe;

@@ -13,10 +13,8 @@ import type { ObsoleteReduction } from './obsolete-reduction.ts';
 import { checkOf, safetyOf, type Judges } from './property-kinds.ts';
 import { verifyTrace, type Trace } from './trace.ts';
 import {
-  declaredOf,
   expectedOf,
   endsSearch,
-  overallVerdict,
   verdictOn,
   type Completeness,
   type CutOff,
@@ -161,7 +159,6 @@ function resultNow(searched: SearchedModel): SearchResult {
   const obsolete = searched.obsolete?.useIn(system);
   return {
     model,
-    verdict: overallVerdict(properties, coverage, declaredOf(model)),
     properties,
     distinctStates: distinct,
     generatedStates: generated,
@@ -181,6 +178,7 @@ function resultNow(searched: SearchedModel): SearchResult {
     traces: hasMissed ? 'as found' : 'shortest',
     ending,
     isExplored: coverage.complete,
+    isBounded: coverage.bounded,
   };
 }
 
@@ -233,7 +231,8 @@ function needsLaterTimes(system: System, name: string, property: Property, trace
   return readsTime && (property.kind === 'alwaysReachable' || (isAtHorizon && staysThere));
 }
 
-function waitsIn({ stateSlots }: System): Waits {
+/** How far ahead the processes look in the known steps of a system. */
+export function waitsIn({ stateSlots }: System): Waits {
   const most = (key: keyof Waits) =>
     stateSlots.processes
       .flatMap(({ clockReads }) => clockReads[key] ?? [])

@@ -341,8 +341,8 @@ export class SearchRun {
     };
   }
 
-  /** The result. If the check has not ended, the result so far. */
-  result(): SearchResult {
+  /** What the search has found so far. @internal */
+  found(): SearchResult {
     if (this.#isInSlice && this.#obsolete?.isInferred === true) this.#restartIfDroppingMatters();
     const { liveness } = this.#current;
     const cutOff = [...liveness.cutOff].map(([name, { trace, ...rest }]) => {

@@ -3,8 +3,10 @@ import { parseLtl } from '../../protocol/ltl.ts';
 import type { Property, PropertyKind } from '../../protocol/property.ts';
 import { defineProtocol } from '../../protocol/protocol.ts';
 import { checkSync } from '../../check/check.ts';
-import { overallVerdict, verdictOn, type PropertyResult, type Verdict } from './verdict.ts';
+import { verdictOn, type Completeness, type PropertyResult, type Verdict } from './verdict.ts';
 import { walkSync } from '../../check/walk/walk.ts';
+import { verdictOnProperties } from '../../check/conclude.ts';
+import { modelOf } from '../../protocol/model.ts';
 
 const everything = { complete: true, bounded: false };
 const withinBounds = { complete: true, bounded: true };
@@ -33,7 +35,7 @@ describe('verdictOn', () => {
   });
 });
 
-describe('overallVerdict', () => {
+describe('verdictOnProperties', () => {
   it.each([
     { verdicts: [], coverage: everything, overall: 'holds' },
     { verdicts: [], coverage: withinBounds, overall: 'holds in bounds' },
@@ -54,6 +56,19 @@ describe('overallVerdict', () => {
     expect(overallVerdict(results, everything, { safe: 'violated' })).toBe('violated');
   });
 });
+
+function overallVerdict(
+  properties: readonly PropertyResult[],
+  { complete, bounded }: Completeness,
+  declared: Readonly<Record<string, 'violated'>>,
+): Verdict {
+  const protocol = defineProtocol({ id: 'nothing', roles: () => ({}) });
+  const model = {
+    ...modelOf(protocol),
+    protocol: { ...protocol, expectationsFor: () => declared },
+  };
+  return verdictOnProperties({ model, properties, isExplored: complete, isBounded: bounded });
+}
 
 function property(kind: PropertyKind): Property {
   const always = () => true;

@@ -105,25 +105,6 @@ export function verdictOn(property: Property, found: boolean, coverage: Complete
 }
 
 /**
- * The worst verdict of all properties.
- *
- * @param declared - The properties that the protocol is known to violate. They are ignored. The violation
- * that a mutation causes does count, because the broken protocol is the one that was checked.
- */
-export function overallVerdict(
-  properties: readonly PropertyResult[],
-  coverage: Completeness,
-  declared: Readonly<Partial<Record<string, 'violated'>>>,
-): Verdict {
-  const counted = properties
-    .filter(({ name, verdict }) => !(verdict === 'violated' && declared[name] === 'violated'))
-    .map(({ verdict }) => verdict);
-  if (counted.includes('violated')) return 'violated';
-  if (counted.includes('unknown') || !coverage.complete) return 'unknown';
-  return coverage.bounded ? 'holds in bounds' : 'holds';
-}
-
-/**
  * The expected result for a property. A mutation must violate the property that it names. @internal
  */
 export function expectedOf(model: Model, name: string): PropertyResult['expected'] {
@@ -160,10 +141,13 @@ export function endsSearch(model: Model, name: string): boolean {
  *
  * @internal
  */
-export function worstViolation({
+export function worstViolation<Property extends PropertyResult>({
   properties,
   model,
-}: Pick<SearchResult, 'model' | 'properties'>): PropertyResult | undefined {
+}: {
+  readonly model: Model;
+  readonly properties: readonly Property[];
+}): Property | undefined {
   const violated = properties.filter(({ verdict }) => verdict === 'violated');
   const declared = declaredOf(model);
   const unexpected = violated.filter(({ name }) => declared[name] === undefined);
@@ -173,11 +157,9 @@ export function worstViolation({
   return unexpected.find(({ trace }) => trace !== undefined) ?? unexpected[0] ?? violated[0];
 }
 
-/** The result of a search. The features of a check add to it: see `CheckResult`. */
+/** What a search has found. A check adds the verdict on the whole: see `CheckResult`. */
 export interface SearchResult {
   readonly model: Model;
-  /** The worst verdict of all properties. Declared violations don't count. */
-  readonly verdict: Verdict;
   readonly properties: readonly PropertyResult[];
   /** The number of distinct states found. */
   readonly distinctStates: number;
@@ -235,6 +217,8 @@ export interface SearchResult {
    * undecided.
    */
   readonly isExplored: boolean;
+  /** Whether a constraint, a horizon or a maximum depth has excluded states. */
+  readonly isBounded: boolean;
   /**
    * Present if the states were found as decision diagrams. Then `generatedStates`, `depth` and `frontier` are unknown and 0,
    * and `constrainedStates` counts the distinct states outside the constraint.

@@ -13,7 +13,8 @@ export interface Searched {
   readonly checked: Pick<
     CheckedModel,
     'verdict' | 'ending' | 'distinct' | 'properties' | 'symbolic'
-  >;
+  > &
+    Partial<Pick<CheckedModel, 'doubts'>>;
 }
 
 /** The failures that are tried if a model is safe without them. */
@@ -96,7 +97,8 @@ export function headlineOf(whole: Searched, others: readonly Searched[]): Headli
     value === false || value === 0 || isCount(name, value) ? [] : `${name} = ${value}`,
   );
   const optionsText = options.length === 0 ? [] : [`Other parameters: ${options.join(', ')}.`];
-  const details = [...searches.map(searchText), ...optionsText];
+  const { doubts = [] } = whole.checked;
+  const details = [...searches.map(searchText), ...doubts.map(({ text }) => text), ...optionsText];
   const worst = worstFound(searches);
   if (worst !== undefined) {
     const { searched, property, trace, isKnown, isEndless } = worst;
@@ -126,7 +128,9 @@ export function headlineOf(whole: Searched, others: readonly Searched[]): Headli
   const prices = whole.checked.properties
     .filter(({ name, verdict }) => verdict === 'violated' && isTradeOff(whole.model, name))
     .map(({ name }) => ` The trade-off: ${harmOf(whole.model, name)}.`);
-  const line = `That holds in ${statesText(whole)}.${prices.join('')}${open}${skipped}`;
+  const vacuous = doubts.flatMap(({ kind, text }) => (kind === 'vacuous' ? ` ${text}` : []));
+  const but = vacuous.join('').replace(/^ The/, ' But the');
+  const line = `That holds in ${statesText(whole)}.${but}${prices.join('')}${open}${skipped}`;
   return { word: 'No', claim: `${capitalized(claim)}.`, line, details };
 }
 

@@ -2,6 +2,7 @@ import { signal } from '@preact/signals';
 import type { Progress } from '../../engine/explore/breadth-first.ts';
 import { faultKinds } from '../../protocol/faults.ts';
 import type { PropertyKind } from '../../protocol/property.ts';
+import type { WordedDoubt } from '../../report/text/doubts.ts';
 import { shellWord } from '../../report/text-layout.ts';
 import { linkedBudgets, type Settings } from '../../traces/files/link.ts';
 import type { TraceFile } from '../../traces/files/trace-file.ts';
@@ -98,8 +99,8 @@ export interface CheckedModel extends Omit<SearchCounters, 'liveness'> {
   readonly never: string | undefined;
   /** The transitions that are never taken, by role; empty if the exploration was incomplete. */
   readonly untaken: Readonly<Record<string, readonly string[]>>;
-  /** What qualifies the verdict, in sentences. */
-  readonly doubts: readonly string[];
+  /** What qualifies the verdict. */
+  readonly doubts: readonly WordedDoubt[];
   readonly verdict: Verdict;
   readonly ending: CheckResult['ending'];
   readonly properties: readonly CheckedProperty[];

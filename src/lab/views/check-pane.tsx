@@ -104,9 +104,9 @@ function Result({ checked, seconds, shown }: ResultProps) {
           {marksOf(verdict).sign} {verdictText(checked)}
         </strong>
       </p>
-      {doubts.map((doubt) => (
-        <p key={doubt} class="warn" data-doubt>
-          {doubt}
+      {doubts.map(({ text }) => (
+        <p key={text} class="warn" data-doubt>
+          {text}
         </p>
       ))}
       <p class="counters">

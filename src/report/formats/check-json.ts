@@ -1,12 +1,13 @@
 import type { Faults, Network, Time } from '../../protocol/faults.ts';
 import { notAskedIn, type Model } from '../../protocol/model.ts';
 import type { ParameterValues } from '../../protocol/parameters.ts';
-import type { FaultLevel, FaultLevels } from '../../check/fault-levels.ts';
-import { traceToJson, type TraceFile } from '../../traces/files/trace-file.ts';
+import type { ExplainedLevels, FaultLevel } from '../../check/fault-levels.ts';
+import { traceFileOf, type TraceFile } from '../../traces/files/trace-file.ts';
 import type { CheckResult } from '../../check/check.ts';
+import type { Explained, ExplainedCheck, ExplainedWalks } from '../../check/explain.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
-import { isCoverageCostly, type SpecCoverage } from '../../coverage/coverage.ts';
-import { doubtsAbout, type Doubt } from '../text/doubts.ts';
+import type { SpecCoverage } from '../../coverage/coverage.ts';
+import { wordDoubts, type Doubted, type WordedDoubt } from '../text/doubts.ts';
 import type { WalkResult } from '../../check/walk/walk.ts';
 
 /** One property in the JSON form of a check. */
@@ -100,7 +101,7 @@ export interface CheckJson
   /** What of the spec was exercised, and what never; null when memory ran out, and of a search that kept not all states. */
   readonly coverage: SpecCoverage | null;
   /** What qualifies the verdict. Present only if something does. */
-  readonly doubts?: readonly Doubt[];
+  readonly doubts?: readonly WordedDoubt[];
 }
 
 /** What the JSON form of a check needs besides the result. */
@@ -111,8 +112,8 @@ export interface AboutCheck {
   readonly spec: string;
 }
 
-/** The JSON form of a check: a plain object, ready for `JSON.stringify`. */
-export function checkJson(result: CheckResult, about: AboutCheck): CheckJson {
+/** Formats a check as `checkJson` does. */
+export function formatCheck(result: ExplainedCheck, about: AboutCheck): CheckJson {
   const { model } = result;
   return {
     ...checkedJson(model, about),
@@ -122,7 +123,7 @@ export function checkJson(result: CheckResult, about: AboutCheck): CheckJson {
     ...(result.symbolic !== undefined && { symbolic: result.symbolic }),
     ...(result.searches !== undefined && { searches: result.searches }),
     properties: result.properties.map((property) => propertyJson(property, about.spec)),
-    coverage: !isCoverageCostly(result) ? result.coverage : null,
+    coverage: result.coverage,
     ...doubtsJson(result),
     ...(result.largest && { largest: result.largest }),
     ...(result.profile && { profile: result.profile }),
@@ -130,8 +131,8 @@ export function checkJson(result: CheckResult, about: AboutCheck): CheckJson {
   };
 }
 
-function doubtsJson(result: CheckResult | undefined): Pick<CheckJson, 'doubts'> {
-  const doubts = result === undefined ? [] : doubtsAbout(result);
+function doubtsJson(result: Doubted): Pick<CheckJson, 'doubts'> {
+  const doubts = wordDoubts(result);
   return doubts.length === 0 ? {} : { doubts };
 }
 
@@ -143,7 +144,7 @@ function picked<Whole, Key extends keyof Whole>(
 }
 
 /** The JSON form of one property. @internal */
-function propertyJson(property: PropertyResult, spec: string): CheckJsonProperty {
+function propertyJson(property: Explained<PropertyResult>, spec: string): CheckJsonProperty {
   const { name, kind, says, verdict, why, expected, trace, cutOff, missing, constants } = property;
   return {
     name,
@@ -153,12 +154,13 @@ function propertyJson(property: PropertyResult, spec: string): CheckJsonProperty
     ...(why !== undefined && { why }),
     expected,
     steps: trace?.steps.length ?? null,
-    trace: trace === undefined ? null : traceToJson(trace, { spec, property }),
+    trace:
+      trace === undefined ? null : traceFileOf(trace, { spec, property }, property.explanation),
     ...(missing && { missing }),
     ...(constants && { constants }),
     ...(cutOff && {
       cutOff: {
-        trace: cutOff.trace === undefined ? null : traceToJson(cutOff.trace, { spec }),
+        trace: cutOff.trace === undefined ? null : traceFileOf(cutOff.trace, { spec }),
         stepsToBounds: cutOff.stepsToBounds ?? null,
       },
     }),
@@ -169,7 +171,7 @@ function propertyJson(property: PropertyResult, spec: string): CheckJsonProperty
 export interface LevelsJson extends Checked, Pick<CheckJson, 'doubts'> {
   readonly properties: readonly CheckJsonProperty[];
   /** Of the last level; `holds in bounds` when more faults could happen than were let happen. */
-  readonly verdict: FaultLevels['verdict'];
+  readonly verdict: ExplainedLevels['verdict'];
   /** The least number of faults with which a property is violated; null when there is none. */
   readonly faultsThatBreak: number | null;
   /** How many faults can happen at all; null when one of them has no bound. */
@@ -177,8 +179,8 @@ export interface LevelsJson extends Checked, Pick<CheckJson, 'doubts'> {
   readonly levels: readonly FaultLevel[];
 }
 
-/** The JSON form of checks with more and more faults: a plain object, ready for `JSON.stringify`. */
-export function levelsJson(levels: FaultLevels, about: AboutCheck): LevelsJson {
+/** Formats fault levels as `levelsJson` does. */
+export function formatLevels(levels: ExplainedLevels, about: AboutCheck): LevelsJson {
   const { model, verdict, faultsPossible } = levels;
   const { faults, broken } = levels.levels.at(-1) as FaultLevel;
   return {
@@ -187,7 +189,7 @@ export function levelsJson(levels: FaultLevels, about: AboutCheck): LevelsJson {
     faultsThatBreak: broken.length > 0 ? faults : null,
     faultsPossible: faultsPossible === Infinity ? null : faultsPossible,
     levels: levels.levels,
-    ...doubtsJson(levels.last),
+    ...doubtsJson(levels),
     properties: levels.properties.map((property) => propertyJson(property, about.spec)),
   };
 }
@@ -213,16 +215,21 @@ const walkFields = [
 ] as const;
 
 /** What random walks established, as one JSON object. */
-export interface WalkJson extends Checked, Pick<WalkResult, (typeof walkFields)[number] | 'live'> {
+export interface WalkJson
+  extends
+    Checked,
+    Pick<CheckJson, 'doubts'>,
+    Pick<WalkResult, (typeof walkFields)[number] | 'live'> {
   readonly properties: readonly WalkJsonProperty[];
 }
 
-/** The JSON form of random walks: a plain object, ready for `JSON.stringify`. */
-export function walkJson(result: WalkResult, about: AboutCheck): WalkJson {
+/** Formats random walks as `walkJson` does. */
+export function formatWalks(result: ExplainedWalks, about: AboutCheck): WalkJson {
   return {
     ...checkedJson(result.model, about),
     ...picked(result, walkFields),
     ...(result.live && { live: result.live }),
+    ...doubtsJson(result),
     properties: result.properties.map((property) => ({
       ...propertyJson(property, about.spec),
       behaviors: property.behaviors ?? null,

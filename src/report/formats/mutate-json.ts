@@ -1,8 +1,8 @@
-import type { PropertyResult, SearchResult } from '../../engine/verdict/verdict.ts';
+import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { isSurvivor, type MutantResult, type MutateResult } from '../../mutate/mutate.ts';
 import { mutationEntry, mutationName } from '../../mutate/mutation-entry.ts';
-import { traceToJson, type TraceFile } from '../../traces/files/trace-file.ts';
+import { traceFileOf, type TraceFile } from '../../traces/files/trace-file.ts';
 import { modelJson, type AboutCheck, type ModelJson } from './check-json.ts';
 
 /** The result of `mutate`, as one JSON object. */
@@ -21,7 +21,9 @@ export interface MutateJson
   }[];
 }
 
-interface OriginalJson extends Pick<SearchResult, 'verdict' | 'ending' | 'distinctStates'> {
+type OriginalResult = NonNullable<MutateResult['original']>;
+
+interface OriginalJson extends Pick<OriginalResult, 'verdict' | 'ending' | 'distinctStates'> {
   readonly properties: readonly Pick<PropertyResult, 'name' | 'verdict' | 'expected'>[];
 }
 
@@ -82,7 +84,12 @@ export function mutateJson(result: MutateResult, { spec, seconds }: AboutCheck):
   };
 }
 
-function originalJson({ verdict, ending, distinctStates, properties }: SearchResult): OriginalJson {
+function originalJson({
+  verdict,
+  ending,
+  distinctStates,
+  properties,
+}: OriginalResult): OriginalJson {
   return {
     verdict,
     ending,
@@ -99,7 +106,7 @@ function mutantJson(mutant: MutantResult, spec: string): MutantJson {
   const { name, role, kind, says, outcome, model, states, survived, allowed = null } = mutant;
   const caught = outcome.kind === 'caught' ? outcome : undefined;
   const fileOf = (trace: Trace, mutation?: string) =>
-    traceToJson({ ...trace, model: { ...trace.model, mutation } }, { spec });
+    traceFileOf({ ...trace, model: { ...trace.model, mutation } }, { spec });
   const difference = 'difference' in outcome && {
     original: fileOf(outcome.difference.original),
     mutant: fileOf(outcome.difference.mutant, mutationName(mutant)),

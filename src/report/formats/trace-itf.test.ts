@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { paymentTrace, sampleTrace, stimulus } from '../samples.fixture.ts';
-import { traceItf, traceItfText } from './trace-itf.ts';
+import { jsonLines } from '../text-layout.ts';
+import { traceItf } from './trace-itf.ts';
 
 const about = {
   spec: 'specs/payment.ts',
@@ -121,7 +122,7 @@ describe('traceItf', () => {
 describe('traceItfText', () => {
   it('has a line for each state', () => {
     const trace = paymentTrace({ order: 'fifo' });
-    const text = [...traceItfText(trace, about)].join('');
+    const text = [...jsonLines(traceItf(trace, about))].join('');
     expect(JSON.parse(text)).toEqual(traceItf(trace, about));
     expect(text.match(/^ {4}\{"#meta":\{"index":/gm)).toHaveLength(9);
   });

@@ -20,7 +20,6 @@ import {
   type ItfTrace,
 } from '../../traces/files/trace-file.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
-import { jsonLines } from '../text-layout.ts';
 
 /**
  * Converts a trace to the Informal Trace Format, which the trace viewers of Apalache and Quint read. The result is a
@@ -55,15 +54,6 @@ export function traceItf(trace: Trace, about: AboutTrace): ItfTrace {
     // The last state equals the first one of the cycle, so the loop continues with the next.
     ...(cycle !== undefined && { loop: Math.min(cycle.start + 1, steps.length) }),
   };
-}
-
-/**
- * Writes a trace in the Informal Trace Format as text for an `.itf.json` file, with a line for each state.
- *
- * @returns The parts of the text, which together may be too long for one string.
- */
-export function traceItfText(trace: Trace, about: AboutTrace): Iterable<string> {
-  return jsonLines(traceItf(trace, about));
 }
 
 function metaOf({ steps }: Trace, index: number): Readonly<Record<string, unknown>> {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { checkSummary } from './check-summary.ts';
+import { summaryOf } from '../worded.fixture.ts';
 import {
   messageAction,
   sampleModel,
@@ -14,7 +14,6 @@ const options = {
   unicode: true,
   palette: plainPalette,
   seconds: 1.5,
-  worst: undefined,
 };
 
 const trace = sampleTrace({
@@ -31,7 +30,7 @@ describe('checkSummary', () => {
       sampleProperty({ name: 'late', expected: 'violated' }),
     ];
     const model = { ...sampleModel, faults: { crash: { max: 2, restart: true } } };
-    const text = checkSummary(sampleResult({ model, properties, distinctStates: 1200 }), options);
+    const text = summaryOf(sampleResult({ model, properties, distinctStates: 1200 }), options);
     expect(text.split('\n')).toEqual([
       'A sample: up to 2 crashes',
       '  ✓ 2 properties hold: mutex, order',
@@ -47,7 +46,7 @@ describe('checkSummary', () => {
     const worst = sampleProperty({ name: 'mutex', verdict: 'violated', trace });
     const other = sampleProperty({ name: 'order', verdict: 'violated', trace });
     const result = sampleResult({ verdict: 'violated', properties: [worst, other] });
-    const text = checkSummary(result, { ...options, worst });
+    const text = summaryOf(result, options);
     expect(text.split('\n').slice(0, 4)).toEqual([
       'A sample',
       '  Also violated: order (--verbose shows how).',
@@ -60,6 +59,6 @@ describe('checkSummary', () => {
   it('names a goal that is never reached, which has no counterexample', () => {
     const worst = sampleProperty({ name: 'canWin', kind: 'reachable', verdict: 'violated' });
     const result = sampleResult({ verdict: 'violated', properties: [worst] });
-    expect(checkSummary(result, { ...options, worst })).toContain('✗ canWin');
+    expect(summaryOf(result, options)).toContain('✗ canWin');
   });
 });

@@ -1,7 +1,6 @@
 import { allFaultKinds, budgetOf, faultKinds, limitOf } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
-import type { CheckResult } from '../../check/check.ts';
-import type { UnexplainedParts } from '../../check/turned-off.ts';
+import type { ExplainedCheck } from '../../check/explain.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import {
@@ -9,12 +8,14 @@ import {
   holdsText,
   obsoleteText,
   propertyLines,
+  shortestTrap,
   traceLines,
+  trapLines,
   verdictWords,
   type CheckTextOptions,
 } from './check-text.ts';
-import { neverText, unexercisedInCharts } from './unexercised-text.ts';
-import { doubtLines, doubtsAbout, missedBy, shortestTrap, trapLines } from './doubts.ts';
+import { neverText } from './unexercised-text.ts';
+import { doubtLines, doubtsOf } from './doubts.ts';
 import { growthLines } from './growth-text.ts';
 import { largestLines } from './profile-text.ts';
 import { costlyText, exactStates } from './symbolic-text.ts';
@@ -23,12 +24,8 @@ import { counted, durationText, glyphsFor, hang, onOneLine, wrap } from '../text
 
 /** What a summary needs besides the result. */
 export interface SummaryOptions extends CheckTextOptions {
-  /** The violation to show. */
-  readonly worst: PropertyResult | undefined;
   /** The number of lines that the caller prints below it. */
   readonly linesAfter?: number;
-  /** What is left of {@link unexercisedInCharts} without the parts that the parameters turn off. By default, all. */
-  readonly unexplained?: UnexplainedParts | undefined;
   /** The command that shows the counterexample to a known weakness. */
   readonly commandFor?: (property: string) => string;
 }
@@ -40,9 +37,9 @@ const [screenLines, fittedStepsMax] = [40, 10];
  * What a check established, on one screen: the model, the properties that hold, the known weaknesses, each property that isn't as
  * expected, the counterexample to one of them, and the verdict. `checkText` has everything.
  */
-export function checkSummary(result: CheckResult, options: SummaryOptions): string {
-  const { columns, palette, worst, linesAfter = 0 } = options;
-  const { model, verdict } = result;
+export function checkSummary(result: ExplainedCheck, options: SummaryOptions): string {
+  const { columns, palette, linesAfter = 0 } = options;
+  const { model, verdict, worst } = result;
   const { mutation, protocol } = model;
   const broken = mutation === undefined ? undefined : protocol.mutations[mutation]?.says;
   const head = [
@@ -72,7 +69,7 @@ export function checkSummary(result: CheckResult, options: SummaryOptions): stri
     (property) => property.verdict === 'violated' && property !== worst,
   );
   const also = `Also violated: ${others.map(({ name }) => name).join(', ')} (--verbose shows how).`;
-  const unbroken = missedBy(result)?.name;
+  const unbroken = doubtsOf(result, 'uncaught mutation')[0]?.property;
   const missed = unbroken && `The mutation should violate ${unbroken}, but doesn't.`;
   const above = [
     ...head,
@@ -83,6 +80,8 @@ export function checkSummary(result: CheckResult, options: SummaryOptions): stri
   const lines = (stepRowsMax?: number) => [
     ...above,
     ...traceLines(worst, { ...options, isBrief: true, stepRowsMax }).flat(),
+    // A field that a chart misses in a reply may have caused the violation.
+    ...doubtLines({ verdict, doubts: doubtsOf(result, 'absent reply field') }, options),
     ...turnLines(result, options),
   ];
   return worst.trace.steps.length > fittedStepsMax ? lines().join('\n') : fitted(lines, linesAfter);
@@ -143,7 +142,7 @@ const namesMax = 16;
 
 /** The properties that hold, and how many goals are reached. */
 function expectedLines(
-  { properties }: CheckResult,
+  { properties }: ExplainedCheck,
   { columns, palette, unicode }: SummaryOptions,
 ): readonly string[] {
   const kept = properties.filter((one) => !isSurprising(one) && one.verdict !== 'violated');
@@ -173,7 +172,7 @@ function expectedLines(
 
 /** What each known weakness means, and how to see the first one. */
 function weaknessLines(
-  { properties, model }: CheckResult,
+  { properties, model }: ExplainedCheck,
   { columns, palette, commandFor }: SummaryOptions,
   offersCommand: boolean,
 ): readonly string[] {
@@ -195,7 +194,7 @@ function weaknessLines(
 }
 
 /** The verdict of a complete search without surprises or conditions. */
-function plainText(result: CheckResult): string {
+function plainText(result: ExplainedCheck): string {
   const states = counted(exactStates(result), 'state');
   const checked = result.properties.filter(({ kind }) => !showsWitness(kind));
   const failing = checked.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name);
@@ -211,13 +210,13 @@ function plainText(result: CheckResult): string {
 
 /** The verdict, and what a reader must know to trust it. */
 function endLines(
-  result: CheckResult,
-  { columns, palette, seconds, unexplained }: SummaryOptions,
+  result: ExplainedCheck,
+  { columns, palette, seconds }: SummaryOptions,
 ): readonly string[] {
   const { text, tint, isPlain } = completenessText(result);
   const time = durationText(seconds);
   const verdict = isPlain ? `${plainText(result)} (${time}).` : `${text} It took ${time}.`;
-  const warnings = [unusedText(result, unexplained), costlyText(result.symbolic)].filter(
+  const warnings = [unusedText(result), costlyText(result.symbolic)].filter(
     (one) => one !== undefined,
   );
   const obsolete = obsoleteText(result);
@@ -225,7 +224,7 @@ function endLines(
     ...largestLines(result, columns).map(palette.warn),
     ...growthLines(result, columns).map(palette.warn),
     ...warnings.flatMap((warning) => wrap(warning, columns).map(palette.warn)),
-    ...doubtLines(doubtsAbout(result, ['unexplored']), { columns, palette }),
+    ...doubtLines(result, { columns, palette }, ['unexplored']),
     ...(obsolete === undefined ? [] : wrap(obsolete, columns).map(palette.dim)),
     ...turnLines(result, { columns, palette }),
     ...wrap(verdict, columns).map((line) => palette[tint](line)),
@@ -233,13 +232,10 @@ function endLines(
 }
 
 /** The unexercised parts that neither the parameters nor the verdict's line explain. */
-function unusedText(result: CheckResult, unexplained?: UnexplainedParts): string | undefined {
+function unusedText(result: ExplainedCheck): string | undefined {
   const options = { namedMax: 2, whereRest: ' (--verbose)' };
-  if (!result.isExplored) return neverText(result, options);
-  const { parts, isCertain } = unexplained ?? {
-    parts: unexercisedInCharts(result),
-    isCertain: true,
-  };
+  if (result.unexplained === undefined) return neverText(result, options);
+  const { parts, isCertain } = result.unexplained;
   // A durable key that is never set is probably misspelled.
   const sure = isCertain ? parts : parts.filter(({ kind }) => kind === 'durable');
   if (sure.length > 0 || parts.length === 0) return neverText(result, { ...options, parts: sure });

@@ -5,14 +5,9 @@ import type { FaultLevel, FaultLevels } from '../../check/fault-levels.ts';
 import type { CheckResult } from '../../check/check.ts';
 import type { CoverageItem } from '../../coverage/coverage.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
-import { levelsJson } from '../formats/check-json.ts';
-import {
-  checkText,
-  completenessText,
-  levelsText,
-  searchText,
-  type CheckTextOptions,
-} from './check-text.ts';
+import { levelsJson } from '../../exports/reports.ts';
+import { completenessText, searchText, type CheckTextOptions } from './check-text.ts';
+import { checkText, levelsText } from '../../exports/reports.ts';
 import { neverText } from './unexercised-text.ts';
 import {
   messageAction,
@@ -26,6 +21,7 @@ import {
   sampleJsonHead,
 } from '../samples.fixture.ts';
 import { plainPalette, widthOf } from '../text-layout.ts';
+import { explained } from '../worded.fixture.ts';
 
 const options: CheckTextOptions = {
   columns: 80,
@@ -316,15 +312,17 @@ describe('coverageText', () => {
   ])('says what was covered: %s', (what, differences, text) => {
     const properties = [sampleProperty()];
     const isPlain = what === 'all' || what === 'all, with an expected violation';
-    expect(completenessText(sampleResult({ properties, ...differences }))).toMatchObject({
-      text,
-      isPlain,
-    });
+    expect(completenessText(explained(sampleResult({ properties, ...differences })))).toMatchObject(
+      {
+        text,
+        isPlain,
+      },
+    );
   });
 
   it('says what was not checked, and which expected violation did not happen', () => {
     const textWith = (properties: readonly PropertyResult[]) =>
-      completenessText(sampleResult({ properties, endStates: 0 })).text;
+      completenessText(explained(sampleResult({ properties, endStates: 0 }))).text;
     expect(textWith([])).toBe(
       'Holds. Every reachable state was visited. Nothing was checked: there are no properties.',
     );
@@ -338,7 +336,7 @@ describe('coverageText', () => {
 
   it('has the colour of the verdict', () => {
     const tints = (['holds', 'holds in bounds', 'violated', 'unknown'] as const).map(
-      (verdict) => completenessText(sampleResult({ verdict })).tint,
+      (verdict) => completenessText(explained(sampleResult({ verdict }))).tint,
     );
     expect(tints).toEqual(['good', 'good', 'bad', 'warn']);
   });
@@ -348,12 +346,12 @@ describe('searchText', () => {
   it('explains what a search with symmetry merged and leaves undecided', () => {
     const merged =
       'The search used symmetry: it merged states that differ only by one of 6 permutations of symmetric processes';
-    expect(searchText(sampleResult())).toBeUndefined();
-    expect(searchText(sampleResult({ symmetry: 6 }))).toBe(`${merged}.`);
+    expect(searchText(explained(sampleResult()))).toBeUndefined();
+    expect(searchText(explained(sampleResult({ symmetry: 6 })))).toBe(`${merged}.`);
     const ends = { kind: 'eventually', says: 'it ends', holds: () => true, fairness: [] } as const;
     const protocol = { ...sampleProtocol, properties: { ends } };
     const model: Model = { ...sampleModel, protocol, properties: { ends } };
-    expect(searchText(sampleResult({ symmetry: 6, model }))).toBe(
+    expect(searchText(explained(sampleResult({ symmetry: 6, model })))).toBe(
       `${merged}; only a search without it checks the liveness properties (ends).`,
     );
   });
@@ -374,7 +372,9 @@ function textAbout(never: readonly Shown[], differences: Partial<CheckResult> = 
     { kind: 'state' as const, role: 'server', name: 'up', exercised: true },
     ...never.map((item) => ({ role: 'server', exercised: false, ...item })),
   ];
-  return neverText(sampleResult({ coverage: { complete: true, items }, ...differences }));
+  return neverText(
+    explained(sampleResult({ coverage: { complete: true, items }, ...differences })),
+  );
 }
 
 describe('neverText', () => {
@@ -432,11 +432,11 @@ describe('neverText', () => {
   it('says when it is about a part of the states, and nothing of a search that was stopped', () => {
     const items = [{ kind: 'state', role: 'server', name: 'idle', exercised: false }] as const;
     const coverage = { complete: false, items };
-    expect(neverText(sampleResult({ coverage, ending: 'interrupted' }))).toBe(
+    expect(neverText(explained(sampleResult({ coverage, ending: 'interrupted' })))).toBe(
       'Unexercised so far: server: state idle.',
     );
-    expect(neverText(sampleResult({ coverage, ending: 'stopped' }))).toBeUndefined();
-    expect(neverText(sampleResult({ coverage, ending: 'bytesMax' }))).toBeUndefined();
+    expect(neverText(explained(sampleResult({ coverage, ending: 'stopped' })))).toBeUndefined();
+    expect(neverText(explained(sampleResult({ coverage, ending: 'bytesMax' })))).toBeUndefined();
   });
 });
 

@@ -2,10 +2,10 @@ import { unreachable } from '../../errors.ts';
 import { notAskedIn, type Model } from '../../protocol/model.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import { isLiveness } from '../../protocol/property.ts';
-import type { FaultLevel, FaultLevels } from '../../check/fault-levels.ts';
-import type { CheckResult } from '../../check/check.ts';
+import type { ExplainedLevels, FaultLevel } from '../../check/fault-levels.ts';
+import type { Explained, ExplainedCheck } from '../../check/explain.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
-import { conditionText, doubtLines, doubtsAbout, trapLines, withVacuityText } from './doubts.ts';
+import { conditionText, doubtLines, withVacuityText, wordDoubts } from './doubts.ts';
 import { growthLines } from './growth-text.ts';
 import { largestLines } from './profile-text.ts';
 import { machineText } from './machine-text.ts';
@@ -28,7 +28,7 @@ import {
 } from '../text-layout.ts';
 import { costlyText, exactStates, symbolicEndingText } from './symbolic-text.ts';
 import { turnLines } from './turns-text.ts';
-import { traceText, type TraceTextOptions } from './trace-text.ts';
+import { wordTrace, type TraceTextOptions } from './trace-text.ts';
 import { ignoredText, neverText } from './unexercised-text.ts';
 
 /** What a check text needs besides the result. */
@@ -41,11 +41,8 @@ export interface CheckTextOptions extends TextOptions {
   readonly isBrief?: boolean | undefined;
 }
 
-/**
- * What a check established, for people: the model in words, each property with its verdict, the counts,
- * what was covered, and a sequence chart for each property that is violated. No line break at the end.
- */
-export function checkText(result: CheckResult, options: CheckTextOptions): string {
+/** Words a check as `checkText` does. */
+export function wordCheck(result: ExplainedCheck, options: CheckTextOptions): string {
   if (result.machine !== undefined) return machineText(result, result.machine, options);
   const sections = [
     headLines(result, options),
@@ -59,7 +56,7 @@ export function checkText(result: CheckResult, options: CheckTextOptions): strin
 
 /** The model in words. @internal */
 export function headLines(
-  { model }: Pick<CheckResult, 'model'>,
+  { model }: Pick<ExplainedCheck, 'model'>,
   { columns, palette }: TextOptions,
 ): readonly string[] {
   const { protocol, mutation, size, network } = model;
@@ -188,7 +185,7 @@ export const quantifiers: Readonly<Record<PropertyResult['kind'], string>> = {
 const statesToShareMin = 100_000;
 
 /** The size of a search, and its cost. */
-function figuresOf(result: CheckResult, seconds: number): readonly string[] {
+function figuresOf(result: ExplainedCheck, seconds: number): readonly string[] {
   const { distinctStates, generatedStates, bytes, symbolic } = result;
   if (symbolic !== undefined) {
     const states = `${result.isExplored ? '' : 'At least '}${counted(exactStates(result), 'distinct state')}`;
@@ -202,7 +199,7 @@ function figuresOf(result: CheckResult, seconds: number): readonly string[] {
   return [counts, `${durationText(seconds)}${rate}, ${memoryText(bytes)}${share}`];
 }
 
-function countLines(result: CheckResult, { columns, palette, seconds }: CheckTextOptions) {
+function countLines(result: ExplainedCheck, { columns, palette, seconds }: CheckTextOptions) {
   const { text, tint } = completenessText(result);
   const never = neverText(result);
   const ignored = ignoredText(result);
@@ -211,7 +208,7 @@ function countLines(result: CheckResult, { columns, palette, seconds }: CheckTex
   return [
     ...hangItems('', figuresOf(result, seconds), columns),
     ...wrap(text, columns).map((line) => palette[tint](line)),
-    ...doubtLines(doubtsAbout(result, ['unexplored']), { columns, palette }),
+    ...doubtLines(result, { columns, palette }, ['unexplored']),
     ...largestLines(result, columns).map(palette.warn),
     ...growthLines(result, columns).map(palette.warn),
     ...(never === undefined ? [] : wrap(never, columns).map(palette.warn)),
@@ -224,7 +221,7 @@ function countLines(result: CheckResult, { columns, palette, seconds }: CheckTex
 
 /** A violation with its chart; a witness is counted above, and its chart can be asked for. @internal */
 export function traceLines(
-  property: PropertyResult,
+  property: Explained<PropertyResult>,
   options: Omit<TraceTextOptions, 'property'>,
 ): readonly (readonly string[])[] {
   const { verdict, trace } = property;
@@ -232,7 +229,28 @@ export function traceLines(
   const more = options.stepRowsMax === undefined ? '' : ' (--verbose has the details)';
   const title = onOneLine(`How ${property.name} is violated${more}:`);
   const heading = wrap(title, options.columns).map(options.palette.strong);
-  return [[...heading, traceText(trace, { ...options, property })]];
+  return [[...heading, wordTrace(trace, { ...options, property }, property.explanation)]];
+}
+
+/** The property whose goal gets out of reach in the fewest steps, if that takes any. */
+export function shortestTrap(properties: readonly PropertyResult[]): PropertyResult | undefined {
+  const stepsOf = ({ cutOff }: PropertyResult) => cutOff?.trace?.steps.length ?? 0;
+  return properties
+    .filter((property) => stepsOf(property) > 0)
+    .sort((one, other) => stepsOf(one) - stepsOf(other))[0];
+}
+
+/** The path after which the goal of a liveness property can't be reached within the bounds. No lines without one. */
+export function trapLines(
+  { name, cutOff }: PropertyResult,
+  options: Omit<TraceTextOptions, 'property'>,
+): readonly string[] {
+  if (cutOff?.trace === undefined || cutOff.trace.steps.length === 0) return [];
+  const title = onOneLine(`How the goal of ${name} gets out of reach:`);
+  return [
+    ...wrap(title, options.columns).map(options.palette.strong),
+    wordTrace(cutOff.trace, options),
+  ];
 }
 
 /** The last word of a check: the verdict, what was covered, and what was not. */
@@ -244,11 +262,11 @@ export interface CoverageText {
 }
 
 /** Says in plain words what a verdict rests on: which states were visited, and which were left out. */
-export function completenessText(result: CheckResult): CoverageText {
+export function completenessText(result: ExplainedCheck): CoverageText {
   const { verdict, ending } = result;
   const condition = conditionText(result);
-  const empty = doubtsAbout(result, ['empty']).map(({ text }) => text);
-  const isVacuous = doubtsAbout(result, ['vacuous']).length > 0;
+  const empty = wordDoubts(result, ['empty']).map(({ text }) => text);
+  const isVacuous = wordDoubts(result, ['vacuous']).length > 0;
   const hasDoubts = condition !== '' || empty.length > 0 || isVacuous;
   const sentence = withVacuityText(verdictText(result, condition), result);
   return {
@@ -263,7 +281,7 @@ export function completenessText(result: CheckResult): CoverageText {
  *
  * @returns Undefined for any other search.
  */
-export function searchText(result: CheckResult): string | undefined {
+export function searchText(result: ExplainedCheck): string | undefined {
   const { symmetry, model } = result;
   if (symmetry === 1) return costlyText(result.symbolic);
   const declared = Object.entries(model.properties);
@@ -278,7 +296,7 @@ export function searchText(result: CheckResult): string | undefined {
 }
 
 /** What the search did with obsolete messages. Undefined if there is nothing to say. */
-export function obsoleteText({ obsolete, isExplored }: CheckResult): string | undefined {
+export function obsoleteText({ obsolete, isExplored }: ExplainedCheck): string | undefined {
   if (obsolete === undefined) return undefined;
   if (obsolete.kind === 'kept') {
     return onOneLine(`The search kept obsolete messages in flight: ${obsolete.because}.`);
@@ -290,7 +308,7 @@ export function obsoleteText({ obsolete, isExplored }: CheckResult): string | un
   return `The search dropped obsolete messages (${grouped(obsolete.messages)} different), and verified that they have no effect.`;
 }
 
-const tints: Readonly<Record<CheckResult['verdict'], Tint>> = {
+const tints: Readonly<Record<ExplainedCheck['verdict'], Tint>> = {
   holds: 'good',
   'holds in bounds': 'good',
   'no violation found': 'good',
@@ -320,7 +338,7 @@ export function holdsText(
   return `${verdict}${where}, apart from the known weakness${weak.length === 1 ? '' : 'es'} ${namesOf(weak)}`;
 }
 
-function inBoundsText({ time: { horizon, tick = 1 } }: CheckResult['model']): string {
+function inBoundsText({ time: { horizon, tick = 1 } }: ExplainedCheck['model']): string {
   const bound =
     horizon === undefined
       ? ''
@@ -328,7 +346,7 @@ function inBoundsText({ time: { horizon, tick = 1 } }: CheckResult['model']): st
   return `Holds in bounds${bound}`;
 }
 
-function verdictText({ verdict, properties, model }: CheckResult, condition: string): string {
+function verdictText({ verdict, properties, model }: ExplainedCheck, condition: string): string {
   switch (verdict) {
     case 'holds':
       return `${holdsText('Holds', properties)}${condition}`;
@@ -343,7 +361,7 @@ function verdictText({ verdict, properties, model }: CheckResult, condition: str
   }
 }
 
-function endingText(result: CheckResult): string {
+function endingText(result: ExplainedCheck): string {
   if (result.symbolic !== undefined) return symbolicEndingText(result);
   const { ending, distinctStates, frontier, depth, model, isExplored } = result;
   if (isExplored && ending !== 'complete') return undecidedText(result);
@@ -366,7 +384,7 @@ function endingText(result: CheckResult): string {
 }
 
 /** Of a check that found every state, and was then ended while it decided about behaviors or compared merged states. */
-function undecidedText(result: CheckResult): string {
+function undecidedText(result: ExplainedCheck): string {
   if (result.ending === 'stopped')
     return `${completeText(result)} The check stopped at a violation.`;
   const limit = `The limit on ${result.ending === 'bytesMax' ? 'memory' : 'time'} was reached`;
@@ -378,7 +396,7 @@ function undecidedText(result: CheckResult): string {
   return `${completeText(result)} ${what} before all ${rest}.`;
 }
 
-function completeText({ frontier, constrainedStates, depth, model }: CheckResult): string {
+function completeText({ frontier, constrainedStates, depth, model }: ExplainedCheck): string {
   const hasHorizon = model.time.horizon !== undefined;
   const isConstrained =
     constrainedStates > 0 && (!hasHorizon || model.protocol.constraint !== undefined);
@@ -401,19 +419,15 @@ export interface LevelsTextOptions extends TextOptions {
   readonly seconds: number;
 }
 
-/**
- * What checks with more and more faults established, for people: the model in words, each property with its
- * verdict at the last level, a line for each level, how many faults break the protocol, and a sequence chart
- * for each property that is violated. No line break at the end.
- */
-export function levelsText(levels: FaultLevels, options: LevelsTextOptions): string {
+/** Words fault levels as `levelsText` does. */
+export function wordLevels(levels: ExplainedLevels, options: LevelsTextOptions): string {
   const sections = [
     headLines(levels, options),
     propertyLines(levels, options, (property) => levelVerdictWords(property, levels)),
     ...levels.properties.map((property) => trapLines(property, options)),
     [
       ...levels.levels.flatMap((level) => levelLines(level, options)),
-      ...doubtLines(levels.last ? doubtsAbout(levels.last, ['unexplored']) : [], options),
+      ...doubtLines(levels, options, ['empty', 'unexplored']),
       ...closing(levels, options),
     ],
     ...levels.properties.flatMap((property) => traceLines(property, options)),
@@ -423,7 +437,7 @@ export function levelsText(levels: FaultLevels, options: LevelsTextOptions): str
 
 function levelVerdictWords(
   property: PropertyResult,
-  { levels, faultsPossible }: FaultLevels,
+  { levels, faultsPossible }: ExplainedLevels,
 ): string {
   const { faults } = levels.at(-1) as FaultLevel;
   if (showsWitness(property.kind) && property.verdict === 'unknown' && faults < faultsPossible) {
@@ -455,7 +469,7 @@ function levelLines(
 }
 
 function closing(
-  levels: FaultLevels,
+  levels: ExplainedLevels,
   { columns, palette, seconds }: LevelsTextOptions,
 ): readonly string[] {
   const tint =
@@ -464,25 +478,19 @@ function closing(
   return wrap(onOneLine(text), columns).map(palette[tint]);
 }
 
-function closingText({
-  levels,
-  verdict,
-  faultsPossible,
-  properties,
-  last,
-  model,
-}: FaultLevels): string {
+function closingText(result: ExplainedLevels): string {
+  const { levels, verdict, faultsPossible, properties, model } = result;
   const { faults, broken } = levels.at(-1) as FaultLevel;
   const what = broken.join(', ') || 'a check with this limit shows how';
   const isAll = faults >= faultsPossible;
   const allowed = faultsPossible === Infinity ? 'any number' : `up to ${grouped(faultsPossible)}`;
   const all = faults === 0 ? ', and no fault can occur' : ', the most that can occur';
   const rest = isAll ? all : `; ${allowed} can occur`;
-  const condition = last === undefined ? '' : conditionText(last, verdict);
+  const condition = conditionText(result);
   const holds = (words: string) =>
     withVacuityText(
       holdsText(words, properties, ` ${withFaults(faults)}${rest}`) + condition,
-      last,
+      result,
     );
   switch (verdict) {
     case 'violated':

@@ -1,7 +1,5 @@
-import { isUntried } from '../../machine/findings.ts';
-import type { CheckResult } from '../../check/check.ts';
+import type { ExplainedCheck } from '../../check/explain.ts';
 import type { MachineFinding, MachineFindingKind, MachineFindings } from '../../machine/finding.ts';
-import type { SingleMachine } from '../../protocol/machine.ts';
 import {
   counted,
   durationText,
@@ -14,7 +12,7 @@ import {
   type Glyphs,
   type TextOptions,
 } from '../text-layout.ts';
-import { fixedSourcesOf } from '../../machine/machine-policy.ts';
+import { doubtsOf, doubtText, listText } from './doubts.ts';
 
 /** The number of rows on a screen. */
 const rowsMax = 36;
@@ -33,7 +31,7 @@ type Options = TextOptions & {
  * @returns No line break at the end.
  */
 export function machineText(
-  result: CheckResult,
+  result: ExplainedCheck,
   machine: MachineFindings,
   options: Options,
 ): string {
@@ -56,7 +54,7 @@ export function isVerbose({ kind, severity }: MachineFinding): boolean {
 /** @param namedMax - How many findings of a kind are named. The rest is counted. */
 function textNaming(
   namedMax: number,
-  result: CheckResult,
+  result: ExplainedCheck,
   machine: MachineFindings,
   options: Options,
 ): string {
@@ -351,14 +349,8 @@ function ignoredText({ state, names }: MachineFinding): string {
   return `${state}: ${listText(names, 4)}`;
 }
 
-/** The first items, and how many more there are. */
-function listText(items: readonly string[], max: number, separator = ', '): string {
-  if (items.length <= max + 1) return items.join(separator);
-  return `${items.slice(0, max).join(separator)}${separator}and ${items.length - max} more`;
-}
-
 /** The arguments of the function that made the machine, if they were generated. */
-function argumentLines({ model }: CheckResult, { columns }: TextOptions): readonly string[] {
+function argumentLines({ model }: ExplainedCheck, { columns }: TextOptions): readonly string[] {
   const { title, machine } = model.protocol;
   if (machine?.madeWith === undefined) return [];
   const given = machine.madeWith.map(argumentText).join(', ');
@@ -411,7 +403,7 @@ function assumedLines(
 
 /** A test with a question of the author's own, ready to be changed. */
 function questionLines(
-  { machine }: CheckResult,
+  { machine }: ExplainedCheck,
   { machineImport, columns, palette }: Options,
 ): readonly string[] {
   const name = /^import \{? ?(\w+)/.exec(machineImport ?? '')?.[1];
@@ -435,7 +427,7 @@ function questionLines(
   ];
 }
 
-function exploredText(result: CheckResult, seconds: number): string {
+function exploredText(result: ExplainedCheck, seconds: number): string {
   const { distinctStates, constrainedStates, isExplored, depth } = result;
   const states = `${counted(distinctStates, 'state')} in ${durationText(seconds)}`;
   if (isExplored && constrainedStates > 0)
@@ -443,24 +435,14 @@ function exploredText(result: CheckResult, seconds: number): string {
   const isOpen = result.machine?.findings.some(({ kind }) => kind === 'notExplored') === true;
   if (isOpen) return `Visited ${states}: all that don't need what is not explored.`;
   if (distinctStates === 0) return `No state was visited: the machine doesn't start.`;
-  if (isUntried(result)) {
-    const why = result.coverage.complete ? 'with what the check assumes' : 'within the limit';
+  if (result.isUntried) {
+    const why =
+      result.coverage?.complete === true ? 'with what the check assumes' : 'within the limit';
     return `Only the initial state was visited: no event leaves it ${why}.`;
   }
   return isExplored && result.frontier === 0
     ? `Every reachable state was visited: ${states}.`
     : `Visited ${states}: every path of up to ${counted(Math.max(depth - 2, 0), 'event')}.`;
-}
-
-/**
- * What a verdict assumes of merged states that were not compared. Undefined when all were.
- *
- * @internal
- */
-export function mergingText({ merging: { made, needed } }: CheckResult): string | undefined {
-  if (made >= needed) return undefined;
-  const share = Math.max(1, Math.ceil((100 * made) / needed));
-  return `key order and shared objects make no difference where they weren't compared (at most ${share} % were; --compare-all compares the rest)`;
 }
 
 function restoredTexts({ findings, isRestored }: MachineFindings): readonly string[] {
@@ -470,29 +452,19 @@ function restoredTexts({ findings, isRestored }: MachineFindings): readonly stri
 }
 
 /** What the check took for granted about the surroundings of the machine. */
-function assumedTexts(result: CheckResult): readonly string[] {
-  const { model, assumed } = result;
-  const merging = mergingText(result);
-  const { machine } = model.protocol;
-  const clocks = fixedSourcesOf(model);
-  return [
-    'Assumed: each event can arrive at any moment, and timers can fire in any order.',
-    ...(assumed.length === 0
-      ? []
-      : [`These do nothing that the machine notices: ${listText(assumed, 8)}.`]),
-    ...(merging === undefined ? [] : [`Also, ${merging}.`]),
-    ...(clocks.length === 0 ? [] : [`${clocks.join(' and ')} always returned the same.`]),
-    ...(machine === undefined ? [] : wildcardTexts(machine)),
-  ];
-}
-
-/** Which events the check sent for wildcards such as `key.*`. */
-function wildcardTexts({ unnamedTypes, guessedTypes }: SingleMachine): readonly string[] {
+function assumedTexts(result: ExplainedCheck): readonly string[] {
+  const { unnamedTypes = [], guessedTypes = [] } = result.model.protocol.machine ?? {};
   const declared = unnamedTypes.filter((type) => !guessedTypes.includes(type));
   return [
-    declared.length > 0 &&
-      `For wildcards, Faultline sent what your types declare: ${listText(declared, 8)}.`,
-    guessedTypes.length > 0 &&
-      `Faultline could not read a wildcard's events from your types, so it guessed ${listText(guessedTypes, 8)}. Add your own events with --events.`,
-  ].filter((text) => text !== false);
+    'Assumed: each event can arrive at any moment, and timers can fire in any order.',
+    ...doubtsOf(result, 'assumed').map(
+      ({ names }) => `These do nothing that the machine notices: ${listText(names, 8)}.`,
+    ),
+    ...doubtsOf(result, 'uncompared').map((doubt) => `Also, ${doubtText(doubt)}.`),
+    ...doubtsOf(result, 'constant sources').map(doubtText),
+    ...(declared.length === 0
+      ? []
+      : [`For wildcards, Faultline sent what your types declare: ${listText(declared, 8)}.`]),
+    ...doubtsOf(result, 'guessed events').map(doubtText),
+  ];
 }

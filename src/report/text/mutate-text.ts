@@ -23,7 +23,8 @@ import {
   type TextOptions,
 } from '../text-layout.ts';
 import { effectiveParametersText } from './model-text.ts';
-import { traceText } from './trace-text.ts';
+import type { TraceExplanation } from '../../traces/simulation/explain-trace.ts';
+import { wordTrace } from './trace-text.ts';
 
 /** How to print the result of `mutate`. */
 export interface MutateTextOptions extends TextOptions {
@@ -33,8 +34,13 @@ export interface MutateTextOptions extends TextOptions {
   readonly hasEntries?: boolean | undefined;
 }
 
-/** Prints the result of `mutate`, with the survivors that need attention last. The text does not end with a line break. */
-export function mutateText(result: MutateResult, options: MutateTextOptions): string {
+/** The options, with the explanation of each counterexample that they show. */
+interface Options extends MutateTextOptions {
+  readonly explanations: ReadonlyMap<Trace, TraceExplanation>;
+}
+
+/** Words the result of `mutate` as `mutateText` does. */
+export function wordMutants(result: MutateResult, options: Options): string {
   const { columns, palette, hasEntries = false } = options;
   const headline = wrap(onOneLine(headlineOf(result)), columns).map(palette.strong);
   const notes = [
@@ -147,7 +153,7 @@ export function mutantCountsText(counts: MutantCounts): string {
   ].join(', ');
 }
 
-function mutantLines(mutant: MutantResult, result: MutateResult, options: MutateTextOptions) {
+function mutantLines(mutant: MutantResult, result: MutateResult, options: Options) {
   const { columns, palette, hasEntries = false, isVerbose = hasEntries } = options;
   const { name, role, says, outcome, allowed } = mutant;
   const what = onOneLine(`${role}: ${says}`);
@@ -197,18 +203,19 @@ function noteOn({ outcome, model, survived }: MutantResult, result: MutateResult
 }
 
 /** The counterexample of a mutant, or the path to its error. */
-function traceLines({ outcome }: MutantResult, options: TextOptions): readonly string[] {
+function traceLines({ outcome }: MutantResult, options: Options): readonly string[] {
   if ('error' in outcome && outcome.error instanceof SpecError) {
     return stepList(outcome.error.trace, options);
   }
   if (outcome.kind !== 'caught' || outcome.trace === undefined) return [];
   const { kind, says } = outcome.trace.model.properties[outcome.property]!;
   const property = { name: outcome.property, kind, says };
-  return traceText(outcome.trace, { ...options, property, isBrief: true }).split('\n');
+  const explanation = options.explanations.get(outcome.trace);
+  return wordTrace(outcome.trace, { ...options, property, isBrief: true }, explanation).split('\n');
 }
 
 /** The run that differs, and what each of the two does in its last step. */
-function differenceLines({ original, mutant }: Difference, options: MutateTextOptions) {
+function differenceLines({ original, mutant }: Difference, options: Options) {
   const { columns, palette, hasEntries = false, isVerbose = hasEntries } = options;
   const glyphs = glyphsFor(options.unicode);
   const run = original.steps.length > mutant.steps.length ? original : mutant;

@@ -7,7 +7,7 @@ import { counted, grouped, hang, onOneLine, wrap, type TextOptions } from '../te
 
 /** Where the states of a check come from, as sections of a text. None if it has no profile. */
 export function profileSections(
-  { profile, model, isExplored }: CheckResult,
+  { profile, model, isExplored }: Omit<CheckResult, 'coverage'>,
   options: TextOptions,
 ): readonly (readonly string[])[] {
   if (profile === undefined) return [];
@@ -71,7 +71,7 @@ function idleLines(
 
 /** Names the parts of the state with the most values, if a check was cut short and has no profile. */
 export function largestLines(
-  { largest = [], profile, model }: CheckResult,
+  { largest = [], profile, model }: Omit<CheckResult, 'coverage'>,
   columns: number,
 ): readonly string[] {
   return profile === undefined ? mostValuesLines(largest, model.protocol, columns) : [];

@@ -10,7 +10,7 @@ export function exactStates({
 }
 
 /** How a symbolic search has ended, and what it has covered. */
-export function symbolicEndingText(result: SearchResult): string {
+export function symbolicEndingText(result: Omit<SearchResult, 'isBounded'>): string {
   const { ending, isExplored, constrainedStates, model } = result;
   const states = counted(exactStates(result), 'state');
   const hasHorizon = model.time.horizon !== undefined;

@@ -8,7 +8,8 @@ import { traceToJson } from '../../traces/files/trace-file.ts';
 import { parseTraceFile } from '../../traces/files/trace-schema.ts';
 import { stepList } from '../step-text.ts';
 import { plainPalette } from '../text-layout.ts';
-import { traceText, type TraceTextOptions } from './trace-text.ts';
+import type { TraceTextOptions } from './trace-text.ts';
+import { traceText } from '../../exports/reports.ts';
 
 const wide = { columns: 100, unicode: true, palette: plainPalette };
 

@@ -6,12 +6,12 @@ import { commandText, isConnection, serverTraits } from '../../protocol/server.t
 import { eventText } from '../../engine/system/action.ts';
 import type { StateRecord } from '../../engine/system/state-record.ts';
 import type { TraceProperty } from '../../traces/files/trace-file.ts';
-import { abstractTrace, type AbstractStep, type AbstractTrace } from '../../engine/refinement.ts';
+import type { AbstractStep, AbstractTrace } from '../../engine/refinement.ts';
 import type { Change, Trace, TraceCycle } from '../../engine/verdict/trace.ts';
 import { endOf, type TakenStep } from '../../traces/simulation/step.ts';
-import { dataReadAtEnd, type DataRead } from '../../traces/simulation/property-reads.ts';
+import type { DataRead } from '../../traces/simulation/property-reads.ts';
 import { trafficKey } from '../../traces/simulation/traffic.ts';
-import { callHistory } from '../../traces/simulation/call-history.ts';
+import type { TraceExplanation } from '../../traces/simulation/explain-trace.ts';
 import { historyLines } from '../history-text.ts';
 import { focusOn, valueRead } from './fitted-text.ts';
 import { sequenceChart } from './sequence-chart.ts';
@@ -47,33 +47,31 @@ export interface TraceTextOptions extends StepTextOptions {
 }
 
 /**
- * Prints a trace as a message sequence chart or, if that does not fit the columns, as a list of steps. The inputs
- * of the processes and their initial data come first. Below are the messages still in flight, the values that the property read, the calls that
- * a `linearizable` monitor heard, and the property. A counterexample to a refinement is a list of steps beside those of the
- * abstract protocol. The text does not end with a line break.
+ * Words a trace as `traceText` does.
+ *
+ * @param explanation - From `explainTrace`. A trace without a property needs none.
  */
-export function traceText(trace: Trace, options: TraceTextOptions): string {
-  const { property } = options;
+export function wordTrace(
+  trace: Trace,
+  options: TraceTextOptions,
+  { abstract, calls = [], reads = [] }: TraceExplanation = {},
+): string {
   const inputs = hangItems(
     '',
     [...inputTexts(trace), ...clockTexts(trace)],
     options.columns,
   ).filter((line) => line !== '');
-  const abstract = hasTrait(property, 'hasAbstractTrace')
-    ? abstractTrace(trace, property.name)
-    : undefined;
   if (abstract !== undefined) {
     const lines = refinementLines(trace, abstract, options);
     return [...inputs, ...lines, '', ...propertyLines(trace, options)].join('\n');
   }
-  const reads = property === undefined ? [] : dataReadAtEnd(trace, property.name);
   const chart = sequenceChart(trace, options, focusOn(reads, endOf(trace).state));
   const closing = [
     ...leftOutLines(chart?.leftOut ?? [], options),
     ...(trace.cycle?.isCalmEnd ? [] : inFlightLines(trace, options)),
     ...cycleLines(trace, options),
     ...readLines(trace, reads, options),
-    ...historyLines(callHistory(trace, property?.name), options),
+    ...historyLines(calls, options),
     ...propertyLines(trace, options),
     ...(trace.recording?.notes ?? []).flatMap((note) => ['', ...noteLines(note, options)]),
   ];

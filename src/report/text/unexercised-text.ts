@@ -1,6 +1,5 @@
-import { showsWitness } from '../../protocol/property-scopes.ts';
-import type { CheckResult } from '../../check/check.ts';
-import { isCoverageCostly, type CoverageItem } from '../../coverage/coverage.ts';
+import type { ExplainedCheck } from '../../check/explain.ts';
+import type { CoverageItem } from '../../coverage/coverage.ts';
 import { onOneLine } from '../text-layout.ts';
 
 interface NeverOptions {
@@ -8,7 +7,7 @@ interface NeverOptions {
   readonly namedMax?: number;
   /** Where the rest is listed. */
   readonly whereRest?: string;
-  /** By default, {@link unexercisedParts}. */
+  /** By default, all that are worth telling. */
   readonly parts?: readonly CoverageItem[];
 }
 
@@ -19,11 +18,11 @@ interface NeverOptions {
  * @returns undefined when there is nothing to say.
  */
 export function neverText(
-  result: CheckResult,
+  result: ExplainedCheck,
   {
     namedMax = 8,
     whereRest = ' (--json lists them)',
-    parts = unexercisedParts(result),
+    parts = result.unexercised,
   }: NeverOptions = {},
 ): string | undefined {
   if (parts.length === 0) return undefined;
@@ -33,32 +32,8 @@ export function neverText(
   );
   const rest = news.length - namedMax;
   const more = rest > 0 ? `; and ${rest} more${whereRest}` : '';
-  const where = result.coverage.complete ? '' : ' so far';
+  const where = result.coverage?.complete === true ? '' : ' so far';
   return onOneLine(`Unexercised${where}: ${groups(news.slice(0, namedMax)).join('; ')}${more}.`);
-}
-
-/**
- * The unexercised parts that are worth telling. A search that stopped at a violation has not come by much, and one that ran
- * out of memory has none left to find out.
- */
-export function unexercisedParts(result: CheckResult): readonly CoverageItem[] {
-  if (result.ending === 'stopped' || isCoverageCostly(result)) return [];
-  const never = result.coverage.items.filter((item) => !item.exercised);
-  // That a reachable is not reached is its verdict.
-  const told = result.properties.filter(({ kind }) => showsWitness(kind));
-  // Few protocols use all of a ready-made server, and its chart isn't the user's.
-  const servers = result.model.processes.flatMap(({ role, server }) => (server ? role : []));
-  return never
-    .filter(({ role }) => role === null || !servers.includes(role))
-    .filter((item) => !follows(item, never))
-    .filter(({ kind, name }) => kind !== 'premise' || !told.some((known) => known.name === name));
-}
-
-/** The unexercised parts without the observations and premises, which the verdict names. */
-export function unexercisedInCharts(result: CheckResult): readonly CoverageItem[] {
-  return unexercisedParts(result).filter(
-    ({ kind }) => kind !== 'observation' && kind !== 'premise',
-  );
 }
 
 function mayBeMisspelled({ kind }: CoverageItem): boolean {
@@ -74,8 +49,8 @@ const ignoredMax = 4;
  *
  * @returns undefined when there are none.
  */
-export function ignoredText(result: CheckResult): string | undefined {
-  if (result.ending === 'stopped' || isCoverageCostly(result)) return undefined;
+export function ignoredText(result: ExplainedCheck): string | undefined {
+  if (result.ending === 'stopped' || result.coverage === null) return undefined;
   const ignored = result.coverage.items.filter(({ ignoredIn = [] }) => ignoredIn.length > 0);
   if (ignored.length === 0) return undefined;
   const named = ignored
@@ -84,20 +59,6 @@ export function ignoredText(result: CheckResult): string | undefined {
   const rest = ignored.length - named.length;
   const more = rest > 0 ? `; and ${rest} more (--json lists them)` : '';
   return onOneLine(`Ignored messages: ${named.join('; ')}${more}.`);
-}
-
-/** Whether something is never exercised because something else is not. */
-function follows({ kind, role, name }: CoverageItem, never: readonly CoverageItem[]): boolean {
-  return never.some((other) => {
-    if (other.role !== role) return false;
-    const isPart = kind === 'state' || kind === 'transition';
-    if (other.kind === 'state') return isPart && name.startsWith(`${other.name}.`);
-    if (kind !== 'transition') return false;
-    const [place = ''] = name.split('[');
-    if (other.kind === 'timer') return place.endsWith(`after.${other.name}`);
-    const isEvent = other.kind === 'message' || other.kind === 'stimulus';
-    return isEvent && place.endsWith(`on.${other.name}`);
-  });
 }
 
 /** The items by role: `server: state idle, message ask`. */

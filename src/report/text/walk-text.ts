@@ -1,6 +1,7 @@
 import { unreachable } from '../../errors.ts';
-import { allFaultKinds, budgetOf, faultKinds } from '../../protocol/faults.ts';
-import type { WalkedProperty, WalkResult } from '../../check/walk/walk.ts';
+import { faultKinds } from '../../protocol/faults.ts';
+import type { ExplainedWalks } from '../../check/explain.ts';
+import type { WalkedProperty } from '../../check/walk/walk.ts';
 import { hasTrait, showsWitness } from '../../protocol/property-scopes.ts';
 import {
   asExpected,
@@ -10,12 +11,12 @@ import {
   stepsText,
   traceLines,
 } from './check-text.ts';
+import { doubtLines, wordDoubts } from './doubts.ts';
 import {
   counted,
   durationText,
   grouped,
   hangItems,
-  onOneLine,
   sectionsText,
   wrap,
   type TextOptions,
@@ -27,11 +28,8 @@ export interface WalkTextOptions extends TextOptions {
   readonly seconds: number;
 }
 
-/**
- * Prints the result of random walks: the model, the verdict of each property, statistics, and a sequence chart for each
- * violated property. The text does not end with a line break.
- */
-export function walkText(result: WalkResult, options: WalkTextOptions): string {
+/** Words random walks as `walkText` does. */
+export function wordWalks(result: ExplainedWalks, options: WalkTextOptions): string {
   const sections = [
     headLines(result, options),
     propertyLines(result, options, (property) => verdictWords(property, result)),
@@ -42,7 +40,7 @@ export function walkText(result: WalkResult, options: WalkTextOptions): string {
 }
 
 /** The verdict in words. Walks can find violations, but cannot prove that a property always holds. */
-function verdictWords(property: WalkedProperty, { live }: WalkResult): string {
+function verdictWords(property: WalkedProperty, { live }: ExplainedWalks): string {
   const { name, kind, verdict, why, trace, behaviors } = property;
   if (why !== undefined) return `${verdict}: ${why}`;
   if (showsWitness(kind)) {
@@ -58,7 +56,7 @@ function verdictWords(property: WalkedProperty, { live }: WalkResult): string {
     : `${verdict} in ${counted(behaviors, live ? 'calm end' : 'fair walk')}`;
 }
 
-function closingLines(result: WalkResult, options: WalkTextOptions): readonly string[] {
+function closingLines(result: ExplainedWalks, options: WalkTextOptions): readonly string[] {
   const { walks, steps, depth, actions, seed, verdict } = result;
   const { columns, palette, seconds } = options;
   const figures = [
@@ -70,13 +68,13 @@ function closingLines(result: WalkResult, options: WalkTextOptions): readonly st
     ...hangItems('', figures, columns),
     ...liveTexts(result).flatMap((text) => wrap(text, columns)),
     ...wrap(verdictText(result), columns).map(tint[verdict]),
-    ...gapTexts(result).flatMap((text) => wrap(onOneLine(text), columns).map(palette.warn)),
+    ...doubtLines(result, options),
     ...behaviorLines(result, options),
   ];
 }
 
 /** What runs with live processes have covered, for a test that passes. Each sentence has a line. */
-export function livePassText(result: WalkResult): string {
+export function livePassText(result: ExplainedWalks): string {
   const { model, walks, steps, seed, live, properties } = result;
   const reached = Object.entries(live!.goals).flatMap(([name, count]) =>
     count === 0 ? [] : `${name} in ${counted(count, 'run')}`,
@@ -87,11 +85,11 @@ export function livePassText(result: WalkResult): string {
     ...liveTexts(result),
     ...(reached.length === 0 ? [] : [`Goals reached: ${reached.join(', ')}.`]),
     ...(expected.length === 0 ? [] : [`Violated as expected: ${expected.join(', ')}.`]),
-    ...gapTexts(result),
+    ...wordDoubts(result).map(({ text }) => text),
   ].join('\n');
 }
 
-function liveTexts({ live, faultSteps }: WalkResult): readonly string[] {
+function liveTexts({ live, faultSteps }: ExplainedWalks): readonly string[] {
   if (live === undefined) return [];
   const { faults, stimuli, errors, virtualMs, outageMaxMs } = live;
   const kinds = Object.values(faultKinds).flatMap(({ counter, noun: [one, many] }) =>
@@ -108,7 +106,7 @@ function liveTexts({ live, faultSteps }: WalkResult): readonly string[] {
   ];
 }
 
-function verdictText(result: WalkResult): string {
+function verdictText(result: ExplainedWalks): string {
   const { verdict, properties } = result;
   if (verdict === 'violated') return `Violated. ${endingText(result)}.`;
   if (verdict === 'unknown') {
@@ -120,33 +118,7 @@ function verdictText(result: WalkResult): string {
   return `${found}. ${endingText(result)}; states that they did not visit are unchecked.`;
 }
 
-/** What walks without a violation have never met. */
-function gapTexts({ verdict, properties, model, faultSteps, live }: WalkResult): readonly string[] {
-  if (verdict !== 'no violation found') return [];
-  const listed = (title: string, isWanted: (property: WalkedProperty) => boolean) => {
-    const names = properties.filter(isWanted).map(({ name }) => name);
-    return names.length === 0 ? [] : [`${title}: ${names.join(', ')}.`];
-  };
-  const mayFail = allFaultKinds.some((kind) => (budgetOf(model, kind)?.max ?? 0) !== 0);
-  return [
-    ...(properties.length === 0 ? ['Nothing was checked: there are no properties.'] : []),
-    ...(mayFail && faultSteps === 0
-      ? ['No walk had a fault, although the model allows some.']
-      : []),
-    ...(live?.doubts ?? []),
-    ...listed('Not reached', (one) => showsWitness(one.kind) && one.verdict === 'unknown'),
-    ...listed(
-      'Not judged on any walk',
-      (one) => one.behaviors === 0 && one.verdict === 'unknown' && !one.why,
-    ),
-    ...properties.flatMap(({ name, why }) => (why ? `Not judged: ${name}, because ${why}.` : [])),
-    ...listed('A violation was expected, but not found', (one) => {
-      return one.expected === 'violated' && one.verdict === 'no violation found';
-    }),
-  ];
-}
-
-function endingText({ ending, model }: WalkResult): string {
+function endingText({ ending, model }: ExplainedWalks): string {
   switch (ending) {
     case 'complete':
       return 'All walks are done';
@@ -160,7 +132,7 @@ function endingText({ ending, model }: WalkResult): string {
 }
 
 /** Explains on which walks liveness was judged. */
-function behaviorLines({ properties, live }: WalkResult, { columns, palette }: TextOptions) {
+function behaviorLines({ properties, live }: ExplainedWalks, { columns, palette }: TextOptions) {
   const isJudged = properties.some(({ behaviors }) => behaviors !== undefined);
   if (!isJudged || live !== undefined) return [];
   const says =

@@ -1,9 +1,8 @@
-import { hasTrait } from '../../protocol/property-scopes.ts';
 import type { Faults, Network, Time } from '../../protocol/faults.ts';
 import type { Property, PropertyKind } from '../../protocol/property.ts';
 import type { Action } from '../../engine/system/action.ts';
 import type { StateRecord } from '../../engine/system/state-record.ts';
-import { abstractTrace, type AbstractTrace } from '../../engine/refinement.ts';
+import type { AbstractTrace } from '../../engine/refinement.ts';
 import {
   withoutWords,
   type Change,
@@ -11,7 +10,8 @@ import {
   type TraceStep,
 } from '../../engine/verdict/trace.ts';
 import type { Verdict } from '../../engine/verdict/verdict.ts';
-import { callHistory, type CallInterval } from '../simulation/call-history.ts';
+import type { CallInterval } from '../simulation/call-history.ts';
+import { explainForFile, type TraceExplanation } from '../simulation/explain-trace.ts';
 import { startInputs, type ChosenInput } from '../simulation/start-inputs.ts';
 import { jsonData } from '../../protocol/plain-data.ts';
 import { isRecord } from '../../protocol/records.ts';
@@ -83,11 +83,17 @@ export interface AboutTrace {
  * @param about - The location of the spec, and the property that the trace is about.
  */
 export function traceToJson(trace: Trace, about: AboutTrace): TraceFile {
+  return traceFileOf(trace, about, explainForFile(trace, about.property));
+}
+
+/** {@link traceToJson} for a trace that is explained already, or has no property. It doesn't run the model. */
+export function traceFileOf(
+  trace: Trace,
+  about: AboutTrace,
+  { abstract, calls: history = [] }: TraceExplanation = {},
+): TraceFile {
   const { model, initial, start, steps, cycle } = trace;
   const { property } = about;
-  const abstract = hasTrait(property, 'hasAbstractTrace')
-    ? abstractTrace(trace, property.name)
-    : undefined;
   const data = {
     start,
     steps: steps.map(({ label, action, changes }) => ({
@@ -98,7 +104,6 @@ export function traceToJson(trace: Trace, about: AboutTrace): TraceFile {
     ...(abstract !== undefined && { abstract }),
   };
   const inputs = startInputs(trace);
-  const history = callHistory(trace, property?.name);
   const exact = withoutLostValues(data);
   const isOld = exact === data && !steps.some(({ action }) => isAnswer(action));
   return {

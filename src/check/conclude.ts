@@ -1,0 +1,110 @@
+import type { SpecCoverage } from '../coverage/coverage.ts';
+import {
+  declaredOf,
+  worstViolation,
+  type PropertyResult,
+  type SearchResult,
+  type Verdict,
+} from '../engine/verdict/verdict.ts';
+import type { FindingOptions, MachineFindings } from '../machine/finding.ts';
+import { notAskedIn } from '../protocol/model.ts';
+import { showsWitness } from '../protocol/property-scopes.ts';
+import type { Audited } from './audited.ts';
+import type { CheckResult } from './check.ts';
+import type { Outcome } from './search.ts';
+
+/** Turns the outcome of any search into the result of the check. No other function makes one or sets its verdict. */
+export function conclude(outcome: Outcome, audited: Audited, options: FindingOptions): CheckResult {
+  const { knownSteps, measureCoverage, run, doubts, isBounded, machine: _, ...found } = outcome;
+  const { assumed, machine } = audited;
+  const properties = hasMoreFaults(outcome) ? audited.properties.map(inBounds) : audited.properties;
+  const fields = {
+    ...found,
+    verdict: verdictOf({ ...outcome, properties, machine }, options),
+    properties,
+    assumed,
+    ...(audited.doubts.length > 0 && { audited: audited.doubts }),
+    ...(machine !== undefined && { machine }),
+  };
+  return withCoverage(fields, measureCoverage);
+}
+
+/** A function of its own, so that the getter keeps nothing else in memory. */
+function withCoverage(
+  fields: Omit<CheckResult, 'coverage'>,
+  measure: () => SpecCoverage,
+): CheckResult {
+  return {
+    ...fields,
+    get coverage() {
+      return measure();
+    },
+  };
+}
+
+function hasMoreFaults({ faultLevels }: Outcome): boolean {
+  return faultLevels !== undefined && faultLevels.earlier.length < faultLevels.faultsPossible;
+}
+
+/** With more faults, a property that holds here could be violated, and an unreachable state could be reached. */
+function inBounds(property: PropertyResult): PropertyResult {
+  const { kind, verdict, trace } = property;
+  if (showsWitness(kind)) return trace ? property : { ...property, verdict: 'unknown' };
+  return verdict === 'holds' ? { ...property, verdict: 'holds in bounds' } : property;
+}
+
+function verdictOf(outcome: Outcome, { ignored }: FindingOptions): Verdict {
+  const { model, properties, machine, ending, isExplored } = outcome;
+  const ofProperties = hasMoreFaults(outcome)
+    ? verdictOnProperties({
+        model,
+        // A `reachable` property may need more faults, so a missing witness doesn't count.
+        properties: properties.filter(({ kind }) => !showsWitness(kind)),
+        isExplored: isExplored && ending === 'complete',
+        isBounded: true,
+      })
+    : verdictOnProperties(outcome);
+  if (machine !== undefined) return verdictOnMachine(outcome, machine, ofProperties);
+  const isIgnored =
+    ignored === 'error' &&
+    outcome.measureCoverage().items.some(({ ignoredIn = [] }) => ignoredIn.length > 0);
+  if (isIgnored) return 'violated';
+  // The protocol has properties, but none for these parameters.
+  return properties.length === 0 && notAskedIn(model).length > 0 ? 'unknown' : ofProperties;
+}
+
+/**
+ * The worst verdict of all properties. A violation that the protocol declares is ignored. The violation that a mutation
+ * causes does count, because the broken protocol is the one that was checked.
+ */
+export function verdictOnProperties({
+  model,
+  properties,
+  isExplored,
+  isBounded,
+}: Pick<SearchResult, 'model' | 'properties' | 'isExplored' | 'isBounded'>): Verdict {
+  const declared = declaredOf(model);
+  const counted = properties
+    .filter(({ name, verdict }) => !(verdict === 'violated' && declared[name] === 'violated'))
+    .map(({ verdict }) => verdict);
+  if (counted.includes('violated')) return 'violated';
+  if (counted.includes('unknown') || !isExplored) return 'unknown';
+  return isBounded ? 'holds in bounds' : 'holds';
+}
+
+/**
+ * Many machines have more states than a quick check can visit, or infinitely many. Then every path up to a length was tried,
+ * and the machine holds in these bounds.
+ */
+function verdictOnMachine(
+  outcome: Outcome,
+  { findings }: MachineFindings,
+  ofProperties: Verdict,
+): Verdict {
+  const { ending, distinctStates, measureCoverage } = outcome;
+  const isRefuted = ofProperties === 'violated' && worstViolation(outcome)?.trace !== undefined;
+  if (isRefuted || findings.some(({ severity }) => severity === 'error')) return 'violated';
+  const isStoppedAtStart = distinctStates === 1 && !measureCoverage().complete;
+  if (isStoppedAtStart || findings.some(({ kind }) => kind === 'notExplored')) return 'unknown';
+  return ending === 'statesMax' ? 'holds in bounds' : ofProperties;
+}

@@ -1,0 +1,229 @@
+import type { AuditDoubt } from '../audit/audit.ts';
+import { horizonFor } from '../engine/system/horizon.ts';
+import { premisesOf } from '../engine/verdict/property-kinds.ts';
+import type { PropertyResult } from '../engine/verdict/verdict.ts';
+import { fixedSourcesOf } from '../machine/machine-policy.ts';
+import { allFaultKinds, budgetOf } from '../protocol/faults.ts';
+import { notAskedIn } from '../protocol/model.ts';
+import { hasTrait, showsWitness } from '../protocol/property-scopes.ts';
+import type { CheckResult } from './check.ts';
+import type { WalkResult } from './walk/walk.ts';
+
+/** A reason to trust a verdict less than it sounds. Each surface gets the same records, and `report/` words them. */
+export type Doubt =
+  | AuditDoubt
+  // The spec could not have failed.
+  | { readonly kind: 'false premise'; readonly property: string; readonly part: string }
+  | { readonly kind: 'no properties'; readonly areOthersUnasked: boolean }
+  | { readonly kind: 'no step' }
+  | { readonly kind: 'missed violation' | 'no end state'; readonly properties: readonly string[] }
+  | { readonly kind: 'uncaught mutation'; readonly property: string }
+  // The verdict assumes something.
+  | { readonly kind: 'assumed'; readonly names: readonly string[] }
+  | { readonly kind: 'uncompared'; readonly made: number; readonly needed: number }
+  | { readonly kind: 'unseen variables'; readonly names: readonly string[] }
+  | { readonly kind: 'unsteady file'; readonly file: string }
+  // Time hides some behaviors. `what` names a timer or a value.
+  | {
+      readonly kind: 'endless wait';
+      readonly what: string;
+      readonly ticks: number;
+      readonly tickMs: number;
+      /** A horizon within which the wait ends. */
+      readonly horizon: number;
+    }
+  | { readonly kind: 'real date'; readonly what: string }
+  | { readonly kind: 'between ticks'; readonly what: string; readonly tickMs: number }
+  | { readonly kind: 'late time'; readonly what: string; readonly ticksBeyond: number }
+  // The search has left out some behaviors.
+  | { readonly kind: 'cut off'; readonly properties: readonly string[] }
+  | {
+      readonly kind: 'out of reach';
+      readonly property: string;
+      readonly steps: number;
+      readonly stepsToBounds: number | undefined;
+    }
+  | { readonly kind: 'unfailing'; readonly names: readonly string[] }
+  | { readonly kind: 'untested deadlocks' }
+  // The check of a single machine stands in for its surroundings.
+  | { readonly kind: 'first states'; readonly states: number }
+  | { readonly kind: 'constant sources' | 'guessed events'; readonly names: readonly string[] }
+  // Random walks have never met something.
+  | { readonly kind: 'no fault' }
+  | {
+      readonly kind: 'unreached' | 'unjudged' | 'unfound violation';
+      readonly properties: readonly string[];
+    }
+  | { readonly kind: 'unjudgeable'; readonly property: string; readonly why: string };
+
+/**
+ * All doubts about the verdict of a check: those of the audits, and those that follow from the result.
+ *
+ * @param hasPremises - Whether to look for premises that are never true. That needs the coverage.
+ */
+export function doubtsAbout(result: CheckResult, hasPremises = true): readonly Doubt[] {
+  const { made, needed } = result.merging;
+  return [
+    ...(result.audited ?? []),
+    ...(hasPremises ? falsePremises(result) : []),
+    ...(result.model.protocol.machine === undefined ? emptiness(result) : ofMachine(result)),
+    ...uncaughtMutation(result),
+    ...assumptions(result),
+    ...(made < needed ? [{ kind: 'uncompared', made, needed } as const] : []),
+    ...ofTime(result),
+    ...cutOff(result.properties),
+  ];
+}
+
+/** All doubts about the verdict of random walks. */
+export function doubtsAboutWalks(result: WalkResult): readonly Doubt[] {
+  const { verdict, model, properties, faultSteps, audited = [] } = result;
+  // A field that a chart misses in a reply may have caused the violation.
+  if (verdict === 'violated') return audited.filter(({ kind }) => kind === 'absent reply field');
+  if (verdict === 'unknown') return audited;
+  const mayFail = allFaultKinds.some((kind) => (budgetOf(model, kind)?.max ?? 0) !== 0);
+  const undecided = properties.filter((one) => one.verdict === 'unknown');
+  return [
+    ...(properties.length === 0 ? [noProperties(result)] : []),
+    ...(mayFail && faultSteps === 0 ? [{ kind: 'no fault' } as const] : []),
+    ...audited,
+    ...about(
+      'unreached',
+      undecided.filter(({ kind }) => showsWitness(kind)),
+    ),
+    ...about(
+      'unjudged',
+      undecided.filter(({ behaviors, why }) => behaviors === 0 && !why),
+    ),
+    ...properties.flatMap(({ name: property, why }): readonly Doubt[] =>
+      why ? [{ kind: 'unjudgeable', property, why }] : [],
+    ),
+    ...about(
+      'unfound violation',
+      properties.filter(
+        (one) => one.expected === 'violated' && one.verdict === 'no violation found',
+      ),
+    ),
+  ];
+}
+
+/** The kinds of doubts that have a field. */
+type KindWith<Field> = Extract<Doubt, Field>['kind'];
+
+/** One doubt about some properties, or none if there are none. */
+function about(
+  kind: KindWith<{ properties: unknown }>,
+  properties: readonly PropertyResult[],
+): readonly Doubt[] {
+  return properties.length === 0 ? [] : [{ kind, properties: properties.map(({ name }) => name) }];
+}
+
+/** One doubt that lists some names, or none if there are none. */
+function listing(kind: KindWith<{ names: unknown }>, names: readonly string[]): readonly Doubt[] {
+  return names.length === 0 ? [] : [{ kind, names }];
+}
+
+/** The doubts about the code that a search or a walk has not run. */
+export function assumptions(found: Pick<CheckResult, 'assumed' | 'unfailing'>): readonly Doubt[] {
+  return [...listing('assumed', found.assumed), ...listing('unfailing', found.unfailing)];
+}
+
+function isHeld({ verdict }: PropertyResult): boolean {
+  return verdict.startsWith('holds');
+}
+
+function falsePremises(result: CheckResult): readonly Doubt[] {
+  const { properties, model, isExplored, ending } = result;
+  if (!isExplored || ending !== 'complete') return [];
+  const premises = properties
+    .filter((one) => isHeld(one) && !showsWitness(one.kind))
+    .flatMap(({ name: property }) => {
+      const declared = model.properties[property];
+      return (declared === undefined ? [] : premisesOf(declared)).map(({ part }) => ({
+        property,
+        part,
+      }));
+    });
+  // The coverage takes time, so it is read only for a premise.
+  return premises
+    .filter(({ property, part }) =>
+      result.coverage.items.some(
+        ({ kind, name, exercised }) => kind === 'premise' && !exercised && name === property + part,
+      ),
+    )
+    .map((premise) => ({ kind: 'false premise', ...premise }));
+}
+
+function noProperties({ model }: Pick<CheckResult, 'model'>): Doubt {
+  return { kind: 'no properties', areOthersUnasked: notAskedIn(model).length > 0 };
+}
+
+/** The verdict doesn't rest on something that its reader takes for granted. */
+function emptiness(result: CheckResult): readonly Doubt[] {
+  const { model, properties, endStates, isExplored, distinctStates, generatedStates } = result;
+  if (properties.length === 0) return [noProperties(result)];
+  const isStill =
+    isExplored && generatedStates === distinctStates && result.depth === 1 && result.frontier === 0;
+  const held = properties.filter(isHeld);
+  const missed = held.filter(({ expected }) => expected === 'violated');
+  const ofDeadlocks = held.filter((property) => hasTrait(property, 'readsDeadlocks'));
+  return [
+    ...(isStill ? [{ kind: 'no step' } as const] : []),
+    ...(model.mutation === undefined ? about('missed violation', missed) : []),
+    ...(isExplored && endStates === 0 ? about('no end state', ofDeadlocks) : []),
+  ];
+}
+
+function ofMachine({ model, ending, distinctStates }: CheckResult): readonly Doubt[] {
+  const { guessedTypes } = model.protocol.machine!;
+  return [
+    // The limit of a machine is the only one that doesn't make the verdict `unknown`.
+    ...(ending === 'statesMax' ? [{ kind: 'first states', states: distinctStates } as const] : []),
+    ...listing('constant sources', fixedSourcesOf(model)),
+    ...listing('guessed events', guessedTypes),
+  ];
+}
+
+function uncaughtMutation({ properties, model }: CheckResult): readonly Doubt[] {
+  const { mutation, protocol } = model;
+  const target = mutation === undefined ? undefined : protocol.mutations[mutation]?.violates;
+  return properties
+    .filter(({ name, verdict }) => name === target && verdict !== 'violated')
+    .map(({ name }) => ({ kind: 'uncaught mutation', property: name }));
+}
+
+/** The doubts about what happens beyond the horizon or between two ticks. */
+export function ofTime({
+  model,
+  waits,
+  verdict,
+}: Pick<CheckResult, 'model' | 'verdict'> & {
+  readonly waits?: CheckResult['waits'];
+}): readonly Doubt[] {
+  const { horizon = Infinity, tick: tickMs = 1 } = model.time;
+  const { longest, latest, between, realDate } = waits ?? {};
+  const ofDate: Doubt[] =
+    realDate === undefined ? [] : [{ kind: 'real date', what: realDate.what }];
+  // A real date may have caused the violation.
+  if (verdict === 'violated') return ofDate;
+  const doubts = [...ofDate];
+  if (longest !== undefined && longest.ticks >= horizon) {
+    const ticks = Math.ceil(longest.ticks);
+    const enough = horizonFor(model, ticks);
+    doubts.unshift({ kind: 'endless wait', what: longest.what, ticks, tickMs, horizon: enough });
+  } else if (latest !== undefined && latest.ticks > horizon) {
+    doubts.push({ kind: 'late time', what: latest.what, ticksBeyond: latest.ticks - horizon });
+  }
+  if (between !== undefined) doubts.push({ kind: 'between ticks', what: between.what, tickMs });
+  return doubts;
+}
+
+function cutOff(properties: readonly PropertyResult[]): readonly Doubt[] {
+  const cut = properties.filter((property) => property.cutOff !== undefined);
+  return [
+    ...about('cut off', cut),
+    ...cut.flatMap(({ name: property, cutOff: { trace, stepsToBounds } = {} }): Doubt[] =>
+      trace ? [{ kind: 'out of reach', property, steps: trace.steps.length, stepsToBounds }] : [],
+    ),
+  ];
+}

@@ -1,0 +1,135 @@
+import { isCoverageCostly, type CoverageItem, type SpecCoverage } from '../coverage/coverage.ts';
+import { worstViolation, type PropertyResult } from '../engine/verdict/verdict.ts';
+import { isUntried } from '../machine/findings.ts';
+import { showsWitness } from '../protocol/property-scopes.ts';
+import {
+  explainForFile,
+  explainTrace,
+  type TraceExplanation,
+} from '../traces/simulation/explain-trace.ts';
+import type { CheckResult } from './check.ts';
+import { doubtsAbout, doubtsAboutWalks, type Doubt } from './doubts.ts';
+import { withoutTurnedOff, type UnexplainedParts } from './turned-off.ts';
+import type { WalkedProperty, WalkResult } from './walk/walk.ts';
+
+/** What a caller will show of a result. Each part takes time to compute, and some as long as the search. */
+export interface Shown {
+  /** The text of the most important violation or of all violations, or all traces as files. By default, none. */
+  readonly traces?: 'worst' | 'violations' | 'files';
+  /**
+   * The whole coverage, its unexercised parts, or those of them that other parameters wouldn't exercise either. By default,
+   * none.
+   */
+  readonly coverage?: 'all' | 'unexercised' | 'unexplained';
+}
+
+/** A result with everything that a report needs. It is plain data: reading it never runs the model. */
+export interface ExplainedCheck extends Omit<CheckResult, 'coverage' | 'audited'> {
+  readonly properties: readonly Explained<PropertyResult>[];
+  /** The most important violation. */
+  readonly worst: Explained<PropertyResult> | undefined;
+  readonly doubts: readonly Doubt[];
+  /** Null if it isn't shown, or would take too long. */
+  readonly coverage: SpecCoverage | null;
+  /** The unexercised parts that are worth telling. */
+  readonly unexercised: readonly CoverageItem[];
+  /** Those parts of the charts that the chosen parameters don't explain, after a complete search. */
+  readonly unexplained?: UnexplainedParts | undefined;
+  /** Whether the search of a single machine never left the initial state, although more may be possible. */
+  readonly isUntried: boolean;
+}
+
+/** The result of random walks with everything that a report needs. */
+export interface ExplainedWalks extends WalkResult {
+  readonly properties: readonly Explained<WalkedProperty>[];
+  readonly doubts: readonly Doubt[];
+}
+
+/** The result for a property, with the explanation of its trace if that is shown. */
+export type Explained<Property> = Property & { readonly explanation?: TraceExplanation };
+
+/** Computes once what the report of a check needs. */
+export function explain(result: CheckResult, shown: Shown): ExplainedCheck {
+  const properties = explainProperties(result, shown);
+  const worst = worstViolation({ model: result.model, properties });
+  // The summary of a violation has room for little but its trace.
+  const isOnlyTrace =
+    shown.traces === 'worst' && result.verdict === 'violated' && worst?.trace !== undefined;
+  const isWanted =
+    shown.coverage === 'all' ||
+    (shown.coverage !== undefined && result.ending !== 'stopped' && !isOnlyTrace);
+  const coverage = isWanted && !isCoverageCostly(result) ? result.coverage : null;
+  const unexercised =
+    coverage === null || result.ending === 'stopped' ? [] : unexercisedParts(result, coverage);
+  // The verdict names the observations and premises.
+  const inCharts = unexercised.filter(({ kind }) => kind !== 'observation' && kind !== 'premise');
+  const isCompared = shown.coverage === 'unexplained' && result.isExplored;
+  return {
+    ...withoutCoverage(result),
+    properties,
+    worst,
+    doubts: doubtsAbout(result, !isOnlyTrace),
+    coverage,
+    unexercised,
+    unexplained: isCompared ? withoutTurnedOff(result.model, inCharts) : undefined,
+    isUntried: result.machine !== undefined && isUntried(result),
+  };
+}
+
+/** Computes once what the report of random walks needs. */
+export function explainWalks(result: WalkResult, shown: Shown): ExplainedWalks {
+  const properties = explainProperties(result, shown);
+  return { ...result, properties, doubts: doubtsAboutWalks(result) };
+}
+
+/** Adds an explanation to each property whose trace is shown. */
+export function explainProperties<Property extends PropertyResult>(
+  result: Pick<CheckResult, 'model'> & { readonly properties: readonly Property[] },
+  { traces }: Shown,
+): readonly Explained<Property>[] {
+  const worst = worstViolation(result);
+  return result.properties.map((property) => {
+    const { trace, verdict } = property;
+    if (trace === undefined || traces === undefined) return property;
+    if (traces === 'files') {
+      return { ...property, explanation: explainForFile(trace, property) };
+    }
+    const isShown = traces === 'worst' ? property === worst : verdict === 'violated';
+    return isShown ? { ...property, explanation: explainTrace(trace, property) } : property;
+  });
+}
+
+/** A spread would compute the coverage. */
+function withoutCoverage(result: CheckResult): Omit<CheckResult, 'coverage'> {
+  const { coverage: _, ...fields } = Object.getOwnPropertyDescriptors(result);
+  return Object.defineProperties({} as CheckResult, fields);
+}
+
+function unexercisedParts(
+  { properties, model }: CheckResult,
+  { items }: SpecCoverage,
+): readonly CoverageItem[] {
+  const never = items.filter((item) => !item.exercised);
+  // That a reachable is not reached is its verdict.
+  const told = properties.filter(({ kind }) => showsWitness(kind));
+  // Few protocols use all of a ready-made server, and its chart isn't the user's.
+  const servers = model.processes.flatMap(({ role, server }) => (server ? role : []));
+  return never
+    .filter(({ role }) => role === null || !servers.includes(role))
+    .filter((item) => !follows(item, never))
+    .filter(({ kind, name }) => kind !== 'premise' || !told.some((known) => known.name === name));
+}
+
+/** Whether something is never exercised because something else is not. */
+function follows({ kind, role, name }: CoverageItem, never: readonly CoverageItem[]): boolean {
+  return never.some((other) => {
+    if (other.role !== role) return false;
+    const isPart = kind === 'state' || kind === 'transition';
+    if (other.kind === 'state') return isPart && name.startsWith(`${other.name}.`);
+    if (kind !== 'transition') return false;
+    const [place = ''] = name.split('[');
+    if (other.kind === 'timer') return place.endsWith(`after.${other.name}`);
+    const isEvent = other.kind === 'message' || other.kind === 'stimulus';
+    return isEvent && place.endsWith(`on.${other.name}`);
+  });
+}

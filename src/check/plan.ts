@@ -1,0 +1,91 @@
+/**
+ * The plan of every check: audit, search, audit, conclude, explain. The command, `check`, `expectHolds`, the lab and the
+ * pages differ only in the limits and the abilities that they pass.
+ */
+import type { VariableAudit, VariableFindings } from '../audit/variable-audit.ts';
+import type { Model } from '../protocol/model.ts';
+import { auditOutcome } from './audited.ts';
+import type { AsyncCheckOptions, CheckResult } from './check.ts';
+import { conclude } from './conclude.ts';
+import { explain, type ExplainedCheck, type Shown } from './explain.ts';
+import type { Outcome, Search } from './search.ts';
+import { perform, wait, type Waiting } from './waiting.ts';
+
+/** What the caller of a check can do. */
+export interface Abilities {
+  /** Usually `chooseSearch(options)`. The lab loads fewer searches, and the command shows their progress. */
+  readonly search: Search;
+  /** Watches the variables outside the charts. That needs Node. */
+  readonly variables?: VariableAudit | undefined;
+  /** A model to check instead, because the result has shown that it lacks something. Undefined if the result stands. */
+  readonly revise?: ((result: CheckResult) => Model | undefined) | undefined;
+  /** Gets the result before it is explained, which can take as long as the search. */
+  readonly onConcluded?: ((result: CheckResult) => unknown) | undefined;
+}
+
+/** A result, and the same result with everything that a report needs. */
+export interface FinishedPlan {
+  readonly result: CheckResult;
+  readonly explained: ExplainedCheck;
+}
+
+/**
+ * Runs a whole check.
+ *
+ * @param shown - What the caller will show. The plan explains no more than that.
+ * @returns A promise only if an ability or `options.pause` has returned one.
+ * @throws SpecError for an error in a chart or a property.
+ */
+export function runPlan(
+  model: Model,
+  options: AsyncCheckOptions,
+  abilities: Abilities,
+  shown: Shown,
+): FinishedPlan | Promise<FinishedPlan> {
+  function* stages(): Waiting<FinishedPlan> {
+    const result = yield* decide(model, options, abilities);
+    yield* wait(abilities.onConcluded?.(result));
+    return { result, explained: explain(result, shown) };
+  }
+  return perform(stages());
+}
+
+/** {@link runPlan} without the last stage, for a caller that may never show the result. */
+export function runCheck(
+  model: Model,
+  options: AsyncCheckOptions,
+  abilities: Abilities,
+): CheckResult | Promise<CheckResult> {
+  return perform(decide(model, options, abilities));
+}
+
+function* decide(
+  model: Model,
+  options: AsyncCheckOptions,
+  abilities: Abilities,
+): Waiting<CheckResult> {
+  const search = () => abilities.search(model, options);
+  const { outcome, variables } = yield* watchingVariables(model, abilities, search);
+  const result = conclude(outcome, auditOutcome(outcome, options, variables), options);
+  const revised = abilities.revise?.(result);
+  if (revised === undefined) return result;
+  return yield* decide(revised, options, { ...abilities, variables: undefined });
+}
+
+/** Notes the variables outside the charts, runs a search or random walks, and compares the variables. */
+export function* watchingVariables<
+  Found extends Pick<Outcome, 'model' | 'distinctStates' | 'ending' | 'knownSteps'>,
+>(
+  model: Model,
+  abilities: Pick<Abilities, 'variables'>,
+  search: () => Found | Promise<Found>,
+): Waiting<{ readonly outcome: Found; readonly variables: VariableFindings | undefined }> {
+  const watch = abilities.variables?.begin(model);
+  try {
+    const outcome = yield* wait(search());
+    const stateSlots = outcome.knownSteps[0]?.tables;
+    return { outcome, variables: yield* wait(watch?.end({ ...outcome, stateSlots })) };
+  } finally {
+    watch?.close();
+  }
+}

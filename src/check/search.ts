@@ -1,0 +1,122 @@
+import type { SpecCoverage } from '../coverage/coverage.ts';
+import { growthUntil } from '../coverage/growth.ts';
+import { largestParts } from '../coverage/value-counts.ts';
+import { withDefaultHorizon } from '../engine/system/horizon.ts';
+import type { StateSlots } from '../engine/system/state-slots.ts';
+import type { SearchRun } from '../engine/verdict/search-run.ts';
+import type { CheckProgress, SearchResult } from '../engine/verdict/verdict.ts';
+import type { Model } from '../protocol/model.ts';
+import type { AsyncCheckOptions, CheckResult } from './check.ts';
+import type { Doubt } from './doubts.ts';
+import { perform, wait, type Waiting } from './waiting.ts';
+
+/** A way to search a model. Its outcome is a promise only if it has had to wait, such as for `options.pause`. */
+export type Search = (model: Model, options: AsyncCheckOptions) => Outcome | Promise<Outcome>;
+
+/** What a search has found. It has no verdict on the whole: `conclude` makes the result from it. */
+export interface Outcome
+  extends
+    SearchResult,
+    Pick<
+      CheckResult,
+      'growth' | 'largest' | 'searches' | 'profile' | 'machine' | 'unusedOptions' | 'faultLevels'
+    > {
+  /** The tables for the audit. There are several if searches have taken turns, and none if the model doesn't start. */
+  readonly knownSteps: readonly KnownSteps[];
+  /** Finds out which parts of the spec were exercised. The first call can take as long as the search. */
+  readonly measureCoverage: () => SpecCoverage;
+  /** The search itself, if it has stored its states one by one. */
+  readonly run?: SearchRun | undefined;
+  /** What this kind of search has left out. */
+  readonly doubts?: readonly Doubt[];
+}
+
+/** The steps that a search has computed, and the properties that it has decided with them. */
+export interface KnownSteps {
+  readonly tables: StateSlots;
+  readonly isExplored: boolean;
+  readonly properties: readonly string[];
+}
+
+/** The known steps of a single search. */
+export function knownStepsOf(found: SearchResult, tables: StateSlots): readonly KnownSteps[] {
+  const properties = found.properties.map(({ name }) => name);
+  return [{ tables, isExplored: found.isExplored, properties }];
+}
+
+/** The coverage of a search that hasn't kept its states. */
+export function unknownCoverage(): SpecCoverage {
+  return { complete: false, items: [] };
+}
+
+/** Computes a value on the first call. Then it lets go of the function, which may hold all states in memory. */
+export function once<Value>(compute: () => Value): () => Value {
+  let pending: (() => Value) | undefined = compute;
+  let value: Value;
+  return () => {
+    if (pending !== undefined) value = pending();
+    pending = undefined;
+    return value;
+  };
+}
+
+/** A search that advances in slices, so that its caller can show progress and stop it. */
+export interface SlicedSearch {
+  /** Works for some milliseconds, and returns whether there is more to do. */
+  advance(): boolean;
+  progress(): CheckProgress;
+  /** Ends the search early, with some properties undecided. */
+  stop(ending: 'statesMax' | 'bytesMax'): void;
+  /** The outcome. If the search has not ended, the outcome so far. */
+  outcome(): Outcome;
+  /** Frees threads and shared tables. */
+  close?(): void;
+  /** The explicit search in which to look for what grows, if one is running. */
+  readonly explicitRun?: SearchRun | undefined;
+}
+
+/**
+ * Runs a search to its end, or until a limit or the caller stops it. It starts again whenever the model turns out to need a
+ * longer horizon.
+ *
+ * @param firstHorizon - The default horizon to begin with, if one is known to be needed.
+ */
+export function searchInSlices(
+  model: Model,
+  options: AsyncCheckOptions,
+  start: (model: Model) => SlicedSearch,
+  firstHorizon?: number,
+): Outcome | Promise<Outcome> {
+  return withDefaultHorizon(
+    model,
+    (timed) => perform(slicesOf(start(timed), options)),
+    firstHorizon,
+  );
+}
+
+/** The number of states after which a search looks for what grows. */
+const growthAfter = 10_000;
+
+function* slicesOf(search: SlicedSearch, options: AsyncCheckOptions): Waiting<Outcome> {
+  const { signal, pause, isShortOfMemory, isOutOfTime, onProgress, onGrowth, onLargest } = options;
+  let growthAt = growthAfter;
+  const lookInto = ({ system: { stateSlots }, search: { store, ending } }: SearchRun) => {
+    if (ending === undefined) onLargest?.(() => largestParts(stateSlots));
+    if (store.count < growthAt) return;
+    growthAt = 1.5 * store.count;
+    onGrowth?.(() => growthUntil('interrupted', stateSlots));
+  };
+  try {
+    while (signal?.aborted !== true && search.advance()) {
+      if (isShortOfMemory?.() === true) search.stop('bytesMax');
+      else if (isOutOfTime?.() === true) search.stop('statesMax');
+      onProgress?.(search.progress());
+      const run = search.explicitRun;
+      if (run !== undefined) lookInto(run);
+      yield* wait(pause?.());
+    }
+    return search.outcome();
+  } finally {
+    search.close?.();
+  }
+}

@@ -1,0 +1,28 @@
+/**
+ * Work that may have to wait for promises. It is written once, and serves both `check` and `checkSync`: where an async
+ * function has `await value`, it has `yield* wait(value)`.
+ */
+export type Waiting<Result> = Generator<unknown, Result, unknown>;
+
+/** The value itself, or that of a promise. */
+export function* wait<Value>(value: Value | Promise<Value>): Waiting<Value> {
+  return (yield value) as Value;
+}
+
+/** Runs some work to its end. Returns a promise only if the work has had to wait for one. */
+export function perform<Result>(work: Waiting<Result>): Result | Promise<Result> {
+  let step = work.next();
+  while (step.done !== true && !(step.value instanceof Promise)) step = work.next(step.value);
+  return step.done === true ? step.value : performLater(work, step.value);
+}
+
+async function performLater<Result>(work: Waiting<Result>, first: unknown): Promise<Result> {
+  for (let awaited = first; ;) {
+    const step = await Promise.resolve(awaited).then(
+      (value) => work.next(value),
+      (error: unknown) => work.throw(error),
+    );
+    if (step.done === true) return step.value;
+    awaited = step.value;
+  }
+}
