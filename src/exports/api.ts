@@ -180,7 +180,7 @@ export { plainPalette, type Palette, type TextOptions } from '../report/text-lay
 
 // Draw and export traces.
 export { mermaidSequence } from '../report/formats/mermaid.ts';
-export { traceItf } from '../report/formats/trace-itf.ts';
+export { traceItf } from '../traces/files/trace-itf.ts';
 export { shivizLog } from '../report/formats/shiviz.ts';
 export {
   spacetimeSvg,

@@ -112,7 +112,7 @@ export const traceFormats = {
     hasTheme: false,
     write: async (trace, about) => {
       const [{ traceItf }, { jsonLines }] = await Promise.all([
-        import('../report/formats/trace-itf.ts'),
+        import('../traces/files/trace-itf.ts'),
         import('../report/text-layout.ts'),
       ]);
       return jsonLines(traceItf(trace, about));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { paymentTrace, sampleTrace, stimulus } from '../samples.fixture.ts';
-import { jsonLines } from '../text-layout.ts';
+import { paymentTrace, sampleTrace, stimulus } from '../../report/samples.fixture.ts';
+import { jsonLines } from '../../report/text-layout.ts';
 import { traceItf } from './trace-itf.ts';
 
 const about = {

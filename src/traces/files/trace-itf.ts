@@ -18,7 +18,7 @@ import {
   type ItfAbout,
   type ItfState,
   type ItfTrace,
-} from '../../traces/files/trace-file.ts';
+} from './trace-file.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 
 /**
