@@ -36,6 +36,7 @@ import type { CountedFaults } from './view.ts';
 import { withoutClock } from './without-clock.ts';
 import type { ServerTraits } from './server.ts';
 import { strictPolicy, type ProcessPolicy } from './policy.ts';
+import { frozenCopy } from './plain-data.ts';
 
 /** One process of a model: its chart and its inputs. */
 export interface ProcessDeclaration {
@@ -363,17 +364,22 @@ function processesOf(name: string, role: Role, mutation: Mutation<RoleRecord> | 
   const ids = role.count === undefined ? [name] : processIds(name, role.count);
   const chart = mutation?.charts?.[name]?.(role.chart) ?? role.chart;
   const policy = role.makePolicy?.() ?? strictPolicy();
+  // A check freezes events and answers. Each delivery is a copy anyway, so no chart can tell that these are.
+  const actors = frozenCopy(role.actors);
   return ids.map((id, index): ProcessDeclaration => {
     const info = { id, index };
+    const inputs = inputsOf(role, name, info);
+    const { stimuli, ...chosen } = declaredStimuli(role, name, info);
     return {
       id,
       role: name,
       index,
       chart,
       policy,
-      inputs: inputsOf(role, name, info),
-      ...declaredStimuli(role, name, info),
-      ...(role.actors && { actors: role.actors }),
+      inputs,
+      stimuli: frozenCopy(stimuli),
+      ...chosen,
+      ...(actors && { actors }),
       durable: mutation?.durable?.[name] ?? role.durable,
       awaits: role.awaits,
       ...(role.suspectsPaused === true && { suspectsPaused: true }),
