@@ -21,6 +21,7 @@ export class MachinePolicy implements ProcessPolicy, TrialNotes {
   /** The types of the events on which the machine has changed its data in place. XState's observers don't notice that. */
   readonly writers = new Set<string>();
   readonly snapshotReaders: Set<object>;
+  readonly globals: TrialNotes['globals'];
   readonly madeUpIds = new Set<string>();
   /** Objects of a class that show no data count as equal, which makes the class a fixed source. */
   readonly classes = this.fixedSources;
@@ -36,16 +37,16 @@ export class MachinePolicy implements ProcessPolicy, TrialNotes {
   readonly checksNames = false;
   /** The author waits for the result, and one step can be slow. */
   readonly comparison = { extraStepsMax: 0, joinsStimuli: false, usesProof: false };
-  readonly #browser = emptyBrowser();
 
   /** @param trial - What the runs before the check have shown. */
   constructor(trial?: TrialNotes) {
     this.snapshotReaders = new Set(trial?.snapshotReaders);
+    this.globals = trial?.globals ?? emptyBrowser();
   }
 
   /** Gives a step a clock that stands still, random numbers that are always the same, and an empty browser. */
   run<Value>(step: () => Value): Outcome<Value> {
-    standInForGlobals(this.#browser);
+    standInForGlobals(this.globals);
     return withoutClock(step, this.fixedSources);
   }
 

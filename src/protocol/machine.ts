@@ -124,6 +124,8 @@ export interface SingleMachine {
 export interface TrialNotes extends Pick<ProcessPolicy, 'snapshotReaders'> {
   /** What it has read and what always returned the same, such as `Date.now()`. */
   readonly fixedSources: Set<string>;
+  /** The empty browser, with what the machine has written to it. Its checks get the same one, so their traces can be replayed. */
+  readonly globals: Readonly<Record<string, unknown>>;
 }
 
 /**
