@@ -5,6 +5,7 @@ import { modelOf, notAskedIn, type ModelChoices } from './model.ts';
 import { boolean, integer } from './parameters.ts';
 import { defineProtocol } from './protocol.ts';
 import { role } from './role.ts';
+import { strictPolicy } from './policy.ts';
 
 const chart = setup({
   types: {
@@ -76,6 +77,7 @@ describe('modelOf', () => {
         role: 'lamp',
         index: 0,
         chart,
+        policy: strictPolicy(),
         inputs: [{ id: 'lamp1', of: 2 }],
         stimuli: [{ type: 'press' }],
         durable: ['id'],
@@ -86,6 +88,7 @@ describe('modelOf', () => {
         role: 'lamp',
         index: 1,
         chart,
+        policy: strictPolicy(),
         inputs: [{ id: 'lamp2', of: 2 }],
         stimuli: [{ type: 'press' }],
         durable: ['id'],
@@ -96,6 +99,7 @@ describe('modelOf', () => {
         role: 'switch',
         index: 0,
         chart,
+        policy: strictPolicy(),
         inputs: [
           { id: 'a', of: 2 },
           { id: 'b', of: 2 },
