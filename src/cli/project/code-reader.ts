@@ -6,7 +6,7 @@ import { syntaxOf } from '../lab/chart-source.ts';
 import { closureVariable } from '../../closures/function-internals.ts';
 import { findWrittenPlace } from '../../load/import-file.ts';
 import { madeOf } from '../../load/spec-exports.ts';
-import { syntaxChildren } from './author-notes.ts';
+import { syntaxChildren } from './chart-reader.ts';
 
 const trees = new Map<string, Tree>();
 /** A function that makes a machine is called once, because that machine may spawn another of its kind. */

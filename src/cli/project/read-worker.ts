@@ -31,7 +31,7 @@ import {
 } from '../../load/spec-exports.ts';
 import { importExports } from '../../load/specs.ts';
 import { endAtOnce } from '../../exit.ts';
-import { writtenMachines, type WrittenMachine } from './author-notes.ts';
+import { writtenMachines, type WrittenMachine } from './chart-reader.ts';
 import { importedCodeReader } from './code-reader.ts';
 import type { FileContents, FoundMachine, FoundProtocol } from './file-contents.ts';
 
