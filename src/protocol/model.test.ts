@@ -176,16 +176,16 @@ describe('modelOf', () => {
     [{ parameters: { lamp: 1 } }, '[FL102] There is no parameter "lamp".'],
     [
       { network: { loss: { max: 256 } } },
-      '[FL104] The declaration has network.loss.max 256.\n  Fix: give a whole number from 0 to 255, or "unbounded".',
+      '[FL104] The declaration has 256 as "network.loss.max".\n  Fix: write a whole number from 0 to 255, or "unbounded".',
     ],
     [
       { network: { duplication: { max: -1 } } },
-      '[FL104] The declaration has network.duplication.max -1.',
+      '[FL104] The declaration has -1 as "network.duplication.max".',
     ],
-    [{ faults: { crash: { max: 0.5 } } }, '[FL104] The declaration has faults.crash.max 0.5.'],
+    [{ faults: { crash: { max: 0.5 } } }, '[FL104] The declaration has 0.5 as "faults.crash.max".'],
     [
       { faults: { crash: { atOnce: 0 } } },
-      '[FL104] The declaration has faults.crash.atOnce 0.\n  Fix: give a whole number from 1, or leave it out.',
+      '[FL104] The declaration has 0 as "faults.crash.atOnce".\n  Fix: write a whole number from 1.',
     ],
     [
       { faults: { crash: { roles: ['lump'] } } },
@@ -277,12 +277,20 @@ describe('modelOf with invalid roles', () => {
 
   // Types are not checked when a spec is loaded.
   it.each([
-    [{ order: 'ordered' }, 'order "ordered"', 'unordered, fifo, set or connections'],
-    [{ order: 'set', delivery: 'keep' }, 'delivery "keep"', 'consumes or keeps'],
-    [{ order: 'set', ignored: 'waits' }, 'ignored "waits"', 'consumed or deferred'],
+    [
+      { order: 'ordered' },
+      '"ordered" as "network.order"',
+      '"unordered" or "fifo" or "set" or "connections"',
+    ],
+    [{ order: 'set', delivery: 'keep' }, '"keep" as "network.delivery"', '"consumes" or "keeps"'],
+    [
+      { order: 'set', ignored: 'waits' },
+      '"waits" as "network.ignored"',
+      '"consumed" or "deferred"',
+    ],
   ])('refuses the network %j', (network, what, known) => {
     expect(() => withRoles(() => ({}), { network })).toThrow(
-      `[FL104] The declaration has network.${what}.\n  Fix: give ${known}.`,
+      `[FL104] The declaration has ${what}.\n  Fix: write ${known}.`,
     );
   });
 

@@ -191,7 +191,7 @@ describe('defineProtocol', () => {
 
   it('refuses a fault that could never occur because its maximum is missing', () => {
     expect(() => modelOf(lampsWith({ faults: { crash: { roles: ['lamp'] } } }))).toThrow(
-      '[FL104] The declaration has faults.crash.max undefined.',
+      '[FL104] The declaration has no "faults.crash.max".\n  Fix: set "faults.crash.max" to a whole number from 0 to 255, or "unbounded".',
     );
   });
 

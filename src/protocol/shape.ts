@@ -2,7 +2,7 @@ import { FaultlineError } from '../errors.ts';
 import { nearest } from './nearest.ts';
 import { isRecord } from './records.ts';
 
-/** The values that a request or an option of a ready-made server accepts. Types aren't checked when a spec is loaded. */
+/** The values that a setting, a look or a request to a ready-made server accepts. Types aren't checked when a spec is loaded. */
 export interface Shape {
   /** What to write, in words that follow "write": `a whole number from 1`. */
   readonly says: string;
@@ -40,8 +40,11 @@ export const shape = {
   any: where('any value', () => true),
   text: where('a string', (value) => typeof value === 'string'),
   flag: where('true or false', (value) => typeof value === 'boolean'),
-  whole: (min: number) =>
-    where(`a whole number from ${min}`, (value) => Number.isInteger(value) && Number(value) >= min),
+  whole: (min: number, max = Infinity) =>
+    where(
+      `a whole number from ${min}${max === Infinity ? '' : ` to ${max}`}`,
+      (value) => Number.isInteger(value) && Number(value) >= min && Number(value) <= max,
+    ),
   oneOf: (...values: readonly (string | boolean | null)[]) =>
     where(values.map(literalText).join(' or '), (value) => values.some((one) => one === value)),
   optional: (inner: Shape): Shape => ({ ...inner, isOptional: true }),
@@ -79,7 +82,7 @@ function list(item: Shape): Shape {
   const says = `a list in which each item is ${item.says}`;
   const mistakeIn: Shape['mistakeIn'] = (value, path) =>
     Array.isArray(value)
-      ? firstMistake(value.map((one, at) => item.mistakeIn(one, `${path}[${at}]`)))
+      ? firstMistake(Array.from(value, (one, at) => item.mistakeIn(one, `${path}[${at}]`)))
       : invalid(value, path, says);
   return { says, mistakeIn };
 }

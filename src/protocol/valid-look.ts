@@ -1,5 +1,5 @@
-import { memoize } from '../maps.ts';
-import { FaultlineError, requireKeys, requireKind } from '../errors.ts';
+import { getOrMake, memoize } from '../maps.ts';
+import { FaultlineError } from '../errors.ts';
 import {
   lookFills,
   lookIcons,
@@ -10,6 +10,7 @@ import {
 import { chartsEver, type Model } from './model.ts';
 import { isRecord } from './records.ts';
 import type { ProcessId } from './role.ts';
+import { shape, type Shape } from './shape.ts';
 
 /**
  * Returns what can be drawn of a look, and `FL108` errors for the rest. Looks are computed from states, often in files
@@ -26,11 +27,11 @@ export type Validator<Look> = (
 
 /** Leaves out the wrong fields of the look of a process. */
 export const validLook: Validator<ProcessLook> = (where, declared, ids) => {
-  const place = { where, path: '', ids };
-  if (!isRecord(declared)) return { look: {}, errors: errorsOf(wholeLook, declared, place) };
+  const { look } = shapesFor(ids);
+  if (!isRecord(declared)) return { look: {}, errors: errorsOf(where, declared, look) };
   const fields = Object.entries(declared)
     .filter(([, value]) => value !== undefined && value !== null)
-    .map(([key, value]) => ({ key, value, errors: errorsOf(wholeLook, { [key]: value }, place) }));
+    .map(([key, value]) => ({ key, value, errors: errorsOf(where, { [key]: value }, look) }));
   const right = fields.filter(({ errors }) => errors.length === 0);
   return {
     look: Object.fromEntries(right.map(({ key, value }) => [key, value])),
@@ -40,8 +41,7 @@ export const validLook: Validator<ProcessLook> = (where, declared, ids) => {
 
 /** Leaves out a resource that has a wrong field. */
 export const validResource: Validator<SharedResource | undefined> = (where, declared, ids) => {
-  const errors =
-    declared === undefined ? [] : errorsOf(wholeResource, declared, { where, path: '', ids });
+  const errors = declared === undefined ? [] : errorsOf(where, declared, shapesFor(ids).resource);
   return {
     look: errors.length === 0 ? (declared as SharedResource | undefined) : undefined,
     errors,
@@ -104,121 +104,79 @@ function nonFunctions({ protocol }: Model): readonly FaultlineError[] {
   );
 }
 
-function errorsOf(check: Check, value: unknown, place: Place): readonly FaultlineError[] {
-  try {
-    check(value, place);
-    return [];
-  } catch (error) {
-    if (error instanceof FaultlineError) return [error];
-    throw error;
-  }
+function errorsOf(where: string, value: unknown, expected: Shape): readonly FaultlineError[] {
+  const mistake = expected.mistakeIn(value, '');
+  if (mistake === undefined) return [];
+  return [
+    new FaultlineError('FL108', `${where} is declared with ${mistake.problem}.`, mistake.fix),
+  ];
 }
 
-interface Place {
-  readonly where: string;
-  /** Such as `cells.items[0].owner`. */
-  readonly path: string;
-  readonly ids: readonly ProcessId[];
+/** Every step of a run has its looks checked, and all have the same processes. */
+const knownShapes = new Map<string, ReturnType<typeof makeShapes>>();
+
+function shapesFor(ids: readonly ProcessId[]) {
+  return getOrMake(knownShapes, ids.join(' '), () => makeShapes(ids));
 }
 
-/** Throws `FL108` unless the value is right. */
-type Check = (value: unknown, place: Place) => void;
-
-function subjectOf({ where, path }: Place): string {
-  return path === '' ? where : `${where} has a "${path}" that`;
+function makeShapes(ids: readonly ProcessId[]) {
+  const { text, flag, list, oneOf, either, where } = shape;
+  const oneOrMore = (item: Shape) => chosen(Array.isArray, list(item), item);
+  const amount = where('a number from 0', (value) => Number.isFinite(value) && Number(value) >= 0);
+  const count = shape.whole(0);
+  const id = oneOf(...ids);
+  const color = either(count, { ...id, says: `the id of a process, such as "${ids[0]}"` });
+  const icon = oneOf(...lookIcons);
+  const cell = fieldsOf(
+    {},
+    { text, note: text, color, isSettled: flag, replaces: text, owner: id, watches: count },
+  );
+  const lines = oneOrMore(
+    either(text, fieldsOf({ text }, { by: id, note: text, color, icon, isLost: flag })),
+  );
+  const resource = fieldsOf(
+    { name: text, usedBy: list(id) },
+    { shape: oneOf(...lookShapes), icon, value: lines, harm: text },
+  );
+  const look = fieldsOf({}, {
+    name: text,
+    state: text,
+    color,
+    shape: oneOf(...lookShapes),
+    icon,
+    fill: oneOf(...lookFills),
+    badge: either(text, fieldsOf({ text, color })),
+    bar: chosen(
+      (value) => isRecord(value) && 'timer' in value,
+      fieldsOf({ label: text, timer: text }, { color, isRing: flag }),
+      fieldsOf({ label: text, left: amount, of: amount, unit: text }, { color, isRing: flag }),
+    ),
+    cells: oneOrMore(
+      fieldsOf({ kind: oneOf('log', 'queue', 'votes'), items: list(cell) }, { label: text }),
+    ),
+    value: lines,
+    group: fieldsOf({ leader: count }),
+    links: list(fieldsOf({ to: id }, { label: text, color, isDotted: flag, isArrow: flag })),
+    loops: list(fieldsOf({ around: list(id), label: text }, { color, isDotted: flag })),
+    refusal: text,
+    harm: text,
+    client: fieldsOf({ requests: list(text) }, { reply: text }),
+    words: shape.dictionary(text),
+    dots: fieldsOf({ filled: count, of: count, says: text }),
+    log: list(fieldsOf({ text, color: count }, { isCommitted: flag })),
+  } satisfies Record<keyof ProcessLook, Shape>);
+  return { look, resource };
 }
 
-function kind(example: string, isRight: (value: unknown) => boolean): Check {
-  return (value, place) => requireKind(subjectOf(place), value, example, isRight(value));
+function fieldsOf(required: Record<string, Shape>, optional: Record<string, Shape> = {}): Shape {
+  const others = Object.entries(optional).map(([key, one]) => [key, shape.optional(one)] as const);
+  return shape.record({ ...required, ...Object.fromEntries(others) });
 }
 
-function oneOf(names: readonly string[]): Check {
-  const example = `one of ${names.map((name) => `'${name}'`).join(', ')}`;
-  return kind(example, (value) => names.includes(value as string));
-}
-
-function listOf(check: Check): Check {
-  return (value, place) => {
-    kind('a list', Array.isArray)(value, place);
-    for (const [index, item] of (value as readonly unknown[]).entries()) {
-      check(item, { ...place, path: `${place.path}[${index}]` });
-    }
+/** One of two shapes, which a test of the value tells apart. A mistake is then one against the shape that was meant. */
+function chosen(isFirst: (value: unknown) => boolean, first: Shape, second: Shape): Shape {
+  return {
+    ...second,
+    mistakeIn: (value, path) => (isFirst(value) ? first : second).mistakeIn(value, path),
   };
 }
-
-function recordOf(required: Record<string, Check>, optional: Record<string, Check> = {}): Check {
-  const all = { ...required, ...optional };
-  return (value, place) => {
-    kind(`a record with keys from ${Object.keys(all).join(', ')}`, isRecord)(value, place);
-    const record = value as Readonly<Record<string, unknown>>;
-    requireKeys(subjectOf(place), record, all);
-    for (const [key, check] of Object.entries(all)) {
-      if (record[key] === undefined && !Object.hasOwn(required, key)) continue;
-      check(record[key], { ...place, path: place.path === '' ? key : `${place.path}.${key}` });
-    }
-  };
-}
-
-function either(isFirst: (value: unknown) => boolean, first: Check, second: Check): Check {
-  return (value, place) => (isFirst(value) ? first : second)(value, place);
-}
-
-const oneOrMore = (check: Check) => either(Array.isArray, listOf(check), check);
-const text = kind('a text', (value) => typeof value === 'string');
-const flag = kind('true or false', (value) => typeof value === 'boolean');
-const amount = kind('a number, 0 or more', (value) => Number.isFinite(value) && Number(value) >= 0);
-const count = kind(
-  'a whole number, 0 or more',
-  (value) => Number.isInteger(value) && Number(value) >= 0,
-);
-const id: Check = (value, place) => oneOf(place.ids)(value, place);
-const color: Check = (value, place) =>
-  kind(
-    `a whole number, 0 or more, or the id of a process, such as '${place.ids[0]}'`,
-    () => place.ids.includes(value as string) || (Number.isInteger(value) && Number(value) >= 0),
-  )(value, place);
-const icon = oneOf(lookIcons);
-const cell = recordOf(
-  {},
-  { text, note: text, color, isSettled: flag, replaces: text, owner: id, watches: count },
-);
-
-const lines = oneOrMore(
-  either(isRecord, recordOf({ text }, { by: id, note: text, color, icon, isLost: flag }), text),
-);
-
-const wholeResource = recordOf(
-  { name: text, usedBy: listOf(id) },
-  { shape: oneOf(lookShapes), icon, value: lines, harm: text },
-);
-
-const wholeLook = recordOf({}, {
-  name: text,
-  state: text,
-  color,
-  shape: oneOf(lookShapes),
-  icon,
-  fill: oneOf(lookFills),
-  badge: either(isRecord, recordOf({ text, color }), text),
-  bar: either(
-    (value) => isRecord(value) && 'timer' in value,
-    recordOf({ label: text, timer: text }, { color, isRing: flag }),
-    recordOf({ label: text, left: amount, of: amount, unit: text }, { color, isRing: flag }),
-  ),
-  cells: oneOrMore(
-    recordOf({ kind: oneOf(['log', 'queue', 'votes']), items: listOf(cell) }, { label: text }),
-  ),
-  value: lines,
-  group: recordOf({ leader: count }),
-  links: listOf(recordOf({ to: id }, { label: text, color, isDotted: flag, isArrow: flag })),
-  loops: listOf(recordOf({ around: listOf(id), label: text }, { color, isDotted: flag })),
-  refusal: text,
-  harm: text,
-  client: recordOf({ requests: listOf(text) }, { reply: text }),
-  words: kind(
-    'a record of texts',
-    (value) => isRecord(value) && Object.values(value).every((word) => typeof word === 'string'),
-  ),
-  dots: recordOf({ filled: count, of: count, says: text }),
-  log: listOf(recordOf({ text, color: count }, { isCommitted: flag })),
-} satisfies Record<keyof ProcessLook, Check>);

@@ -9,7 +9,6 @@ import {
   networkKeyOf,
   networkKeys,
   timeKeys,
-  type Budget,
   type CrashFault,
   type DriftFault,
   type FaultScope,
@@ -22,6 +21,7 @@ import { didYouMean } from './nearest.ts';
 import { resolveParameters, type ParameterRecord } from './parameters.ts';
 import { isRecord } from './records.ts';
 import type { RoleRecord } from './role.ts';
+import { shape, type Shape } from './shape.ts';
 
 /** The declared network, faults and time, and the names that they can refer to. */
 export interface DeclaredFailures {
@@ -47,13 +47,13 @@ export function validateFailures(declared: DeclaredFailures): void {
   if (faults.crash !== undefined) checkCrash(faults.crash);
   if (faults.partition !== undefined) checkPartition(faults.partition, declared);
   if (faults.drift !== undefined) checkDrift(faults.drift, time);
-  if (faults.total !== undefined) checkWhole('faults.total', faults.total, 0, 255);
+  checkSettings('faults', faults, settingShapes.faults);
   for (const kind of allFaultKinds) {
     const { path, keys } = faultKinds[kind];
     const budget = budgetOf(declared, kind);
     if (budget === undefined) continue;
     requireKind(path, budget, `${path.split('.').at(-1)}: { max: 1 }`);
-    checkBudget(path, budget);
+    checkSettings(path, budget, settingShapes.budget);
     requireKeys(path, budget, keys);
     checkScope(path, budget, declared);
   }
@@ -67,11 +67,10 @@ function checkNetwork(declared: DeclaredFailures): void {
       .filter((kind) => faultKinds[kind].needs === need)
       .map(networkKeyOf);
   const isDeclared = (key: keyof Network) => network[key] !== undefined;
-  checkWord('network.order', order, ['unordered', 'fifo', 'set', 'connections']);
+  checkSettings('network', { ...network, delivery: delivery ?? undefined }, settingShapes.network);
   if (order === 'connections' && limitOf(network.duplication) > 0) {
     refuse('duplication with order "connections"', 'leave it out: a connection has no duplicates.');
   }
-  checkWord('network.delivery', delivery ?? 'consumes', ['consumes', 'keeps']);
   const keeps = delivery === 'keeps';
   if (keeps && order !== 'set') {
     refuse(`delivery "keeps" with order "${order}"`, 'use order "set" with it.');
@@ -100,7 +99,6 @@ function checkNetwork(declared: DeclaredFailures): void {
 
 function checkIgnored({ network: { order, delivery, ignored }, time }: DeclaredFailures): void {
   if (ignored === undefined) return;
-  checkWord('network.ignored', ignored, ['consumed', 'deferred']);
   if (delivery === 'keeps') {
     refuse(`ignored "${ignored}" with delivery "keeps"`, 'leave it out: no message is used up.');
   }
@@ -120,8 +118,8 @@ function checkIgnored({ network: { order, delivery, ignored }, time }: DeclaredF
 }
 
 function checkTime({ time, processes }: DeclaredFailures): void {
-  const { timeouts, tick, delayMax, horizon } = time;
-  checkWord('time.timeouts', timeouts, ['nondeterministic', 'accurate', 'timed']);
+  const { timeouts } = time;
+  checkSettings('time', time, settingShapes.time);
   const timed = (['tick', 'delayMax', 'horizon'] as const).find((key) => time[key] !== undefined);
   if (timeouts !== 'timed' && timed !== undefined) {
     refuse(
@@ -129,11 +127,6 @@ function checkTime({ time, processes }: DeclaredFailures): void {
       'let timeouts be "timed", or leave it out.',
     );
   }
-  if (tick !== undefined && !(Number.isFinite(tick) && tick > 0)) {
-    refuse(`time.tick ${String(tick)}`, 'give a number greater than 0.');
-  }
-  if (delayMax !== undefined) checkWhole('time.delayMax', delayMax, 0, 1000);
-  if (horizon !== undefined) checkWhole('time.horizon', horizon, 1, 10_000);
   const someWaits = processes.some(({ awaits }) => Object.keys(awaits).length > 0);
   if (timeouts === 'accurate' && !someWaits) {
     refuse(
@@ -143,44 +136,35 @@ function checkTime({ time, processes }: DeclaredFailures): void {
   }
 }
 
-function checkCrash({ atOnce, amnesia, restart, cutsBroadcast }: CrashFault): void {
-  for (const [name, value = false] of Object.entries({ restart, cutsBroadcast })) {
-    // Any other value would switch it off.
-    if (!value || (value as unknown) === true) continue;
-    refuse(`faults.crash.${name} ${JSON.stringify(value)}`, 'give true or false.');
-  }
-  if (atOnce !== undefined && !(Number.isInteger(atOnce) && atOnce >= 1)) {
-    refuse(`faults.crash.atOnce ${atOnce}`, 'give a whole number from 1, or leave it out.');
-  }
+function checkCrash(crash: CrashFault): void {
+  const { amnesia, restart } = crash;
+  checkSettings('faults.crash', crash, settingShapes.crash);
   if (amnesia !== undefined && amnesia !== 0 && restart !== true) {
     refuse('faults.crash.amnesia without restart', 'let restart be true, or leave amnesia out.');
   }
 }
 
-function checkPartition(
-  { shapes = [], messages = 'held' }: PartitionFault,
-  { processes }: DeclaredFailures,
-): void {
-  checkWord('faults.partition.messages', messages, ['held', 'dropped']);
-  for (const shape of shapes) {
-    if (typeof shape === 'string') {
-      if (['isolated', 'halves', 'oneWay', 'bridge'].includes(shape)) continue;
+function checkPartition(partition: PartitionFault, { processes }: DeclaredFailures): void {
+  checkSettings('faults.partition', partition, settingShapes.partition);
+  for (const form of partition.shapes ?? []) {
+    if (typeof form === 'string') {
+      if (['isolated', 'halves', 'oneWay', 'bridge'].includes(form)) continue;
       refuse(
-        `faults.partition.shapes "${shape}"`,
+        `faults.partition.shapes "${form}"`,
         'give isolated, halves, oneWay, bridge or a list of groups of processes.',
       );
     }
     const known = processes.map(({ id }) => id);
-    const stranger = shape.flat().find((id) => !known.includes(id));
+    const stranger = form.flat().find((id) => !known.includes(id));
     if (stranger !== undefined) {
       refuse(`a partition of "${stranger}", which does not exist`, `use ${known.join(', ')}.`);
     }
   }
 }
 
-function checkDrift({ ticks, max }: DriftFault, { timeouts }: Time): void {
-  checkWhole('faults.drift.ticks', ticks, 0, 1000);
-  if (max !== undefined) checkBudget('faults.drift', { max });
+function checkDrift(drift: DriftFault, { timeouts }: Time): void {
+  const { ticks, max } = drift;
+  checkSettings('faults.drift', drift, settingShapes.drift);
   if (timeouts !== 'timed' && ticks > 0 && max !== 0) {
     refuse(`clock drift where timeouts are "${timeouts}"`, 'let timeouts be "timed".');
   }
@@ -209,25 +193,41 @@ function checkScope(where: string, scope: FaultScope, { roles, processes }: Decl
   }
 }
 
-function checkBudget(where: string, { max, maxEach }: Budget): void {
-  if (maxEach !== undefined) checkWhole(`${where}.maxEach`, maxEach, 0, 255);
-  if (max === 'unbounded') return;
-  if (Number.isInteger(max) && max >= 0 && max <= 255) return;
-  refuse(`${where}.max ${String(max)}`, 'give a whole number from 0 to 255, or "unbounded".');
-}
+const optionalWhole = (min: number, max?: number) => shape.optional(shape.whole(min, max));
+const faultCount = shape.either(shape.whole(0, 255), shape.oneOf('unbounded'));
+/** Any other value would switch it off. */
+const faultSwitch = shape.where(shape.flag.says, (value) => !value || value === true);
 
-function checkWhole(where: string, value: number, min: number, max: number): void {
-  if (Number.isInteger(value) && value >= min && value <= max) return;
-  refuse(`${where} ${String(value)}`, `give a whole number from ${min} to ${max}.`);
-}
+/** The settings whose values can be checked one by one. */
+const settingShapes = {
+  network: {
+    order: shape.oneOf('unordered', 'fifo', 'set', 'connections'),
+    delivery: shape.optional(shape.oneOf('consumes', 'keeps')),
+    ignored: shape.optional(shape.oneOf('consumed', 'deferred')),
+  },
+  time: {
+    timeouts: shape.oneOf('nondeterministic', 'accurate', 'timed'),
+    tick: shape.optional(
+      shape.where('a number greater than 0', (tick) => Number.isFinite(tick) && Number(tick) > 0),
+    ),
+    delayMax: optionalWhole(0, 1000),
+    horizon: optionalWhole(1, 10_000),
+  },
+  faults: { total: optionalWhole(0, 255) },
+  crash: { restart: faultSwitch, cutsBroadcast: faultSwitch, atOnce: optionalWhole(1) },
+  partition: { messages: shape.optional(shape.oneOf('held', 'dropped')) },
+  drift: { ticks: shape.whole(0, 1000), max: shape.optional(faultCount) },
+  budget: { max: faultCount, maxEach: optionalWhole(0, 255) },
+};
 
-/**
- * Specs are loaded without type checks. Without this, a misspelled word would silently mean the default.
- */
-function checkWord(where: string, word: string, known: readonly string[]): void {
-  if (known.includes(word)) return;
-  const others = known.slice(0, -1).join(', ');
-  refuse(`${where} ${JSON.stringify(word)}`, `give ${others} or ${known.at(-1) as string}.`);
+/** Specs are loaded without type checks. Without this, a misspelled word would silently mean the default. */
+function checkSettings(path: string, settings: object, shapes: Record<string, Shape>): void {
+  for (const [key, { isOptional = false, mistakeIn }] of Object.entries(shapes)) {
+    const value = (settings as Readonly<Record<string, unknown>>)[key];
+    const mistake =
+      isOptional && value === undefined ? undefined : mistakeIn(value, `${path}.${key}`);
+    if (mistake !== undefined) refuse(mistake.problem, mistake.fix);
+  }
 }
 
 function refuse(what: string, fix: string): never {
