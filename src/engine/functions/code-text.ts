@@ -73,50 +73,23 @@ function withWrittenText(compiled: string): CodeText | undefined {
 
 /** The text of a function in TypeScript, with the author's spelling and spaces. Other code may follow it. */
 export function writtenText(source: string): string | undefined {
-  const tokens = tokensOf(source);
-  const open = tokens.findIndex(({ text }) => text === '(' || text === '=>');
-  if (open < 0) return undefined;
-  let at = tokens[open]?.text === '(' ? closingOf(tokens, open) + 1 : open;
-  // The type of the result may stand before the body.
-  const isBody = (index: number) =>
-    tokens[index]!.text === '=>' ||
-    (tokens[index]!.text === '{' && tokens[index - 1]!.text !== ':');
-  while (at < tokens.length && !isBody(at)) at = closingOf(tokens, at) + 1;
-  const start = tokens[at]?.text === '=>' ? at + 1 : at;
-  const isBlock = tokens[start]?.text === '{';
-  const body = tokens.slice(
-    start + Number(isBlock),
-    isBlock ? closingOf(tokens, start) : endOf(tokens, start),
-  );
-  const [first = [], ...others] = statementsIn(body);
-  const said = withoutParentheses(first[0]?.text === 'return' ? first.slice(1) : first);
+  const { said, more } = firstStatementOf(tokensOf(source)) ?? {};
+  if (said === undefined) return undefined;
   const words = said.map(({ written, isSpaced, isFirst }, index) => {
     const isApart = index > 0 && isSpaced && !(isFirst && isTight(said, index));
     const isLastComma =
       written === ',' && said[index + 1]?.isFirst && ')]}'.includes(said[index + 1]!.text);
     return isLastComma === true ? '' : (isApart ? ' ' : '') + written;
   });
-  const more = isBlock && others.length > 0 ? ' …' : '';
   return shortened(words.join('').replace(/\s+/g, ' ') + more);
-}
-
-/** The index after the expression that begins at an index. */
-function endOf(tokens: readonly Token[], start: number): number {
-  let at = start;
-  while (at < tokens.length && !/^[,;)\]}]$/.test(tokens[at]!.text)) at = closingOf(tokens, at) + 1;
-  return at;
 }
 
 /** The same from the source code. */
 export function readSource(source: string): CodeText | undefined {
-  const body = bodyOf(plainTokens(tokensOf(source)));
-  if (body === undefined || /\{\s*\[native code\]\s*\}$/.test(source)) return undefined;
-  const statements = statementsIn(body);
-  const [first = []] = statements;
-  const more = statements.length > 1 ? ' …' : '';
-  const said = first[0]?.text === 'return' ? first.slice(1) : first;
+  const { said, more } = firstStatementOf(plainTokens(tokensOf(source))) ?? {};
+  if (said === undefined || /\{\s*\[native code\]\s*\}$/.test(source)) return undefined;
   return {
-    text: shortened(printed(withoutParentheses(said)) + more),
+    text: shortened(printed(said) + more),
     ...returnedObject(parseSource(source)),
   };
 }
@@ -223,15 +196,33 @@ function plainTokens(tokens: readonly Token[]): readonly Token[] {
   return plain;
 }
 
-/** The text inside the braces of a function, or after its arrow. */
-function bodyOf(tokens: readonly Token[]): readonly Token[] | undefined {
+/** The first statement of a function without `return`, and a sign if more follow. Other code may follow the function. */
+function firstStatementOf(tokens: readonly Token[]) {
   const open = tokens.findIndex(({ text }) => text === '(' || text === '=>');
   if (open < 0) return undefined;
-  const end = tokens[open]?.text === '(' ? closingOf(tokens, open) + 1 : open;
-  const isArrow = tokens[end]?.text === '=>';
-  const start = isArrow ? end + 1 : end;
-  if (tokens[start]?.text !== '{') return isArrow ? tokens.slice(start) : undefined;
-  return tokens.slice(start + 1, closingOf(tokens, start));
+  let at = tokens[open]?.text === '(' ? closingOf(tokens, open) + 1 : open;
+  // The type of the result may stand before the body.
+  const isBody = (index: number) =>
+    tokens[index]!.text === '=>' ||
+    (tokens[index]!.text === '{' && tokens[index - 1]!.text !== ':');
+  while (at < tokens.length && !isBody(at)) at = closingOf(tokens, at) + 1;
+  if (at >= tokens.length) return undefined;
+  const start = tokens[at]?.text === '=>' ? at + 1 : at;
+  const isBlock = tokens[start]?.text === '{';
+  const body = tokens.slice(
+    start + Number(isBlock),
+    isBlock ? closingOf(tokens, start) : endOf(tokens, start),
+  );
+  const [first = [], ...others] = statementsIn(body);
+  const said = withoutParentheses(first[0]?.text === 'return' ? first.slice(1) : first);
+  return { said, more: isBlock && others.length > 0 ? ' …' : '' };
+}
+
+/** The index after the expression that begins at an index. */
+function endOf(tokens: readonly Token[], start: number): number {
+  let at = start;
+  while (at < tokens.length && !/^[,;)\]}]$/.test(tokens[at]!.text)) at = closingOf(tokens, at) + 1;
+  return at;
 }
 
 function statementsIn(body: readonly Token[]): readonly (readonly Token[])[] {
