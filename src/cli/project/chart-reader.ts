@@ -1,6 +1,8 @@
-import type { SyntaxNode } from '@lezer/common';
+import type { SyntaxNode, Tree } from '@lezer/common';
+import { parser } from '@lezer/javascript';
+import { getOrMake } from '../../maps.ts';
 import type { AuthorNotes } from '../../machine/description.ts';
-import { syntaxOf } from '../lab/chart-source.ts';
+import type { WrittenFunction } from '../../machine/inline-code.ts';
 import { docCommentBefore } from './doc-comment.ts';
 
 /** A call of `createMachine` in a source text. */
@@ -9,26 +11,83 @@ export interface WrittenMachine {
   readonly line: number;
   /** The name of the variable, function or field that it belongs to. */
   readonly name: string | undefined;
-  /** Its id, if that is written as a text. */
+  /** Its id, if that is a constant text. */
   readonly id: string | undefined;
+  /** The line of its id or, without one, of its name. */
+  readonly idLine: number;
   /** The variable that holds its configuration, if that isn't written into the call. */
   readonly config: string | undefined;
+  /** Its parts in this text, by kind and name: `state form.editing`, `transition form.on.send[1]`, `guard isPaid`. */
+  readonly parts: ReadonlyMap<string, WrittenPart>;
   readonly notes: AuthorNotes;
 }
 
-type Member = readonly [key: string, value: SyntaxNode, property: SyntaxNode];
+/** A state, a transition, or a named action, guard, actor or delay, as it is written. */
+export interface WrittenPart {
+  /** The first and the last line of its value, from 1. */
+  readonly lines: readonly [from: number, to: number];
+  readonly text: string;
+  /** Its doc comment. */
+  readonly comment: string | undefined;
+}
 
-/** Finds the machines that a source text makes, with their doc comments. */
+/**
+ * Finds the machines that a source text makes. The lab and the generated pages both read charts with this function.
+ *
+ * It follows variables, spreads, casts, constant keys, and calls of functions in the same text. Parts from other files are
+ * left out.
+ */
 export function writtenMachines(source: string, hasJsx: boolean): readonly WrittenMachine[] {
   const file = new SourceFile(source, hasJsx);
   return file.calls.map((call) => file.machineAt(call));
 }
 
+/**
+ * The body of the function around a position of a source text, without comments.
+ *
+ * @param position - The index of a character.
+ */
+export function writtenBody(
+  source: string,
+  hasJsx: boolean,
+  position: number,
+): WrittenFunction | undefined {
+  const tree = getOrMake(trees, source, () => syntaxOf(source, hasJsx));
+  let node: SyntaxNode | null = tree.resolveInner(position, 1);
+  while (node !== null && !isFunction(node)) node = node.parent;
+  if (node === null) return undefined;
+  const body = innermost(syntaxChildren(node).at(-1)!);
+  const text = withoutComments(source, body).replaceAll(/\s*\n\s*/g, '\n');
+  // Statements may need their line breaks, and so does a template.
+  const isExpression = body.name !== 'Block' && !(text.includes('\n') && /`|=> \{/.test(text));
+  return { text: isExpression ? joinLines(text) : text, isExpression };
+}
+
+const trees = new Map<string, Tree>();
+
+/** The syntax tree of a text in TypeScript. */
+export function syntaxOf(source: string, hasJsx: boolean): Tree {
+  // `npm run build` puts the parser into this module, so that it is no dependency of the package.
+  return parser.configure({ dialect: hasJsx ? 'ts jsx' : 'ts' }).parse(source);
+}
+
+type Member = readonly [key: string, value: SyntaxNode, property: SyntaxNode];
+
+/** A variable, a parameter or a function. */
+interface Definition {
+  readonly name: string;
+  readonly scope: SyntaxNode;
+  /** Undefined if the text doesn't tell. */
+  readonly value: SyntaxNode | undefined;
+  readonly isRest?: boolean;
+}
+
 class SourceFile {
   readonly calls: SyntaxNode[] = [];
   readonly #source: string;
-  /** The values of variables, by name. Null for a name that is defined twice. */
-  readonly #definitions = new Map<string, SyntaxNode | null>();
+  readonly #definitions: Definition[] = [];
+  /** For each function that was followed, by its position: whether any of these calls has arguments. */
+  readonly #hasArguments = new Map<number, boolean>();
 
   constructor(source: string, hasJsx: boolean) {
     this.#source = source;
@@ -36,71 +95,112 @@ class SourceFile {
       enter: ({ name, node }) => {
         const isCall = name === 'CallExpression' && /\bcreateMachine$/.test(this.#callee(node));
         if (isCall) this.calls.push(node);
-        if (name !== 'VariableDefinition') return;
-        const key = this.#text(node);
-        const value = syntaxChildren(node.parent!).findLast((part) => part.name !== ';');
-        const isDeclared = node.parent!.name.endsWith('Declaration') && value !== undefined;
-        if (isDeclared) this.#definitions.set(key, this.#definitions.has(key) ? null : value);
+        if (name === 'VariableDefinition')
+          this.#definitions.push(definitionOf(node, this.#text(node)));
       },
     });
   }
 
   machineAt(call: SyntaxNode): WrittenMachine {
-    const [first] = argumentsOf(call);
+    const [config, more] = argumentsOf(call);
     const owner = ownerOf(call);
     const name = owner?.getChild('VariableDefinition') ?? owner?.getChild('PropertyDefinition');
-    const [, id] = this.#members(first).find(([key]) => key === 'id') ?? [];
     const statement = owner?.parent?.name === 'ExportDeclaration' ? owner.parent : owner;
-    return {
-      line: this.#source.slice(0, call.firstChild!.to).split('\n').length,
-      name: name && !keysOfXState.includes(this.#text(name)) ? this.#text(name) : undefined,
-      id: id?.name === 'String' ? unquoted(this.#text(id)) : undefined,
-      config: first?.name === 'VariableName' ? this.#text(first) : undefined,
-      notes: { about: statement && this.#comment(statement), ...this.#notesIn(call) },
-    };
-  }
-
-  #notesIn(call: SyntaxNode): AuthorNotes {
-    const [config, more] = argumentsOf(call).map((one) => this.#members(one));
-    const holder = call.firstChild?.name === 'MemberExpression' ? call.firstChild.firstChild : null;
-    const setup = holder === null ? [] : this.#members(holder);
-    const comments = new Map<string, string>();
-    const note = (part: string, node: SyntaxNode) => {
-      const comment = this.#comment(node);
-      if (comment !== undefined) comments.set(part, comment);
-    };
-    this.#noteState(config ?? [], '', note);
-    for (const [section, value] of [...setup, ...(more ?? [])]) {
-      if (!['actions', 'guards', 'actors', 'delays'].includes(section)) continue;
-      for (const [name, , property] of this.#members(value))
-        note(`${section.slice(0, -1)} ${name}`, property);
-    }
-    const states = this.#states(config ?? [], '');
+    const id = this.#member(config, 'id');
+    const states = this.#states(config, '');
+    const setup = call.firstChild?.name === 'MemberExpression' ? call.firstChild.firstChild : null;
+    const parts = new Map([
+      ...states.flatMap(([path, state]) => this.#partsOfState(path, state)),
+      ...[setup, more].flatMap((holder) => this.#implementations(holder)),
+    ]);
+    const comments = [...parts].flatMap(([part, { comment }]) =>
+      comment ? [[part, comment] as const] : [],
+    );
     const each = <Value>(key: string, read: (value: SyntaxNode) => Value) =>
       new Map(
-        states.flatMap(([path, members]) =>
-          members.flatMap(([own, value]) => (own === key ? [[path, read(value)] as const] : [])),
-        ),
+        states.flatMap(([path, state]) => {
+          const value = this.#member(state, key);
+          return value === undefined ? [] : [[path, read(value)] as const];
+        }),
       );
     return {
-      comments: Object.fromEntries(comments),
-      delays: each('after', (value) => this.#delays(value)),
-      invoked: each('invoke', (value) => this.#invoked(value)),
+      line: this.#lineAt(call.firstChild!.to),
+      name: name && !keysOfXState.includes(this.#text(name)) ? this.#text(name) : undefined,
+      id: id && this.#constant(id),
+      idLine: this.#lineAt((id ?? name ?? call).from),
+      config: config?.name === 'VariableName' ? this.#text(config) : undefined,
+      parts,
+      notes: {
+        about: statement && docCommentBefore(this.#source, statement.from),
+        comments: Object.fromEntries(comments),
+        delays: each('after', (value) => this.#delays(value)),
+        invoked: each('invoke', (value) => this.#invoked(value)),
+      },
     };
   }
 
-  /** A state and all states in it, by path. */
+  /**
+   * A state and all states in it, by path.
+   *
+   * @param around - Where the states around it begin. A function that makes states may call itself.
+   */
   #states(
-    members: readonly Member[],
+    node: SyntaxNode | undefined,
     path: string,
-  ): readonly (readonly [string, readonly Member[]])[] {
-    const inner = members.flatMap(([key, value]) => (key === 'states' ? this.#members(value) : []));
-    return [
-      [path, members],
-      ...inner.flatMap(([name, state]) =>
-        this.#states(this.#members(state), path === '' ? name : `${path}.${name}`),
-      ),
-    ];
+    around: readonly number[] = [],
+  ): readonly (readonly [string, SyntaxNode])[] {
+    const state = this.#resolved(node);
+    if (state === undefined || around.includes(state.from)) return [];
+    const inner = this.#members(this.#member(state, 'states')).flatMap(([name, one]) =>
+      this.#states(one, path === '' ? name : `${path}.${name}`, [...around, state.from]),
+    );
+    return [[path, state], ...inner];
+  }
+
+  /** The child states and the transitions of a state. */
+  #partsOfState(path: string, state: SyntaxNode): readonly (readonly [string, WrittenPart])[] {
+    const prefix = path === '' ? '' : `${path}.`;
+    return this.#members(state).flatMap((member) => {
+      const [key, value] = member;
+      if (key === 'always' || key === 'onDone') return this.#transitions(prefix, member);
+      if (key === 'states') return this.#parts(`state ${prefix}`, value);
+      if (key !== 'on' && key !== 'after' && key !== 'invoke') return [];
+      return this.#members(value)
+        .filter(([name]) => key !== 'invoke' || name.startsWith('on'))
+        .flatMap((inner) => this.#transitions(`${prefix}${key}.`, inner));
+    });
+  }
+
+  /** Numbers the transitions that are tried in order. The comment of their key belongs to the first. */
+  #transitions(prefix: string, [key, value, property]: Member) {
+    const all = this.#items(value);
+    // After a spread from another file, the numbers are unknown.
+    const known = all.includes(undefined) ? all.slice(0, all.indexOf(undefined)) : all;
+    return (known.length === 0 ? [value] : known).map((choice, at) => {
+      const name = `transition ${prefix}${key}${all.length > 1 ? `[${at}]` : ''}`;
+      return [name, this.#part(choice!, at === 0 ? [choice!, property] : [choice!])] as const;
+    });
+  }
+
+  #implementations(holder: SyntaxNode | null | undefined) {
+    return ['action', 'guard', 'actor', 'delay'].flatMap((kind) =>
+      this.#parts(`${kind} `, this.#member(holder ?? undefined, `${kind}s`)),
+    );
+  }
+
+  #parts(prefix: string, object: SyntaxNode | undefined) {
+    return this.#members(object).map(
+      ([key, value, property]) => [prefix + key, this.#part(value, [property])] as const,
+    );
+  }
+
+  /** @param commented - The nodes before which its comment may stand. */
+  #part(value: SyntaxNode, commented: readonly SyntaxNode[]): WrittenPart {
+    return {
+      lines: [this.#lineAt(value.from), this.#lineAt(value.to)],
+      text: this.#text(value),
+      comment: commented.map(({ from }) => docCommentBefore(this.#source, from)).find(Boolean),
+    };
   }
 
   #delays(after: SyntaxNode): readonly string[] {
@@ -109,69 +209,111 @@ class SourceFile {
       if (first?.name === 'Spread') return ['...'];
       return first?.name === '[' ? [`[${this.#text(expression!).replaceAll(/\s+/g, ' ')}]`] : [];
     });
-    return [...this.#members(after).map(([key]) => key), ...others];
+    const plain = this.#members(after).filter(
+      ([, , property]) => property.firstChild?.name !== '[',
+    );
+    return [...plain.map(([key]) => key), ...others];
   }
 
   #invoked(invoke: SyntaxNode): readonly (string | undefined)[] {
-    if (invoke.getChild('Spread') !== null) return [];
-    const all = invoke.name === 'ArrayExpression' ? invoke.getChildren('Expression') : [invoke];
-    return all.map((actor) => {
-      const [, source] = this.#members(actor).find(([key]) => key === 'src') ?? [];
+    const actors = this.#items(invoke);
+    if (actors.includes(undefined)) return [];
+    return actors.map((actor) => {
+      const source = this.#member(actor, 'src');
       const text = source === undefined ? '' : this.#text(source);
       return /^[\w$.]+$/.test(text) ? text.split('.').at(-1) : undefined;
     });
   }
 
-  /** @param prefix - The path of the state, with a dot at the end. */
-  #noteState(
-    members: readonly Member[],
-    prefix: string,
-    note: (part: string, node: SyntaxNode) => void,
-  ): void {
-    const noteTransitions = (place: string, [key, value, property]: Member) => {
-      const choices = value.name === 'ArrayExpression' ? value.getChildren('Expression') : [];
-      const name = `transition ${prefix}${place}${key}`;
-      note(choices.length > 1 ? `${name}[0]` : name, property);
-      if (value.getChild('Spread') !== null) return;
-      for (const [at, choice] of choices.entries())
-        note(choices.length > 1 ? `${name}[${at}]` : name, choice);
-    };
-    for (const member of members) {
-      const [key, value] = member;
-      if (key === 'always' || key === 'onDone') noteTransitions('', member);
-      if (key === 'on' || key === 'after' || key === 'invoke') {
-        for (const inner of this.#members(value)) noteTransitions(`${key}.`, inner);
+  #member(object: SyntaxNode | undefined, key: string): SyntaxNode | undefined {
+    return this.#members(object).find(([own]) => own === key)?.[1];
+  }
+
+  /** The members of an object, with what is spread into it. Of two with the same key, the later one counts. */
+  #members(node: SyntaxNode | undefined, around: readonly number[] = []): readonly Member[] {
+    const object = this.#resolved(node);
+    if (object?.name !== 'ObjectExpression' || around.includes(object.from)) return [];
+    const members = object.getChildren('Property').flatMap((property): readonly Member[] => {
+      const parts = syntaxChildren(property);
+      const [first, second] = parts;
+      const value = parts.at(-1);
+      if (first === undefined || value === undefined) return [];
+      if (first.name === 'Spread') return this.#members(value, [...around, object.from]);
+      const key = first.name === '[' ? this.#constant(second) : this.#literal(first);
+      return key === undefined ? [] : [[key, value, property]];
+    });
+    return [...new Map(members.map((member) => [member[0], member])).values()];
+  }
+
+  /** The items of a list, or else the value itself. Undefined stands for a spread that can't be followed. */
+  #items(node: SyntaxNode, around: readonly number[] = []): readonly (SyntaxNode | undefined)[] {
+    // The rest parameter of a function that is called without arguments is empty.
+    const { scope, isRest = false } = this.#definition(node) ?? {};
+    if (isRest && this.#hasArguments.get(scope!.from) === false) return [];
+    const list = this.#resolved(node);
+    if (list?.name !== 'ArrayExpression' || around.includes(list.from)) {
+      return around.length === 0 ? [node] : [undefined];
+    }
+    return list
+      .getChildren('Expression')
+      .flatMap((item) =>
+        item.prevSibling?.name === 'Spread' ? this.#items(item, [...around, list.from]) : [item],
+      );
+  }
+
+  /** The text or number that an expression always has. */
+  #constant(node: SyntaxNode | undefined): string | undefined {
+    const value = this.#resolved(node);
+    return value?.name === 'String' || value?.name === 'Number' ? this.#literal(value) : undefined;
+  }
+
+  #literal(node: SyntaxNode): string {
+    const text = this.#text(node);
+    if (node.name === 'Number') return String(Number(text.replaceAll('_', '')));
+    return text.replace(/^(['"])(.*)\1$/s, '$2');
+  }
+
+  /** Follows an expression to the place where its value is written. */
+  #resolved(start: SyntaxNode | undefined): SyntaxNode | undefined {
+    let node = start;
+    for (let depth = 0; node !== undefined && depth < depthMax; depth += 1) {
+      const inner = this.#inside(node);
+      if (inner === node) return node;
+      node = inner;
+    }
+    return undefined;
+  }
+
+  /** One step toward the value of an expression. The node itself if it is that value. */
+  #inside(node: SyntaxNode): SyntaxNode | undefined {
+    const [first, second] = syntaxChildren(node);
+    switch (node.name) {
+      case 'VariableName':
+      case 'PropertyDefinition':
+        return this.#definition(node)?.value;
+      case 'ParenthesizedExpression':
+        return second;
+      case 'BinaryExpression':
+        return second?.name === 'as' || second?.name === 'satisfies' ? first : undefined;
+      case 'CallExpression': {
+        if (/\b(?:setup|createStateConfig)$/.test(this.#callee(node))) return argumentsOf(node)[0];
+        const called = first?.name === 'VariableName' ? this.#definition(first)?.value : undefined;
+        if (called === undefined || !isFunction(called)) return undefined;
+        const had = this.#hasArguments.get(called.from) ?? false;
+        this.#hasArguments.set(called.from, had || argumentsOf(node).length > 0);
+        return resultOf(called);
       }
-      for (const [name, state, property] of key === 'states' ? this.#members(value) : []) {
-        note(`state ${prefix}${name}`, property);
-        this.#noteState(this.#members(state), `${prefix}${name}.`, note);
-      }
+      default:
+        return node;
     }
   }
 
-  /** The members of an object, which may be in a variable, in a cast, or the first argument of a call. */
-  #members(node: SyntaxNode | undefined, depth = 0): readonly Member[] {
-    if (node === undefined || depth > depthMax) return [];
-    if (node.name !== 'ObjectExpression') return this.#members(this.#inside(node), depth + 1);
-    return node.getChildren('Property').flatMap((property): readonly Member[] => {
-      const [key, ...rest] = syntaxChildren(property);
-      if (key === undefined || key.name === '[') return [];
-      if (key.name === 'Spread') return this.#members(rest.at(-1), depth + 1);
-      const value = rest.at(-1) ?? this.#definitions.get(this.#text(key)) ?? key;
-      const name = this.#text(key);
-      return [[key.name === 'Number' ? name.replaceAll('_', '') : unquoted(name), value, property]];
-    });
-  }
-
-  #inside(node: SyntaxNode): SyntaxNode | undefined {
-    if (node.name === 'VariableName') return this.#definitions.get(this.#text(node)) ?? undefined;
-    if (node.name === 'BinaryExpression') return node.firstChild ?? undefined;
-    const isOfXState = /\b(?:setup|createStateConfig)$/.test(this.#callee(node));
-    return node.name === 'CallExpression' && isOfXState ? argumentsOf(node)[0] : undefined;
-  }
-
-  #comment({ from }: SyntaxNode): string | undefined {
-    return docCommentBefore(this.#source, from);
+  /** The innermost definition of a name. */
+  #definition(use: SyntaxNode): Definition | undefined {
+    const used = this.#text(use);
+    return this.#definitions
+      .filter(({ name, scope }) => name === used && scope.from <= use.from && use.to <= scope.to)
+      .sort((one, other) => other.scope.from - one.scope.from)[0];
   }
 
   #callee({ firstChild }: SyntaxNode): string {
@@ -182,9 +324,68 @@ class SourceFile {
           .slice(-40);
   }
 
+  #lineAt(position: number): number {
+    return this.#source.slice(0, position).split('\n').length;
+  }
+
   #text({ from, to }: SyntaxNode): string {
     return this.#source.slice(from, to);
   }
+}
+
+function definitionOf(variable: SyntaxNode, name: string): Definition {
+  const parent = variable.parent!;
+  let scope = parent.name === 'FunctionDeclaration' ? parent.parent! : parent;
+  while (scope.parent !== null && scope.name !== 'Block' && !isFunction(scope))
+    scope = scope.parent;
+  if (parent.name === 'FunctionDeclaration') return { name, scope, value: parent };
+  const [next, value] = syntaxChildren(parent).filter(
+    ({ from, name }) => from >= variable.to && name !== 'TypeAnnotation',
+  );
+  const isRest = parent.name === 'ParamList' && variable.prevSibling?.name === 'Spread';
+  const hasValue = parent.name === 'VariableDeclaration' && next?.name === 'Equals';
+  return { name, scope, value: hasValue ? value : undefined, isRest };
+}
+
+function isFunction(node: SyntaxNode): boolean {
+  return node.getChild('ParamList') !== null;
+}
+
+/** The expression that a function returns at its end. */
+function resultOf(code: SyntaxNode): SyntaxNode | undefined {
+  const body = syntaxChildren(code).at(-1)!;
+  if (body.name !== 'Block') return body;
+  return body.getChild('ReturnStatement')?.getChild('Expression') ?? undefined;
+}
+
+/** The only expression in a body, or else the body. */
+function innermost(body: SyntaxNode): SyntaxNode {
+  const wrappers = ['Block', 'ReturnStatement', 'ExpressionStatement', 'ParenthesizedExpression'];
+  let node = body;
+  while (wrappers.includes(node.name)) {
+    const [only, other] = syntaxChildren(node).filter(
+      ({ name }) => !/^(?:[{}();]|return)$/.test(name),
+    );
+    if (only === undefined || other !== undefined) return body;
+    node = only;
+  }
+  return node.type.is('Expression') ? node : body;
+}
+
+function withoutComments(source: string, node: SyntaxNode): string {
+  let [text, from] = ['', node.from];
+  node.cursor().iterate((part) => {
+    if (!part.name.endsWith('Comment')) return;
+    text += source.slice(from, part.from);
+    from = part.to;
+  });
+  return text + source.slice(from, node.to);
+}
+
+function joinLines(expression: string): string {
+  return expression
+    .replaceAll(/(?<=[([])\n|,?\n(?=[)\]])|\n(?=\??\.[^.])/g, '')
+    .replaceAll(/,\n(?=\})|\n/g, ' ');
 }
 
 /** Variables may refer to each other in a cycle. */
@@ -193,12 +394,8 @@ const depthMax = 50;
 /** A machine that is written under one of these keys is not named after it. */
 const keysOfXState = ['src', 'entry', 'exit', 'actions'];
 
-function unquoted(text: string): string {
-  return text.replace(/^(['"])(.*)\1$/s, '$2');
-}
-
 /** The children of a node, without comments. */
-export function syntaxChildren(node: SyntaxNode): readonly SyntaxNode[] {
+function syntaxChildren(node: SyntaxNode): readonly SyntaxNode[] {
   const parts: SyntaxNode[] = [];
   for (let part = node.firstChild; part !== null; part = part.nextSibling) {
     if (!part.name.endsWith('Comment')) parts.push(part);
