@@ -184,3 +184,15 @@ const boldWidths: Widths = [
 export function apart(from: Point, to: Point): number {
   return Math.hypot(to.x - from.x, to.y - from.y);
 }
+
+/** The point at a part of the way from one point to another. */
+export function between(from: Point, to: Point, part: number): Point {
+  return { x: from.x + (to.x - from.x) * part, y: from.y + (to.y - from.y) * part };
+}
+
+/** The point that lies `ahead` of a point in the direction of another, and `aside` to the right of that way. */
+export function toward(from: Point, to: Point, ahead: number, aside = 0): Point {
+  const far = apart(from, to);
+  const [x, y] = far === 0 ? [1, 0] : [(to.x - from.x) / far, (to.y - from.y) / far];
+  return { x: from.x + x * ahead - y * aside, y: from.y + y * ahead + x * aside };
+}

@@ -1,6 +1,6 @@
 import { inReadingOrder } from '../report/text-layout.ts';
 import { palette } from './theme.ts';
-import { fontFamily, textWidth, apart, type Face, type Point } from './geometry.ts';
+import { apart, fontFamily, textWidth, toward, type Face, type Point } from './geometry.ts';
 
 /** An SVG element as data. */
 export interface SvgElement {
@@ -252,16 +252,8 @@ function lengthOf(width: number): SvgAttributes {
  * @param length - From the tip to the base; the base is as wide.
  */
 export function arrowHead(from: Point, tip: Point, length: number): readonly Point[] {
-  const far = Math.hypot(tip.x - from.x, tip.y - from.y);
-  const along =
-    far === 0 ? { x: 1, y: 0 } : { x: (tip.x - from.x) / far, y: (tip.y - from.y) / far };
-  const base = { x: tip.x - along.x * length, y: tip.y - along.y * length };
-  const half = length / 2;
-  return [
-    tip,
-    { x: base.x - along.y * half, y: base.y + along.x * half },
-    { x: base.x + along.y * half, y: base.y - along.x * half },
-  ];
+  const back = apart(from, tip) === 0 ? { x: tip.x - 1, y: tip.y } : from;
+  return [tip, toward(tip, back, length, -length / 2), toward(tip, back, length, length / 2)];
 }
 
 /** Points as the attribute `points` of a polygon or a polyline has them. */
@@ -287,21 +279,14 @@ export function roundedPath(points: readonly Point[], radius: number): string {
     }
     const room = Math.min(apart(before, point), apart(point, after)) / 2;
     const bend = Math.min(radius, room);
-    parts.push(`L${at(towards(point, before, bend))}`);
-    parts.push(`Q${at(point)} ${at(towards(point, after, bend))}`);
+    parts.push(`L${at(toward(point, before, bend))}`);
+    parts.push(`Q${at(point)} ${at(toward(point, after, bend))}`);
   }
   return parts.join(' ');
 }
 
 function at({ x, y }: Point): string {
   return `${numberText(x)} ${numberText(y)}`;
-}
-
-function towards(from: Point, to: Point, far: number): Point {
-  const whole = apart(from, to);
-  if (whole === 0) return from;
-  const part = far / whole;
-  return { x: from.x + (to.x - from.x) * part, y: from.y + (to.y - from.y) * part };
 }
 
 /**

@@ -17,6 +17,7 @@ import {
 } from './text-layout.ts';
 import { effectTexts } from './step-description.ts';
 import { valueText } from './value-text.ts';
+import { groupedBy } from '../maps.ts';
 
 /** How much to print of the steps of a trace. */
 export interface StepTextOptions extends TextOptions {
@@ -75,15 +76,19 @@ export function nameOf({ taken }: TakenStep, { stepRowsMax, unicode }: StepTextO
 
 /** Describes the initial states, grouping processes in the same state: `a, b are idle`, `c is up`. */
 export function startTexts({ processes }: StateRecord): readonly string[] {
-  const inState = new Map<string, string[]>();
-  for (const { id, state } of processes) {
-    const text = onOneLine(stateText(state));
-    // Charts without states are omitted.
-    if (text === '') continue;
-    inState.set(text, [...(inState.get(text) ?? []), id]);
-  }
-  return [...inState].map(([state, ids]) =>
-    onOneLine(`${ids.join(', ')} ${ids.length === 1 ? 'is' : 'are'} ${state}`),
+  const states = processes.map(({ id, state }) => ({ id, text: stateText(state) }));
+  // Charts without states are omitted.
+  return sharedTexts(
+    states.filter(({ text }) => text !== ''),
+    'is',
+    'are',
+  );
+}
+
+/** A sentence for each text, with the processes that have it and a verb in the singular or plural. */
+function sharedTexts(owned: readonly { id: string; text: string }[], one: string, many: string) {
+  return [...groupedBy(owned, ({ text }) => text)].map(([text, same]) =>
+    onOneLine(`${same.map(({ id }) => id).join(', ')} ${same.length === 1 ? one : many} ${text}`),
   );
 }
 
@@ -103,19 +108,15 @@ export function clockTexts({ model, start }: Trace): readonly string[] {
 
 /** Says from which input each process starts, by what tells it from the role's other inputs: `valve starts with spring=worn`. */
 export function inputTexts(trace: Trace): readonly string[] {
-  const withText = new Map<string, string[]>();
-  for (const { process, index, input } of startInputs(trace)) {
+  const owned = startInputs(trace).map(({ process, index, input }) => {
     const { inputs } = trace.model.processes.find(({ id }) => id === process)!;
     const parts = distinctParts(input, inputs.map(jsonData)).map(({ path, value }) => {
       const name = path.join('.') || 'input';
       return value === undefined ? `no ${name}` : `${name}=${valueText(value)}`;
     });
-    const text = parts.join(', ') || `inputs[${index}]`;
-    withText.set(text, [...(withText.get(text) ?? []), process]);
-  }
-  return [...withText].map(([text, ids]) =>
-    onOneLine(`${ids.join(', ')} ${ids.length === 1 ? 'starts' : 'start'} with ${text}`),
-  );
+    return { id: process, text: parts.join(', ') || `inputs[${index}]` };
+  });
+  return sharedTexts(owned, 'starts with', 'start with');
 }
 
 /**

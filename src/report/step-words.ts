@@ -312,6 +312,15 @@ export function channelText(message: Envelope): string {
   return `${eventText({ ...message })} ${message.from} → ${message.to}`;
 }
 
+/** The message of an action, with its sender and receiver. */
+export function envelopeOf({
+  message,
+  from,
+  process,
+}: Extract<Action, { from: string }>): Envelope {
+  return { ...message, from, to: process };
+}
+
 /** The message or event of an action. */
 export function eventOf(action: Action): EventData | undefined {
   if ('message' in action) return action.received ?? action.message;

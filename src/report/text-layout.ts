@@ -401,6 +401,11 @@ export function durationText(seconds: number): string {
   return `${Math.floor(whole / 3600)} h ${Math.floor((whole % 3600) / 60)} min`;
 }
 
+/** Escapes a text for a quoted string of Graphviz, in which a backslash begins an escape and an ampersand an entity. */
+export function dotText(text: string): string {
+  return onOneLine(text).replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('&', '&amp;');
+}
+
 /** Emphasis in Mermaid, as in Markdown: a star beside a word, and an underscore at one end of it. */
 const emphasis = /\*+(?=\S)|(?<=\S)\*+|(?<![\p{L}\p{N}])_+|_+(?![\p{L}\p{N}])/gu;
 

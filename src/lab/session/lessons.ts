@@ -6,7 +6,7 @@ import { applyModelChanges, stageStart, stepsOfStage } from '../../lessons/follo
 import type { DoStage, Lesson, ModelChanges, Stage } from '../../lessons/lesson.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
-import { channelText } from '../../report/step-words.ts';
+import { channelText, envelopeOf } from '../../report/step-words.ts';
 import { ModelStepper, type Enabled } from '../../traces/simulation/stepper.ts';
 import { begin, selectedNode } from '../../traces/simulation/run.ts';
 import { fitsLabel, follow } from '../../traces/simulation/script.ts';
@@ -193,7 +193,7 @@ export function isWorthListing(
   if (stage?.kind === 'do' && stage.solution.includes(label)) return true;
   if (isIdle && network.delivery === 'keeps') return false;
   if (action.kind !== 'deliver') return true;
-  const text = channelText({ ...action.message, from: action.from, to: action.process });
+  const text = channelText(envelopeOf(action));
   return left?.has(text) !== true;
 }
 

@@ -5,6 +5,7 @@ import type { Action } from '../../engine/system/action.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import type { Enabled } from '../../traces/simulation/stepper.ts';
 import { trafficKey } from '../../traces/simulation/traffic.ts';
+import { envelopeOf } from '../../report/step-words.ts';
 
 /** The duration of a timer whose chart computes it, in milliseconds. */
 const usualDelay = 1000;
@@ -232,7 +233,7 @@ function turnOf(label: string, atFirst: readonly Enabled[]): number {
 /** The message that an action delivers; undefined for other actions. */
 function messageOf(action: Action): Envelope | undefined {
   if (action.kind !== 'deliver') return undefined;
-  return { ...action.message, from: action.from, to: action.process };
+  return envelopeOf(action);
 }
 
 /** How long a message and the longest timer take at least, in milliseconds. */

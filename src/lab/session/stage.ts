@@ -1,6 +1,6 @@
 import { drawInFlight, titled } from '../../pictures/network/network-drawing.ts';
 import { inFlightPicture, isBlocked } from '../../pictures/network/network-picture.ts';
-import { channelText } from '../../report/step-words.ts';
+import { channelText, envelopeOf } from '../../report/step-words.ts';
 import { pictureText, type Theme } from '../../pictures/svg.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import { isConnection } from '../../protocol/server.ts';
@@ -25,7 +25,7 @@ export function deliveredMessages({ path, model, state }: Step): ReadonlySet<num
 
 function deliveredBy(action: Action | undefined): string | undefined {
   if (action?.kind !== 'deliver') return undefined;
-  return channelText({ ...action.message, from: action.from, to: action.process });
+  return channelText(envelopeOf(action));
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { ChartOutline, OutlineState } from '../../engine/statechart/chart-outline.ts';
-import { mermaidStateText, onOneLine } from '../../report/text-layout.ts';
+import { dotText, mermaidStateText } from '../../report/text-layout.ts';
 import {
   arrowTexts,
   isContainer,
@@ -118,11 +118,9 @@ function edgeLine(
   return `s${names(from)} -> s${names(to)}${all.length === 0 ? '' : ` [${all.join(' ')}]`}`;
 }
 
-/** Lines as a label: within quotes a backslash begins an escape, and an ampersand an entity. */
+/** Lines as a label. */
 function quoted(texts: readonly string[], ending: string): string {
-  const lines = texts.map((text) =>
-    onOneLine(text).replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('&', '&amp;'),
-  );
+  const lines = texts.map(dotText);
   const isLeft = ending === '\\l' && lines.length > 1;
   return `"${isLeft ? lines.map((line) => line + ending).join('') : lines.join('\\n')}"`;
 }

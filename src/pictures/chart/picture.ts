@@ -1,7 +1,7 @@
 import { stateText } from '../../engine/statechart/chart.ts';
 import type { ExploredSteps, PartAlong } from '../../coverage/explored-steps.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
-import { around, textWidth, withMargin, wrapped, type Point } from '../geometry.ts';
+import { apart, around, textWidth, toward, withMargin, wrapped, type Point } from '../geometry.ts';
 import {
   arrowHead,
   element,
@@ -331,9 +331,7 @@ function line(points: readonly Point[], isThick: boolean): readonly SvgElement[]
   const before = points.at(-2);
   if (tip === undefined || before === undefined) return [];
   // A thick line would blunt the tip.
-  const far = Math.hypot(tip.x - before.x, tip.y - before.y);
-  const back = far > headLength ? (headLength - 2) / far : 0;
-  const end = { x: tip.x + (before.x - tip.x) * back, y: tip.y + (before.y - tip.y) * back };
+  const end = apart(tip, before) > headLength ? toward(tip, before, headLength - 2) : tip;
   return [
     element('path', { class: 'line', d: roundedPath([...points.slice(0, -1), end], 14) }),
     element('polygon', { class: 'head', points: pointsText(arrowHead(before, tip, headLength)) }),

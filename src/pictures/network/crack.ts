@@ -1,7 +1,7 @@
 import { separates, type Partition } from '../../protocol/faults.ts';
-import { apart, type Box, type Point } from '../geometry.ts';
+import { apart, between, toward, type Box, type Point } from '../geometry.ts';
 import { element, numberText, pointsText, type SvgElement } from '../svg.ts';
-import { between, centerOf, pathPoint, toward, type Dimensions } from './pieces.ts';
+import { centerOf, pathPoint, type Dimensions } from './pieces.ts';
 
 /** A jagged line between processes that a partition separates. */
 export interface Crack {

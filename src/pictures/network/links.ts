@@ -1,11 +1,19 @@
 import { separates } from '../../protocol/faults.ts';
-import { around, overlaps, withMargin, apart, type Box, type Point } from '../geometry.ts';
+import {
+  apart,
+  around,
+  between,
+  overlaps,
+  toward,
+  withMargin,
+  type Box,
+  type Point,
+} from '../geometry.ts';
 import { arrowHead, element, pointsText, roundedPath, type SvgElement } from '../svg.ts';
 import type { ProcessLayout } from './network-layout.ts';
 import type { InFlightPicture, PlacedProcess } from './network-picture.ts';
 import {
   badgePiece,
-  between,
   boxAround,
   centerOf,
   crosses,
@@ -17,7 +25,6 @@ import {
   takeClear,
   takeFree,
   takeNearest,
-  toward,
   type Surface,
 } from './pieces.ts';
 import type { DrawnLink, DrawnLoop } from './process-look.ts';

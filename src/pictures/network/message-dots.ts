@@ -1,12 +1,11 @@
 import { separates, type Partition } from '../../protocol/faults.ts';
 import type { Envelope } from '../../protocol/role.ts';
-import { overlaps, apart, type Box, type Point } from '../geometry.ts';
+import { apart, between, overlaps, toward, type Box, type Point } from '../geometry.ts';
 import { element, numberText, type SvgElement } from '../svg.ts';
 import { crackBetween, type Crack } from './crack.ts';
 import { edgeOf } from './links.ts';
 import type { PlacedProcess } from './network-picture.ts';
 import {
-  between,
   boxAround,
   centerOf,
   crosses,
@@ -23,7 +22,6 @@ import {
   takeNearest,
   textAt,
   textPiece,
-  toward,
   typefaces,
   type Dimensions,
   type Piece,

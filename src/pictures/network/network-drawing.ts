@@ -1,7 +1,7 @@
 import type { Envelope } from '../../protocol/role.ts';
 import { partitionText } from '../../engine/system/action.ts';
 import { fitsLabel } from '../../traces/simulation/script.ts';
-import { around, withMargin, type Box, type Point } from '../geometry.ts';
+import { around, toward, withMargin, type Box, type Point } from '../geometry.ts';
 import { element, roundedPath, type Picture, type SvgElement } from '../svg.ts';
 import { onOneLine } from '../../report/text-layout.ts';
 import { crackElement, partitionSides, plateElement, splitOf } from './crack.ts';
@@ -31,7 +31,6 @@ import {
   takeBeside,
   takeFree,
   textAt,
-  toward,
   typefaces,
   type Dimensions,
   type Piece,

@@ -6,7 +6,7 @@ import type { StateRecord } from '../../engine/system/state-record.ts';
 import { changesBetween } from '../../engine/verdict/trace.ts';
 import { isSetApart } from './process-look.ts';
 import { fillOf } from '../../protocol/valid-look.ts';
-import { channelText } from '../../report/step-words.ts';
+import { channelText, envelopeOf } from '../../report/step-words.ts';
 
 /** A part of a step as the picture plays it: its cause travels, the state changes, new messages leave. */
 export type Beat = 'cause' | 'change' | 'sending';
@@ -77,7 +77,7 @@ export function stepCause(action: Action): EventData | undefined {
 export function stepMessage({ taken }: Step): Envelope | undefined {
   const action = taken?.action;
   if (action === undefined || !('message' in action)) return undefined;
-  return { ...action.message, from: action.from, to: action.process };
+  return envelopeOf(action);
 }
 
 /** What passes between a process and a user, who is not part of the protocol. */
@@ -101,9 +101,7 @@ export function unusedMessages(
   kept: readonly string[] = [],
 ): ReadonlySet<number> {
   const uses = rest.flatMap((action) =>
-    'message' in action
-      ? channelText({ ...action.message, from: action.from, to: action.process })
-      : [],
+    'message' in action ? channelText(envelopeOf(action)) : [],
   );
   return new Set(
     messages.flatMap((message, index) => {

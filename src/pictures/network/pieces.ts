@@ -1,5 +1,16 @@
-import { around, fitted, isInside, overlaps, textWidth, wrapped, apart } from '../geometry.ts';
-import type { Box, Face, Point } from '../geometry.ts';
+import {
+  apart,
+  around,
+  between,
+  fitted,
+  isInside,
+  overlaps,
+  textWidth,
+  wrapped,
+  type Box,
+  type Face,
+  type Point,
+} from '../geometry.ts';
 import { element, numberText, type SvgElement } from '../svg.ts';
 import { iconPaths, type IconName } from '../theme.ts';
 import type { Hue } from './process-look.ts';
@@ -143,18 +154,6 @@ export function centerOf({ x, y, width, height }: Box): Point {
 /** The box of a size around a point. */
 export function boxAround({ x, y }: Point, { width, height }: Dimensions): Box {
   return { x: x - width / 2, y: y - height / 2, width, height };
-}
-
-/** The point at a part of the way from one point to another. */
-export function between(from: Point, to: Point, part: number): Point {
-  return { x: from.x + (to.x - from.x) * part, y: from.y + (to.y - from.y) * part };
-}
-
-/** The point that lies `ahead` of a point in the direction of another, and `aside` to the right of that way. */
-export function toward(from: Point, to: Point, ahead: number, aside = 0): Point {
-  const far = apart(from, to);
-  const [x, y] = far === 0 ? [1, 0] : [(to.x - from.x) / far, (to.y - from.y) / far];
-  return { x: from.x + x * ahead - y * aside, y: from.y + y * ahead + x * aside };
 }
 
 /** The plate, and what already lies on it. */

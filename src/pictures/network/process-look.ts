@@ -16,7 +16,7 @@ import { fillOf, validLook, withPrimitives } from '../../protocol/valid-look.ts'
 import type { StateLooks, Step } from '../../traces/simulation/step.ts';
 import { onOneLine } from '../../report/text-layout.ts';
 import type { NameHues } from './colored-names.ts';
-import { withNames } from '../../report/step-words.ts';
+import { envelopeOf, withNames } from '../../report/step-words.ts';
 
 /** What to draw of a state, as plain data without positions. Every text is on one line, and empty if there is none. */
 export interface Drawing {
@@ -367,7 +367,7 @@ function isReply(last: Step, envelope: Envelope): boolean {
     if (action.kind !== 'deliver' && 'message' in action) continue;
     const isToAll = sent.filter((one) => one.type === type).length > 1;
     if (action.kind !== 'deliver' || action.from !== wanted.to || isToAll) break;
-    wanted = { ...action.message, from: action.from, to: action.process };
+    wanted = envelopeOf(action);
     answers += 1;
   }
   return answers % 2 === 1;

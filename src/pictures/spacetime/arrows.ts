@@ -8,6 +8,7 @@ import type { LocalRun, MessageLifetime } from '../causality.ts';
 import type { Point } from '../geometry.ts';
 import { placeLabel, fontSize, lineHeight, type MessageArrow, type StepRow } from './diagram.ts';
 import { chipSizes, type StepShapes } from './lanes.ts';
+import { channelText } from '../../report/step-words.ts';
 
 /** The positions of lanes and rows. */
 export interface Grid {
@@ -180,7 +181,7 @@ function arrow(
     sentIn,
     sender: [...lanes.keys()].indexOf(message.from),
     isCopy: copyOf !== undefined,
-    says: `${eventText({ ...message })} ${message.from} → ${message.to}: ${lifeText(lifetime, end)}${cutOffBy(plan, lifetime) ? ', cut off by the partition' : ''}`,
+    says: `${channelText(message)}: ${lifeText(lifetime, end)}${cutOffBy(plan, lifetime) ? ', cut off by the partition' : ''}`,
     ...end,
   };
 }

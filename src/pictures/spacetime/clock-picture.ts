@@ -1,4 +1,4 @@
-import type { Point } from '../geometry.ts';
+import { apart, toward, type Point } from '../geometry.ts';
 import { networkColors } from '../network/network-style.ts';
 import {
   arrowHead,
@@ -284,13 +284,9 @@ function messageElement({ from, to, lane }: ClockMessage, frame: Frame): SvgElem
   const end = to
     ? centerOf(to, frame)
     : frame.point(frame.along(from.step) + frame.pace / 2, frame.across(short));
-  const far = Math.hypot(end.x - start.x, end.y - start.y);
-  const at = (distance: number) => ({
-    x: start.x + ((end.x - start.x) * distance) / far,
-    y: start.y + ((end.y - start.y) * distance) / far,
-  });
+  const at = (distance: number) => toward(start, end, distance);
   const clearance = (event: ClockEvent | undefined) => (event?.relation === 'picked' ? 23 : 15);
-  const tip = far - clearance(to);
+  const tip = apart(start, end) - clearance(to);
   return element('g', { class: to ? 'message' : 'message in-flight' }, [
     element('polyline', { points: pointsText([at(clearance(from)), at(tip - 6)]) }),
     element('polygon', { points: pointsText(arrowHead(start, at(tip), 10)) }),

@@ -10,13 +10,12 @@ import { counted } from '../../report/text-layout.ts';
 import { outcomeText } from '../../report/text/trace-text.ts';
 import { partitionStrips, type Grid, type DiagramPlan } from './arrows.ts';
 import {
-  placeLabel,
   fontSize,
   lineHeight,
+  placeLabel,
   type Band,
   type Cut,
   type Heading,
-  type Label,
   type StepRow,
   type Spacetime,
   type TimerLine,
@@ -39,8 +38,7 @@ export function headBounds(
   processes: readonly ProcessRecord[],
   isIllustration = false,
 ): { readonly top: number; readonly bottom: number } {
-  const last = heading.at(-1)?.label;
-  const top = (last === undefined ? 0 : last.y + last.height) + 12;
+  const top = headingBottom(heading) + 12;
   const hasTimers = !isIllustration && processes.some(({ timers }) => timers.length > 0);
   return { top, bottom: top + headHeight + (hasTimers ? chipSizes.pitch : 0) };
 }
@@ -55,7 +53,21 @@ export function diagramFoot(
   const isStopped = ({ ends, bottom: end }: TimerLine) => ends === 'stopped' && end <= bottom;
   if (timers.some(isStopped)) marks.add('timerStopped');
   const y = bottom + chipSizes.height + pictureMargin;
-  const legend = legendOf(marks, { x: pictureMargin, y, width: width - 2 * pictureMargin });
+  // A line across all lanes is labeled.
+  const used = (Object.keys(meanings) as Mark[]).filter(
+    (mark) => marks.has(mark) && mark !== 'everywhere',
+  );
+  const legend = placeLegend(
+    used.map((mark) => ({ mark, says: meanings[mark] })),
+    {
+      y: y + lineHeight(fontSize) / 2,
+      width,
+      signCenter: 6,
+      signWidth: 18,
+      gap: 18,
+      rowHeight: 18,
+    },
+  );
   const last = legend.at(-1)?.label;
   return { legend, height: last === undefined ? y : last.y + last.height + pictureMargin };
 }
@@ -129,8 +141,14 @@ export function placeHeading(texts: readonly HeadingText[], width: number): read
   return lines;
 }
 
-/** The title of a picture of a trace. */
-export function traceTitle({ model }: Trace): string {
+/** The lower edge of a heading. */
+export function headingBottom(heading: readonly Heading[]): number {
+  const last = heading.at(-1)?.label;
+  return last === undefined ? 0 : last.y + last.height;
+}
+
+/** The title of a picture of a trace or of a state graph. */
+export function traceTitle({ model }: Pick<Trace, 'model'>): string {
   return `${model.protocol.title}${model.mutation === undefined ? '' : `, broken by ${model.mutation}`}`;
 }
 
@@ -151,34 +169,42 @@ const meanings: Readonly<Record<Mark, string>> = {
   everywhere: 'happens to all',
 };
 
-const signWidth = 18;
-const between = 18;
+/** The measures of a legend, in pixels. */
+interface LegendSizes {
+  /** The middle of the first row. */
+  readonly y: number;
+  /** The width of the picture. */
+  readonly width: number;
+  /** From the left edge of an entry to the center of its symbol, and to its text. */
+  readonly signCenter: number;
+  readonly signWidth: number;
+  /** The space between two entries of a row. */
+  readonly gap: number;
+  readonly rowHeight: number;
+}
 
-/** Lays out the legend of the symbols used. */
-function legendOf(
-  marks: ReadonlySet<Mark>,
-  { x, y, width }: { readonly x: number; readonly y: number; readonly width: number },
-): Spacetime['legend'] {
-  const entries: { mark: Mark; at: { x: number; y: number }; label: Label }[] = [];
-  let [left, top] = [x, y];
-  for (const mark of Object.keys(meanings) as Mark[]) {
-    // A line across all lanes is labeled.
-    if (!marks.has(mark) || mark === 'everywhere') continue;
-    const needed = signWidth + textWidth(meanings[mark], { size: fontSize });
-    if (left > x && left + needed > x + width) [left, top] = [x, top + lineHeight(fontSize) + 4];
-    const middle = top + lineHeight(fontSize) / 2;
-    const label = placeLabel(meanings[mark], {
-      x: left + signWidth,
-      y: middle,
-      align: 'left',
-      at: 'middle',
-      widthMax: width,
-      linesMax: 1,
-    });
-    entries.push({ mark, at: { x: left + 6, y: middle }, label });
-    left += needed + between;
-  }
-  return entries;
+/** Places symbols with their meanings in rows. */
+export function placeLegend<Entry extends { readonly says: string }>(
+  entries: readonly Entry[],
+  { y, width, signCenter, signWidth, gap, rowHeight }: LegendSizes,
+) {
+  const room = {
+    align: 'left',
+    at: 'middle',
+    widthMax: width - 2 * pictureMargin - signWidth,
+    linesMax: 1,
+  } as const;
+  let [left, middle] = [pictureMargin, y];
+  return entries.map(({ says, ...entry }) => {
+    const needed = signWidth + textWidth(says, { size: fontSize });
+    if (left > pictureMargin && left + needed > width - pictureMargin) {
+      [left, middle] = [pictureMargin, middle + rowHeight];
+    }
+    const label = placeLabel(says, { x: left + signWidth, y: middle, ...room });
+    const at = { x: left + signCenter, y: middle };
+    left += needed + gap;
+    return { ...entry, at, label };
+  });
 }
 
 /** Returns the strips of all partitions, for as long as they last. */

@@ -1,4 +1,4 @@
-import { baseline, type Point } from '../geometry.ts';
+import { baseline, toward, type Point } from '../geometry.ts';
 import { arrowHead, element, pointsText, textElement, type SvgElement } from '../svg.ts';
 import { lineHeight, type MessageArrow, type Label } from './diagram.ts';
 import type { Mark } from '../../report/step-words.ts';
@@ -20,7 +20,7 @@ export function arrowElement(
   { kind, says, headLength, isOpenInFlight }: ArrowStyle,
 ): SvgElement {
   const [before, last] = way.slice(-2) as [Point, Point];
-  const tip = end === 'received' ? pointShortOf(before, last, 6) : last;
+  const tip = end === 'received' ? toward(last, before, 6) : last;
   const head =
     end === 'inFlight' && isOpenInFlight
       ? element('circle', { class: 'open', cx: tip.x, cy: tip.y, r: 3 })
@@ -30,13 +30,6 @@ export function arrowElement(
     element('polyline', { points: pointsText([...way.slice(0, -1), tip]) }),
     end === 'lost' ? markElement('lost', tip) : head,
   ]);
-}
-
-/** The end of a line that stops short of a point. */
-function pointShortOf(from: Point, to: Point, by: number): Point {
-  const far = Math.hypot(to.x - from.x, to.y - from.y);
-  if (far === 0) return to;
-  return { x: to.x - ((to.x - from.x) * by) / far, y: to.y - ((to.y - from.y) * by) / far };
 }
 
 /**

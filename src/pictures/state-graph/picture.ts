@@ -1,10 +1,17 @@
 import type { ExploredSteps } from '../../coverage/explored-steps.ts';
 import type { GraphState, StateGraph } from '../../traces/simulation/state-graph.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
-import { withMargin, largest, overlaps, textWidth, type Box, type Point } from '../geometry.ts';
+import { between, largest, overlaps, withMargin, type Box, type Point } from '../geometry.ts';
 import { parametersText } from '../../report/text/model-text.ts';
 import { placeLabel, fontSize, lineHeight } from '../spacetime/diagram.ts';
-import { placeHeading, pictureMargin, type HeadingText } from '../spacetime/frame.ts';
+import {
+  headingBottom,
+  pictureMargin,
+  placeHeading,
+  placeLegend,
+  traceTitle,
+  type HeadingText,
+} from '../spacetime/frame.ts';
 import { counted } from '../../report/text-layout.ts';
 import {
   nodeDepths,
@@ -15,16 +22,15 @@ import {
   type NodeSizes,
 } from './layers.ts';
 import {
-  isCustomView,
   findKinds,
-  mergeStates,
-  markPath,
+  isCustomView,
   longestPath,
+  markPath,
+  mergeStates,
   type DepthBar,
   type GraphPictureEdge,
   type GraphPicture,
   type GraphView,
-  type StateKind,
   type UnplacedEdge,
   type UnplacedGraph,
   type LegendEntry,
@@ -75,17 +81,16 @@ export function graphPicture(graph: StateGraph, options: GraphPictureOptions = {
       ? { kinds: [], kindOf: [] }
       : findKinds(unplaced, graph.states, options.kindOf);
   const sizes = nodeSizes(unplaced, layers, kindOf);
-  const { widths, between } = sizes;
+  const { widths } = sizes;
   const neighbors = layerNeighbors(unplaced, depths);
-  const places = nodePositions({ layers, neighbors, widths, between });
+  const places = nodePositions({ layers, neighbors, widths, between: sizes.between });
   const right = Math.max(...places.map((x, node) => x + (widths[node] as number) / 2));
   const width = Math.ceil(
     Math.max(widthMin, pictureMargin + depthsWidth + right + 30 + pictureMargin),
   );
   const texts = headingTexts(graph, { view, count: unplaced.nodes.length });
   const heading = placeHeading(texts, width);
-  const last = heading.at(-1)?.label;
-  const top = (last === undefined ? 0 : last.y + last.height) + 26;
+  const top = headingBottom(heading) + 26;
   const { trace, way = trace === undefined ? { states: [] } : longestPath(graph, trace) } = options;
   const passes = markPath(unplaced, way);
   // Narrow graphs are centered.
@@ -107,6 +112,10 @@ export function graphPicture(graph: StateGraph, options: GraphPictureOptions = {
   const ends = edges.map(({ label }) =>
     label === undefined ? 0 : label.x + label.width + pictureMargin,
   );
+  const legend = placeLegend(
+    [...signsOf(nodes), ...kinds.map((kind): Sign => ({ sign: 'kind', kind, says: kind.says }))],
+    { y: bottom, width, signCenter: 9, signWidth: 26, gap: 20, rowHeight: 22 },
+  );
   return {
     width: Math.ceil(Math.max(width, ...ends)),
     heading,
@@ -114,7 +123,8 @@ export function graphPicture(graph: StateGraph, options: GraphPictureOptions = {
     edges,
     depths: depthLabels(nodes, options.depthMin ?? 0),
     bars: [],
-    ...legendOf(nodes, { y: bottom, width, kinds }),
+    legend,
+    height: (legend.at(-1)?.at.y ?? bottom) + lineHeight(fontSize) / 2 + pictureMargin,
   };
 }
 
@@ -152,13 +162,12 @@ interface Drawn {
 
 function headingTexts(graph: StateGraph, { view, count }: Drawn): readonly HeadingText[] {
   const { model, states, edges, complete } = graph;
-  const mutation = model.mutation === undefined ? '' : `, broken by ${model.mutation}`;
   const still = edges.filter(({ from, to }) => from === to).length;
   const stills =
     still === 0 ? '' : `, ${counted(still, 'of them changes', 'of them change')} nothing`;
   const size = `${counted(states.length, 'state')}, ${counted(edges.length, 'transition')}${stills}`;
   return [
-    { kind: 'title', text: `${model.protocol.title}${mutation}: the graph of its states` },
+    { kind: 'title', text: `${traceTitle(graph)}: the graph of its states` },
     { kind: 'model', text: parametersText(model) },
     { kind: 'model', text: size },
     { kind: 'note', text: viewText(view, count, states.length) },
@@ -235,17 +244,13 @@ function depthLabels(nodes: readonly GraphPictureNode[], depthMin: number): Grap
   const middles = new Map(
     nodes.map(({ depth, y, height }) => [depthMin + depth, y + height / 2] as const),
   );
-  return [...middles].map(([depth, y]) =>
-    placeLabel(depth === 0 ? 'start' : counted(depth, 'step'), {
-      x: pictureMargin,
-      y,
-      align: 'left',
-      at: 'middle',
-      widthMax: depthsWidth,
-      linesMax: 1,
-      size: 11,
-    }),
-  );
+  return [...middles].map(([depth, y]) => depthLabel(depth, { x: pictureMargin, y }, 'left'));
+}
+
+function depthLabel(depth: number, place: Point, align: 'left' | 'right') {
+  const room = { widthMax: align === 'left' ? depthsWidth : barsLeft, linesMax: 1, size: 11 };
+  const text = depth === 0 ? 'start' : counted(depth, 'step');
+  return placeLabel(text, { ...place, align, at: 'middle', ...room });
 }
 
 /** The actions of an edge in short: the first, and how many more there are. */
@@ -302,14 +307,11 @@ export function placeEdgeLabels(
 
 /** A point on a line or a Bézier curve. */
 function pointOn(way: readonly Point[], part: number): Point {
-  const [a, b, c, d] = way as [Point, Point, Point?, Point?];
-  const between = (p: Point, q: Point): Point => ({
-    x: p.x + (q.x - p.x) * part,
-    y: p.y + (q.y - p.y) * part,
-  });
-  if (c === undefined || d === undefined) return between(a, b);
-  const [ab, bc, cd] = [between(a, b), between(b, c), between(c, d)];
-  return between(between(ab, bc), between(bc, cd));
+  if (way.length === 1) return way[0]!;
+  return pointOn(
+    way.slice(1).map((to, at) => between(way[at]!, to, part)),
+    part,
+  );
 }
 
 function loopOf({ x, y, width, height }: Box): readonly Point[] {
@@ -362,40 +364,6 @@ const signs: readonly {
   { sign: 'here', says: 'the selected state', has: ({ isHere }) => isHere },
 ];
 
-const signWidth = 26;
-const between = 20;
-
-/** The position of the legend, and the kinds of states to explain. */
-interface LegendPlace {
-  readonly y: number;
-  readonly width: number;
-  readonly kinds: readonly StateKind[];
-}
-
-/** Lays out the legend of the symbols used, and returns the total height. */
-function legendOf(
-  nodes: readonly GraphPictureNode[],
-  { y, width, kinds }: LegendPlace,
-): Pick<GraphPicture, 'legend' | 'height'> {
-  const legend: LegendEntry[] = [];
-  let [left, top] = [pictureMargin, y];
-  for (const { says, ...meaning } of [...signsOf(nodes), ...kindSigns(kinds)]) {
-    const needed = signWidth + textWidth(says, { size: fontSize });
-    if (left > pictureMargin && left + needed > width - pictureMargin)
-      [left, top] = [pictureMargin, top + 22];
-    const widthMax = width - 2 * pictureMargin - signWidth;
-    const room = { align: 'left', at: 'middle', widthMax, linesMax: 1 } as const;
-    const at = { x: left + 9, y: top };
-    legend.push({
-      ...meaning,
-      at,
-      label: placeLabel(says, { x: left + signWidth, y: top, ...room }),
-    });
-    left += needed + between;
-  }
-  return { legend, height: top + lineHeight(fontSize) / 2 + pictureMargin };
-}
-
 type Sign = Pick<LegendEntry, 'sign' | 'kind'> & { readonly says: string };
 
 function signsOf(nodes: readonly GraphPictureNode[]): readonly Sign[] {
@@ -404,10 +372,6 @@ function signsOf(nodes: readonly GraphPictureNode[]): readonly Sign[] {
     if (meant.length === 0) return [];
     return [{ sign, says: meant.some(({ states }) => states.length > 1) ? saysOfSome : says }];
   });
-}
-
-function kindSigns(kinds: readonly StateKind[]): readonly Sign[] {
-  return kinds.map((kind) => ({ sign: 'kind', kind, says: kind.says }));
 }
 
 const width = 760;
@@ -450,8 +414,7 @@ const notComplete = 'The graph is not complete: more states are reachable.';
 
 function barsOf(layers: readonly Layer[], texts: readonly HeadingText[]): GraphPicture {
   const heading = placeHeading(texts, width);
-  const last = heading.at(-1)?.label;
-  const top = (last === undefined ? 0 : last.y + last.height) + 18;
+  const top = headingBottom(heading) + 18;
   const most = largest(layers.map(({ count }) => count));
   const bars = layers.map(({ count, violating }, depth): DepthBar => {
     const y = top + depth * pitch;
@@ -478,15 +441,7 @@ function barsOf(layers: readonly Layer[], texts: readonly HeadingText[]): GraphP
     nodes: [],
     edges: [],
     depths: bars.map(({ depth, y, height }) =>
-      placeLabel(depth === 0 ? 'start' : counted(depth, 'step'), {
-        x: barsLeft - 10,
-        y: y + height / 2,
-        align: 'right',
-        at: 'middle',
-        widthMax: barsLeft,
-        linesMax: 1,
-        size: 11,
-      }),
+      depthLabel(depth, { x: barsLeft - 10, y: y + height / 2 }, 'right'),
     ),
     bars,
     legend: [],

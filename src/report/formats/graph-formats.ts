@@ -4,7 +4,15 @@ import type { ProcessRecord } from '../../engine/system/state-record.ts';
 import type { GraphEdge, StateGraph } from '../../traces/simulation/state-graph.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { modelJson, type ModelJson } from './check-json.ts';
-import { counted, jsonLines, mermaidStateText, onOneLine, wrap, escapeOf } from '../text-layout.ts';
+import {
+  counted,
+  dotText,
+  escapeOf,
+  jsonLines,
+  mermaidStateText,
+  onOneLine,
+  wrap,
+} from '../text-layout.ts';
 
 const stateColumns = 44;
 const actionColumns = 30;
@@ -57,22 +65,17 @@ function stateLabel(label: string): string {
         index === 0 ? part : `    ${part}`,
       ),
     );
-  return `"${lines.map((line) => `${escaped(line)}\\l`).join('')}"`;
+  return `"${lines.map((line) => `${dotText(line)}\\l`).join('')}"`;
 }
 
 /** The labels of all actions of an edge, one below the other. */
 function actionLabel(edges: readonly GraphEdge[]): string {
   const lines = edges.flatMap(({ label }) => wrap(onOneLine(label), actionColumns));
-  return `"${lines.map(escaped).join('\\n')}"`;
+  return `"${lines.map(dotText).join('\\n')}"`;
 }
 
 function quoted(text: string): string {
-  return `"${escaped(onOneLine(text))}"`;
-}
-
-/** Within quotes a backslash begins an escape and an ampersand an entity. */
-function escaped(text: string): string {
-  return text.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('&', '&amp;');
+  return `"${dotText(text)}"`;
 }
 
 /**
