@@ -22,6 +22,7 @@ export class MachinePolicy implements ProcessPolicy, TrialNotes {
   readonly writers = new Set<string>();
   readonly snapshotReaders: Set<object>;
   readonly globals: TrialNotes['globals'];
+  readonly orderOmitters = new Set<object>();
   readonly madeUpIds = new Set<string>();
   /** Objects of a class that show no data count as equal, which makes the class a fixed source. */
   readonly classes = this.fixedSources;

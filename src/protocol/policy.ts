@@ -44,6 +44,8 @@ export interface ProcessPolicy {
   readonly comparison: ComparisonEffort;
   /** The configurations of the charts that have read their own snapshot: see `ignoresEntryOrder`. */
   readonly snapshotReaders: Set<object>;
+  /** Those of the charts with a state whose form has left out the order in which its states or actors were entered. */
+  readonly orderOmitters: Set<object>;
   /** The ids that were generated for actors without one, such as `x:1`. */
   readonly madeUpIds: Set<string>;
 }
@@ -84,6 +86,7 @@ export function strictPolicy(): ProcessPolicy {
     checksNames: true,
     comparison: { extraStepsMax: 150_000, joinsStimuli: true, usesProof: true },
     snapshotReaders: new Set(),
+    orderOmitters: new Set(),
     madeUpIds: new Set(),
   };
 }

@@ -1,7 +1,7 @@
 import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
 import { memoize } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
-import { ignoresEntryOrder, noteSnapshotRead } from './entry-order.ts';
+import { omitsEntryOrder, noteSnapshotRead } from './entry-order.ts';
 import { explorable, type EnvironmentKind } from './actor-logic.ts';
 import { LiveActors, placeOf, unpacker } from './actor-tree.ts';
 import type { Answer } from './answer.ts';
@@ -16,7 +16,7 @@ import {
 } from './environment.ts';
 import { Kind } from '../../protocol/values/tuples.ts';
 import type { ValueTable } from '../../protocol/values/value-table.ts';
-import { frozenCopy, isSameData } from '../../protocol/plain-data.ts';
+import { areSameItems, frozenCopy, isSameData } from '../../protocol/plain-data.ts';
 import { noteUse } from '../../protocol/without-clock.ts';
 import {
   localState,
@@ -447,7 +447,7 @@ function numbersOf(
 ): Pick<LocalState, 'key' | 'form'> {
   const sorted = sortedByName(tree);
   // A chart that reads its own snapshot can see the order in which actors were started.
-  const shown = ignoresEntryOrder({ chart, policy }) ? sorted : tree;
+  const shown = sorted === tree || omitsEntryOrder({ chart, policy }) ? sorted : tree;
   const formOf = (of: ActorTree, positions: typeof positionsOf) => {
     const data = dataIn(chart, of, names);
     const where = (index: number) => data[index - 1]![1];
@@ -458,9 +458,9 @@ function numbersOf(
     return form;
   };
   const visible = (nodes: readonly AnyStateNode[]) => {
-    const [first] = nodes;
-    const isIgnored = first !== undefined && ignoresEntryOrder({ chart: first.machine, policy });
-    return isIgnored ? sortedPositionsOf(nodes) : positionsOf(nodes);
+    const [entered, ascending] = [positionsOf(nodes), sortedPositionsOf(nodes)];
+    const isUsual = areSameItems(entered, ascending);
+    return isUsual || omitsEntryOrder({ chart: nodes[0]!.machine, policy }) ? ascending : entered;
   };
   const { tuples } = values;
   const key = tuples.canonicalOf(formOf(sorted, sortedPositionsOf));

@@ -21,6 +21,16 @@ export function ignoresEntryOrder({ chart, policy }: ChartRun): boolean {
   return isOrderless(chart.root) && !policy.snapshotReaders.has(chart.config);
 }
 
+/**
+ * Whether the form of a state may leave out an order of entry that isn't the usual one. If so, this is noted: should the
+ * chart read its snapshot later, the search has to start again.
+ */
+export function omitsEntryOrder(run: ChartRun): boolean {
+  const isIgnored = ignoresEntryOrder(run);
+  if (isIgnored) run.policy.orderOmitters.add(run.chart.config);
+  return isIgnored;
+}
+
 /** Notes that a chart has read its own snapshot, which shows the order. This holds for all copies of the chart. */
 export function noteSnapshotRead({ chart, policy }: ChartRun): void {
   policy.snapshotReaders.add(chart.config);

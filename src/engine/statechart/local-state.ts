@@ -3,7 +3,7 @@ import { memoize } from '../../maps.ts';
 import type { Answer } from './answer.ts';
 import { Kind } from '../../protocol/values/tuples.ts';
 import type { Source, ValueTable } from '../../protocol/values/value-table.ts';
-import { ignoresEntryOrder } from './entry-order.ts';
+import { omitsEntryOrder } from './entry-order.ts';
 import { placesIn, withContext, type Places } from '../xstate.ts';
 import type { ChartRun } from './chart.ts';
 
@@ -141,7 +141,7 @@ export function passingState(
       : `the event of timer "${String(data[index - 2])}" of chart "${chart.id}"`;
   let form = values.formOf(data, { where, classes: policy.classes });
   const isPlain = values.wasRebuildable && snapshot.output === undefined;
-  const shown = entered === sorted || ignoresEntryOrder(run) ? visible : entered;
+  const shown = entered === sorted || omitsEntryOrder(run) ? visible : entered;
   if (shown !== sorted) form = tuples.of(Kind.variant, [form, tuples.simple(shown)]);
   const key = tuples.canonicalOf(form);
   return {

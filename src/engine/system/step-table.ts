@@ -89,7 +89,9 @@ export class StepTable {
 
   /** Whether the chart has turned out to read the order of entry, which the forms of its states leave out. */
   get isOutdated(): boolean {
-    return this.#ignoresOrder && !ignoresEntryOrder(this.#tabled.run);
+    const { run } = this.#tabled;
+    const hasOmitted = this.#ignoresOrder && run.policy.orderOmitters.has(run.chart.config);
+    return hasOmitted && !ignoresEntryOrder(run);
   }
 
   /** The number of a state, which is added if it is new. */
