@@ -1,4 +1,4 @@
-import { getOrMake } from '../maps.ts';
+import { getOrMake, memoize } from '../maps.ts';
 import { FaultlineError } from '../errors.ts';
 import { hasTrait } from '../protocol/property-scopes.ts';
 import { BreadthFirst } from './explore/breadth-first.ts';
@@ -224,14 +224,13 @@ class Abstraction {
   }
 }
 
-const known = new WeakMap<Refines, Map<string, Abstraction>>();
+const abstractionsOf = memoize((_: Refines) => new Map<string, Abstraction>());
 
 /** The abstract protocol for these parameters. It is explored only once. */
 function abstractionOf(property: Refines, parameters: ParameterValues): Abstraction {
   const given = property.parameters?.(parameters) ?? {};
   const text = JSON.stringify(given);
-  const made = known.get(property) ?? new Map<string, Abstraction>();
-  known.set(property, made);
+  const made = abstractionsOf(property);
   return getOrMake(made, text, () => new Abstraction(property.abstract as Protocol, given));
 }
 

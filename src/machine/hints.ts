@@ -1,6 +1,6 @@
 import { isSameData } from '../protocol/plain-data.ts';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
-import { ancestorsOf, nodesOf } from '../engine/statechart/chart.ts';
+import { ancestorsOf, nodesOf, nodesBelow } from '../engine/statechart/chart.ts';
 import { parseFunction } from '../engine/functions/function-source.ts';
 import type { LocalState } from '../engine/statechart/local-state.ts';
 import { isOwnType } from '../engine/xstate.ts';
@@ -188,7 +188,7 @@ function mayHappenAnyway(
   operation: string,
   { start, inAllStates }: VisitedMachine,
 ): boolean {
-  const related = (node: AnyStateNode) => [...ancestorsOf(node).slice(0, -1), ...withInside(node)];
+  const related = (node: AnyStateNode) => [...ancestorsOf(node).slice(0, -1), ...nodesBelow(node)];
   const around = [
     ...(target.length === 0 ? [] : related(source).flatMap(({ exit }) => exit)),
     ...target
@@ -205,8 +205,4 @@ function mayHappenAnyway(
   const isAsFirstIn = (node: AnyStateNode) =>
     inAllStates((one) => !isActive(node, one.snapshot) || isAsFirst(contextOf(one)[part]));
   return isAsFirstIn(source) && target.every(isAsFirstIn);
-}
-
-function withInside(node: AnyStateNode): readonly AnyStateNode[] {
-  return [node, ...Object.values(node.states as Record<string, AnyStateNode>).flatMap(withInside)];
 }

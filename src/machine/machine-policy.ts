@@ -93,9 +93,9 @@ function typesForChild(
   const unnamedTypes = declared
     .map(({ type }) => type)
     .filter((type) => !machine.events.includes(type));
-  if (unnamedTypes.length === 0) return typesHeardBy(machine);
-  const { named, unnamed } = eventTypesOf(machine, unnamedTypes);
-  return [...named, ...unnamed];
+  return unnamedTypes.length === 0
+    ? typesHeardBy(machine)
+    : eventTypesOf(machine, unnamedTypes).all;
 }
 
 /** What always returned the same for a single machine, in its check or in the runs before. Empty for other models. */

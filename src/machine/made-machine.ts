@@ -68,13 +68,10 @@ const stepsMax = 600;
 
 function probed(machine: AnyStateMachine, notes: MachineNotes, steps: number): Probed {
   const whole = implementMissing(machine);
-  const { named, unnamed } = eventTypesOf(whole);
   let left = steps;
   const isOutOfTime = () => (left -= 1) < 0 || notes.isOutOfTime?.() === true;
-  return examplePayloads({ chart: whole, policy: new MachinePolicy() }, [...named, ...unnamed], {
-    ...notes,
-    isOutOfTime,
-  });
+  const run = { chart: whole, policy: new MachinePolicy() };
+  return examplePayloads(run, eventTypesOf(whole).all, { ...notes, isOutOfTime });
 }
 
 function fittingArguments(

@@ -313,10 +313,10 @@ function actorsOfChildren(
     const declared = names.flatMap((name) =>
       Object.keys(notes.types?.actors?.[name]?.receives ?? {}),
     );
-    const { named, unnamed } = eventTypesOf(machine, declared);
+    const { all, unnamed } = eventTypesOf(machine, declared);
     const { events, actors } = examplePayloads(
       { chart: machine, policy: strictPolicy() },
-      [...named, ...unnamed],
+      all,
       // The types describe the actors of the parent, not the actors of this child.
       { ...notes, types: undefined },
       parents,

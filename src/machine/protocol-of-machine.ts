@@ -8,17 +8,18 @@ import {
   type MachineNotes,
   type SingleMachine,
 } from '../protocol/machine.ts';
-import { descriptorsOf, eventTypesOf, routesOf } from '../engine/functions/event-types.ts';
+import { descriptorsOf, eventTypesOf } from '../engine/functions/event-types.ts';
 import { defineProtocol, type Protocol } from '../protocol/protocol.ts';
 import { role, type RoleOptions } from '../protocol/role.ts';
 import { transitionsLost } from './json.ts';
 import { madeUpArguments, readWhileMade } from './made-machine.ts';
 import { withFunctions } from './payload.ts';
 import { examplePayloads, namesInCode } from './payload-probe.ts';
-import { requireXStateInside } from '../engine/xstate.ts';
+import { requireXStateInside, routeType } from '../engine/xstate.ts';
 import { implementMissing } from './missing-names.ts';
 import { fitExamples } from './typed-examples.ts';
 import { MachinePolicy } from './machine-policy.ts';
+import { nodesOf } from '../engine/statechart/chart.ts';
 
 /**
  * Makes a protocol of a single machine, so that everything that takes a protocol takes the machine as it is.
@@ -63,9 +64,9 @@ function probeMachine(
 ): Protocol {
   const policy = new MachinePolicy();
   for (const name of read) policy.fixedSources.add(name);
-  const { named, unnamed } = eventTypesOf(chart, declaredEventTypes(notes));
+  const { all } = eventTypesOf(chart, declaredEventTypes(notes));
   const known = withRoutes(chart, notes);
-  const { examples, sizes } = examplePayloads({ chart, policy }, [...named, ...unnamed], known);
+  const { examples, sizes } = examplePayloads({ chart, policy }, all, known);
   const probed = { ...origin, sizes, lacksPayloads: notes.isOutOfTime?.(), trial: policy };
   return declareMachine(chart, known, fitExamples(examples, notes), probed);
 }
@@ -105,8 +106,13 @@ function declaredEventTypes({ types }: MachineNotes): readonly string[] {
   return Object.keys(types?.events ?? {});
 }
 
-function withRoutes({ root }: AnyStateMachine, notes: MachineNotes): MachineNotes {
-  return { ...notes, events: [...routesOf(root as AnyStateNode), ...(notes.events ?? [])] };
+/** Adds the event for each state that has a `route`. */
+function withRoutes(chart: AnyStateMachine, notes: MachineNotes): MachineNotes {
+  const routes = nodesOf(chart).flatMap(({ config }) => {
+    const { route, id } = config as { readonly route?: unknown; readonly id?: string };
+    return route === undefined || id === undefined ? [] : { type: routeType, to: `#${id}` };
+  });
+  return { ...notes, events: [...routes, ...(notes.events ?? [])] };
 }
 
 /** How many items a list of the context may gain, including the items in them. */
@@ -148,9 +154,8 @@ function declareMachine(
     }),
   );
   const name = processName(notes.name ?? machine.id);
-  const { named, unnamed, guessed } = eventTypesOf(machine, declaredEventTypes(notes));
+  const { all: types, named, unnamed, guessed } = eventTypesOf(machine, declaredEventTypes(notes));
   for (const { type } of events) requireHandled(machine, type, named);
-  const types = [...named, ...unnamed];
   const stimuli = types.flatMap((type): readonly MachineEvent[] => {
     const declared = events.filter((event) => event.type === type);
     return declared.length > 0 ? declared : [{ type }];

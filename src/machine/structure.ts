@@ -3,11 +3,13 @@ import { parseFunction } from '../engine/functions/function-source.ts';
 import { mayReject } from './may-reject.ts';
 import { knownKind } from '../engine/statechart/actor-logic.ts';
 import {
+  actorLogicOf,
   ancestorsOf,
   hearsAt,
   invokedLogic,
   nodesOf,
   startOf,
+  transitionsFrom,
 } from '../engine/statechart/chart.ts';
 import { nameOfInvoke } from '../engine/statechart/environment.ts';
 import { partsOf } from '../engine/statechart/parts.ts';
@@ -132,8 +134,7 @@ export function enterableStates(chart: AnyStateMachine): ReadonlySet<AnyStateNod
       if (active.has(node)) break;
       active.add(node);
       if (node.type === 'parallel') enteredWith(node).forEach(enter);
-      const transitions = [...[...node.transitions.values()].flat(), ...(node.always ?? [])];
-      for (const { target } of transitions) target?.forEach(enter);
+      for (const { target } of transitionsFrom(node)) target?.forEach(enter);
     }
   }
   return active;
@@ -174,12 +175,7 @@ export function invokesActors(chart: AnyStateMachine): boolean {
 
 /** Whether a chart invokes or names a machine that handles events. */
 export function runsReceivers(chart: AnyStateMachine): boolean {
-  const invoked = nodesOf(chart).flatMap((node) =>
-    node.invoke.map((_, index) => invokedLogic(chart, node, index)),
-  );
-  return [...invoked, ...Object.values<unknown>(chart.implementations.actors)].some(
-    (logic) => isMachine(logic) && logic.events.length > 0,
-  );
+  return actorLogicOf(chart).some((logic) => isMachine(logic) && logic.events.length > 0);
 }
 
 /** The name by which an events file declares the answers of an invoked actor. */

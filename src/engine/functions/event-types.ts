@@ -1,5 +1,4 @@
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
-import type { MachineEvent } from '../../protocol/machine.ts';
 import {
   isCallOf,
   refersTo,
@@ -15,6 +14,8 @@ import { memoize } from '../../maps.ts';
 
 /** The event types that a machine can receive from outside, in document order. */
 interface EventTypes {
+  /** The named types, and then the unnamed ones. */
+  readonly all: readonly string[];
   readonly named: readonly string[];
   /** The types that only a wildcard matches. */
   readonly unnamed: readonly string[];
@@ -43,14 +44,12 @@ export function eventTypesOf(
     return [...matching, ...unknown.flatMap((start) => guessTypes(machine, start, descriptors))];
   });
   const unnamed = [...new Set(forWildcards)].filter((type) => !descriptors.has(type));
-  return { named, unnamed, guessed: unnamed.filter((type) => !literals.includes(type)) };
+  const guessed = unnamed.filter((type) => !literals.includes(type));
+  return { all: [...named, ...unnamed], named, unnamed, guessed };
 }
 
 /** The event types that a machine handles, with one example for each wildcard. */
-export const typesHeardBy = memoize((machine: AnyStateMachine): readonly string[] => {
-  const { named, unnamed } = eventTypesOf(machine);
-  return [...named, ...unnamed];
-});
+export const typesHeardBy = memoize((machine: AnyStateMachine) => eventTypesOf(machine).all);
 
 function wildcardPrefixes(types: readonly string[]): readonly string[] {
   return types.filter((type) => type.endsWith('*')).map((type) => type.slice(0, -1));
@@ -121,14 +120,6 @@ function codeOf(machine: AnyStateMachine): readonly SyntaxNode[] {
     for (const inside of Object.values(part as object)) parts.add(inside);
   }
   return [...parts].flatMap((part) => parseFunction(part)?.nodes ?? []);
-}
-
-/** The event for each state that has a `route`. */
-export function routesOf(node: AnyStateNode): readonly MachineEvent[] {
-  const { route, id } = node.config as { readonly route?: unknown; readonly id?: string };
-  const children = Object.values(node.states as Record<string, AnyStateNode>);
-  const own = route === undefined || id === undefined ? [] : [{ type: routeType, to: `#${id}` }];
-  return [...own, ...children.flatMap(routesOf)];
 }
 
 /** The event types and wildcards that a state and the states in it have transitions for. */

@@ -1,6 +1,6 @@
 import * as xstate from 'xstate';
 import type { AnyActorScope, AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
-import { memoize } from '../../maps.ts';
+import { getOrMake, memoize } from '../../maps.ts';
 import { ValueTable } from '../../protocol/values/value-table.ts';
 import { readyToExplore } from '../statechart/chart.ts';
 import { frozenState, type LocalState } from '../statechart/local-state.ts';
@@ -127,13 +127,13 @@ interface Copy {
 }
 
 /** For each chart, one copy per process: making a copy is slow. */
-const copies = new WeakMap<AnyStateMachine, Map<string, Copy>>();
+const copiesOf = memoize((_: AnyStateMachine) => new Map<string, Copy>());
 
 function copyOf(chart: AnyStateMachine, process: string): Copy {
-  const ofChart = copies.get(chart) ?? new Map<string, Copy>();
-  copies.set(chart, ofChart);
-  const cached = ofChart.get(process);
-  if (cached !== undefined) return cached;
+  return getOrMake(copiesOf(chart), process, () => makeCopy(chart, process));
+}
+
+function makeCopy(chart: AnyStateMachine, process: string): Copy {
   const machine = readyToExplore(chart);
   reportParts(machine);
   const self = selfOf(machine, process);
@@ -161,7 +161,7 @@ function copyOf(chart: AnyStateMachine, process: string): Copy {
         machine.transition(snapshot, event, scopeIn(scope, snapshot)),
     },
   }) as typeof machine;
-  const copy: Copy = {
+  return {
     machine,
     initialMachine,
     stepMachine,
@@ -171,8 +171,6 @@ function copyOf(chart: AnyStateMachine, process: string): Copy {
     effectsIn: (executed) =>
       executed.flatMap((effect) => (parts.pass(effect) ? [] : [{ ...effect, state: parts.state }])),
   };
-  ofChart.set(process, copy);
-  return copy;
 }
 
 function frozenStep(...given: Parameters<typeof stepOf>): LocalStep {

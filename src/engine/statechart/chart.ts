@@ -1,4 +1,9 @@
-import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode } from 'xstate';
+import type {
+  AnyMachineSnapshot,
+  AnyStateMachine,
+  AnyStateNode,
+  AnyTransitionDefinition,
+} from 'xstate';
 import { memoize } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
 import { noteConstant } from '../../protocol/values/notes.ts';
@@ -40,7 +45,7 @@ export interface Vocabulary {
  */
 export function vocabularyOf(chart: AnyStateMachine, name = unnamed): Vocabulary {
   const nodes = nodesOf(chart);
-  const names = timerNames(chart, nodes);
+  const names = timerNames(chart);
   const taken = new Set(names.values());
   return {
     tags: new Set(nodes.flatMap(({ tags }) => tags)),
@@ -56,19 +61,12 @@ export function vocabularyOf(chart: AnyStateMachine, name = unnamed): Vocabulary
 /** Separates the name of a child actor's timer from the rest of its id. It sorts first, so ids sort like names. */
 export const timerNameEnd = '\0';
 
-const namesOfTimers = new WeakMap<AnyStateMachine, ReadonlyMap<string, string>>();
-
 /** The names of the timers, by id. */
-function timerNames(
-  chart: AnyStateMachine,
-  nodes: readonly AnyStateNode[],
-): ReadonlyMap<string, string> {
-  const known = namesOfTimers.get(chart);
-  if (known !== undefined) return known;
-  const timers = nodes.flatMap((node) =>
+const timerNames = memoize((chart: AnyStateMachine): ReadonlyMap<string, string> => {
+  const timers = nodesOf(chart).flatMap((node) =>
     node.after.map(({ eventType, delay }) => ({ node, id: eventType as string, delay })),
   );
-  const names = new Map(
+  return new Map(
     timers.map(({ node, id, delay }) => {
       const isShared = timers.some(
         (other) => other.delay === delay && other.node !== node && canBeTogether(other.node, node),
@@ -77,9 +75,7 @@ function timerNames(
       return [id, isShared ? `${String(delay)} in ${place}` : String(delay)];
     }),
   );
-  namesOfTimers.set(chart, names);
-  return names;
-}
+});
 
 /** Whether two states can be active at the same time. */
 export function canBeTogether(left: AnyStateNode, right: AnyStateNode): boolean {
@@ -203,11 +199,24 @@ export function nodesOf(chart: AnyStateMachine): readonly AnyStateNode[] {
   return nodesBelow(chart.root as AnyStateNode);
 }
 
-/** The state nodes of each chart, by its root. Each step of a process with actors needs them. */
-const nodesBelow = memoize((node: AnyStateNode): readonly AnyStateNode[] => [
+/** A state and all states inside it, in document order. Each step of a process with actors needs them. */
+export const nodesBelow = memoize((node: AnyStateNode): readonly AnyStateNode[] => [
   node,
   ...childrenOf(node).flatMap((child) => nodesBelow(child)),
 ]);
+
+/** The transitions of a state: those on events, and then the eventless ones. */
+export function transitionsFrom({
+  transitions,
+  always = [],
+}: AnyStateNode): readonly AnyTransitionDefinition[] {
+  return [...transitions.values(), always].flat();
+}
+
+/** The actions of a state on entry, on exit and in its transitions. */
+export function actionsOf(node: AnyStateNode): readonly unknown[] {
+  return [...node.entry, ...node.exit, ...transitionsFrom(node).flatMap(({ actions }) => actions)];
+}
 
 /** The child states of a state, in document order. */
 function childrenOf(node: AnyStateNode): readonly AnyStateNode[] {
@@ -271,13 +280,7 @@ export function missingNames(chart: AnyStateMachine, node: AnyStateNode): readon
     const test = guard === undefined ? undefined : find('guards', guard);
     if (typeof test === 'function') (test as BuiltIn).guards?.forEach(findGuard);
   };
-  const transitions = [...[...node.transitions.values()].flat(), ...(node.always ?? [])];
-  const effects = [
-    ...node.entry,
-    ...node.exit,
-    ...transitions.flatMap(({ actions }) => actions),
-    ...(node.type === 'compound' ? startOf(node).actions : []),
-  ];
+  const effects = [...actionsOf(node), ...(node.type === 'compound' ? startOf(node).actions : [])];
   for (const effect of effects) {
     const code = find('actions', effect);
     if (typeof code !== 'function') continue;
@@ -286,7 +289,7 @@ export function missingNames(chart: AnyStateMachine, node: AnyStateNode): readon
     if (type === actionTypes.raise && typeof delay === 'string') find('delays', delay);
     if (type === actionTypes.spawnChild && typeof src === 'string') find('actors', src);
   }
-  for (const { guard } of transitions) findGuard(guard);
+  for (const { guard } of transitionsFrom(node)) findGuard(guard);
   for (const { src } of node.invoke) {
     if (isNamed(src)) find('actors', src);
   }
@@ -313,6 +316,14 @@ export const hasActors = memoize(
 export function invokedLogic(chart: AnyStateMachine, node: AnyStateNode, index: number): unknown {
   const { src } = node.invoke[index] as { readonly src: unknown };
   return isNamed(src) ? chart.implementations.actors[src] : inlineLogic(node, index);
+}
+
+/** The logic of the actors that a chart names in `setup`, and of those that it invokes. */
+export function actorLogicOf(chart: AnyStateMachine): readonly unknown[] {
+  const invoked = nodesOf(chart).flatMap((node) =>
+    node.invoke.map((_, index) => invokedLogic(chart, node, index)),
+  );
+  return [...Object.values<unknown>(chart.implementations.actors), ...invoked];
 }
 
 function inlineLogic({ config }: AnyStateNode, index: number): unknown {

@@ -6,7 +6,7 @@ import { hasCode } from '../functions/function-source.ts';
 import type { ActorAnswers } from '../../protocol/role.ts';
 import { explorable } from './actor-logic.ts';
 import type { Answer } from './answer.ts';
-import { canBeTogether, hearsIn, nodesOf } from './chart.ts';
+import { actorLogicOf, canBeTogether, hearsIn, nodesOf } from './chart.ts';
 import type { ActorTree, RestingActor } from './local-state.ts';
 import { assumeIn } from './plain-actions.ts';
 import type { Undeclared } from './undeclared.ts';
@@ -263,25 +263,17 @@ interface KnownActors {
 function actorsOf(chart: AnyStateMachine, seen: Set<unknown>): KnownActors {
   seen.add(chart.config);
   const names = new Set<string>();
-  const { actors, actions } = chart.implementations as unknown as Readonly<
-    Record<'actors' | 'actions', Readonly<Record<string, unknown>>>
-  >;
-  const nodes = nodesOf(chart);
-  for (const node of nodes) {
+  const { actors, actions } = chart.implementations;
+  for (const node of nodesOf(chart)) {
     for (const invoked of node.invoke) names.add(nameOfInvoke(invoked, node)).add(invoked.id);
   }
-  const inPlace = nodes.flatMap(({ config }) => [(config as { invoke?: unknown }).invoke].flat());
-  const logic = [
-    ...Object.values(actors),
-    ...inPlace.map((one) => (one as { readonly src?: unknown } | undefined)?.src),
-  ];
   let isOpen = hasCode(
     [chart.config, actions],
     ['spawn'],
     (node) => node.type === 'Identifier' && node.name.startsWith('spawn'),
   );
   for (const name of Object.keys(actors)) names.add(name);
-  for (const one of logic) {
+  for (const one of actorLogicOf(chart)) {
     if (!isMachine(one) || seen.has(one.config)) continue;
     const below = actorsOf(one, seen);
     for (const name of below.names) names.add(name);

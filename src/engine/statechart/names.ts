@@ -1,6 +1,6 @@
 import type { AnyStateMachine } from 'xstate';
 import { FaultlineError } from '../../errors.ts';
-import { invokedLogic, nodesOf, vocabularyOf } from './chart.ts';
+import { actionsOf, actorLogicOf, nodesOf, vocabularyOf } from './chart.ts';
 import {
   isCallOf,
   keyOf,
@@ -10,6 +10,7 @@ import {
 } from '../functions/function-source.ts';
 import { timerId, type RaiseParams } from './timers.ts';
 import { actionTypes, isAfter, isMachine } from '../xstate.ts';
+import { getOrMake, memoize } from '../../maps.ts';
 
 /** Names in a chart, as far as they can be read from it. */
 export interface Names {
@@ -46,13 +47,10 @@ export function timerNamesIn(chart: AnyStateMachine): Names {
  * @throws FaultlineError `FL104` for a delay whose timers can't be told from others.
  */
 export function timersCalled(chart: AnyStateMachine, name: string): readonly string[] {
-  const known = calledTimers.get(chart) ?? new Map<string, readonly string[]>();
-  calledTimers.set(chart, known);
-  if (!known.has(name)) known.set(name, findTimers(chart, name));
-  return known.get(name)!;
+  return getOrMake(calledTimers(chart), name, () => findTimers(chart, name));
 }
 
-const calledTimers = new WeakMap<AnyStateMachine, Map<string, readonly string[]>>();
+const calledTimers = memoize((_: AnyStateMachine) => new Map<string, readonly string[]>());
 
 function findTimers(chart: AnyStateMachine, name: string): readonly string[] {
   const machines = machinesIn(chart);
@@ -103,13 +101,8 @@ function timersOf(chart: AnyStateMachine): readonly WrittenTimer[] {
 function machinesIn(chart: AnyStateMachine): readonly AnyStateMachine[] {
   const machines = new Set([chart]);
   for (const machine of machines) {
-    const logics = [
-      ...Object.values<unknown>(machine.implementations.actors),
-      ...nodesOf(machine).flatMap((node) =>
-        node.invoke.map((_, index) => invokedLogic(machine, node, index)),
-      ),
-      ...effectsIn(machine, actionTypes.spawnChild).map(({ src }) => src),
-    ];
+    const spawned = effectsIn(machine, actionTypes.spawnChild).map(({ src }) => src);
+    const logics = [...actorLogicOf(machine), ...spawned];
     for (const logic of logics) if (isMachine(logic)) machines.add(logic);
   }
   return [...machines];
@@ -134,11 +127,7 @@ function callsIn({ config, implementations }: AnyStateMachine, names: readonly s
 
 /** The effects of a type, whether named or written in place. */
 function effectsIn(chart: AnyStateMachine, type: string): readonly Effect[] {
-  const inPlace = nodesOf(chart).flatMap(({ entry, exit, transitions, always = [] }) => [
-    ...entry,
-    ...exit,
-    ...[...transitions.values(), always].flat().flatMap(({ actions }) => actions),
-  ]);
+  const inPlace = nodesOf(chart).flatMap(actionsOf);
   const named: readonly unknown[] = Object.values(chart.implementations.actions);
   return [...inPlace, ...named].filter(
     (effect): effect is Effect & (() => void) =>

@@ -1,8 +1,8 @@
-import type { AnyStateMachine } from 'xstate';
+import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { memoize } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
 import { isActor } from './actor-tree.ts';
-import { nodesOf, type ChartRun } from './chart.ts';
+import { actionsOf, nodesOf, type ChartRun } from './chart.ts';
 import {
   isCallOf,
   refersTo,
@@ -103,22 +103,16 @@ function actionText(type: string): string {
 }
 
 /** For each inline function, the state whose action it is. */
-const placesOf = memoize((chart: AnyStateMachine) => placesIn(chart));
+const placesOf = memoize((chart: AnyStateMachine): ReadonlyMap<unknown, string> => {
+  const placeOf = ({ path }: AnyStateNode) => (path.length === 0 ? chart.id : path.join('.'));
+  return new Map(
+    nodesOf(chart).flatMap((node) => actionsOf(node).map((action) => [action, placeOf(node)])),
+  );
+});
 
 function nameIn(chart: AnyStateMachine, type: string, exec: PlainAction): string {
   if (!unnamed.has(type)) return type;
   return `a function in ${placesOf(chart).get(exec) ?? chart.id}`;
-}
-
-function placesIn(chart: AnyStateMachine): ReadonlyMap<unknown, string> {
-  return new Map(
-    nodesOf(chart).flatMap((node) => {
-      const transitions = [...[...node.transitions.values()].flat(), ...(node.always ?? [])];
-      const actions = [...node.entry, ...node.exit, ...transitions.flatMap((one) => one.actions)];
-      const place = node.path.length === 0 ? chart.id : node.path.join('.');
-      return actions.map((action): readonly [unknown, string] => [action, place]);
-    }),
-  );
 }
 
 /** The fields of an action's argument that are actors, or lead to them. */
@@ -129,8 +123,7 @@ const actorKeys = ['self', 'system'];
  * the parameters. Read from its source, because calling the function may have effects.
  */
 function actorTakenBy(parsed: ParsedFunction, { info, params }: Called): string | undefined {
-  const known = uses.get(parsed) ?? usesIn(parsed);
-  uses.set(parsed, known);
+  const known = usesIn(parsed);
   if (known.taken !== undefined) return known.taken;
   const inData = known.read.find((path) => hasOwnActor(valueAt(info, path)));
   return inData ?? (parsed.parameters.length > 1 && hasOwnActor(params) ? 'params' : undefined);
@@ -144,9 +137,7 @@ interface Uses {
   readonly read: readonly string[];
 }
 
-const uses = new WeakMap<ParsedFunction, Uses>();
-
-function usesIn(parsed: ParsedFunction): Uses {
+const usesIn = memoize((parsed: ParsedFunction): Uses => {
   const keysOf = (node: SyntaxNode) => {
     const path = parsed.pathOf(node);
     return path?.index === 0 ? path.keys : undefined;
@@ -168,7 +159,7 @@ function usesIn(parsed: ParsedFunction): Uses {
     taken: (receiver && pathText(receiver)) ?? named ?? actorNamedAfterEscape(parsed),
     read: sends ? read.map((keys) => keys.slice(0, 2).join('.')) : [],
   };
-}
+});
 
 function pathText([root, ...keys]: readonly (string | undefined)[]): string {
   const parts = keys.map((key = '…') =>
