@@ -84,6 +84,27 @@ describe('States are merged only if nothing distinguishes them', () => {
     );
   });
 
+  it('not if it reads that order only after the search has merged two orders', () => {
+    const region = (name: string) => ({
+      initial: 'out',
+      states: { out: { on: { [name]: 'in' } }, in: { tags: name } },
+    });
+    const chart = chartWith<{ tags: string }>().createMachine({
+      type: 'parallel',
+      context: { tags: '' },
+      on: {
+        read: {
+          guard: stateIn({ left: 'in', right: 'in' }) as never,
+          actions: assign({ tags: ({ self }) => [...self.getSnapshot().tags].join(' ') }),
+        },
+      },
+      states: { left: region('left'), right: region('right') },
+    });
+    expect(outcomeOf(chart, 'left right read', ({ tags }) => tags !== 'right left')).toBe(
+      'right left read',
+    );
+  });
+
   it('not if XState omits a parent from the active states', () => {
     const chart = chartWith<{ used: boolean }>().createMachine({
       context: { used: false },
