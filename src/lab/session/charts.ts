@@ -4,7 +4,7 @@ import {
   readGuard,
   type GuardPart,
   type GuardReading,
-} from '../../engine/statechart/guard-reading.ts';
+} from '../../audit/guard-reading.ts';
 import { valueText } from '../../report/value-text.ts';
 import { statePaths, type ChartNow } from '../../traces/simulation/chart-now.ts';
 import type { Step } from '../../traces/simulation/step.ts';

@@ -1,8 +1,8 @@
 import * as xstate from 'xstate';
 import type { AnyStateMachine } from 'xstate';
-import { combinatorOf, guardText } from './chart-outline.ts';
-import { partsOf } from './parts.ts';
-import { isRecord } from '../../protocol/records.ts';
+import { combinatorOf, guardText } from '../engine/statechart/chart-outline.ts';
+import { partsOf } from '../engine/statechart/parts.ts';
+import { isRecord } from '../protocol/records.ts';
 
 /** The result of evaluating a guard, and the values that it read. */
 export interface GuardReading {
