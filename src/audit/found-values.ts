@@ -37,8 +37,19 @@ export function contextOfLocal(
   process: ProcessTable,
   local: number,
 ): FoundContext {
-  const number = stateSlots.contextOf(process, process.locals.chartStateOf(local));
-  if (number === undefined) return process.local(local).state.snapshot.context as FoundContext;
+  const state = process.locals.chartStateOf(local);
+  if (state < 0) return process.local(local).state.snapshot.context as FoundContext;
+  return contextOfState(stateSlots, process, state);
+}
+
+/** Like {@link contextOfLocal}, for the index of a state of the chart. */
+export function contextOfState(
+  stateSlots: StateSlots,
+  process: ProcessTable,
+  state: number,
+): FoundContext {
+  const number = stateSlots.contextOf(process, state);
+  if (number === undefined) return process.states.stateAt(state).snapshot.context as FoundContext;
   stateSlots.propertyValues.trim();
   return stateSlots.propertyValues.show(number, '') as FoundContext;
 }

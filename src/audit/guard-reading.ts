@@ -2,7 +2,8 @@ import * as xstate from 'xstate';
 import type { AnyStateMachine } from 'xstate';
 import { combinatorOf, guardText } from '../engine/statechart/chart-outline.ts';
 import { partsOf } from '../engine/statechart/parts.ts';
-import { isRecord } from '../protocol/records.ts';
+import { Recorder } from './recorder.ts';
+import { isPlainObject } from '../protocol/records.ts';
 
 /** The result of evaluating a guard, and the values that it read. */
 export interface GuardReading {
@@ -125,10 +126,14 @@ function leaf(
   params: unknown,
 ): boolean | undefined {
   const reads = new Map<string, unknown>();
-  const note = (path: string, value: unknown) => reads.set(path, value);
+  const recorder = new Recorder(({ path, value, how }) => {
+    // A guard only passes through a record, and a list is shown as a whole.
+    if (path.includes(null) || typeof value === 'function') return;
+    if (how === 'list' || !isPlainObject(value)) reads.set(path.join('.'), value);
+  });
   const seen = {
-    context: recordingProxy(moment.context, 'context', note),
-    event: recordingProxy(moment.event ?? {}, 'event', note),
+    context: recorder.watch('context', moment.context),
+    event: recorder.watch('event', moment.event ?? {}),
   };
   const parameters =
     typeof params === 'function' ? (params as (of: object) => unknown)(seen) : params;
@@ -152,33 +157,4 @@ function leaf(
       throw error;
     }
   }
-}
-
-/**
- * Wraps an object to record the values that are read from it. Nested plain objects are wrapped too;
- * lists are recorded as a whole.
- */
-function recordingProxy(
-  value: Readonly<Record<string, unknown>>,
-  path: string,
-  note: (path: string, value: unknown) => void,
-): object {
-  // Copy the object: a proxy of a frozen object must return the original values, not wrapped ones.
-  return new Proxy(
-    { ...value },
-    {
-      get: (object, key) => {
-        const inside: unknown = Reflect.get(object, key);
-        if (typeof key === 'symbol') return inside;
-        const place = `${path}.${key}`;
-        if (isRecord(inside)) return recordingProxy(inside, place, note);
-        if (typeof inside !== 'function') note(place, inside);
-        return inside;
-      },
-      ownKeys: (object) => {
-        note(path, value);
-        return Reflect.ownKeys(object);
-      },
-    },
-  );
 }

@@ -2,10 +2,9 @@ import { groupedBy } from '../maps.ts';
 import { descriptorsOf } from '../engine/functions/event-types.ts';
 import { parseFunction } from '../engine/functions/function-source.ts';
 import { runFunctionsIn } from '../engine/functions/outer-variables.ts';
-import { stepperOf, type Stepper } from '../engine/statechart/chart-stepper.ts';
 import { matchesType } from '../engine/statechart/chart.ts';
 import type { EventData } from '../engine/system/action.ts';
-import type { MonitorStep, MonitorTable } from '../engine/system/monitor-table.ts';
+import type { MonitorTable } from '../engine/system/monitor-table.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
 import type { AbsentName } from '../engine/verdict/verdict.ts';
 import { closestName, nearest } from '../protocol/nearest.ts';
@@ -14,11 +13,13 @@ import type { HistoryRules, Told } from '../protocol/linearizable.ts';
 import { monitorRules } from '../protocol/observer.ts';
 import {
   confirmAbsent,
+  isProbe,
   keyKindsIn,
-  WatchedCopies,
   type AbsentKey,
   type KeyKinds,
 } from './absent-keys.ts';
+import { callAgain, knownCalls, MissedKeys, repeaterOf, type RepeatStep } from './known-calls.ts';
+import { Spelling } from './spelling.ts';
 import { contextsIn, sentTypes } from './found-values.ts';
 
 /**
@@ -36,15 +37,20 @@ export function absentForMonitor(stateSlots: StateSlots, index: number): readonl
     stateSlots,
     monitor,
     slot: stateSlots.monitorSlot(index),
-    steps: monitor.steps,
+    steps: [...knownCalls(monitor)] as MonitorStep[],
     descriptors: [...new Set(descriptorsOf(chart.root))],
-    // The stepper of the search must not get to know states with watched data.
-    stepper: stepperOf(chart),
+    repeat: repeaterOf(monitor),
   };
   const found = [...unheardTypes(watched), ...absentFields(watched), ...unreadTags(watched)];
   // A misspelled name explains why there is no answer.
   const causes = found.filter(({ kind }) => kind !== 'answer');
   return (causes.length > 0 ? causes : found).map((absent) => ({ ...absent, of: [id] }));
+}
+
+/** A monitor takes steps only on observations. */
+interface MonitorStep {
+  readonly state: number;
+  readonly trigger: { readonly kind: 'event'; readonly event: EventData };
 }
 
 interface Watched {
@@ -54,7 +60,7 @@ interface Watched {
   readonly steps: readonly MonitorStep[];
   /** The event types and wildcards that the monitor has transitions for. */
   readonly descriptors: readonly string[];
-  readonly stepper: Stepper;
+  readonly repeat: RepeatStep;
 }
 
 type Absent = Omit<AbsentName, 'of'>;
@@ -78,8 +84,9 @@ function unheardTypes(watched: Watched): readonly Absent[] {
 }
 
 /** Whether the monitor has taken a transition for an event that it raises itself. */
-function isRaised({ steps }: Watched, type: string): boolean {
-  const parts = new Set([...new Set(steps.map(({ step }) => step.visited))].flat());
+function isRaised({ monitor, steps }: Watched, type: string): boolean {
+  const visited = steps.map(({ state, trigger }) => monitor.steps.get(state, trigger)!.visited);
+  const parts = new Set([...new Set(visited)].flat());
   return [...parts].some(({ name }) => `.${name.replace(/\[\d+\]$/, '')}`.endsWith(`.on.${type}`));
 }
 
@@ -93,13 +100,16 @@ function canEmit({ model }: StateSlots, type: string): boolean {
 }
 
 /** Whether an observation is a violation at once, whatever its fields are. A correct protocol never makes it. */
-function isAlarm({ monitor, stepper }: Watched, type: string): boolean {
-  const copies = new WatchedCopies();
-  const step = stepper.onCopies(monitor.state(0), { kind: 'event', event: { type } }, copies);
-  return step?.next.snapshot.hasTag('violation') === true && copies.missed.length === 0;
+function isAlarm({ monitor, repeat }: Watched, type: string): boolean {
+  const copies = new MissedKeys();
+  const step = repeat(monitor.state(0), { kind: 'event', event: { type } }, copies);
+  return (
+    step?.next.snapshot.hasTag('violation') === true &&
+    ![...copies.paths].some((path) => !isProbe(path.at(-1)!))
+  );
 }
 
-/** Takes each step again on copies that note the missing keys. */
+/** Takes each step again on recorded data. */
 function absentFields(watched: Watched): readonly Absent[] {
   const { stateSlots, monitor, slot, steps, descriptors } = watched;
   // As in XState, the longest wildcard wins. It may read a field that only some of its types have.
@@ -115,16 +125,17 @@ function absentFields(watched: Watched): readonly Absent[] {
     monitor.observations,
     [...contextsIn(stateSlots, slot)],
   ]);
+  const spelling = Spelling.of(stateSlots, input);
   const reports: Report[] = [];
   const ofRules = [...groupedBy(steps, ({ trigger }) => ruleFor(trigger.event))].flatMap(
     ([rule, some]) => {
       if (rule === undefined) return [];
-      const copies = new WatchedCopies();
+      const copies = new MissedKeys();
       for (const step of some) repeatStep(watched, step, { rule, copies, reports });
-      return copies.missed.flatMap((missed) => {
-        const isOfEvent = missed.root === 'event';
+      return [...copies.paths].flatMap((missed) => {
+        const isOfEvent = missed[0] === 'event';
         const values = () => (isOfEvent ? observations.get(rule)! : contextsIn(stateSlots, slot));
-        const absent = absentField(confirmAbsent(missed, values, kinds));
+        const absent = absentField(confirmAbsent(missed, values, { ...kinds, spelling }));
         return absent.map((one) => (isOfEvent ? { ...one, observation: rule } : one));
       });
     },
@@ -138,29 +149,22 @@ type Report = Told<unknown, unknown>;
 
 /** Where it can, it calls only the author's rule, which takes a fraction of the time of a step. */
 function repeatStep(
-  { monitor, stepper }: Watched,
-  { state, trigger }: MonitorStep,
-  { rule, copies, reports }: { rule: string; copies: WatchedCopies; reports: Report[] },
+  { monitor, repeat }: Watched,
+  { state: index, trigger }: MonitorStep,
+  { rule, copies, reports }: { rule: string; copies: MissedKeys; reports: Report[] },
 ): void {
+  const state = monitor.states.stateAt(index);
   const given = monitorRules.get(monitor.declaration.chart.config);
-  if (given === undefined) return void stepper.onCopies(state, trigger, copies);
+  if (given === undefined) return void repeat(state, trigger, copies);
   if (state.snapshot.hasTag('violation')) return;
   const context = state.snapshot.context as { readonly history: History };
   const { event } = copies.read({ event: trigger.event });
   if (given.kind === 'observer') {
-    return onCopies(() => given.rules[rule]!(copies.read({ context }).context, event as never));
+    return callAgain(() => given.rules[rule]!(copies.read({ context }).context, event as never));
   }
-  onCopies(() => given.rules[rule]!(event as never, context.history));
+  callAgain(() => given.rules[rule]!(event as never, context.history));
   const report = given.rules[rule]!(trigger.event as never, context.history);
   if (report !== undefined) reports.push(report);
-}
-
-function onCopies(read: () => unknown): void {
-  try {
-    read();
-  } catch {
-    // The search has made the same call, so the error is due to the copies.
-  }
 }
 
 /** Without answers, every history is linearizable. With some, the sequential object may read a field that never exists. */
@@ -173,19 +177,19 @@ function absentInHistory(
     return [{ kind: 'answer', name: 'answer', nearest: null }];
   const calls = new Set(reports.flatMap((report) => ('call' in report ? [report.call] : [])));
   const invocations = checked.invocationsOf([...calls]);
-  const copies = new WatchedCopies();
+  const copies = new MissedKeys();
   for (const invocation of invocations) {
     const { state, call } = copies.read(invocation);
-    onCopies(() => object.invoke(state, call));
+    callAgain(() => object.invoke(state, call));
   }
   const own = keyKindsIn(object, () => invocations);
   const kinds = { isField, isValue: (name: string) => isValue(name) || own.isValue(name) };
-  return copies.missed.flatMap((missed) => {
-    const argument = missed.root as 'state' | 'call';
+  return [...copies.paths].flatMap((missed) => {
+    const argument = missed[0] as 'state' | 'call';
     const values = () => invocations.map((one) => one[argument]);
     const absent = confirmAbsent(missed, values, kinds);
     // A sequential object often serves a whole API, and a model uses only some options of its requests.
-    const isOption = argument === 'call' && missed.path.length > 0 && absent?.similar === undefined;
+    const isOption = argument === 'call' && missed.length > 2 && absent?.similar === undefined;
     return isOption ? [] : absentField(absent).map((one) => ({ ...one, argument }));
   });
 }

@@ -1,22 +1,15 @@
 import { getOrMake, groupedBy } from '../maps.ts';
 import { runFunctionsIn } from '../engine/functions/outer-variables.ts';
-import { stepperOf } from '../engine/statechart/chart-stepper.ts';
 import { hearsIn, matchesType, nodesOf } from '../engine/statechart/chart.ts';
 import type { EventData } from '../engine/system/action.ts';
 import { contextsIn } from './found-values.ts';
-import type { Trigger } from '../engine/statechart/trigger.ts';
 import type { ProcessTable } from '../engine/system/process-table.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
 import type { ProcessDeclaration } from '../protocol/model.ts';
 import { closestName } from '../protocol/nearest.ts';
 import { isObject } from '../protocol/records.ts';
-import {
-  confirmAbsent,
-  hasMissedKey,
-  keyKindsIn,
-  WatchedCopies,
-  type MissedKey,
-} from './absent-keys.ts';
+import { confirmAbsent, keyKindsIn, keysBeside } from './absent-keys.ts';
+import { knownCalls, MissedKeys, repeaterOf } from './known-calls.ts';
 
 /** A field that a chart reads in the replies of a ready-made server, and that none of them has. */
 export interface AbsentReplyField {
@@ -59,15 +52,17 @@ export function findAbsentReplyFields(
     ];
     const kinds = keyKindsIn(chart, data);
     return [...repeatSteps(receivers, replies)].flatMap(([{ server, type, events }, copies]) =>
-      copies.missed.flatMap((missed) => {
+      [...copies.paths].flatMap((missed) => {
         const absent = confirmAbsent(missed, () => events, kinds);
         if (absent === undefined) return [];
         const { name, known, similar } = absent;
-        if (!isExplored && similar === undefined && mayComeLater(missed)) return [];
+        const path = missed.slice(1);
+        const mayComeLater = varyingFields.some((field) => path.includes(field));
+        if (!isExplored && similar === undefined && mayComeLater) return [];
         const owners = [...groupedBy(eventsTo(receivers, stateSlots), (event) => event.type)]
-          .filter(([, some]) => hasMissedKey(some, missed))
+          .filter(([, some]) => keysBeside(some, path) === undefined)
           .map(([owner]) => owner);
-        if (owners.length > 0 && !isInOwnCode(chart, missed.name, type, owners)) return [];
+        if (owners.length > 0 && !isInOwnCode(chart, path.at(-1)!, type, owners)) return [];
         const isOptional = optionalFields.includes(name);
         const fields = known.filter((key) => key !== 'type' && key !== 'from');
         const nearest = isOptional ? undefined : closestName(name, fields);
@@ -82,10 +77,6 @@ const optionalFields = ['call', 'fields', 'version', 'czxid', 'mzxid', 'ephemera
 
 /** The fields whose presence or contents can differ between two replies of one type. */
 const varyingFields = ['call', 'fields', 'value', 'changes', 'results'];
-
-function mayComeLater({ path, name }: MissedKey): boolean {
-  return varyingFields.some((field) => field === name || path.includes(field));
-}
 
 /** All messages of one type that the servers of one role have sent. */
 interface Replies {
@@ -109,38 +100,28 @@ function repliesIn({ messageTable, model }: StateSlots): ReadonlyMap<object, Rep
   return replies;
 }
 
-/** Watches only the event, which saves a copy of the context in each step. */
-class WatchedEvents extends WatchedCopies {
-  override read<Values extends Readonly<Record<string, unknown>>>(values: Values): Values {
-    return 'event' in values ? { ...values, ...super.read({ event: values.event }) } : values;
-  }
-}
-
-/** Takes each step on a reply again, on copies that note the missing keys. */
+/** Takes each step on a reply again, with a recorded event. */
 function repeatSteps(
   receivers: readonly ProcessTable[],
   replies: ReadonlyMap<object, Replies>,
-): ReadonlyMap<Replies, WatchedCopies> {
-  const watched = new Map<Replies, WatchedCopies>();
+): ReadonlyMap<Replies, MissedKeys> {
+  const missed = new Map<Replies, MissedKeys>();
   for (const receiver of receivers) {
-    const { declaration } = receiver;
-    const { chart, id, role, server } = declaration;
-    if (server !== undefined) continue;
-    // The stepper of the search must not get to know states with watched data.
-    const stepper = stepperOf(chart, { name: role }).as(id, declaration);
-    const repliesOn = (trigger: Trigger) =>
-      trigger.kind === 'event' ? replies.get(trigger.event) : undefined;
-    for (const [state, trigger] of receiver.stepsOn((one) => repliesOn(one) !== undefined)) {
-      const alike = repliesOn(trigger)!;
-      if (!hearsIn(state.snapshot, alike.type)) continue;
-      stepper.onCopies(
-        state,
-        trigger,
-        getOrMake(watched, alike, () => new WatchedEvents()),
+    if (receiver.declaration.server !== undefined) continue;
+    const repeat = repeaterOf(receiver);
+    for (const { state, trigger } of knownCalls(receiver)) {
+      const alike = trigger?.kind === 'event' ? replies.get(trigger.event) : undefined;
+      if (alike === undefined) continue;
+      const from = receiver.states.stateAt(state);
+      if (!hearsIn(from.snapshot, alike.type)) continue;
+      repeat(
+        from,
+        trigger!,
+        getOrMake(missed, alike, () => new MissedKeys(['event'])),
       );
     }
   }
-  return watched;
+  return missed;
 }
 
 /** The messages and stimuli that some processes get. */

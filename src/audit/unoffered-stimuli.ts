@@ -6,8 +6,10 @@ import type { LocalState } from '../engine/statechart/local-state.ts';
 import { callStimuli } from '../engine/statechart/stimuli.ts';
 import type { ProcessTable } from '../engine/system/process-table.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
-import { confirmAbsent, keyKindsIn, WatchedCopies } from './absent-keys.ts';
-import { contextOfLocal } from './found-values.ts';
+import { confirmAbsent, isProbe, keyKindsIn } from './absent-keys.ts';
+import { contextOfState, contextsIn } from './found-values.ts';
+import { callAgain, knownCalls, MissedKeys } from './known-calls.ts';
+import { Spelling } from './spelling.ts';
 
 /** A role whose function `stimuli` may offer less than its author thinks. */
 export interface UnofferedStimuli {
@@ -74,45 +76,34 @@ function findMissingKeys(
   processes: readonly ProcessTable[],
   choose: NonNullable<ProcessDeclaration['chooseStimuli']>,
 ): readonly MissingKey[] {
-  const copies = new WatchedCopies();
-  const chooseStimuli: typeof choose = ({ id, index, context, matches, hasTag }) => {
-    const read = copies.read({
-      argument: { id, index, matches, hasTag },
-      context,
-    });
-    return choose(Object.assign(read.argument, { context: read.context }));
-  };
+  const copies = new MissedKeys();
+  const chooseStimuli: typeof choose = (argument) => choose(copies.read({ argument }).argument);
   const callInAll = (process: ProcessTable) => {
     const watched = { ...process.declaration, chooseStimuli };
-    const readsState = process.declaration.chooseStimuli !== undefined;
-    for (let local = 0; local < (readsState ? process.localCount : 1); local += 1) {
-      const context = contextOfLocal(stateSlots, process, local);
-      try {
-        callStimuli(
-          watched,
-          withContext(process.locals.placesOf(local) as LocalState['snapshot'], context),
-        );
-      } catch {
-        // The error is due to the copies, or to a state that the search has not expanded.
-      }
+    const calls = [...knownCalls(process)].filter(({ trigger }) => trigger === undefined);
+    // A function that doesn't read the state was called once, before the search.
+    for (const { state } of calls.length === 0 ? [{ state: 0 }] : calls) {
+      const places = process.states.placesAt(state) as LocalState['snapshot'];
+      const context = contextOfState(stateSlots, process, state);
+      callAgain(() => callStimuli(watched, withContext(places, context)));
     }
   };
   withClocksReplaced(() => processes.forEach(callInAll));
   function* contexts() {
-    for (const process of processes) {
-      for (let local = 0; local < process.localCount; local += 1)
-        yield contextOfLocal(stateSlots, process, local);
-    }
+    for (const process of processes)
+      yield* contextsIn(stateSlots, stateSlots.processes.indexOf(process));
   }
   const kinds = keyKindsIn(choose, () => [
     stateSlots.model.processes.map(({ id }) => id),
     [...contexts()],
   ]);
-  return copies.missed.flatMap((missed): readonly MissingKey[] => {
-    const { root, name } = missed;
-    if (root === 'argument')
-      return [{ of: root, name, nearest: nearest(name, argumentKeys) ?? null }];
-    const absent = confirmAbsent(missed, contexts, kinds);
+  const spelling = Spelling.of(stateSlots);
+  return [...copies.paths].flatMap(([, ...missed]): readonly MissingKey[] => {
+    const name = missed.at(-1)!;
+    if (isProbe(name)) return [];
+    if (missed.length === 1)
+      return [{ of: 'argument', name, nearest: nearest(name, argumentKeys) ?? null }];
+    const absent = confirmAbsent(missed, contexts, { ...kinds, spelling });
     if (absent === undefined) return [];
     return [{ of: 'context', name: absent.name, nearest: absent.similar ?? null }];
   });

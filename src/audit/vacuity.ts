@@ -3,14 +3,18 @@ import { nodesOf } from '../engine/statechart/chart.ts';
 import type { QuestionSubject, SlotQuestion } from '../engine/system/decision-tree.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
 import type { ConstantValue, AbsentName, PropertyResult } from '../engine/verdict/verdict.ts';
-import { closestName } from '../protocol/nearest.ts';
+import { closestName, nearest } from '../protocol/nearest.ts';
 import { jsonData } from '../protocol/plain-data.ts';
 import { hasTrait } from '../protocol/property-scopes.ts';
+import { isProbe } from './absent-keys.ts';
+import type { ChartTable } from './known-calls.ts';
+import { PropertyKeys } from './property-keys.ts';
+import { mentions, Spelling } from './spelling.ts';
 import { contextsIn, sentTypes } from './found-values.ts';
 import { absentForMonitor } from './monitor-vacuity.ts';
 
 /**
- * Adds to the properties of a complete search why they could not have failed: they or their monitors ask for names that never
+ * Adds to the properties of a complete search or of random runs why they could not have failed: they or their monitors ask for names that never
  * occur, or all that they read is constant. It relies on the questions that the properties asked during the search.
  *
  * Cost: for most properties, a look at the first few values of the slots that they read. At most one look at each value.
@@ -21,6 +25,10 @@ export function withVacuity(
   stateSlots: StateSlots,
   extent: 'all' | 'runs',
 ): readonly PropertyResult[] {
+  const spelling = Spelling.of(
+    stateSlots,
+    stateSlots.monitors.map(({ declaration }) => declaration),
+  );
   const ofMonitors = new Map<number, readonly AbsentName[]>();
   const absentInMonitors = (questions: readonly SlotQuestion[]) =>
     stateSlots.monitors.flatMap((_, index) =>
@@ -30,20 +38,24 @@ export function withVacuity(
     );
   return results.map((property): PropertyResult => {
     if (property.trace !== undefined) return property;
-    const questions = stateSlots.queries
-      .filter(({ name }) => name === property.name)
-      .flatMap(({ asked }) => [...asked.values()]);
+    const questions = questionsOf(stateSlots, property.name);
     const isInvariant = hasTrait(property, 'isAssertion');
     const isConstant = extent === 'all' && isInvariant && haveOneAnswer(stateSlots, questions);
     const missing = [
-      ...missingKeys(stateSlots, questions),
+      ...missingKeys(stateSlots, property.name, spelling),
       ...missingTypes(stateSlots, questions, isConstant),
       ...absentInMonitors(questions),
-    ];
+    ].filter((absent) => extent === 'all' || !mayComeLater(stateSlots, absent));
     if (missing.length > 0) return { ...property, missing };
     const constants = isConstant ? constantsOf(stateSlots, questions) : [];
     return constants.length > 0 ? { ...property, constants } : property;
   });
+}
+
+function questionsOf({ queries }: StateSlots, property: string): readonly SlotQuestion[] {
+  return queries
+    .filter(({ name }) => name === property)
+    .flatMap(({ asked }) => [...asked.values()]);
 }
 
 /** For each name of one kind that the questions ask for, the slots. */
@@ -56,33 +68,55 @@ function slotsByName(questions: readonly SlotQuestion[], kind: QuestionSubject['
   return slots;
 }
 
-/** The keys that none of the roles and monitors that were asked for them ever has. */
-function missingKeys(stateSlots: StateSlots, questions: readonly SlotQuestion[]): AbsentName[] {
-  const asked = slotsByName(questions, 'context');
-  // Functions that get a whole context probe it for keys such as `toJSON` and `length`.
-  const wholes = asked.get(undefined);
-  const isProbe = (key: string) =>
-    wholes !== undefined && (key in Object.prototype || probedKeys.has(key));
-  // A context can be a record with an entry for some of the processes.
-  const isProcess = (key: string) => stateSlots.model.processes.some(({ id }) => id === key);
-  return [...asked].flatMap(([name, slots]) => {
-    if (name === undefined || isProbe(name) || isProcess(name)) return [];
-    const of = [...new Set([...slots].map((slot) => stateSlots.chartAt(slot)!.owner))];
-    const alike = Array.from({ length: stateSlots.tables.slotCount }, (_, slot) => slot).filter(
-      (slot) => of.includes(stateSlots.chartAt(slot)?.owner ?? ''),
-    );
-    const keys = new Set<string>();
-    for (const slot of alike) {
-      for (const context of contextsIn(stateSlots, slot)) {
-        if (Object.hasOwn(context, name)) return [];
-        for (const key of Object.keys(context)) keys.add(key);
-      }
+/** The keys that none of the roles and monitors that were asked for them ever has, in their contexts or inside a value. */
+function missingKeys(
+  stateSlots: StateSlots,
+  property: string,
+  spelling: Spelling,
+): readonly AbsentName[] {
+  const asked = slotsByName(questionsOf(stateSlots, property), 'context');
+  if (asked.size === 0) return [];
+  const keys = new PropertyKeys(stateSlots.model, property, spelling);
+  for (const [name, slots] of asked) {
+    if (name === undefined) continue;
+    // Functions that get a whole context probe it for keys such as `toJSON` and `length`.
+    if (asked.has(undefined) && (name in Object.prototype || name === 'length' || isProbe(name)))
+      continue;
+    for (const slot of slots) keys.add(stateSlots.chartAt(slot)!.owner, [name], true);
+  }
+  const tables = [...stateSlots.processes, ...stateSlots.monitors];
+  const ownerOf = (id: string) => tables.find(({ declaration }) => declaration.id === id)?.owner;
+  const queries = stateSlots.queries.filter(({ name }) => name === property);
+  for (const query of queries) {
+    let reads = 0;
+    for (const call of query.knownCalls()) {
+      if ((reads += keys.record(call, ownerOf)) > readsMax / queries.length) break;
     }
-    return { kind: 'key', name, of, nearest: closestName(name, [...keys]) ?? null } as const;
-  });
+  }
+  for (let slot = 0; slot < stateSlots.tables.slotCount; slot += 1) {
+    const table = stateSlots.chartAt(slot);
+    if (table !== undefined) keys.see(table.owner, () => contextsIn(stateSlots, slot));
+  }
+  return keys.list();
 }
 
-const probedKeys: ReadonlySet<string> = new Set(['toJSON', 'length', 'then']);
+/** A property is called again until it has read this many values. That takes a few milliseconds. */
+const readsMax = 2000;
+
+/** Whether random runs may just not have reached the step that sets a key, sends a message or emits an observation. */
+function mayComeLater({ processes, monitors }: StateSlots, absent: AbsentName): boolean {
+  const { kind, name, of, nearest: closest, isMessage } = absent;
+  const isInCharts = (tables: readonly ChartTable[]) =>
+    mentions(
+      tables.map(({ declaration }) => declaration.chart),
+      name,
+    );
+  if (kind === 'key')
+    return isInCharts([...processes, ...monitors].filter(({ owner }) => of.includes(owner)));
+  if (isMessage === true || (kind !== 'message' && kind !== 'observation')) return false;
+  // Helpers, whose code is unknown, send many types.
+  return closest === null || nearest(name, [closest]) === undefined || isInCharts(processes);
+}
 
 /**
  * The types of messages that no process sends. If a chart has a transition for one, it isn't misspelled, and coverage
@@ -102,8 +136,8 @@ function missingTypes(
   return names
     .filter((name) => !sent.includes(name) && (isConstant || !handled.includes(name)))
     .map((name) => {
-      const nearest = handled.includes(name) ? undefined : closestName(name, sent);
-      return { kind: 'message', name, of: [], nearest: nearest ?? null };
+      const closest = handled.includes(name) ? undefined : closestName(name, sent);
+      return { kind: 'message', name, of: [], nearest: closest ?? null };
     });
 }
 

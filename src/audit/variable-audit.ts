@@ -27,7 +27,7 @@ export interface VariableWatch {
 /** What a search or a walk has visited. A `SearchResult` has these fields. */
 export interface Searched
   extends Pick<SearchResult, 'model' | 'distinctStates'>, Partial<Pick<SearchResult, 'ending'>> {
-  /** Its tables. Without them, the audit searches the model again if a variable has changed. */
+  /** The tables of random runs, which have no `ending`. After a search, the audit searches again if a variable has changed. */
   readonly stateSlots?: StateSlots | undefined;
 }
 

@@ -1,48 +1,50 @@
 import { basename, join, parse, sep } from 'node:path';
 import { knownScripts, scriptsOfFunctions, type LoadedScript } from './function-internals.ts';
-import { readOuterState, readStateAround, writtenBetween, type OuterState } from './outer-state.ts';
+import {
+  readOuterState,
+  readStateAround,
+  writtenBetween,
+  type IsUsers,
+  type OuterState,
+} from './outer-state.ts';
 import { groupedBy } from '../maps.ts';
 import { findRandomAtLoad } from '../engine/functions/random-at-load.ts';
-import { writesText } from '../engine/functions/outer-variables.ts';
 import { isNative } from '../engine/functions/function-source.ts';
 import { hidesWrites } from '../engine/functions/side-effects.ts';
-import { noticeAllWrites, noticesAllWrites } from '../engine/statechart/chart.ts';
-import type { VariableWatch } from '../audit/variable-audit.ts';
+import type { VariableFindings } from '../audit/variable-audit.ts';
 import { packageFolder } from '../package-files.ts';
 import type { Model } from '../protocol/model.ts';
 
-/** Watches the variables of modules that the runtime has loaded, as in a test. */
-export function watchLoadedScripts(model: Model): VariableWatch {
-  const nothing = (unseen: readonly string[]) => ({
-    end: () => ({ assumed: [], unseen, unsteadyFiles: [] }),
-    close: () => undefined,
-  });
-  if (model.protocol.machine !== undefined) return nothing([]);
+/** What the scripts that the runtime has loaded tell about a model, as in a test, where they can't be loaded again. */
+export interface LoadedScripts {
+  /** The variables around the model's functions before the search. */
+  readonly before: OuterState;
+  readonly isUsers: IsUsers;
+  /** Whether a write to frozen data may go unnoticed: it throws nothing inside `try` or outside strict mode. */
+  readonly mayHideWrites: boolean;
+  /** What only a fresh copy of the modules could rule out, given the variables after the search. */
+  readonly blindSpots: (after: OuterState) => Omit<VariableFindings, 'assumed'>;
+}
+
+/** Looks at the scripts of a model before a search. Undefined if the runtime has no inspector. */
+export function readLoadedScripts(model: Model): LoadedScripts | undefined {
   const scriptOf = scriptsOfFunctions();
-  if (scriptOf === undefined) return nothing(['any variable']);
+  if (scriptOf === undefined) return undefined;
   const isUsers = (code: object) => isUsersScript(scriptOf(code));
   const before = readOuterState(model, isUsers);
-  // A write to frozen data throws nothing inside `try` or outside strict mode.
   const mayHideWrites = [...before.functions].some(([code, name]) =>
     isUsers(code)
       ? hidesWrites(code) || !scriptOf(code)!.isStrict()
       : name !== undefined && !isOwnScript(scriptOf(code)) && hidesWrites(code),
   );
   const changedInPackages = watchPackages(before, scriptOf);
-  const wasOn = noticesAllWrites();
-  noticeAllWrites(wasOn || mayHideWrites);
-  const end: VariableWatch['end'] = (searched) => {
-    const after = readOuterState(searched.model, isUsers);
-    const written = writtenBetween(before, after);
-    const unseen = [...after.opaque, ...clocksIn(after, scriptOf), ...changedInPackages()];
-    const scripts = [model.protocol.rolesFor, ...after.functions.keys()].map(scriptOf);
-    return {
-      assumed: written.map(writesText),
-      unseen: [...new Set(unseen)].filter((name) => !written.includes(name)),
-      unsteadyFiles: unsteadyFilesAmong(scripts),
-    };
-  };
-  return { end, close: () => noticeAllWrites(wasOn) };
+  const blindSpots = (after: OuterState) => ({
+    unseen: [...new Set([...after.opaque, ...clocksIn(after, scriptOf), ...changedInPackages()])],
+    unsteadyFiles: unsteadyFilesAmong(
+      [model.protocol.rolesFor, ...after.functions.keys()].map(scriptOf),
+    ),
+  });
+  return { before, isUsers, mayHideWrites, blindSpots };
 }
 
 type ScriptOf = (code: object) => LoadedScript | undefined;

@@ -2,11 +2,11 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { assign, createMachine, emit, fromPromise, sendTo, spawnChild } from 'xstate';
 import { noticeAllWrites } from '../engine/statechart/chart.ts';
 import { checkSync, defineProtocol, modelOf, monitor, role, type Protocol } from '../index.ts';
-import { ModuleState } from './shared-variables.ts';
+import { SharedVariables } from './shared-variables.ts';
 
 function requireNoModuleState(copy: () => Protocol): Promise<void> {
   const freshCopy = () => Promise.resolve(copy());
-  return new ModuleState({ path: 'nodes.ts', protocol: copy(), freshCopy }).requireNone();
+  return new SharedVariables({ path: 'nodes.ts', protocol: copy(), freshCopy }).requireNone();
 }
 
 type Decide = (me: string, choice: string) => string;
@@ -69,7 +69,7 @@ describe('what only a helper does, late in a search', () => {
       `const all = [${String(counterWith)}, ${String(makeHelper)}];`,
     ];
     const freshCopy = () => Promise.resolve(copy());
-    const state = new ModuleState({ path: 'counter.ts', protocol, freshCopy, code });
+    const state = new SharedVariables({ path: 'counter.ts', protocol, freshCopy, code });
     await state.requireNone();
     const watch = state.begin(modelOf(protocol));
     return (await watch.end(checkSync(protocol))).assumed;
@@ -267,7 +267,7 @@ describe('a variable that nodes share', () => {
       context: ({ input }: { input: unknown }) => ({ leads: lead(input) }),
       on: { '*': { actions: assign({}) } },
     }));
-    await expect(new ModuleState(spec).requireNone()).rejects.toThrow(
+    await expect(new SharedVariables(spec).requireNone()).rejects.toThrow(
       '[FL214] The chart of node2, starting, depends on the variable "leader" of a module',
     );
   });
@@ -277,12 +277,14 @@ describe('a variable that nodes share', () => {
     ['late, beside an actor without a name', { entry: spawnChild(createMachine({})) }],
   ])('is found after the search, if it is first written %s', async (_, config) => {
     const spec = nodes(patient(config));
-    const state = new ModuleState(spec);
+    const state = new SharedVariables(spec);
     await state.requireNone();
-    await state.requireNoneAfter({}, { ending: 'complete', distinctStates: 0 });
+    const model = modelOf(spec.protocol);
+    await state.begin(model).end({ model, ending: 'complete', distinctStates: 0 });
+    const watch = state.begin(model);
     // The check of the whole model writes it.
     const whole = checkSync(spec.protocol);
-    await expect(state.requireNoneAfter({}, whole)).rejects.toThrow(
+    await expect(watch.end(whole)).rejects.toThrow(
       'in state "{}" on event "lead", depends on the variable "leader" of a module',
     );
   });
@@ -295,7 +297,7 @@ describe('a variable that nodes share', () => {
       }),
       on: { '*': { actions: assign({}) } },
     }));
-    await expect(new ModuleState(spec).requireNone()).rejects.toThrow(
+    await expect(new SharedVariables(spec).requireNone()).rejects.toThrow(
       'the variable "globalThis.leader"',
     );
     delete shared.leader;
@@ -360,13 +362,13 @@ describe('a lock that two processes share outside their charts', () => {
       return { write: (count) => void (isHeld ||= count === 400), isHeld: () => isHeld };
     });
     const protocol = copy();
-    const state = new ModuleState({
+    const state = new SharedVariables({
       path: 'lock.ts',
       protocol,
       freshCopy: () => Promise.resolve(copy()),
     });
     await state.requireNone();
-    await expect(state.requireNoneAfter({}, checkSync(protocol))).rejects.toThrow(
+    await expect(state.begin(modelOf(protocol)).end(checkSync(protocol))).rejects.toThrow(
       '[FL214] The chart of reader',
     );
   });

@@ -1,12 +1,15 @@
-import { contextsRead } from '../traces/simulation/property-reads.ts';
+import type { AuditDoubt } from '../audit/audit.ts';
+import { callWithViews, PropertyKeys } from '../audit/property-keys.ts';
+import { Spelling } from '../audit/spelling.ts';
+import { auditText } from '../report/text/audit-text.ts';
 import type { LiveRun } from './live-run.ts';
 import { LiveView, takeSnapshot } from './live-view.ts';
 
 /** Collects the signs that runs check less than their author thinks. */
 export class Doubts {
   readonly #texts = new Set<string>();
-  /** The keys that properties read, but that no state has had so far. */
-  #missing: { readonly role: string; readonly key: string; readonly text: string }[] | undefined;
+  /** The keys that properties read at the end of the first run, and that no state has had so far. */
+  #missing: MissingKeys | undefined;
 
   add(text: string): void {
     this.#texts.add(text);
@@ -14,14 +17,12 @@ export class Doubts {
 
   noteRun(run: LiveRun): void {
     const { programs, live } = run;
-    this.#missing = (this.#missing ?? listMissingKeys(run)).filter(
-      ({ role, key }) =>
-        !programs.some(
-          ({ setup, log }) =>
-            setup.declaration.role === role &&
-            log.some(({ output }) => key in (output.context ?? {})),
-        ),
-    );
+    const { keys, spelling } = (this.#missing ??= recordProperties(run));
+    for (const { setup, log } of programs) {
+      const contexts = () => log.map(({ output }) => output.context);
+      for (const ofProperty of keys.values()) ofProperty.see(setup.declaration.role, contexts);
+      if ([...keys.values()].some(({ needsWords }) => needsWords)) spelling.learn(contexts());
+    }
     if (
       live.model.network.order !== 'connections' &&
       programs.some((one) => one.awaitsConnections)
@@ -31,23 +32,34 @@ export class Doubts {
   }
 
   list(): readonly string[] {
-    return [...this.#texts, ...new Set(this.#missing?.map(({ text }) => text))];
+    return [...this.#texts, ...this.audited().map(auditText)];
+  }
+
+  /** The keys that properties read in vain, as the audit of a search gives them. */
+  audited(): readonly AuditDoubt[] {
+    return [...(this.#missing?.keys ?? [])].flatMap(([property, keys]) =>
+      keys.list().map((absent) => ({ kind: 'absent name', property, absent, extent: 'runs' })),
+    );
   }
 }
 
-function listMissingKeys(run: LiveRun) {
+interface MissingKeys {
+  /** By property. */
+  readonly keys: ReadonlyMap<string, PropertyKeys>;
+  readonly spelling: Spelling;
+}
+
+function recordProperties(run: LiveRun): MissingKeys {
+  const { model } = run.live;
   const view = new LiveView(takeSnapshot(run));
-  const isMissing = (context: object, key: string) => !(key in context) && key !== 'toJSON';
-  return Object.entries(run.live.model.properties).flatMap(([name, property]) => {
-    try {
-      return contextsRead([view, view], property, isMissing).flatMap(({ name: key = '', of }) => {
-        const { role, program } = run.findProcess(of!).declaration;
-        const text = `${name} reads "${key}", which no state() of ${role} has ever had.`;
-        return program === undefined ? [] : { role, key, text };
-      });
-    } catch {
-      // The property isn't meant for this state.
-      return [];
-    }
+  const programs = model.processes.filter(({ program }) => program !== undefined);
+  const spelling = new Spelling(model, () => programs.map(({ program }) => program));
+  // Only programs keep a log of their states.
+  const roleOf = (id: string) => programs.find((one) => one.id === id)?.role;
+  const keys = Object.entries(model.properties).map(([name, property]) => {
+    const found = new PropertyKeys(model, name, spelling);
+    found.record((watch) => callWithViews(property, [view, view].map(watch)), roleOf);
+    return [name, found] as const;
   });
+  return { keys: new Map(keys), spelling };
 }

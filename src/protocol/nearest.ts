@@ -12,6 +12,17 @@ export function nearest(name: string, known: readonly string[]): string | undefi
   return distance(plain(name), plain(match)) <= far ? match : undefined;
 }
 
+/**
+ * Whether a word could be a typing mistake for another: it has one wrong letter (two from eight letters on), or the right
+ * letters in a wrong order. This is stricter than {@link nearest}, which already knows that there is a mistake.
+ */
+export function isSlip(word: string, meant: string): boolean {
+  const [one, other] = [plain(word), plain(meant)];
+  const sorted = (text: string) => [...text].sort().join('');
+  const isClose = other.length >= 8 || sorted(one) === sorted(other);
+  return distance(one, other) <= (isClose ? 2 : 1);
+}
+
 /** The most similar of the known names, however much it differs. Undefined if there are none. */
 export function closestName(name: string, known: readonly string[]): string | undefined {
   if (known.length === 0) return undefined;

@@ -31,13 +31,6 @@ export interface HeardStep {
   readonly next: number;
 }
 
-/** What a monitor does on an observation. */
-export interface MonitorStep {
-  readonly state: LocalState;
-  readonly trigger: { readonly kind: 'event'; readonly event: EventData };
-  readonly step: LocalStep;
-}
-
 /** Numbers the states of one monitor and its observations. The initial state is 0. */
 export class MonitorTable {
   readonly declaration: MonitorDeclaration;
@@ -137,15 +130,9 @@ export class MonitorTable {
     return [...new Set(this.observations.map(({ type }) => type))];
   }
 
-  /** The steps so far. */
-  get steps(): readonly MonitorStep[] {
-    return Array.from({ length: this.states.count }).flatMap((_, state) =>
-      this.#steps.otherTriggers(state).map((trigger) => ({
-        state: this.states.stateAt(state),
-        trigger: trigger as MonitorStep['trigger'],
-        step: this.#steps.get(state, trigger)!,
-      })),
-    );
+  /** The steps so far, for reading only. */
+  get steps(): Pick<StepTable, 'get' | 'hasStimuli' | 'knownTriggers'> {
+    return this.#steps;
   }
 
   /** The number of an observation, which is added if it is new. */

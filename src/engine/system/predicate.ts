@@ -99,10 +99,16 @@ function compile(
 /** Every property is asked again about this many states, and then about one in `againEvery`. */
 const againFirst = 1_000;
 const againEvery = 16;
+/** A run joins the sample whenever their number has grown by this factor: the first 100, and 900 more up to a million. */
+const sampleFactor = 1.01;
+/** A prime above the number of kept runs. Its multiples visit each of them once, in a scattered order. */
+const stride = 7_919;
 /** `watchRuns` pauses after this many. */
 const runsPerSlice = 1_000;
 
-type Hooks = Partial<Pick<Seen, 'ask' | 'count' | 'tally' | 'processView'>>;
+type Hooks = Partial<Pick<Seen, 'ask' | 'count' | 'tally' | 'processView'>> & {
+  readonly wrap?: (view: View) => View;
+};
 
 /** A result of a property, and the states that it was asked about. */
 interface Answered {
@@ -126,6 +132,11 @@ class AskedProperty implements Query {
   readonly #call: Call;
   readonly #type: 'boolean' | 'number';
   readonly #answered: Answered[] = [];
+  /** Of the runs that have read objects: those that asked a new question, and a sample of the others. */
+  readonly #novel: Answered['states'][] = [];
+  readonly #sample: Answered['states'][] = [];
+  #objectRuns = 0;
+  #sampleAt = 0;
   readonly #orders = new OrderTrials({
     resultOf: (states, order) => {
       this.#withEntries.clear();
@@ -199,9 +210,23 @@ class AskedProperty implements Query {
   #first(states: Answered['states'], hooks: Hooks): Answered {
     this.#stateSlots.propertyValues.hasOrder = false;
     if (this.#withEntries.size > 0) this.#withEntries.clear();
+    const { propertyValues } = this.#stateSlots;
+    const questions = this.asked.size;
+    const objects = propertyValues.objectsRead;
     const result = this.#result(states, 'written', hooks);
     this.#count += 1;
+    if (propertyValues.objectsRead > objects)
+      this.#keepExample(states, this.asked.size > questions);
     return { states, result };
+  }
+
+  #keepExample(states: Answered['states'], isNovel: boolean): void {
+    this.#objectRuns += 1;
+    if (isNovel && this.#novel.length < againFirst) this.#novel.push(states);
+    else if (this.#objectRuns >= this.#sampleAt) {
+      this.#sample.push(states);
+      this.#sampleAt = this.#objectRuns * sampleFactor;
+    }
   }
 
   /** The result that counts. */
@@ -283,6 +308,12 @@ class AskedProperty implements Query {
     for (const one of this.#answered.toReversed()) this.#requireSame(one, ['written']);
   }
 
+  *knownCalls(): ReturnType<Query['knownCalls']> {
+    const scattered = this.#sample.map((_, at, all) => all[(at * stride) % all.length]!);
+    for (const states of [...this.#novel, ...scattered])
+      yield (wrap) => this.#result(states, 'written', { wrap });
+  }
+
   get listsKeys(): boolean {
     return this.#orders.listsKeys;
   }
@@ -319,7 +350,7 @@ class AskedProperty implements Query {
   #result(
     states: readonly Int32Array[],
     order: KeyOrder,
-    { ask, count, tally, processView }: Hooks = {},
+    { ask, count, tally, processView, wrap }: Hooks = {},
   ): boolean | number {
     const stateSlots = this.#stateSlots;
     stateSlots.propertyValues.trim();
@@ -346,7 +377,7 @@ class AskedProperty implements Query {
         processView,
       });
     };
-    const call = () => this.#call(view);
+    const call = () => this.#call(wrap === undefined ? view : (side) => wrap(view(side)));
     const isTimed = stateSlots.model.time.timeouts === 'timed';
     const result = askProperty(this.name, isTimed ? () => withoutDate(call) : call);
     isCurrent = false;

@@ -190,14 +190,9 @@ export class ProcessTable {
     );
   }
 
-  /** The steps so far on some messages or timers, each with the state of the chart before it. */
-  *stepsOn(isWanted: (trigger: Trigger) => boolean): Generator<readonly [LocalState, Trigger]> {
-    const { states } = this;
-    for (let state = 0; state < states.count; state += 1) {
-      for (const trigger of this.#steps.otherTriggers(state)) {
-        if (isWanted(trigger)) yield [states.stateAt(state), trigger];
-      }
-    }
+  /** The steps so far, for reading only. */
+  get steps(): Pick<StepTable, 'get' | 'hasStimuli' | 'knownTriggers'> {
+    return this.#steps;
   }
 
   /** The plain functions that the chart's steps would have called: see `Stepper.assumed`. */

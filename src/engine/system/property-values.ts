@@ -46,6 +46,8 @@ export class PropertyValues {
   readonly table: ValueTable;
   /** Whether any value since this was last set to false contains keys or entries that can have another order. */
   hasOrder = false;
+  /** Counts the records, lists and other objects that properties have read. */
+  objectsRead = 0;
   /** Counts the times that {@link trim} has replaced all objects. */
   generation = 0;
   readonly #tuples: Tuples;
@@ -86,8 +88,9 @@ export class PropertyValues {
     return typeof value === 'string' && test(value);
   }
 
-  /** Records in {@link hasOrder} that a property reads a value. */
+  /** Records in {@link hasOrder} and {@link objectsRead} that a property reads an object. */
   note(number: number): void {
+    this.objectsRead += 1;
     this.hasOrder ||= this.#tuples.has(number, Trait.keyOrder | Trait.entryOrder);
   }
 

@@ -10,6 +10,7 @@ import {
   type FaultKind,
   type Partition,
 } from '../../protocol/faults.ts';
+import type { View } from '../../protocol/view.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { FaultCounts } from '../../protocol/view.ts';
 import { ValueTable } from '../../protocol/values/value-table.ts';
@@ -93,6 +94,11 @@ export interface Query {
   readonly runCount: number;
   /** Asks about earlier states again. @throws FaultlineError `FL302` for another answer. */
   askAgain(): void;
+  /**
+   * Some of its runs that have read objects, to repeat with other views. First come those in which it asked a new question. The rest are spread
+   * over the whole search, in an order that lets a caller stop early.
+   */
+  knownCalls(): Iterable<(wrap: (view: View) => View) => unknown>;
   /** Whether it has read data in runs that haven't been watched for the orders that they see. */
   readonly hasUnwatchedRuns: boolean;
   /** Repeats these runs, and watches them. */

@@ -187,8 +187,20 @@ export class StepTable {
     return this.states.indexOf(this.#tabled.stepper.settle(from, trigger, step).next);
   }
 
+  /** Whether the stimuli of a state have been listed. */
+  hasStimuli(state: number): boolean {
+    return this.#ofState.at(stateLength * state + offersAt) > 0;
+  }
+
+  /** The triggers of all known steps from a state, including the stimuli that it ignores. */
+  knownTriggers(state: number): readonly Trigger[] {
+    const tried = this.#ofState.at(stateLength * state + triedAt);
+    const others = this.#otherTriggers(state);
+    return tried === 0 ? others : [...this.stimuliIn(state).slice(0, tried), ...others];
+  }
+
   /** The triggers of the known steps from a state, except for the stimuli that were tried in their order. */
-  otherTriggers(state: number): readonly Trigger[] {
+  #otherTriggers(state: number): readonly Trigger[] {
     const triggers: Trigger[] = [];
     const links = this.#links;
     const last = this.#ofState.at(stateLength * state + lastOtherAt);
@@ -203,8 +215,7 @@ export class StepTable {
     const { states } = this;
     for (let state = 0; state < states.count; state += 1) {
       const hasOthers = this.#ofState.at(stateLength * state + lastOtherAt) > 0;
-      const isLeft = hasOthers || this.#ofState.at(stateLength * state + offersAt) > 0;
-      if (hasOthers || (isLeft && states.formsOf(state) !== undefined))
+      if (hasOthers || (this.hasStimuli(state) && states.formsOf(state) !== undefined))
         yield* this.#trialsFrom(state, comparing);
     }
   }
@@ -248,7 +259,7 @@ export class StepTable {
         take: (at) => withClocksReplaced(() => textAt(at)),
       };
     }
-    for (const trigger of [...(joinsStimuli ? [] : stimuli), ...this.otherTriggers(state)]) {
+    for (const trigger of [...(joinsStimuli ? [] : stimuli), ...this.#otherTriggers(state)]) {
       const events = formsOf(trigger);
       if (stateCount() * events.length === 1) continue;
       yield {

@@ -96,6 +96,11 @@ export class Tuples {
     return number;
   }
 
+  /** All texts that have a number, as keys or as values. */
+  get texts(): readonly string[] {
+    return this.#simpleValues.filter((value) => typeof value === 'string');
+  }
+
   /** The value of a negative number. */
   simpleValue(number: number): unknown {
     const code = ~number;

@@ -2,6 +2,8 @@ import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
 import type { Property } from '../../protocol/property.ts';
 import type { View } from '../../protocol/view.ts';
+import { callWithViews } from '../../audit/property-keys.ts';
+import { Recorder } from '../../audit/recorder.ts';
 import { judges } from '../../engine/refinement.ts';
 import { nodesOf, stateText } from '../../engine/statechart/chart.ts';
 import { System } from '../../engine/system/system.ts';
@@ -27,10 +29,12 @@ export interface Reads {
 export function readsOf(property: Property, after: View, before?: View): Reads | undefined {
   const [there, here] = [new Map<string, unknown>(), new Map<string, unknown>()];
   const watched = (view: View, reads: Map<string, unknown>) =>
-    watchReads(view, '', ({ path, value }) => {
-      reads.delete(path);
-      reads.set(path, value);
-    });
+    new Recorder(({ path, value }) => {
+      if (!isShown(value) || ['id', 'role', 'length'].includes(path.at(-1)!)) return;
+      const text = path.filter((key) => key !== null).join('.');
+      reads.delete(text);
+      reads.set(text, value);
+    }).watchView(view);
   if (!hasTrait(property, 'isAssertion')) return undefined;
   try {
     if (!hasTrait(property, 'readsStep')) property.holds(watched(after, here));
@@ -42,6 +46,14 @@ export function readsOf(property: Property, after: View, before?: View): Reads |
   const listed = (reads: ReadonlyMap<string, unknown>) =>
     [...reads].map(([path, value]) => ({ path, value }));
   return { before: listed(there), here: listed(here) };
+}
+
+/** Simple values are shown, and lists of them. Of other objects, the fields that were read are shown. */
+function isShown(value: unknown): boolean {
+  const isSimple = (one: unknown) => Object(one) !== one;
+  const isList = Array.isArray(value) || value instanceof Set || value instanceof Map;
+  const items: readonly unknown[] = isList ? [...value.values()] : [value];
+  return items.length > 0 && items.every(isSimple);
 }
 
 /** What a property asked for: a key of a context, a type of message, a state of a chart, or a clock. */
@@ -70,7 +82,7 @@ export function dataReadAtEnd(trace: Trace, name: string): readonly DataRead[] {
   try {
     if (trace.recording !== undefined) {
       const views = trace.recording.states.map(({ view }) => view);
-      return contextsRead(views, property, Object.hasOwn);
+      return contextsRead(views, property);
     }
     const system = new System(trace.model);
     const { stateSlots } = system;
@@ -103,36 +115,20 @@ export function dataReadAtEnd(trace: Trace, name: string): readonly DataRead[] {
 }
 
 /** The keys of contexts that a property reads at the end of a run with live processes. */
-export function contextsRead(
-  states: readonly View[],
-  property: Property,
-  isWanted: (context: object, key: string) => boolean,
-): readonly DataRead[] {
-  const reads = new Map<string, DataRead>();
-  const views = states.slice(hasTrait(property, 'readsStep') ? -2 : -1).map((view) => {
-    const processes = view.processes.map((process) => {
-      const get = (context: object, name: string): unknown => {
-        const read = { kind: 'context', name, of: process.id } as const;
-        if (typeof name === 'string' && isWanted(context, name))
-          reads.set(`${process.id} ${name}`, read);
-        return Reflect.get(context, name);
-      };
-      return withFields(process, { context: new Proxy(process.context, { get }) });
-    });
-    const all = (role: string) => processes.filter((one) => one.role === role);
-    const process = (id: string) => processes.find((one) => one.id === id);
-    return withFields(view, { processes, all, process, count: countIn({ all }) });
+function contextsRead(states: readonly View[], property: Property): readonly DataRead[] {
+  const reads = new Map<unknown, DataRead>();
+  const ids = states[0]!.processes.map(({ id }) => id);
+  const recorder = new Recorder(({ path, found }) => {
+    const [of, field, name] = path as readonly string[];
+    if (found && path.length === 3 && field === 'context' && ids.includes(of!))
+      reads.set(path, { kind: 'context', name, of });
   });
-  if ('holds' in property) property.holds(views[0]!, views[1]!);
-  if ('where' in property) for (const holds of Object.values(property.where)) holds(views[0]!);
+  const views = states.slice(hasTrait(property, 'readsStep') ? -2 : -1);
+  callWithViews(
+    property,
+    views.map((view) => recorder.watchView(view)),
+  );
   return [...reads.values()];
-}
-
-/** An object with some other fields. Its getters still work. */
-function withFields<Value extends object>(value: Value, fields: object): Value {
-  return new Proxy(value, {
-    get: (_, key): unknown => Reflect.get(key in fields ? fields : value, key),
-  });
 }
 
 /** The paths of the states that a question is about, from its key: `0 matches {"job":"working"}` or `0 tag busy`. */
@@ -185,61 +181,4 @@ export interface Read {
   /** Such as `server1.matches(leader)` or `server1.context.term`. */
   readonly path: string;
   readonly value: unknown;
-}
-
-/**
- * Wraps an object to record everything that is read from it, including nested values and the results of its
- * functions. Objects with an `id` are named by it.
- *
- * @param path - The name of the object; empty for the view of a whole state.
- */
-function watchReads<Value extends object>(
-  value: Value,
-  path: string,
-  note: (read: Read) => void,
-): Value {
-  const inside = (found: unknown, place: string): unknown => {
-    if (typeof found === 'object' && found !== null)
-      return watchReads(found, nameOf(found) ?? place, note);
-    if (typeof found !== 'function') note({ path: place, value: found });
-    return found;
-  };
-  // A proxy of a frozen object must return the original values, so wrap a copy.
-  return new Proxy((Array.isArray(value) ? [...(value as unknown[])] : copyOf(value)) as Value, {
-    get: (copy, key, watched: View) => {
-      // The test has to get watched processes.
-      if (path === '' && key === 'count') return countIn(watched);
-      const found: unknown = Reflect.get(Array.isArray(value) ? copy : value, key);
-      if (typeof key === 'symbol' || key === 'id' || key === 'role' || key === 'length')
-        return found;
-      const place = Array.isArray(value) ? path : joined(path, key);
-      if (typeof found !== 'function' || Array.isArray(value)) {
-        return typeof found === 'function' ? found : inside(found, place);
-      }
-      return (...args: unknown[]) => {
-        const answer: unknown = (found as (...of: readonly unknown[]) => unknown).apply(
-          value,
-          args,
-        );
-        return inside(answer, `${place}(${args.map(String).join(', ')})`);
-      };
-    },
-  });
-}
-
-function countIn(view: Pick<View, 'all'>): View['count'] {
-  return (role, test) => view.all(role).filter(test).length;
-}
-
-function copyOf(value: object): object {
-  return Object.fromEntries(Object.keys(value).map((key) => [key, undefined]));
-}
-
-function joined(path: string, key: string): string {
-  return path === '' ? key : `${path}.${key}`;
-}
-
-function nameOf(value: object): string | undefined {
-  const { id, matches } = value as { readonly id?: unknown; readonly matches?: unknown };
-  return typeof id === 'string' && typeof matches === 'function' ? id : undefined;
 }
