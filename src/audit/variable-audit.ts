@@ -27,7 +27,9 @@ export interface VariableWatch {
 /** What a search or a walk has visited. A `SearchResult` has these fields. */
 export interface Searched
   extends Pick<SearchResult, 'model' | 'distinctStates'>, Partial<Pick<SearchResult, 'ending'>> {
-  /** The tables of random runs, which have no `ending`. After a search, the audit searches again if a variable has changed. */
+  /** Whether these were random runs. If a variable has changed, the audit repeats their steps. It repeats a search itself. */
+  readonly isRandom?: boolean;
+  /** The tables of the random runs. */
   readonly stateSlots?: StateSlots | undefined;
 }
 

@@ -2,6 +2,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { assign, createMachine, emit, fromPromise, sendTo, spawnChild } from 'xstate';
 import { noticeAllWrites } from '../engine/statechart/chart.ts';
 import { checkSync, defineProtocol, modelOf, monitor, role, type Protocol } from '../index.ts';
+import { runWalks } from '../check/walk/walk.ts';
 import { SharedVariables } from './shared-variables.ts';
 
 function requireNoModuleState(copy: () => Protocol): Promise<void> {
@@ -426,4 +427,30 @@ it.each([3, 4])('accepts %i regions that start their actors in any order', async
     return defineProtocol({ id: 'cart', roles: () => ({ cart: role(cart) }) });
   };
   await expect(requireNoModuleState(copy)).resolves.toBeUndefined();
+});
+
+it('repeats the steps of random runs, which go deeper than a search of as many states', async () => {
+  const copy = () => {
+    let highest = 0;
+    const note = (count: number) => (highest = Math.max(highest, count));
+    const counter = createMachine({
+      context: { count: 0, isRecord: true },
+      on: {
+        up: {
+          actions: assign(({ context: { count } }) => ({
+            count: count + 1,
+            isRecord: count < 300 || note(count) === count,
+          })),
+        },
+      },
+    });
+    const roles = () => ({ counter: role(counter, { count: 3, stimuli: ['up'] }) });
+    return defineProtocol({ id: 'counters', roles });
+  };
+  const protocol = copy();
+  const freshCopy = () => Promise.resolve(copy());
+  const variables = new SharedVariables({ path: 'a.ts', protocol, freshCopy, code: String(copy) });
+  await variables.requireNone();
+  const walking = runWalks(modelOf(protocol), { seed: 1, walks: 1, depth: 1200 }, { variables });
+  await expect(walking).rejects.toThrow(/FL214.*"highest"/);
 });

@@ -131,12 +131,12 @@ export class SharedVariables implements VariableAudit {
    * Cost: a few milliseconds if no variable has changed, and otherwise up to twice the search.
    */
   async #requireNoneAfter(searched: Searched, written: readonly string[]): Promise<void> {
-    const { model, ending, distinctStates, stateSlots } = searched;
+    const { model, ending, distinctStates, isRandom, stateSlots } = searched;
     // A search that has filled the memory leaves none for a comparison.
     if (ending === 'interrupted' || ending === 'bytesMax') return;
     if (this.#changed(written).length > 0) {
       // The tables of a search may lack the steps that a reduction has left out.
-      const ofRuns = ending === undefined ? stateSlots : undefined;
+      const ofRuns = isRandom === true ? stateSlots : undefined;
       const tables = ofRuns ?? explore(model, Math.min(statesMax, distinctStates));
       if (tables !== undefined) await this.#compare(tables, written);
     } else if (model.protocol.machine === undefined) {

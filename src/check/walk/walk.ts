@@ -135,7 +135,7 @@ export function runWalks(
     const search = () => withDefaultHorizon(model, (timed) => perform(takeWalks(timed, options)));
     const { outcome, variables } = yield* watchingVariables(model, abilities, search);
     const { result, unfailing, waits } = outcome;
-    const { assumed, doubts } = auditKnownSteps({ ...outcome, isRandom: true }, variables);
+    const { assumed, doubts } = auditKnownSteps(outcome, variables);
     const audited = [
       ...doubts,
       ...assumptions({ assumed, unfailing }),
@@ -159,6 +159,7 @@ interface WalkOutcome extends Pick<
   | 'waits'
 > {
   readonly result: WalkResult;
+  readonly isRandom: true;
 }
 
 function* takeWalks(model: Model, options: AsyncWalkOptions): Waiting<WalkOutcome> {
@@ -224,6 +225,7 @@ class WalkRun {
       model,
       properties: result.properties,
       ending: result.ending,
+      isRandom: true,
       // Each step may have found a new state.
       distinctStates: result.steps + 1,
       knownSteps: [{ tables: system.stateSlots, isExplored: false, properties: names }],

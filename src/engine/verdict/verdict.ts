@@ -62,6 +62,7 @@ export interface AbsentName {
    * `linearizable`.
    */
   readonly kind: 'key' | 'message' | 'observation' | 'field' | 'tag' | 'answer';
+  /** A key or field inside a value has its path: `rows.item.stok`, `log[].trem`. */
   readonly name: string;
   /** The roles and monitors that were asked for a key, or the monitor that has the name. Empty for a message. */
   readonly of: readonly string[];
