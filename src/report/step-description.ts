@@ -89,7 +89,7 @@ export function describeStep(
   const actor = 'process' in action ? action.process : undefined;
   const changes = taken.changes.filter((change) => {
     if (change.kind !== 'process') return !isMessageFault(action.kind) || change.kind !== 'sent';
-    if (wording.isOnLane && change.process !== actor) return false;
+    if (change.process !== actor) return !wording.isOnLane;
     return !(wording.impliesCrash && action.kind === 'crash' && change.field === 'state');
   });
   const effects = [

@@ -5,7 +5,7 @@ import {
   type GuardPart,
   type GuardReading,
 } from '../../audit/guard-reading.ts';
-import { valueText } from '../../report/value-text.ts';
+import { fittedValueText, valueText } from '../../report/value-text.ts';
 import { statePaths, type ChartNow } from '../../traces/simulation/chart-now.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import type { StateRecord } from '../../engine/system/state-record.ts';
@@ -162,7 +162,8 @@ export function guardWords(guard: string, { is, parts }: GuardReading): string {
 
   function partWords({ text, is: own, reads: read }: GuardPart): string {
     const values = read.map(
-      ({ path, value }) => `${path.replace(/^context\./, '')} = ${shortText(value)}`,
+      ({ path, value }) =>
+        `${path.replace(/^context\./, '')} = ${fittedValueText(valueText(value), valueWidth, '…')}`,
     );
     if (parts.length === 1) return values.join(', ');
     const sign = own === undefined ? '?' : own ? '✓' : '✗';
@@ -170,12 +171,8 @@ export function guardWords(guard: string, { is, parts }: GuardReading): string {
   }
 }
 
-const textMax = 60;
-
-function shortText(value: unknown): string {
-  const text = valueText(value);
-  return text.length > textMax ? `${text.slice(0, textMax - 1)}…` : text;
-}
+/** The columns of a value that a guard read. */
+const valueWidth = 60;
 
 /** The event that triggers a transition, if it is possible now or in flight. */
 function eventFor(id: string, { kind, trigger }: OutlineArrow, around: GuardSurroundings) {
