@@ -143,6 +143,44 @@ const purity = {
   ],
 };
 
+const explained = 'report/ only words a finished result. Compute this in check/explain.ts.';
+
+/** The functions of other layers that `report/` may call. They read plain data, and never run a model. */
+const pureHelpers = [
+  ...['answerText', 'driftText', 'eventText', 'fullLabelOf', 'heardText', 'partitionText'],
+  ...['stateText', 'stimulusText', 'tickText', 'tickOfDelays', 'coverageSources', 'isSurvivor'],
+  ...['milestoneProperty', 'milestoneText', 'mutationEntry', 'mutationName', 'SpecError'],
+  ...['areOverlapping', 'changesBetween', 'distinctParts', 'endOf', 'startInputs', 'stepsOf'],
+  ...['traceFileOf', 'trafficKey'],
+];
+
+/** The getters of a `Step` that run its model. */
+const computingGetters = 'stepper|slots|enabled|judged|causes|view|looks|derived|charts|truths';
+
+/** Keeps `report/` from starting searches, replays and audits. */
+const wordsOnly = {
+  '@typescript-eslint/no-restricted-imports': [
+    'error',
+    {
+      patterns: [
+        {
+          regex: '/(engine|traces|audit|coverage|lessons|machine|check|mutate)/',
+          allowTypeImports: true,
+          allowImportNames: pureHelpers,
+          message: explained,
+        },
+      ],
+    },
+  ],
+  'no-restricted-syntax': [
+    ...shape['no-restricted-syntax'],
+    { selector: 'ImportExpression', message: explained },
+    { selector: `MemberExpression[property.name=/^(${computingGetters})$/]`, message: explained },
+    // Its `coverage` is a getter that may expand every state.
+    { selector: 'TSTypeReference[typeName.name="CheckResult"]', message: explained },
+  ],
+};
+
 /** Reports code that turns a function into its text. Only `function-source.ts` may, so that one parser reads all of it. */
 const noFunctionText = {
   meta: { messages: { text: 'Read functions with src/engine/functions/function-source.ts.' } },
@@ -215,6 +253,7 @@ export default defineConfig(
     plugins: { faultline: { rules: { 'no-function-text': noFunctionText } } },
     rules: { 'faultline/no-function-text': 'error' },
   },
+  { files: ['src/report/**/*.ts'], ignores: tests, rules: wordsOnly },
   { files: clockGuards, rules: clockInReach },
   // AssemblyScript has no objects without a garbage collector, and calls between its loops cost time.
   {

@@ -5,6 +5,7 @@ import { defineProtocol, type Protocol } from '../protocol/protocol.ts';
 import { valueSet } from '../protocol/plain-data.ts';
 import { role } from '../protocol/role.ts';
 import { growingLines, growthLines } from '../report/text/growth-text.ts';
+import { explained } from '../report/worded.fixture.ts';
 
 const ask = { actions: emit({ type: 'ask', to: 'server' }) };
 
@@ -14,7 +15,7 @@ function asking(client: ReturnType<typeof role>, order: 'unordered' | 'fifo' = '
 }
 
 function adviceFor(protocol: Protocol) {
-  return growthLines(checkSync(protocol, { statesMax: 50 }), 300);
+  return growthLines(explained(checkSync(protocol, { statesMax: 50 })), 300);
 }
 
 /** A process that replaces its data by the next value, again and again. */
@@ -56,7 +57,7 @@ describe('The advice of a stopped search', () => {
       changing(0, (term) => term + 1),
       { statesMax: 20 },
     );
-    expect(growthLines({ ...result, distinctStates: 10_000 }, 300)).toEqual([
+    expect(growthLines({ ...explained(result), distinctStates: 10_000 }, 300)).toEqual([
       'Grew during the search: data of node (20).',
     ]);
     expect(growingLines(result.growth, result.model.protocol, 300).join()).not.toContain(

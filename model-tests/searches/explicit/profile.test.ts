@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit, type AnyStateMachine } from 'xstate';
 import { checkJson } from '../../../src/exports/reports.ts';
 import { plainPalette } from '../../../src/report/text-layout.ts';
-import { summaryOf as summaryOfResult } from '../../../src/report/worded.fixture.ts';
+import { explained, summaryOf as summaryOfResult } from '../../../src/report/worded.fixture.ts';
 import { profileSections } from '../../../src/report/text/profile-text.ts';
 import { everySpec } from '../../support/every-spec.ts';
 
@@ -67,7 +67,7 @@ describe('The profile of a check', () => {
   it('counts the values of each key and type of message, the largest first', async () => {
     const result = await check(sendingTo(listener, ['hello']), { profile: true });
     // 1 + 3 + 6 + 6 orders of arrival, and 2³ sets of messages.
-    expect(profileSections(result, options).flat()).toEqual([
+    expect(profileSections(explained(result), options).flat()).toEqual([
       'Where the states come from: the values in one process',
       '  16  heard of node',
       '   8  hello in flight to node',

@@ -10,16 +10,6 @@ export interface SliceOptions<Progress> {
   readonly pause?: (() => Promise<void>) | undefined;
 }
 
-/** Runs a search in slices, to its end or until its caller stops it. */
-export async function runInSlices<Progress>(
-  search: { advance(size: number): boolean; progress(): Progress },
-  size: number,
-  options: SliceOptions<Progress>,
-): Promise<void> {
-  let goesOn = options.signal?.aborted !== true;
-  while (goesOn && search.advance(size)) goesOn = await betweenSlices(search.progress(), options);
-}
-
 /** Tells the progress and lets other tasks run. Returns whether the search goes on. */
 export async function betweenSlices<Progress>(
   progress: Progress,

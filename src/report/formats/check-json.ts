@@ -3,7 +3,6 @@ import { notAskedIn, type Model } from '../../protocol/model.ts';
 import type { ParameterValues } from '../../protocol/parameters.ts';
 import type { ExplainedLevels, FaultLevel } from '../../check/fault-levels.ts';
 import { traceFileOf, type TraceFile } from '../../traces/files/trace-file.ts';
-import type { CheckResult } from '../../check/check.ts';
 import type { Explained, ExplainedCheck, ExplainedWalks } from '../../check/explain.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import type { SpecCoverage } from '../../coverage/coverage.ts';
@@ -86,7 +85,7 @@ export interface CheckJson
   extends
     Checked,
     Pick<
-      CheckResult,
+      ExplainedCheck,
       | (typeof checkFields)[number]
       | 'obsolete'
       | 'symbolic'

@@ -1,4 +1,4 @@
-import type { CheckResult } from '../../check/check.ts';
+import type { ExplainedCheck } from '../../check/explain.ts';
 import type { Growth } from '../../coverage/growth.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { grouped, onOneLine, wrap } from '../text-layout.ts';
@@ -13,10 +13,7 @@ const growthMax = 4;
 const [plainlyGrowingMin, smallSearchStatesMax] = [50, 10_000];
 
 /** What grew until a check was cut short, which may be why it had to be. No lines when nothing did. */
-export function growthLines(
-  result: Omit<CheckResult, 'coverage'>,
-  columns: number,
-): readonly string[] {
+export function growthLines(result: ExplainedCheck, columns: number): readonly string[] {
   const { growth, model, ending, distinctStates, searches } = result;
   if (growth[0]?.hasEqualItems === true) return equalItemsLines(growth, columns);
   const named = growth.slice(0, growthMax).map(({ what, most }) => `${what} (${grouped(most)})`);

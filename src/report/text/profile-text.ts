@@ -1,4 +1,4 @@
-import type { CheckResult } from '../../check/check.ts';
+import type { ExplainedCheck } from '../../check/explain.ts';
 import type { IdleMessages, StateProfile } from '../../coverage/profile.ts';
 import type { ValueCount } from '../../coverage/value-counts.ts';
 import type { Model } from '../../protocol/model.ts';
@@ -7,7 +7,7 @@ import { counted, grouped, hang, onOneLine, wrap, type TextOptions } from '../te
 
 /** Where the states of a check come from, as sections of a text. None if it has no profile. */
 export function profileSections(
-  { profile, model, isExplored }: Omit<CheckResult, 'coverage'>,
+  { profile, model, isExplored }: ExplainedCheck,
   options: TextOptions,
 ): readonly (readonly string[])[] {
   if (profile === undefined) return [];
@@ -71,7 +71,7 @@ function idleLines(
 
 /** Names the parts of the state with the most values, if a check was cut short and has no profile. */
 export function largestLines(
-  { largest = [], profile, model }: Omit<CheckResult, 'coverage'>,
+  { largest = [], profile, model }: ExplainedCheck,
   columns: number,
 ): readonly string[] {
   return profile === undefined ? mostValuesLines(largest, model.protocol, columns) : [];

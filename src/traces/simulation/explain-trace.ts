@@ -4,6 +4,7 @@ import { hasTrait } from '../../protocol/property-scopes.ts';
 import type { TraceProperty } from '../files/trace-file.ts';
 import { callHistory, type CallInterval } from './call-history.ts';
 import { dataReadAtEnd, type DataRead } from './property-reads.ts';
+import { stepsOf } from './step.ts';
 
 /** What only the model can tell about a trace and its property. */
 export interface TraceExplanation {
@@ -21,6 +22,8 @@ export interface TraceExplanation {
  * @param property - The property that the trace violates or witnesses, if any.
  */
 export function explainTrace(trace: Trace, property: TraceProperty | undefined): TraceExplanation {
+  // A step keeps the messages that a partition has dropped, which only the reference can tell.
+  for (const step of stepsOf(trace)) void step.cutOff;
   const explanation = explainForFile(trace, property);
   if (property === undefined || explanation.abstract !== undefined) return explanation;
   return { ...explanation, reads: dataReadAtEnd(trace, property.name) };
