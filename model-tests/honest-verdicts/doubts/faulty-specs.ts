@@ -1,14 +1,16 @@
 /** A spec as the text of its files. The first one exports it as `protocol`. */
 export interface WrittenSpec {
   readonly files: Readonly<Record<string, string>>;
-  /** What both the command and `expectHolds` must say. Undefined if neither may have a doubt. */
+  /** What the command must say. Undefined if it may have no doubt. */
   readonly says?: string;
   /** What `expectHolds` says instead. */
   readonly librarySays?: string;
+  /** Whether only all states together show the fault, so that random walks have no doubt. */
+  readonly needsAllStates?: boolean;
 }
 
 const imports = `import { defineProtocol, linearizable, monitor, observer, reply, role, send } from 'faultline';
-import { assign, createMachine, emit, raise } from 'xstate';
+import { assign, createMachine, emit, fromPromise, raise } from 'xstate';
 `;
 
 /** A lock that is granted to every client, with a monitor that ought to notice. */
@@ -300,7 +302,7 @@ export const services = { load: async () => newId(), stamp() { return Date.now()
 };
 
 /** An election whose candidates win by a stimulus. */
-function election(stimuli: string, says: string): WrittenSpec {
+function election(stimuli: string, says: string, needsAllStates = false): WrittenSpec {
   const text = `${imports}
 const node = createMachine({ context: { disk: { term: 0 } }, initial: 'follower', states: {
   follower: { after: { 10: { target: 'candidate', actions: assign({ disk: { term: 1 } }) } } },
@@ -308,7 +310,7 @@ const node = createMachine({ context: { disk: { term: 0 } }, initial: 'follower'
 export const protocol = defineProtocol({ id: 'election', roles: () => ({ node: role(node, { count: 2, stimuli: ${stimuli} }) }),
   properties: ({ invariant }) => ({ one: invariant('one leader', (view) => view.count('node', (one) => one.matches('leader')) <= 1) }) });
 `;
-  return { files: { 'spec.mjs': text }, says };
+  return { files: { 'spec.mjs': text }, says, needsAllStates };
 }
 
 /** Functions `stimuli` that never offer an event. */
@@ -324,5 +326,65 @@ export const stimuliSpecs: Readonly<Record<string, WrittenSpec>> = {
   'misspells a process': election(
     "({ id }) => (id.startsWith('nodes') ? ['win'] : [])",
     'never offered an event',
+    true,
   ),
+};
+
+/** Two clients that may both work, with one property. `working` adds to the state in which they do. */
+function shift(
+  property: string,
+  says: string | undefined,
+  { working = '', fields = '', needsAllStates = false } = {},
+): WrittenSpec {
+  const text = `${imports}
+const server = createMachine({ on: { ask: { actions: reply({ type: 'grant' }) } } });
+const client = createMachine({ context: { working: false, limit: 1, shifts: {} }, initial: 'idle', states: {
+  idle: { on: { start: { target: 'waiting', actions: send('server', { type: 'ask' }) } } },
+  waiting: { on: { grant: { target: 'working', actions: assign({ working: true, shifts: { day: { hours: 8 } } }) } } },
+  working: { ${working} }, fired: {} } });
+const clients = (view) => view.processes.filter(({ role }) => role === 'client');
+export const protocol = defineProtocol({ id: 'shift', ${fields}
+  roles: () => ({ server: role(server), client: role(client, { count: 2, stimuli: ['start'] }) }),
+  properties: ({ invariant, leadsTo }) => ({ rule: ${property} }) });
+`;
+  return { files: { 'spec.mjs': text }, needsAllStates, ...(says !== undefined && { says }) };
+}
+
+const ofEach = (test: string) =>
+  `invariant('all is well', (view) => clients(view).every(({ context }) => ${test}))`;
+const neverFired =
+  "invariant('all stay', (view) => !clients(view).some((one) => one.matches('fired')))";
+
+/** Properties that can't fail or that rest on an assumption, and one that only looks like it. */
+export const propertySpecs: Readonly<Record<string, WrittenSpec>> = {
+  'misspells a key': shift(ofEach('context.wroking !== true'), 'asks for the key "wroking"'),
+  'reads a record whose keys come': shift(ofEach('!(context.shifts.day?.hours > 8)'), undefined),
+  'misspells a message': shift(
+    "invariant('no grant', (view) => view.messages('grnat').length === 0)",
+    'asks for the message type "grnat"',
+  ),
+  'reads only constants': shift(
+    ofEach('context.limit === 1'),
+    'reads the same data in every state',
+    { needsAllStates: true },
+  ),
+  'has a premise that is never true': shift(
+    "leadsTo('it ends', (view) => view.process('client1').matches('fired'), (view) => view.process('client1').matches('idle'))",
+    'The premise of rule is never true',
+    { needsAllStates: true },
+  ),
+  'assumes that an action does nothing': shift(
+    neverFired,
+    'these do nothing to the protocol: track',
+    {
+      working: 'entry: function track() {}',
+    },
+  ),
+  'assumes that a promise never fails': shift(neverFired, 'because there is no onError', {
+    working: "invoke: { id: 'save', src: fromPromise(async () => {}), onDone: {} }",
+  }),
+  'depends on a timer beyond the horizon': shift(neverFired, 'so nothing after that was checked', {
+    working: "after: { 50: 'fired' }",
+    fields: "time: { timeouts: 'timed', tick: 1, horizon: 4 },",
+  }),
 };
