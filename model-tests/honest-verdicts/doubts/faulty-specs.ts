@@ -360,7 +360,7 @@ export const propertySpecs: Readonly<Record<string, WrittenSpec>> = {
   'misspells a key': shift(ofEach('context.wroking !== true'), 'asks for the key "wroking"'),
   'reads a record whose keys come': shift(ofEach('!(context.shifts.day?.hours > 8)'), undefined),
   'misspells a message': shift(
-    "invariant('no grant', (view) => view.messages('grnat').length === 0)",
+    "invariant('no grant', (view) => view.inFlight('grnat').length === 0)",
     'asks for the message type "grnat"',
   ),
   'reads only constants': shift(
@@ -369,7 +369,7 @@ export const propertySpecs: Readonly<Record<string, WrittenSpec>> = {
     { needsAllStates: true },
   ),
   'has a premise that is never true': shift(
-    "leadsTo('it ends', (view) => view.process('client1').matches('fired'), (view) => view.process('client1').matches('idle'))",
+    "leadsTo('it ends', { whenever: (view) => view.process('client1').matches('fired'), eventually: (view) => view.process('client1').matches('idle') })",
     'The premise of rule is never true',
     { needsAllStates: true },
   ),

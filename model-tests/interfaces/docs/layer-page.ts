@@ -9,7 +9,7 @@ export const layerPage: GeneratedPage = {
 };
 
 function tree(): string {
-  const line = (indent: string) => (layer: Layer) => (indent + layer.name).padEnd(19) + layer.job;
+  const line = (indent: string) => (layer: Layer) => (indent + layer.name).padEnd(22) + layer.job;
   const lines = layers.flatMap((layer) => [
     line('  ')(layer),
     ...(layer.name === 'engine/' ? engineLayers.map(line('    ')) : []),

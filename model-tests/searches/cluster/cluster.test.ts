@@ -47,6 +47,13 @@ describe('Three processes', () => {
     expect(results.map(({ verdict }) => verdict)).toEqual(['violated', 'violated', 'violated']);
   });
 
+  it('leave the verdict unknown if no property is asked, as one process does', async () => {
+    const order = { ...joining.properties.order!, asked: () => false };
+    const unasked = { ...joining, properties: { order } };
+    const results = [checkSync(unasked), ...(await checkWithThree(unasked, {}, { seed: 1 }))];
+    expect(results.map(({ verdict }) => verdict)).toEqual(Array(4).fill('unknown'));
+  });
+
   it('report the states that the maximum depth leaves unexpanded', async () => {
     const [result] = await checkWithThree(joining, { depthMax: 2 });
     expect(result).toMatchObject({ verdict: 'holds in bounds', frontier: 3 });
