@@ -49,7 +49,8 @@ export type Doubt =
   | { readonly kind: 'first states'; readonly states: number }
   | { readonly kind: 'constant sources' | 'guessed events'; readonly names: readonly string[] }
   // Random walks have never met something.
-  | { readonly kind: 'no fault' }
+  | { readonly kind: 'no fault' | 'never connected' }
+  | { readonly kind: 'stale path'; readonly steps: number }
   | {
       readonly kind: 'unreached' | 'unjudged' | 'unfound violation';
       readonly properties: readonly string[];

@@ -1,18 +1,18 @@
-import type { AuditDoubt } from '../audit/audit.ts';
 import { callWithViews, PropertyKeys } from '../audit/property-keys.ts';
 import { Spelling } from '../audit/spelling.ts';
-import { auditText } from '../report/text/audit-text.ts';
+import type { Doubt } from '../check/doubts.ts';
 import type { LiveRun } from './live-run.ts';
 import { LiveView, takeSnapshot } from './live-view.ts';
 
 /** Collects the signs that runs check less than their author thinks. */
 export class Doubts {
-  readonly #texts = new Set<string>();
+  readonly #found = new Map<Doubt['kind'], Doubt>();
   /** The keys that properties read at the end of the first run, and that no state has had so far. */
   #missing: MissingKeys | undefined;
 
-  add(text: string): void {
-    this.#texts.add(text);
+  /** Notes a doubt, instead of an earlier one of its kind. */
+  add(doubt: Doubt): void {
+    this.#found.set(doubt.kind, doubt);
   }
 
   noteRun(run: LiveRun): void {
@@ -27,19 +27,17 @@ export class Doubts {
       live.model.network.order !== 'connections' &&
       programs.some((one) => one.awaitsConnections)
     ) {
-      this.add("`connected` was never called: that needs network: { order: 'connections' }.");
+      this.add({ kind: 'never connected' });
     }
   }
 
-  list(): readonly string[] {
-    return [...this.#texts, ...this.audited().map(auditText)];
-  }
-
-  /** The keys that properties read in vain, as the audit of a search gives them. */
-  audited(): readonly AuditDoubt[] {
-    return [...(this.#missing?.keys ?? [])].flatMap(([property, keys]) =>
-      keys.list().map((absent) => ({ kind: 'absent name', property, absent, extent: 'runs' })),
+  list(): readonly Doubt[] {
+    const absent = [...(this.#missing?.keys ?? [])].flatMap(([property, keys]) =>
+      keys
+        .list()
+        .map((absent): Doubt => ({ kind: 'absent name', property, absent, extent: 'runs' })),
     );
+    return [...this.#found.values(), ...absent];
   }
 }
 

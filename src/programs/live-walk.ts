@@ -11,6 +11,7 @@ import { hasTrait, showsWitness } from '../protocol/property-scopes.ts';
 import { isLiveness, type Property } from '../protocol/property.ts';
 import { realTime } from '../races/activity.ts';
 import { Random } from '../random.ts';
+import { doubtText } from '../report/text/doubts.ts';
 import { counted } from '../report/text-layout.ts';
 import { listBrokenAssumptions, type BrokenAssumption } from './assumptions.ts';
 import { runCalmly } from './calm-end.ts';
@@ -122,10 +123,7 @@ export class LiveWalk {
     const sought = Object.keys(model.properties).filter((name) => !declaredOf(model)[name]);
     const run = await runCalmly(this.#live, { seed, sought, isRecorded: true }, drive);
     const skipped = stepCount - (run.calm?.stepCount ?? run.steps.length);
-    if (skipped > 0)
-      this.#doubts.add(
-        `The path has ${counted(skipped, 'step')} that the code no longer offers. Leave it out to search again.`,
-      );
+    if (skipped > 0) this.#doubts.add({ kind: 'stale path', steps: skipped });
     await this.#note(run);
   }
 
@@ -187,6 +185,7 @@ export class LiveWalk {
     const goals = properties.flatMap(({ name, kind }) =>
       showsWitness(kind) ? [[name, this.#judged.get(name) ?? 0] as const] : [],
     );
+    const audited = this.#doubts.list();
     return {
       model,
       verdict: this.isViolated ? 'violated' : unviolated,
@@ -201,8 +200,9 @@ export class LiveWalk {
         virtualMs,
         outageMaxMs,
         goals: Object.fromEntries(goals),
-        doubts: this.#doubts.list(),
+        doubts: audited.map(doubtText),
       },
+      ...(audited.length > 0 && { audited }),
     };
   }
 

@@ -116,6 +116,15 @@ const wordings: {
       `Faultline could not read a wildcard's events from your types, so it guessed ${listText(names, 8)}. Add your own events with --events.`,
   ],
   'no fault': ['empty', () => 'No walk had a fault, although the model allows some.'],
+  'never connected': [
+    'empty',
+    () => "`connected` was never called: that needs network: { order: 'connections' }.",
+  ],
+  'stale path': [
+    'unexplored',
+    ({ steps }) =>
+      `The path has ${counted(steps, 'step')} that the code no longer offers. Leave it out to search again.`,
+  ],
   unreached: ['unexplored', naming('Not reached')],
   unjudged: ['unexplored', naming('Not judged on any walk')],
   unjudgeable: ['unexplored', ({ property, why }) => `Not judged: ${property}, because ${why}.`],
