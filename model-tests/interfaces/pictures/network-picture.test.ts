@@ -206,7 +206,7 @@ describe('the drawing', () => {
     const details = { ...looking(() => ({ shape: 'cube' as 'disc' })), room: phone };
     const { problems, height, layout } = inFlightPicture(after(3), details);
     expect(
-      problems.join(' ').match(/Fix: write one of 'disc', 'tile', 'drum', 'sheet'/g),
+      problems.join(' ').match(/Fix: write "disc" or "tile" or "drum" or "sheet"/g),
     ).toHaveLength(3);
     expect(height).toBe(layout.height + 18 * problems.length);
   });
