@@ -48,7 +48,7 @@ function protocolWith(chart: AnyStateMachine, nMax = 3): Protocol {
         charts: { a: (own) => alterChart(own, overshoot as never) },
       },
     },
-  }) as Protocol;
+  });
 }
 
 /** What several checks share: the user's machines, and protocols that were declared once. */
@@ -227,7 +227,7 @@ describe('after a check', () => {
       invoke: {
         id: 'load',
         src: fromPromise(async () => answer),
-        onDone: { actions: assign(({ event }) => event.output) },
+        onDone: { actions: assign(({ event }) => event.output as typeof answer) },
       },
       on: { go: { actions: assign({ items: ({ event }) => event.items as number[] }) } },
     });

@@ -49,7 +49,7 @@ function asksForKindOfCheck(files: readonly SourceText[]): readonly string[] {
     /\bpolicy\s*(?:instanceof|[!=]==\s*strict|\.constructor)/,
   ];
   return files
-    .filter(({ path }) => path.startsWith('src/engine/') && !/\.test\.ts$/.test(path))
+    .filter(({ path }) => path.startsWith('src/engine/') && !path.endsWith('.test.ts'))
     .flatMap(({ path, text }) =>
       text
         .split('\n')
