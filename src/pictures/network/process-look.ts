@@ -2,14 +2,14 @@ import { stateText } from '../../engine/statechart/chart.ts';
 import { eventText, isTimerCalled } from '../../engine/system/action.ts';
 import type { ProcessRecord } from '../../engine/system/state-record.ts';
 import { saysOf } from '../../engine/verdict/trace.ts';
-import {
-  type LookBar,
-  type LookCells,
-  type LookColor,
-  type LookIcon,
-  type LookShape,
-  type LookValue,
-  type ProcessLook,
+import type {
+  LookBar,
+  LookCells,
+  LookColor,
+  LookIcon,
+  LookShape,
+  LookValue,
+  ProcessLook,
 } from '../../protocol/looks.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import { fillOf, validLook, withPrimitives } from '../../protocol/valid-look.ts';
