@@ -16,6 +16,7 @@ import { callAgain } from './known-calls.ts';
 export class Spelling {
   readonly #model: Model;
   readonly #words = new Set<string>();
+  #knowsAllCharts = false;
   /** What hasn't been searched for words yet, the cheapest first. */
   readonly #sources: (() => unknown)[];
 
@@ -69,7 +70,8 @@ export class Spelling {
     };
     if (similar().length === 0) return undefined;
     // Making the charts for all parameters and mutations can take 100 ms.
-    callAgain(() => this.learn([...chartsEver(this.#model.protocol)]));
+    if (!this.#knowsAllCharts) callAgain(() => this.learn([...chartsEver(this.#model.protocol)]));
+    this.#knowsAllCharts = true;
     return closestName(key, similar());
   }
 }

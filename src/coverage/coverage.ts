@@ -1,4 +1,6 @@
 import { FaultlineError } from '../errors.ts';
+import { keysBeside } from '../audit/absent-keys.ts';
+import { contextsIn } from '../audit/found-values.ts';
 import { findUnofferedStimuli, type UnofferedStimuli } from '../audit/unoffered-stimuli.ts';
 import type { BreadthFirst } from '../engine/explore/breadth-first.ts';
 import type { StateTest } from '../engine/explore/checks.ts';
@@ -390,7 +392,7 @@ function markNames(system: System, log: CoverageLog): void {
   );
   const hasTimer = (chart: ProcessDeclaration['chart'], name: string) =>
     timerNamesIn(chart).known.some((timer) => isTimerCalled(timer, name));
-  for (const process of processes) {
+  for (const [slot, process] of processes.entries()) {
     const { id, role, chart, awaits, durable, policy } = process.declaration;
     if (!policy.checksNames) continue;
     const assumed = fair.flatMap((of) => {
@@ -406,7 +408,7 @@ function markNames(system: System, log: CoverageLog): void {
     for (const name of durable.filter((key) => !Object.hasOwn(first, key))) {
       const item = { kind: 'durable', role, name } as const;
       log.declare(item);
-      if (process.hasEverKey(name)) log.mark(item);
+      if (keysBeside(contextsIn(system.stateSlots, slot), [name]) === undefined) log.mark(item);
     }
   }
 }

@@ -240,18 +240,6 @@ export class ProcessTable {
     return this.states.hasInstantTimer;
   }
 
-  /** Whether any state found so far has this key in its context. */
-  hasEverKey(key: string): boolean {
-    const { tuples } = this.states.values;
-    const hasKey = (local: number) => {
-      const state = this.locals.chartStateOf(local);
-      const context = state < 0 ? undefined : this.states.contextAt(state);
-      if (context !== undefined) return tuples.fieldOf(context, tuples.simple(key)) !== undefined;
-      return Object.hasOwn(this.local(local).state.snapshot.context as object, key);
-    };
-    return Array.from({ length: this.localCount }).some((_, local) => hasKey(local));
-  }
-
   /** The type of a stimulus that can send a message to one of these processes again and again, as far as steps are known. */
   endlessStimulus(receivers: readonly string[]): string | undefined {
     const sends = ({ event }: Emission) => 'to' in event && receivers.includes(event.to as string);
