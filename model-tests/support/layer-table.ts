@@ -26,7 +26,7 @@ export const layers: readonly Layer[] = [
   {
     name: 'audit/',
     job: 'runs the known steps again to find misspelled names',
-    packages: 'none',
+    packages: 'xstate',
   },
   // Trace files come from outside, so zod checks their shape.
   { name: 'traces/', job: 'runs of a model: simulated, saved, or logged', packages: 'zod' },

@@ -22,14 +22,16 @@ export interface KnownCall {
  * Each distinct call of a chart's code that a search or a walk has made: its steps, including those on ignored events, and the
  * calls of the function `stimuli`. The calls of a property come from `Query.knownCalls`.
  *
+ * @param withSteps - If false, only the calls of `stimuli`.
+ *
  * Cost: one look at each step. There are far fewer of them than states of the protocol.
  */
-export function* knownCalls(table: ChartTable): Generator<KnownCall> {
+export function* knownCalls(table: ChartTable, { withSteps = true } = {}): Generator<KnownCall> {
   const { states, steps, declaration } = table;
   const choosesStimuli = 'role' in declaration && declaration.chooseStimuli !== undefined;
   for (let state = 0; state < states.count; state += 1) {
     if (choosesStimuli && steps.hasStimuli(state)) yield { state, trigger: undefined };
-    for (const trigger of steps.knownTriggers(state)) yield { state, trigger };
+    if (withSteps) for (const trigger of steps.knownTriggers(state)) yield { state, trigger };
   }
 }
 
@@ -38,9 +40,7 @@ export class MissedKeys extends WritableCopies {
   /** Each path once. It begins with the name of an argument, and ends with the missing key. */
   readonly paths = new Set<Path>();
   readonly #roots: readonly string[] | undefined;
-  readonly #recorder = new Recorder(({ path, found }) => {
-    if (!found) this.paths.add(path);
-  });
+  readonly #recorder = new Recorder(({ path }) => this.paths.add(path), { onlyMisses: true });
 
   /** @param roots - The arguments to record, such as `event`. Default: all. */
   constructor(roots?: readonly string[]) {

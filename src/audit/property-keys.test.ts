@@ -174,7 +174,7 @@ it.each<[string, Parameters<typeof reading>[0]]>([
   ['a test for such a key in the context', (context) => 'corrupted' in context],
   ['a record that stays empty', ({ unused }) => unused!.stok],
   ['a key that a Map never has', ({ prices }) => prices!.has('tea')],
-  ['a helper for any collection', ({ log }) => (log!.size as number | undefined) ?? log!.length],
+  ['a helper for any collection', ({ log }) => log!.size ?? log!.length],
   ['a value as JSON', ({ rows }) => JSON.stringify(rows)],
   [
     'a key that is read only if equal values are two objects',

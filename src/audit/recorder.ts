@@ -16,24 +16,30 @@ export interface Read {
   readonly how: 'get' | 'has' | 'list';
 }
 
+/** The options of a {@link Recorder}. */
+export interface RecorderOptions {
+  /** Whether an object that occurs in two places stays one object. Its reads count for the place where it was first reached. */
+  readonly keepsIdentity?: boolean;
+  /** Whether reads of data are reported only if the key is missing, which is faster. */
+  readonly onlyMisses?: boolean;
+}
+
 /**
  * Wraps the arguments of a user's function, and reports what the function reads from them. Records become proxies. Lists,
  * Sets and Maps become copies with wrapped items, so they are reported as a whole. Instances of classes aren't wrapped.
  *
- * A read takes about ten times as long as usual, so a search never uses a recorder.
+ * Proxies are slow, so a search never uses a recorder.
  */
 export class Recorder {
   readonly #note: (read: Read) => void;
+  readonly #onlyMisses: boolean;
   readonly #top = new Place([]);
   readonly #shared: Map<object, unknown> | undefined;
 
-  /**
-   * @param keepsIdentity - Whether an object that occurs in two places stays one object. Its reads are then reported for the
-   * place in which the function has first reached it.
-   */
-  constructor(note: (read: Read) => void, { keepsIdentity = false } = {}) {
+  constructor(note: (read: Read) => void, { keepsIdentity, onlyMisses }: RecorderOptions = {}) {
     this.#note = note;
-    this.#shared = keepsIdentity ? new Map() : undefined;
+    this.#shared = keepsIdentity === true ? new Map() : undefined;
+    this.#onlyMisses = onlyMisses === true;
   }
 
   /** Wraps data whose paths begin with a name, such as `event`. */
@@ -60,13 +66,14 @@ export class Recorder {
       this.#note({ path: child.path, value, found: true, how: 'get' });
       return key === 'context' ? this.#data(value, child) : this.#partOfView(value, child);
     };
-    return proxyOf(view, (key) => {
+    const get = (_: object, key: string): unknown => {
       if (Object.hasOwn(replaced, key)) return Reflect.get(replaced, key);
       const value: unknown = Reflect.get(view, key);
       if (typeof value !== 'function') return read(key, value);
       return (...given: unknown[]) =>
         read(`${key}(${given.map(String).join(', ')})`, Reflect.apply(value, view, given));
-    });
+    };
+    return new Proxy({}, new Forwarding(view, { get }));
   }
 
   #partOfView(value: unknown, place: Place): unknown {
@@ -88,38 +95,51 @@ export class Recorder {
   }
 
   #wrapper(data: object, place: Place): object {
-    const item = (part: unknown) => this.#data(part, place.child(null));
-    const miss = (key: string) =>
-      this.#note({ path: place.child(key).path, value: undefined, found: false, how: 'has' });
+    if (isPlainObject(data))
+      return new Proxy({}, new Forwarding(data, (place.traps ??= this.#trapsAt(place))));
+    const items = place.child(null);
+    const item = (part: unknown) => this.#data(part, items);
     // Lists have a length, and Sets and Maps have a size.
     const lacking = (copy: object, key: 'length' | 'size') =>
-      Object.defineProperty(copy, key, { get: () => miss(key) });
+      Object.defineProperty(
+        copy,
+        key,
+        (place.lacks[key] ??= { get: () => this.#miss(place, key) }),
+      );
     if (Array.isArray(data)) return lacking([...(data as unknown[])].map(item), 'size');
     if (data instanceof Set) return lacking(new Set([...data].map(item)), 'length');
     if (data instanceof Map) {
       const copy = new Map([...data].map(([key, value]) => [key, item(value)]));
       for (const method of ['get', 'has'] as const) {
         const value = (key: unknown): unknown => {
-          if (typeof key === 'string' && !data.has(key)) miss(key);
+          if (typeof key === 'string' && !data.has(key)) this.#miss(place, key);
           return Map.prototype[method].call(copy, key);
         };
         Object.defineProperty(copy, method, { value });
       }
       return lacking(copy, 'length');
     }
-    if (!isPlainObject(data)) return data;
-    const get = (key: string) => {
-      const [value, child] = [data[key], place.child(key)];
-      this.#note({
-        path: child.path,
-        value,
-        found: value !== undefined || key in data,
-        how: 'get',
-      });
-      return this.#data(value, child);
+    return data;
+  }
+
+  #trapsAt(place: Place): Traps {
+    return {
+      get: (record, key) => {
+        const value = (record as Readonly<Record<string, unknown>>)[key];
+        const found = value !== undefined || key in record;
+        if (!found || !this.#onlyMisses)
+          this.#note({ path: place.child(key).path, value, found, how: 'get' });
+        return isObject(value) ? this.#data(value, place.child(key)) : value;
+      },
+      miss: (key) => this.#miss(place, key),
+      list: (value) => {
+        if (!this.#onlyMisses) this.#note({ path: place.path, value, found: true, how: 'list' });
+      },
     };
-    const list = () => this.#note({ path: place.path, value: data, found: true, how: 'list' });
-    return proxyOf(data, get, { miss, list });
+  }
+
+  #miss(place: Place, key: string): void {
+    this.#note({ path: place.child(key).path, value: undefined, found: false, how: 'has' });
   }
 }
 
@@ -130,6 +150,9 @@ const wrappersMax = 200;
 class Place {
   readonly path: Path;
   readonly wrappers = new Map<object, unknown>();
+  /** All wrappers of a place share these, so that a new one is cheap. */
+  traps: Traps | undefined;
+  readonly lacks: { length?: PropertyDescriptor; size?: PropertyDescriptor } = {};
   readonly #children = new Map<string | null, Place>();
 
   constructor(path: Path) {
@@ -143,30 +166,41 @@ class Place {
   }
 }
 
-/** A proxy of a frozen object would have to return the original values, so this one has an empty target. */
-function proxyOf(
-  original: object,
-  get: (key: string) => unknown,
-  { miss, list }: { miss?: (key: string) => void; list?: () => void } = {},
-): object {
-  const has = (key: string | symbol) => {
-    if (key in original) return true;
-    if (typeof key === 'string') miss?.(key);
+/** What happens when a key of an object is read, when a test doesn't find it, and when all keys are listed. */
+interface Traps {
+  readonly get: (original: object, key: string) => unknown;
+  readonly miss?: (key: string) => void;
+  readonly list?: (original: object) => void;
+}
+
+/** Shows an object through a proxy with an empty target. A proxy of a frozen object would have to return the original values. */
+class Forwarding implements ProxyHandler<object> {
+  readonly #original: object;
+  readonly #traps: Traps;
+
+  constructor(original: object, traps: Traps) {
+    this.#original = original;
+    this.#traps = traps;
+  }
+
+  get(_: object, key: string | symbol): unknown {
+    const original = this.#original;
+    return typeof key === 'string' ? this.#traps.get(original, key) : Reflect.get(original, key);
+  }
+
+  has(_: object, key: string | symbol): boolean {
+    if (key in this.#original) return true;
+    if (typeof key === 'string') this.#traps.miss?.(key);
     return false;
-  };
-  return new Proxy(
-    {},
-    {
-      get: (_, key): unknown => (typeof key === 'string' ? get(key) : Reflect.get(original, key)),
-      has: (_, key) => has(key),
-      ownKeys: () => {
-        list?.();
-        return Reflect.ownKeys(original);
-      },
-      getOwnPropertyDescriptor: (_, key) => {
-        const field = has(key) ? Reflect.getOwnPropertyDescriptor(original, key) : undefined;
-        return field && { ...field, configurable: true };
-      },
-    },
-  );
+  }
+
+  ownKeys(): (string | symbol)[] {
+    this.#traps.list?.(this.#original);
+    return Reflect.ownKeys(this.#original);
+  }
+
+  getOwnPropertyDescriptor(target: object, key: string | symbol): PropertyDescriptor | undefined {
+    const field = this.has(target, key) && Reflect.getOwnPropertyDescriptor(this.#original, key);
+    return field ? { ...field, configurable: true } : undefined;
+  }
 }

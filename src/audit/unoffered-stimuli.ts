@@ -80,7 +80,7 @@ function findMissingKeys(
   const chooseStimuli: typeof choose = (argument) => choose(copies.read({ argument }).argument);
   const callInAll = (process: ProcessTable) => {
     const watched = { ...process.declaration, chooseStimuli };
-    const calls = [...knownCalls(process)].filter(({ trigger }) => trigger === undefined);
+    const calls = [...knownCalls(process, { withSteps: false })];
     // A function that doesn't read the state was called once, before the search.
     for (const { state } of calls.length === 0 ? [{ state: 0 }] : calls) {
       const places = process.states.placesAt(state) as LocalState['snapshot'];
