@@ -4,10 +4,10 @@ import type { PropertyResult } from '../engine/verdict/verdict.ts';
 import type { FindingOptions, MachineFindings } from '../machine/finding.ts';
 import { machineFindings } from '../machine/findings.ts';
 import type { Doubt } from './doubts.ts';
-import type { Outcome } from './search.ts';
+import type { SearchOutcome } from './search.ts';
 
 /** What the audits have found after a search. */
-export interface Audited {
+export interface AuditedOutcome {
   /** The results of the search, with the names that they miss and the data that never changes. */
   readonly properties: readonly PropertyResult[];
   readonly doubts: readonly Doubt[];
@@ -17,15 +17,15 @@ export interface Audited {
 }
 
 /** What is audited. Random walks have these fields, too. */
-type Searched = Pick<Outcome, 'properties' | 'knownSteps' | 'assumed' | 'doubts'> &
-  Partial<Pick<Outcome, 'ending'>> & { readonly isRandom?: boolean };
+type Searched = Pick<SearchOutcome, 'properties' | 'knownSteps' | 'assumed' | 'doubts'> &
+  Partial<Pick<SearchOutcome, 'ending'>> & { readonly isRandom?: boolean };
 
 /** Audits the steps of a search and, for a single machine, its states. */
 export function auditOutcome(
-  outcome: Outcome,
+  outcome: SearchOutcome,
   options: FindingOptions,
   variables?: VariableFindings,
-): Audited {
+): AuditedOutcome {
   const { model, run, growth } = outcome;
   const { machine } = model.protocol;
   const audited = auditKnownSteps(outcome, variables);
@@ -37,7 +37,7 @@ export function auditOutcome(
 }
 
 /** Audits each property in the tables of the search that has decided it, and adds the findings about shared variables. */
-export function auditKnownSteps(searched: Searched, variables?: VariableFindings): Audited {
+export function auditKnownSteps(searched: Searched, variables?: VariableFindings): AuditedOutcome {
   const { properties, knownSteps, ending, isRandom, assumed, doubts = [] } = searched;
   const isViolated = properties.some(
     ({ verdict, expected }) => verdict === 'violated' && expected === 'holds',

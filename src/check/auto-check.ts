@@ -16,7 +16,12 @@ import {
   type SearchName,
 } from './contenders.ts';
 import { Decisions } from './decisions.ts';
-import { searchInSlices, unknownCoverage, type Outcome, type SlicedSearch } from './search.ts';
+import {
+  searchInSlices,
+  unknownCoverage,
+  type SearchOutcome,
+  type SlicedSearch,
+} from './search.ts';
 import {
   bestOf,
   entries,
@@ -50,7 +55,7 @@ export function searchInTurns(
   model: Model,
   options: AsyncCheckOptions,
   settings?: TurnSettings,
-): Outcome | Promise<Outcome> {
+): SearchOutcome | Promise<SearchOutcome> {
   return searchInSlices(model, options, (timed) => new AutoCheck(timed, options, settings));
 }
 
@@ -84,7 +89,7 @@ class AutoCheck implements SlicedSearch {
   /** What the searches that have left the race had reached. */
   readonly #left = new Map<SearchName, { readonly states: number; readonly refusal?: string }>();
   /** The outcome of the search that has come furthest among those that have ended. */
-  #best: Outcome | undefined;
+  #best: SearchOutcome | undefined;
   #isFirstTurn = true;
   #work = 0;
   #workBeforeTurn = 0;
@@ -92,7 +97,7 @@ class AutoCheck implements SlicedSearch {
   #charged = { own: 0, steps: 0 };
   #limit: { readonly work: number; readonly ending: 'statesMax' | 'bytesMax' };
   #statesMin = 0;
-  #ending: Outcome['ending'] | undefined;
+  #ending: SearchOutcome['ending'] | undefined;
 
   constructor(model: Model, options: AsyncCheckOptions, settings: TurnSettings = {}) {
     this.#model = model;
@@ -267,7 +272,7 @@ class AutoCheck implements SlicedSearch {
   }
 
   /** Chooses the next search. Returns the ending of the check instead, if it is over. */
-  #beginTurn(): Outcome['ending'] | undefined {
+  #beginTurn(): SearchOutcome['ending'] | undefined {
     if (this.#options.keepGoing !== true && this.#decisions.hasFinalViolation) return 'stopped';
     if (this.#best?.ending === 'complete' && this.#decisions.open.length === 0) return 'complete';
     this.#updateRunners();
@@ -392,7 +397,7 @@ class AutoCheck implements SlicedSearch {
     };
   }
 
-  outcome(): Outcome {
+  outcome(): SearchOutcome {
     const ending = this.#ending ?? 'interrupted';
     const main = this.#mainOutcome(ending);
     if (this.#isFirstTurn) return main;
@@ -407,7 +412,7 @@ class AutoCheck implements SlicedSearch {
   }
 
   /** The outcome of the search that has come furthest. */
-  #mainOutcome(ending: Outcome['ending']): Outcome {
+  #mainOutcome(ending: SearchOutcome['ending']): SearchOutcome {
     const best = this.#best;
     if (best?.ending === ending && (this.#isFirstTurn || ending !== 'bytesMax')) return best;
     const favorite = this.#favorite;

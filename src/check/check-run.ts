@@ -22,7 +22,7 @@ import {
   once,
   searchInSlices,
   unknownCoverage,
-  type Outcome,
+  type SearchOutcome,
   type Search,
   type SlicedSearch,
 } from './search.ts';
@@ -65,7 +65,7 @@ function anew(checkpoint: Checkpoint): Checkpoint {
 }
 
 /** A search whose outcome is known from the start. */
-function ended(outcome: Outcome): SlicedSearch {
+function ended(outcome: SearchOutcome): SlicedSearch {
   const progress = {
     distinct: 0,
     generated: 0,
@@ -165,7 +165,7 @@ export class CheckRun extends SearchRun {
   }
 
   /** What the search has found so far. @internal */
-  outcome(): Outcome {
+  outcome(): SearchOutcome {
     const found = this.found();
     const { system, search, model } = this;
     const isCutShort = !found.isExplored && found.ending !== 'stopped';

@@ -20,7 +20,7 @@ import type { Doubt } from './doubts.ts';
 import type { FaultLevel } from './fault-levels.ts';
 import { runCheck } from './plan.ts';
 import { ignoredModes, modesIn, searchModes, takesTurns } from './search-modes.ts';
-import type { Outcome, Search } from './search.ts';
+import type { SearchOutcome, Search } from './search.ts';
 import { searchSymbolically } from './symbolic-check.ts';
 import { perform, wait, type Waiting } from './waiting.ts';
 
@@ -75,7 +75,7 @@ export const searchAtOnce: Search = (model, options) => {
   return searchAsChosen(model, { ...options, pause: undefined, profile: undefined });
 };
 
-function* chosenSearch(model: Model, options: AsyncCheckOptions): Waiting<Outcome> {
+function* chosenSearch(model: Model, options: AsyncCheckOptions): Waiting<SearchOutcome> {
   const modes = modesIn(options);
   if (takesTurns(modes, model.protocol)) return yield* wait(searchInTurns(model, options));
   const search = options.symbolic === true ? searchSymbolically : searchExplicitly;

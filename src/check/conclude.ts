@@ -9,12 +9,16 @@ import {
 import type { FindingOptions, MachineFindings } from '../machine/finding.ts';
 import { notAskedIn } from '../protocol/model.ts';
 import { showsWitness } from '../protocol/property-scopes.ts';
-import type { Audited } from './audited.ts';
+import type { AuditedOutcome } from './audited.ts';
 import type { CheckResult } from './check.ts';
-import type { Outcome } from './search.ts';
+import type { SearchOutcome } from './search.ts';
 
 /** Turns the outcome of any search into the result of the check. No other function makes one or sets its verdict. */
-export function conclude(outcome: Outcome, audited: Audited, options: FindingOptions): CheckResult {
+export function conclude(
+  outcome: SearchOutcome,
+  audited: AuditedOutcome,
+  options: FindingOptions,
+): CheckResult {
   const { knownSteps, measureCoverage, run, doubts, isBounded, machine: _, ...found } = outcome;
   const { assumed, machine } = audited;
   const properties = hasMoreFaults(outcome) ? audited.properties.map(inBounds) : audited.properties;
@@ -42,7 +46,7 @@ function withCoverage(
   };
 }
 
-function hasMoreFaults({ faultLevels }: Outcome): boolean {
+function hasMoreFaults({ faultLevels }: SearchOutcome): boolean {
   return faultLevels !== undefined && faultLevels.earlier.length < faultLevels.faultsPossible;
 }
 
@@ -53,7 +57,7 @@ function inBounds(property: PropertyResult): PropertyResult {
   return verdict === 'holds' ? { ...property, verdict: 'holds in bounds' } : property;
 }
 
-function verdictOf(outcome: Outcome, { ignored }: FindingOptions): Verdict {
+function verdictOf(outcome: SearchOutcome, { ignored }: FindingOptions): Verdict {
   const { model, properties, machine, ending, isExplored } = outcome;
   const ofProperties = hasMoreFaults(outcome)
     ? verdictOnProperties({
@@ -97,7 +101,7 @@ export function verdictOnProperties({
  * and the machine holds in these bounds.
  */
 function verdictOnMachine(
-  outcome: Outcome,
+  outcome: SearchOutcome,
   { findings }: MachineFindings,
   ofProperties: Verdict,
 ): Verdict {

@@ -11,7 +11,7 @@ import type { Model } from '../protocol/model.ts';
 import { shortenTrace } from './walk/shorten.ts';
 import { CheckRun } from './check-run.ts';
 import type { AsyncCheckOptions } from './check.ts';
-import type { Outcome } from './search.ts';
+import type { SearchOutcome } from './search.ts';
 import { symbolicOutcome } from './symbolic-check.ts';
 import type { RandomWalk } from './walk/random-walk.ts';
 import { WalkedModel } from './walk/walk.ts';
@@ -145,7 +145,7 @@ export class ExplicitContender {
   }
 
   /** The outcome. With an ending, the outcome so far. */
-  outcome(ending?: Outcome['ending']): Outcome {
+  outcome(ending?: SearchOutcome['ending']): SearchOutcome {
     if (ending !== undefined && ending !== 'interrupted') this.run.stop(ending);
     return this.run.outcome();
   }
@@ -202,7 +202,7 @@ export class SymbolicContender {
     return (this.#progress ??= this.run.progress());
   }
 
-  outcome(ending?: Outcome['ending']): Outcome {
+  outcome(ending?: SearchOutcome['ending']): SearchOutcome {
     if (ending === 'statesMax' || ending === 'bytesMax') this.run.stop(ending);
     return symbolicOutcome(this.run, this.#explicit);
   }

@@ -9,7 +9,7 @@ import type { Model } from '../protocol/model.ts';
 import { hasTrait } from '../protocol/property-scopes.ts';
 import { isLiveness } from '../protocol/property.ts';
 import type { EarlyTrace, SearchName } from './contenders.ts';
-import type { KnownSteps, Outcome } from './search.ts';
+import type { KnownSteps, SearchOutcome } from './search.ts';
 import { provesLiveness } from './turn-shares.ts';
 
 /** What one of the searches that took turns has done. */
@@ -73,7 +73,7 @@ export class Decisions {
   }
 
   /** Takes all that a search has decided by its end. */
-  addOutcome({ properties, ending, traces, knownSteps }: Outcome, by: SearchName): void {
+  addOutcome({ properties, ending, traces, knownSteps }: SearchOutcome, by: SearchName): void {
     for (const result of properties) {
       const isLeft =
         result.verdict === 'unknown' && (ending !== 'complete' || this.#isLeft(result, by));
@@ -106,10 +106,10 @@ export class Decisions {
    * @param main - The outcome of the search whose counts it has.
    */
   outcomeWith(
-    main: Outcome,
-    ending: Outcome['ending'],
+    main: SearchOutcome,
+    ending: SearchOutcome['ending'],
     searches: readonly Omit<SearchReport, 'decided' | 'maybeLonger'>[],
-  ): Outcome {
+  ): SearchOutcome {
     const decisions = main.properties.flatMap(({ name }) => this.#decisions.get(name) ?? []);
     const properties = main.properties.map((own) => this.#decisions.get(own.name)?.result ?? own);
     const namesOf = (some: readonly Decision[]) => some.map(({ result }) => result.name);

@@ -49,7 +49,7 @@ export interface ExplainedWalks extends WalkResult {
 export type Explained<Property> = Property & { readonly explanation?: TraceExplanation };
 
 /** Computes once what the report of a check needs. */
-export function explain(result: CheckResult, shown: Shown): ExplainedCheck {
+export function explainCheck(result: CheckResult, shown: Shown): ExplainedCheck {
   const properties = explainProperties(result, shown);
   const worst = worstViolation({ model: result.model, properties });
   // The summary of a violation has room for little but its trace.

@@ -10,7 +10,7 @@ import { doubtsAbout } from './doubts.ts';
 import { explainProperties, type ExplainedCheck, type Shown } from './explain.ts';
 import { runCheck } from './plan.ts';
 import { requireCompatible } from './search-modes.ts';
-import type { Outcome } from './search.ts';
+import type { SearchOutcome } from './search.ts';
 
 /** The result of a check with a limited number of faults. */
 export interface FaultLevel extends Pick<
@@ -82,7 +82,10 @@ export async function checkFaultLevels(
 }
 
 /** The search of {@link checkFaultLevels}. Its outcome is that of the last level. */
-export async function searchByLevels(model: Model, options: FaultLevelOptions): Promise<Outcome> {
+export async function searchByLevels(
+  model: Model,
+  options: FaultLevelOptions,
+): Promise<SearchOutcome> {
   const { faultsMax, onLevel, ...asked } = options;
   // Each level reports the counts of the plain search.
   const search = asked.search === 'auto' ? undefined : asked.search;

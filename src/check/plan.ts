@@ -7,8 +7,8 @@ import type { Model } from '../protocol/model.ts';
 import { auditOutcome } from './audited.ts';
 import type { AsyncCheckOptions, CheckResult } from './check.ts';
 import { conclude } from './conclude.ts';
-import { explain, type ExplainedCheck, type Shown } from './explain.ts';
-import type { Outcome, Search } from './search.ts';
+import { explainCheck, type ExplainedCheck, type Shown } from './explain.ts';
+import type { SearchOutcome, Search } from './search.ts';
 import { perform, wait, type Waiting } from './waiting.ts';
 
 /** What the caller of a check can do. */
@@ -45,7 +45,7 @@ export function runPlan(
   function* stages(): Waiting<FinishedPlan> {
     const result = yield* decide(model, options, abilities);
     yield* wait(abilities.onConcluded?.(result));
-    return { result, explained: explain(result, shown) };
+    return { result, explained: explainCheck(result, shown) };
   }
   return perform(stages());
 }
@@ -74,7 +74,7 @@ function* decide(
 
 /** Notes the variables outside the charts, runs a search or random walks, and compares the variables. */
 export function* watchingVariables<
-  Found extends Pick<Outcome, 'model' | 'distinctStates' | 'ending' | 'knownSteps'>,
+  Found extends Pick<SearchOutcome, 'model' | 'distinctStates' | 'ending' | 'knownSteps'>,
 >(
   model: Model,
   abilities: Pick<Abilities, 'variables'>,

@@ -11,10 +11,13 @@ import type { Doubt } from './doubts.ts';
 import { perform, wait, type Waiting } from './waiting.ts';
 
 /** A way to search a model. Its outcome is a promise only if it has had to wait, such as for `options.pause`. */
-export type Search = (model: Model, options: AsyncCheckOptions) => Outcome | Promise<Outcome>;
+export type Search = (
+  model: Model,
+  options: AsyncCheckOptions,
+) => SearchOutcome | Promise<SearchOutcome>;
 
 /** What a search has found. It has no verdict on the whole: `conclude` makes the result from it. */
-export interface Outcome
+export interface SearchOutcome
   extends
     SearchResult,
     Pick<
@@ -68,7 +71,7 @@ export interface SlicedSearch {
   /** Ends the search early, with some properties undecided. */
   stop(ending: 'statesMax' | 'bytesMax'): void;
   /** The outcome. If the search has not ended, the outcome so far. */
-  outcome(): Outcome;
+  outcome(): SearchOutcome;
   /** Frees threads and shared tables. */
   close?(): void;
   /** The explicit search in which to look for what grows, if one is running. */
@@ -86,7 +89,7 @@ export function searchInSlices(
   options: AsyncCheckOptions,
   start: (model: Model) => SlicedSearch,
   firstHorizon?: number,
-): Outcome | Promise<Outcome> {
+): SearchOutcome | Promise<SearchOutcome> {
   return withDefaultHorizon(
     model,
     (timed) => perform(slicesOf(start(timed), options)),
@@ -97,7 +100,7 @@ export function searchInSlices(
 /** The number of states after which a search looks for what grows. */
 const growthAfter = 10_000;
 
-function* slicesOf(search: SlicedSearch, options: AsyncCheckOptions): Waiting<Outcome> {
+function* slicesOf(search: SlicedSearch, options: AsyncCheckOptions): Waiting<SearchOutcome> {
   const { signal, pause, isShortOfMemory, isOutOfTime, onProgress, onGrowth, onLargest } = options;
   let growthAt = growthAfter;
   const lookInto = ({ system: { stateSlots }, search: { store, ending } }: SearchRun) => {

@@ -4,7 +4,13 @@ import { SymbolicRun, type SymbolicTuning } from '../engine/symbolic/symbolic-ru
 import type { Model } from '../protocol/model.ts';
 import { CheckRun } from './check-run.ts';
 import type { AsyncCheckOptions } from './check.ts';
-import { knownStepsOf, once, searchInSlices, unknownCoverage, type Outcome } from './search.ts';
+import {
+  knownStepsOf,
+  once,
+  searchInSlices,
+  unknownCoverage,
+  type SearchOutcome,
+} from './search.ts';
 
 /**
  * The symbolic search alone, after a moment of the explicit one.
@@ -15,7 +21,7 @@ export function searchSymbolically(
   model: Model,
   options: AsyncCheckOptions,
   tuning?: SymbolicTuning,
-): Outcome | Promise<Outcome> {
+): SearchOutcome | Promise<SearchOutcome> {
   return searchInSlices(model, options, (timed) => {
     const explicit = new CheckRun(timed, { ...options, symbolic: true });
     const run = new SymbolicRun(explicit, { ...options, search: undefined }, tuning);
@@ -29,7 +35,7 @@ export function searchSymbolically(
 }
 
 /** What a symbolic search has found, or the explicit search that ran first, if that one has ended. */
-export function symbolicOutcome(run: SymbolicRun, explicit: CheckRun): Outcome {
+export function symbolicOutcome(run: SymbolicRun, explicit: CheckRun): SearchOutcome {
   if (run.isExplicit) return explicit.outcome();
   const { stateSlots } = explicit.system;
   const found = run.found();

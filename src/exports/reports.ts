@@ -1,6 +1,6 @@
 /** The public functions that print a result. Each explains the result first, because `report/` computes nothing. */
 import type { CheckResult } from '../check/check.ts';
-import { explain, explainWalks } from '../check/explain.ts';
+import { explainCheck, explainWalks } from '../check/explain.ts';
 import { explainLevels, type FaultLevels } from '../check/fault-levels.ts';
 import type { WalkResult } from '../check/walk/walk.ts';
 import type { MutateResult } from '../mutate/mutate.ts';
@@ -30,12 +30,15 @@ import { wordWalks, type WalkTextOptions } from '../report/text/walk-text.ts';
  * what was covered, and a sequence chart for each property that is violated. No line break at the end.
  */
 export function checkText(result: CheckResult, options: CheckTextOptions): string {
-  return wordCheck(explain(result, { traces: 'violations', coverage: 'unexercised' }), options);
+  return wordCheck(
+    explainCheck(result, { traces: 'violations', coverage: 'unexercised' }),
+    options,
+  );
 }
 
 /** The JSON form of a check: a plain object, ready for `JSON.stringify`. */
 export function checkJson(result: CheckResult, about: AboutCheck): CheckJson {
-  return formatCheck(explain(result, { traces: 'files', coverage: 'all' }), about);
+  return formatCheck(explainCheck(result, { traces: 'files', coverage: 'all' }), about);
 }
 
 /**

@@ -1,19 +1,19 @@
 import type { CheckResult } from '../check/check.ts';
-import { explain, type ExplainedCheck } from '../check/explain.ts';
+import { explainCheck, type ExplainedCheck } from '../check/explain.ts';
 import { checkSummary, type SummaryOptions } from './text/check-summary.ts';
 import { wordDoubts } from './text/doubts.ts';
 
 /** A result as the verbose report gets it. */
 export function explained(result: CheckResult): ExplainedCheck {
-  return explain(result, { traces: 'violations', coverage: 'unexercised' });
+  return explainCheck(result, { traces: 'violations', coverage: 'unexercised' });
 }
 
 /** The summary of a result, as the command prints it. */
 export function summaryOf(result: CheckResult, options: SummaryOptions): string {
-  return checkSummary(explain(result, { traces: 'worst', coverage: 'unexplained' }), options);
+  return checkSummary(explainCheck(result, { traces: 'worst', coverage: 'unexplained' }), options);
 }
 
 /** The doubts about a result in words. By default, those of all groups. */
 export function wordedDoubts(result: CheckResult, groups?: Parameters<typeof wordDoubts>[1]) {
-  return wordDoubts(explain(result, {}), groups);
+  return wordDoubts(explainCheck(result, {}), groups);
 }

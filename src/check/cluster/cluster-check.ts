@@ -23,7 +23,7 @@ import {
 } from '../../engine/verdict/search-result.ts';
 import type { AsyncCheckOptions, CheckResult } from '../check.ts';
 import { runCheck } from '../plan.ts';
-import { knownStepsOf, unknownCoverage, type Outcome } from '../search.ts';
+import { knownStepsOf, unknownCoverage, type SearchOutcome } from '../search.ts';
 import { featuresFor } from '../check-run.ts';
 import { growthUntil } from '../../coverage/growth.ts';
 import { betweenSlices } from '../../engine/verdict/slices.ts';
@@ -58,7 +58,10 @@ export async function checkTogether(
 }
 
 /** The search of {@link checkTogether}. */
-export async function searchTogether(model: Model, options: ClusterOptions): Promise<Outcome> {
+export async function searchTogether(
+  model: Model,
+  options: ClusterOptions,
+): Promise<SearchOutcome> {
   const run = new ClusterRun(withProbedHorizon(model), options);
   await run.run();
   return run.outcome();
@@ -149,7 +152,7 @@ class ClusterRun {
   }
 
   /** The outcome. If the search was interrupted, the outcome so far. */
-  outcome(): Outcome {
+  outcome(): SearchOutcome {
     const ending = this.#ending ?? 'interrupted';
     const { stateSlots } = this.#system;
     const stopped = ending === 'complete' ? this.#stoppedTime() : undefined;

@@ -36,7 +36,7 @@ import { constraintOf, withDefaultHorizon } from '../../engine/system/horizon.ts
 import { auditKnownSteps } from '../audited.ts';
 import { assumptions, ofTime, type Doubt } from '../doubts.ts';
 import { watchingVariables, type Abilities } from '../plan.ts';
-import type { Outcome } from '../search.ts';
+import type { SearchOutcome } from '../search.ts';
 import { perform, wait, type Waiting } from '../waiting.ts';
 
 /** The result of random walks for one property. */
@@ -148,7 +148,7 @@ export function runWalks(
 
 /** The result of walks, and what the audits need of them. */
 interface WalkOutcome extends Pick<
-  Outcome,
+  SearchOutcome,
   | 'model'
   | 'properties'
   | 'distinctStates'

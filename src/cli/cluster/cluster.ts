@@ -7,7 +7,7 @@ import { importScript } from '../../embedded-scripts.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { searchTogether } from '../../check/cluster/cluster-check.ts';
-import type { Outcome } from '../../check/search.ts';
+import type { SearchOutcome } from '../../check/search.ts';
 import { SpecError } from '../../engine/verdict/trace.ts';
 import type { AsyncCheckOptions, CheckOptions } from '../../check/check.ts';
 import type { CheckInput } from '../commands/check-options.ts';
@@ -72,7 +72,7 @@ export async function searchInCluster(
   model: Model,
   options: CheckOptions,
   cluster: ClusterShare,
-): Promise<{ readonly outcome: Outcome; readonly isPrinted: boolean }> {
+): Promise<{ readonly outcome: SearchOutcome; readonly isPrinted: boolean }> {
   const link = await connectCluster(cluster);
   if (link === undefined) throw noShard(cluster);
   const task = {
@@ -121,7 +121,7 @@ export async function searchShard(
   options: AsyncCheckOptions,
   link: ClusterLink,
   pause: () => Promise<void>,
-): Promise<Outcome> {
+): Promise<SearchOutcome> {
   const { importedCode } = await import('../../load/import-file.ts');
   return searchTogether(model, {
     ...options,

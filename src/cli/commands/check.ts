@@ -15,7 +15,7 @@ import {
   type CheckResult,
 } from '../../check/check.ts';
 import { runPlan } from '../../check/plan.ts';
-import type { Outcome, Search } from '../../check/search.ts';
+import type { SearchOutcome, Search } from '../../check/search.ts';
 import type { CheckProgress } from '../../engine/verdict/verdict.ts';
 import type { ClusterShare } from '../cluster/cluster.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
@@ -191,7 +191,7 @@ async function limitsOf(given: CheckInput): Promise<AsyncCheckOptions> {
 }
 
 /** Searches with a line of progress, until the end or Ctrl-C. */
-function searchVisibly(model: Model, options: AsyncCheckOptions): Promise<Outcome> {
+function searchVisibly(model: Model, options: AsyncCheckOptions): Promise<SearchOutcome> {
   const { protocol } = model;
   const afterMs = protocol.constraint === undefined ? growthAfterMs : boundedGrowthAfterMs;
   const hint = growthHint((growth) => {

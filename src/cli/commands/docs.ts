@@ -282,14 +282,18 @@ function visibly<Result>(
   );
 }
 
-interface Outcome {
+interface SearchOutcome {
   readonly files: readonly PlannedFile[];
   readonly folder: string;
   readonly compares: boolean;
 }
 
 /** @param checks - What the pages are about, or are based on. */
-function summary(spec: string, checks: string, { files: all, folder, compares }: Outcome): string {
+function summary(
+  spec: string,
+  checks: string,
+  { files: all, folder, compares }: SearchOutcome,
+): string {
   const files = all.filter(({ isLeft }) => isLeft !== true);
   const stale = files.filter(({ state }) => state !== 'same');
   const page = files[0] === undefined ? '' : resolve(folder, files[0].path);
