@@ -290,7 +290,7 @@ it("A client keeps a lock in the ready-made etcd until its session can't be rene
 it('A pass names the signs of a test that checks too little', async () => {
   const protocol = twoNodes(() => ({ stimuli: { work: () => 0 }, connected: () => 0 }));
   expect(await reportOn(protocol, { path: '1:d0a0' })).toMatch(
-    /1 step that the code no longer offers.* `connected` was never called.* safe asks for the key "isBad", which no context of node had in these runs/,
+    /safe asks for the key "isBad", which no context of node had in these runs.* `connected` was never called.* 1 step that the code no longer offers/,
   );
   const whole = twoNodes(() => ({ stimuli: { work: () => 0 }, state: () => ({ isBad: false }) }));
   expect(await reportOn(whole)).not.toContain('asks for');
