@@ -30,9 +30,9 @@ export const addressedModules = [
   'load/own-xstate',
   'load/partial-load',
   'cli/project/check-worker',
-  'cli/project/read-worker',
+  'load/project/read-worker',
   'cli/project/typedoc-worker',
-  'cli/project/types-worker',
+  'load/project/types-worker',
   'cli/run-child',
   'cli/watched-check',
 ] as const;

@@ -132,7 +132,7 @@ async function withDeclaredTypes(
   const { mayDeclareTypes } = await import('./import-file.ts');
   const needsTypes = isMadeUp || machine.guessedTypes.length > 0;
   if (!needsTypes || !mayDeclareTypes()) return {};
-  const { readTypes } = await import('../cli/project/read-types.ts');
+  const { readTypes } = await import('./project/read-types.ts');
   const isDefault = !(title in exports) && exportsOf(exports, machine.chart).includes('default');
   const [declared] = await readTypes([{ file, name: isDefault ? 'default' : title }]);
   if (declared?.values === undefined) return {};

@@ -22,7 +22,7 @@ import {
   pagesOfProject,
   type PlannedPage,
 } from '../project/machine-pages.ts';
-import { inTurns } from '../project/read-files.ts';
+import { inTurns } from '../../load/project/read-files.ts';
 import { textOptions, versionText, writeOut } from '../../terminal.ts';
 import { makeFolder, writeText } from '../trace-files.ts';
 import type { DocsInput } from './docs-options.ts';

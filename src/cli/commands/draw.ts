@@ -200,7 +200,7 @@ async function chartOf(model: Model, { found, given }: Drawing): Promise<Drawn> 
 async function chooseOutliner({ protocol, file }: FoundSpec): Promise<typeof outlineWithCode> {
   const { madeWith, unloaded } = protocol.machine ?? {};
   if (madeWith === undefined && unloaded?.lacksVariables !== true) return outlineWithCode;
-  const { readFiles } = await import('../project/read-files.ts');
+  const { readFiles } = await import('../../load/project/read-files.ts');
   const { unknownDelay } = await import('../../machine/description.ts');
   const described = (await readFiles([file])).flatMap(({ machines }) => machines);
   const arrowNames = ({ arrows }: ChartOutline) => arrows.map(({ name }) => name).join('\n');

@@ -8,8 +8,8 @@ import { pathFrom } from '../../portable.ts';
 import type { FoundSpec } from '../../load/specs.ts';
 import type { DocsSources } from './docs-sources.ts';
 import { machinesNamed } from './machine-pages.ts';
-import { machinesOf, readFiles } from './read-files.ts';
-import { withTypes } from './read-types.ts';
+import { machinesOf, readFiles } from '../../load/project/read-files.ts';
+import { withTypes } from '../../load/project/read-types.ts';
 
 /** A hand-written page with its charts, and their pictures by path in the output folder. */
 export interface PageWithCharts {

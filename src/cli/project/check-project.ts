@@ -21,7 +21,7 @@ import {
 import { exitCodes, type ExitCode } from '../../exit.ts';
 import { textOptions, writeOut } from '../../terminal.ts';
 import { printText } from '../trace-files.ts';
-import { inTurns, machinesOf, readFiles, runModule } from './read-files.ts';
+import { inTurns, machinesOf, readFiles, runModule } from '../../load/project/read-files.ts';
 import { isFolderOrGlob, makesCharts, nothingIn, sourceFiles } from './source-files.ts';
 
 /** The check of one machine or protocol, or why there is none. */

@@ -6,10 +6,10 @@ import { decodeText } from '../../report/decode-text.ts';
 import { failureText } from '../../failure.ts';
 import { bundledNames, findSpec, splitSpec, type FoundSpec } from '../../load/specs.ts';
 import { textOptions } from '../../terminal.ts';
-import type { FileContents } from './file-contents.ts';
+import type { FileContents } from '../../load/project/file-contents.ts';
 import { machinesNamed, type NamedFile } from './machine-pages.ts';
-import { readFiles } from './read-files.ts';
-import { withTypes } from './read-types.ts';
+import { readFiles } from '../../load/project/read-files.ts';
+import { withTypes } from '../../load/project/read-types.ts';
 import { isFolderOrGlob, makesCharts, nothingIn, sourceFiles } from './source-files.ts';
 
 /** What the arguments of `faultline docs` stand for. */

@@ -4,8 +4,8 @@ import type { IndexedProtocol, MachinePage, PlannedFile } from 'faultline/docgen
 import { processName, protocolId } from '../../machine/protocol-of-machine.ts';
 import { pathFrom } from '../../portable.ts';
 import { unguarded } from '../../load/guard.ts';
-import type { FileContents, FoundMachine } from './file-contents.ts';
-import { machinesOf, type ProjectMachine } from './read-files.ts';
+import type { FileContents, FoundMachine } from '../../load/project/file-contents.ts';
+import { machinesOf, type ProjectMachine } from '../../load/project/read-files.ts';
 
 /** A page, and the argument with which its machine is checked. */
 export interface PlannedPage extends MachinePage {

@@ -2,8 +2,8 @@ import { getOrMake } from '../../maps.ts';
 import type { CodeReader } from '../../machine/description.ts';
 import type { WrittenFunction } from '../../machine/inline-code.ts';
 import { closureVariable } from '../../closures/function-internals.ts';
-import { findWrittenPlace } from '../../load/import-file.ts';
-import { madeOf } from '../../load/spec-exports.ts';
+import { findWrittenPlace } from '../import-file.ts';
+import { madeOf } from '../spec-exports.ts';
 import { writtenBody } from './chart-reader.ts';
 
 /** A function that makes a machine is called once, because that machine may spawn another of its kind. */

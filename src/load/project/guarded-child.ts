@@ -1,6 +1,6 @@
 // The first import of a process that `runModule` starts: nothing in that process changes anything, and its parent learns what tried.
 import { writeSync } from 'node:fs';
-import { guardProcess, reportAttempts } from '../../load/guard.ts';
+import { guardProcess, reportAttempts } from '../guard.ts';
 import { attemptsFd } from './read-files.ts';
 
 guardProcess();

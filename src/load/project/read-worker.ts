@@ -18,9 +18,9 @@ import { decodeText } from '../../report/decode-text.ts';
 import { plainPalette } from '../../report/text-layout.ts';
 import { stackFrames } from '../../portable.ts';
 import { failureText } from '../../failure.ts';
-import { mayDeclareTypes, type Exports } from '../../load/import-file.ts';
-import { settleErrors } from '../../load/interference.ts';
-import type { LoadedPart } from '../../load/partial-load.ts';
+import { mayDeclareTypes, type Exports } from '../import-file.ts';
+import { settleErrors } from '../interference.ts';
+import type { LoadedPart } from '../partial-load.ts';
 import {
   hiddenIn,
   offeredBy,
@@ -28,8 +28,8 @@ import {
   unloadedExport,
   type Machine,
   type OfferedMachine,
-} from '../../load/spec-exports.ts';
-import { importExports } from '../../load/specs.ts';
+} from '../spec-exports.ts';
+import { importExports } from '../specs.ts';
 import { endAtOnce } from '../../exit.ts';
 import { writtenMachines, type WrittenMachine } from './chart-reader.ts';
 import { importedCodeReader } from './code-reader.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { chartsIn } from '../lab/chart-source.ts';
+import { chartsIn } from '../../cli/lab/chart-source.ts';
 import { writtenBody, writtenMachines } from './chart-reader.ts';
 
 /** Each source has one transition, and its comment, on line 2. */

@@ -4,9 +4,9 @@ import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { modulePath, type AddressedModule } from '../../package-files.ts';
-import { addAttempt, unguarded, type BlockedAttempt } from '../../load/guard.ts';
-import { requireXStateOf } from '../../load/xstate-version.ts';
-import { endingSignals } from '../options/options.ts';
+import { addAttempt, unguarded, type BlockedAttempt } from '../guard.ts';
+import { requireXStateOf } from '../xstate-version.ts';
+import { endingSignals } from '../../cli/options/options.ts';
 import { endAtOnce, exitCodes } from '../../exit.ts';
 import type { FileContents, FoundMachine } from './file-contents.ts';
 
@@ -28,7 +28,7 @@ async function readFile(path: string): Promise<FileContents> {
   if (/\.(?:vue|svelte|astro)$/i.test(path)) {
     return failed('A machine in a component file cannot be loaded. Move it to a .ts or .js file.');
   }
-  const { message, stderr } = await runModule('cli/project/read-worker', [path], readingMaxMs);
+  const { message, stderr } = await runModule('load/project/read-worker', [path], readingMaxMs);
   if (message === undefined) {
     return failed(/^\[FL\d+\][^]*/m.exec(stderr)?.[0].trim() ?? 'The file never finishes loading.');
   }
