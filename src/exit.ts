@@ -20,6 +20,9 @@ export const exitCodes = {
 /** One of {@link exitCodes}. */
 export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes];
 
+/** The signals that end a command. Windows has SIGINT for Ctrl-C and SIGHUP for a closed console, and never sends SIGTERM. */
+export const endingSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
 let hasResult = false;
 
 /** Whether the command has ended or is about to. */

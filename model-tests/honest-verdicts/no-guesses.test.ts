@@ -176,7 +176,7 @@ describe('a declaration without types', () => {
 
   it.each(['restart', 'cutsBroadcast'])("doesn't switch off %s with another true value", (name) => {
     const protocol = lamp([], { faults: { crash: { max: 1, [name]: 1 } } });
-    expect(() => checkSync(protocol)).toThrow(`faults.crash.${name} 1`);
+    expect(() => checkSync(protocol)).toThrow(`has 1 as "faults.crash.${name}"`);
   });
 
   it("doesn't take a premise without a result for false", () => {

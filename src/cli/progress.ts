@@ -7,7 +7,7 @@ import type { CheckProgress } from '../engine/verdict/verdict.ts';
 import { unguarded } from '../load/guard.ts';
 import { signalFields, signalStages } from './signal-state.ts';
 import type { Output } from '../terminal.ts';
-import { endingSignals } from './options/options.ts';
+import { endingSignals } from '../exit.ts';
 
 const redrawMs = 200;
 /** Frequent enough for CI services that cancel silent jobs, and rare enough for their logs. */

@@ -134,9 +134,6 @@ export function exitCodeOf({ ending, verdict }: Pick<CheckResult, 'ending' | 've
   return verdict === 'unknown' ? exitCodes.unknown : exitCodes.holds;
 }
 
-/** The signals that end a command. Windows has SIGINT for Ctrl-C and SIGHUP for a closed console, and never sends SIGTERM. */
-export const endingSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
-
 /**
  * Above this share, V8 spends its time on garbage collection and finally crashes. The rest of a container's memory is
  * needed at the end of a check, to reconstruct and print the traces.

@@ -6,7 +6,7 @@ import type { Readable } from 'node:stream';
 import { modulePath, type AddressedModule } from '../../package-files.ts';
 import { addAttempt, unguarded, type BlockedAttempt } from '../guard.ts';
 import { requireXStateOf } from '../xstate-version.ts';
-import { endingSignals } from '../../cli/options/options.ts';
+import { endingSignals } from '../../exit.ts';
 import { endAtOnce, exitCodes } from '../../exit.ts';
 import type { FileContents, FoundMachine } from './file-contents.ts';
 
