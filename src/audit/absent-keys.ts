@@ -2,7 +2,7 @@ import { keyOf, parseFunction } from '../engine/functions/function-source.ts';
 import { runFunctionsIn } from '../engine/functions/outer-variables.ts';
 import { nearest } from '../protocol/nearest.ts';
 import { isObject } from '../protocol/records.ts';
-import type { Path } from './recorder.ts';
+import type { KeyPath } from './recorder.ts';
 import type { Spelling } from './spelling.ts';
 
 /** A key that never exists. All names have their path: `disk.term`. */
@@ -33,7 +33,7 @@ export interface KeyKinds {
  * @returns Undefined if it isn't.
  */
 export function confirmAbsent(
-  missed: Path,
+  missed: KeyPath,
   values: () => Iterable<unknown>,
   { isField, isValue, spelling }: KeyKinds,
 ): AbsentKey | undefined {
@@ -62,7 +62,7 @@ export function confirmAbsent(
 }
 
 /** A path as users would write it: `log[].term`. */
-export function pathText(path: Path): string {
+export function pathText(path: KeyPath): string {
   return path
     .map((key) => (key === null ? '[]' : `.${key}`))
     .join('')
@@ -88,7 +88,7 @@ interface KeysBeside {
 }
 
 /** Looks for the last key of a path in some values. Undefined as soon as one of them has it. */
-export function keysBeside(values: Iterable<unknown>, path: Path): KeysBeside | undefined {
+export function keysBeside(values: Iterable<unknown>, path: KeyPath): KeysBeside | undefined {
   const [place, name] = [path.slice(0, -1), path.at(-1)!];
   const known = new Set<string>();
   let [fewest, areOfMap] = [Infinity, false];
@@ -110,7 +110,7 @@ function fieldsOf(record: object): readonly string[] {
   return record instanceof Set || record instanceof Map ? ['size'] : Object.keys(record);
 }
 
-function recordsAt(value: unknown, [key, ...rest]: Path): readonly object[] {
+function recordsAt(value: unknown, [key, ...rest]: KeyPath): readonly object[] {
   if (!isObject(value)) return [];
   if (key === undefined) return [value];
   return (key === null ? itemsOf(value) : [value[key]]).flatMap((part) => recordsAt(part, rest));

@@ -11,7 +11,7 @@ import { findUnofferedStimuli, type UnofferedStimuli } from './unoffered-stimuli
 import { withVacuity } from './vacuity.ts';
 
 /** What filled the tables. A `SearchResult` has these fields. */
-export interface Seen extends Partial<Pick<SearchResult, 'ending'>> {
+export interface SeenSteps extends Partial<Pick<SearchResult, 'ending'>> {
   readonly properties: readonly PropertyResult[];
   /** Whether the tables hold all reachable states. */
   readonly isExplored: boolean;
@@ -20,7 +20,7 @@ export interface Seen extends Partial<Pick<SearchResult, 'ending'>> {
 }
 
 /** The steps in which a name was looked for: all of them, those before a violation stopped the search, or those of random runs. */
-export type Extent = 'all' | 'until stopped' | 'runs';
+export type AuditExtent = 'all' | 'until stopped' | 'runs';
 
 /** A sign that a spec checks less than its author thinks, as plain JSON data. */
 export type AuditDoubt =
@@ -28,19 +28,19 @@ export type AuditDoubt =
       readonly kind: 'absent name';
       readonly property: string;
       readonly absent: AbsentName;
-      readonly extent: Extent;
+      readonly extent: AuditExtent;
     }
   | {
       readonly kind: 'constant data';
       readonly property: string;
       readonly constants: readonly ConstantValue[];
     }
-  | ({ readonly kind: 'unoffered stimuli'; readonly extent: Extent } & UnofferedStimuli)
+  | ({ readonly kind: 'unoffered stimuli'; readonly extent: AuditExtent } & UnofferedStimuli)
   | ({
       readonly kind: 'absent reply field';
       /** The roles that read the field. Roles often share a chart. */
       readonly roles: readonly string[];
-      readonly extent: Extent;
+      readonly extent: AuditExtent;
     } & Omit<AbsentReplyField, 'role'>);
 
 /** The findings of {@link auditSteps}. */
@@ -57,7 +57,7 @@ export interface Audited {
  *
  * Cost: at most one more call for each distinct local step. There are far fewer of them than states.
  */
-export function auditSteps(stateSlots: StateSlots, seen: Seen): Audited {
+export function auditSteps(stateSlots: StateSlots, seen: SeenSteps): Audited {
   const extent = extentOf(seen);
   if (extent === undefined || stateSlots.model.protocol.machine !== undefined)
     return { properties: seen.properties, doubts: [] };
@@ -76,13 +76,16 @@ export function auditSteps(stateSlots: StateSlots, seen: Seen): Audited {
   return { properties, doubts: [...inReplies, ...absent, ...constant, ...unoffered] };
 }
 
-function extentOf({ isExplored, isRandom, ending }: Seen): Extent | undefined {
+function extentOf({ isExplored, isRandom, ending }: SeenSteps): AuditExtent | undefined {
   if (isExplored) return 'all';
   if (isRandom === true) return 'runs';
   return ending === 'stopped' ? 'until stopped' : undefined;
 }
 
-function replyDoubts(fields: readonly AbsentReplyField[], extent: Extent): readonly AuditDoubt[] {
+function replyDoubts(
+  fields: readonly AbsentReplyField[],
+  extent: AuditExtent,
+): readonly AuditDoubt[] {
   const alike = groupedBy(fields, ({ server, reply, name }) => `${server} ${reply} ${name}`);
   return [...alike.values()].map((some) => {
     const { server, reply, name, nearest, isOptional } = some[0]!;

@@ -16,7 +16,7 @@ import { knownCalls, type ChartTable } from './known-calls.ts';
  * A known call that was made again, with its result as text. A chart that depends only on its context and the event gives
  * that result at any time, and in any copy of its modules.
  */
-export interface FollowedStep {
+export interface RetakenStep {
   /** The id of the process, or `monitor <id>`. */
   readonly owner: string;
   /** Undefined for a start or a restart. */
@@ -27,7 +27,7 @@ export interface FollowedStep {
   /** Takes the step again, and returns the result. */
   readonly repeat: () => string;
   /** The steps from the next state, if this step is the first to reach it. */
-  readonly then: readonly FollowedStep[];
+  readonly then: readonly RetakenStep[];
 }
 
 /**
@@ -35,12 +35,12 @@ export interface FollowedStep {
  *
  * @returns For each of them, its starts. All other steps follow from these.
  */
-export function followSteps(stateSlots: StateSlots): readonly (readonly FollowedStep[])[] {
+export function followSteps(stateSlots: StateSlots): readonly (readonly RetakenStep[])[] {
   const { model, processes, monitors } = stateSlots;
   return [...processes, ...monitors].map((table, index) => follow(model, index, table));
 }
 
-function follow(model: Model, index: number, table: ChartTable): readonly FollowedStep[] {
+function follow(model: Model, index: number, table: ChartTable): readonly RetakenStep[] {
   const { states, steps } = table;
   const call = callerIn(model, index, states.values);
   const owner = 'locals' in table ? table.declaration.id : table.owner;
@@ -50,13 +50,13 @@ function follow(model: Model, index: number, table: ChartTable): readonly Follow
       model.protocol.machine === undefined || !trigger || steps.get(state, trigger)!.taken,
   );
   const unreached = new Map(groupedBy(calls, ({ state }) => states.keyAt(state)));
-  const first: FollowedStep[] = [];
-  const waiting: (Pick<FollowedStep, 'from' | 'trigger'> & { to: FollowedStep[] })[] = startInputs(
+  const first: RetakenStep[] = [];
+  const waiting: (Pick<RetakenStep, 'from' | 'trigger'> & { to: RetakenStep[] })[] = startInputs(
     table,
   ).map((input) => ({ from: undefined, trigger: { kind: 'start', input }, to: first }));
   for (const { from, trigger, to } of waiting) {
     const { result, next } = call(from, trigger);
-    const then: FollowedStep[] = [];
+    const then: RetakenStep[] = [];
     to.push({ owner, from, trigger, result, repeat: () => call(from, trigger).result, then });
     if (next === undefined) continue;
     for (const later of unreached.get(next.key) ?? [])
@@ -75,14 +75,14 @@ function startInputs(table: ChartTable): readonly unknown[] {
 }
 
 /** These steps and all that follow, each after those that lead to it. */
-export function allSteps(first: readonly FollowedStep[]): readonly FollowedStep[] {
+export function allSteps(first: readonly RetakenStep[]): readonly RetakenStep[] {
   const all = [...first];
   for (const { then } of all) all.push(...then);
   return all;
 }
 
 /** Whether a step has another result when it is taken now. */
-export function isDifferentNow({ repeat, result }: FollowedStep): boolean {
+export function isDifferentNow({ repeat, result }: RetakenStep): boolean {
   return repeat() !== result;
 }
 
@@ -94,8 +94,8 @@ export function isDifferentNow({ repeat, result }: FollowedStep): boolean {
 export function findDifferentIn(
   copy: Model,
   index: number,
-  first: readonly FollowedStep[],
-): FollowedStep | undefined {
+  first: readonly RetakenStep[],
+): RetakenStep | undefined {
   const call = callerIn(copy, index, new ValueTable());
   const waiting = first.map((step) => ({ step, from: undefined as LocalState | undefined }));
   for (let last = waiting.pop(); last !== undefined; last = waiting.pop()) {
@@ -114,8 +114,8 @@ const interleavedMax = 400;
  * that has changed the result of another.
  */
 export function findInterference(
-  firsts: readonly (readonly FollowedStep[])[],
-): { readonly writer: FollowedStep; readonly reader: FollowedStep } | undefined {
+  firsts: readonly (readonly RetakenStep[])[],
+): { readonly writer: RetakenStep; readonly reader: RetakenStep } | undefined {
   const steps = firsts.map(allSteps);
   const share = Math.ceil(interleavedMax / steps.flat().length);
   for (const own of steps) {
@@ -133,7 +133,7 @@ export function findInterference(
 }
 
 /** The type of the event that the chart receives in a step. */
-export function eventTypeOf({ from, trigger }: FollowedStep): string {
+export function eventTypeOf({ from, trigger }: RetakenStep): string {
   return trigger === undefined ? 'stimuli' : stepInput(from, trigger).event.type;
 }
 

@@ -5,7 +5,7 @@ import { WritableCopies } from '../engine/statechart/repeated-step.ts';
 import type { Trigger } from '../engine/statechart/trigger.ts';
 import type { MonitorTable } from '../engine/system/monitor-table.ts';
 import type { ProcessTable } from '../engine/system/process-table.ts';
-import { Recorder, type Path } from './recorder.ts';
+import { Recorder, type KeyPath } from './recorder.ts';
 
 /** The states and steps of a process or a monitor. */
 export type ChartTable = ProcessTable | MonitorTable;
@@ -38,7 +38,7 @@ export function* knownCalls(table: ChartTable, { withSteps = true } = {}): Gener
 /** Gives a function recorded data, and collects the keys that it reads in vain. */
 export class MissedKeys extends WritableCopies {
   /** Each path once. It begins with the name of an argument, and ends with the missing key. */
-  readonly paths = new Set<Path>();
+  readonly paths = new Set<KeyPath>();
   readonly #roots: readonly string[] | undefined;
   readonly #recorder = new Recorder(({ path }) => this.paths.add(path), { onlyMisses: true });
 

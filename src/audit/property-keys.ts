@@ -6,13 +6,13 @@ import type { Property } from '../protocol/property.ts';
 import type { View } from '../protocol/view.ts';
 import { isProbe, keyKindsIn, keysBeside, pathText } from './absent-keys.ts';
 import { callAgain } from './known-calls.ts';
-import { Recorder, type Path, type Read } from './recorder.ts';
+import { Recorder, type KeyPath, type RecordedRead } from './recorder.ts';
 import { Spelling } from './spelling.ts';
 
 /** A key that a property has asked for, and that no context has had so far. */
 interface Wanted {
   /** From the context to the key. */
-  readonly path: Path;
+  readonly path: KeyPath;
   /** Whether it is reported even if it doesn't look misspelled. */
   readonly isRequired: boolean;
   /** The roles and monitors that were asked. It is enough if one of them has the key. */
@@ -51,7 +51,7 @@ export class PropertyKeys {
     call: (watch: (view: View) => View) => unknown,
     ownerOf: (id: string) => string | undefined,
   ): number {
-    const missed = new Map<Path, Read['how']>();
+    const missed = new Map<KeyPath, RecordedRead['how']>();
     let count = 0;
     // A property may compare equal values with `===`.
     const recorder = new Recorder(
@@ -72,7 +72,7 @@ export class PropertyKeys {
   }
 
   /** Notes that the property asks the contexts of a role or a monitor for a key. */
-  add(owner: string, path: Path, isRequired: boolean): void {
+  add(owner: string, path: KeyPath, isRequired: boolean): void {
     const name = path.at(-1)!;
     // A context can be a record with an entry for some of the processes.
     if (this.#model.processes.some(({ id }) => id === name)) return;

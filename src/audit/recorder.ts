@@ -3,12 +3,12 @@ import { isObject, isPlainObject } from '../protocol/records.ts';
 import type { View } from '../protocol/view.ts';
 
 /** The keys that lead to a value, such as `['context', 'log', null, 'term']`. Null stands for any item of a list, a Set or a Map. */
-export type Path = readonly (string | null)[];
+export type KeyPath = readonly (string | null)[];
 
 /** A value that a function has asked for. */
-export interface Read {
+export interface RecordedRead {
   /** One recorder gives the same array for the same path. */
-  readonly path: Path;
+  readonly path: KeyPath;
   readonly value: unknown;
   /** False if the key didn't exist. Without types, such a key is just undefined. */
   readonly found: boolean;
@@ -31,12 +31,15 @@ export interface RecorderOptions {
  * Proxies are slow, so a search never uses a recorder.
  */
 export class Recorder {
-  readonly #note: (read: Read) => void;
+  readonly #note: (read: RecordedRead) => void;
   readonly #onlyMisses: boolean;
   readonly #top = new Place([]);
   readonly #shared: Map<object, unknown> | undefined;
 
-  constructor(note: (read: Read) => void, { keepsIdentity, onlyMisses }: RecorderOptions = {}) {
+  constructor(
+    note: (read: RecordedRead) => void,
+    { keepsIdentity, onlyMisses }: RecorderOptions = {},
+  ) {
     this.#note = note;
     this.#shared = keepsIdentity === true ? new Map() : undefined;
     this.#onlyMisses = onlyMisses === true;
@@ -148,14 +151,14 @@ const wrappersMax = 200;
 
 /** The end of a path. */
 class Place {
-  readonly path: Path;
+  readonly path: KeyPath;
   readonly wrappers = new Map<object, unknown>();
   /** All wrappers of a place share these, so that a new one is cheap. */
   traps: Traps | undefined;
   readonly lacks: { length?: PropertyDescriptor; size?: PropertyDescriptor } = {};
   readonly #children = new Map<string | null, Place>();
 
-  constructor(path: Path) {
+  constructor(path: KeyPath) {
     this.path = path;
   }
 

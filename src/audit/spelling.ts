@@ -77,7 +77,7 @@ export class Spelling {
 }
 
 /** Whether each word of a key occurs in the code or the data of some declarations, such as charts. */
-export function mentions(declarations: unknown, key: string): boolean {
+export function spellsOut(declarations: unknown, key: string): boolean {
   const words = new Set<string>();
   collectWords(declarations, words, new Set());
   return wordsOf(key).every((word) => words.has(word));

@@ -36,7 +36,7 @@ interface MissingKey {
  * Cost: one more call of the function in each local state.
  */
 export function findUnofferedStimuli(stateSlots: StateSlots): readonly UnofferedStimuli[] {
-  // Both the result and its coverage ask.
+  // Both the audit and the coverage ask.
   const counts = stateSlots.processes
     .map(({ localCount, stimuli }) => `${localCount} ${stimuli.length}`)
     .join();

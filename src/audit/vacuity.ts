@@ -9,7 +9,7 @@ import { hasTrait } from '../protocol/property-scopes.ts';
 import { isProbe } from './absent-keys.ts';
 import type { ChartTable } from './known-calls.ts';
 import { PropertyKeys } from './property-keys.ts';
-import { mentions, Spelling } from './spelling.ts';
+import { spellsOut, Spelling } from './spelling.ts';
 import { contextsIn, sentTypes } from './found-values.ts';
 import { absentForMonitor } from './monitor-vacuity.ts';
 
@@ -107,7 +107,7 @@ const readsMax = 2000;
 function mayComeLater({ processes, monitors }: StateSlots, absent: AbsentName): boolean {
   const { kind, name, of, nearest: closest, isMessage } = absent;
   const isInCharts = (tables: readonly ChartTable[]) =>
-    mentions(
+    spellsOut(
       tables.map(({ declaration }) => declaration.chart),
       name,
     );

@@ -19,13 +19,13 @@ export interface VariableWatch {
    * @returns A promise only if the audit can load the modules again.
    * @throws FaultlineError `FL214` if a step does something else in a fresh copy of the modules.
    */
-  end(searched: Searched): VariableFindings | Promise<VariableFindings>;
+  end(searched: WatchedSearch): VariableFindings | Promise<VariableFindings>;
   /** Restores the settings that the watch has changed. Call it after `end`, and also if the search throws. */
   close(): void;
 }
 
 /** What a search or a walk has visited. A `SearchResult` has these fields. */
-export interface Searched
+export interface WatchedSearch
   extends Pick<SearchResult, 'model' | 'distinctStates'>, Partial<Pick<SearchResult, 'ending'>> {
   /** Whether these were random runs. If a variable has changed, the audit repeats their steps. It repeats a search itself. */
   readonly isRandom?: boolean;

@@ -17,7 +17,7 @@ export interface AuditedOutcome {
 }
 
 /** What is audited. Random walks have these fields, too. */
-type Searched = Pick<SearchOutcome, 'properties' | 'knownSteps' | 'assumed' | 'doubts'> &
+type WatchedSearch = Pick<SearchOutcome, 'properties' | 'knownSteps' | 'assumed' | 'doubts'> &
   Partial<Pick<SearchOutcome, 'ending'>> & { readonly isRandom?: boolean };
 
 /** Audits the steps of a search and, for a single machine, its states. */
@@ -37,7 +37,10 @@ export function auditOutcome(
 }
 
 /** Audits each property in the tables of the search that has decided it, and adds the findings about shared variables. */
-export function auditKnownSteps(searched: Searched, variables?: VariableFindings): AuditedOutcome {
+export function auditKnownSteps(
+  searched: WatchedSearch,
+  variables?: VariableFindings,
+): AuditedOutcome {
   const { properties, knownSteps, ending, isRandom, assumed, doubts = [] } = searched;
   const isViolated = properties.some(
     ({ verdict, expected }) => verdict === 'violated' && expected === 'holds',

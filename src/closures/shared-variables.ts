@@ -7,10 +7,10 @@ import {
   isDifferentNow,
   randomFractions,
   timesAndIds,
-  type FollowedStep,
+  type RetakenStep,
 } from '../audit/followed-steps.ts';
 import type {
-  Searched,
+  WatchedSearch,
   VariableAudit,
   VariableFindings,
   VariableWatch,
@@ -76,7 +76,7 @@ export class SharedVariables implements VariableAudit {
   /** The roles whose inputs have another random number in each copy of the modules. */
   readonly #randomInputs = new Set<string>();
   /** The first steps of each process and monitor. */
-  #first: readonly (readonly FollowedStep[])[] = [];
+  #first: readonly (readonly RetakenStep[])[] = [];
 
   /** @param file - Without it, as in a test, a write is only a condition of the verdict. */
   constructor(file?: WatchedFile) {
@@ -109,7 +109,7 @@ export class SharedVariables implements VariableAudit {
     const before = this.#outerState(model);
     // The first steps may have filled a cache.
     const early = outer === undefined ? [] : writtenBetween(outer, this.#outerState(byDefault)!);
-    const end = async (searched: Searched): Promise<VariableFindings> => {
+    const end = async (searched: WatchedSearch): Promise<VariableFindings> => {
       const late = before && writtenBetween(before, this.#outerState(searched.model)!);
       const written = [...new Set([...early, ...(late ?? [])])];
       await this.#requireNoneAfter(searched, written);
@@ -130,7 +130,7 @@ export class SharedVariables implements VariableAudit {
    *
    * Cost: a few milliseconds if no variable has changed, and otherwise up to twice the search.
    */
-  async #requireNoneAfter(searched: Searched, written: readonly string[]): Promise<void> {
+  async #requireNoneAfter(searched: WatchedSearch, written: readonly string[]): Promise<void> {
     const { model, ending, distinctStates, isRandom, stateSlots } = searched;
     // A search that has filled the memory leaves none for a comparison.
     if (ending === 'interrupted' || ending === 'bytesMax') return;
@@ -226,7 +226,7 @@ function watchWithoutCopy(model: Model): VariableWatch {
   const scripts = isMachine ? undefined : readLoadedScripts(model);
   const wasOn = noticesAllWrites();
   noticeAllWrites(wasOn || scripts?.mayHideWrites === true);
-  const end = (searched: Searched): VariableFindings => {
+  const end = (searched: WatchedSearch): VariableFindings => {
     if (scripts === undefined)
       return { assumed: [], unseen: isMachine ? [] : ['any variable'], unsteadyFiles: [] };
     const after = readOuterState(searched.model, scripts.isUsers);
@@ -268,7 +268,7 @@ function explore(given: Model, states: number): StateSlots | undefined {
   }
 }
 
-function dependsOn(changed: readonly string[], step: FollowedStep, when: string): FaultlineError {
+function dependsOn(changed: readonly string[], step: RetakenStep, when: string): FaultlineError {
   const { owner, from, trigger } = step;
   const state = from && JSON.stringify(from.snapshot.value).replaceAll('"', '');
   const onEvent = trigger === undefined ? '' : ` on event "${eventTypeOf(step)}"`;

@@ -358,6 +358,10 @@ const neverFired =
 /** Properties that can't fail or that rest on an assumption, and one that only looks like it. */
 export const propertySpecs: Readonly<Record<string, WrittenSpec>> = {
   'misspells a key': shift(ofEach('context.wroking !== true'), 'asks for the key "wroking"'),
+  'misspells a key inside a value': shift(
+    ofEach('!(context.shifts.day?.huors > 7)'),
+    'asks for the key "shifts.day.huors"',
+  ),
   'reads a record whose keys come': shift(ofEach('!(context.shifts.day?.hours > 8)'), undefined),
   'misspells a message': shift(
     "invariant('no grant', (view) => view.inFlight('grnat').length === 0)",

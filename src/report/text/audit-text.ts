@@ -1,4 +1,4 @@
-import type { AuditDoubt, Extent } from '../../audit/audit.ts';
+import type { AuditDoubt, AuditExtent } from '../../audit/audit.ts';
 import { truncated } from '../text-layout.ts';
 
 /** The sentences that tell a finding of the audit. */
@@ -18,7 +18,7 @@ export function auditText(doubt: AuditDoubt): string {
 type Doubt<Kind extends AuditDoubt['kind']> = Extract<AuditDoubt, { readonly kind: Kind }>;
 
 /** Picks the words for all steps, or those for some of them and says which. */
-function tense(extent: Extent, always: string, past: string): string {
+function tense(extent: AuditExtent, always: string, past: string): string {
   if (extent === 'all') return always;
   return extent === 'runs' ? `${past} in these runs` : `${past} before the search stopped`;
 }

@@ -15,8 +15,8 @@ import type { StateRecord } from '../../engine/system/state-record.ts';
 /** The values that a property read, with the last one read at the end. */
 export interface Reads {
   /** For a step invariant, the values in the state before the step. */
-  readonly before: readonly Read[];
-  readonly here: readonly Read[];
+  readonly before: readonly RecordedRead[];
+  readonly here: readonly RecordedRead[];
 }
 
 /**
@@ -177,7 +177,7 @@ function partOf(path: string, value: unknown, ids: readonly string[]): string | 
 }
 
 /** A value that was read. */
-export interface Read {
+export interface RecordedRead {
   /** Such as `server1.matches(leader)` or `server1.context.term`. */
   readonly path: string;
   readonly value: unknown;
