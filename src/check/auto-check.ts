@@ -256,7 +256,8 @@ class AutoCheck implements SlicedSearch {
       this.#ending = ending;
     } else if (isExplored || (contender.name !== 'symbolic' && this.#best?.isExplored !== true)) {
       // Until it is computed, the coverage keeps all states in memory.
-      const measureCoverage = ending === 'complete' ? outcome.measureCoverage : unknownCoverage;
+      const isNeeded = ending === 'complete' || this.#options.ignored === 'error';
+      const measureCoverage = isNeeded ? outcome.measureCoverage : unknownCoverage;
       measureCoverage();
       const knownSteps = isExplored ? outcome.knownSteps : [];
       this.#best = { ...outcome, knownSteps, measureCoverage, run: undefined };

@@ -57,16 +57,12 @@ export type Doubt =
     }
   | { readonly kind: 'unjudgeable'; readonly property: string; readonly why: string };
 
-/**
- * All doubts about the verdict of a check: those of the audits, and those that follow from the result.
- *
- * @param hasPremises - Whether to look for premises that are never true. That needs the coverage.
- */
-export function doubtsAbout(result: CheckResult, hasPremises = true): readonly Doubt[] {
+/** All doubts about the verdict of a check: those of the audits, and those that follow from the result. */
+export function doubtsAbout(result: CheckResult): readonly Doubt[] {
   const { made, needed } = result.merging;
   return [
     ...(result.audited ?? []),
-    ...(hasPremises ? falsePremises(result) : []),
+    ...falsePremises(result),
     ...(result.model.protocol.machine === undefined ? emptiness(result) : ofMachine(result)),
     ...uncaughtMutation(result),
     ...assumptions(result),
@@ -76,11 +72,23 @@ export function doubtsAbout(result: CheckResult, hasPremises = true): readonly D
   ];
 }
 
+/** The doubts that belong beside a counterexample. Unlike {@link doubtsAbout}, this never needs the coverage. */
+export function doubtsAboutViolation(result: CheckResult): readonly Doubt[] {
+  const { audited = [] } = result;
+  return [
+    ...[...audited, ...ofTime(result)].filter(mayCauseViolation),
+    ...uncaughtMutation(result),
+  ];
+}
+
+function mayCauseViolation({ kind }: Doubt): boolean {
+  return kind === 'absent reply field' || kind === 'real date';
+}
+
 /** All doubts about the verdict of random walks. */
 export function doubtsAboutWalks(result: WalkResult): readonly Doubt[] {
   const { verdict, model, properties, faultSteps, audited = [] } = result;
-  // A field that a chart misses in a reply may have caused the violation.
-  if (verdict === 'violated') return audited.filter(({ kind }) => kind === 'absent reply field');
+  if (verdict === 'violated') return audited.filter(mayCauseViolation);
   if (verdict === 'unknown') return audited;
   const mayFail = allFaultKinds.some((kind) => (budgetOf(model, kind)?.max ?? 0) !== 0);
   const undecided = properties.filter((one) => one.verdict === 'unknown');

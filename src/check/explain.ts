@@ -8,7 +8,7 @@ import {
   type TraceExplanation,
 } from '../traces/simulation/explain-trace.ts';
 import type { CheckResult } from './check.ts';
-import { doubtsAbout, doubtsAboutWalks, type Doubt } from './doubts.ts';
+import { doubtsAbout, doubtsAboutViolation, doubtsAboutWalks, type Doubt } from './doubts.ts';
 import { withoutTurnedOff, type UnexplainedParts } from './turned-off.ts';
 import type { WalkedProperty, WalkResult } from './walk/walk.ts';
 
@@ -68,7 +68,7 @@ export function explainCheck(result: CheckResult, shown: Shown): ExplainedCheck 
     ...withoutCoverage(result),
     properties,
     worst,
-    doubts: doubtsAbout(result, !isOnlyTrace),
+    doubts: isOnlyTrace ? doubtsAboutViolation(result) : doubtsAbout(result),
     coverage,
     unexercised,
     unexplained: isCompared ? withoutTurnedOff(result.model, inCharts) : undefined,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
-import { checkJson, checkText } from '../exports/reports.ts';
+import { checkJson, checkText, walkText } from '../exports/reports.ts';
 import { protocolOfMachine } from '../machine/protocol-of-machine.ts';
 import { linearizable } from '../protocol/linearizable.ts';
 import { modelOf } from '../protocol/model.ts';
@@ -11,9 +11,12 @@ import { formatCheck } from '../report/formats/check-json.ts';
 import { plainPalette } from '../report/text-layout.ts';
 import { checkSummary } from '../report/text/check-summary.ts';
 import { wordCheck } from '../report/text/check-text.ts';
+import { summaryOf } from '../report/worded.fixture.ts';
+import { searchInTurns } from './auto-check.ts';
 import { check, checkSync, searchAtOnce } from './check.ts';
 import { checkFaultLevels } from './fault-levels.ts';
-import { runPlan, type Abilities, type FinishedPlan } from './plan.ts';
+import { runCheck, runPlan, type Abilities, type FinishedPlan } from './plan.ts';
+import { walkSync } from './walk/walk.ts';
 
 const layout = { columns: 80, unicode: true, palette: plainPalette, seconds: 0 };
 const about = { spec: 'counter', seconds: 0 };
@@ -150,6 +153,57 @@ describe('The plan', () => {
     const pending = check(countedProtocol().protocol, { ...options, signal });
     signal.aborted = true;
     expect((await pending).ending).toBe('interrupted');
+  });
+});
+
+describe('A violation', () => {
+  it('comes with a real date that may have caused it, in the summary and after walks', () => {
+    const chart = createMachine({
+      context: { since: Date.parse('2027-03-01') },
+      initial: 'early',
+      states: {
+        early: {
+          on: { go: { guard: ({ context }) => Date.now() < context.since, target: 'late' } },
+        },
+        late: {},
+      },
+    });
+    const protocol = defineProtocol({
+      id: 'dated',
+      time: { timeouts: 'timed', tick: 1000 },
+      roles: () => ({ node: role(chart, { stimuli: ['go'] }) }),
+      properties: ({ invariant }) => ({
+        early: invariant('it is early', (view) => view.process('node').matches('early')),
+      }),
+    });
+    const wide = { ...layout, columns: 200 };
+    expect(summaryOf(checkSync(protocol), wide)).toContain('is a real date');
+    expect(walkText(walkSync(protocol), wide)).toContain('is a real date');
+  });
+
+  it('by an ignored message stays one if the searches then run out of memory', () => {
+    const sender = createMachine({ entry: emit({ type: 'hello', to: 'deaf' }) });
+    const deaf = createMachine({ initial: 'off', states: { off: {}, on: { on: { hello: {} } } } });
+    const counter = createMachine({
+      context: { total: 0 },
+      on: { add: { actions: assign({ total: ({ context }) => context.total + 1 }) } },
+    });
+    const protocol = defineProtocol({
+      id: 'ignoring',
+      roles: () => ({
+        sender: role(sender),
+        deaf: role(deaf),
+        counter: role(counter, { count: 3, stimuli: ['add'] }),
+      }),
+    });
+    const options = { ignored: 'error', bytesMax: 4e6 } as const;
+    const search: Abilities['search'] = (model) =>
+      searchInTurns(model, options, { scale: 1e-4, only: ['plain'] });
+    expect(runCheck(modelOf(protocol), options, { search })).toMatchObject({
+      verdict: 'violated',
+      ending: 'bytesMax',
+      searches: [{ name: 'plain' }],
+    });
   });
 });
 

@@ -24,6 +24,7 @@ import {
   table,
   type Part,
 } from './markdown.ts';
+import { doubtList, doubtTexts } from './doubts.ts';
 import { pageMark, sourceMark } from './output.ts';
 import { fileName } from './study.ts';
 
@@ -201,6 +202,7 @@ function findingsSection(check: NonNullable<MachinePage['check']>): Part {
     '## What a check found',
     `${machineSummary(check.machine, check.distinctStates)}.${isWhole ? '' : ` ${visited}, and there are more.`}`,
     table(['what', 'state', 'details', 'shortest path'], shown.map(findingRow)),
+    doubtList(doubtTexts([check])),
     codeBlock('sh', [checkCommandLine(check)]),
     Object.keys(notes).length === 0
       ? undefined

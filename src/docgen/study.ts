@@ -5,10 +5,10 @@ import type { Role } from '../protocol/role.ts';
 import { formatCheck, type CheckJson } from '../report/formats/check-json.ts';
 import { outlineWithCode, type ChartOutline } from '../engine/statechart/chart-outline.ts';
 import { searchInTurns } from '../check/auto-check.ts';
-import type { AsyncCheckOptions } from '../check/check.ts';
+import type { AsyncCheckOptions, CheckResult } from '../check/check.ts';
 import { searchExplicitly } from '../check/check-run.ts';
-import type { ExplainedCheck } from '../check/explain.ts';
-import { runPlan, type Abilities } from '../check/plan.ts';
+import { explainCheck } from '../check/explain.ts';
+import { runCheck, type Abilities } from '../check/plan.ts';
 import type { Search } from '../check/search.ts';
 import type { SearchRun } from '../engine/verdict/search-run.ts';
 import { withQualified, type PageCheck } from './doubts.ts';
@@ -189,7 +189,7 @@ async function runTrial(
   // A bug can add states, even infinitely many, and each size may have to be tried.
   const statesMax = Math.min(options.mutationStatesMax, 4 * options.statesMax);
   try {
-    const { plain, further } = await checkForPage(model, { statesMax }, question, options);
+    const { plain, further } = await checkForPage(model, statesMax, question, options);
     const { ending, properties } = further ?? plain;
     if (ending === 'interrupted') return undefined;
     const result = properties.find(({ name }) => name === protocol.mutations[mutation]!.violates);
@@ -223,7 +223,7 @@ function catchingSizes(
  */
 function countedSteps(
   run: SearchRun | undefined,
-  { ending, distinctStates }: ExplainedCheck,
+  { ending, distinctStates }: CheckResult,
 ): CountedSteps {
   if (run !== undefined && (run.model.protocol.machine === undefined || ending === 'complete')) {
     const { model: _model, ...counted } = exploredStepsOf(run);
@@ -238,20 +238,21 @@ function answer(protocol: Protocol, question: Question, options: StudyOptions) {
   const declared = protocol.mutations[choices.mutation ?? ''];
   const asked = declared === undefined ? protocol : asking(protocol, declared.violates);
   const statesMax = declared === undefined ? options.statesMax : options.mutationStatesMax;
-  return checkForPage(modelOf(asked, choices), { statesMax, isShown: true }, question, options);
+  return checkForPage(modelOf(asked, choices), statesMax, question, options);
 }
 
 /** The work after which searches that take turns give up on a check for a page: about ten seconds. */
 const workMax = 10_000_000;
 
 /**
- * Runs the plan with the plain search and, if that reaches its limit, again with searches that take turns.
+ * Runs the plan with the plain search and, if that reaches its limit, again with searches that take turns. It explains
+ * neither result, because a page shows only some of them.
  *
  * @returns `further` only if those searches finish or find a first bug, and the plain search itself as `run`.
  */
 async function checkForPage(
   model: Model,
-  { statesMax, isShown = false }: { readonly statesMax: number; readonly isShown?: boolean },
+  statesMax: number,
   question: Question,
   options: StudyOptions,
 ) {
@@ -266,10 +267,8 @@ async function checkForPage(
     keepGoing,
     onProgress: ({ distinct }) => onProgress?.(question, distinct),
   };
-  const shown = isShown ? ({ traces: 'files', coverage: 'all' } as const) : {};
   const variables = keepGoing ? options.variables : undefined;
-  const checkWith = async (search: Search) =>
-    (await runPlan(model, limits, { search, variables }, shown)).explained;
+  const checkWith = (search: Search) => runCheck(model, limits, { search, variables });
   let run: SearchRun | undefined;
   const plain = await checkWith(async () => {
     const outcome = await searchExplicitly(model, { ...limits, statesMax });
@@ -286,12 +285,9 @@ async function checkForPage(
 }
 
 /** The better result as plain data. Its duration differs between runs, and no page shows it. */
-function jsonOfBoth(
-  plain: ExplainedCheck,
-  further: ExplainedCheck | undefined,
-  spec: string,
-): PageCheck {
-  const json = withQualified(formatCheck(further ?? plain, { spec, seconds: 0 }), further ?? plain);
+function jsonOfBoth(plain: CheckResult, further: CheckResult | undefined, spec: string): PageCheck {
+  const explained = explainCheck(further ?? plain, { traces: 'files', coverage: 'all' });
+  const json = withQualified(formatCheck(explained, { spec, seconds: 0 }), explained);
   if (further === undefined) return json;
   // A search with symmetry has no coverage.
   const coverage = (json.coverage?.items.length ?? 0) > 0 ? json.coverage : plain.coverage;

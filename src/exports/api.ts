@@ -164,18 +164,23 @@ export { modelForLogs, type LoggedEvent, type OptionalKind } from '../traces/log
 export { LogMerger, traceOfLog } from '../traces/logs/merge-logs.ts';
 
 // Print results.
+export {
+  checkJson,
+  checkText,
+  levelsJson,
+  levelsText,
+  mutateText,
+  traceText,
+  walkJson,
+  walkText,
+} from './reports.ts';
 export type { CheckTextOptions, LevelsTextOptions } from '../report/text/check-text.ts';
-export { checkText, levelsText } from './reports.ts';
 export type { AboutCheck, CheckJson, LevelsJson, WalkJson } from '../report/formats/check-json.ts';
-export { checkJson, levelsJson, walkJson } from './reports.ts';
 export { mutateJson, type MutateJson } from '../report/formats/mutate-json.ts';
 export type { MutateTextOptions } from '../report/text/mutate-text.ts';
-export { mutateText } from './reports.ts';
 export type { WalkTextOptions } from '../report/text/walk-text.ts';
-export { walkText } from './reports.ts';
 export { valueSet } from '../protocol/plain-data.ts';
 export type { TraceTextOptions } from '../report/text/trace-text.ts';
-export { traceText } from './reports.ts';
 export { plainPalette, type Palette, type TextOptions } from '../report/text-layout.ts';
 
 // Draw and export traces.

@@ -177,7 +177,10 @@ function* takeWalks(model: Model, options: AsyncWalkOptions): Waiting<WalkOutcom
     onProgress?.(run.progress());
     yield* wait(pause?.());
   }
-  return run.outcome();
+  // The walks may have merged states that a chart can tell apart. Its policy knows that now.
+  return run.isOutdated && signal?.aborted !== true
+    ? yield* takeWalks(model, options)
+    : run.outcome();
 }
 
 function modelToWalk(protocol: Protocol, options: WalkOptions): Model {
@@ -214,6 +217,12 @@ class WalkRun {
 
   progress(): WalkProgress {
     return this.walk.progress();
+  }
+
+  /** Whether a chart has turned out to read the order in which it entered its states. */
+  get isOutdated(): boolean {
+    const { processes, monitors } = this.#walked.system.stateSlots;
+    return [...processes, ...monitors].some(({ isOutdated }) => isOutdated);
   }
 
   /** The results so far. */

@@ -64,7 +64,7 @@ export function clusterOf(given: CheckInput, protocol: Protocol): ClusterShare |
 /**
  * Searches a model together with other processes. All have the same outcome, so only one of them prints the result.
  *
- * @throws FaultlineError `FL408` if the server can't be used or every shard has a process, and whatever `checkTogether`
+ * @throws FaultlineError `FL408` if the server can't be used or every shard has a process, and whatever `searchTogether`
  * throws.
  */
 export async function searchInCluster(

@@ -1,8 +1,7 @@
 import { randomInt } from 'node:crypto';
 import type { WalkProgress } from '../../check/walk/random-walk.ts';
-import { walkJson } from '../../exports/reports.ts';
 import { counted, grouped, jsonText } from '../../report/text-layout.ts';
-import { walkText } from '../../exports/reports.ts';
+import { walkJson, walkText } from '../../exports/reports.ts';
 import { runWalks, type AsyncWalkOptions, type WalkOptions } from '../../check/walk/walk.ts';
 import { betweenSlices } from '../../engine/verdict/slices.ts';
 import { wrapSources } from '../../programs/globals.ts';

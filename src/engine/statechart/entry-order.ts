@@ -1,5 +1,6 @@
-import type { AnyStateNode } from 'xstate';
+import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { memoize } from '../../maps.ts';
+import { hasCode, keyOf, type SyntaxNode } from '../functions/function-source.ts';
 import type { ChartRun } from './chart.ts';
 
 /**
@@ -18,8 +19,24 @@ import type { ChartRun } from './chart.ts';
  * Source: XState 5.33, `macrostep`, `transitionParallelNode`, `computeExitSet` and `enterStates`.
  */
 export function ignoresEntryOrder({ chart, policy }: ChartRun): boolean {
-  return isOrderless(chart.root) && !policy.snapshotReaders.has(chart.config);
+  return (
+    isOrderless(chart.root) && !policy.snapshotReaders.has(chart.config) && !mayReadSnapshot(chart)
+  );
 }
+
+/**
+ * Whether the code of a chart calls `self.getSnapshot()`, or passes `self` to a function. A simulation can't start again, so
+ * the order of such a chart is kept from its first step on. Any other read is noticed when it happens.
+ */
+const mayReadSnapshot = memoize(({ config, implementations }: AnyStateMachine): boolean => {
+  const isSelf = (node: SyntaxNode) =>
+    node.type === 'Identifier' ? node.name === 'self' : keyOf(node) === 'self';
+  return hasCode([config, implementations], ['self'], (node) =>
+    node.type === 'CallExpression'
+      ? node.arguments.some(isSelf)
+      : node.type === 'MemberExpression' && keyOf(node) === 'getSnapshot' && isSelf(node.object),
+  );
+});
 
 /**
  * Whether the form of a state may leave out an order of entry that isn't the usual one. If so, this is noted: should the

@@ -80,8 +80,7 @@ export function checkSummary(result: ExplainedCheck, options: SummaryOptions): s
   const lines = (stepRowsMax?: number) => [
     ...above,
     ...traceLines(worst, { ...options, isBrief: true, stepRowsMax }).flat(),
-    // A field that a chart misses in a reply may have caused the violation.
-    ...doubtLines({ verdict, doubts: doubtsOf(result, 'absent reply field') }, options),
+    ...doubtLines(result, options),
     ...turnLines(result, options),
   ];
   return worst.trace.steps.length > fittedStepsMax ? lines().join('\n') : fitted(lines, linesAfter);

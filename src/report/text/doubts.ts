@@ -136,11 +136,6 @@ export function doubtText(doubt: Doubt): string {
   return onOneLine((wordings[doubt.kind][1] as (doubt: Doubt) => string)(doubt));
 }
 
-/** The group of a doubt. */
-export function groupOf({ kind }: Doubt): DoubtGroup {
-  return wordings[kind][0];
-}
-
 /**
  * Words the doubts about a verdict. All conditions share one sentence.
  *
@@ -154,7 +149,7 @@ export function wordDoubts(
     const texts =
       kind === 'condition'
         ? conditionTexts(result)
-        : result.doubts.filter((doubt) => groupOf(doubt) === kind).map(doubtText);
+        : result.doubts.filter((doubt) => wordings[doubt.kind][0] === kind).map(doubtText);
     return [...new Set(texts)].map((text) => ({ kind, text }));
   });
 }
