@@ -51,7 +51,8 @@ export function confirmAbsent(
   const isOfEvent = root === 'event' && place.length === 0;
   const isOfTable = keys.areOfMap || (!isOfEvent && isTableKey(name));
   const similar = isOfTable ? spelling?.meant(name, keys.known) : nearest(name, keys.known);
-  const isExpected = !isOfTable && (place.length === 0 || isField(name) || keys.areFixed);
+  const areFixed = keys.fewest > 0 && keys.fewest === keys.known.length;
+  const isExpected = !isOfTable && (place.length === 0 || isField(name) || areFixed);
   if (!isExpected && similar === undefined) return undefined;
   const withPath = (key: string) => pathText([...place, key]);
   return {
@@ -82,8 +83,8 @@ function isFieldName(name: string): boolean {
 /** The keys that exist in the place of a missed key. */
 interface KeysBeside {
   readonly known: readonly string[];
-  /** Whether each record has them all. */
-  readonly areFixed: boolean;
+  /** The fewest keys that a record has. Infinity without records. */
+  readonly fewest: number;
   readonly areOfMap: boolean;
 }
 
@@ -102,7 +103,7 @@ export function keysBeside(values: Iterable<unknown>, path: KeyPath): KeysBeside
       areOfMap ||= isEntry;
     }
   }
-  return { known: [...known], areFixed: fewest > 0 && fewest === known.size, areOfMap };
+  return { known: [...known], fewest, areOfMap };
 }
 
 function fieldsOf(record: object): readonly string[] {

@@ -79,6 +79,13 @@ const stockOf = (row: Loose | undefined) => row?.stok;
 describe('A misspelled key inside a value of a context', () => {
   it.each<[string, Parameters<typeof reading>[0], string]>([
     ['a column', ({ rows }) => rows!.item?.stok, 'rows.item.stok for rows.item.stock'],
+    ['another separator', ({ locks }) => locks!['lock-0'], 'locks.lock-0 for locks.lock:0'],
+    ['another case', ({ locks }) => locks!.seat_a, 'locks.seat_a for locks.seatA'],
+    [
+      'a computed key, once',
+      ({ locks, log }) => locks![`lokc:${log!.length}`],
+      'locks.lokc:0 for locks.lock:0',
+    ],
     ['a row', ({ rows }) => rows!.itme?.stock, 'rows.itme for rows.item'],
     ['in a helper', ({ rows }) => stockOf(rows!.item), 'rows.item.stok for rows.item.stock'],
     [
@@ -119,6 +126,13 @@ describe('A misspelled key inside a value of a context', () => {
     ],
   ])('is named: %s', (_name, read, expected) => {
     expect(missingIn(reading(read))).toEqual([expected]);
+  });
+
+  it('is named without a likeness if the property spells out a field that a row never has', () => {
+    const column = invariant('it lasts', (view: View) => !dataOf(view).rows!.item?.quantity);
+    const field = invariant('it is new', (view: View) => !dataOf(view).log![0]?.epoch);
+    expect(missingIn(column)).toEqual(['rows.item.quantity for rows.item.stock']);
+    expect(missingIn(field)).toEqual(['log[].epoch for log[].term']);
   });
 
   it('is named if a Set is asked for its length', () => {
@@ -170,7 +184,8 @@ it.each<[string, Parameters<typeof reading>[0]]>([
   ['a field that an untaken transition sets', ({ lease }) => lease?.owned],
   ['a field that is set with other parameters', ({ lease }) => lease?.owners],
   ['a field that a mutation sets', ({ lease }) => lease?.ownerr],
-  ['a key without a similar one', ({ rows }) => rows!.item!.corrupted],
+  ['a key without a similar one', ({ locks }) => locks!.corrupted],
+  ['another form of a word', ({ locks }) => locks!.unlock ?? locks!.locs],
   ['a test for such a key in the context', (context) => 'corrupted' in context],
   ['a record that stays empty', ({ unused }) => unused!.stok],
   ['a key that a Map never has', ({ prices }) => prices!.has('tea')],

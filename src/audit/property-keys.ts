@@ -7,7 +7,7 @@ import type { View } from '../protocol/view.ts';
 import { isProbe, keyKindsIn, keysBeside, pathText } from './absent-keys.ts';
 import { callAgain } from './known-calls.ts';
 import { Recorder, type KeyPath, type RecordedRead } from './recorder.ts';
-import { Spelling } from './spelling.ts';
+import { Spelling, unnumbered } from './spelling.ts';
 
 /** A key that a property has asked for, and that no context has had so far. */
 interface Wanted {
@@ -19,14 +19,20 @@ interface Wanted {
   readonly of: Set<string>;
   /** The keys that exist in its place. */
   readonly known: Set<string>;
+  /** The fewest keys that a record in its place has had. Zero for a Map. */
+  fewest: number;
 }
+
+/** Each key takes a look at all contexts, and a property can compute any number of keys. */
+const wantedMax = 20;
 
 /**
  * Finds the keys that one property reads and that no context ever has. Tell it first what the property reads, and then all
  * contexts. It needs no tables, so it also serves runs of programs.
  *
  * A key that is read from the context itself is always reported. A key inside a value, and one that is only tested with
- * `in`, is reported only if it looks misspelled: see {@link Spelling}.
+ * `in`, is reported only if it looks misspelled (see {@link Spelling}), or if it is an unknown field of a record whose keys
+ * never change.
  */
 export class PropertyKeys {
   readonly #model: Model;
@@ -76,18 +82,28 @@ export class PropertyKeys {
     const name = path.at(-1)!;
     // A context can be a record with an entry for some of the processes.
     if (this.#model.processes.some(({ id }) => id === name)) return;
-    if (!isRequired && !isCount(name) && this.#spelling.unknownWords(name).length === 0) return;
-    const make = (): Wanted => ({ path, isRequired, of: new Set(), known: new Set() });
-    getOrMake(this.#wanted, pathText(path), make).of.add(owner);
+    if (!isRequired && !isCount(name) && !this.#spelling.isSuspect(name)) return;
+    // One key stands for all that differ in their numbers.
+    const text = isRequired ? pathText(path) : unnumbered(pathText(path));
+    if (!isRequired && !this.#wanted.has(text) && this.#wanted.size >= wantedMax) return;
+    const make = (): Wanted => ({
+      path,
+      isRequired,
+      of: new Set(),
+      known: new Set(),
+      fewest: Infinity,
+    });
+    getOrMake(this.#wanted, text, make).of.add(owner);
   }
 
   /** Forgets the keys that one of these contexts has. It asks for the contexts only while a key is missing. */
   see(owner: string, contexts: () => Iterable<unknown>): void {
-    for (const [text, { path, of, known }] of this.#wanted) {
-      if (!of.has(owner)) continue;
-      const keys = keysBeside(contexts(), path);
+    for (const [text, wanted] of this.#wanted) {
+      if (!wanted.of.has(owner)) continue;
+      const keys = keysBeside(contexts(), wanted.path);
       if (keys === undefined) this.#wanted.delete(text);
-      else for (const key of keys.known) known.add(key);
+      for (const key of keys?.known ?? []) wanted.known.add(key);
+      wanted.fewest = Math.min(wanted.fewest, keys?.areOfMap === false ? keys.fewest : 0);
     }
   }
 
@@ -99,9 +115,11 @@ export class PropertyKeys {
   /** The keys that are still missing. A key that is missing in several entries of a table is listed once. */
   list(): readonly AbsentName[] {
     const found = new Map<string | null, AbsentName>();
-    for (const { path, isRequired, of, known } of this.#wanted.values()) {
+    for (const wanted of this.#wanted.values()) {
+      const { path, of, known } = wanted;
       const [place, name] = [path.slice(0, -1), path.at(-1)!];
       if (found.has(name)) continue;
+      const isRequired = wanted.isRequired || this.#isUnknownField(wanted);
       const meant = isRequired ? closestName(name, [...known]) : this.#meant(name, [...known]);
       if (!isRequired && meant === undefined) continue;
       const nearest = meant === undefined ? null : pathText([...place, meant]);
@@ -110,12 +128,22 @@ export class PropertyKeys {
     return [...found.values()];
   }
 
+  /** Whether the property spells out a field that the protocol never names, in a record with fixed keys such as a row. */
+  #isUnknownField({ path, known, fewest }: Wanted): boolean {
+    const name = path.at(-1)!;
+    const isFixed = fewest > 0 && fewest === known.size;
+    return isFixed && !isCount(name) && this.#isField(name) && !this.#spelling.knowsName(name);
+  }
+
+  #isField(name: string): boolean {
+    return keyKindsIn(this.#model.properties[this.#property], () => []).isField(name);
+  }
+
   #meant(name: string, known: readonly string[]): string | undefined {
     if (!isCount(name)) return this.#spelling.meant(name, known);
     // Helpers for any kind of collection try both.
-    const { isField } = keyKindsIn(this.#model.properties[this.#property], () => []);
     const other = known.length === 1 ? known.find(isCount) : undefined;
-    return other !== undefined && isField(name) && !isField(other) ? other : undefined;
+    return other !== undefined && this.#isField(name) && !this.#isField(other) ? other : undefined;
   }
 }
 

@@ -101,7 +101,7 @@ function missingKeys(
 }
 
 /** A property is called again until it has read this many values. That takes a few milliseconds. */
-const readsMax = 2000;
+const readsMax = 8000;
 
 /** Whether random runs may just not have reached the step that sets a key, sends a message or emits an observation. */
 function mayComeLater({ processes, monitors }: StateSlots, absent: AbsentName): boolean {

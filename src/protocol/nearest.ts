@@ -14,10 +14,13 @@ export function nearest(name: string, known: readonly string[]): string | undefi
 
 /**
  * Whether a word could be a typing mistake for another: it has one wrong letter (two from eight letters on), or the right
- * letters in a wrong order. This is stricter than {@link nearest}, which already knows that there is a mistake.
+ * letters in a wrong order. Another last letter or a prefix makes another word: `expired` and `expires`, `uncommitted` and
+ * `committed`. This is stricter than {@link nearest}, which already knows that there is a mistake.
  */
 export function isSlip(word: string, meant: string): boolean {
   const [one, other] = [plain(word), plain(meant)];
+  const hasOtherEnd = one !== other && one.slice(0, -1) === other.slice(0, -1);
+  if (hasOtherEnd || one.slice(2) === other || other.slice(2) === one) return false;
   const sorted = (text: string) => [...text].sort().join('');
   const isClose = other.length >= 8 || sorted(one) === sorted(other);
   return distance(one, other) <= (isClose ? 2 : 1);

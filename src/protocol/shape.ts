@@ -195,5 +195,15 @@ function pathTo(path: string, name: string): string {
 function literalText(value: unknown): string {
   if (typeof value === 'function') return 'a function';
   // JSON has no NaN, and no undefined.
-  return typeof value === 'number' ? String(value) : (JSON.stringify(value) ?? 'undefined');
+  if (typeof value !== 'string' && Object(value) !== value) return String(value);
+  try {
+    const text = JSON.stringify(value);
+    if (typeof value === 'string' || text.length <= literalLengthMax) return text;
+  } catch {
+    // It contains itself, or a BigInt.
+  }
+  return Array.isArray(value) ? 'a list' : 'a record';
 }
+
+/** An error names the kind of a longer value. */
+const literalLengthMax = 200;

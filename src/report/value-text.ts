@@ -52,7 +52,7 @@ export function changedValueTexts(value: ChangedValue, notation: Notation): read
   const { path, before, after } = value;
   if (notation.isShort(value)) return [notation.whole(value)];
   const isList = Array.isArray(after);
-  const isEmptied = isRecord(after) && Object.keys(after).length === 0;
+  const isEmptied = (isList || isRecord(after)) && Object.keys(after).length === 0;
   const inside = isEmptied ? [] : (changesInside(before ?? (isList ? [] : {}), after) ?? []);
   const all = inside.length === 0 ? [notation.whole(value)] : notation.inside(value, inside);
   const { briefWidth } = notation;

@@ -99,8 +99,8 @@ function compile(
 /** Every property is asked again about this many states, and then about one in `againEvery`. */
 const againFirst = 1_000;
 const againEvery = 16;
-/** A run joins the sample whenever their number has grown by this factor: the first 100, and 900 more up to a million. */
-const sampleFactor = 1.01;
+/** A run joins the sample whenever their number has grown by this factor: the first 500, and 3,800 more up to a million. */
+const sampleFactor = 1.002;
 /** A prime above the number of kept runs. Its multiples visit each of them once, in a scattered order. */
 const stride = 7_919;
 /** `watchRuns` pauses after this many. */

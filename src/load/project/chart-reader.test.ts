@@ -40,6 +40,14 @@ describe('the lab and the pages', () => {
       'a function',
       `function resting() { return { on: {${transition}} }; } createMachine({ id: 'a', states: { off: resting() } })`,
     ],
+    [
+      'a call of a function from elsewhere',
+      `const off = Object.freeze({ on: {${transition}} }); createMachine({ id: 'a', states: { off } })`,
+    ],
+    [
+      'a default',
+      `const off = { on: {${transition}} }; createMachine({ id: 'a', states: { off: off ?? {} } })`,
+    ],
     ['quoted keys', `createMachine({ 'id': 'a', "states": { 'off': { 'on': {${transition}} } } })`],
     [
       'computed keys',

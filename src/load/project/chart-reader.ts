@@ -294,11 +294,13 @@ class SourceFile {
       case 'ParenthesizedExpression':
         return second;
       case 'BinaryExpression':
-        return second?.name === 'as' || second?.name === 'satisfies' ? first : undefined;
+        return second && ['as', 'satisfies', '??'].includes(this.#text(second)) ? first : undefined;
       case 'CallExpression': {
         if (/\b(?:setup|createStateConfig)$/.test(this.#callee(node))) return argumentsOf(node)[0];
         const called = first?.name === 'VariableName' ? this.#definition(first)?.value : undefined;
-        if (called === undefined || !isFunction(called)) return undefined;
+        // A function from elsewhere, such as `Object.freeze`, most likely keeps the parts of the object that it gets.
+        if (called === undefined || !isFunction(called))
+          return argumentsOf(node).find(({ name }) => name === 'ObjectExpression');
         const had = this.#hasArguments.get(called.from) ?? false;
         this.#hasArguments.set(called.from, had || argumentsOf(node).length > 0);
         return resultOf(called);

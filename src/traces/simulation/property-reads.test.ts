@@ -79,6 +79,25 @@ describe('readsOf', () => {
 });
 
 describe('readCauses', () => {
+  it.each([
+    ['an empty Set', new Set()],
+    ['a Map of records', new Map([['first', { at: 1 }]])],
+  ])('names %s', (_, votes) => {
+    const holds = (view: View) =>
+      (view.process('a').context as { votes: Set<string> }).votes.has('b');
+    const process = { id: 'a', context: { votes }, matches: () => false };
+    const causes = readCauses({
+      model: {
+        protocol: { properties: { voted: { kind: 'invariant', holds } } },
+      } as unknown as Model,
+      state: { processes: [process] as unknown as StateRecord['processes'], messages: [] },
+      view: { process: () => process } as unknown as View,
+      before: undefined,
+      violated: ['voted'],
+    });
+    expect([...causes]).toEqual([['a votes', ['voted']]]);
+  });
+
   it('names the values that the violated properties read, but no inactive states', () => {
     const holds = (view: Seen) =>
       view

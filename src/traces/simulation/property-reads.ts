@@ -15,8 +15,8 @@ import type { StateRecord } from '../../engine/system/state-record.ts';
 /** The values that a property read, with the last one read at the end. */
 export interface Reads {
   /** For a step invariant, the values in the state before the step. */
-  readonly before: readonly RecordedRead[];
-  readonly here: readonly RecordedRead[];
+  readonly before: readonly ReadValue[];
+  readonly here: readonly ReadValue[];
 }
 
 /**
@@ -48,12 +48,11 @@ export function readsOf(property: Property, after: View, before?: View): Reads |
   return { before: listed(there), here: listed(here) };
 }
 
-/** Simple values are shown, and lists of them. Of other objects, the fields that were read are shown. */
+/** Simple values are shown, and lists of them. So are Sets and Maps. Of other objects, the fields that were read are shown. */
 function isShown(value: unknown): boolean {
   const isSimple = (one: unknown) => Object(one) !== one;
-  const isList = Array.isArray(value) || value instanceof Set || value instanceof Map;
-  const items: readonly unknown[] = isList ? [...value.values()] : [value];
-  return items.length > 0 && items.every(isSimple);
+  if (value instanceof Set || value instanceof Map) return true;
+  return Array.isArray(value) ? value.every(isSimple) : isSimple(value);
 }
 
 /** What a property asked for: a key of a context, a type of message, a state of a chart, or a clock. */
@@ -177,7 +176,7 @@ function partOf(path: string, value: unknown, ids: readonly string[]): string | 
 }
 
 /** A value that was read. */
-export interface RecordedRead {
+export interface ReadValue {
   /** Such as `server1.matches(leader)` or `server1.context.term`. */
   readonly path: string;
   readonly value: unknown;
