@@ -128,8 +128,9 @@ export function headlineOf(whole: Searched, others: readonly Searched[]): Headli
   const prices = whole.checked.properties
     .filter(({ name, verdict }) => verdict === 'violated' && isTradeOff(whole.model, name))
     .map(({ name }) => ` The trade-off: ${harmOf(whole.model, name)}.`);
-  const vacuous = doubts.flatMap(({ kind, text }) => (kind === 'vacuous' ? ` ${text}` : []));
-  const but = vacuous.join('').replace(/^ The/, ' But the');
+  // The line has room for one doubt, and the details have all.
+  const vacuous = doubts.find(({ kind }) => kind === 'vacuous');
+  const but = vacuous === undefined ? '' : ` ${vacuous.text.replace(/^The/, 'But the')}`;
   const line = `That holds in ${statesText(whole)}.${but}${prices.join('')}${open}${skipped}`;
   return { word: 'No', claim: `${capitalized(claim)}.`, line, details };
 }
