@@ -374,7 +374,7 @@ export const propertySpecs: Readonly<Record<string, WrittenSpec>> = {
   ),
   'has a premise that is never true': shift(
     "leadsTo('it ends', { whenever: (view) => view.process('client1').matches('fired'), eventually: (view) => view.process('client1').matches('idle') })",
-    'The premise of rule is never true',
+    'premise of rule is never true',
     { needsAllStates: true },
   ),
   'assumes that an action does nothing': shift(
