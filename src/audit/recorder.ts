@@ -91,8 +91,9 @@ export class Recorder {
     const wrappers = this.#shared ?? place.wrappers;
     let wrapper = wrappers.get(value);
     if (wrapper === undefined) {
-      if (place.wrappers.size > wrappersMax) place.wrappers.clear();
       wrappers.set(value, (wrapper = this.#wrapper(value, place)));
+      // In V8, `clear()` links the old table to the next one, so that all wrappers would outlive the young generation.
+      if (place.wrappers.size > wrappersMax) place.wrappers = new Map();
     }
     return wrapper;
   }
@@ -152,7 +153,7 @@ const wrappersMax = 200;
 /** The end of a path. */
 class Place {
   readonly path: KeyPath;
-  readonly wrappers = new Map<object, unknown>();
+  wrappers = new Map<object, unknown>();
   /** All wrappers of a place share these, so that a new one is cheap. */
   traps: Traps | undefined;
   readonly lacks: { length?: PropertyDescriptor; size?: PropertyDescriptor } = {};
