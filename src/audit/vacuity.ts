@@ -100,7 +100,7 @@ function missingKeys(
   return keys.list();
 }
 
-/** A property is called again until it has read this many values. That takes a few milliseconds. */
+/** A property is called again until it has read this many values. That takes about 20 ms. */
 const readsMax = 8000;
 
 /** Whether random runs may just not have reached the step that sets a key, sends a message or emits an observation. */
