@@ -49,16 +49,23 @@ export const monitorSpecs: Readonly<Record<string, WrittenSpec>> = {
     chart("free: { on: { enterd: 'bad' } }, bad: { tags: 'violation' }"),
     'waits for "enterd", which no process ever emits. The nearest name is "entered".',
   ),
-  'waits for an observation of an unreachable state': lock(
-    observing(
-      'panicked: ({ holder }) => holder === null && {}, left: ({ holder }, { from }) => holder !== from && {}',
+  // The chart has this observation, so a longer walk might still make it.
+  'waits for an observation of an unreachable state': {
+    ...lock(
+      observing(
+        'panicked: ({ holder }) => holder === null && {}, left: ({ holder }, { from }) => holder !== from && {}',
+      ),
+      'waits for "panicked", which no process ever emits.',
     ),
-    'waits for "panicked", which no process ever emits.',
-  ),
-  'compares with an observation that is never made': lock(
-    observing("panicked: (_, { from }) => from !== 'client1' && {}"),
-    'waits for "panicked", which no process ever emits.',
-  ),
+    needsAllStates: true,
+  },
+  'compares with an observation that is never made': {
+    ...lock(
+      observing("panicked: (_, { from }) => from !== 'client1' && {}"),
+      'waits for "panicked", which no process ever emits.',
+    ),
+    needsAllStates: true,
+  },
   'reads a missing field': lock(
     observing('entered: ({ holder }, { form }) => (holder ?? form) === form && { holder: form }'),
     'reads the field "form", which no observation "entered" has. The nearest name is "from".',

@@ -23,8 +23,8 @@ const known: Readonly<Record<string, readonly string[]>> = {
   'faultline/testing': Object.keys(testing),
   xstate: ['assign', 'createMachine', 'setup'],
   vitest: ['expect', 'it'],
-  '../../specs/atomic-commit/spec.ts': ['atomicCommit'],
-  '../../specs/two-phase-commit/spec.ts': ['participant', 'roles', 'twoPhaseCommit'],
+  '../../../specs/atomic-commit/spec.ts': ['atomicCommit'],
+  '../../../specs/two-phase-commit/spec.ts': ['participant', 'roles', 'twoPhaseCommit'],
 };
 
 /** Every `@example` in the source, as a module. The API reference shows them. */
