@@ -27,8 +27,17 @@ export function* contextsIn(
   const monitor = stateSlots.monitors[slot - stateSlots.monitorSlot(0)];
   const count = monitor === undefined ? 0 : stateSlots.tables.valueCount(slot);
   for (let value = Math.max(0, count - countMax); value < count; value += 1) {
-    yield monitor!.state(value).snapshot.context as FoundContext;
+    yield contextAt(stateSlots, slot, value);
   }
+}
+
+/** The context in the slot of a process or monitor, if the slot has this value. */
+export function contextAt(stateSlots: StateSlots, slot: number, value: number): FoundContext {
+  const process = stateSlots.processes[slot];
+  if (process !== undefined)
+    return contextOfLocal(stateSlots, process, stateSlots.pair(slot, value).local);
+  const monitor = stateSlots.monitors[slot - stateSlots.monitorSlot(0)]!;
+  return monitor.state(value).snapshot.context as FoundContext;
 }
 
 /** The context of a local state, for reading only. Equal parts of consecutive contexts are the same objects. */

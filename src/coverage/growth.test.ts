@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
 import { checkSync } from '../check/check.ts';
-import { defineProtocol, type Protocol } from '../protocol/protocol.ts';
+import { defineProtocol, monitor, type Protocol } from '../protocol/protocol.ts';
 import { valueSet } from '../protocol/plain-data.ts';
 import { role } from '../protocol/role.ts';
 import { growingLines, growthLines } from '../report/text/growth-text.ts';
@@ -44,8 +44,8 @@ describe('The advice of a stopped search', () => {
     expect(adviceFor(asking(client))).toHaveLength(3);
   });
 
-  it('says what a bound gives up, also if the value has a limit that the search has not reached', () => {
-    expect(adviceFor(changing(0, (slot) => Math.min(slot + 1, 60)))).toEqual([
+  it('says what a bound gives up, also if the value has a limit that is far out of reach', () => {
+    expect(adviceFor(changing(0, (slot) => Math.min(slot + 1, 60_000)))).toEqual([
       'Grew during the search: data of node (50). If it grows forever, the check never ends. To limit data of node, add this to the protocol:',
       "  constraint: (view) => view.all('node').every(({ context }) => context.data <= 50)",
       'This gives up every bug that needs more, and any livelock in which it keeps growing. If data of node has a limit of its own, let the search run longer instead.',
@@ -110,5 +110,117 @@ describe('The advice of a stopped search', () => {
     const bounded = checkSync({ ...protocol, ...field }, { statesMax: 30 });
     expect(bounded.ending).toBe('complete');
     expect(bounded.distinctStates).toBeGreaterThanOrEqual(distinctStates);
+  });
+});
+
+describe('A value that is still rising when the search stops', () => {
+  /** A server that appends each write to its log, and acknowledges it. */
+  const logging = createMachine({
+    types: { events: {} as { type: 'write'; from: string } },
+    context: { log: [] as object[] },
+    on: {
+      write: {
+        actions: [
+          assign({ log: ({ context, event }) => [...context.log, { by: event.from, at: [0] }] }),
+          emit(({ event }) => ({ type: 'written', to: event.from })),
+          emit({ type: 'appended' }),
+        ],
+      },
+    },
+  });
+
+  /** Three clients that write one entry after another. A client may quit at any time. */
+  function writing(writesMax: number, monitors = {}): Protocol {
+    const client = createMachine({
+      context: { left: writesMax },
+      initial: 'writing',
+      states: {
+        writing: {
+          entry: emit({ type: 'write', to: 'server' }),
+          on: {
+            written: {
+              guard: ({ context }) => context.left !== 1,
+              actions: assign({ left: ({ context }) => Math.max(0, context.left - 1) }),
+              target: 'writing',
+              reenter: true,
+            },
+            quit: 'gone',
+          },
+        },
+        gone: {},
+      },
+    });
+    return defineProtocol({
+      id: 'writing',
+      monitors,
+      roles: () => ({
+        server: role(logging),
+        client: role(client, { count: 3, stimuli: ['quit'] }),
+      }),
+    });
+  }
+  const forever = 0;
+
+  /** A client that counts its attempts, and may succeed after each of them. */
+  function retrying(attemptsMax: number): Protocol {
+    const client = createMachine({
+      context: { attempts: 0 },
+      initial: 'trying',
+      states: {
+        trying: { on: { fail: 'waiting', succeed: 'done' } },
+        waiting: {
+          after: {
+            10: {
+              guard: ({ context }) => context.attempts < attemptsMax,
+              actions: assign({ attempts: ({ context }) => context.attempts + 1 }),
+              target: 'trying',
+            },
+          },
+        },
+        done: {},
+      },
+    });
+    const roles = () => ({ client: role(client, { stimuli: ['fail', 'succeed'] }) });
+    return defineProtocol({ id: 'retrying', roles });
+  }
+
+  const counting = createMachine({
+    context: { count: 0 },
+    initial: 'valid',
+    states: { valid: { on: { erased: 'invalid' } }, invalid: { tags: 'violation' } },
+    on: { appended: { actions: assign({ count: ({ context }) => context.count + 1 }) } },
+  });
+
+  function growingIn(protocol: Protocol, statesMax: number): readonly string[] {
+    const { ending, growth } = checkSync(protocol, { statesMax });
+    expect(ending).toBe('statesMax');
+    return growth.map(({ what }) => what);
+  }
+
+  it.each<[string, Protocol, number]>([
+    ['a log of clients that write four times each', writing(4), 20_000],
+    ['a counter of at most 200 attempts', retrying(200), 60],
+    [
+      'a counter that the constraint limits',
+      { ...retrying(Infinity), constraint: (view) => view.process('client').context.attempts < 40 },
+      60,
+    ],
+  ])('is not growing if it is %s', (_name, protocol, statesMax) => {
+    expect(growingIn(protocol, statesMax)).toEqual([]);
+  });
+
+  it.each<[string, Protocol, number, string[]]>([
+    ['a log of clients that write forever', writing(forever), 20_000, ['log of server']],
+    ['a counter of attempts without a limit', retrying(Infinity), 60, ['attempts of client']],
+    ['a delay that doubles', changing(1, (delay) => 2 * delay), 12, ['data of node']],
+    ['a list that doubles', changing([1], (log) => [...log, ...log]), 9, ['data of node']],
+    [
+      'a counter in a monitor',
+      writing(forever, { entries: monitor('counts', counting) }),
+      20_000,
+      ['log of server', 'count of entries'],
+    ],
+  ])('is growing if it is %s', (_name, protocol, statesMax, growing) => {
+    expect(growingIn(protocol, statesMax)).toEqual(growing);
   });
 });

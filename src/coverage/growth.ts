@@ -3,7 +3,16 @@ import { itemsIn } from '../protocol/machine.ts';
 import { isCollection, isPlain, membersOf, valueSet } from '../protocol/plain-data.ts';
 import type { Model } from '../protocol/model.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
-import { contextsIn, fieldCode, partsIn, type FoundContext } from '../audit/found-values.ts';
+import {
+  contextAt,
+  contextsIn,
+  fieldCode,
+  partsIn,
+  type FoundContext,
+} from '../audit/found-values.ts';
+import { System } from '../engine/system/system.ts';
+import { getOrMake } from '../maps.ts';
+import { keepsRising } from './rising-run.ts';
 import { sinceStart } from '../protocol/clock-time.ts';
 
 /** A value in the states that kept growing during a search. */
@@ -20,14 +29,15 @@ export interface Growth {
   readonly hasEqualItems?: true;
 }
 
-/** A value that has reached a new maximum this many times probably grows forever. */
+/** A value that has reached a new maximum this many times may grow forever. */
 const recordsMin = 6;
 
 /**
  * Lists the data that was still growing when a search was cut short: numbers, lists and records in contexts, and
- * messages in flight. This is the usual reason why a search does not end.
+ * messages in flight. This is the usual reason why a search does not end. A value in a context is only listed if a long
+ * run confirms that it keeps rising.
  *
- * Cost: one look at each distinct local state, inbox and channel content.
+ * Cost: one look at each distinct local state, inbox and channel content, and `keepsRising` once for each suspect value.
  *
  * @returns Sets with equal items first, then the largest, with one entry for all processes of a role. Empty when the search was
  * complete, or stopped because it had found enough.
@@ -40,8 +50,15 @@ export function growthUntil(
   // A list of processes, or a message from each, grows up to their number and then no more.
   const usual = stateSlots.processes.length;
   const sizes = new Map<string, Sizes>();
-  for (const { what, size, boundOf } of sizesIn(stateSlots)) {
-    const known = sizes.get(what) ?? { seen: 0, records: 0, lastRecord: 0, most: size, boundOf };
+  for (const { what, size, boundOf, field } of sizesIn(stateSlots)) {
+    const known = sizes.get(what) ?? {
+      seen: 0,
+      records: 0,
+      lastRecord: 0,
+      most: size,
+      boundOf,
+      field,
+    };
     sizes.set(what, known);
     known.seen += 1;
     if (size <= known.most) continue;
@@ -49,12 +66,18 @@ export function growthUntil(
     known.lastRecord = known.seen;
     known.most = size;
   }
+  const { model } = stateSlots;
+  const confirmed = getOrMake(unboundedIn, model, () => new Map<string, boolean>());
   const sets = setsWithEqualItems(stateSlots);
   const others = [...sizes]
     .filter(([what]) => !sets.some((set) => set.what === what))
     .filter(
       ([, { seen, records, lastRecord, most }]) =>
         records >= recordsMin && lastRecord > seen / 4 && most > usual,
+    )
+    .filter(
+      ([what, { field }]) =>
+        field === undefined || getOrMake(confirmed, what, () => isUnbounded(model, field)),
     )
     .map(([what, { most, boundOf }]) => ({
       what,
@@ -64,6 +87,31 @@ export function growthUntil(
     }))
     .sort((one, other) => other.most - one.most);
   return [...sets, ...others];
+}
+
+/** The answers of `isUnbounded`, by the name of the value. A running check asks again and again. */
+const unboundedIn = new WeakMap<Model, Map<string, boolean>>();
+
+/** A list that doubles in each step would fill the memory before it has risen often. */
+const itemsMax = 50_000;
+
+function isUnbounded(model: Model, { slot: example, key }: Field): boolean {
+  const system = new System(model);
+  const { stateSlots } = system;
+  const { owner } = stateSlots.chartAt(example)!;
+  const sizes = new Map<string, number>();
+  const sizeAt = (value: number, slot: number) => {
+    if (stateSlots.chartAt(slot)?.owner !== owner) return -Infinity;
+    return getOrMake(sizes, `${slot} ${value}`, () => {
+      const data = contextAt(stateSlots, slot, value)[key];
+      return itemsIn(data) > itemsMax ? Infinity : sizeOf(data);
+    });
+  };
+  return keepsRising(system, (slots) => Math.max(...Array.from(slots, sizeAt)));
+}
+
+function sizeOf(value: unknown): number {
+  return typeof value === 'number' ? value : itemsIn(value);
 }
 
 /** Equal items pile up as a search goes deeper, so the last contexts of each process are enough. */
@@ -120,6 +168,13 @@ function causeOf(what: string, { model, processes }: StateSlots): Pick<Growth, '
   return {};
 }
 
+/** A key in the contexts of a role or monitor. */
+interface Field {
+  /** The slot of the monitor, or of any process of the role. */
+  readonly slot: number;
+  readonly key: string;
+}
+
 interface Sizes {
   seen: number;
   records: number;
@@ -127,6 +182,7 @@ interface Sizes {
   lastRecord: number;
   most: number;
   readonly boundOf: Sized['boundOf'];
+  readonly field: Field | undefined;
 }
 
 interface Sized {
@@ -134,6 +190,8 @@ interface Sized {
   readonly size: number;
   /** Writes the field of `defineProtocol` that would limit the size. */
   readonly boundOf: () => string;
+  /** Absent for messages. */
+  readonly field?: Field;
 }
 
 /** The sizes of inboxes, context fields and channels, in the order in which the search found them. */
@@ -158,14 +216,16 @@ function* sizesIn(stateSlots: StateSlots): Generator<Sized> {
     for (const inbox of model.network.order === 'set' ? [] : partsIn(stateSlots, slot, 'inboxes')) {
       yield { what, size: inboxes.items(inbox).length, boundOf: boundOfMessages };
     }
-    for (const context of contextsIn(stateSlots, slot)) yield* sizesOf(role, context, boundOfKey);
+    for (const context of contextsIn(stateSlots, slot))
+      yield* sizesOf(role, slot, context, boundOfKey);
   }
   for (const [index, monitor] of monitors.entries()) {
     const { id } = monitor.declaration;
     const slot = stateSlots.monitorSlot(index);
     const boundOfKey = (key: string) =>
       boundCode(`view.monitor('${id}').context`, key, contextsIn(stateSlots, slot));
-    for (const context of contextsIn(stateSlots, slot)) yield* sizesOf(id, context, boundOfKey);
+    for (const context of contextsIn(stateSlots, slot))
+      yield* sizesOf(id, slot, context, boundOfKey);
   }
   for (const { slot, to, channel } of channels) {
     const what = `messages to ${processes[to]!.declaration.role}`;
@@ -202,6 +262,7 @@ function networkAsSet({ protocol, parameters }: Model): string {
 /** @param boundOfKey - Writes the test of the view that limits the value of a key. */
 function* sizesOf(
   owner: string,
+  slot: number,
   context: FoundContext,
   boundOfKey: (key: string) => string,
 ): Generator<Sized> {
@@ -210,7 +271,8 @@ function* sizesOf(
     if (typeof value === 'number' && sinceStart(value) !== undefined) continue;
     yield {
       what: `${key} of ${owner}`,
-      size: typeof value === 'number' ? value : itemsIn(value),
+      size: sizeOf(value),
+      field: { slot, key },
       boundOf: () => `constraint: (view) => ${boundOfKey(key)}`,
     };
   }
