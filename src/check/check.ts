@@ -84,7 +84,8 @@ function* chosenSearch(model: Model, options: AsyncCheckOptions): Waiting<Search
   const outcome = unusedOptions.length === 0 ? found : { ...found, unusedOptions };
   if (options.profile !== true || outcome.run === undefined) return outcome;
   const { stateProfile } = yield* wait(import('../coverage/profile.ts'));
-  return { ...outcome, profile: stateProfile(outcome.run.system, outcome.isExplored) };
+  const isComplete = outcome.isExplored && !outcome.run.search.depthCut;
+  return { ...outcome, profile: stateProfile(outcome.run.system, isComplete) };
 }
 
 /** The result of a check. */

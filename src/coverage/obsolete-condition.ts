@@ -10,11 +10,11 @@ export interface Arrival {
   readonly snapshot: Snapshot | undefined;
   /** The state after the delivery, if that has an effect. */
   readonly after: Snapshot | undefined;
-  /** Whether the search has found the two together. Otherwise it follows from an earlier arrival. */
+  /** Whether the search has found the two together. Otherwise it follows from an earlier arrival, or is only possible. */
   readonly isSeen: boolean;
   /** Whether the message has an effect in this state, or in a later one that the search has found. */
   readonly matters: boolean;
-  /** The same message in the next states of the receiver. Complete only if it doesn't matter. */
+  /** The same message in the next states of the receiver. Complete only if it doesn't matter, and the search has led to it. */
   readonly later: readonly Arrival[];
 }
 
@@ -43,8 +43,7 @@ const gainSamples = 1000;
  * Finds conditions under which the messages of one type never matter. It tries comparisons of their fields with the context,
  * tests of the context and the state, and pairs of both. Then it chooses those that cover most.
  *
- * A condition must also stay true, alone or with those before it. A search that was stopped has seen too little of the later
- * states to trust that a message doesn't matter there.
+ * A condition must also stay true, alone or with those before it.
  *
  * @param isRelated - Whether it makes sense to compare a field of a message with a key of the context.
  * @returns Alternatives, the most useful first.

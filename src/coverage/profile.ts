@@ -11,6 +11,7 @@ import {
   type ArrivalWhileUp,
   type ObsoleteCondition,
 } from './obsolete-condition.ts';
+import { possibleArrivals } from './possible-arrivals.ts';
 import { valueCounts, type ValueCount } from './value-counts.ts';
 
 /** Where the states of a search come from. */
@@ -28,7 +29,7 @@ export interface IdleMessages {
   readonly role: string;
   /** The type with the most such cases comes first. */
   readonly types: readonly IdleType[];
-  /** The option of the role that drops them, as code. Null if no simple condition describes them. */
+  /** The option of the role that drops them, as code. Null if no simple condition is certain to describe them. */
   readonly obsolete: string | null;
 }
 
@@ -45,9 +46,9 @@ export interface IdleType {
 /**
  * Tells where the states of a search come from.
  *
- * @param isComplete - Whether it has visited every state within its bounds.
+ * @param isComplete - Whether it has visited every state within its constraint.
  *
- * Cost: see `valueCounts` and `arrivalsAt`.
+ * Cost: see `valueCounts`, `arrivalsAt` and, for an incomplete search, `possibleArrivals`.
  */
 export function stateProfile(system: System, isComplete: boolean): StateProfile {
   const { stateSlots } = system;
@@ -55,11 +56,18 @@ export function stateProfile(system: System, isComplete: boolean): StateProfile 
   const parts = valueCounts(stateSlots);
   const keptBecause = needsAllMessages(model) ?? null;
   const roles = keptBecause === null ? [...new Set(model.processes.map(({ role }) => role))] : [];
-  const idle = roles.map((role) => idleMessages(system, role, isComplete));
+  const isKnown = isComplete || keptBecause !== null || stateSlots.messageTable.isEmpty;
+  const unseen = isKnown ? model.processes.map(() => []) : possibleArrivals(stateSlots);
+  const idle = roles.map((role) => idleMessages(system, role, unseen));
   return { parts, idle: idle.filter(({ types }) => types.length > 0), keptBecause };
 }
 
-function idleMessages(system: System, role: string, isComplete: boolean): IdleMessages {
+/** @param unseen - For each process, the arrivals that the search may have missed. No entry if they are unknown. */
+function idleMessages(
+  system: System,
+  role: string,
+  unseen: ReturnType<typeof possibleArrivals>,
+): IdleMessages {
   const { model, queries } = system.stateSlots;
   const byType = new Map<string, ArrivalWhileUp[]>();
   for (const [slot, process] of model.processes.entries()) {
@@ -85,10 +93,16 @@ function idleMessages(system: System, role: string, isComplete: boolean): IdleMe
   const isRelated = relationIn(byType.values());
   const { chart } = model.processes.find((process) => process.role === role)!;
   const conditionsFor = (type: string) => {
-    const arrivals = byType.get(type)!;
-    if (arrivals.some(({ matters }) => matters)) return obsoleteConditions(arrivals, isRelated);
-    // A search that was stopped may not have got to the state that waits for the message.
-    return isComplete || !hears(chart, type) ? [{ code: '' }] : [];
+    const seen = byType.get(type)!;
+    if (!hears(chart, type) && !seen.some(({ matters }) => matters)) return [{ code: '' }];
+    const more = model.processes.flatMap((process, slot) =>
+      process.role === role ? [unseen[slot]] : [],
+    );
+    if (!more.every((known) => known !== undefined)) return [];
+    const arrivals = [...seen, ...more.flat().filter(({ event }) => event.type === type)];
+    return arrivals.some(({ matters }) => matters)
+      ? obsoleteConditions(arrivals, isRelated)
+      : [{ code: '' }];
   };
   const conditions = types
     .filter(({ readBy }) => readBy === null)

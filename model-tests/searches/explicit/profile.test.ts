@@ -158,6 +158,115 @@ describe('The profile of a check', () => {
   });
 });
 
+describe('The profile of a search that a limit stops', () => {
+  type Options = Parameters<typeof check>[1];
+
+  async function linesOf(protocol: Protocol, limits: Options) {
+    const { profile } = await check(protocol, { ...limits, profile: true });
+    return Object.fromEntries(profile!.idle.map((one) => [one.role, one.obsolete]));
+  }
+
+  /** States that a timer passes through one by one, until it gets to `last`. */
+  const delayedUntil = (last: string) =>
+    Object.fromEntries(
+      Array.from({ length: 30 }, (_, at) => [
+        `wait${at}`,
+        { after: { 1: at < 29 ? `wait${at + 1}` : last } },
+      ]),
+    );
+
+  /** An acceptor whose promise expires after a long time. */
+  const expiring = sendingTo(
+    createMachine({
+      ...acceptor.config,
+      initial: 'wait0',
+      states: { ...delayedUntil('expired'), expired: { entry: assign({ promised: 0 }) } },
+    }),
+    ['prepare'],
+  );
+
+  /** A collector that another process reopens after a long time. It never needs a second greeting. */
+  const reopening = defineProtocol({
+    id: 'reopening',
+    roles: () => ({
+      voter: role(
+        createMachine({ entry: ['vote', 'hello'].map((type) => emit({ type, to: 'node' })) }),
+        { count: 2 },
+      ),
+      chair: role(
+        createMachine({
+          initial: 'wait0',
+          states: {
+            ...delayedUntil('late'),
+            late: { entry: emit({ type: 'reopen', to: 'node' }) },
+          },
+        }),
+      ),
+      node: role(
+        createMachine({
+          initial: 'new',
+          states: {
+            new: { on: { hello: 'open' } },
+            open: { on: { vote: 'won' } },
+            won: { on: { reopen: 'open' } },
+          },
+        }),
+      ),
+    }),
+  });
+
+  const stops: Options[] = [{ statesMax: 80 }, { depthMax: 8 }];
+
+  it.each(stops)("doesn't propose to drop what a late timer revives: %o", async (limits) => {
+    expect(await linesOf(expiring, limits)).toEqual({ node: null });
+  });
+
+  it.each(stops)('proposes only what no late message revives: %o', async (limits) => {
+    const lines = await linesOf(reopening, limits);
+    expect(lines).toEqual({
+      node: "obsolete: (context, message, state) => message.type === 'hello' && !state.matches('new')",
+    });
+    expect(checkSync(declaring(reopening, lines)).ending).toBe('complete');
+  });
+
+  it('proposes nothing for a receiver with too many states to confirm it', async () => {
+    const forgetful = createMachine({
+      types: { context: {} as { promised: number; age: number } },
+      context: { promised: 0, age: 0 },
+      on: {
+        prepare: {
+          guard: ({ context, event }) => (event.ballot as number) > context.promised,
+          actions: assign({ promised: ({ event }) => event.ballot as number }),
+        },
+      },
+      initial: 'aging',
+      states: {
+        aging: {
+          entry: assign(({ context: { promised, age } }) => ({
+            age: age + 1,
+            promised: age === 1_000_000 ? 0 : promised,
+          })),
+          after: { 1: { target: 'aging', reenter: true } },
+        },
+      },
+    });
+    const protocol = sendingTo(forgetful, ['prepare']);
+    expect(await linesOf(protocol, { statesMax: 80 })).toEqual({ node: null });
+  });
+
+  it('finds lines that let the search of a large Paxos finish', async () => {
+    const plain = declaring(
+      everySpec.find(({ id }) => id === 'paxos')!,
+      {},
+    );
+    const lines = await linesOf(plain, { size: 'large', statesMax: 2000 });
+    expect(checkSync(declaring(plain, lines), { size: 'large' })).toMatchObject({
+      verdict: 'holds',
+      distinctStates: 146_996,
+    });
+  });
+});
+
 describe('A search that a limit stops', () => {
   const summaryOf = (protocol: Protocol, statesMax: number) =>
     summaryOfResult(checkSync(protocol, { statesMax }), { ...options, seconds: 0 });
