@@ -98,6 +98,7 @@ export const engineLayers: readonly Layer[] = [
     importsOnly: ['errors.ts', 'embedded-scripts.ts', 'engine/explore/'],
   },
   { name: 'refinement.ts', job: 'compares a protocol with an abstract one', packages: 'none' },
+  { name: 'covering/', job: 'searches with any number of equal messages', packages: 'none' },
   { name: 'symbolic/', job: 'searches sets of states as decision diagrams', packages: 'none' },
 ];
 

@@ -1,9 +1,12 @@
+import { growthUntil } from '../coverage/growth.ts';
+import { isCoverable } from '../engine/covering/covering-run.ts';
 import { newInference, type Inference } from '../engine/system/live-messages.ts';
 import { SharedSteps } from '../engine/system/shared-steps.ts';
 import { needsAllMessages } from '../engine/verdict/obsolete-reduction.ts';
 import type { CheckProgress } from '../engine/verdict/verdict.ts';
 import type { Model } from '../protocol/model.ts';
 import { isLiveness } from '../protocol/property.ts';
+import { BoundedContender } from './bounded-contender.ts';
 import type { CheckRun } from './check-run.ts';
 import type { AsyncCheckOptions } from './check.ts';
 import {
@@ -12,10 +15,10 @@ import {
   SymbolicContender,
   WalkContender,
   workOf,
-  type Contender,
   type SearchName,
 } from './contenders.ts';
-import { Decisions } from './decisions.ts';
+import { askingOnly, CoveringContender, whyNotCovering } from './covering-contender.ts';
+import { Decisions, type SearchReport } from './decisions.ts';
 import {
   searchInSlices,
   unknownCoverage,
@@ -31,6 +34,7 @@ import {
   provesLiveness,
   turnShares,
   type Standing,
+  type TurnState,
 } from './turn-shares.ts';
 
 /** What only Faultline itself tells searches that take turns. */
@@ -59,6 +63,10 @@ export function searchInTurns(
   return searchInSlices(model, options, (timed) => new AutoCheck(timed, options, settings));
 }
 
+/** One of the searches that take turns. */
+type Contender =
+  ExplicitContender | SymbolicContender | CoveringContender | BoundedContender | WalkContender;
+
 /** A search that takes turns now. */
 interface Runner {
   readonly contender: Contender;
@@ -75,7 +83,7 @@ interface Runner {
  *
  * Turns are counted in work and never timed, so the result doesn't depend on the load of the machine. `turnShares` divides them.
  */
-class AutoCheck implements SlicedSearch {
+export class AutoCheck implements SlicedSearch {
   readonly #model: Model;
   readonly #options: AsyncCheckOptions;
   readonly #settings: TurnSettings;
@@ -87,7 +95,11 @@ class AutoCheck implements SlicedSearch {
   /** The searches that have had to free their memory for a more promising one. They start again if that one fails. */
   #waiting: Standing[] = [];
   /** What the searches that have left the race had reached. */
-  readonly #left = new Map<SearchName, { readonly states: number; readonly refusal?: string }>();
+  readonly #left = new Map<SearchName, Pick<SearchReport, 'states' | 'refusal' | 'unsuited'>>();
+  /** The searches that have entered the race at some time, or were found not to suit it. */
+  readonly #tried = new Set<SearchName>();
+  /** Whether messages that matter pile up, so that no search can visit every state. */
+  #isEndless = false;
   /** The outcome of the search that has come furthest among those that have ended. */
   #best: SearchOutcome | undefined;
   #isFirstTurn = true;
@@ -132,14 +144,29 @@ class AutoCheck implements SlicedSearch {
       this.#charge();
       if (contender.isFinishing) this.#freeMemory(this.#current);
       if (!hasMore && contender.name !== 'walks') this.#finish(contender);
+      else if (this.#isFirstTurn && contender.name === 'plain' && this.#startsCovering(contender))
+        return true;
       else if (!this.#isTurnOver()) return true;
       else this.#endTurn();
     } catch (error) {
       if (contender.name === 'plain' || !isRefusal(error)) throw error;
       this.#leave(contender, error.problem);
     }
-    this.#ending ??= this.#beginTurn();
+    if (this.#isFirstTurn && this.#ending === undefined) this.#give(this.#runners[0]!);
+    else this.#ending ??= this.#beginTurn();
     return this.#ending === undefined;
+  }
+
+  /**
+   * Interrupts the first turn for the trial of the covering search, if the plain one can't finish. Unless that proves
+   * everything, the first turn goes on: it finds the shortest counterexamples.
+   */
+  #startsCovering(plain: ExplicitContender): boolean {
+    if (this.#tried.has('covering') || !plain.run.isEndless()) return false;
+    this.#takeTraces(plain);
+    this.#enter('covering');
+    this.#give(this.#runners.at(-1)!);
+    return true;
   }
 
   /** Ends the check early, with some properties undecided. */
@@ -173,6 +200,7 @@ class AutoCheck implements SlicedSearch {
     const { contender, work } = this.#current;
     if (contender.isFinishing) return false;
     if (!this.#isFirstTurn) return this.#work - this.#workBeforeTurn >= this.#scaled(turnWork);
+    if (contender.name === 'covering') return work >= this.#scaled(entries.covering.trial);
     if (work < this.#scaled(firstTurn.work)) return false;
     const workMax = this.#scaled(firstTurn.workMax);
     const { distinct, remaining } = (contender as ExplicitContender).progress();
@@ -180,14 +208,18 @@ class AutoCheck implements SlicedSearch {
     return work >= workMax || (distinct >= firstTurn.states && !isEndInSight);
   }
 
+  #takeTraces(contender: Contender): void {
+    for (const trace of contender.endTurn()) this.#decisions.addTrace(trace, contender.name);
+  }
+
   #endTurn(): void {
     const runner = this.#current;
     const { contender } = runner;
-    for (const trace of contender.endTurn()) this.#decisions.addTrace(trace, contender.name);
+    this.#takeTraces(contender);
     if (contender.name === 'symbolic')
       this.#statesMin = Math.max(this.#statesMin, statesOf(contender));
     if (contender instanceof ExplicitContender && contender.isRedundant) this.#leave(contender);
-    if (this.#isFirstTurn) {
+    if (this.#isFirstTurn && contender.name === 'plain') {
       this.#isFirstTurn = false;
       for (const name of this.#rivals()) this.#enter(name);
       if (this.#settings.only?.includes('plain') === false) this.#postpone(contender);
@@ -209,16 +241,26 @@ class AutoCheck implements SlicedSearch {
     const hasMessages =
       processes.length > 1 || this.explicit?.run.system.stateSlots.messageTable.isEmpty !== true;
     const suits = {
-      symbolic: processes.length > 1,
+      covering: hasMessages && !this.#tried.has('covering'),
+      // Diagrams decide nothing before they have all states.
+      symbolic: processes.length > 1 && this.explicit?.run.isEndless() !== true,
       reduced: mayReduce && hasMessages && needsAllMessages(this.#model) === undefined,
       symmetric:
         mayReduce && processes.some(({ role, index }) => index > 0 && roles[role]!.symmetric),
     };
-    return (['symbolic', 'reduced', 'symmetric'] as const).filter((name) => suits[name]);
+    return (['covering', 'symbolic', 'reduced', 'symmetric'] as const).filter(
+      (name) => suits[name],
+    );
   }
 
   #enter(name: SearchName): void {
+    this.#tried.add(name);
     if (name !== 'plain' && this.#settings.only?.includes(name) === false) return;
+    const unsuited = name === 'covering' && whyNotCovering(this.#model, this.#options);
+    if (unsuited) {
+      this.#left.set(name, { states: 0, unsuited });
+      return;
+    }
     try {
       const contender = this.#newContender(name);
       this.#runners.push({ contender, work: 0, credit: 0, share: 0 });
@@ -229,20 +271,36 @@ class AutoCheck implements SlicedSearch {
   }
 
   #newContender(name: SearchName): Contender {
-    if (name === 'walks') return new WalkContender(this.#model);
-    if (name === 'symbolic') return new SymbolicContender(this.#model, this.#options);
-    const inference = name === 'plain' ? undefined : this.#inference;
-    return new ExplicitContender(name, this.#model, this.#options, inference);
+    const [model, options, { scale }] = [this.#model, this.#options, this.#settings];
+    if (name === 'walks') return new WalkContender(model);
+    if (name === 'symbolic') return new SymbolicContender(model, options);
+    if (name === 'covering') return new CoveringContender(model, options, this.#decisions, scale);
+    if (name === 'plain') return new ExplicitContender(name, model, options);
+    const inferring = { ...options, inference: this.#inference };
+    if (name !== 'bounded') return new ExplicitContender(name, model, inferring);
+    return new BoundedContender(askingOnly(model, this.#openFor('every state')), inferring, scale);
+  }
+
+  /** The undecided properties that covering can decide, or the others. */
+  #openFor(what: 'covering' | 'every state'): readonly string[] {
+    const { properties } = this.#model;
+    return this.#decisions.open.filter(
+      (name) => isCoverable(properties[name]!) === (what === 'covering'),
+    );
   }
 
   /** Takes a search out of the race, which frees its memory. */
   #leave(contender: Contender, refusal?: string): void {
     this.#runners = this.#runners.filter((runner) => runner.contender !== contender);
-    this.#left.set(contender.name, { states: statesOf(contender), ...(refusal && { refusal }) });
+    this.#left.set(contender.name, { ...reportOf(contender), ...(refusal && { refusal }) });
   }
 
   /** Takes the outcome of a search that has ended by itself. */
-  #finish(contender: ExplicitContender | SymbolicContender): void {
+  #finish(contender: Exclude<Contender, WalkContender>): void {
+    if (contender.name === 'covering' || contender.name === 'bounded') {
+      this.#finishWithCopies(contender);
+      return;
+    }
     const outcome = contender.outcome();
     const { ending, isExplored } = outcome;
     this.#decisions.addOutcome(outcome, contender.name);
@@ -264,6 +322,36 @@ class AutoCheck implements SlicedSearch {
     }
   }
 
+  /** Takes the outcome of a search that decides only some of the properties, if it has one. */
+  #finishWithCopies(contender: CoveringContender | BoundedContender): void {
+    this.#notePileUp();
+    this.#takeTraces(contender);
+    this.#leave(contender);
+    const outcome = contender.outcome();
+    if (outcome === undefined) return;
+    this.#decisions.addOutcome(outcome, contender.name);
+    // Only the covering search has seen what any number of copies exercise, and only the bounded one has seen deadlocks.
+    const covered = this.#best?.covering && { ...this.#best, endStates: outcome.endStates };
+    this.#best = covered ?? outcome;
+    const isViolated = this.#decisions.hasViolation;
+    if (this.#decisions.open.length === 0 && !isViolated) this.#isFirstTurn = false;
+  }
+
+  /** Finds out whether any search that keeps all copies can still finish. */
+  #notePileUp(): void {
+    const contenders = this.#runners.map(({ contender }) => contender);
+    const isOrdered = this.#model.network.order !== 'unordered';
+    const able = contenders.filter((one) => one.name === 'plain' || one.name === 'reduced');
+    // The search without obsolete messages may be finite although the plain one is not.
+    const areEndless =
+      !this.#isFirstTurn &&
+      able.length > 0 &&
+      able.every((one) => (one as ExplicitContender).run.isEndless());
+    this.#isEndless ||=
+      areEndless ||
+      (!isOrdered && contenders.some((one) => one.name === 'covering' && one.hasRepeats));
+  }
+
   /** Dismisses the searches that would run out of memory as this one has, and no later. */
   #dismissLargerThan(exhausted: Standing): void {
     for (const runner of this.#runners) {
@@ -281,28 +369,35 @@ class AutoCheck implements SlicedSearch {
       return this.#runners.length === 0 ? 'bytesMax' : this.#limit.ending;
     }
     const standings = this.#runners.map(standingOf);
-    const trials = standings.map((one) => isOnTrial(one, standings, this.#settings.scale));
-    const onTrial = this.#runners[trials.indexOf(true)];
-    const shares = turnShares(standings, {
+    const race: TurnState = {
       work: this.#work / (this.#settings.scale ?? 1),
       statesMin: this.#statesMin,
       needsLiveness: this.#decisions.open.some((name) => isLiveness(this.#model.properties[name]!)),
-    });
+      needsEveryState: this.#openFor('every state').length > 0,
+      isEndless: this.#isEndless,
+    };
+    const trials = standings.map((one) => isOnTrial(one, standings, race, this.#settings.scale));
+    const onTrial = this.#runners[trials.indexOf(true)];
+    const shares = turnShares(standings, race);
     for (const [at, runner] of this.#runners.entries()) {
       runner.share = trials[at] === true ? 0 : shares[at]!;
     }
     this.#freeMemory();
     const claim = ({ credit, share }: Runner) => credit + share * this.#scaled(turnWork);
     const richest = this.#runners.reduce((one, other) => (claim(other) > claim(one) ? other : one));
-    this.#current = onTrial !== undefined && this.#runners.includes(onTrial) ? onTrial : richest;
-    const { contender } = this.#current;
+    this.#give(onTrial !== undefined && this.#runners.includes(onTrial) ? onTrial : richest);
+    return undefined;
+  }
+
+  /** Gives the turn to a search. */
+  #give(runner: Runner): void {
+    const { contender } = (this.#current = runner);
     if (contender.name === 'symbolic') {
       for (const { name, trace } of this.#decisions.shortestTraces)
         contender.run.adopt(name, trace);
     }
     this.#charged = { ...this.#charged, own: contender.work };
     this.#workBeforeTurn = this.#work;
-    return undefined;
   }
 
   /** Lets searches leave that can't decide anything, and others enter whose time has come. */
@@ -311,10 +406,13 @@ class AutoCheck implements SlicedSearch {
     const isOnlyLiveness =
       this.#best?.isExplored === true &&
       open.every((name) => isLiveness(this.#model.properties[name]!));
+    this.#notePileUp();
     const isUseful = (name: SearchName) =>
-      name === 'walks' || !isOnlyLiveness || provesLiveness(name);
+      !(name === 'symbolic' && this.#isEndless) &&
+      (name === 'walks' || !isOnlyLiveness || provesLiveness(name));
     for (const { contender } of this.#runners)
       if (!isUseful(contender.name)) this.#leave(contender);
+    if (this.#isBoundDue) this.#enter('bounded');
     if (this.#exhaustive.length === 0) {
       for (const { name } of this.#waiting.splice(0)) if (isUseful(name)) this.#enter(name);
     }
@@ -325,6 +423,16 @@ class AutoCheck implements SlicedSearch {
     // Walks never end, and diagrams in little memory may take arbitrarily long.
     const work = isLost ? 1.1 * this.#work : 10 * Math.max(this.#work, longRaceWork);
     if (work < this.#limit.work) this.#limit = { work, ending: 'bytesMax' };
+  }
+
+  /** Whether only the piles of messages keep some properties undecided. Safety comes first, unless it takes long. */
+  get #isBoundDue(): boolean {
+    if (!this.#isEndless || this.#tried.has('bounded')) return false;
+    if (whyNotCovering(this.#model, this.#options) !== undefined) return false;
+    const isCovering = this.#runners.some(({ contender }) => contender.name === 'covering');
+    const waits =
+      isCovering && this.#openFor('covering').length > 0 && this.#work < this.#scaled(longRaceWork);
+    return !waits && this.#openFor('every state').length > 0;
   }
 
   get #exhaustive(): readonly Runner[] {
@@ -380,8 +488,11 @@ class AutoCheck implements SlicedSearch {
 
   /** The progress of the search that is closest to a result, with the memory of all. */
   progress(): CheckProgress {
-    const favorite = this.#favorite;
-    if (this.#isFirstTurn) return favorite!.progress();
+    if (this.#isFirstTurn) return this.#favorite!.progress();
+    const withCopies = this.#runners.find(
+      ({ contender: { name }, share }) => (name === 'covering' || name === 'bounded') && share >= 1,
+    );
+    const favorite = (withCopies?.contender as CoveringContender | undefined) ?? this.#favorite;
     const walked = statesOf(this.#current.contender);
     const none = {
       distinct: 0,
@@ -401,14 +512,14 @@ class AutoCheck implements SlicedSearch {
   outcome(): SearchOutcome {
     const ending = this.#ending ?? 'interrupted';
     const main = this.#mainOutcome(ending);
-    if (this.#isFirstTurn) return main;
+    if (this.#isFirstTurn && main.covering === undefined) return main;
     const reached = new Map(this.#left);
     for (const { contender } of this.#runners) {
-      reached.set(contender.name, { states: statesOf(contender) });
+      reached.set(contender.name, reportOf(contender));
     }
     const searches = (Object.keys(entries) as SearchName[])
       .map((name) => ({ name, states: 0, ...reached.get(name) }))
-      .filter(({ states, refusal }) => states > 0 || refusal !== undefined);
+      .filter(({ states, refusal, unsuited }) => states > 0 || (refusal ?? unsuited) !== undefined);
     return this.#decisions.outcomeWith(main, ending, searches);
   }
 
@@ -417,6 +528,10 @@ class AutoCheck implements SlicedSearch {
     const best = this.#best;
     if (best?.ending === ending && (this.#isFirstTurn || ending !== 'bytesMax')) return best;
     const favorite = this.#favorite;
+    if (best?.covering !== undefined && favorite?.isFinishing !== true) {
+      const tables = this.explicit?.run.system.stateSlots;
+      return { ...best, growth: tables === undefined ? [] : growthUntil(ending, tables) };
+    }
     const hasAllStates =
       favorite?.name === 'symbolic' ? favorite.run.space !== undefined : favorite?.isFinishing;
     const unexplored = best?.isExplored === true ? undefined : this.explicit;
@@ -433,12 +548,18 @@ function statesOf(contender: Contender): number {
   return contender.name === 'walks' ? contender.steps : contender.progress().distinct;
 }
 
+function reportOf(contender: Contender): Pick<SearchReport, 'states' | 'unsuited'> {
+  const unsuited = contender.name === 'covering' ? contender.unsuited : undefined;
+  return { states: statesOf(contender), ...(unsuited !== undefined && { unsuited }) };
+}
+
 function standingOf({ contender, work }: Pick<Runner, 'contender' | 'work'>): Standing {
   return {
     name: contender.name,
     work,
     states: statesOf(contender),
     ...(contender instanceof ExplicitContender && { statesBefore: contender.statesBefore }),
+    ...(contender.name === 'covering' && { hasRepeats: contender.hasRepeats }),
     ...(contender.name === 'symbolic' && { isExplored: contender.run.space !== undefined }),
   };
 }

@@ -1,7 +1,7 @@
 import { requireKeys, type Keys } from '../errors.ts';
 import { ObsoleteReduction } from '../engine/verdict/obsolete-reduction.ts';
 import { SearchRun } from '../engine/verdict/search-run.ts';
-import type { SearchResult } from '../engine/verdict/verdict.ts';
+import type { SearchOptions, SearchResult } from '../engine/verdict/verdict.ts';
 import { specCoverage, type SpecCoverage } from '../coverage/coverage.ts';
 import { growthUntil } from '../coverage/growth.ts';
 import { largestParts } from '../coverage/value-counts.ts';
@@ -12,6 +12,7 @@ import type { Protocol } from '../protocol/protocol.ts';
 import { judges } from '../engine/refinement.ts';
 import { symmetryReduction } from '../engine/symmetry/representatives.ts';
 import type { Inference } from '../engine/system/live-messages.ts';
+import { isPilingUp } from '../engine/system/pile-up.ts';
 import { savedHorizon, type Checkpoint } from '../engine/verdict/checkpoint.ts';
 import { auditOutcome } from './audited.ts';
 import type { AsyncCheckOptions, CheckOptions, CheckResult } from './check.ts';
@@ -30,6 +31,8 @@ import {
 const statesPerSlice = 1000;
 /** With a time limit, slices are shorter: a state with many events can take a tenth of a second. */
 const statesPerTimedSlice = 5;
+/** Most bugs of a small protocol and its shortest witnesses are among this many states. */
+const firstProbeStates = 3000;
 
 /** The explicit search alone. A saved search continues with its horizon, unless that has to grow. */
 export const searchExplicitly: Search = (given, options) => {
@@ -77,7 +80,11 @@ function ended(outcome: SearchOutcome): SlicedSearch {
   return { advance: () => false, progress: () => progress, stop: () => {}, outcome: () => outcome };
 }
 
-function inSlices(run: CheckRun, { checkpoint, isOutOfTime }: AsyncCheckOptions): SlicedSearch {
+/** An explicit search as {@link searchInSlices} runs it. */
+export function inSlices(
+  run: CheckRun,
+  { checkpoint, isOutOfTime }: AsyncCheckOptions,
+): SlicedSearch {
   let isStopped = false;
   // After a failed allocation, there is no snapshot, and the last checkpoint stays.
   const save = () => {
@@ -131,7 +138,8 @@ function keepsObsolete({ ignored, symbolic }: AsyncCheckOptions): string | undef
 }
 
 /** What the searches that build on a {@link CheckRun} tell it. */
-interface RunOptions extends Pick<AsyncCheckOptions, 'symbolic' | 'isPauseDue'> {
+export interface RunOptions
+  extends Pick<AsyncCheckOptions, 'symbolic' | 'isPauseDue'>, Pick<SearchOptions, 'copiesMax'> {
   /** Infers obsolete messages. @internal */
   readonly inference?: Inference | undefined;
 }
@@ -139,6 +147,9 @@ interface RunOptions extends Pick<AsyncCheckOptions, 'symbolic' | 'isPauseDue'> 
 /** A check that advances in slices. It connects the search with the features, which don't know each other. */
 export class CheckRun extends SearchRun {
   readonly #options: CheckOptions;
+  #isEndless = false;
+  /** The number of states at which it next looks for messages that pile up. */
+  #probeAt = firstProbeStates;
 
   /**
    * @throws FaultlineError `FL303` or `FL305` for an invalid liveness property, `FL403` for a checkpoint of a search that
@@ -156,6 +167,19 @@ export class CheckRun extends SearchRun {
     const obsolete = new ObsoleteReduction(model, keepsObsolete(options), options.inference);
     super(model, { ...options, ...limits }, { ...featuresFor(options), obsolete });
     this.#options = options;
+  }
+
+  /** Whether messages are proved to pile up in its states, so that it can never visit all. @internal */
+  isEndless(): boolean {
+    const { system, search, model, canonicalForm } = this;
+    const isDue = search.store.count >= this.#probeAt && search.ending === undefined;
+    if (this.#isEndless || !isDue || this.isInSlice) return this.#isEndless;
+    this.#probeAt = 2 * search.store.count;
+    const mayPileUp =
+      model.network.order === 'unordered' && !system.stateSlots.messageTable.isEmpty;
+    this.#isEndless =
+      mayPileUp && canonicalForm === undefined && isPilingUp(system.stateSlots, search);
+    return this.#isEndless;
   }
 
   /** The result. If the check has not ended, the result so far. */
@@ -186,7 +210,8 @@ export class CheckRun extends SearchRun {
     const { system, search, canonicalForm } = this;
     // A transition that only obsolete messages take is missing in the search.
     const isWhole = system.stateSlots.obsolete?.isAnyTaken !== true;
-    const complete = isWhole && isExplored && !search.depthCut && search.constrained === 0;
+    const isCut = search.depthCut || search.constrained > 0 || system.stateSlots.inboxes.hasCapped;
+    const complete = isWhole && isExplored && !isCut;
     let currentState = 0;
     const onState = (state: number) => {
       currentState = state;
@@ -224,6 +249,7 @@ const checkOptionKeys: Keys<AsyncCheckOptions> = {
   signal: true,
   isShortOfMemory: true,
   isOutOfTime: true,
+  isLate: true,
   isPauseDue: true,
   pause: true,
 };

@@ -18,6 +18,7 @@ import { CheckRun, modelToCheck, searchExplicitly } from './check-run.ts';
 import type { SearchReport } from './decisions.ts';
 import type { Doubt } from './doubts.ts';
 import type { FaultLevel } from './fault-levels.ts';
+import { searchPlainFirst } from './plain-first.ts';
 import { runCheck } from './plan.ts';
 import { ignoredModes, modesIn, searchModes, takesTurns } from './search-modes.ts';
 import type { SearchOutcome, Search } from './search.ts';
@@ -78,6 +79,8 @@ export const searchAtOnce: Search = (model, options) => {
 function* chosenSearch(model: Model, options: AsyncCheckOptions): Waiting<SearchOutcome> {
   const modes = modesIn(options);
   if (takesTurns(modes, model.protocol)) return yield* wait(searchInTurns(model, options));
+  if (options.search === undefined && takesTurns(['auto', ...modes], model.protocol))
+    return yield* wait(searchPlainFirst(model, options));
   const search = options.symbolic === true ? searchSymbolically : searchExplicitly;
   const found = yield* wait(search(model, options));
   const unusedOptions = ignoredModes(modes).map(({ mode }) => searchModes[mode].option!);
@@ -128,10 +131,14 @@ export interface CheckResult extends Omit<SearchResult, 'isBounded'> {
 
 /** The options of a check. */
 export interface CheckOptions
-  extends ModelChoices, Omit<SearchOptions, 'batchMin' | 'isPauseDue' | 'search'>, FindingOptions {
+  extends
+    ModelChoices,
+    Omit<SearchOptions, 'batchMin' | 'copiesMax' | 'isPauseDue' | 'search'>,
+    FindingOptions {
   /**
-   * `breadth-first` by default: the plain search, whose depth and counts other tools can reproduce. `depth-first` is the same
-   * with less memory, but can't use several threads or save checkpoints.
+   * `breadth-first` is the plain search, whose depth and counts other tools can reproduce. `depth-first` is the same with less
+   * memory, but can't use several threads or save checkpoints. By default, the result is that of the plain search, unless
+   * repeated messages keep it from ever ending. Then it is that of `auto`.
    *
    * With `auto`, the plain search takes turns with the symbolic one, with reductions and with random walks, as in
    * `faultline check`. This decides far larger models. An option that names a search, or limits states or depth, means that
@@ -164,4 +171,6 @@ export interface AsyncCheckOptions extends CheckOptions, SliceOptions<CheckProgr
   readonly isShortOfMemory?: (() => boolean) | undefined;
   /** Called regularly. If it returns true, the check stops as it does at `statesMax`. */
   readonly isOutOfTime?: (() => boolean) | undefined;
+  /** Called regularly. If it returns true, a plain search whose end isn't in sight gets the help of the others. @internal */
+  readonly isLate?: (() => boolean) | undefined;
 }

@@ -1,7 +1,6 @@
 import { FaultlineError } from '../errors.ts';
 import { judges } from '../engine/refinement.ts';
 import { SymbolicRun } from '../engine/symbolic/symbolic-run.ts';
-import type { Inference } from '../engine/system/live-messages.ts';
 import { System } from '../engine/system/system.ts';
 import { testPathEnd } from '../engine/verdict/property-kinds.ts';
 import { initialStates } from '../engine/system/steps.ts';
@@ -9,7 +8,7 @@ import { retraceActions, type Trace } from '../engine/verdict/trace.ts';
 import type { CheckProgress } from '../engine/verdict/verdict.ts';
 import type { Model } from '../protocol/model.ts';
 import { shortenTrace } from './walk/shorten.ts';
-import { CheckRun } from './check-run.ts';
+import { CheckRun, type RunOptions } from './check-run.ts';
 import type { AsyncCheckOptions } from './check.ts';
 import type { SearchOutcome } from './search.ts';
 import { symbolicOutcome } from './symbolic-check.ts';
@@ -18,9 +17,11 @@ import { WalkedModel } from './walk/walk.ts';
 
 /**
  * The searches that can take turns. `reduced` is the explicit search without the messages that it infers to be obsolete.
- * `symmetric` also merges states that differ only by a permutation of symmetric processes.
+ * `symmetric` also merges states that differ only by a permutation of symmetric processes. `covering` decides safety for any
+ * number of equal messages, and `bounded` decides the other properties with a bound on these copies.
  */
-export type SearchName = 'plain' | 'symbolic' | 'reduced' | 'symmetric' | 'walks';
+export type SearchName =
+  'plain' | 'symbolic' | 'reduced' | 'symmetric' | 'covering' | 'bounded' | 'walks';
 
 /**
  * The work of each operation: about the microseconds that it takes on one core. They were fitted to ten models, and are
@@ -39,6 +40,8 @@ export const workOf = {
   representative: 0.12,
   tableImage: 3,
   walkStep: 3,
+  coveringStep: 1,
+  bagComparison: 0.01,
 } as const;
 
 /** A counterexample or witness that a search has found before its end. */
@@ -47,9 +50,6 @@ export interface EarlyTrace {
   readonly trace: Trace;
   readonly isShortest: boolean;
 }
-
-/** One of the searches that take turns. */
-export type Contender = ExplicitContender | SymbolicContender | WalkContender;
 
 /** A slice of an explicit search has about this much work. Its number of states adapts to that. */
 const sliceWork = 30_000;
@@ -72,11 +72,10 @@ export class ExplicitContender {
   constructor(
     name: ExplicitContender['name'],
     model: Model,
-    options: AsyncCheckOptions,
-    inference?: Inference,
+    options: AsyncCheckOptions & RunOptions,
   ) {
     this.name = name;
-    this.run = new CheckRun(model, { ...options, symmetry: name === 'symmetric', inference });
+    this.run = new CheckRun(model, { ...options, symmetry: name === 'symmetric' });
     this.#seen = { system: this.run.system, search: this.run.search, levels: 0, findings: 0 };
   }
 

@@ -23,6 +23,8 @@ export interface SearchReport {
   readonly maybeLonger: readonly string[];
   /** Why it doesn't suit the model, if that has turned out: for example, symmetric processes that aren't alike. */
   readonly refusal?: string;
+  /** For the covering search: why it wasn't used, or not for some properties. */
+  readonly unsuited?: string;
 }
 
 interface Decision {
@@ -48,6 +50,29 @@ export class Decisions {
     return Object.keys(this.#model.properties).filter((name) => !this.#decisions.has(name));
   }
 
+  /** What is known about a property. */
+  resultOf(name: string): PropertyResult {
+    const { kind, says, source } = this.#model.properties[name]!;
+    const expected = expectedOf(this.#model, name);
+    const unknown = {
+      name,
+      kind,
+      says,
+      source,
+      verdict: 'unknown',
+      expected,
+      trace: undefined,
+    } as const;
+    return this.#decisions.get(name)?.result ?? unknown;
+  }
+
+  /** Whether any property is violated. */
+  get hasViolation(): boolean {
+    return [...this.#decisions.values()].some(
+      ({ result }) => result.verdict === 'violated' && result.trace !== undefined,
+    );
+  }
+
   /** Whether a violation was found at which a check stops. */
   get hasFinalViolation(): boolean {
     return [...this.#decisions].some(
@@ -65,9 +90,8 @@ export class Decisions {
   /** Takes a trace of a search that goes on. */
   addTrace({ name, trace, isShortest }: EarlyTrace, by: SearchName): void {
     const property = this.#model.properties[name]!;
-    const { kind, says, source } = property;
     const verdict = verdictOn(property, true, { complete: false, bounded: false });
-    const expected = expectedOf(this.#model, name);
+    const { kind, says, source, expected } = this.resultOf(name);
     const result = { name, kind, says, source, verdict, expected, trace };
     this.#add({ result, by, isShortest: isShortest && !deliversObsolete(result, by) });
   }
@@ -90,14 +114,15 @@ export class Decisions {
     return isLiveness(this.#model.properties[name]!) && !provesLiveness(by);
   }
 
-  /** The first decision stands, unless the new one has a better trace. */
+  /** The first decision stands, unless the new one has a better trace, or needs no bound. */
   #add(decision: Decision): void {
     const { name, trace } = decision.result;
     const known = this.#decisions.get(name);
     const isBetter =
       trace !== undefined &&
       (known?.result.trace === undefined || (decision.isShortest && !known.isShortest));
-    if (known === undefined || isBetter) this.#decisions.set(name, decision);
+    const isExact = known?.result.copiesMax !== undefined && decision.result.verdict === 'holds';
+    if (known === undefined || isBetter || isExact) this.#decisions.set(name, decision);
   }
 
   /**
@@ -110,8 +135,12 @@ export class Decisions {
     ending: SearchOutcome['ending'],
     searches: readonly Omit<SearchReport, 'decided' | 'maybeLonger'>[],
   ): SearchOutcome {
-    const decisions = main.properties.flatMap(({ name }) => this.#decisions.get(name) ?? []);
-    const properties = main.properties.map((own) => this.#decisions.get(own.name)?.result ?? own);
+    const names = Object.keys(this.#model.properties);
+    const decisions = names.flatMap((name) => this.#decisions.get(name) ?? []);
+    const properties = names.map((name) => {
+      const own = main.properties.find((property) => property.name === name);
+      return own === undefined || this.#decisions.has(name) ? this.resultOf(name) : own;
+    });
     const namesOf = (some: readonly Decision[]) => some.map(({ result }) => result.name);
     // Only the tables of the search that has decided a property are sure to have its questions.
     const byTables = groupedBy(
@@ -121,7 +150,9 @@ export class Decisions {
     const tables = new Set([...main.knownSteps, ...byTables.keys()].filter((one) => !!one));
     return {
       ...main,
+      model: this.#model,
       properties,
+      isBounded: main.isBounded || properties.some(({ copiesMax }) => copiesMax !== undefined),
       ending,
       knownSteps: [...tables].map((known) => ({
         ...known,
@@ -139,5 +170,5 @@ export class Decisions {
 
 /** The trace to a deadlock also delivers the obsolete messages. Another deadlock may have fewer of them. */
 function deliversObsolete(property: PropertyResult, by: SearchName): boolean {
-  return hasTrait(property, 'readsDeadlocks') && (by === 'reduced' || by === 'symmetric');
+  return hasTrait(property, 'readsDeadlocks') && ['reduced', 'symmetric', 'bounded'].includes(by);
 }

@@ -13,6 +13,7 @@ import type { WalkResult } from './walk/walk.ts';
 export type Doubt =
   | AuditDoubt
   // The spec could not have failed.
+  | { readonly kind: 'unseen premise'; readonly premise: string }
   | { readonly kind: 'false premise'; readonly property: string; readonly part: string }
   | { readonly kind: 'no properties'; readonly areOthersUnasked: boolean }
   | { readonly kind: 'no step' }

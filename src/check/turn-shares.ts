@@ -12,6 +12,8 @@ export interface Standing {
   readonly statesBefore?: readonly number[];
   /** Of the symbolic search: whether it has all states, and is deciding properties. */
   readonly isExplored?: boolean;
+  /** Of the covering search: whether processes repeat messages. That is what it is best at. */
+  readonly hasRepeats?: boolean;
 }
 
 /** What the shares depend on, besides the searches that are running. */
@@ -22,6 +24,10 @@ export interface TurnState {
   readonly statesMin: number;
   /** Whether a liveness property is undecided. */
   readonly needsLiveness: boolean;
+  /** Whether a property is undecided that the covering search can't decide. */
+  readonly needsEveryState: boolean;
+  /** Whether messages that matter pile up, so that no search can visit every state. */
+  readonly isEndless: boolean;
 }
 
 /** The work of a search's first turn, which shows what it can do, and the mode that says what it decides. */
@@ -30,11 +36,20 @@ export const entries = {
   symbolic: { trial: 600_000, mode: 'symbolic' },
   reduced: { trial: 300_000, mode: 'plain' },
   symmetric: { trial: 250_000, mode: 'symmetry' },
+  covering: { trial: 300_000, mode: undefined },
+  bounded: { trial: 0, mode: 'plain' },
   walks: { trial: 0, mode: undefined },
 } as const satisfies Record<SearchName, { trial: number; mode: SearchMode | undefined }>;
 
 /** Whether a search still has its first turn. That of the symbolic one is longer while it has far more states than the plain one. */
-export function isOnTrial(search: Standing, standings: readonly Standing[], scale = 1): boolean {
+export function isOnTrial(
+  search: Standing,
+  standings: readonly Standing[],
+  race: TurnState,
+  scale = 1,
+): boolean {
+  // Another search has to visit every state in any case.
+  if (search.name === 'covering' && race.needsEveryState && !race.isEndless) return false;
   const plain = standings.find(({ name }) => name === 'plain');
   const isFaster =
     search.name === 'symbolic' &&
@@ -79,10 +94,20 @@ export function turnShares(standings: readonly Standing[], race: TurnState): rea
   const symbolic = standings.find(({ name }) => name === 'symbolic');
   const patience = race.work < longRaceWork ? 1 : 3;
   const canFinish = symbolic !== undefined || explicit.some((one) => !isHopeless(one));
-  const ofExplicit = symbolic?.isExplored === true ? 0.25 : 1;
+  const covering = standings.find(({ name }) => name === 'covering');
+  const isCoveringAhead =
+    race.isEndless || (covering?.hasRepeats === true && !race.needsEveryState);
+  const isOutrun = standings.some(
+    ({ name }) => name === 'bounded' || (name === 'covering' && isCoveringAhead),
+  );
+  const ofExplicit = symbolic?.isExplored === true || isOutrun ? 0.25 : 1;
   return standings.map((standing) => {
     if (standing.name === 'walks') return canFinish ? 0.1 : 0.5;
-    if (standing === symbolic) return isAhead(symbolic, leader, race) ? 1 : 0.05 * patience;
+    if (standing.name === 'bounded') return 1;
+    if (standing === covering && isCoveringAhead) return 1;
+    if (standing === covering) return (race.needsEveryState ? 0.01 : 0.04) * patience;
+    if (standing === symbolic && !isAhead(symbolic, leader, race)) return 0.05 * patience;
+    if (standing === symbolic) return isOutrun && symbolic.isExplored !== true ? 0.25 : 1;
     // It can only find bugs.
     if (standing === leader && isHopeless(standing)) return symbolic ? 0.3 * ofExplicit : 1;
     if (standing === leader) return ofExplicit;

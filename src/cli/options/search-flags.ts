@@ -12,7 +12,8 @@ import { flagFor } from './options.ts';
 
 /** The search that the flags of `check` choose. */
 export interface SearchChoice {
-  readonly search: NonNullable<CheckOptions['search']>;
+  /** Undefined for the default of the library. */
+  readonly search: CheckOptions['search'];
   /** A sentence for each flag that has no effect because of another. */
   readonly notes: readonly string[];
   /** The modes that keep searches from taking turns. */
@@ -30,7 +31,7 @@ export function chooseSearch(given: CheckInput, protocol: Protocol, isJson: bool
   const modes = (Object.keys(searchModes) as SearchMode[]).filter((mode) => isGiven(mode, given));
   const flagOfMode = (mode: SearchMode) => modeFlag(mode, protocol.parameters);
   requireCompatible(modes, protocol, flagOfMode);
-  const plain = isLow ? 'depth-first' : 'breadth-first';
+  const plain = isLow ? 'depth-first' : modes.includes('plain') ? 'breadth-first' : undefined;
   return {
     search: takesTurns([named, ...modes], protocol) ? 'auto' : plain,
     notes: ignoredModes(modes).map(

@@ -233,7 +233,7 @@ export class NotComputed extends Error {
 export type ActionRole = 'progress' | 'repair' | 'fault';
 
 /** Whether two states are equal. A slot that one of them doesn't have yet counts as 0. */
-export function sameSlots(left: Int32Array, right: Int32Array): boolean {
+export function sameSlots(left: ArrayLike<number>, right: ArrayLike<number>): boolean {
   const count = Math.max(left.length, right.length);
   for (let slot = 0; slot < count; slot += 1) {
     if ((left[slot] ?? 0) !== (right[slot] ?? 0)) return false;

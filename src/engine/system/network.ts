@@ -179,6 +179,10 @@ type Items = Pick<MessageTable, 'messageOf' | 'ticksLeft' | 'tickLater'>;
  * empty inbox is 0.
  */
 export class Inboxes {
+  /** A search may lose the copies of a message beyond this number: see {@link capped}. */
+  copiesMax = Infinity;
+  /** Whether it has lost one. */
+  hasCapped = false;
   readonly #inboxes = new Interner<string, readonly number[]>();
   readonly #isSet: boolean;
   readonly #messageTable: Items;
@@ -236,6 +240,18 @@ export class Inboxes {
   received(inbox: number, item: number): number {
     const left = this.#messageTable.ticksLeft(item) ?? 0;
     return left === 0 ? inbox : this.add(this.remove(inbox, item), item - left);
+  }
+
+  /** The inbox with at most {@link copiesMax} copies of each message. */
+  capped(inbox: number): number {
+    if (this.copiesMax === Infinity) return inbox;
+    const items = this.items(inbox);
+    const kept = items.filter(
+      (item, at) => at < this.copiesMax || items[at - this.copiesMax] !== item,
+    );
+    if (kept.length === items.length) return inbox;
+    this.hasCapped = true;
+    return this.#intern(kept);
   }
 
   /** The inbox with only the messages for which `isKept` is true. */

@@ -86,12 +86,12 @@ export class PairMoves {
     }
   }
 
-  /** The move without the messages that it makes obsolete, if they are dropped. */
+  /** The move without the messages that it makes obsolete or surplus, if they are dropped. */
   #reduced(index: number, before: Pair, move: Move): Move {
-    const { obsolete } = this.#stateSlots;
-    if (obsolete === undefined) return move;
+    const { obsolete, inboxes } = this.#stateSlots;
+    if (obsolete === undefined && inboxes.copiesMax === Infinity) return move;
     const { local, inbox } = this.#stateSlots.pair(index, move.own);
-    obsolete.noteChange(index, before.local, local, move.action);
+    obsolete?.noteChange(index, before.local, local, move.action);
     return { ...move, own: this.#stateSlots.reducedValue(index, local, inbox) };
   }
 

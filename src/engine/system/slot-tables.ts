@@ -347,7 +347,7 @@ export class Layout {
   }
 
   /** Writes `slots` as the state at `offset` in `words`. Missing slots are 0. */
-  pack(slots: Int32Array, words: Int32Array, offset: number): void {
+  pack(slots: ArrayLike<number>, words: Int32Array, offset: number): void {
     words.fill(0, offset, offset + this.wordCount);
     words[offset] = occupied;
     for (let slot = 0; slot < this.bits.length; slot += 1) {

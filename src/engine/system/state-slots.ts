@@ -278,9 +278,10 @@ export class StateSlots {
     return value;
   }
 
-  /** Like {@link pairValue}, but without the obsolete messages, if they are dropped. */
+  /** Like {@link pairValue}, but without obsolete messages and surplus copies, if they are dropped. */
   reducedValue(process: number, local: number, inbox: number): number {
-    return this.pairValue(process, local, this.obsolete?.without(process, local, inbox) ?? inbox);
+    const live = this.obsolete?.without(process, local, inbox) ?? inbox;
+    return this.pairValue(process, local, this.inboxes.capped(live));
   }
 
   /** The items in a slot with this value: those of a process's inbox or of a channel. */

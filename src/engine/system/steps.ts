@@ -86,7 +86,7 @@ export function jsonKey(value: unknown): string {
 }
 
 /** A single state, packed into words. */
-export function packedState(system: System, slots: Int32Array): Int32Array {
+export function packedState(system: System, slots: ArrayLike<number>): Int32Array {
   const { layout } = system;
   const words = new Int32Array(layout.wordCount);
   layout.pack(slots, words, 0);

@@ -20,16 +20,12 @@ import {
   type StatePredicate,
 } from '../../protocol/property.ts';
 import type { View } from '../../protocol/view.ts';
+import { piledUp } from '../system/pile-up.ts';
 import { compileStatePredicate, compileStepPredicate } from '../system/predicate.ts';
 import type { System } from '../system/system.ts';
 import { goalSearchOf } from './always-reachable.ts';
 import { fairnessByProcess } from './fairness.ts';
-import {
-  fairnessReasons,
-  violatesAtOnce,
-  type CompiledLiveness,
-  type SlotLasso,
-} from './liveness.ts';
+import { judgeLasso, violatesAtOnce, type CompiledLiveness, type SlotLasso } from './liveness.ts';
 import { packedState } from '../system/steps.ts';
 import type { TraceCycle } from './trace.ts';
 
@@ -206,7 +202,7 @@ export function testPathEnd(
   return (path) => violatesAtOnce(system, compiled, path);
 }
 
-/** The cycle of a trace, if the behavior that repeats it forever violates a property. */
+/** The cycle of a trace, if the behavior that repeats it forever violates a property. Messages may pile up in it. */
 export function violatingCycle(
   system: System,
   name: string,
@@ -214,8 +210,14 @@ export function violatingCycle(
   lasso: SlotLasso,
 ): TraceCycle | undefined {
   if (!isLiveness(property)) return undefined;
-  const fairBecause = fairnessReasons(system, compileLiveness(system, name, property), lasso);
-  return fairBecause && { start: lasso.cycleStart, fairBecause };
+  const { path, cycleStart: start } = lasso;
+  if (path[start] === undefined) return undefined;
+  const judged = judgeLasso(system, compileLiveness(system, name, property), lasso);
+  if (judged.kind !== 'violated') return undefined;
+  const repeats =
+    sameSlots(path[start], endOf(path)) ||
+    piledUp(system.stateSlots, path.slice(start), name).length > 0;
+  return repeats ? { start, fairBecause: judged.because } : undefined;
 }
 
 /** The first property that a path violates, at its end or, if it has a cycle, by repeating that forever. */

@@ -72,6 +72,7 @@ export function prepareSearch(
 ) {
   const { obsolete } = features;
   const system = new System(model, undefined, merging, obsolete?.dropping);
+  system.stateSlots.inboxes.copiesMax = options.copiesMax ?? Infinity;
   const form = features.canonicalForm?.(system);
   const constraint = constraintOf(model);
   const makeInside = constraint && (() => compileStatePredicate(system, 'constraint', constraint));
@@ -151,7 +152,11 @@ function resultNow(searched: SearchedModel): SearchResult {
   const hasMissed = system.stateSlots.obsolete?.wrong !== undefined;
   const coverage: Completeness = {
     complete: search.ending === 'complete' && !forms.isRefuted && !hasMissed,
-    bounded: search.depthCut || search.constrained > 0 || model.time.horizon !== undefined,
+    bounded:
+      search.depthCut ||
+      search.constrained > 0 ||
+      model.time.horizon !== undefined ||
+      system.stateSlots.inboxes.hasCapped,
   };
   const properties = Object.entries(model.properties).map(([name, property]) =>
     propertyResult(name, property, searched, coverage),
@@ -199,16 +204,20 @@ function propertyResult(
   const cutOff = isRefuted ? undefined : liveness?.cutOff.get(name);
   const why = isRefuted ? undefined : liveness?.reasons.get(name);
   if (cutOff?.trace !== undefined) verifyTrace(cutOff.trace);
+  const verdict =
+    isRefuted || open ? 'unknown' : verdictOn(property, trace !== undefined, coverage);
+  const { hasCapped, copiesMax } = system.stateSlots.inboxes;
   return {
     name,
     kind: property.kind,
     says: property.says,
     source: property.source,
-    verdict: isRefuted || open ? 'unknown' : verdictOn(property, trace !== undefined, coverage),
+    verdict,
     expected: expectedOf(model, name),
     trace,
     ...open,
     ...(why !== undefined && { why }),
+    ...(hasCapped && verdict === 'holds in bounds' && { copiesMax }),
     ...(cutOff && { cutOff }),
   };
 }

@@ -28,6 +28,11 @@ import type { CheckProgress, PropertyResult, SearchOptions, SearchResult } from 
 /** The codes of the errors that a property can throw in a state. */
 const propertyErrorCodes: ReadonlySet<string> = new Set(['FL206', 'FL301', 'FL302']);
 
+/** Why a property is undecided if only the loss of surplus copies violates it. */
+export const needsMoreCopies = {
+  why: 'it depends on how many equal messages are in flight',
+} as const;
+
 /** A search of a model, with its compiled properties. */
 interface Search {
   readonly system: System;
@@ -40,7 +45,7 @@ interface Search {
   readonly liveness: LivenessCheck;
   /** The forms that the search has merged. */
   readonly forms: MergedForms;
-  /** Puts obsolete messages back into traces, if the search drops them. */
+  /** Puts obsolete messages and surplus copies back into traces, if the search drops them. */
   readonly traces: TracesWithObsolete | undefined;
   /** The properties whose trace is known to be one with obsolete messages, too. */
   readonly confirmed: Set<string>;
@@ -145,7 +150,8 @@ export class SearchRun {
     );
     const liveness = new LivenessCheck(system, search, new Map(compiled));
     const forms = new MergedForms(system.stateSlots);
-    const traces = system.stateSlots.obsolete && new TracesWithObsolete(system, this.#features);
+    const drops = system.stateSlots.obsolete !== undefined || options.copiesMax !== undefined;
+    const traces = drops ? new TracesWithObsolete(system, this.#features) : undefined;
     const { checks } = prepared.search;
     return { system, search, form, checks, liveness, forms, traces, confirmed: new Set() };
   }
@@ -276,7 +282,7 @@ export class SearchRun {
    */
   #restartIfDroppingMatters(): boolean {
     const { system, search, traces } = this.#current;
-    if (traces === undefined) return false;
+    if (traces === undefined || system.stateSlots.obsolete === undefined) return false;
     if (this.#obsolete!.needsNewRound(system, search)) {
       this.#restart();
       return true;
@@ -294,7 +300,9 @@ export class SearchRun {
 
   /** The reason to keep all messages if they end a deadlock or a cycle that the search has found. */
   #unconfirmed(traces: TracesWithObsolete): string | undefined {
-    const { confirmed } = this.#current;
+    const { confirmed, system } = this.#current;
+    // The lost copies are the likelier cause, and only a higher bound helps against that.
+    if (system.stateSlots.inboxes.hasCapped) return undefined;
     for (const [name, property] of Object.entries(this.model.properties)) {
       if (confirmed.has(name) || !(isLiveness(property) || hasTrait(property, 'readsDeadlocks')))
         continue;
@@ -382,6 +390,7 @@ export class SearchRun {
       return { why: 'a search with symmetry decides no liveness properties' };
     }
     if (isOpen) return {};
+    if (this.#foundAbout(name, property) !== undefined) return needsMoreCopies;
     return this.search.ending === 'complete' ? this.stoppedTime() : undefined;
   }
 
@@ -393,7 +402,9 @@ export class SearchRun {
 
   #traceAbout(name: string, property: Property): Trace | undefined {
     const found = this.#foundAbout(name, property);
-    const trace = found && (this.#current.traces?.about(name, property, found) ?? found);
+    const { traces, system } = this.#current;
+    const real = found && traces?.about(name, property, found);
+    const trace = system.stateSlots.inboxes.hasCapped ? real : (real ?? found);
     if (trace !== undefined) verifyTrace(trace);
     return trace;
   }

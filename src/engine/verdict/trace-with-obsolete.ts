@@ -2,6 +2,7 @@ import { hasTrait } from '../../protocol/property-scopes.ts';
 import { sameSlots, Successors } from '../explore/transition-system.ts';
 import type { Property } from '../../protocol/property.ts';
 import { labelOf, type Action } from '../system/action.ts';
+import type { Inboxes } from '../system/network.ts';
 import { System } from '../system/system.ts';
 import { stateRecord, type StateRecord } from '../system/state-record.ts';
 import { testPathEnd, violatingCycle, type Judges } from './property-kinds.ts';
@@ -12,17 +13,19 @@ import { changesBetween, traceAlong, type Trace, type TraceStep } from './trace.
 const roundsMax = 3;
 
 /**
- * Turns the traces of a search that drops obsolete messages into traces of the protocol, in which they stay in flight
- * until they are delivered. So saved traces, replays and the lab know nothing of the reduction.
+ * Turns the traces of a search that drops obsolete messages or surplus copies into traces of the protocol, in which they stay
+ * in flight until they are delivered. So saved traces, replays and the lab know nothing of the reduction.
  */
 export class TracesWithObsolete {
   readonly #system: System;
   readonly #judges: Judges;
+  readonly #inboxes: Inboxes;
 
   /** @param reduced - The system that drops them. */
-  constructor({ stateSlots: { model, merging } }: System, judges: Judges) {
+  constructor({ stateSlots: { model, merging, inboxes } }: System, judges: Judges) {
     this.#system = new System(model, undefined, merging);
     this.#judges = judges;
+    this.#inboxes = inboxes;
   }
 
   /** The trace with the same actions. */
@@ -35,13 +38,16 @@ export class TracesWithObsolete {
   /**
    * The counterexample or witness of a property. A deadlock or a fair cycle also has the deliveries that it needs.
    *
-   * @returns Undefined if the obsolete messages keep it from being one.
+   * @returns Undefined if the dropped messages keep it from being one.
    */
   about(name: string, property: Property, trace: Trace): Trace | undefined {
     const start = trace.cycle?.start;
     if (start !== undefined) {
-      const lasso = (delivers: boolean) => this.#lasso([name, property], trace, start, delivers);
-      return lasso(false) ?? lasso(true);
+      const lasso = (how: Repetition) => this.#lasso([name, property], trace, start, how);
+      const closed = lasso({ delivers: false }) ?? lasso({ delivers: true });
+      return (
+        closed ?? (this.#inboxes.hasCapped ? lasso({ delivers: true, mayPileUp: true }) : undefined)
+      );
     }
     if (!hasTrait(property, 'readsDeadlocks')) return this.along(trace);
     const path = new Path(this.#system, trace, true);
@@ -54,7 +60,7 @@ export class TracesWithObsolete {
     [name, property]: readonly [string, Property],
     trace: Trace,
     start: number,
-    delivers: boolean,
+    { delivers, mayPileUp = false }: Repetition,
   ): Trace | undefined {
     const path = new Path(this.#system, trace, delivers);
     path.take(trace.steps.slice(0, start));
@@ -62,13 +68,22 @@ export class TracesWithObsolete {
       const cycleStart = path.actions.length;
       path.beginRound();
       path.take(trace.steps.slice(start));
-      if (!sameSlots(path.states[cycleStart]!, path.states.at(-1)!)) continue;
+      const isClosed = sameSlots(path.states[cycleStart]!, path.states.at(-1)!);
+      if (!isClosed && !mayPileUp) continue;
       const lasso = { path: path.states, actions: path.actions, cycleStart };
       const cycle = violatingCycle(this.#system, name, property, lasso);
-      return cycle && { ...path.trace, cycle };
+      if (isClosed || cycle !== undefined) return cycle && { ...path.trace, cycle };
     }
     return undefined;
   }
+}
+
+/** How to repeat a cycle. */
+interface Repetition {
+  /** Whether to deliver obsolete messages as soon as possible. */
+  readonly delivers: boolean;
+  /** Whether each round may leave more messages in flight. */
+  readonly mayPileUp?: boolean;
 }
 
 /** A path of the protocol that follows a trace without obsolete messages. */
@@ -124,12 +139,20 @@ class Path {
     const obsolete = changesBetween(this.#reduced, stateRecord(this.#system, here)).flatMap(
       (change) => (change.kind === 'sent' ? [jsonKey(change.message)] : []),
     );
-    return this.#enabled.find(({ action, slots }) => {
-      if (action.kind !== 'deliver') return false;
+    return this.#enabled.find(({ action, id, slots }) => {
+      if (action.kind !== 'deliver' || this.#hasEffect(id, slots)) return false;
       const { message, from, process: to } = action;
       if (!obsolete.includes(jsonKey({ ...message, from, to }))) return false;
       return !sameSlots(slots, here) || this.#idle?.has(labelOf(action)) === false;
     });
+  }
+
+  /** Unlike an obsolete message, a surplus copy may have an effect. Its delivery would leave the trace. */
+  #hasEffect(id: number, after: Int32Array): boolean {
+    const [system, here] = [this.#system, this.states.at(-1)!];
+    const process = system.processOf(id)!;
+    const localIn = (slots: Int32Array) => system.stateSlots.pair(process, slots[process]!).local;
+    return localIn(here) !== localIn(after) || system.stepIn(id, here)!.emissions.length > 0;
   }
 
   get #enabled(): readonly SystemStep[] {

@@ -15,6 +15,7 @@ import { canonical, isSameData, compareTexts } from '../../protocol/plain-data.t
 import { commandText, queueIndex, serverTraits } from '../../protocol/server.ts';
 import { isTimerCalled, labelOf, type Action, type EventData } from '../system/action.ts';
 import { Reference } from '../reference/reference.ts';
+import { whyMessagesHinder } from '../system/pile-up.ts';
 import type { System } from '../system/system.ts';
 import {
   stateRecord,
@@ -41,7 +42,7 @@ export interface TraceStep {
 export interface TraceCycle {
   /**
    * The number of steps before the cycle. The remaining steps form the cycle and repeat forever. If there are
-   * none, nothing more happens.
+   * none, nothing more happens. Each round may leave further copies of some messages in flight.
    */
   readonly start: number;
   /** Why the cycle satisfies all fairness assumptions, in short phrases. */
@@ -228,7 +229,10 @@ export function handledEvent(action: Action): EventData | undefined {
  */
 export function retraceActions(
   system: System,
-  { initial, steps }: Pick<Trace, 'initial' | 'steps'>,
+  {
+    initial,
+    steps,
+  }: { readonly initial: number; readonly steps: readonly Pick<TraceStep, 'action'>[] },
 ): readonly (SystemStep & { readonly before: Int32Array })[] {
   let here = initialStates(system)[initial]!;
   return steps.map(({ action }) => {
@@ -353,9 +357,10 @@ function without(all: readonly Envelope[], taken: readonly Envelope[]): readonly
  * the tables that the search used.
  *
  * @throws FaultlineError `FL402` if an action isn't enabled or leads to a different state, or if a cycle
- * doesn't return to its first state.
+ * doesn't return to its first state, apart from messages that pile up.
  */
-export function verifyTrace({ model, initial, start, steps, cycle }: Trace): void {
+export function verifyTrace(trace: Trace): void {
+  const { model, initial, start, steps, cycle } = trace;
   const reference = new Reference(model);
   let state = reference.start(initial);
   const requireSame = (expected: StateRecord, what: string): void => {
@@ -369,13 +374,27 @@ export function verifyTrace({ model, initial, start, steps, cycle }: Trace): voi
     requireSame(step.state, `Action ${index + 1} ("${labelOf(step.action)}")`);
   }
   if (cycle === undefined) return;
-  const first = cycle.start === 0 ? start : steps[cycle.start - 1]?.state;
-  if (
-    first === undefined ||
-    recordKey(first, model) !== recordKey(steps.at(-1)?.state ?? start, model)
-  ) {
+  const [first, last] = [stateAfter(trace, cycle.start), stateAfter(trace, steps.length)!];
+  const messages = without(last.messages, piledUpIn(trace));
+  if (first === undefined || recordKey(first, model) !== recordKey({ ...last, messages }, model))
     throw otherState('The cycle');
-  }
+}
+
+function stateAfter({ start, steps }: Trace, stepCount: number): StateRecord | undefined {
+  return stepCount === 0 ? start : steps[stepCount - 1]?.state;
+}
+
+/** The copies that each round of a trace's cycle adds to unordered messages which are in flight all along. */
+export function piledUpIn(trace: Trace): readonly Envelope[] {
+  const { model, steps, cycle } = trace;
+  const first = cycle && stateAfter(trace, cycle.start);
+  if (first === undefined || whyMessagesHinder(model) !== undefined) return [];
+  const states = [first, ...steps.slice(cycle!.start).map(({ state }) => state)];
+  return without(states.at(-1)!.messages, first.messages).filter(
+    (added) =>
+      queueIndex(model, added) === undefined &&
+      states.every(({ messages }) => messages.some((one) => isSameData(one, added))),
+  );
 }
 
 /**

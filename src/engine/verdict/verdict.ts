@@ -14,7 +14,7 @@ import type { Trace } from './trace.ts';
  * The verdict on a property or a whole check.
  *
  * - `holds`: every reachable state was visited.
- * - `holds in bounds`: every state within the constraint, the horizon or the maximum depth was visited.
+ * - `holds in bounds`: every state within the constraint, the horizon, the maximum depth or a bound on copies was visited.
  * - `violated`: there is a counterexample or, for `reachable`, no witness.
  * - `no violation found`: random walks found no counterexample. There may still be one.
  * - `unknown`: the search stopped early, or the constraint or maximum depth cut off the behaviors that a
@@ -46,6 +46,8 @@ export interface PropertyResult {
   readonly trace: Trace | undefined;
   /** Why the verdict is `unknown` although the search is complete. */
   readonly why?: string;
+  /** Present if it holds in bounds because only behaviors with at most this many copies of each message in flight were checked. */
+  readonly copiesMax?: number;
   /** Present if the bounds of the search cut off behaviors that were waiting for the goal of a liveness property. */
   readonly cutOff?: CutOff;
   /** The names that the property or its monitor asks for and that occur in no state. Present only if there are some, after a complete check. */
@@ -225,6 +227,16 @@ export interface SearchResult {
    * and `constrainedStates` counts the distinct states outside the constraint.
    */
   readonly symbolic?: SymbolicResult;
+  /** Present if the states were covered. Then each of `distinctStates` also stands for the states with fewer messages in flight. */
+  readonly covering?: CoveringResult;
+}
+
+/** What only a covering search reports. */
+export interface CoveringResult {
+  /** The number of states that differ in more than their unordered messages. */
+  readonly controls: number;
+  /** Whether the proof lets every delivered message stay in flight. The properties then survive any duplication, too. */
+  readonly keepsMessages: boolean;
 }
 
 /** How far ahead the processes of a model with a horizon look. */
@@ -298,6 +310,8 @@ export interface SearchOptions {
    * number. By default, one thread searches.
    */
   readonly workers?: Workers | undefined;
+  /** Loses the copies of a message in flight beyond this number. Each trace is still one of the protocol. @internal */
+  readonly copiesMax?: number | undefined;
   /** The number of successors after which the search can stop: see `Limits`. */
   readonly batchMin?: number | undefined;
 }

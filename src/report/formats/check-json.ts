@@ -12,7 +12,7 @@ import type { WalkResult } from '../../check/walk/walk.ts';
 /** One property in the JSON form of a check. */
 export interface CheckJsonProperty extends Pick<
   PropertyResult,
-  'name' | 'kind' | 'says' | 'verdict' | 'why' | 'expected' | 'missing' | 'constants'
+  'name' | 'kind' | 'says' | 'verdict' | 'why' | 'copiesMax' | 'expected' | 'missing' | 'constants'
 > {
   /** How many steps the counterexample or witness has; null when there is none. */
   readonly steps: number | null;
@@ -89,6 +89,7 @@ export interface CheckJson
       | (typeof checkFields)[number]
       | 'obsolete'
       | 'symbolic'
+      | 'covering'
       | 'searches'
       | 'machine'
       | 'largest'
@@ -120,6 +121,7 @@ export function formatCheck(result: ExplainedCheck, about: AboutCheck): CheckJso
     ...picked(result, checkFields),
     ...(result.obsolete !== undefined && { obsolete: result.obsolete }),
     ...(result.symbolic !== undefined && { symbolic: result.symbolic }),
+    ...(result.covering !== undefined && { covering: result.covering }),
     ...(result.searches !== undefined && { searches: result.searches }),
     properties: result.properties.map((property) => propertyJson(property, about.spec)),
     coverage: result.coverage,
@@ -151,6 +153,7 @@ function propertyJson(property: Explained<PropertyResult>, spec: string): CheckJ
     says,
     verdict,
     ...(why !== undefined && { why }),
+    ...(property.copiesMax !== undefined && { copiesMax: property.copiesMax }),
     expected,
     steps: trace?.steps.length ?? null,
     trace:

@@ -14,6 +14,7 @@ import {
   verdictWords,
   type CheckTextOptions,
 } from './check-text.ts';
+import { coveredText, coveringStatesText } from './covering-text.ts';
 import { neverText } from './unexercised-text.ts';
 import { doubtLines, doubtsOf } from './doubts.ts';
 import { growthLines } from './growth-text.ts';
@@ -147,19 +148,19 @@ function expectedLines(
   const kept = properties.filter((one) => !isSurprising(one) && one.verdict !== 'violated');
   const holding = kept.filter(({ kind }) => !showsWitness(kind));
   const goals = kept.length - holding.length;
-  const isBounded = holding.some(({ verdict }) => verdict === 'holds in bounds');
-  const names = holding.slice(0, namesMax).map(({ name }) => name);
-  const rest = holding.length > namesMax ? `, and ${holding.length - namesMax} more` : '';
-  const hold = `${holding.length === 1 ? 'holds' : 'hold'}${isBounded ? ' in bounds' : ''}`;
   const line = (sign: 'good' | 'bounded', text: string) =>
     hang(`  ${glyphsFor(unicode)[sign]} `, onOneLine(text), columns).map(palette.good);
   return [
-    ...(holding.length === 0
-      ? []
-      : line(
-          isBounded ? 'bounded' : 'good',
-          `${counted(holding.length, 'property', 'properties')} ${hold}: ${names.join(', ')}${rest}`,
-        )),
+    ...(['holds', 'holds in bounds'] as const).flatMap((verdict) => {
+      const names = holding.filter((one) => one.verdict === verdict).map(({ name }) => name);
+      if (names.length === 0) return [];
+      const rest = names.length > namesMax ? `, and ${names.length - namesMax} more` : '';
+      const hold = names.length === 1 ? verdict : verdict.replace('holds', 'hold');
+      return line(
+        verdict === 'holds' ? 'good' : 'bounded',
+        `${counted(names.length, 'property', 'properties')} ${hold}: ${names.slice(0, namesMax).join(', ')}${rest}`,
+      );
+    }),
     ...(goals === 0
       ? []
       : line(
@@ -195,6 +196,8 @@ function weaknessLines(
 /** The verdict of a complete search without surprises or conditions. */
 function plainText(result: ExplainedCheck): string {
   const states = counted(exactStates(result), 'state');
+  if (result.covering !== undefined)
+    return `${holdsText('Holds', result.properties, coveredText(result))}. ${coveringStatesText(result)}`;
   const checked = result.properties.filter(({ kind }) => !showsWitness(kind));
   const failing = checked.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name);
   const holdingCount = checked.length - failing.length;

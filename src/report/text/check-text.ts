@@ -6,6 +6,7 @@ import type { ExplainedLevels, FaultLevel } from '../../check/fault-levels.ts';
 import type { Explained, ExplainedCheck } from '../../check/explain.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import { conditionText, doubtLines, withVacuityText, wordDoubts } from './doubts.ts';
+import { copiesText, coveredText, coveringEndingText } from './covering-text.ts';
 import { growthLines } from './growth-text.ts';
 import { largestLines } from './profile-text.ts';
 import { machineText } from './machine-text.ts';
@@ -27,7 +28,7 @@ import {
   type Tint,
 } from '../text-layout.ts';
 import { costlyText, exactStates, symbolicEndingText } from './symbolic-text.ts';
-import { turnLines } from './turns-text.ts';
+import { turnLines, unsuitedTexts } from './turns-text.ts';
 import { wordTrace, type TraceTextOptions } from './trace-text.ts';
 import { ignoredText, neverText } from './unexercised-text.ts';
 
@@ -106,7 +107,7 @@ export function propertyLines<Result extends PropertyResult>(
 /** The verdict on a property in words. @internal */
 export function verdictWords(property: PropertyResult): string {
   const { verdict, why } = property;
-  const reason = why === undefined ? '' : `: ${why}`;
+  const reason = why === undefined ? copiesText([property]) : `: ${why}`;
   return [reachedText(property) ?? verdict, reason, asExpected(property), stepsText(property)].join(
     '',
   );
@@ -216,6 +217,7 @@ function countLines(result: ExplainedCheck, { columns, palette, seconds }: Check
     ...(order === undefined ? [] : wrap(order, columns).map(palette.dim)),
     ...(obsolete === undefined ? [] : wrap(obsolete, columns).map(palette.dim)),
     ...turnLines(result, { columns, palette }),
+    ...unsuitedTexts(result).flatMap((why) => wrap(onOneLine(why), columns).map(palette.dim)),
   ];
 }
 
@@ -338,20 +340,25 @@ export function holdsText(
   return `${verdict}${where}, apart from the known weakness${weak.length === 1 ? '' : 'es'} ${namesOf(weak)}`;
 }
 
-function inBoundsText({ time: { horizon, tick = 1 } }: ExplainedCheck['model']): string {
+function inBoundsText({
+  model,
+  properties,
+}: Pick<ExplainedLevels, 'model' | 'properties'>): string {
+  const { horizon, tick = 1 } = model.time;
   const bound =
     horizon === undefined
       ? ''
       : `, up to the horizon of ${counted(horizon, 'tick')} (${grouped(horizon * tick)} ms)`;
-  return `Holds in bounds${bound}`;
+  return `Holds in bounds${bound}${copiesText(properties)}`;
 }
 
-function verdictText({ verdict, properties, model }: ExplainedCheck, condition: string): string {
+function verdictText(result: ExplainedCheck, condition: string): string {
+  const { verdict, properties } = result;
   switch (verdict) {
     case 'holds':
-      return `${holdsText('Holds', properties)}${condition}`;
+      return `${holdsText('Holds', properties, coveredText(result))}${condition}`;
     case 'holds in bounds':
-      return `${holdsText(inBoundsText(model), properties)}${condition}`;
+      return `${holdsText(inBoundsText(result), properties)}${condition}`;
     case 'no violation found':
       return 'No violation found';
     case 'violated':
@@ -391,12 +398,13 @@ function undecidedText(result: ExplainedCheck): string {
   const what = result.ending === 'interrupted' ? 'The check was interrupted' : limit;
   const rest =
     result.verdict === 'unknown'
-      ? 'liveness properties were decided'
+      ? `${result.covering === undefined ? 'liveness ' : ''}properties were decided`
       : 'merged states were compared';
   return `${completeText(result)} ${what} before all ${rest}.`;
 }
 
-function completeText({ frontier, constrainedStates, depth, model }: ExplainedCheck): string {
+function completeText(result: ExplainedCheck): string {
+  const { frontier, constrainedStates, depth, model, covering, properties } = result;
   const hasHorizon = model.time.horizon !== undefined;
   const isConstrained =
     constrainedStates > 0 && (!hasHorizon || model.protocol.constraint !== undefined);
@@ -409,6 +417,9 @@ function completeText({ frontier, constrainedStates, depth, model }: ExplainedCh
         ]
       : []),
   ];
+  if (covering !== undefined) return coveringEndingText(result, bounds);
+  if (properties.some(({ copiesMax }) => copiesMax !== undefined))
+    bounds.push('within the bound on copies');
   if (bounds.length === 0) return 'Every reachable state was visited.';
   return `Every reachable state was visited ${bounds.join(' and ')}.`;
 }
@@ -479,7 +490,7 @@ function closing(
 }
 
 function closingText(result: ExplainedLevels): string {
-  const { levels, verdict, faultsPossible, properties, model } = result;
+  const { levels, verdict, faultsPossible, properties } = result;
   const { faults, broken } = levels.at(-1) as FaultLevel;
   const what = broken.join(', ') || 'a check with this limit shows how';
   const isAll = faults >= faultsPossible;
@@ -500,7 +511,7 @@ function closingText(result: ExplainedLevels): string {
     case 'unknown':
       return `Unknown ${withFaults(faults)}: not all properties were decided.`;
     case 'holds in bounds':
-      return holds(inBoundsText(model));
+      return holds(inBoundsText(result));
     case 'holds':
       return holds('Holds');
     case 'no violation found':

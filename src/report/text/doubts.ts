@@ -43,6 +43,11 @@ const wordings: {
     ({ property, part }) =>
       `The premise of ${property}${part} is never true, so it holds vacuously.`,
   ],
+  'unseen premise': [
+    'vacuous',
+    ({ premise }) =>
+      `The premise of ${premise} was only found true with duplicated messages, so it may hold vacuously.`,
+  ],
   'endless wait': ['vacuous', endlessWaitText],
   'real date': [
     'vacuous',

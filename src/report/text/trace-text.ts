@@ -7,7 +7,7 @@ import { eventText } from '../../engine/system/action.ts';
 import type { StateRecord } from '../../engine/system/state-record.ts';
 import type { TraceProperty } from '../../traces/files/trace-file.ts';
 import type { AbstractStep, AbstractTrace } from '../../engine/refinement.ts';
-import type { Change, Trace, TraceCycle } from '../../engine/verdict/trace.ts';
+import { piledUpIn, type Change, type Trace, type TraceCycle } from '../../engine/verdict/trace.ts';
 import { endOf, type TakenStep } from '../../traces/simulation/step.ts';
 import type { DataRead } from '../../traces/simulation/property-reads.ts';
 import { trafficKey } from '../../traces/simulation/traffic.ts';
@@ -125,11 +125,15 @@ function leftOutLines(leftOut: readonly string[], { columns, palette }: TextOpti
 }
 
 /** The steps that repeat forever, unless the verdict names them, and why fairness allows it. */
-function cycleLines({ steps, cycle }: Trace, options: TraceTextOptions) {
+function cycleLines(trace: Trace, options: TraceTextOptions) {
+  const { steps, cycle } = trace;
   if (cycle === undefined) return [];
   const { columns, palette, property, isBrief = false } = options;
   const repeated = property === undefined ? [`${cycleText(cycle, steps.length)}.`] : [];
+  const piled = new Set(piledUpIn(trace).map(({ type, to }) => `${type} to ${to}`));
+  const piles = `Each round leaves more of these in flight: ${[...piled].join(', ')}.`;
   return [
+    ...(piled.size === 0 ? [] : wrap(onOneLine(piles), columns)),
     ...repeated.flatMap((text) => wrap(text, columns)).map(palette.strong),
     ...fairnessTexts(cycle, isBrief).flatMap((text) =>
       wrap(onOneLine(`${text}.`), columns).map(palette.dim),

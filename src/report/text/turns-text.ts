@@ -10,6 +10,8 @@ const searchWords: Readonly<Record<SearchName, string>> = {
   symbolic: 'the symbolic search',
   reduced: 'the search without obsolete messages',
   symmetric: 'the search with symmetry',
+  covering: 'the covering search',
+  bounded: 'the search with a bound on copies',
   walks: 'random walks',
 };
 
@@ -24,7 +26,7 @@ export function turnLines(
   result: Turns,
   { columns, palette }: Pick<TextOptions, 'columns' | 'palette'>,
 ): readonly string[] {
-  const { searches = [] } = result;
+  const searches = (result.searches ?? []).filter(({ states, refusal }) => states > 0 || refusal);
   if (searches.length < 2) return [];
   const lines = (text: string) => wrap(onOneLine(text), columns);
   const decided = decidedTexts(result);
@@ -34,6 +36,15 @@ export function turnLines(
     ...turnWarnings(result).flatMap(lines).map(palette.warn),
     ...lines([...decided, ...(others.length === 0 ? [] : [tried])].join(' ')).map(palette.dim),
   ];
+}
+
+/** Why the covering search wasn't used, or not for all that it could otherwise decide. */
+export function unsuitedTexts({ searches = [] }: Turns): readonly string[] {
+  return searches.flatMap(({ name, unsuited }) =>
+    unsuited === undefined
+      ? []
+      : `${capitalized(searchWords[name])} doesn't apply, because ${unsuited}.`,
+  );
 }
 
 /** Up to this many properties of one search are named. */

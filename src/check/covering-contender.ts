@@ -1,0 +1,206 @@
+import { partKey, type SpecCoverage } from '../coverage/coverage.ts';
+import { coveringCoverage } from '../coverage/covering-coverage.ts';
+import { CoveringRun, isCoverable } from '../engine/covering/covering-run.ts';
+import { whyMessagesHinder } from '../engine/system/pile-up.ts';
+import type { CheckProgress } from '../engine/verdict/verdict.ts';
+import type { Model } from '../protocol/model.ts';
+import { showsWitness } from '../protocol/property-scopes.ts';
+import type { AsyncCheckOptions } from './check.ts';
+import { workOf, type EarlyTrace } from './contenders.ts';
+import type { Decisions } from './decisions.ts';
+import { knownStepsOf, type SearchOutcome } from './search.ts';
+import { shortenTrace } from './walk/shorten.ts';
+
+/** Why the covering search doesn't suit a check. Undefined if it does. */
+export function whyNotCovering(model: Model, { ignored }: AsyncCheckOptions): string | undefined {
+  return ignored === 'error' ? 'ignored messages are errors' : whyMessagesHinder(model);
+}
+
+/** The model with only some of its properties. */
+export function askingOnly(model: Model, names: readonly string[]): Model {
+  return {
+    ...model,
+    properties: Object.fromEntries(names.map((name) => [name, model.properties[name]!])),
+  };
+}
+
+/** The work that a covering run has done, without its local steps. */
+export function workOfCovering({ effort, controls }: CoveringRun): number {
+  return (
+    effort.generated * workOf.coveringStep +
+    effort.comparisons * workOf.bagComparison +
+    effort.followed * workOf.verifiedDelivery +
+    effort.moves * workOf.tableEntry +
+    effort.propertyRuns * controls.system.stateSlots.processes.length * workOf.propertyRun
+  );
+}
+
+/** The exact run is alone for this much work, and for as long as its controls have few bags each. */
+const [headStartWork, bagsPerControlMin] = [100_000, 1.2];
+/** After a proof by the other run, the exact one has this much work to show that the protocol exercises the same parts. */
+const confirmationWork = 1_500_000;
+/** The states are objects, and the heap of Node is smaller than the memory. */
+const heapBytesMax = 2 ** 30;
+/** Shortening a longer trace takes seconds, and gains little: it has few steps besides the rounds of loops. */
+const shortenedStepsMax = 200;
+
+/**
+ * The covering search. It has two runs. The exact one decides. In the other, a delivery leaves its message in flight, so that
+ * old requests and their replies don't multiply the bags. That run has more behaviors than the protocol, so it may only prove.
+ */
+export class CoveringContender {
+  readonly name = 'covering';
+  readonly isInSlice = false;
+  readonly isFinishing = false;
+  work = 0;
+  readonly #model: Model;
+  readonly #options: AsyncCheckOptions;
+  readonly #decisions: Decisions;
+  readonly #scale: number;
+  readonly #exact: CoveringRun;
+  #keeping: CoveringRun | undefined;
+  /** The work of the exact run at which the proof of the other one is taken as it is. */
+  #confirmationEnd: number | undefined;
+  readonly #traces = new Map<string, EarlyTrace>();
+
+  /** @param scale - See `TurnSettings`. */
+  constructor(model: Model, options: AsyncCheckOptions, decisions: Decisions, scale = 1) {
+    this.#model = model;
+    this.#options = options;
+    this.#decisions = decisions;
+    this.#scale = scale;
+    this.#exact = new CoveringRun(askingOnly(model, this.#open), options);
+  }
+
+  /** Whether a loop adds messages that matter. */
+  get hasRepeats(): boolean {
+    return this.#exact.search.hasRepeats;
+  }
+
+  /** Why it can't prove anything, or not some properties. */
+  get unsuited(): string | undefined {
+    const { refusal, unsuited } = this.#exact;
+    const reasons = [...unsuited].map(([name, reason]) => `the property "${name}" ${reason}`);
+    return refusal ?? (reasons.length === 0 ? undefined : reasons.join(', and '));
+  }
+
+  get #open(): readonly string[] {
+    return this.#decisions.open.filter((name) => isCoverable(this.#model.properties[name]!));
+  }
+
+  advance(): boolean {
+    const exact = this.#exact;
+    const keeping = this.#usefulKeeping();
+    const isKeepingDue =
+      keeping?.isComplete === false && workOfCovering(keeping) < 3 * workOfCovering(exact);
+    if (isKeepingDue) keeping.advance();
+    else if (!exact.advance()) return false;
+    // A slice that counts nothing must not keep the turn forever.
+    const counted = workOfCovering(exact) + (this.#keeping ? workOfCovering(this.#keeping) : 0);
+    this.work = Math.max(counted, this.work + 100);
+    const bytesMax = Math.min(this.#options.bytesMax ?? Infinity, heapBytesMax);
+    const isOver = this.progress().bytes > bytesMax;
+    if (this.#proof === undefined) return !isOver;
+    if (this.#confirmationEnd === undefined && this.#unconfirmed().length === 0) return false;
+    this.#confirmationEnd ??= workOfCovering(exact) + this.#scale * confirmationWork;
+    return !isOver && workOfCovering(exact) < this.#confirmationEnd;
+  }
+
+  /** The run that keeps messages, if its time has come and it may still prove all that the exact one may. */
+  #usefulKeeping(): CoveringRun | undefined {
+    const exact = this.#exact;
+    const { distinct, controlCount } = exact.search;
+    const isDue =
+      workOfCovering(exact) >= this.#scale * headStartWork &&
+      distinct > bagsPerControlMin * controlCount;
+    if (isDue && this.#model.network.delivery !== 'keeps') {
+      const options = { compareAll: this.#options.compareAll, keepsMessages: true };
+      this.#keeping ??= new CoveringRun(askingOnly(this.#model, this.#open), options);
+    }
+    const keeping = this.#keeping;
+    const isMisled = (name: string) =>
+      keeping!.found.has(name) && !showsWitness(this.#model.properties[name]!.kind);
+    const isUseful =
+      keeping !== undefined && keeping.refusal === undefined && !this.#undecided.some(isMisled);
+    return isUseful ? keeping : undefined;
+  }
+
+  /** The properties that the exact run would still have to prove or find. */
+  get #undecided(): readonly string[] {
+    const exact = this.#exact;
+    return this.#open.filter((name) => exact.decides(name) && !exact.traces.has(name));
+  }
+
+  /** The run that has covered all states and decided all that it can. */
+  get #proof(): CoveringRun | undefined {
+    if (this.#exact.isComplete) return this.#exact;
+    const keeping = this.#keeping;
+    const hasProved =
+      keeping?.isComplete === true && this.#undecided.every((name) => keeping.decides(name));
+    return hasProved ? keeping : undefined;
+  }
+
+  #coverageOf(run: CoveringRun): SpecCoverage {
+    const names = Object.keys(this.#model.properties);
+    const results = names.map((name) => {
+      const result = this.#decisions.resultOf(name);
+      return { ...result, trace: result.trace ?? this.#exact.traces.get(name) };
+    });
+    return coveringCoverage(run, results);
+  }
+
+  /** The parts that the proof has exercised, and the exact run hasn't. They may need a duplicated message. */
+  #unconfirmed(): SpecCoverage['items'] {
+    const exercisedIn = (run: CoveringRun) =>
+      this.#coverageOf(run).items.filter(({ exercised }) => exercised);
+    const sure = new Set(exercisedIn(this.#exact).map(partKey));
+    return exercisedIn(this.#proof!).filter((item) => !sure.has(partKey(item)));
+  }
+
+  /** Ends a turn. Returns the traces that are new. */
+  endTurn(): readonly EarlyTrace[] {
+    return [...this.#exact.traces].flatMap(([name, found]) => {
+      if (this.#traces.has(name)) return [];
+      const trace = found.steps.length > shortenedStepsMax ? found : shortenTrace(found, name);
+      const early = {
+        name,
+        trace: { ...trace, model: this.#model },
+        isShortest: trace.steps.length === 0,
+      };
+      this.#traces.set(name, early);
+      return early;
+    });
+  }
+
+  progress(): CheckProgress {
+    const [exact, keeping] = [this.#exact.progress(), this.#keeping?.progress()];
+    return { ...exact, bytes: exact.bytes + (keeping?.bytes ?? 0) };
+  }
+
+  /** The properties without a trace that it has decided. Undefined if it has given up. */
+  outcome(): SearchOutcome | undefined {
+    const proof = this.#proof;
+    if (proof === undefined) return undefined;
+    const result = proof.result();
+    const found = {
+      ...result,
+      properties: result.properties.filter(({ trace }) => trace === undefined),
+    };
+    const unconfirmed = proof === this.#exact ? [] : this.#unconfirmed();
+    const unseen = unconfirmed.filter(({ kind }) => kind === 'premise');
+    const { items } = this.#coverageOf(this.#exact);
+    const possible = this.#coverageOf(proof);
+    const coverage = {
+      ...possible,
+      complete: possible.complete && unconfirmed.length === 0,
+      items: items.filter((item) => !unseen.some((premise) => partKey(premise) === partKey(item))),
+    };
+    return {
+      ...found,
+      growth: [],
+      knownSteps: knownStepsOf(found, proof.controls.system.stateSlots),
+      measureCoverage: () => coverage,
+      doubts: unseen.map(({ name }) => ({ kind: 'unseen premise', premise: name })),
+    };
+  }
+}

@@ -1,0 +1,96 @@
+import { endsSearch, type CheckProgress } from '../engine/verdict/verdict.ts';
+import type { Model } from '../protocol/model.ts';
+import { isLiveness } from '../protocol/property.ts';
+import { AutoCheck } from './auto-check.ts';
+import { CheckRun, inSlices } from './check-run.ts';
+import type { AsyncCheckOptions } from './check.ts';
+import { searchInSlices, type SearchOutcome, type SlicedSearch } from './search.ts';
+
+/** The default search of the library and of `--json`: see {@link PlainFirst}. */
+export function searchPlainFirst(
+  model: Model,
+  options: AsyncCheckOptions,
+): SearchOutcome | Promise<SearchOutcome> {
+  return searchInSlices(model, options, (timed) => new PlainFirst(timed, options));
+}
+
+/** When the other searches have found a violation, the plain one looks for its own until its states take this much memory. */
+const patienceBytes = 2 ** 29;
+
+/**
+ * The plain search, with the searches that take turns in reserve. Programs rely on the counts and traces of the plain search,
+ * so its result stands whenever it can finish.
+ *
+ * The others start when messages are proved to pile up, or when the caller's time gets short. Their result is taken at once
+ * if the plain search has no end: its states are infinitely many, and it has no violation to stop at.
+ */
+class PlainFirst implements SlicedSearch {
+  readonly explicitRun: CheckRun;
+  readonly #options: AsyncCheckOptions;
+  readonly #plain: SlicedSearch;
+  #turns: AutoCheck | undefined;
+  /** The outcome of the other searches, once they have ended. */
+  #reserve: SearchOutcome | undefined;
+  #sliceCount = 0;
+
+  constructor(model: Model, options: AsyncCheckOptions) {
+    this.#options = options;
+    this.explicitRun = new CheckRun(model, options);
+    this.#plain = inSlices(this.explicitRun, options);
+  }
+
+  advance(): boolean {
+    const run = this.explicitRun;
+    const isEndless = run.isEndless();
+    if (this.#turns === undefined && (isEndless || this.#isLate))
+      this.#turns = new AutoCheck(run.model, this.#options);
+    const turns = this.#reserve === undefined ? this.#turns : undefined;
+    this.#sliceCount += 1;
+    // The others include a plain search, so this one only matters again if they find a violation.
+    if (turns !== undefined && (isEndless || this.#sliceCount % 2 === 0)) {
+      if (!turns.advance()) this.#reserve = turns.outcome();
+      return true;
+    }
+    if (this.#reserve !== undefined && isEndless && !this.#mayStopAt(this.#reserve)) return false;
+    return this.#plain.advance();
+  }
+
+  get #isLate(): boolean {
+    if (this.#options.isLate?.() !== true) return false;
+    const { distinct, remaining } = this.#plain.progress();
+    const isEndInSight =
+      this.explicitRun.search.ending !== undefined || (remaining?.max ?? Infinity) < distinct;
+    return !isEndInSight;
+  }
+
+  /** Whether the plain search may yet find a violation that the others have found, and stop there. */
+  #mayStopAt({ model, properties }: SearchOutcome): boolean {
+    if (this.#options.keepGoing === true || this.#plain.progress().bytes > patienceBytes)
+      return false;
+    return properties.some(
+      ({ name, verdict }) =>
+        verdict === 'violated' && endsSearch(model, name) && !isLiveness(model.properties[name]!),
+    );
+  }
+
+  progress(): CheckProgress {
+    const isOvertaken = this.#reserve === undefined && this.explicitRun.isEndless();
+    return ((isOvertaken && this.#turns) || this.#plain).progress();
+  }
+
+  stop(ending: 'statesMax' | 'bytesMax'): void {
+    this.#turns?.stop(ending);
+    this.#plain.stop(ending);
+  }
+
+  outcome(): SearchOutcome {
+    const run = this.explicitRun;
+    if (this.#turns === undefined || run.isDecided) return this.#plain.outcome();
+    return this.#reserve ?? (run.isEndless() ? this.#turns : this.#plain).outcome();
+  }
+
+  close(): void {
+    this.#turns?.close();
+    this.#plain.close?.();
+  }
+}

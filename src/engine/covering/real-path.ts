@@ -1,0 +1,45 @@
+import { copiesIn, noMessage, type Bag } from './bag.ts';
+import type { ControlStep } from './controls.ts';
+import type { CoveringState } from './covering-search.ts';
+
+/** A path of the protocol. */
+export interface RealPath {
+  /** The first state of the covering search on it. */
+  readonly start: CoveringState;
+  /** The numbers of its actions. */
+  readonly actions: readonly number[];
+}
+
+/** A longer trace is of no use to a reader. Nested loops can ask for exponentially many steps. */
+const stepsMax = 100_000;
+
+/**
+ * A path of the protocol to the control of a state. It goes backward and counts the copies that the later steps need. So it
+ * repeats each loop just often enough, and leaves out the steps that only add messages which no step needs.
+ *
+ * @param wanted - A message of the state's bag that must be in flight at the end.
+ * @returns Undefined if the path is too long, or if it needs a message that was wrongly dropped as obsolete.
+ */
+export function realPathTo(end: CoveringState, wanted = noMessage): RealPath | undefined {
+  const needed = new Map<number, number>(wanted === noMessage ? [] : [[wanted, 1]]);
+  const actions: number[] = [];
+  const isEnough = (bag: Bag) =>
+    [...needed].every(([message, copies]) => copies <= copiesIn(bag, message));
+  const prepend = ({ action, taken, sent }: ControlStep) => {
+    actions.push(action);
+    for (const message of sent) needed.set(message, Math.max(0, (needed.get(message) ?? 0) - 1));
+    if (taken !== noMessage) needed.set(taken, (needed.get(taken) ?? 0) + 1);
+  };
+  let state = end;
+  for (; state.parent !== undefined; state = state.parent) {
+    for (const { start, bag } of state.loops.toReversed()) {
+      while (!isEnough(bag)) {
+        if (actions.length > stepsMax) return undefined;
+        for (let at = state; at !== start; at = at.parent!) prepend(at.step);
+      }
+    }
+    const { parent, step } = state;
+    if (parent.step.to !== step.to || !isEnough(parent.bag)) prepend(step);
+  }
+  return isEnough(state.bag) ? { start: state, actions: actions.reverse() } : undefined;
+}

@@ -1,0 +1,46 @@
+import type { PropertyResult, SearchResult } from '../../engine/verdict/verdict.ts';
+import { counted } from '../text-layout.ts';
+
+/** What a result and its JSON form have in common. */
+interface Covered extends Pick<SearchResult, 'covering' | 'distinctStates'> {
+  readonly model: Pick<SearchResult['model'], 'network'>;
+  readonly properties: readonly Pick<PropertyResult, 'copiesMax'>[];
+}
+
+/** What follows "holds" after a covering search. Empty after any other, and if the network counts equal messages as one. */
+export function coveredText({ covering, model }: Pick<Covered, 'covering' | 'model'>): string {
+  if (covering === undefined) return '';
+  return model.network.order !== 'set' || covering.keepsMessages
+    ? ' for any number of repeated messages'
+    : '';
+}
+
+/** What follows "holds in bounds" if some of these properties were checked with a bound on copies. Otherwise empty. */
+export function copiesText(properties: Covered['properties']): string {
+  const bound = Math.min(...properties.map(({ copiesMax = Infinity }) => copiesMax));
+  if (bound === Infinity) return '';
+  return `, with at most ${counted(bound, 'copy', 'copies')} of each message in flight`;
+}
+
+/** The size of a complete covering search, as a sentence without a period. */
+export function coveringStatesText({ distinctStates }: Pick<Covered, 'distinctStates'>): string {
+  return `${counted(distinctStates, 'state covers', 'states cover')} all reachable ones`;
+}
+
+/**
+ * What a complete covering search has established.
+ *
+ * @param bounds - Each bound as a phrase: `up to the horizon`.
+ */
+export function coveringEndingText(
+  result: Covered & { readonly verdict: string },
+  bounds: readonly string[],
+): string {
+  const within = bounds.map((bound) => ` ${bound}`).join(' and');
+  // The plain verdict has said it.
+  const repeats = result.verdict === 'holds' ? '' : coveredText(result);
+  if (copiesText(result.properties) === '')
+    return `${coveringStatesText(result)}${within}${repeats && `,${repeats}`}.`;
+  const hasOthers = result.properties.some(({ copiesMax }) => copiesMax === undefined);
+  return `${hasOthers ? 'Safety was checked' : 'The charts were run'}${repeats}${within && `,${within}`}.`;
+}
