@@ -202,6 +202,9 @@ export class AutoCheck implements SlicedSearch {
     if (!this.#isFirstTurn) return this.#work - this.#workBeforeTurn >= this.#scaled(turnWork);
     if (contender.name === 'covering') return work >= this.#scaled(entries.covering.trial);
     if (work < this.#scaled(firstTurn.work)) return false;
+    // It has no end, and no search has a counterexample that it could improve.
+    const isInVain = this.#tried.has('covering') && !this.#decisions.hasViolation;
+    if (isInVain && this.#openFor('every state').length === 0) return true;
     const workMax = this.#scaled(firstTurn.workMax);
     const { distinct, remaining } = (contender as ExplicitContender).progress();
     const isEndInSight = (work / distinct) * (distinct + (remaining?.max ?? Infinity)) < workMax;

@@ -95,19 +95,20 @@ export function turnShares(standings: readonly Standing[], race: TurnState): rea
   const patience = race.work < longRaceWork ? 1 : 3;
   const canFinish = symbolic !== undefined || explicit.some((one) => !isHopeless(one));
   const covering = standings.find(({ name }) => name === 'covering');
-  const isCoveringAhead =
-    race.isEndless || (covering?.hasRepeats === true && !race.needsEveryState);
-  const isOutrun = standings.some(
-    ({ name }) => name === 'bounded' || (name === 'covering' && isCoveringAhead),
-  );
-  const ofExplicit = symbolic?.isExplored === true || isOutrun ? 0.25 : 1;
+  const isCoveringFavored = covering?.hasRepeats === true && !race.needsEveryState;
+  // In a finite model, it may have as many controls as the others have states.
+  const isOutrun = race.isEndless
+    ? standings.some(({ name }) => name === 'covering' || name === 'bounded')
+    : isCoveringFavored && covering.work < longRaceWork;
+  const ofExplicit = isOutrun ? 0.15 : symbolic?.isExplored === true ? 0.25 : 1;
   return standings.map((standing) => {
     if (standing.name === 'walks') return canFinish ? 0.1 : 0.5;
     if (standing.name === 'bounded') return 1;
-    if (standing === covering && isCoveringAhead) return 1;
+    if (standing === covering && isOutrun) return 1;
+    if (standing === covering && isCoveringFavored) return 0.5;
     if (standing === covering) return (race.needsEveryState ? 0.01 : 0.04) * patience;
     if (standing === symbolic && !isAhead(symbolic, leader, race)) return 0.05 * patience;
-    if (standing === symbolic) return isOutrun && symbolic.isExplored !== true ? 0.25 : 1;
+    if (standing === symbolic) return isOutrun && symbolic.isExplored !== true ? 0.3 : 1;
     // It can only find bugs.
     if (standing === leader && isHopeless(standing)) return symbolic ? 0.3 * ofExplicit : 1;
     if (standing === leader) return ofExplicit;

@@ -24,7 +24,7 @@ export function bagAfter(
   bag: Bag,
   { taken, sent }: Traffic,
   copiesMax: number,
-  stays: (message: number) => boolean,
+  stays: (message: number, isNew: boolean) => boolean,
 ): Bag {
   const after: number[] = [];
   for (let at = 0, next = 0; at < bag.length || next < sent.length;) {
@@ -35,7 +35,7 @@ export function bagAfter(
     if (message === taken && copies < many) copies -= 1;
     for (; next < sent.length && sent[next] === message; next += 1)
       if (copies < copiesMax) copies += 1;
-    if (copies > 0 && stays(message)) after.push(message, copies);
+    if (copies > 0 && stays(message, !isOld)) after.push(message, copies);
   }
   return after;
 }

@@ -44,7 +44,7 @@ export function isCoverable(property: Property): boolean {
 }
 
 /** A search with a wrong inference goes on until it has this many times the states of the one before, to learn more. */
-const roundGrowth = 2;
+const roundGrowth = 4;
 /** A slice ends after this many states, or sooner after this many local steps. */
 const [statesPerSlice, localStepsPerSlice] = [200, 300];
 

@@ -1,5 +1,14 @@
 import type { ObsoleteMessages } from '../system/obsolete-messages.ts';
-import { accelerated, bagAfter, bitsOfBag, covers, many, noMessage, type Bag } from './bag.ts';
+import {
+  accelerated,
+  bagAfter,
+  bitsOfBag,
+  copiesIn,
+  covers,
+  many,
+  noMessage,
+  type Bag,
+} from './bag.ts';
 import type { Control, ControlMove, Controls, ControlStep } from './controls.ts';
 
 /** A control with a bag. It stands for all states with this control and at most these messages. */
@@ -76,9 +85,10 @@ export class CoveringSearch {
   readonly #stored: (CoveringState[] | null | undefined)[] = [];
   #level: CoveringState[] = [];
   #nextLevel: CoveringState[] = [];
-  /** The control in which `#stays` judges messages, and the messages that it has found obsolete. */
-  #arrivedAt: Control | undefined;
-  readonly #dropped: number[] = [];
+  /** The receiver of each message that has been in a bag. */
+  readonly #receivers: number[] = [];
+  /** The messages that the present expansion has found obsolete. */
+  readonly #dropped: { readonly control: Control; readonly message: number }[] = [];
 
   constructor(task: CoveringTask) {
     const { network, faults } = task.controls.system.stateSlots.model;
@@ -100,6 +110,7 @@ export class CoveringSearch {
   /** Adds an initial state. */
   start(slots: Int32Array): void {
     this.#add(this.#stateAfter(undefined, this.#task.controls.arrivalAt(slots)));
+    this.#noteDropped();
   }
 
   /** Expands the next state, in breadth-first order. */
@@ -110,11 +121,21 @@ export class CoveringSearch {
     for (const move of this.#movesIn(state)) {
       const step = this.#take(state.step.to, move);
       if (step === undefined) continue;
+      const isStill = step.to === state.step.to;
+      // The state is saturated, so only a step that trades one message for another can lead to a new bag.
+      if (isStill && (step.sent.length === 0 || !this.#usesUp(state.bag, step))) continue;
       const next = this.#stateAfter(state, step);
-      if (step.to !== state.step.to) this.#task.onStep?.((this.current = next));
+      if (!isStill) this.#task.onStep?.((this.current = next));
       this.#add(next);
       this.current = state;
     }
+    this.#noteDropped();
+  }
+
+  /** Whether a step leaves fewer copies of the message that it receives. */
+  #usesUp(bag: Bag, { taken, sent }: ControlStep): boolean {
+    if (taken === noMessage || this.#task.keepsMessages) return false;
+    return copiesIn(bag, taken) < many && !sent.includes(taken);
   }
 
   #movesIn(state: CoveringState): readonly ControlMove[] {
@@ -153,32 +174,41 @@ export class CoveringSearch {
 
   #stateAfter(parent: CoveringState | undefined, step: ControlStep): CoveringState {
     const traffic = this.#task.keepsMessages ? { taken: noMessage, sent: step.sent } : step;
-    this.#arrivedAt = step.to;
-    this.#dropped.length = 0;
-    const bag = bagAfter(parent?.bag ?? [], traffic, this.#copiesMax, this.#stays);
+    const [before, after] = [parent?.step.to.slots, step.to.slots];
+    const receivers = this.#receivers;
+    // A message that was in flight before stays there unless its receiver has changed.
+    const stays = (message: number, isNew: boolean) =>
+      (!isNew && before![receivers[message]!] === after[receivers[message]!]) ||
+      this.#stays(step.to, message);
+    const bag = bagAfter(parent?.bag ?? [], traffic, this.#copiesMax, stays);
     const depth = (parent?.depth ?? 0) + 1;
     return { step, bag, bits: bitsOfBag(bag), parent, depth, loops: noLoops, isCovered: false };
   }
 
-  readonly #stays = (message: number): boolean => {
+  /** Whether a message can be in flight in a control, and isn't obsolete there. */
+  #stays(control: Control, message: number): boolean {
     const { controls, obsolete } = this.#task;
     const { messageTable, processes } = controls.system.stateSlots;
     const { from, to: process } = messageTable.message(message);
-    const local = this.#localIn(this.#arrivedAt!, process);
+    while (this.#receivers.length <= message) this.#receivers.push(0);
+    this.#receivers[message] = process;
+    const local = this.#localIn(control, process);
     if (
       this.#losesAcrossPartitions &&
       processes[process]!.local(local).blockedSenders.includes(from)
     )
       return false;
     if (obsolete?.drops({ process, local, message }) !== true) return true;
-    this.#dropped.push(message);
+    this.#dropped.push({ control, message });
     return false;
-  };
+  }
 
-  /** Notes which moves the messages that were just dropped would have had. They exercise parts of the spec, too. */
-  #noteDropped(control: Control): void {
+  /** Notes which moves the dropped messages would have had. They exercise parts of the spec, too. */
+  #noteDropped(): void {
     const { controls } = this.#task;
-    for (const message of this.#dropped) {
+    for (let dropped = this.#dropped.pop(); dropped !== undefined; dropped = this.#dropped.pop()) {
+      const { control, message } = dropped;
+      if (!this.#stored[control.index]) continue;
       for (const move of controls.movesOn(control, message))
         move.isEnabled ||= controls.take(control, move) !== undefined;
     }
@@ -199,7 +229,6 @@ export class CoveringSearch {
       this.constrained += 1;
       return;
     }
-    this.#noteDropped(control);
     if (this.#isCoveredBy(rivals, found)) return;
     const state = this.#saturated(rivals.length === 0 ? found : this.#accelerated(found, Infinity));
     for (const rival of rivals)
@@ -231,14 +260,23 @@ export class CoveringSearch {
       for (const move of this.#movesIn(before)) {
         if (move.own !== move.value) continue;
         const step = this.#take(control, move);
-        if (step?.to !== control || step.sent.length === 0) continue;
+        if (step?.to !== control || this.#usesUp(state.bag, step) || !this.#adds(state.bag, step))
+          continue;
         const next = this.#stateAfter(state, step);
-        if (covers(state.bag, next.bag) || !covers(next.bag, state.bag)) continue;
+        if (covers(state.bag, next.bag)) continue;
         this.hasRepeats = true;
         state = this.#accelerated(next, 1);
       }
       if (state === before) return state;
     }
+  }
+
+  /** Whether a step sends a message of which a bag can hold more. */
+  #adds(bag: Bag, { sent, to }: ControlStep): boolean {
+    for (const message of sent) {
+      if (copiesIn(bag, message) < this.#copiesMax && this.#stays(to, message)) return true;
+    }
+    return false;
   }
 
   /** Gives `many` copies to the messages that a loop of at most `stepsMax` steps has added on the way to a state. */
