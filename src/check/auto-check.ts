@@ -39,7 +39,7 @@ import {
 
 /** What only Faultline itself tells searches that take turns. */
 export interface TurnSettings {
-  /** Ends the check as `statesMax` does, after this much work: about microseconds. */
+  /** Ends the check as `statesMax` does, after this much work: about microseconds. A covering search that is ahead gets twice as much. */
   readonly workMax?: number | undefined;
   /** For tests: multiplies the work of all turns, so that small models need several searches, too. */
   readonly scale?: number | undefined;
@@ -201,10 +201,15 @@ export class AutoCheck implements SlicedSearch {
     if (contender.isFinishing) return false;
     if (!this.#isFirstTurn) return this.#work - this.#workBeforeTurn >= this.#scaled(turnWork);
     if (contender.name === 'covering') return work >= this.#scaled(entries.covering.trial);
+    // A plain search without an end can only improve a counterexample, or find a deadlock.
+    if (this.#tried.has('covering') && !this.#decisions.hasViolation) {
+      const { properties } = this.#model;
+      const hasDeadlocks = this.#openFor('every state').some(
+        (name) => !isLiveness(properties[name]!),
+      );
+      return !hasDeadlocks || work >= this.#scaled(firstTurn.work);
+    }
     if (work < this.#scaled(firstTurn.work)) return false;
-    // It has no end, and no search has a counterexample that it could improve.
-    const isInVain = this.#tried.has('covering') && !this.#decisions.hasViolation;
-    if (isInVain && this.#openFor('every state').length === 0) return true;
     const workMax = this.#scaled(firstTurn.workMax);
     const { distinct, remaining } = (contender as ExplicitContender).progress();
     const isEndInSight = (work / distinct) * (distinct + (remaining?.max ?? Infinity)) < workMax;
@@ -363,12 +368,20 @@ export class AutoCheck implements SlicedSearch {
     this.#waiting = this.#waiting.filter((other) => !isNoSmaller(other, exhausted));
   }
 
+  get #isComplete(): boolean {
+    return this.#best?.ending === 'complete' && this.#decisions.open.length === 0;
+  }
+
   /** Chooses the next search. Returns the ending of the check instead, if it is over. */
   #beginTurn(): SearchOutcome['ending'] | undefined {
     if (this.#options.keepGoing !== true && this.#decisions.hasFinalViolation) return 'stopped';
-    if (this.#best?.ending === 'complete' && this.#decisions.open.length === 0) return 'complete';
+    if (this.#isComplete) return 'complete';
     this.#updateRunners();
-    if (this.#work >= this.#limit.work || this.#runners.length === 0) {
+    // The covering search is likely to finish if it has most of the turns.
+    const isCovering = this.#runners.some(
+      ({ contender, share }) => contender.name === 'covering' && share >= 1,
+    );
+    if (this.#work >= this.#limit.work * (isCovering ? 2 : 1) || this.#runners.length === 0) {
       return this.#runners.length === 0 ? 'bytesMax' : this.#limit.ending;
     }
     const standings = this.#runners.map(standingOf);
@@ -513,7 +526,11 @@ export class AutoCheck implements SlicedSearch {
   }
 
   outcome(): SearchOutcome {
-    const ending = this.#ending ?? 'interrupted';
+    // A check that ends early keeps the verdicts of the highest bound so far.
+    const bounded = this.#runners.find(({ contender }) => contender.name === 'bounded')?.contender;
+    if (bounded?.name === 'bounded') this.#finishWithCopies(bounded);
+    const isWhole = this.#ending !== 'stopped' && this.#isComplete;
+    const ending = isWhole ? 'complete' : (this.#ending ?? 'interrupted');
     const main = this.#mainOutcome(ending);
     if (this.#isFirstTurn && main.covering === undefined) return main;
     const reached = new Map(this.#left);

@@ -12,8 +12,8 @@ import { once, type SearchOutcome } from './search.ts';
 
 /** The bounds on the copies of a message, in the order in which they are tried. */
 const bounds = [1, 2, 3, 4, 8, 16, 32, 64];
-/** Once every property holds at some bound, the higher ones have this much work together: about five seconds. */
-const higherBoundsWork = 5_000_000;
+/** Once every property holds at some bound, the higher ones have this much work together: about three seconds. */
+const higherBoundsWork = 3_000_000;
 /** The work in which a covering search has to confirm a trap. */
 const trapWork = 5_000_000;
 

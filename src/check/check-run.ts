@@ -172,7 +172,7 @@ export class CheckRun extends SearchRun {
   /** Whether messages are proved to pile up in its states, so that it can never visit all. @internal */
   isEndless(): boolean {
     const { system, search, model, canonicalForm } = this;
-    const isDue = search.store.count >= this.#probeAt && search.ending === undefined;
+    const isDue = search.store.count >= this.#probeAt && search.ending !== 'complete';
     if (this.#isEndless || !isDue || this.isInSlice) return this.#isEndless;
     this.#probeAt = 2 * search.store.count;
     const mayPileUp =

@@ -25,7 +25,7 @@ const patienceBytes = 2 ** 29;
  * if the plain search has no end: its states are infinitely many, and it has no violation to stop at.
  */
 class PlainFirst implements SlicedSearch {
-  readonly explicitRun: CheckRun;
+  readonly #run: CheckRun;
   readonly #options: AsyncCheckOptions;
   readonly #plain: SlicedSearch;
   #turns: AutoCheck | undefined;
@@ -35,12 +35,12 @@ class PlainFirst implements SlicedSearch {
 
   constructor(model: Model, options: AsyncCheckOptions) {
     this.#options = options;
-    this.explicitRun = new CheckRun(model, options);
-    this.#plain = inSlices(this.explicitRun, options);
+    this.#run = new CheckRun(model, options);
+    this.#plain = inSlices(this.#run, options);
   }
 
   advance(): boolean {
-    const run = this.explicitRun;
+    const run = this.#run;
     const isEndless = run.isEndless();
     if (this.#turns === undefined && (isEndless || this.#isLate))
       this.#turns = new AutoCheck(run.model, this.#options);
@@ -59,7 +59,7 @@ class PlainFirst implements SlicedSearch {
     if (this.#options.isLate?.() !== true) return false;
     const { distinct, remaining } = this.#plain.progress();
     const isEndInSight =
-      this.explicitRun.search.ending !== undefined || (remaining?.max ?? Infinity) < distinct;
+      this.#run.search.ending !== undefined || (remaining?.max ?? Infinity) < distinct;
     return !isEndInSight;
   }
 
@@ -73,9 +73,18 @@ class PlainFirst implements SlicedSearch {
     );
   }
 
+  /** The search that has the time now, or that has more of it. */
+  get #active(): SlicedSearch {
+    const isOvertaken = this.#reserve === undefined && this.#run.isEndless();
+    return (isOvertaken && this.#turns) || this.#plain;
+  }
+
+  get explicitRun(): SlicedSearch['explicitRun'] {
+    return this.#active.explicitRun;
+  }
+
   progress(): CheckProgress {
-    const isOvertaken = this.#reserve === undefined && this.explicitRun.isEndless();
-    return ((isOvertaken && this.#turns) || this.#plain).progress();
+    return this.#active.progress();
   }
 
   stop(ending: 'statesMax' | 'bytesMax'): void {
@@ -84,9 +93,11 @@ class PlainFirst implements SlicedSearch {
   }
 
   outcome(): SearchOutcome {
-    const run = this.explicitRun;
+    const run = this.#run;
     if (this.#turns === undefined || run.isDecided) return this.#plain.outcome();
-    return this.#reserve ?? (run.isEndless() ? this.#turns : this.#plain).outcome();
+    const others = this.#reserve ?? this.#turns.outcome();
+    const hasVerdict = others.ending === 'complete' || others.ending === 'stopped';
+    return hasVerdict || run.isEndless() ? others : this.#plain.outcome();
   }
 
   close(): void {

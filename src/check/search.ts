@@ -6,6 +6,7 @@ import type { StateSlots } from '../engine/system/state-slots.ts';
 import type { SearchRun } from '../engine/verdict/search-run.ts';
 import type { CheckProgress, SearchResult } from '../engine/verdict/verdict.ts';
 import type { Model } from '../protocol/model.ts';
+import type { CheckRun } from './check-run.ts';
 import type { AsyncCheckOptions, CheckResult } from './check.ts';
 import type { Doubt } from './doubts.ts';
 import { perform, wait, type Waiting } from './waiting.ts';
@@ -29,7 +30,7 @@ export interface SearchOutcome
   /** Finds out which parts of the spec were exercised. The first call can take as long as the search. */
   readonly measureCoverage: () => SpecCoverage;
   /** The search itself, if it has stored its states one by one. */
-  readonly run?: SearchRun | undefined;
+  readonly run?: CheckRun | undefined;
   /** What this kind of search has left out. */
   readonly doubts?: readonly Doubt[];
 }

@@ -10,6 +10,7 @@ import {
   partsIn,
   type FoundContext,
 } from '../audit/found-values.ts';
+import { typesReadBy, whyMessagesHinder } from '../engine/system/pile-up.ts';
 import { System } from '../engine/system/system.ts';
 import { getOrMake } from '../maps.ts';
 import { keepsRising } from './rising-run.ts';
@@ -25,6 +26,8 @@ export interface Growth {
   readonly bound: string;
   /** A stimulus without a limit that sends these messages: `want of client`. */
   readonly stimulus?: string;
+  /** Present for messages that need no bound, because the covering search handles any number of them. */
+  readonly isCoverable?: true;
   /** Present if the value is or contains a Set with equal items. `most` is then the size of that Set. */
   readonly hasEqualItems?: true;
 }
@@ -84,6 +87,7 @@ export function growthUntil(
       most,
       bound: boundOf(),
       ...causeOf(what, stateSlots),
+      ...(isCoverable(what, stateSlots) && { isCoverable: true as const }),
     }))
     .sort((one, other) => other.most - one.most);
   return [...sets, ...others];
@@ -155,6 +159,20 @@ function sizeWithEqualItems(value: unknown): number {
     (most: number, part) => Math.max(most, sizeWithEqualItems(part)),
     own,
   );
+}
+
+/** Whether these are messages that neither wait in a queue nor are read by a property. */
+function isCoverable(what: string, stateSlots: StateSlots): boolean {
+  const { model, messageTable, queries, channels, tables } = stateSlots;
+  const isReceiver = (process: number) => what === `messages to ${model.processes[process]!.role}`;
+  const read = typesReadBy(queries);
+  const own = messageTable.messages.filter(({ to }) => isReceiver(to));
+  const isQueued = channels.some(
+    ({ to, slot, channel }) =>
+      isReceiver(to) && channel.items(tables.valueCount(slot) - 1).length > model.processes.length,
+  );
+  const isRead = read.has(undefined) || own.some(({ event }) => read.has(event.type));
+  return own.length > 0 && !isQueued && !isRead && whyMessagesHinder(model) === undefined;
 }
 
 function causeOf(what: string, { model, processes }: StateSlots): Pick<Growth, 'stimulus'> {

@@ -2,6 +2,7 @@ import { modelOf } from '../protocol/model.ts';
 import { showsWitness } from '../protocol/property-scopes.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import type { CheckJson, CheckJsonProperty } from '../report/formats/check-json.ts';
+import { repeatsText } from '../report/text/covering-text.ts';
 import { decidedTexts, turnWarnings } from '../report/text/turns-text.ts';
 import { failureTexts, networkText } from '../report/text/model-text.ts';
 import { counted, shellWord } from '../report/text-layout.ts';
@@ -109,9 +110,11 @@ function sizesSection(protocol: Protocol, { sizes, leftOut }: Study): Part {
 /** Which searches decided a size, if the plain one didn't do it alone. */
 function turnsText(check: CheckJson): readonly string[] {
   if ((check.searches?.length ?? 0) < 2) return [];
-  const isReduced = check.symmetry > 1 || check.obsolete?.kind === 'dropped';
+  const isReduced =
+    check.symmetry > 1 || check.covering !== undefined || check.obsolete?.kind === 'dropped';
   const counts = isReduced ? ['Its counts are those of the reduced model.'] : [];
-  const texts = [...decidedTexts(check), ...turnWarnings(check), ...counts];
+  const repeats = repeatsText({ ...check, model: check }) ?? [];
+  const texts = [...decidedTexts(check), ...turnWarnings(check), ...counts].concat(repeats);
   return [`For ${code(check.size ?? 'defaults')}, searches took turns.`, ...texts.map(plain)];
 }
 

@@ -11,6 +11,7 @@ import type { Model } from '../protocol/model.ts';
 import { isLiveness, weak, type Property } from '../protocol/property.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { decidedTexts, turnWarnings } from '../report/text/turns-text.ts';
+import { repeatsText } from '../report/text/covering-text.ts';
 import { wordDoubts } from '../report/text/doubts.ts';
 import { neverText } from '../report/text/unexercised-text.ts';
 import { choicesOf, linkText, modelFor, type Settings } from '../traces/files/link.ts';
@@ -43,6 +44,8 @@ const bytesMax = 2 ** 30;
 const statesAfterViolation = 200_000;
 /** With a limit on states, searches take turns for this much work: about half a minute. */
 const workMax = 30_000_000;
+/** The same for a check that has to end within seconds. */
+const quickWorkMax = 3_000_000;
 /** The plain search has this many states before others take turns with it. */
 const plainStatesMax = 2_000_000;
 const plain = { search: 'breadth-first', symmetry: false, depthMax: undefined } as const;
@@ -224,11 +227,33 @@ export async function checkModel(
   return { ...checkedOf(result, settings.spec), options };
 }
 
+/** The plain search. If repeated messages have filled it, no higher limit would help, so the other searches take turns. */
+const searchUnlessEndless: Search = async (model, options) => {
+  const found = await searchExplicitly(model, options);
+  const { statesMax, depthMax, search } = options;
+  const isFull = found.ending === 'statesMax' || found.ending === 'bytesMax';
+  if (
+    !isFull ||
+    depthMax !== undefined ||
+    search === 'depth-first' ||
+    found.run?.isEndless() !== true
+  )
+    return found;
+  const { searchInTurns } = await import('../check/auto-check.ts');
+  const work = (statesMax ?? Infinity) > statesAfterViolation ? workMax : quickWorkMax;
+  const further = await searchInTurns(
+    model,
+    { ...options, statesMax: undefined },
+    { workMax: work },
+  );
+  return further.ending === 'statesMax' || further.ending === 'bytesMax' ? found : further;
+};
+
 /** Runs the plan of a check within the memory of a page. */
 async function checkWith(
   protocol: Protocol,
   asked: AsyncCheckOptions,
-  search: Search = searchExplicitly,
+  search: Search = searchUnlessEndless,
 ): Promise<ExplainedCheck> {
   const options = { ...asked, bytesMax };
   const shown = { traces: 'files', coverage: 'unexercised' } as const;
@@ -263,6 +288,7 @@ function checkedOf(result: ExplainedCheck, spec: string): Omit<CheckedModel, 'op
     distinct: result.distinctStates,
     generated: result.generatedStates,
     symbolic,
+    repeats: repeatsText(result),
     untaken: Object.fromEntries(untaken),
     doubts: wordDoubts(result),
     properties,

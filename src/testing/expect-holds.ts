@@ -9,6 +9,7 @@ import { checkText } from '../exports/reports.ts';
 import { shortestTrap, trapLines } from '../report/text/check-text.ts';
 import { doubtLines } from '../report/text/doubts.ts';
 import { plainPalette, sectionsText } from '../report/text-layout.ts';
+import { CheckDeadline } from './check-deadline.ts';
 import { shareTraceText } from './shared-page.ts';
 
 /**
@@ -16,7 +17,8 @@ import { shareTraceText } from './shared-page.ts';
  * counterexample, and names a page that plays the most important one.
  *
  * Works with any test runner, because it throws an error. Violations declared in `expectations` are accepted. Reaching
- * a limit before every verdict is known is a failure. It warns on the console of every doubt that `faultline check` tells, such as
+ * a limit before every verdict is known is a failure. So is a check that the test has no time for: the message then says what
+ * grows. It warns on the console of every doubt that `faultline check` tells, such as
  * a property that could not have failed, or a write to a variable outside the charts.
  *
  * @param protocol - Made by `defineProtocol`.
@@ -33,7 +35,13 @@ import { shareTraceText } from './shared-page.ts';
 export function expectHolds(protocol: Protocol, options: CheckOptions = {}): CheckResult {
   const started = performance.now();
   const model = modelToCheck(protocol, options);
-  const { result, explained } = runPlan(model, options, abilities(), {}) as FinishedPlan;
+  const deadline = new CheckDeadline();
+  const { result, explained } = runPlan(
+    model,
+    deadline.limiting(options),
+    abilities(),
+    {},
+  ) as FinishedPlan;
   const { verdict } = result;
   if (verdict === 'holds' || verdict === 'holds in bounds') {
     warnOfDoubts(explained);
@@ -42,7 +50,7 @@ export function expectHolds(protocol: Protocol, options: CheckOptions = {}): Che
   const { id } = protocol;
   const problem =
     verdict === 'unknown' ? `It is not known whether "${id}" holds.` : `"${id}" does not hold.`;
-  throw failure(problem, { result, started }, expectHolds);
+  throw failure([problem, ...deadline.excuse(result)].join(' '), { result, started }, expectHolds);
 }
 
 /**
@@ -68,7 +76,8 @@ export function expectCaught(
 ): CheckResult {
   const started = performance.now();
   const model = modelToCheck(protocol, { ...options, mutation });
-  const checked = { result: runCheck(model, options, abilities()) as CheckResult, started };
+  const result = runCheck(model, new CheckDeadline().limiting(options), abilities()) as CheckResult;
+  const checked = { result, started };
   const { violates = '', steps } = protocol.mutations[mutation] ?? {};
   const found = checked.result.properties.find(({ name }) => name === violates);
   const name = `The mutation "${mutation}" of "${protocol.id}"`;

@@ -13,6 +13,8 @@ export interface TestTimeout {
   readonly leftMs: number;
   /** False if it may be that of another test, which runs at the same time. */
   readonly isCertain: boolean;
+  /** Whether the runner also fails a test that has blocked the thread for too long. Otherwise such a test passes. */
+  readonly isStrict?: boolean;
   /** How to get more, as an instruction: "give the test more time, as …". */
   readonly fix: string;
 }
@@ -70,7 +72,8 @@ function lastArgumentFix(ms: number): string {
   return `give the test more time, as the last argument of \`it\`: it('…', async () => { … }, ${longerTime(ms)})`;
 }
 
-const realNow = performance.now.bind(performance);
+/** The time in milliseconds, even while a test fakes its timers. */
+export const realNow = performance.now.bind(performance);
 /** When each attempt of a test has first asked for its timeout. */
 const firstAsked = new WeakMap<object, { readonly attempt: unknown; readonly at: number }>();
 
@@ -98,7 +101,15 @@ function vitestTimeout(): TestTimeout | undefined {
   const ms = test?.timeout ?? worker?.config?.testTimeout;
   if (test?.type !== 'test' || ms === undefined) return undefined;
   const attempt = `${test.result?.retryCount} ${test.result?.repeatCount}`;
-  return { ms, leftMs: timeLeft(test, attempt, ms), isCertain: true, fix: lastArgumentFix(ms) };
+  // The versions that don't tell the timeout of a test don't enforce it after a synchronous test either.
+  const isStrict = test.timeout !== undefined;
+  return {
+    ms,
+    leftMs: timeLeft(test, attempt, ms),
+    isCertain: true,
+    isStrict,
+    fix: lastArgumentFix(ms),
+  };
 }
 
 interface JestState {
@@ -160,5 +171,5 @@ function nodeFileTimeout(): TestTimeout | undefined {
     parseArgs({ args: process.execArgv, options, strict: false }).values['test-timeout'],
   );
   const fix = `give the file more time: node --test --test-timeout=${longerTime(ms).replace('_', '')}`;
-  return { ms, leftMs: ms - 1000 * process.uptime(), isCertain: true, fix };
+  return { ms, leftMs: ms - 1000 * process.uptime(), isCertain: true, isStrict: true, fix };
 }

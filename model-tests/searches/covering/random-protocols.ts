@@ -1,6 +1,7 @@
-import { propertiesFor, strong, weak, type Model, type Protocol } from '#faultline';
+import { propertiesFor, strong, weak, type Protocol } from '#faultline';
 import fc from 'fast-check';
 import { isCoverable } from '../../../src/engine/covering/covering-run.ts';
+import type { Model } from '../../../src/protocol/model.ts';
 import {
   protocolFromSketch,
   withServer,

@@ -4,7 +4,6 @@ import {
   replayTrace,
   traceToJson,
   type CheckResult,
-  type Model,
   type Protocol,
 } from '#faultline';
 import { describe, expect, it } from 'vitest';
@@ -18,6 +17,7 @@ import { CoveringRun, type CoveringOptions } from '../../../src/engine/covering/
 import { stateRecord } from '../../../src/engine/system/state-record.ts';
 import type { System } from '../../../src/engine/system/system.ts';
 import { piledUpIn, storedSlots } from '../../../src/engine/verdict/trace.ts';
+import type { Model } from '../../../src/protocol/model.ts';
 import { inShortTurns, requireSameVerdicts } from '../explicit/turns-comparison.ts';
 import { randomProtocols, withCopiesMax, withSafetyOnly } from './random-protocols.ts';
 

@@ -15,6 +15,7 @@ import {
   type CheckResult,
 } from '../../check/check.ts';
 import { runPlan } from '../../check/plan.ts';
+import { modesIn, takesTurns } from '../../check/search-modes.ts';
 import type { SearchOutcome, Search } from '../../check/search.ts';
 import type { CheckProgress } from '../../engine/verdict/verdict.ts';
 import type { ClusterShare } from '../cluster/cluster.ts';
@@ -203,7 +204,11 @@ function searchVisibly(model: Model, options: AsyncCheckOptions): Promise<Search
   const line = progressLine(process.stderr, (progress: CheckProgress, seconds) =>
     progressText(hint.isGrowing() ? { ...progress, remaining: undefined } : progress, seconds),
   );
-  const onGrowth = protocol.machine === undefined ? hint.look : undefined;
+  // Unless the plain search is alone, the covering search takes care of repeated messages.
+  const isAlone =
+    options.search === 'breadth-first' || !takesTurns(['auto', ...modesIn(options)], protocol);
+  const onGrowth: AsyncCheckOptions['onGrowth'] = (find) =>
+    hint.look(() => find().filter(({ isCoverable }) => isAlone || isCoverable !== true));
   const onLargest = largestHint((largest) => {
     if (protocol.machine !== undefined || options.profile === true) return;
     line.erase();
@@ -214,7 +219,7 @@ function searchVisibly(model: Model, options: AsyncCheckOptions): Promise<Search
     searchAsChosen(model, {
       ...options,
       ...visible,
-      onGrowth,
+      onGrowth: protocol.machine === undefined ? onGrowth : undefined,
       onLargest,
       isShortOfMemory: heapTest(),
     }),

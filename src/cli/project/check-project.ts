@@ -1,5 +1,6 @@
 import { relative } from 'node:path';
 import type { CheckJson } from '../../report/formats/check-json.ts';
+import { copiesText, coveredText } from '../../report/text/covering-text.ts';
 import { findingLines, machineSummary } from '../../report/text/machine-text.ts';
 import {
   counted,
@@ -174,7 +175,9 @@ function resultText(check: CheckJson): string {
   );
   const names = broken.length === 0 ? '' : ` (${broken.map(({ name }) => name).join(', ')})`;
   const doubts = isDoubted(check) && broken.length === 0 ? `. ${check.doubts![0]!.text}` : '';
-  return `${verdict}${names}, ${counted(distinctStates, 'state')}${doubts}`;
+  const covered =
+    verdict === 'holds' ? coveredText({ ...check, model: check }) : copiesText(properties);
+  return `${verdict}${names}${covered}, ${counted(distinctStates, 'state')}${doubts}`;
 }
 
 function lastLines(lines: readonly Line[]): string {

@@ -14,7 +14,7 @@ export interface Searched {
     CheckedModel,
     'verdict' | 'ending' | 'distinct' | 'properties' | 'symbolic'
   > &
-    Partial<Pick<CheckedModel, 'doubts'>>;
+    Partial<Pick<CheckedModel, 'doubts' | 'repeats'>>;
 }
 
 /** The failures that are tried if a model is safe without them. */
@@ -131,7 +131,8 @@ export function headlineOf(whole: Searched, others: readonly Searched[]): Headli
   // The line has room for one doubt, and the details have all.
   const vacuous = doubts.find(({ kind }) => kind === 'vacuous');
   const but = vacuous === undefined ? '' : ` ${vacuous.text.replace(/^The/, 'But the')}`;
-  const line = `That holds in ${statesText(whole)}.${but}${prices.join('')}${open}${skipped}`;
+  const repeats = whole.checked.repeats === undefined ? '' : ` ${whole.checked.repeats}`;
+  const line = `That holds in ${statesText(whole)}.${repeats}${but}${prices.join('')}${open}${skipped}`;
   return { word: 'No', claim: `${capitalized(claim)}.`, line, details };
 }
 

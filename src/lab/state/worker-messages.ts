@@ -95,6 +95,8 @@ export interface CheckedModel extends Omit<SearchCounters, 'liveness'> {
   /** The search options used. */
   readonly options: LabSearchOptions;
   readonly symbolic?: CheckResult['symbolic'];
+  /** How many repeated messages the verdict covers, in sentences; undefined if the search had every state. */
+  readonly repeats?: string | undefined;
   /** The unexercised parts of the spec, in a sentence; undefined if there are none. */
   readonly never: string | undefined;
   /** The transitions that are never taken, by role; empty if the exploration was incomplete. */

@@ -104,6 +104,7 @@ function Result({ checked, seconds, shown }: ResultProps) {
           {marksOf(verdict).sign} {verdictText(checked)}
         </strong>
       </p>
+      {checked.repeats !== undefined && <p>{checked.repeats}</p>}
       {doubts.map(({ text }) => (
         <p key={text} class="warn" data-doubt>
           {text}

@@ -4,7 +4,7 @@ import { counted } from '../text-layout.ts';
 /** What a result and its JSON form have in common. */
 interface Covered extends Pick<SearchResult, 'covering' | 'distinctStates'> {
   readonly model: Pick<SearchResult['model'], 'network'>;
-  readonly properties: readonly Pick<PropertyResult, 'copiesMax'>[];
+  readonly properties: readonly Pick<PropertyResult, 'name' | 'copiesMax'>[];
 }
 
 /** What follows "holds" after a covering search. Empty after any other, and if the network counts equal messages as one. */
@@ -43,4 +43,19 @@ export function coveringEndingText(
     return `${coveringStatesText(result)}${within}${repeats && `,${repeats}`}.`;
   const hasOthers = result.properties.some(({ copiesMax }) => copiesMax === undefined);
   return `${hasOthers ? 'Safety was checked' : 'The charts were run'}${repeats}${within && `,${within}`}.`;
+}
+
+/** How many repeated messages a complete check covers, in sentences. Undefined if it has visited every state. */
+export function repeatsText(result: Omit<Covered, 'distinctStates'>): string | undefined {
+  const bounded = result.properties.filter(({ copiesMax }) => copiesMax !== undefined);
+  const covered = coveredText(result);
+  const sentences = [
+    ...(covered === '' ? [] : [`Safety was checked${covered}.`]),
+    ...(bounded.length === 0
+      ? []
+      : [
+          `${bounded.map(({ name }) => name).join(', ')} ${bounded.length === 1 ? 'holds' : 'hold'} in bounds${copiesText(bounded)}.`,
+        ]),
+  ];
+  return sentences.length === 0 ? undefined : sentences.join(' ');
 }

@@ -12,6 +12,9 @@ const growthMax = 4;
  */
 const [plainlyGrowingMin, smallSearchStatesMax] = [50, 10_000];
 
+const coverableText =
+  'Repeated messages need no limit. A check covers any number of them, unless an option chooses or limits its search.';
+
 /** What grew until a check was cut short, which may be why it had to be. No lines when nothing did. */
 export function growthLines(result: ExplainedCheck, columns: number): readonly string[] {
   const { growth, model, ending, distinctStates, searches } = result;
@@ -64,7 +67,8 @@ function withBound(
 ): readonly string[] {
   const main = mainGrowth(growth);
   if (main === undefined) return [];
-  const { what, most, bound, stimulus } = main;
+  const { what, most, bound, stimulus, isCoverable } = main;
+  if (isCoverable === true) return wrap(onOneLine(`${text} ${coverableText}`), columns);
   const isSet = bound.startsWith('network');
   const how =
     isSet || constraint === undefined
@@ -89,7 +93,11 @@ function withBound(
   ];
 }
 
-/** Data comes first: where it grows, messages often grow because they contain it. */
+/** Data comes first: where it grows, messages often grow because they contain it. Messages that need no limit come last. */
 function mainGrowth(growth: readonly Growth[]): Growth | undefined {
-  return growth.find(({ what }) => !what.startsWith('messages to ')) ?? growth[0];
+  return (
+    growth.find(({ what }) => !what.startsWith('messages to ')) ??
+    growth.find(({ isCoverable }) => isCoverable !== true) ??
+    growth[0]
+  );
 }

@@ -1,0 +1,63 @@
+import type { AsyncCheckOptions, CheckOptions, CheckResult } from '../check/check.ts';
+import type { Growth } from '../coverage/growth.ts';
+import { currentTimeout, realNow } from './test-timeout.ts';
+
+/** After this share of the test's time, a check ends if something grows. The report about that takes time, too. */
+const growthShare = 0.7;
+/** Any other check ends this share of the time before the timeout, within these milliseconds. */
+const margin = { share: 0.08, minMs: 100, maxMs: 1000 };
+/** Where a late test would pass, only a value of this size counts as growing. */
+const endlessMin = 50;
+
+/**
+ * Ends a check shortly before the running test would time out. A runner can't interrupt a check, because it blocks the thread.
+ *
+ * Some runners let a late test pass if it has never yielded. There, a check only ends if something seems to grow forever.
+ */
+export class CheckDeadline {
+  readonly #timeout = currentTimeout();
+  readonly #started = realNow();
+  #findGrowth: (() => readonly Growth[]) | undefined;
+  #isGrowing = false;
+
+  /** The options of a check, with the means to end it. */
+  limiting(options: CheckOptions): AsyncCheckOptions {
+    const timeout = this.#timeout;
+    if (timeout === undefined) return options;
+    const { leftMs, isStrict = false } = timeout;
+    const endMs = leftMs - Math.min(margin.maxMs, Math.max(margin.minMs, margin.share * leftMs));
+    const isPast = (ms: number) => realNow() - this.#started > ms;
+    const isOver = () =>
+      (isStrict && isPast(endMs)) ||
+      (isPast(growthShare * leftMs) && this.#grows(isStrict ? 0 : endlessMin));
+    return {
+      signal: {
+        get aborted() {
+          return isOver();
+        },
+      },
+      isPauseDue: () => isStrict && isPast(endMs),
+      isLate: () => isStrict && isPast(leftMs / 3),
+      onGrowth: (findGrowth) => (this.#findGrowth = findGrowth),
+      ...options,
+    };
+  }
+
+  #grows(sizeMin: number): boolean {
+    const growth = this.#findGrowth?.() ?? [];
+    this.#findGrowth = undefined;
+    this.#isGrowing ||= growth.some(
+      ({ most, isCoverable }) => most >= sizeMin && isCoverable !== true,
+    );
+    return this.#isGrowing;
+  }
+
+  /** The sentences that say why a check has no verdict, if the time of the test is the reason. */
+  excuse({ ending, verdict }: CheckResult): readonly string[] {
+    if (this.#timeout === undefined || ending !== 'interrupted' || verdict !== 'unknown') return [];
+    const { ms, fix } = this.#timeout;
+    return [
+      `The check didn't finish within the timeout of this test, which is ${ms} ms.\n  Fix: limit what grows, if the report names something. Otherwise ${fix}.`,
+    ];
+  }
+}
