@@ -1,0 +1,202 @@
+import {
+  check,
+  type CheckOptions,
+  type CheckResult,
+  type Protocol,
+  type Verdict,
+} from '#faultline';
+import { describe, expect, it } from 'vitest';
+import { slowIf } from '../../support/slow.ts';
+import { etcdReadIndex } from './models/etcd-read-index.ts';
+import { kafkaEndTxn } from './models/kafka-end-txn.ts';
+import { kafkaTruncation } from './models/kafka-truncation.ts';
+import { idempotentPayment } from './models/payment-fixed.ts';
+import { percolator } from './models/percolator.ts';
+import { raftCompactedAppend } from './models/raft-compacted-append.ts';
+import { raftTwoTerms } from './models/raft-two-terms.ts';
+import { slotMigration } from './models/slots.ts';
+import { tokenAndHeartbeats } from './models/token-and-heartbeats.ts';
+
+interface Case {
+  readonly title: string;
+  readonly protocol: Protocol;
+  readonly options?: CheckOptions;
+}
+
+interface Fix extends Case {
+  readonly verdicts: Readonly<Record<string, Verdict>>;
+  readonly distinctStates: number;
+  readonly covering: CheckResult['covering'];
+  readonly isSlow?: boolean;
+}
+
+interface Bug extends Case {
+  readonly property: string;
+  /** The length of a shortest counterexample. */
+  readonly steps: number;
+}
+
+const fixed = { parameters: { fixed: true } };
+
+const fixes: readonly Fix[] = [
+  {
+    title: 'a payment with an idempotent bank',
+    protocol: idempotentPayment,
+    verdicts: { chargedOnce: 'holds' },
+    distinctStates: 3,
+    covering: { controls: 3, keepsMessages: false },
+  },
+  {
+    title: 'a token ring with heartbeats',
+    protocol: tokenAndHeartbeats,
+    verdicts: { alone: 'holds' },
+    distinctStates: 12,
+    covering: { controls: 8, keepsMessages: false },
+  },
+  {
+    title: "Redis's slot migration",
+    protocol: slotMigration,
+    options: fixed,
+    verdicts: { owned: 'holds', converges: 'holds in bounds' },
+    distinctStates: 16,
+    covering: { controls: 16, keepsMessages: false },
+    isSlow: true,
+  },
+  {
+    title: 'Percolator with 4 keys',
+    protocol: percolator,
+    options: { parameters: { fixed: true, keys: 4 } },
+    verdicts: { atomic: 'holds', commits: 'holds' },
+    distinctStates: 1606,
+    covering: { controls: 1606, keepsMessages: true },
+  },
+  {
+    title: "Kafka's truncation with 3 brokers",
+    protocol: kafkaTruncation,
+    options: { parameters: { brokers: 3 } },
+    verdicts: { committedEverywhere: 'holds', canCommit: 'holds' },
+    distinctStates: 20_029,
+    covering: { controls: 17_455, keepsMessages: true },
+    isSlow: true,
+  },
+  {
+    title: 'Raft with two terms',
+    protocol: raftTwoTerms,
+    options: fixed,
+    verdicts: { sameCommits: 'holds' },
+    distinctStates: 51_223,
+    covering: { controls: 39_997, keepsMessages: true },
+    isSlow: true,
+  },
+  {
+    title: "etcd's ReadIndex",
+    protocol: etcdReadIndex,
+    options: fixed,
+    verdicts: { freshReads: 'holds' },
+    distinctStates: 309,
+    covering: { controls: 253, keepsMessages: false },
+  },
+  {
+    title: "Kafka's transactions",
+    protocol: kafkaEndTxn,
+    options: fixed,
+    verdicts: { noAbortedRead: 'holds', finishes: 'holds in bounds' },
+    distinctStates: 9,
+    covering: { controls: 9, keepsMessages: false },
+  },
+  {
+    title: 'Raft with a compacted log',
+    protocol: raftCompactedAppend,
+    options: fixed,
+    verdicts: { logMatching: 'holds', replicates: 'holds in bounds' },
+    distinctStates: 47,
+    covering: { controls: 47, keepsMessages: false },
+    isSlow: true,
+  },
+];
+
+const bugs: readonly Bug[] = [
+  {
+    title: 'a duplicated token',
+    protocol: tokenAndHeartbeats,
+    options: { network: { duplication: { max: 1 } } },
+    property: 'alone',
+    steps: 6,
+  },
+  {
+    title: 'a slot that no Redis node serves',
+    protocol: slotMigration,
+    property: 'owned',
+    steps: 10,
+  },
+  {
+    title: "Percolator's collapsed rollback record",
+    protocol: percolator,
+    property: 'atomic',
+    steps: 13,
+  },
+  {
+    title: "Kafka's truncation to the high watermark",
+    protocol: kafkaTruncation,
+    options: { parameters: { truncate: 'watermark' } },
+    property: 'committedEverywhere',
+    steps: 11,
+  },
+  {
+    title: "Kafka's truncation after a single request",
+    protocol: kafkaTruncation,
+    options: { parameters: { truncate: 'epoch' } },
+    property: 'committedEverywhere',
+    steps: 12,
+  },
+  {
+    title: 'a Raft follower that commits an unmatched entry',
+    protocol: raftTwoTerms,
+    property: 'sameCommits',
+    steps: 11,
+  },
+  { title: "etcd's stale read", protocol: etcdReadIndex, property: 'freshReads', steps: 13 },
+  {
+    title: "Kafka's late end of a transaction",
+    protocol: kafkaEndTxn,
+    property: 'noAbortedRead',
+    steps: 7,
+  },
+  {
+    title: 'a Raft follower that appends a compacted entry again',
+    protocol: raftCompactedAppend,
+    property: 'logMatching',
+    steps: 6,
+  },
+];
+
+function checkInTurns({ protocol, options }: Case): Promise<CheckResult> {
+  return check(protocol, { ...options, search: 'auto' });
+}
+
+describe('A check of a protocol that resends', () => {
+  for (const fix of fixes) {
+    it(`proves ${fix.title}`, slowIf(fix.isSlow === true), async () => {
+      const { properties, distinctStates, covering } = await checkInTurns(fix);
+      expect({
+        verdicts: Object.fromEntries(properties.map(({ name, verdict }) => [name, verdict])),
+        distinctStates,
+        covering,
+      }).toEqual({
+        verdicts: fix.verdicts,
+        distinctStates: fix.distinctStates,
+        covering: fix.covering,
+      });
+    });
+  }
+
+  for (const bug of bugs) {
+    it(`finds ${bug.title}`, async () => {
+      const { properties } = await checkInTurns(bug);
+      const violated = properties.filter(({ verdict }) => verdict === 'violated');
+      expect(violated.map(({ name, trace }) => [name, trace?.steps.length])).toEqual([
+        [bug.property, bug.steps],
+      ]);
+    });
+  }
+});
