@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
@@ -52,6 +52,15 @@ process.stdout.write(
 type OtherTime = 'spinCpuSeconds' | 'naiveCpuSeconds' | 'tlcCpuSeconds';
 type Cost = Omit<Measured, 'model' | OtherTime>;
 
+/** The fields of `faultline check --json` that the tables show. */
+interface CheckJson {
+  readonly verdict: string;
+  readonly distinctStates: number;
+  readonly generatedStates: number;
+  readonly localSteps: number;
+  readonly searches?: readonly { readonly name: string; readonly decided: readonly string[] }[];
+}
+
 /** Another way to explore the same model. */
 interface OtherChecker {
   readonly name: string;
@@ -63,14 +72,17 @@ interface OtherChecker {
 }
 
 function measure(model: BenchModel): Measured {
-  const { name, runsMax = Infinity } = model;
+  const { name, command, runsMax = Infinity } = model;
   const runs = Math.min(repeats, runsMax);
   const others = prepareOtherCheckers(model);
   const costs: Cost[] = [];
   const otherTimes: Partial<Record<OtherTime, number>> = {};
   for (let run = 1; run <= runs; run += 1) {
     process.stderr.write(`${name}: run ${run} of ${runs}\n`);
-    const cost = runScript('explore-one.js', model) as Cost;
+    const cost =
+      command === undefined
+        ? (runScript('explore-one.js', model) as Cost)
+        : runCheckCommand(command);
     costs.push(cost);
     for (const other of others) {
       const { distinct, cpuSeconds } = other.run();
@@ -113,4 +125,36 @@ function runScript(file: string, model: BenchModel): unknown {
     env: { ...process.env, NODE_OPTIONS: '' },
   });
   return JSON.parse(output);
+}
+
+/** Measures the built `faultline check`, including start-up and the loading of the spec. Throws unless the spec holds. */
+function runCheckCommand(command: readonly string[]): Cost {
+  // `--json` alone would start with the plain search, instead of the command's default.
+  const asJson = ['--json', '--search', 'auto'];
+  const reporter = new URL('report-usage.js', import.meta.url).href;
+  const { status, stdout, output } = spawnSync(
+    process.execPath,
+    ['--import', reporter, 'dist/src/cli/main.js', 'check', ...command, ...asJson],
+    {
+      cwd: new URL('../..', import.meta.url),
+      encoding: 'utf8',
+      env: { ...process.env, NODE_OPTIONS: '' },
+      stdio: ['ignore', 'pipe', 'inherit', 'pipe'],
+    },
+  );
+  const result = status === 0 ? (JSON.parse(stdout) as CheckJson) : undefined;
+  if (result?.verdict !== 'holds') {
+    const ending = result === undefined ? `exit code ${status}` : `"${result.verdict}"`;
+    throw new Error(`"faultline check ${command.join(' ')}" ends with ${ending}, not "holds".`);
+  }
+  const { distinctStates, generatedStates, localSteps, searches = [] } = result;
+  return {
+    ...(JSON.parse(output[3]!) as Pick<Cost, 'cpuSeconds' | 'wallSeconds' | 'peakRssBytes'>),
+    distinct: distinctStates,
+    generated: generatedStates,
+    workers: 1,
+    localSteps,
+    exactStates: String(distinctStates),
+    decidedBy: searches.filter(({ decided }) => decided.length > 0).map(({ name }) => name),
+  };
 }

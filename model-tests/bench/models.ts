@@ -16,6 +16,8 @@ export interface BenchModel {
   readonly globalState?: 'bakery' | 'paxos' | 'raft';
   /** Other bounds for that model. The naive loop and TLC only run with the default bounds. */
   readonly bounds?: { readonly ticketMax: number };
+  /** Otherwise, the arguments of `faultline check`, with a path from the root of the repository. The whole command is measured. */
+  readonly command?: readonly string[];
   readonly symmetry?: boolean;
   readonly size?: string;
   readonly parameters?: Readonly<Record<string, number>>;
@@ -31,8 +33,10 @@ export interface BenchModel {
   readonly symbolic?: boolean;
   /** Whether searches take turns, on all properties and without the declarations of obsolete messages. */
   readonly auto?: boolean;
-  /** For such a row, the most CPU time that it should take: a multiple of that of another row. */
+  /** For such a row or a command, the most CPU time that it should take: a multiple of that of another row. */
   readonly goal?: readonly [factor: number, row: string];
+  /** For a command, the most memory that it should take. */
+  readonly peakRssBytesMax?: number;
   /** The only properties to check. */
   readonly only?: readonly string[];
 }
@@ -68,6 +72,18 @@ const auto = (name: string, model: Partial<BenchModel>): BenchModel => ({
   auto: true,
   liveness: true,
   runsMax: 1,
+});
+
+/** A fixed protocol that resends. Its goal is a multiple of the yardstick's time. */
+const retries = (
+  name: string,
+  factor: number,
+  file: string,
+  options: readonly string[] = [],
+): BenchModel => ({
+  name: `retries: ${name}`,
+  command: [`model-tests/searches/covering/models/${file}`, ...options],
+  goal: [factor, yardstick.name],
 });
 
 /** The models in which the plain search wins. The turns of the others should cost little. */
@@ -154,4 +170,14 @@ export const benchModels: readonly BenchModel[] = [
   ...forPlain.map((model) =>
     auto(model.name, { ...model, goal: [1.4, `${model.name}, with liveness`] }),
   ),
+  retries('payment', 0.5, 'payment-fixed.ts'),
+  retries('token and heartbeats', 0.5, 'token-and-heartbeats.ts'),
+  retries('slots, only owned', 0.5, 'slots.ts', ['--fixed', '--only', 'owned']),
+  retries('Percolator, 4 keys', 1.5, 'percolator.ts', ['--fixed', '--keys', '4']),
+  retries('Kafka, 3 brokers', 1.5, 'kafka-truncation.ts', ['--brokers', '3']),
+  {
+    ...retries('Raft, two terms', 4, 'raft-two-terms.ts', ['--fixed']),
+    peakRssBytesMax: 2 ** 30,
+    runsMax: 1,
+  },
 ];

@@ -51,6 +51,10 @@ function hasGlobalState({ model }: Measured): boolean {
   return benchModels.some(({ name, globalState }) => name === model && globalState !== undefined);
 }
 
+function isOfCommand({ model }: Measured): boolean {
+  return benchModels.some(({ name, command }) => name === model && command !== undefined);
+}
+
 const globalStateColumns: Columns = {
   distinct: ({ distinct }) => grouped(distinct),
   generated: ({ generated }) => grouped(generated),
@@ -64,7 +68,8 @@ const globalStateColumns: Columns = {
 
 /** The time and its goal are multiples of *T*, or of the time of the plain search for the same model. */
 function turnColumns(measured: readonly Measured[]): Columns {
-  const goalOf = ({ model }: Measured) => benchModels.find(({ name }) => name === model)!.goal!;
+  const modelOf = ({ model }: Measured) => benchModels.find(({ name }) => name === model)!;
+  const goalOf = (one: Measured) => modelOf(one).goal!;
   const unitOf = (one: Measured) => (goalOf(one)[1] === yardstick.name ? 'T' : '× plain');
   return {
     'decided by': ({ decidedBy = [] }) => decidedBy.join(', '),
@@ -74,7 +79,11 @@ function turnColumns(measured: readonly Measured[]): Columns {
       const unit = measured.find(({ model }) => model === goalOf(one)[1])?.cpuSeconds;
       return unit === undefined ? '-' : `${(one.cpuSeconds / unit).toFixed(2)} ${unitOf(one)}`;
     },
-    goal: (one) => `${goalOf(one)[0]} ${unitOf(one)}`,
+    goal: (one) => {
+      const { peakRssBytesMax } = modelOf(one);
+      const memory = peakRssBytesMax === undefined ? '' : `, ${peakRssBytesMax / 2 ** 30} GiB`;
+      return `${goalOf(one)[0]} ${unitOf(one)}${memory}`;
+    },
     'peak RSS': ({ peakRssBytes }) => `${grouped(peakRssBytes / 2 ** 20)} MiB`,
   };
 }
@@ -151,7 +160,11 @@ export function markdownTable(measured: readonly Measured[]): string {
       measured.filter((one) => isSymbolic(one) && !isInTurns(one)),
       symbolicColumns(measured),
     ),
-    tableOf(measured.filter(isInTurns), turnColumns(measured)),
+    tableOf(
+      measured.filter((one) => isInTurns(one) && !isOfCommand(one)),
+      turnColumns(measured),
+    ),
+    tableOf(measured.filter(isOfCommand), turnColumns(measured)),
   ];
   return tables.filter((table) => table !== '').join('\n');
 }
