@@ -33,6 +33,8 @@ const statesPerSlice = 1000;
 const statesPerTimedSlice = 5;
 /** Most bugs of a small protocol and its shortest witnesses are among this many states. */
 const firstProbeStates = 3000;
+/** These take about a tenth of a second. */
+const piledItemsMax = 500_000;
 
 /** The explicit search alone. A saved search continues with its horizon, unless that has to grow. */
 export const searchExplicitly: Search = (given, options) => {
@@ -83,7 +85,7 @@ function ended(outcome: SearchOutcome): SlicedSearch {
 /** An explicit search as {@link searchInSlices} runs it. */
 export function inSlices(
   run: CheckRun,
-  { checkpoint, isOutOfTime }: AsyncCheckOptions,
+  { checkpoint, isOutOfTime, endsAtPiles }: AsyncCheckOptions,
 ): SlicedSearch {
   let isStopped = false;
   // After a failed allocation, there is no snapshot, and the last checkpoint stays.
@@ -95,6 +97,11 @@ export function inSlices(
     explicitRun: run,
     advance: () => {
       const states = isOutOfTime === undefined ? statesPerSlice : statesPerTimedSlice;
+      const isSlow = run.system.stateSlots.inboxes.piledItems > piledItemsMax;
+      if (endsAtPiles === true && isSlow && run.isEndless()) {
+        isStopped = true;
+        run.stop('statesMax');
+      }
       if (isStopped || !run.advance(states)) return false;
       if (checkpoint?.isDue() === true) save();
       return true;
@@ -249,7 +256,8 @@ const checkOptionKeys: Keys<AsyncCheckOptions> = {
   signal: true,
   isShortOfMemory: true,
   isOutOfTime: true,
-  isLate: true,
+  timeUsed: true,
+  endsAtPiles: true,
   isPauseDue: true,
   pause: true,
 };

@@ -171,6 +171,8 @@ export interface AsyncCheckOptions extends CheckOptions, SliceOptions<CheckProgr
   readonly isShortOfMemory?: (() => boolean) | undefined;
   /** Called regularly. If it returns true, the check stops as it does at `statesMax`. */
   readonly isOutOfTime?: (() => boolean) | undefined;
-  /** Called regularly. If it returns true, a plain search whose end isn't in sight gets the help of the others. @internal */
-  readonly isLate?: (() => boolean) | undefined;
+  /** The share of its time that the caller has used. A plain search that is late gets the help of the others. @internal */
+  readonly timeUsed?: (() => number) | undefined;
+  /** Ends a plain search as `statesMax` does if long piles of messages slow it down: the caller has a better one. @internal */
+  readonly endsAtPiles?: boolean | undefined;
 }

@@ -40,6 +40,7 @@ export const workOf = {
   representative: 0.12,
   tableImage: 3,
   walkStep: 3,
+  piledItem: 0.2,
   coveringStep: 1,
   bagComparison: 0.01,
 } as const;
@@ -113,12 +114,13 @@ export class ExplicitContender {
 
   #workOfSearch(): number {
     const { system, search } = this.#seen;
-    const { queries, obsolete, processes } = system.stateSlots;
+    const { queries, obsolete, processes, inboxes } = system.stateSlots;
     const sorted = this.name === 'symmetric' ? processes.length : 0;
     const propertyRuns = queries.reduce((sum, { runCount }) => sum + runCount, 0);
     return (
       search.generated * (workOf.successor + sorted * workOf.representative) +
       system.computed * (workOf.tableEntry + sorted * workOf.tableImage) +
+      inboxes.piledItems * workOf.piledItem +
       (obsolete?.followedCount ?? 0) * workOf.verifiedDelivery +
       propertyRuns * processes.length * workOf.propertyRun
     );

@@ -16,6 +16,8 @@ export function searchPlainFirst(
 
 /** When the other searches have found a violation, the plain one looks for its own until its states take this much memory. */
 const patienceBytes = 2 ** 29;
+/** The shares of the caller's time after which the other searches start, and after which their result is taken. */
+const lateShares = { help: 1 / 3, giveUp: 0.7 };
 
 /**
  * The plain search, with the searches that take turns in reserve. Programs rely on the counts and traces of the plain search,
@@ -42,7 +44,7 @@ class PlainFirst implements SlicedSearch {
   advance(): boolean {
     const run = this.#run;
     const isEndless = run.isEndless();
-    if (this.#turns === undefined && (isEndless || this.#isLate))
+    if (this.#turns === undefined && (isEndless || this.#isLate(lateShares.help)))
       this.#turns = new AutoCheck(run.model, this.#options);
     const turns = this.#reserve === undefined ? this.#turns : undefined;
     this.#sliceCount += 1;
@@ -52,11 +54,13 @@ class PlainFirst implements SlicedSearch {
       return true;
     }
     if (this.#reserve !== undefined && isEndless && !this.#mayStopAt(this.#reserve)) return false;
+    if (this.#reserve?.ending === 'complete' && this.#isLate(lateShares.giveUp)) return false;
     return this.#plain.advance();
   }
 
-  get #isLate(): boolean {
-    if (this.#options.isLate?.() !== true) return false;
+  /** Whether the caller has used this share of its time, and the plain search has no end in sight. */
+  #isLate(share: number): boolean {
+    if ((this.#options.timeUsed?.() ?? 0) < share) return false;
     const { distinct, remaining } = this.#plain.progress();
     const isEndInSight =
       this.#run.search.ending !== undefined || (remaining?.max ?? Infinity) < distinct;

@@ -271,7 +271,11 @@ async function checkForPage(
   const checkWith = (search: Search) => runCheck(model, limits, { search, variables });
   let run: SearchRun | undefined;
   const plain = await checkWith(async () => {
-    const outcome = await searchExplicitly(model, { ...limits, statesMax });
+    const outcome = await searchExplicitly(model, {
+      ...limits,
+      statesMax,
+      endsAtPiles: options.search === 'auto',
+    });
     run = outcome.run;
     return outcome;
   });

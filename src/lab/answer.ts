@@ -229,16 +229,11 @@ export async function checkModel(
 
 /** The plain search. If repeated messages have filled it, no higher limit would help, so the other searches take turns. */
 const searchUnlessEndless: Search = async (model, options) => {
-  const found = await searchExplicitly(model, options);
   const { statesMax, depthMax, search } = options;
+  if (depthMax !== undefined || search === 'depth-first') return searchExplicitly(model, options);
+  const found = await searchExplicitly(model, { ...options, endsAtPiles: true });
   const isFull = found.ending === 'statesMax' || found.ending === 'bytesMax';
-  if (
-    !isFull ||
-    depthMax !== undefined ||
-    search === 'depth-first' ||
-    found.run?.isEndless() !== true
-  )
-    return found;
+  if (!isFull || found.run?.isEndless() !== true) return found;
   const { searchInTurns } = await import('../check/auto-check.ts');
   const work = (statesMax ?? Infinity) > statesAfterViolation ? workMax : quickWorkMax;
   const further = await searchInTurns(

@@ -37,7 +37,7 @@ export class CheckDeadline {
         },
       },
       isPauseDue: () => isStrict && isPast(endMs),
-      isLate: () => isStrict && isPast(leftMs / 3),
+      timeUsed: () => (isStrict ? (realNow() - this.#started) / leftMs : 0),
       onGrowth: (findGrowth) => (this.#findGrowth = findGrowth),
       ...options,
     };

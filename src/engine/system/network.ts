@@ -171,6 +171,8 @@ export class MessageTable {
   }
 }
 
+const usualItemsMax = 64;
+
 /** The part of a message table that inboxes use. */
 type Items = Pick<MessageTable, 'messageOf' | 'ticksLeft' | 'tickLater'>;
 
@@ -183,6 +185,8 @@ export class Inboxes {
   copiesMax = Infinity;
   /** Whether it has lost one. */
   hasCapped = false;
+  /** The items in all inboxes beyond the first few of each. Where messages pile up, they take most of the time and memory. */
+  piledItems = 0;
   readonly #inboxes = new Interner<string, readonly number[]>();
   readonly #isSet: boolean;
   readonly #messageTable: Items;
@@ -281,7 +285,10 @@ export class Inboxes {
 
   /** The number of an inbox with these items, which are sorted. */
   #intern(items: readonly number[]): number {
-    return this.#inboxes.intern(items.join(','), () => items);
+    return this.#inboxes.intern(items.join(','), () => {
+      this.piledItems += Math.max(0, items.length - usualItemsMax);
+      return items;
+    });
   }
 }
 

@@ -241,7 +241,7 @@ export class StateSlots {
     const charts = [...this.processes, ...this.monitors];
     return charts.reduce(
       (sum, { bytes }) => sum + bytes,
-      pairs + this.tables.bytes + this.values.tuples.bytes,
+      pairs + this.tables.bytes + this.values.tuples.bytes + 10 * this.inboxes.piledItems,
     );
   }
 

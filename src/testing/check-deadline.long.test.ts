@@ -1,0 +1,82 @@
+import { describe, expect, it, vi } from 'vitest';
+import { assign, createMachine, emit } from 'xstate';
+import { defineProtocol } from '../protocol/protocol.ts';
+import { role } from '../protocol/role.ts';
+import { expectHolds } from './expect-holds.ts';
+import { currentTimeout } from './test-timeout.ts';
+
+vi.mock(import('./test-timeout.ts'), async (original) => ({
+  ...(await original()),
+  currentTimeout: vi.fn(),
+}));
+
+/** Lets the check believe that its test has little time, while the real test has plenty. */
+function giveTime(ms: number, isStrict: boolean): void {
+  vi.mocked(currentTimeout).mockReturnValue({
+    ms,
+    leftMs: ms,
+    isCertain: true,
+    isStrict,
+    fix: 'give it more time',
+  });
+}
+
+function counting(countMax: number, count = 1) {
+  const counter = createMachine({
+    context: { count: 0 },
+    on: { add: { actions: assign({ count: ({ context }) => (context.count + 1) % countMax }) } },
+  });
+  return defineProtocol({
+    id: 'counters',
+    roles: () => ({ counter: role(counter, { count, stimuli: ['add'] }) }),
+    properties: ({ invariant }) => ({
+      positive: invariant('it counts up', (view) =>
+        view.count('counter', ({ context }) => context.count < 0) === 0,
+      ),
+    }),
+  });
+}
+
+describe('expectHolds in a test with a timeout', () => {
+  it.each([true, false])('says what grows, if the runner is strict: %s', (isStrict) => {
+    giveTime(3000, isStrict);
+    expect(() => expectHolds(counting(Infinity, 2))).toThrow(
+      /didn't finish within the timeout of this test, which is 3000 ms[^]*Grew during the search: count of counter/,
+    );
+  });
+
+  it('goes on with a finite model where a late test passes', () => {
+    giveTime(1, false);
+    expect(expectHolds(counting(5, 7)).distinctStates).toBe(5 ** 7);
+  });
+
+  it('ends a finite model where a late test fails', () => {
+    giveTime(1, true);
+    expect(() => expectHolds(counting(5, 7))).toThrow('give it more time');
+  });
+
+  it('takes the verdict of another search if the plain one has no time to finish', () => {
+    vi.mocked(currentTimeout).mockReturnValue(undefined);
+    const late = { timeUsed: () => 0.8 } as object;
+    expect(expectHolds(counting(4, 20), late).symbolic?.states).toBe(String(4 ** 20));
+  });
+
+  it('passes a protocol that resends', () => {
+    giveTime(60_000, true);
+    const client = createMachine({
+      on: { ask: { actions: emit({ type: 'request', to: 'server' }) } },
+    });
+    const server = createMachine({
+      initial: 'off',
+      states: { off: { on: { request: 'on' } }, on: { on: { request: 'off' } } },
+    });
+    const protocol = defineProtocol({
+      id: 'switch',
+      roles: () => ({ client: role(client, { stimuli: ['ask'] }), server: role(server) }),
+      properties: ({ reachable }) => ({
+        on: reachable('it is on', (view) => view.process('server').matches('on')),
+      }),
+    });
+    expect(expectHolds(protocol)).toMatchObject({ verdict: 'holds', distinctStates: 2 });
+  });
+});
