@@ -5,8 +5,9 @@ import { SharedSteps } from '../engine/system/shared-steps.ts';
 import { needsAllMessages } from '../engine/verdict/obsolete-reduction.ts';
 import type { CheckProgress } from '../engine/verdict/verdict.ts';
 import type { Model } from '../protocol/model.ts';
+import { hasTrait } from '../protocol/property-scopes.ts';
 import { isLiveness } from '../protocol/property.ts';
-import { BoundedContender } from './bounded-contender.ts';
+import { BoundedContender, withBounded } from './bounded-contender.ts';
 import type { CheckRun } from './check-run.ts';
 import type { AsyncCheckOptions } from './check.ts';
 import {
@@ -201,14 +202,8 @@ export class AutoCheck implements SlicedSearch {
     if (contender.isFinishing) return false;
     if (!this.#isFirstTurn) return this.#work - this.#workBeforeTurn >= this.#scaled(turnWork);
     if (contender.name === 'covering') return work >= this.#scaled(entries.covering.trial);
-    // A plain search without an end can only improve a counterexample, or find a deadlock.
-    if (this.#tried.has('covering') && !this.#decisions.hasViolation) {
-      const { properties } = this.#model;
-      const hasDeadlocks = this.#openFor('every state').some(
-        (name) => !isLiveness(properties[name]!),
-      );
-      return !hasDeadlocks || work >= this.#scaled(firstTurn.work);
-    }
+    // Without an end, all that the plain search can do in its first turn is to improve a counterexample.
+    if (this.#tried.has('covering') && !this.#decisions.hasLongCounterexample) return true;
     if (work < this.#scaled(firstTurn.work)) return false;
     const workMax = this.#scaled(firstTurn.workMax);
     const { distinct, remaining } = (contender as ExplicitContender).progress();
@@ -338,11 +333,9 @@ export class AutoCheck implements SlicedSearch {
     const outcome = contender.outcome();
     if (outcome === undefined) return;
     this.#decisions.addOutcome(outcome, contender.name);
-    // Only the covering search has seen what any number of copies exercise, and only the bounded one has seen deadlocks.
-    const covered = this.#best?.covering && { ...this.#best, endStates: outcome.endStates };
-    this.#best = covered ?? outcome;
-    const isViolated = this.#decisions.hasViolation;
-    if (this.#decisions.open.length === 0 && !isViolated) this.#isFirstTurn = false;
+    this.#best = this.#best?.covering === undefined ? outcome : withBounded(this.#best, outcome);
+    if (this.#decisions.open.length === 0 && !this.#decisions.hasLongCounterexample)
+      this.#isFirstTurn = false;
   }
 
   /** Finds out whether any search that keeps all copies can still finish. */
@@ -368,14 +361,18 @@ export class AutoCheck implements SlicedSearch {
     this.#waiting = this.#waiting.filter((other) => !isNoSmaller(other, exhausted));
   }
 
-  get #isComplete(): boolean {
-    return this.#best?.ending === 'complete' && this.#decisions.open.length === 0;
+  /** How the check ends if it has all the verdicts that it needs. */
+  get #endingByVerdicts(): SearchOutcome['ending'] | undefined {
+    if (this.#options.keepGoing !== true && this.#decisions.hasFinalViolation) return 'stopped';
+    return this.#best?.ending === 'complete' && this.#decisions.open.length === 0
+      ? 'complete'
+      : undefined;
   }
 
   /** Chooses the next search. Returns the ending of the check instead, if it is over. */
   #beginTurn(): SearchOutcome['ending'] | undefined {
-    if (this.#options.keepGoing !== true && this.#decisions.hasFinalViolation) return 'stopped';
-    if (this.#isComplete) return 'complete';
+    const ending = this.#endingByVerdicts;
+    if (ending !== undefined) return ending;
     this.#updateRunners();
     // The covering search is likely to finish if it has most of the turns.
     const isCovering = this.#runners.some(
@@ -390,6 +387,9 @@ export class AutoCheck implements SlicedSearch {
       statesMin: this.#statesMin,
       needsLiveness: this.#decisions.open.some((name) => isLiveness(this.#model.properties[name]!)),
       needsEveryState: this.#openFor('every state').length > 0,
+      needsDeadlocks: this.#decisions.open.some((name) =>
+        hasTrait(this.#model.properties[name], 'readsDeadlocks'),
+      ),
       isEndless: this.#isEndless,
     };
     const trials = standings.map((one) => isOnTrial(one, standings, race, this.#settings.scale));
@@ -529,8 +529,7 @@ export class AutoCheck implements SlicedSearch {
     // A check that ends early keeps the verdicts of the highest bound so far.
     const bounded = this.#runners.find(({ contender }) => contender.name === 'bounded')?.contender;
     if (bounded?.name === 'bounded') this.#finishWithCopies(bounded);
-    const isWhole = this.#ending !== 'stopped' && this.#isComplete;
-    const ending = isWhole ? 'complete' : (this.#ending ?? 'interrupted');
+    const ending = (bounded && this.#endingByVerdicts) ?? this.#ending ?? 'interrupted';
     const main = this.#mainOutcome(ending);
     if (this.#isFirstTurn && main.covering === undefined) return main;
     const reached = new Map(this.#left);

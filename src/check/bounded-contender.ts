@@ -1,53 +1,65 @@
+import { partKey } from '../coverage/coverage.ts';
 import { CoveringRun } from '../engine/covering/covering-run.ts';
 import type { Pausable } from '../engine/explore/pausable.ts';
 import type { Inference } from '../engine/system/live-messages.ts';
+import { mostCopies } from '../engine/system/pile-up.ts';
+import { initialStates } from '../engine/system/steps.ts';
+import { System } from '../engine/system/system.ts';
 import { needsMoreCopies } from '../engine/verdict/search-run.ts';
-import { endsSearch, type CheckProgress, type PropertyResult } from '../engine/verdict/verdict.ts';
+import {
+  endsSearch,
+  type CheckProgress,
+  type CopyBound,
+  type PropertyResult,
+} from '../engine/verdict/verdict.ts';
 import type { Model } from '../protocol/model.ts';
-import type { AlwaysReachable } from '../protocol/property.ts';
+import { hasTrait } from '../protocol/property-scopes.ts';
+import { isLiveness, type AlwaysReachable } from '../protocol/property.ts';
 import type { AsyncCheckOptions } from './check.ts';
 import { ExplicitContender, type EarlyTrace } from './contenders.ts';
 import { askingOnly, workOfCovering } from './covering-contender.ts';
 import { once, type SearchOutcome } from './search.ts';
 
+/** The bound at which the search stops, unless a protocol starts with more copies. */
+export const highestBound = 64;
 /** The bounds on the copies of a message, in the order in which they are tried. */
-const bounds = [1, 2, 3, 4, 8, 16, 32, 64];
-/** Once every property holds at some bound, the higher ones have this much work together: about three seconds. */
-const higherBoundsWork = 3_000_000;
+const bounds = [1, 2, 3, 4, 8, 16, 32, highestBound];
+/** The work for higher bounds once every property holds at some bound, and while one is unknown: 3 and 30 seconds. */
+const higherBoundsWork = { held: 3_000_000, unknown: 30_000_000 };
 /** The work in which a covering search has to confirm a trap. */
 const trapWork = 5_000_000;
+
+type BoundedOptions = AsyncCheckOptions & { readonly inference: Inference };
 
 /**
  * Decides liveness, deadlocks and traps with a bound on the copies of each message in flight. It raises the bound for as long as
  * that is cheap.
  *
- * A step that exceeds the bound isn't cut off, but loses the surplus copies. So the search has every behavior within the bound,
- * and each of them can go on fairly: a sender can't escape the check by resending forever to a process that is down. A
- * counterexample counts only if the protocol, which loses nothing, has it too.
+ * Each bound has two searches. The first cuts off the states beyond the bound, as a constraint does. That hides a sender that
+ * resends forever to a process that is down, because no state repeats. So the second search loses the surplus copies instead,
+ * which closes such cycles. Its counterexamples count only if the protocol, which loses nothing, has them too.
  */
 export class BoundedContender {
   readonly name = 'bounded';
   readonly isFinishing = false;
   work = 0;
   readonly #model: Model;
-  readonly #options: AsyncCheckOptions & { readonly inference: Inference };
+  readonly #options: BoundedOptions;
   readonly #scale: number;
   readonly #steps: Pausable<void>;
   /** The best result so far for each property. */
   readonly #results = new Map<string, PropertyResult>();
   #search: ExplicitContender | undefined;
-  /** The outcome for the highest bound that was searched to the end. */
+  /** The work at which it gives up a search. */
+  #workEnd = Infinity;
+  /** The outcome of the last complete search that has cut off states, or else of any. */
   #outcome: SearchOutcome | undefined;
 
   /**
    * @param model - Has only the properties to decide.
    * @param scale - See `TurnSettings`.
    */
-  constructor(
-    model: Model,
-    options: AsyncCheckOptions & { readonly inference: Inference },
-    scale = 1,
-  ) {
+  constructor(model: Model, options: BoundedOptions, scale = 1) {
     this.#model = model;
     this.#options = options;
     this.#scale = scale;
@@ -63,75 +75,100 @@ export class BoundedContender {
   }
 
   *#raiseBound(): Pausable<void> {
+    const least = copiesAtStart(this.#model);
     let names = Object.keys(this.#model.properties);
-    let workEnd = Infinity;
-    for (const copiesMax of bounds) {
-      const outcome = yield* this.#searchWith(copiesMax, names, workEnd);
-      if (outcome?.ending !== 'complete') return;
+    let firstEnd: number | undefined;
+    for (const max of [least, ...bounds.filter((bound) => bound > least)]) {
+      const results = yield* this.#resultsAt(max, names);
+      if (results === undefined) return;
+      for (const result of results) {
+        const { name, verdict } = result;
+        if (verdict === 'unknown' && this.#results.get(name)?.verdict === 'holds in bounds')
+          continue;
+        this.#results.set(
+          name,
+          verdict === 'holds in bounds' ? { ...result, copiesMax: max } : result,
+        );
+      }
+      const verdictOf = (name: string) => this.#results.get(name)!.verdict;
+      const isRefuted = names.some(
+        (name) => verdictOf(name) === 'violated' && endsSearch(this.#model, name),
+      );
+      names = names.filter((name) => verdictOf(name) !== 'violated' && verdictOf(name) !== 'holds');
+      if (names.length === 0 || (isRefuted && this.#options.keepGoing !== true)) return;
+      const isUnknown = names.some((name) => verdictOf(name) === 'unknown');
+      firstEnd ??= this.work;
+      this.#workEnd = firstEnd + this.#scale * higherBoundsWork[isUnknown ? 'unknown' : 'held'];
+    }
+  }
+
+  /** The results of both searches with a bound. Undefined if they need too much work or memory. */
+  *#resultsAt(
+    max: number,
+    names: readonly string[],
+  ): Pausable<readonly PropertyResult[] | undefined> {
+    const { properties } = this.#model;
+    // A path to a goal is real although it loses copies, and it needn't stay within the bound.
+    const goals = names.filter((name) => hasTrait(properties[name], 'needsGoalSearch'));
+    const others = names.filter((name) => !goals.includes(name));
+    const cut = yield* this.#searched({ max, beyond: 'cut off' }, others);
+    if (cut === undefined) return undefined;
+    // They stand even if there is no time for the second search.
+    for (const result of cut)
+      if (result.verdict === 'violated') this.#results.set(result.name, result);
+    const suspects = cut.filter(
+      ({ name, verdict, cutOff }) =>
+        isLiveness(properties[name]!) &&
+        (verdict === 'unknown' || (cutOff !== undefined && verdict !== 'violated')),
+    );
+    const lossy = yield* this.#searched({ max, beyond: 'lost' }, [
+      ...suspects.map(({ name }) => name),
+      ...goals,
+    ]);
+    if (lossy === undefined) return undefined;
+    const results = cut.map((result) => {
+      const other = lossy.find(({ name }) => name === result.name);
+      // It knows the behaviors that were cut off, but not whether a fair one stays within the bound.
+      const isBetter = other?.verdict === 'violated' || other?.verdict === result.verdict;
+      return isBetter ? other : result;
+    });
+    for (const goal of lossy.filter(({ name }) => goals.includes(name)))
+      results.push(yield* this.#confirmed(goal));
+    return results;
+  }
+
+  *#searched(
+    copies: CopyBound,
+    names: readonly string[],
+  ): Pausable<readonly PropertyResult[] | undefined> {
+    if (names.length === 0) return [];
+    const options = { ...this.#options, copies, keepGoing: true };
+    const search = new ExplicitContender('reduced', askingOnly(this.#model, names), options);
+    this.#search = search;
+    const workBefore = this.work;
+    for (let slices = 1; search.advance(); slices += 1) {
+      // The slices of the search for cycles count nothing.
+      this.work = workBefore + search.work + 500 * slices;
+      if (this.work > this.#workEnd) return undefined;
+      yield;
+    }
+    const outcome = search.outcome();
+    if (outcome.ending !== 'complete') return undefined;
+    if (copies.beyond === 'cut off' || this.#outcome === undefined)
       this.#outcome = {
         ...outcome,
         measureCoverage: once(outcome.measureCoverage),
         run: undefined,
       };
-      for (const found of outcome.properties) {
-        const result = yield* this.#confirmed(found);
-        if (result.verdict !== 'unknown' || !this.#holds(found.name))
-          this.#results.set(found.name, result);
-      }
-      const { hasCapped } = this.#search!.run.system.stateSlots.inboxes;
-      names = names.filter((name) => hasCapped && this.#results.get(name)!.verdict !== 'violated');
-      if (
-        names.length < outcome.properties.length &&
-        this.#options.keepGoing !== true &&
-        this.#isRefuted
-      )
-        return;
-      if (names.length === 0) return;
-      const isOpen = names.some((name) => this.#results.get(name)!.why === needsMoreCopies.why);
-      workEnd = Math.min(workEnd, this.work + this.#scale * higherBoundsWork * (isOpen ? 10 : 1));
-    }
+    return outcome.properties;
   }
 
-  #holds(name: string): boolean {
-    return this.#results.get(name)?.verdict === 'holds in bounds';
-  }
-
-  get #isRefuted(): boolean {
-    return [...this.#results.values()].some(
-      ({ name, verdict }) => verdict === 'violated' && endsSearch(this.#model, name),
-    );
-  }
-
-  /** Undefined if the search needs more work than is left. */
-  *#searchWith(
-    copiesMax: number,
-    names: readonly string[],
-    workEnd: number,
-  ): Pausable<SearchOutcome | undefined> {
-    // It must not stop at a deadlock that only the lost copies cause.
-    const options = { ...this.#options, copiesMax, keepGoing: true };
-    const search = (this.#search = new ExplicitContender(
-      'reduced',
-      askingOnly(this.#model, names),
-      options,
-    ));
-    const workBefore = this.work;
-    for (let slices = 1; search.advance(); slices += 1) {
-      // The slices of the search for cycles count nothing.
-      this.work = workBefore + search.work + 100 * slices;
-      if (this.work > workEnd && !search.isFinishing) return undefined;
-      yield;
-    }
-    return search.outcome();
-  }
-
-  /** The goal may need the copies that were lost. Whether it can be reached with any number is a question of covering. */
+  /** The goal may need the copies that were lost. Whether any number of them can reach it is a question of covering. */
   *#confirmed(result: PropertyResult): Pausable<PropertyResult> {
     const { name, trace } = result;
-    const property = this.#model.properties[name]!;
-    const { hasCapped } = this.#search!.run.system.stateSlots.inboxes;
-    if (trace === undefined || property.kind !== 'alwaysReachable' || !hasCapped) return result;
-    const run = new CoveringRun(withGoal(this.#model, name, property), { after: trace });
+    if (trace === undefined || !this.#search!.run.system.stateSlots.inboxes.hasCapped)
+      return result;
+    const run = new CoveringRun(withGoal(this.#model, name), { after: trace });
     const workBefore = this.work;
     while (run.advance() && run.decides(name) && workOfCovering(run) < trapWork) {
       this.work = Math.max(workBefore + workOfCovering(run), this.work + 100);
@@ -160,24 +197,42 @@ export class BoundedContender {
     return this.#search?.progress() ?? none;
   }
 
-  /** What it has decided. Undefined if even the lowest bound has too many states. */
+  /** What it has decided. Undefined if it hasn't finished the lowest bound. */
   outcome(): SearchOutcome | undefined {
     const properties = [...this.#results.values()];
-    const hasDeadlock = properties.some(
-      ({ kind, trace }) => kind === 'deadlockFree' && trace !== undefined,
+    if (properties.length === 0) return undefined;
+    const isShortest = properties.every(
+      ({ trace }) => trace === undefined || trace.cycle !== undefined,
     );
-    return (
-      this.#outcome && {
-        ...this.#outcome,
-        properties,
-        traces: hasDeadlock ? 'as found' : 'shortest',
-      }
-    );
+    return { ...this.#outcome!, properties, traces: isShortest ? 'shortest' : 'as found' };
   }
 }
 
+/** The most copies of a message in an initial state, and at least one. */
+function copiesAtStart(model: Model): number {
+  const system = new System(model);
+  const inboxes = initialStates(system).flatMap((slots) =>
+    model.processes.map((_, process) => system.stateSlots.itemsAt(process, slots[process]!)),
+  );
+  return inboxes.reduce((most, items) => Math.max(most, mostCopies(items)), 1);
+}
+
 /** The model that asks whether the goal of a property is reachable. As in any search for a goal, the constraint doesn't apply. */
-function withGoal(model: Model, name: string, { says, holds }: AlwaysReachable): Model {
+function withGoal(model: Model, name: string): Model {
+  const { says, holds } = model.properties[name] as AlwaysReachable;
   const protocol = { ...model.protocol, constraint: undefined };
   return { ...model, protocol, properties: { [name]: { kind: 'reachable', says, holds } } };
+}
+
+/** Adds to the outcome of a covering search what only the bounded one has seen: deadlocks, and premises that read messages. */
+export function withBounded(covered: SearchOutcome, bounded: SearchOutcome): SearchOutcome {
+  const measureCoverage = once(() => {
+    const coverage = covered.measureCoverage();
+    const known = new Set(coverage.items.map(partKey));
+    const premises = bounded
+      .measureCoverage()
+      .items.filter((item) => item.kind === 'premise' && !known.has(partKey(item)));
+    return { ...coverage, items: [...coverage.items, ...premises] };
+  });
+  return { ...covered, endStates: bounded.endStates, measureCoverage };
 }

@@ -146,7 +146,7 @@ function keepsObsolete({ ignored, symbolic }: AsyncCheckOptions): string | undef
 
 /** What the searches that build on a {@link CheckRun} tell it. */
 export interface RunOptions
-  extends Pick<AsyncCheckOptions, 'symbolic' | 'isPauseDue'>, Pick<SearchOptions, 'copiesMax'> {
+  extends Pick<AsyncCheckOptions, 'symbolic' | 'isPauseDue'>, Pick<SearchOptions, 'copies'> {
   /** Infers obsolete messages. @internal */
   readonly inference?: Inference | undefined;
 }

@@ -133,7 +133,7 @@ export interface CheckResult extends Omit<SearchResult, 'isBounded'> {
 export interface CheckOptions
   extends
     ModelChoices,
-    Omit<SearchOptions, 'batchMin' | 'copiesMax' | 'isPauseDue' | 'search'>,
+    Omit<SearchOptions, 'batchMin' | 'copies' | 'isPauseDue' | 'search'>,
     FindingOptions {
   /**
    * `breadth-first` is the plain search, whose depth and counts other tools can reproduce. `depth-first` is the same with less

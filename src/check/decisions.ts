@@ -66,10 +66,10 @@ export class Decisions {
     return this.#decisions.get(name)?.result ?? unknown;
   }
 
-  /** Whether any property is violated. */
-  get hasViolation(): boolean {
+  /** Whether a counterexample may not be a shortest one. */
+  get hasLongCounterexample(): boolean {
     return [...this.#decisions.values()].some(
-      ({ result }) => result.verdict === 'violated' && result.trace !== undefined,
+      ({ result, isShortest }) => result.verdict === 'violated' && !isShortest,
     );
   }
 

@@ -107,12 +107,19 @@ export async function searchByLevels(
 
 /** {@link FaultLevels} with everything that a report needs. */
 export interface ExplainedLevels
-  extends Omit<FaultLevels, 'last' | 'properties'>, Pick<ExplainedCheck, 'properties' | 'doubts'> {}
+  extends
+    Omit<FaultLevels, 'last' | 'properties'>,
+    Pick<ExplainedCheck, 'properties' | 'doubts' | 'covering'> {}
 
 /** Computes once what the report of fault levels needs. */
 export function explainLevels({ last, ...levels }: FaultLevels, shown: Shown): ExplainedLevels {
   const doubts = last === undefined ? [] : doubtsAbout(last);
-  return { ...levels, properties: explainProperties(levels, shown), doubts };
+  return {
+    ...levels,
+    properties: explainProperties(levels, shown),
+    doubts,
+    covering: last?.covering,
+  };
 }
 
 /** All levels, from the result of {@link searchByLevels}. */

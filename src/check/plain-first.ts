@@ -1,7 +1,9 @@
 import { endsSearch, type CheckProgress } from '../engine/verdict/verdict.ts';
 import type { Model } from '../protocol/model.ts';
 import { isLiveness } from '../protocol/property.ts';
+import { FaultlineError } from '../errors.ts';
 import { AutoCheck } from './auto-check.ts';
+import { highestBound } from './bounded-contender.ts';
 import { CheckRun, inSlices } from './check-run.ts';
 import type { AsyncCheckOptions } from './check.ts';
 import { searchInSlices, type SearchOutcome, type SlicedSearch } from './search.ts';
@@ -16,6 +18,8 @@ export function searchPlainFirst(
 
 /** When the other searches have found a violation, the plain one looks for its own until its states take this much memory. */
 const patienceBytes = 2 ** 29;
+/** It looks for a deadlock that needs more copies than their bound in this many states. */
+const deadlockStatesMax = 3_000_000;
 /** The shares of the caller's time after which the other searches start, and after which their result is taken. */
 const lateShares = { help: 1 / 3, giveUp: 0.7 };
 
@@ -31,8 +35,8 @@ class PlainFirst implements SlicedSearch {
   readonly #options: AsyncCheckOptions;
   readonly #plain: SlicedSearch;
   #turns: AutoCheck | undefined;
-  /** The outcome of the other searches, once they have ended. */
-  #reserve: SearchOutcome | undefined;
+  /** The outcome of the other searches, or the error in the spec that they have met. */
+  #reserve: SearchOutcome | FaultlineError | undefined;
   #sliceCount = 0;
 
   constructor(model: Model, options: AsyncCheckOptions) {
@@ -50,12 +54,22 @@ class PlainFirst implements SlicedSearch {
     this.#sliceCount += 1;
     // The others include a plain search, so this one only matters again if they find a violation.
     if (turns !== undefined && (isEndless || this.#sliceCount % 2 === 0)) {
-      if (!turns.advance()) this.#reserve = turns.outcome();
+      this.#advanceTurns(turns);
       return true;
     }
     if (this.#reserve !== undefined && isEndless && !this.#mayStopAt(this.#reserve)) return false;
-    if (this.#reserve?.ending === 'complete' && this.#isLate(lateShares.giveUp)) return false;
+    if (this.#reserve !== undefined && this.#isLate(lateShares.giveUp)) return false;
     return this.#plain.advance();
+  }
+
+  #advanceTurns(turns: AutoCheck): void {
+    try {
+      if (!turns.advance()) this.#reserve = turns.outcome();
+    } catch (error) {
+      // The plain search may stop at a violation before it gets there.
+      if (!(error instanceof FaultlineError)) throw error;
+      this.#reserve = error;
+    }
   }
 
   /** Whether the caller has used this share of its time, and the plain search has no end in sight. */
@@ -67,14 +81,23 @@ class PlainFirst implements SlicedSearch {
     return !isEndInSight;
   }
 
-  /** Whether the plain search may yet find a violation that the others have found, and stop there. */
-  #mayStopAt({ model, properties }: SearchOutcome): boolean {
-    if (this.#options.keepGoing === true || this.#plain.progress().bytes > patienceBytes)
-      return false;
-    return properties.some(
-      ({ name, verdict }) =>
-        verdict === 'violated' && endsSearch(model, name) && !isLiveness(model.properties[name]!),
-    );
+  /** Whether the plain search may yet stop at a violation: one that the others have found, or a deadlock beyond their bound. */
+  #mayStopAt(reserve: SearchOutcome | FaultlineError): boolean {
+    const { bytes, distinct } = this.#plain.progress();
+    if (bytes > patienceBytes) return false;
+    if (reserve instanceof FaultlineError) return true;
+    const { model, properties } = reserve;
+    return properties.some((property) => {
+      const { name, verdict, copiesMax = Infinity } = property;
+      const canStop =
+        this.#options.keepGoing !== true &&
+        endsSearch(model, name) &&
+        !isLiveness(model.properties[name]!);
+      return (
+        canStop &&
+        (verdict === 'violated' || (copiesMax < highestBound && distinct < deadlockStatesMax))
+      );
+    });
   }
 
   /** The search that has the time now, or that has more of it. */
@@ -100,6 +123,7 @@ class PlainFirst implements SlicedSearch {
     const run = this.#run;
     if (this.#turns === undefined || run.isDecided) return this.#plain.outcome();
     const others = this.#reserve ?? this.#turns.outcome();
+    if (others instanceof FaultlineError) throw others;
     const hasVerdict = others.ending === 'complete' || others.ending === 'stopped';
     return hasVerdict || run.isEndless() ? others : this.#plain.outcome();
   }

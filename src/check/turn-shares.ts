@@ -26,6 +26,8 @@ export interface TurnState {
   readonly needsLiveness: boolean;
   /** Whether a property is undecided that the covering search can't decide. */
   readonly needsEveryState: boolean;
+  /** Whether a property about deadlocks is undecided. */
+  readonly needsDeadlocks: boolean;
   /** Whether messages that matter pile up, so that no search can visit every state. */
   readonly isEndless: boolean;
 }
@@ -48,6 +50,7 @@ export function isOnTrial(
   race: TurnState,
   scale = 1,
 ): boolean {
+  if (race.isEndless && search.name !== 'covering') return false;
   // Another search has to visit every state in any case.
   if (search.name === 'covering' && race.needsEveryState && !race.isEndless) return false;
   const plain = standings.find(({ name }) => name === 'plain');
@@ -100,7 +103,10 @@ export function turnShares(standings: readonly Standing[], race: TurnState): rea
   const isOutrun = race.isEndless
     ? standings.some(({ name }) => name === 'covering' || name === 'bounded')
     : isCoveringFavored && covering.work < longRaceWork;
-  const ofExplicit = isOutrun ? 0.15 : symbolic?.isExplored === true ? 0.25 : 1;
+  // A deadlock may be near the start, and yet need more copies than a bound allows.
+  const isBehind =
+    isOutrun && !(race.needsDeadlocks && standings.some(({ name }) => name === 'bounded'));
+  const ofExplicit = isBehind ? 0.15 : symbolic?.isExplored === true ? 0.25 : 1;
   return standings.map((standing) => {
     if (standing.name === 'walks') return canFinish ? 0.1 : 0.5;
     if (standing.name === 'bounded') return 1;

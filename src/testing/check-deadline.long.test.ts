@@ -30,8 +30,9 @@ function counting(countMax: number, count = 1) {
     id: 'counters',
     roles: () => ({ counter: role(counter, { count, stimuli: ['add'] }) }),
     properties: ({ invariant }) => ({
-      positive: invariant('it counts up', (view) =>
-        view.count('counter', ({ context }) => context.count < 0) === 0,
+      positive: invariant(
+        'it counts up',
+        (view) => view.count('counter', ({ context }) => context.count < 0) === 0,
       ),
     }),
   });
@@ -58,7 +59,7 @@ describe('expectHolds in a test with a timeout', () => {
   it('takes the verdict of another search if the plain one has no time to finish', () => {
     vi.mocked(currentTimeout).mockReturnValue(undefined);
     const late = { timeUsed: () => 0.8 } as object;
-    expect(expectHolds(counting(4, 20), late).symbolic?.states).toBe(String(4 ** 20));
+    expect(expectHolds(counting(2, 30), late).symbolic?.states).toBe(String(2 ** 30));
   });
 
   it('passes a protocol that resends', () => {

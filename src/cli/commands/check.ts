@@ -254,7 +254,8 @@ async function checkLevels(
     { search, variables },
     { traces: format === 'json' ? 'files' : 'violations' },
   );
-  const levels = { ...levelsUpTo(last), properties: last.properties, doubts: last.doubts };
+  const { properties, doubts, covering } = last;
+  const levels = { ...levelsUpTo(last), properties, doubts, covering };
   const seconds = elapsedSeconds();
   const layout = { ...textOptions(given), seconds };
   await saveAndPrint(levels, given, {

@@ -377,12 +377,18 @@ export class CoveringRun {
     const { system } = this.#tables;
     const { queries, environmentSlot } = system.stateSlots;
     const test = compileStatePredicate(system, name, holds);
-    const isTrue = this.#search.controls.some(({ slots }) => test(packedState(system, slots), 0));
     const query = queries.pop()!;
-    const isBlind =
+    const isBlind = () =>
       [...typesReadBy([query])].some((type) => type === undefined || !this.#readTypes.has(type)) ||
       (query.asked.has(`${environmentSlot} faults`) && !this.#readsFaults);
-    return isBlind ? undefined : isTrue;
+    try {
+      const isTrue = this.#search.controls.some(({ slots }) => test(packedState(system, slots), 0));
+      return isBlind() ? undefined : isTrue;
+    } catch (error) {
+      // It may rely on a message that is in the bag, or the protocol may not have the control.
+      if (isBlind() || this.#options.keepsMessages === true) return undefined;
+      throw error;
+    }
   }
 }
 

@@ -66,6 +66,13 @@ function copiesByMessage(stateSlots: StateSlots, slots: Int32Array): ReadonlyMap
   return copies;
 }
 
+/** The most copies of one message in an inbox, whose items are sorted. */
+export function mostCopies(items: readonly number[]): number {
+  let most = Math.min(1, items.length);
+  for (let at = 1; at < items.length; at += 1) if (items[at] === items[at - most]) most += 1;
+  return most;
+}
+
 /** A breadth-first search with the parents of its states. */
 interface PathFinder extends Pick<Explored, 'store'> {
   pathTo(state: number): readonly number[];

@@ -6,6 +6,7 @@ import type { Property } from '../../protocol/property.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
 import { constraintOf, timeAfter } from '../system/horizon.ts';
 import type { MergedForms } from '../system/merged-forms.ts';
+import { mostCopies } from '../system/pile-up.ts';
 import { compileStatePredicate } from '../system/predicate.ts';
 import type { Merging } from '../system/merging.ts';
 import { System } from '../system/system.ts';
@@ -72,7 +73,8 @@ export function prepareSearch(
 ) {
   const { obsolete } = features;
   const system = new System(model, undefined, merging, obsolete?.dropping);
-  system.stateSlots.inboxes.copiesMax = options.copiesMax ?? Infinity;
+  const { copies } = options;
+  if (copies?.beyond === 'lost') system.stateSlots.inboxes.copiesMax = copies.max;
   const form = features.canonicalForm?.(system);
   const constraint = constraintOf(model);
   const makeInside = constraint && (() => compileStatePredicate(system, 'constraint', constraint));
@@ -90,13 +92,32 @@ export function prepareSearch(
       bytesMax: options.bytesMax ?? Infinity,
       batchMin: options.batchMin,
     },
-    constraint: inside ?? (makeInside && form?.constraint(makeInside)),
-    constraintQuestions: inside?.tree,
+    ...(copies?.beyond === 'cut off'
+      ? { constraint: withinCopies(system, copies.max, inside) }
+      : {
+          constraint: inside ?? (makeInside && form?.constraint(makeInside)),
+          constraintQuestions: inside?.tree,
+        }),
     stopAfter: ({ check }: { readonly check: number }) =>
       check >= properties.length ||
       (options.keepGoing !== true && endsSearch(model, properties[check]![0])),
   };
   return { system, form, search };
+}
+
+/** A constraint that also demands at most `max` copies of each message in flight. */
+function withinCopies(system: System, max: number, constraint: StateTest | undefined): StateTest {
+  const { stateSlots } = system;
+  const known = stateSlots.processes.map((): boolean[] => []);
+  return (words, offset) => {
+    const { wordOf, shiftOf, maskOf } = system.layout;
+    for (let slot = 0; slot < known.length; slot += 1) {
+      const value = (words[offset + wordOf[slot]!]! >>> shiftOf[slot]!) & maskOf[slot]!;
+      if (!(known[slot]![value] ??= mostCopies(stateSlots.itemsAt(slot, value)) <= max))
+        return false;
+    }
+    return constraint?.(words, offset) ?? true;
+  };
 }
 
 /** A model that has been searched, at least in part. */
@@ -204,20 +225,16 @@ function propertyResult(
   const cutOff = isRefuted ? undefined : liveness?.cutOff.get(name);
   const why = isRefuted ? undefined : liveness?.reasons.get(name);
   if (cutOff?.trace !== undefined) verifyTrace(cutOff.trace);
-  const verdict =
-    isRefuted || open ? 'unknown' : verdictOn(property, trace !== undefined, coverage);
-  const { hasCapped, copiesMax } = system.stateSlots.inboxes;
   return {
     name,
     kind: property.kind,
     says: property.says,
     source: property.source,
-    verdict,
+    verdict: isRefuted || open ? 'unknown' : verdictOn(property, trace !== undefined, coverage),
     expected: expectedOf(model, name),
     trace,
     ...open,
     ...(why !== undefined && { why }),
-    ...(hasCapped && verdict === 'holds in bounds' && { copiesMax }),
     ...(cutOff && { cutOff }),
   };
 }

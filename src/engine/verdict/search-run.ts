@@ -150,7 +150,7 @@ export class SearchRun {
     );
     const liveness = new LivenessCheck(system, search, new Map(compiled));
     const forms = new MergedForms(system.stateSlots);
-    const drops = system.stateSlots.obsolete !== undefined || options.copiesMax !== undefined;
+    const drops = system.stateSlots.obsolete !== undefined || options.copies?.beyond === 'lost';
     const traces = drops ? new TracesWithObsolete(system, this.#features) : undefined;
     const { checks } = prepared.search;
     return { system, search, form, checks, liveness, forms, traces, confirmed: new Set() };

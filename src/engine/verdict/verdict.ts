@@ -228,7 +228,7 @@ export interface SearchResult {
    */
   readonly symbolic?: SymbolicResult;
   /** Present if the states were covered. Then each of `distinctStates` also stands for the states with fewer messages in flight. */
-  readonly covering?: CoveringResult;
+  readonly covering?: CoveringResult | undefined;
 }
 
 /** What only a covering search reports. */
@@ -310,10 +310,17 @@ export interface SearchOptions {
    * number. By default, one thread searches.
    */
   readonly workers?: Workers | undefined;
-  /** Loses the copies of a message in flight beyond this number. Each trace is still one of the protocol. @internal */
-  readonly copiesMax?: number | undefined;
+  /** Limits the copies of each message in flight. @internal */
+  readonly copies?: CopyBound | undefined;
   /** The number of successors after which the search can stop: see `Limits`. */
   readonly batchMin?: number | undefined;
+}
+
+/** A bound on the copies of each message in flight. Each trace of a search with it is still one of the protocol. */
+export interface CopyBound {
+  readonly max: number;
+  /** A state with more copies is cut off, as by a constraint, or it loses the surplus. */
+  readonly beyond: 'cut off' | 'lost';
 }
 
 /** The progress of a running check. */

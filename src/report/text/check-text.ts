@@ -406,8 +406,8 @@ function undecidedText(result: ExplainedCheck): string {
 function completeText(result: ExplainedCheck): string {
   const { frontier, constrainedStates, depth, model, covering, properties } = result;
   const hasHorizon = model.time.horizon !== undefined;
-  const isConstrained =
-    constrainedStates > 0 && (!hasHorizon || model.protocol.constraint !== undefined);
+  const isBoundOnCopies = properties.some(({ copiesMax }) => copiesMax !== undefined);
+  const isConstrained = constrainedStates > 0 && model.protocol.constraint !== undefined;
   const bounds = [
     ...(frontier > 0 ? [`on paths of up to ${depth} states`] : []),
     ...(hasHorizon ? ['up to the horizon'] : []),
@@ -418,8 +418,7 @@ function completeText(result: ExplainedCheck): string {
       : []),
   ];
   if (covering !== undefined) return coveringEndingText(result, bounds);
-  if (properties.some(({ copiesMax }) => copiesMax !== undefined))
-    bounds.push('within the bound on copies');
+  if (isBoundOnCopies) bounds.push('within the bound on copies');
   if (bounds.length === 0) return 'Every reachable state was visited.';
   return `Every reachable state was visited ${bounds.join(' and ')}.`;
 }
@@ -513,7 +512,7 @@ function closingText(result: ExplainedLevels): string {
     case 'holds in bounds':
       return holds(inBoundsText(result));
     case 'holds':
-      return holds('Holds');
+      return holds(`Holds${coveredText(result)}`);
     case 'no violation found':
       return 'No violation found.';
     default:

@@ -23,7 +23,9 @@ export function growthLines(result: ExplainedCheck, columns: number): readonly s
   const text = `Grew during the search: ${named.join(', ')}.`;
   const areOthersUntried =
     searches === undefined && ending !== 'interrupted' && distinctStates >= smallSearchStatesMax;
-  if (areOthersUntried && isPremature(growth)) return wrap(onOneLine(text), columns);
+  // The searches for repeated messages have had their turns.
+  const isCovered = searches !== undefined && mainGrowth(growth)?.isCoverable === true;
+  if (isCovered || (areOthersUntried && isPremature(growth))) return wrap(onOneLine(text), columns);
   return withBound(text, growth, model.protocol, columns);
 }
 

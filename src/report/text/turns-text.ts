@@ -40,11 +40,12 @@ export function turnLines(
 
 /** Why the covering search wasn't used, or not for all that it could otherwise decide. */
 export function unsuitedTexts({ searches = [] }: Turns): readonly string[] {
-  return searches.flatMap(({ name, unsuited }) =>
-    unsuited === undefined
+  return searches.flatMap(({ name, unsuited, decided }) => {
+    const part = decided.length === 0 ? '' : ' to all properties';
+    return unsuited === undefined
       ? []
-      : `${capitalized(searchWords[name])} doesn't apply, because ${unsuited}.`,
-  );
+      : `${capitalized(searchWords[name])} doesn't apply${part}, because ${unsuited}.`;
+  });
 }
 
 /** Up to this many properties of one search are named. */
