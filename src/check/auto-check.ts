@@ -281,7 +281,12 @@ export class AutoCheck implements SlicedSearch {
     if (name === 'plain') return new ExplicitContender(name, model, options);
     const inferring = { ...options, inference: this.#inference };
     if (name !== 'bounded') return new ExplicitContender(name, model, inferring);
-    return new BoundedContender(askingOnly(model, this.#openFor('every state')), inferring, scale);
+    const covered = this.#best?.covering && this.#best.knownSteps[0]?.tables;
+    return new BoundedContender(
+      askingOnly(model, this.#openFor('every state')),
+      { ...inferring, covered },
+      scale,
+    );
   }
 
   /** The undecided properties that covering can decide, or the others. */

@@ -1,8 +1,10 @@
+import { partsIn } from '../audit/found-values.ts';
 import { partKey } from '../coverage/coverage.ts';
 import { CoveringRun } from '../engine/covering/covering-run.ts';
 import type { Pausable } from '../engine/explore/pausable.ts';
 import type { Inference } from '../engine/system/live-messages.ts';
 import { mostCopies } from '../engine/system/pile-up.ts';
+import type { StateSlots } from '../engine/system/state-slots.ts';
 import { initialStates } from '../engine/system/steps.ts';
 import { System } from '../engine/system/system.ts';
 import { needsMoreCopies } from '../engine/verdict/search-run.ts';
@@ -20,16 +22,21 @@ import { ExplicitContender, type EarlyTrace } from './contenders.ts';
 import { askingOnly, workOfCovering } from './covering-contender.ts';
 import { once, type SearchOutcome } from './search.ts';
 
-/** The bound at which the search stops, unless a protocol starts with more copies. */
-export const highestBound = 64;
 /** The bounds on the copies of a message, in the order in which they are tried. */
-const bounds = [1, 2, 3, 4, 8, 16, 32, highestBound];
-/** The work for higher bounds once every property holds at some bound, and while one is unknown: 3 and 30 seconds. */
-const higherBoundsWork = { held: 3_000_000, unknown: 30_000_000 };
+const bounds = [1, 2, 3, 4, 8, 16, 32, 64];
+/**
+ * The work for all higher bounds: about 3 seconds. It is 30 seconds while a property is unknown, or while the bound is too low
+ * for some local states.
+ */
+const higherBoundsWork = { usual: 3_000_000, inDoubt: 30_000_000 };
 /** The work in which a covering search has to confirm a trap. */
 const trapWork = 5_000_000;
 
-type BoundedOptions = AsyncCheckOptions & { readonly inference: Inference };
+interface BoundedOptions extends AsyncCheckOptions {
+  readonly inference: Inference;
+  /** The tables of a complete covering search, if there is one. */
+  readonly covered?: StateSlots | undefined;
+}
 
 /**
  * Decides liveness, deadlocks and traps with a bound on the copies of each message in flight. It raises the bound for as long as
@@ -52,6 +59,8 @@ export class BoundedContender {
   #search: ExplicitContender | undefined;
   /** The work at which it gives up a search. */
   #workEnd = Infinity;
+  /** Whether it has a reason to try the next bound before it passes a property. */
+  #isInDoubt = false;
   /** The outcome of the last complete search that has cut off states, or else of any. */
   #outcome: SearchOutcome | undefined;
 
@@ -71,7 +80,9 @@ export class BoundedContender {
   }
 
   advance(): boolean {
-    return this.#steps.next().done !== true;
+    const { done = false } = this.#steps.next();
+    if (done) this.#isInDoubt = false;
+    return !done;
   }
 
   *#raiseBound(): Pausable<void> {
@@ -96,10 +107,24 @@ export class BoundedContender {
       );
       names = names.filter((name) => verdictOf(name) !== 'violated' && verdictOf(name) !== 'holds');
       if (names.length === 0 || (isRefuted && this.#options.keepGoing !== true)) return;
-      const isUnknown = names.some((name) => verdictOf(name) === 'unknown');
+      this.#isInDoubt =
+        names.some((name) => verdictOf(name) === 'unknown') || this.#lacksLocalStates;
       firstEnd ??= this.work;
-      this.#workEnd = firstEnd + this.#scale * higherBoundsWork[isUnknown ? 'unknown' : 'held'];
+      this.#workEnd =
+        firstEnd + this.#scale * higherBoundsWork[this.#isInDoubt ? 'inDoubt' : 'usual'];
     }
+  }
+
+  /** Whether it has its verdicts, and the caller's time is better left for the report. */
+  get #isLate(): boolean {
+    return this.#workEnd < Infinity && !this.#isInDoubt && (this.#options.timeUsed?.() ?? 0) > 0.5;
+  }
+
+  get #lacksLocalStates(): boolean {
+    const { covered } = this.#options;
+    const { tables } = this.#outcome!.knownSteps[0]!;
+    const countIn = (some: StateSlots, process: number) => partsIn(some, process, 'locals').length;
+    return covered?.processes.some((_, at) => countIn(tables, at) < countIn(covered, at)) === true;
   }
 
   /** The results of both searches with a bound. Undefined if they need too much work or memory. */
@@ -149,7 +174,7 @@ export class BoundedContender {
     for (let slices = 1; search.advance(); slices += 1) {
       // The slices of the search for cycles count nothing.
       this.work = workBefore + search.work + 500 * slices;
-      if (this.work > this.#workEnd) return undefined;
+      if (this.work > this.#workEnd || this.#isLate) return undefined;
       yield;
     }
     const outcome = search.outcome();
@@ -199,7 +224,9 @@ export class BoundedContender {
 
   /** What it has decided. Undefined if it hasn't finished the lowest bound. */
   outcome(): SearchOutcome | undefined {
-    const properties = [...this.#results.values()];
+    const properties = [...this.#results.values()].filter(
+      ({ trace }) => trace !== undefined || !this.#isInDoubt,
+    );
     if (properties.length === 0) return undefined;
     const isShortest = properties.every(
       ({ trace }) => trace === undefined || trace.cycle !== undefined,

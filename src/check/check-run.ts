@@ -145,7 +145,7 @@ function keepsObsolete({ ignored, symbolic }: AsyncCheckOptions): string | undef
 }
 
 /** What the searches that build on a {@link CheckRun} tell it. */
-export interface RunOptions
+export interface CheckRunOptions
   extends Pick<AsyncCheckOptions, 'symbolic' | 'isPauseDue'>, Pick<SearchOptions, 'copies'> {
   /** Infers obsolete messages. @internal */
   readonly inference?: Inference | undefined;
@@ -162,7 +162,7 @@ export class CheckRun extends SearchRun {
    * @throws FaultlineError `FL303` or `FL305` for an invalid liveness property, `FL403` for a checkpoint of a search that
    * can't save one, `FL404` for processes that are not interchangeable, `FL406` for a checkpoint of another model.
    */
-  constructor(model: Model, options: CheckOptions & RunOptions = {}) {
+  constructor(model: Model, options: CheckOptions & CheckRunOptions = {}) {
     requireCompatible(modesIn({ ...options, symbolic: false }), model.protocol);
     const { machine } = model.protocol;
     const limits = {

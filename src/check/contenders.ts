@@ -8,7 +8,7 @@ import { retraceActions, type Trace } from '../engine/verdict/trace.ts';
 import type { CheckProgress } from '../engine/verdict/verdict.ts';
 import type { Model } from '../protocol/model.ts';
 import { shortenTrace } from './walk/shorten.ts';
-import { CheckRun, type RunOptions } from './check-run.ts';
+import { CheckRun, type CheckRunOptions } from './check-run.ts';
 import type { AsyncCheckOptions } from './check.ts';
 import type { SearchOutcome } from './search.ts';
 import { symbolicOutcome } from './symbolic-check.ts';
@@ -73,7 +73,7 @@ export class ExplicitContender {
   constructor(
     name: ExplicitContender['name'],
     model: Model,
-    options: AsyncCheckOptions & RunOptions,
+    options: AsyncCheckOptions & CheckRunOptions,
   ) {
     this.name = name;
     this.run = new CheckRun(model, { ...options, symmetry: name === 'symmetric' });

@@ -174,7 +174,7 @@ export class CoveringContender {
 
   progress(): CheckProgress {
     const [exact, keeping] = [this.#exact.progress(), this.#keeping?.progress()];
-    return { ...exact, bytes: exact.bytes + (keeping?.bytes ?? 0) };
+    return { ...(this.#proof?.progress() ?? exact), bytes: exact.bytes + (keeping?.bytes ?? 0) };
   }
 
   /** The properties without a trace that it has decided. Undefined if it has given up. */

@@ -3,7 +3,6 @@ import type { Model } from '../protocol/model.ts';
 import { isLiveness } from '../protocol/property.ts';
 import { FaultlineError } from '../errors.ts';
 import { AutoCheck } from './auto-check.ts';
-import { highestBound } from './bounded-contender.ts';
 import { CheckRun, inSlices } from './check-run.ts';
 import type { AsyncCheckOptions } from './check.ts';
 import { searchInSlices, type SearchOutcome, type SlicedSearch } from './search.ts';
@@ -18,8 +17,6 @@ export function searchPlainFirst(
 
 /** When the other searches have found a violation, the plain one looks for its own until its states take this much memory. */
 const patienceBytes = 2 ** 29;
-/** It looks for a deadlock that needs more copies than their bound in this many states. */
-const deadlockStatesMax = 3_000_000;
 /** The shares of the caller's time after which the other searches start, and after which their result is taken. */
 const lateShares = { help: 1 / 3, giveUp: 0.7 };
 
@@ -81,23 +78,17 @@ class PlainFirst implements SlicedSearch {
     return !isEndInSight;
   }
 
-  /** Whether the plain search may yet stop at a violation: one that the others have found, or a deadlock beyond their bound. */
+  /** Whether the plain search may yet stop at a violation: one that the others have found, or one before their error. */
   #mayStopAt(reserve: SearchOutcome | FaultlineError): boolean {
-    const { bytes, distinct } = this.#plain.progress();
-    if (bytes > patienceBytes) return false;
+    if (this.#plain.progress().bytes > patienceBytes) return false;
     if (reserve instanceof FaultlineError) return true;
     const { model, properties } = reserve;
-    return properties.some((property) => {
-      const { name, verdict, copiesMax = Infinity } = property;
-      const canStop =
-        this.#options.keepGoing !== true &&
-        endsSearch(model, name) &&
-        !isLiveness(model.properties[name]!);
-      return (
-        canStop &&
-        (verdict === 'violated' || (copiesMax < highestBound && distinct < deadlockStatesMax))
-      );
-    });
+    const canStop = (name: string) =>
+      endsSearch(model, name) && !isLiveness(model.properties[name]!);
+    return (
+      this.#options.keepGoing !== true &&
+      properties.some(({ name, verdict }) => verdict === 'violated' && canStop(name))
+    );
   }
 
   /** The search that has the time now, or that has more of it. */

@@ -81,6 +81,7 @@ export {
   type CheckOptions,
   type CheckResult,
 } from '../check/check.ts';
+export type { CoveringResult } from '../engine/verdict/verdict.ts';
 export type { SearchName } from '../check/contenders.ts';
 export type { SearchReport } from '../check/decisions.ts';
 export type { Checkpoint, CheckSnapshot } from '../engine/verdict/checkpoint.ts';

@@ -21,8 +21,16 @@ import {
   type Seen,
 } from './protocols.ts';
 
-const { invariant, stepInvariant, reachable, eventually, deadlockFree, alwaysReachable } =
-  propertiesFor();
+const {
+  invariant,
+  stepInvariant,
+  reachable,
+  eventually,
+  eventuallyAlways,
+  leadsTo,
+  deadlockFree,
+  alwaysReachable,
+} = propertiesFor();
 const holding = (test: (view: Seen) => boolean) => test as never;
 const countOf = (view: Seen) => view.process('server').context.count!;
 const isDone = holding((view) => view.process('client').matches('done'));
@@ -396,7 +404,117 @@ describe('Liveness, deadlocks and traps with resends', () => {
   });
 });
 
+describe('A bound on copies', () => {
+  const deferred = { order: 'unordered', ignored: 'deferred' };
+
+  it.each([
+    ['at the start', { entry: [sending('vote', 'counter'), sending('vote', 'counter')] }],
+    [
+      'in a later step',
+      {
+        initial: 'a',
+        states: {
+          a: { after: { 1: 'b' } },
+          b: { entry: [sending('vote', 'counter'), sending('vote', 'counter')] },
+        },
+      },
+    ],
+  ])('passes nothing if every fair behavior exceeds it %s', (_, config) => {
+    const counter = createMachine({
+      initial: 'none',
+      states: { none: { on: { vote: 'one' } }, one: { on: { vote: 'two' } }, two: {} },
+    });
+    const settles = eventuallyAlways(
+      'it has one vote',
+      holding((view) => view.process('counter').matches('one')),
+    );
+    const protocol = protocolOf(
+      { ...idempotent, burst: createMachine(config as never), counter },
+      { properties: () => ({ settles }) },
+    );
+    // It has no work for a second bound.
+    const bounded = new BoundedContender(modelOf(protocol), { inference: newInference(4) }, 0);
+    while (bounded.advance());
+    expect(bounded.outcome()!.properties[0]!.verdict).toMatch(/unknown|violated/);
+  });
+
+  it('passes a protocol that only the loss of a copy would break', () => {
+    const pairs = createMachine({
+      initial: 'on',
+      states: {
+        on: {
+          entry: [sending('begin', 'server'), sending('end', 'server')],
+          on: { act: 'off' },
+          after: { 1: { target: 'on', reenter: true } },
+        },
+        off: {},
+      },
+    });
+    const server = createMachine({
+      initial: 'idle',
+      states: { idle: { on: { begin: 'busy' } }, busy: { on: { end: 'idle' } } },
+    });
+    const free = deadlockFree('it ends idle', {
+      ends: holding((view) => view.process('server').matches('idle')),
+    });
+    expect(
+      checked(
+        protocolOf({ client: pairs, server }, { network: deferred, properties: () => ({ free }) }),
+      ).verdict,
+    ).toBe('holds in bounds');
+  });
+
+  it('answers for a single pile of heartbeats', () => {
+    const beater = createMachine({
+      initial: 'up',
+      states: {
+        up: { after: { 1: { target: 'up', reenter: true, actions: sending('beat', 'watcher') } } },
+      },
+    });
+    const watcher = createMachine({
+      initial: 'unsure',
+      states: { unsure: { on: { beat: 'sure' } }, sure: { after: { 3: 'unsure' } } },
+    });
+    const trusts = eventually(
+      'it trusts',
+      holding((view) => view.process('watcher').matches('sure')),
+    );
+    expect(
+      checked(protocolOf({ beater, watcher }, { properties: () => ({ trusts }) })).properties,
+    ).toMatchObject([{ verdict: 'holds in bounds', copiesMax: 64 }]);
+  });
+
+  it('judges premises that read messages', () => {
+    const leading = (whenever: (view: Seen) => boolean) =>
+      leadsTo('it finishes', { whenever: holding(whenever), eventually: isDone });
+    const properties = {
+      // It throws an error in a control without its bag.
+      sound: leading(
+        (view) => countOf(view) === 1 || (view.inFlight('request')[0] as { to: string }).to !== '',
+      ),
+      vacuous: leading((view) => countOf(view) === 0 && view.inFlight('confirm').length > 0),
+    };
+    const text = textOf(checked(protocolOf(idempotent, { properties: () => properties })));
+    expect(text.match(/\w+(?= is never true)/g)).toEqual(['vacuous']);
+  });
+});
+
 describe('The default search of the library', () => {
+  it('stops at a violation although the covering search meets an error beyond it', () => {
+    const server = lateServer(13, () => {
+      throw new Error('full');
+    });
+    const few = invariant(
+      'it counts few',
+      holding((view) => countOf(view) < 11),
+    );
+    const charts = { client: hoarder, server, a: lamp, b: lamp, c: lamp, d: lamp };
+    expect(checkSync(protocolOf(charts, { properties: () => ({ few }) }))).toMatchObject({
+      verdict: 'violated',
+      traces: 'shortest',
+    });
+  });
+
   it('has the counts and the trace of the plain search if that finds a bug among infinitely many states', () => {
     const few = invariant(
       'it counts few',

@@ -8,7 +8,7 @@ export const many = 2 ** 30;
 export const noMessage = -1;
 
 /** What a step does to the messages in flight. */
-export interface Traffic {
+export interface BagChange {
   readonly taken: number;
   /** Ascending, with one entry for each copy. It includes the message that was taken, if that stays in flight. */
   readonly sent: readonly number[];
@@ -22,7 +22,7 @@ export interface Traffic {
  */
 export function bagAfter(
   bag: Bag,
-  { taken, sent }: Traffic,
+  { taken, sent }: BagChange,
   copiesMax: number,
   stays: (message: number, isNew: boolean) => boolean,
 ): Bag {

@@ -4,7 +4,7 @@ import { ChannelMoves, environmentMoves, InboxMoves } from '../system/environmen
 import { PairMoves } from '../system/pair-moves.ts';
 import type { Effect, Move } from '../system/slot-tables.ts';
 import type { System } from '../system/system.ts';
-import { noMessage, type Traffic } from './bag.ts';
+import { noMessage, type BagChange } from './bag.ts';
 
 /**
  * A state without its bag of messages: local states, monitors, fault budgets and ordered queues. Messages that a property
@@ -20,7 +20,7 @@ export interface Control {
 }
 
 /** A move of the system, divided into what it does to the bag and what it does to the control. */
-export interface ControlMove extends Move, Traffic {
+export interface ControlMove extends Move, BagChange {
   /** The slot that moves, and its value before. */
   readonly slot: number;
   readonly value: number;
@@ -31,7 +31,7 @@ export interface ControlMove extends Move, Traffic {
 }
 
 /** A move that is taken from one control. */
-export interface ControlStep extends Traffic {
+export interface ControlStep extends BagChange {
   readonly action: number;
   readonly to: Control;
 }

@@ -21,13 +21,13 @@ export interface CoveringState {
   /** The number of states on the path, including this one. */
   readonly depth: number;
   /** The loops that have given messages `many` copies here. */
-  readonly loops: readonly Loop[];
+  readonly loops: readonly CoveringLoop[];
   /** Whether a later state covers it, so that it needn't be expanded. */
   isCovered: boolean;
 }
 
 /** A path that ends with the control of its start, and with a bag that covers the one there. */
-export interface Loop {
+export interface CoveringLoop {
   readonly start: CoveringState;
   /** The bag after one round. */
   readonly bag: Bag;
@@ -49,7 +49,7 @@ export interface CoveringTask {
   readonly onStep: ((state: CoveringState) => void) | undefined;
 }
 
-const noLoops: readonly Loop[] = [];
+const noLoops: readonly CoveringLoop[] = [];
 
 /**
  * Finds every reachable control, and every step between two controls, however many messages are in flight.
@@ -173,14 +173,14 @@ export class CoveringSearch {
   }
 
   #stateAfter(parent: CoveringState | undefined, step: ControlStep): CoveringState {
-    const traffic = this.#task.keepsMessages ? { taken: noMessage, sent: step.sent } : step;
+    const change = this.#task.keepsMessages ? { taken: noMessage, sent: step.sent } : step;
     const [before, after] = [parent?.step.to.slots, step.to.slots];
     const receivers = this.#receivers;
     // A message that was in flight before stays there unless its receiver has changed.
     const stays = (message: number, isNew: boolean) =>
       (!isNew && before![receivers[message]!] === after[receivers[message]!]) ||
       this.#stays(step.to, message);
-    const bag = bagAfter(parent?.bag ?? [], traffic, this.#copiesMax, stays);
+    const bag = bagAfter(parent?.bag ?? [], change, this.#copiesMax, stays);
     const depth = (parent?.depth ?? 0) + 1;
     return { step, bag, bits: bitsOfBag(bag), parent, depth, loops: noLoops, isCovered: false };
   }
