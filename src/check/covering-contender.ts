@@ -135,9 +135,12 @@ export class CoveringContender {
   get #proof(): CoveringRun | undefined {
     if (this.#exact.isComplete) return this.#exact;
     const keeping = this.#keeping;
-    const hasProved =
-      keeping?.isComplete === true && this.#undecided.every((name) => keeping.decides(name));
-    return hasProved ? keeping : undefined;
+    if (keeping?.isComplete !== true) return undefined;
+    // If only a duplicate leads beyond the constraint, "in bounds" would be too weak a verdict.
+    const hasRealBounds = keeping.search.constrained === 0 || this.#exact.search.constrained > 0;
+    return hasRealBounds && this.#undecided.every((name) => keeping.decides(name))
+      ? keeping
+      : undefined;
   }
 
   #coverageOf(run: CoveringRun): SpecCoverage {

@@ -13,7 +13,7 @@ const shown = /```sh\n([^\n]+)\n```\n\n```(text|mermaid|json)\n([\s\S]*?)```/g;
 
 /**
  * Runs every command on a page that is followed by its output, and updates outputs that differ in more than timings.
- * The files shown on the page exist when the commands run.
+ * The files shown on the page exist when the commands run, with the changes of the `diff` blocks before each command.
  *
  * A shortened output, with a line `…`, is kept if its remaining lines still occur in the new output, in order.
  * Otherwise the complete output replaces it.
@@ -23,11 +23,11 @@ const shown = /```sh\n([^\n]+)\n```\n\n```(text|mermaid|json)\n([\s\S]*?)```/g;
 export async function withShownOutput(page: string): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-'));
   try {
-    for (const { name, text } of codeBlocksIn(page)) {
-      if (name !== undefined) writeFileSync(join(folder, name), text);
-    }
+    writeFiles(folder, page, '');
     let result = page;
-    for (const [block = '', command = '', language = '', old = ''] of page.matchAll(shown)) {
+    for (const match of page.matchAll(shown)) {
+      const [block, command = '', language = '', old = ''] = match;
+      writeFiles(folder, page, page.slice(0, match.index));
       const { stdout } = await faultline(wordsOf(command), { cwd: folder });
       if (isShownBy(old, stdout)) continue;
       const now = `\`\`\`sh\n${command}\n\`\`\`\n\n\`\`\`${language}\n${stdout}\`\`\``;
@@ -37,6 +37,15 @@ export async function withShownOutput(page: string): Promise<string> {
     return result;
   } finally {
     rmSync(folder, { recursive: true });
+  }
+}
+
+/** Writes the files of a page, with the changes in a part of it. A change replaces one line by another. */
+function writeFiles(folder: string, page: string, part: string): void {
+  const changes = [...part.matchAll(/^```diff\n-(.+)\n\+(.+)\n```$/gm)];
+  for (const { name, text } of codeBlocksIn(page)) {
+    const changed = changes.reduce((all, [, old = '', now = '']) => all.replace(old, now), text);
+    if (name !== undefined) writeFileSync(join(folder, name), changed);
   }
 }
 
@@ -78,5 +87,5 @@ export function isShownBy(text: string, output: string): boolean {
 function withoutTimes(text: string): string {
   return text
     .replace(/(generated, depth \d+;)\s[\s\S]*?(?:iB|bytes\/state)\n/g, '$1 …\n')
-    .replace(/(\d states in |\d states \(|It took )[\d.]+ s\b/g, '$1… s');
+    .replace(/(\d states in |\d states \(|all others \(|It took )[\d.]+ s\b/g, '$1… s');
 }

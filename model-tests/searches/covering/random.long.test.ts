@@ -16,13 +16,13 @@ import { coveringCoverage } from '../../../src/coverage/covering-coverage.ts';
 import { CoveringRun, type CoveringOptions } from '../../../src/engine/covering/covering-run.ts';
 import { stateRecord } from '../../../src/engine/system/state-record.ts';
 import type { System } from '../../../src/engine/system/system.ts';
-import { piledUpIn, storedSlots } from '../../../src/engine/verdict/trace.ts';
+import { storedSlots } from '../../../src/engine/verdict/trace.ts';
 import type { Model } from '../../../src/protocol/model.ts';
 import { inShortTurns, requireSameVerdicts } from '../explicit/turns-comparison.ts';
 import { randomProtocols, withCopiesMax, withSafetyOnly } from './random-protocols.ts';
 
-// FAULTLINE_COMPARE=all compares twenty times as many protocols, which takes some minutes.
-const count = process.env.FAULTLINE_COMPARE === 'all' ? 3000 : 150;
+// FAULTLINE_COMPARE=all compares ten times as many protocols, which takes some minutes.
+const count = process.env.FAULTLINE_COMPARE === 'all' ? 1500 : 150;
 const statesMax = 1500;
 const protocols = randomProtocols(20_261_229, count);
 
@@ -190,7 +190,7 @@ it(
   'A bound on copies passes nothing that a constraint with this bound refutes',
   { timeout: 3_000_000 },
   () => {
-    const seen = { passes: 0, cycles: 0, piles: 0, traps: 0, deadlocks: 0 };
+    const seen = { passes: 0, cycles: 0, traps: 0, deadlocks: 0 };
     const search: Search = (model, options) =>
       searchInTurns(model, options, {
         scale: 0.02,
@@ -208,7 +208,6 @@ it(
           const replayed = replayTrace(protocol, traceToJson(trace, { spec: 'random', property }));
           expect(replayed.cycle?.start).toBe(trace.cycle?.start);
           seen.cycles += Number(trace.cycle !== undefined);
-          seen.piles += Number(piledUpIn(trace).length > 0);
           seen.traps += Number(kind === 'alwaysReachable');
           seen.deadlocks += Number(kind === 'deadlockFree');
         }

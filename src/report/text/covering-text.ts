@@ -24,7 +24,7 @@ export function copiesText(properties: Covered['properties']): string {
 
 /** The size of a complete covering search, as a sentence without a period. */
 export function coveringStatesText({ distinctStates }: Pick<Covered, 'distinctStates'>): string {
-  return `${counted(distinctStates, 'state covers', 'states cover')} all reachable ones`;
+  return `${counted(distinctStates, 'state covers', 'states cover')} all others`;
 }
 
 /**
