@@ -171,8 +171,14 @@ export class BoundedContender {
     const search = new ExplicitContender('reduced', askingOnly(this.#model, names), options);
     this.#search = search;
     const workBefore = this.work;
-    for (let slices = 1; search.advance(); slices += 1) {
+    for (let slices = 0; search.advance();) {
+      // Such pauses depend on the clock, so they must not count as work.
+      if (search.isInSlice) {
+        if (this.#options.isPauseDue?.() === true) yield;
+        continue;
+      }
       // The slices of the search for cycles count nothing.
+      slices += 1;
       this.work = workBefore + search.work + 500 * slices;
       if (this.work > this.#workEnd || this.#isLate) return undefined;
       yield;

@@ -41,7 +41,7 @@ export const workOf = {
   tableImage: 3,
   walkStep: 3,
   piledItem: 0.2,
-  coveringStep: 1,
+  coveringStep: 2,
   bagComparison: 0.01,
 } as const;
 

@@ -11,7 +11,14 @@ const ask = { actions: emit({ type: 'ask', to: 'server' }) };
 
 function asking(client: ReturnType<typeof role>, order: 'unordered' | 'fifo' = 'unordered') {
   const roles = () => ({ client, server: role(createMachine({})) });
-  return defineProtocol({ id: 'asking', roles, network: { order } });
+  // Covering doesn't apply to a model with this constraint, so its messages need a bound.
+  const constraint = (view: { readonly messages: readonly unknown[] }) => view.messages.length >= 0;
+  return defineProtocol({
+    id: 'asking',
+    roles,
+    network: { order },
+    ...(order === 'unordered' && { constraint }),
+  });
 }
 
 function adviceFor(protocol: Protocol) {

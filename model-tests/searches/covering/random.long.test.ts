@@ -194,7 +194,7 @@ it(
     const search: Search = (model, options) =>
       searchInTurns(model, options, {
         scale: 0.02,
-        workMax: 1_000_000,
+        workMax: 200_000,
         only: ['plain', 'covering', 'bounded'],
       });
     for (const [at, protocol] of protocols.slice(0, count / 3).entries()) {

@@ -407,7 +407,9 @@ function completeText(result: ExplainedCheck): string {
   const { frontier, constrainedStates, depth, model, covering, properties } = result;
   const hasHorizon = model.time.horizon !== undefined;
   const isBoundOnCopies = properties.some(({ copiesMax }) => copiesMax !== undefined);
-  const isConstrained = constrainedStates > 0 && model.protocol.constraint !== undefined;
+  const isConstrained =
+    constrainedStates > 0 &&
+    (!(hasHorizon || isBoundOnCopies) || model.protocol.constraint !== undefined);
   const bounds = [
     ...(frontier > 0 ? [`on paths of up to ${depth} states`] : []),
     ...(hasHorizon ? ['up to the horizon'] : []),
