@@ -151,7 +151,7 @@ const pureHelpers = [
   ...['stateText', 'stimulusText', 'tickText', 'tickOfDelays', 'coverageSources', 'isSurvivor'],
   ...['milestoneProperty', 'milestoneText', 'mutationEntry', 'mutationName', 'SpecError'],
   ...['areOverlapping', 'changesBetween', 'distinctParts', 'endOf', 'startInputs', 'stepsOf'],
-  ...['traceFileOf', 'trafficKey'],
+  ...['traceFileOf', 'trafficKey', 'piledUpIn', 'whyMessagesHinder'],
 ];
 
 /** The getters of a `Step` that run its model. */

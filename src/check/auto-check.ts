@@ -7,7 +7,7 @@ import type { CheckProgress } from '../engine/verdict/verdict.ts';
 import type { Model } from '../protocol/model.ts';
 import { hasTrait } from '../protocol/property-scopes.ts';
 import { isLiveness } from '../protocol/property.ts';
-import { BoundedContender, withBounded } from './bounded-contender.ts';
+import { BoundedContender } from './bounded-contender.ts';
 import type { CheckRun } from './check-run.ts';
 import type { AsyncCheckOptions } from './check.ts';
 import {
@@ -18,7 +18,12 @@ import {
   workOf,
   type SearchName,
 } from './contenders.ts';
-import { askingOnly, CoveringContender, whyNotCovering } from './covering-contender.ts';
+import {
+  askingOnly,
+  CoveringContender,
+  whyNotCovering,
+  withDeadlocksOf,
+} from './covering-contender.ts';
 import { Decisions, type SearchReport } from './decisions.ts';
 import {
   searchInSlices,
@@ -103,6 +108,8 @@ export class AutoCheck implements SlicedSearch {
   #isEndless = false;
   /** The outcome of the search that has come furthest among those that have ended. */
   #best: SearchOutcome | undefined;
+  /** The outcome of the bounded search, until it becomes a part of `#best`. */
+  #bounded: SearchOutcome | undefined;
   #isFirstTurn = true;
   #work = 0;
   #workBeforeTurn = 0;
@@ -338,9 +345,24 @@ export class AutoCheck implements SlicedSearch {
     const outcome = contender.outcome();
     if (outcome === undefined) return;
     this.#decisions.addOutcome(outcome, contender.name);
-    this.#best = this.#best?.covering === undefined ? outcome : withBounded(this.#best, outcome);
+    if (contender.name === 'bounded') this.#bounded = outcome;
+    else
+      this.#best = this.#best?.isExplored === true ? withDeadlocksOf(outcome, this.#best) : outcome;
+    this.#adoptBounded();
     if (this.#decisions.open.length === 0 && !this.#decisions.hasLongCounterexample)
       this.#isFirstTurn = false;
+  }
+
+  /** The bounded search has explored the model only if no property is left for which its bound is too little. */
+  #adoptBounded(): void {
+    const [best, bounded] = [this.#best, this.#bounded];
+    if (
+      bounded === undefined ||
+      (best?.covering === undefined && this.#openFor('covering').length > 0)
+    )
+      return;
+    this.#best = best?.covering === undefined ? bounded : withDeadlocksOf(best, bounded);
+    this.#bounded = undefined;
   }
 
   /** Finds out whether any search that keeps all copies can still finish. */
@@ -376,6 +398,7 @@ export class AutoCheck implements SlicedSearch {
 
   /** Chooses the next search. Returns the ending of the check instead, if it is over. */
   #beginTurn(): SearchOutcome['ending'] | undefined {
+    this.#adoptBounded();
     const ending = this.#endingByVerdicts;
     if (ending !== undefined) return ending;
     this.#updateRunners();

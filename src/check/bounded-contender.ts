@@ -1,5 +1,4 @@
 import { partsIn } from '../audit/found-values.ts';
-import { partKey } from '../coverage/coverage.ts';
 import { CoveringRun } from '../engine/covering/covering-run.ts';
 import type { Pausable } from '../engine/explore/pausable.ts';
 import type { Inference } from '../engine/system/live-messages.ts';
@@ -255,17 +254,4 @@ function withGoal(model: Model, name: string): Model {
   const { says, holds } = model.properties[name] as AlwaysReachable;
   const protocol = { ...model.protocol, constraint: undefined };
   return { ...model, protocol, properties: { [name]: { kind: 'reachable', says, holds } } };
-}
-
-/** Adds to the outcome of a covering search what only the bounded one has seen: deadlocks, and premises that read messages. */
-export function withBounded(covered: SearchOutcome, bounded: SearchOutcome): SearchOutcome {
-  const measureCoverage = once(() => {
-    const coverage = covered.measureCoverage();
-    const known = new Set(coverage.items.map(partKey));
-    const premises = bounded
-      .measureCoverage()
-      .items.filter((item) => item.kind === 'premise' && !known.has(partKey(item)));
-    return { ...coverage, items: [...coverage.items, ...premises] };
-  });
-  return { ...covered, endStates: bounded.endStates, measureCoverage };
 }

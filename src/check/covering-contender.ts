@@ -8,7 +8,7 @@ import { showsWitness } from '../protocol/property-scopes.ts';
 import type { AsyncCheckOptions } from './check.ts';
 import { workOf, type EarlyTrace } from './contenders.ts';
 import type { Decisions } from './decisions.ts';
-import { knownStepsOf, type SearchOutcome } from './search.ts';
+import { knownStepsOf, once, type SearchOutcome } from './search.ts';
 import { shortenTrace } from './walk/shorten.ts';
 
 /** Why the covering search doesn't suit a check. Undefined if it does. */
@@ -206,4 +206,17 @@ export class CoveringContender {
       doubts: unseen.map(({ name }) => ({ kind: 'unseen premise', premise: name })),
     };
   }
+}
+
+/** Adds to the outcome of a covering search what only a search of single states has seen: deadlocks, and premises that read messages. */
+export function withDeadlocksOf(covered: SearchOutcome, other: SearchOutcome): SearchOutcome {
+  const measureCoverage = once(() => {
+    const coverage = covered.measureCoverage();
+    const known = new Set(coverage.items.map(partKey));
+    const premises = other
+      .measureCoverage()
+      .items.filter((item) => item.kind === 'premise' && !known.has(partKey(item)));
+    return { ...coverage, items: [...coverage.items, ...premises] };
+  });
+  return { ...covered, endStates: other.endStates, measureCoverage };
 }

@@ -94,7 +94,7 @@ class PlainFirst implements SlicedSearch {
   /** The search that has the time now, or that has more of it. */
   get #active(): SlicedSearch {
     const isOvertaken = this.#reserve === undefined && this.#run.isEndless();
-    return (isOvertaken && this.#turns) || this.#plain;
+    return (isOvertaken ? this.#turns : undefined) ?? this.#plain;
   }
 
   get explicitRun(): SlicedSearch['explicitRun'] {

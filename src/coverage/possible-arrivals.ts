@@ -27,7 +27,7 @@ interface Receiver {
  * if such a process sends messages, or if time passes in ticks.
  *
  * Cost: one local step for each pair.
- * Source: Flanagan and Qadeer, "Thread-Modular Model Checking", 2003.
+ * Source: Flanagan & Qadeer, "Thread-Modular Model Checking", 2003.
  */
 export function possibleArrivals({
   model,

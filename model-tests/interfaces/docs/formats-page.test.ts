@@ -122,7 +122,12 @@ describe('the reference of the JSON output', () => {
   it.each<[heading: string, objects: () => readonly object[]]>([
     [
       '## `check --json`',
-      () => [check, ofMutation, machine, { symbolic: {}, obsolete: {}, searches: [] }],
+      () => [
+        check,
+        ofMutation,
+        machine,
+        { symbolic: {}, covering: {}, obsolete: {}, searches: [] },
+      ],
     ],
     ['### A property of a check', () => check.properties],
     ['## `check --faults-up-to --json`', () => [levels]],

@@ -51,7 +51,7 @@ export function countingServer(countMax: number): AnyStateMachine {
     on: {
       request: {
         actions: [
-          assign({ count: ({ context }) => Math.min(countMax, context.count + 1) }),
+          assign({ count: ({ context }) => Math.min(countMax, Number(context.count) + 1) }),
           sending('confirm', 'client'),
         ],
       },
@@ -84,7 +84,9 @@ export function lateServer(countMax: number, onFull = () => {}): AnyStateMachine
     states: {
       idle: { on: { begin: 'counting' } },
       counting: {
-        on: { request: { actions: assign({ count: ({ context }) => next(context.count) }) } },
+        on: {
+          request: { actions: assign({ count: ({ context }) => next(Number(context.count)) }) },
+        },
       },
     },
   });

@@ -18,6 +18,7 @@ import { stateRecord } from '../../../src/engine/system/state-record.ts';
 import type { System } from '../../../src/engine/system/system.ts';
 import { storedSlots } from '../../../src/engine/verdict/trace.ts';
 import type { Model } from '../../../src/protocol/model.ts';
+import { slow } from '../../support/slow.ts';
 import { inShortTurns, requireSameVerdicts } from '../explicit/turns-comparison.ts';
 import { randomProtocols, withCopiesMax, withSafetyOnly } from './random-protocols.ts';
 
@@ -114,7 +115,7 @@ describe('The covering search', { timeout: 3_000_000 }, () => {
     expectEach(seen);
   });
 
-  it('changes no verdict of a finite protocol when it takes turns', () => {
+  it('changes no verdict of a finite protocol when it takes turns', slow, () => {
     const seen = { decided: 0 };
     for (const protocol of protocols) {
       const plain = checkSync(protocol, { keepGoing: true, statesMax });
@@ -188,7 +189,7 @@ function isReachedBy(model: Model, holds: NonNullable<Protocol['constraint']>): 
 
 it(
   'A bound on copies passes nothing that a constraint with this bound refutes',
-  { timeout: 3_000_000 },
+  { ...slow, timeout: 3_000_000 },
   () => {
     const seen = { passes: 0, cycles: 0, traps: 0, deadlocks: 0 };
     const search: Search = (model, options) =>
@@ -197,7 +198,7 @@ it(
         workMax: 200_000,
         only: ['plain', 'covering', 'bounded'],
       });
-    for (const [at, protocol] of protocols.slice(0, count / 3).entries()) {
+    for (const [at, protocol] of protocols.entries()) {
       const model = modelOf(protocol);
       if (model.network.order !== 'unordered' || protocol.constraint !== undefined) continue;
       const auto = runCheck(model, { keepGoing: true }, { search }) as CheckResult;

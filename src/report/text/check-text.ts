@@ -28,7 +28,7 @@ import {
   type Tint,
 } from '../text-layout.ts';
 import { costlyText, exactStates, symbolicEndingText } from './symbolic-text.ts';
-import { turnLines, unsuitedTexts } from './turns-text.ts';
+import { turnLines, unsuitedText } from './turns-text.ts';
 import { wordTrace, type TraceTextOptions } from './trace-text.ts';
 import { ignoredText, neverText } from './unexercised-text.ts';
 
@@ -206,6 +206,7 @@ function countLines(result: ExplainedCheck, { columns, palette, seconds }: Check
   const ignored = ignoredText(result);
   const order = searchText(result);
   const obsolete = obsoleteText(result);
+  const unsuited = unsuitedText(result);
   return [
     ...hangItems('', figuresOf(result, seconds), columns),
     ...wrap(text, columns).map((line) => palette[tint](line)),
@@ -217,7 +218,7 @@ function countLines(result: ExplainedCheck, { columns, palette, seconds }: Check
     ...(order === undefined ? [] : wrap(order, columns).map(palette.dim)),
     ...(obsolete === undefined ? [] : wrap(obsolete, columns).map(palette.dim)),
     ...turnLines(result, { columns, palette }),
-    ...unsuitedTexts(result).flatMap((why) => wrap(onOneLine(why), columns).map(palette.dim)),
+    ...(unsuited === undefined ? [] : wrap(unsuited, columns).map(palette.dim)),
   ];
 }
 

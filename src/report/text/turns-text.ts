@@ -1,5 +1,7 @@
 import type { SearchName } from '../../check/contenders.ts';
 import type { SearchReport } from '../../check/decisions.ts';
+import type { ExplainedCheck } from '../../check/explain.ts';
+import { whyMessagesHinder } from '../../engine/system/pile-up.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import { capitalized, counted, onOneLine, wrap, type TextOptions } from '../text-layout.ts';
@@ -39,13 +41,13 @@ export function turnLines(
 }
 
 /** Why the covering search wasn't used, or not for all that it could otherwise decide. */
-export function unsuitedTexts({ searches = [] }: Turns): readonly string[] {
-  return searches.flatMap(({ name, unsuited, decided }) => {
-    const part = decided.length === 0 ? '' : ' to all properties';
-    return unsuited === undefined
-      ? []
-      : `${capitalized(searchWords[name])} doesn't apply${part}, because ${unsuited}.`;
-  });
+export function unsuitedText({ searches, model, growth }: ExplainedCheck): string | undefined {
+  const covering = searches?.find(({ name }) => name === 'covering');
+  // Without turns, the reason matters only if messages have piled up.
+  const hasPile = growth.some(({ what }) => what.startsWith('messages to '));
+  const reason = covering?.unsuited ?? (hasPile ? whyMessagesHinder(model) : undefined);
+  const part = (covering?.decided.length ?? 0) === 0 ? '' : ' to all properties';
+  return reason && onOneLine(`The covering search doesn't apply${part}, because ${reason}.`);
 }
 
 /** Up to this many properties of one search are named. */
