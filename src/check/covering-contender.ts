@@ -37,6 +37,8 @@ export function workOfCovering({ effort, controls }: CoveringRun): number {
 
 /** The exact run is alone for this much work, and for as long as its controls have few bags each. */
 const [headStartWork, bagsPerControlMin] = [100_000, 1.2];
+/** From then on, the other run gets this many times its work. */
+const keepingShare = 5;
 /** After a proof by the other run, the exact one has this much work to show that the protocol exercises the same parts. */
 const confirmationWork = 1_500_000;
 /** The states are objects, and the heap of Node is smaller than the memory. */
@@ -74,7 +76,7 @@ export class CoveringContender {
 
   /** Whether a loop adds messages that matter. */
   get hasRepeats(): boolean {
-    return this.#exact.search.hasRepeats;
+    return this.#exact.hasRepeats;
   }
 
   /** Why it can't prove anything, or not some properties. */
@@ -92,7 +94,8 @@ export class CoveringContender {
     const exact = this.#exact;
     const keeping = this.#usefulKeeping();
     const isKeepingDue =
-      keeping?.isComplete === false && workOfCovering(keeping) < 3 * workOfCovering(exact);
+      keeping?.isComplete === false &&
+      workOfCovering(keeping) < keepingShare * workOfCovering(exact);
     if (isKeepingDue) keeping.advance();
     else if (!exact.advance()) return false;
     // A slice that counts nothing must not keep the turn forever.

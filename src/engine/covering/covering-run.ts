@@ -77,6 +77,8 @@ export class CoveringRun {
   refusal: string | undefined;
   /** Whether it has covered all states, and verified its assumptions. */
   isComplete = false;
+  /** Whether a loop adds messages that matter: see `CoveringSearch`. */
+  hasRepeats = false;
   /** The effort of the searches before the present one. */
   readonly #earlier = { generated: 0, comparisons: 0, followed: 0, moves: 0, propertyRuns: 0 };
 
@@ -140,6 +142,7 @@ export class CoveringRun {
     try {
       const { done } = this.#work.next();
       if (!this.#learnFromQuestions()) {
+        this.hasRepeats ||= this.#search.hasRepeats;
         this.#confirmFindings();
         if (done === true) this.#finish();
       }
@@ -184,7 +187,11 @@ export class CoveringRun {
   #startAgain(tables: 'same tables' | 'new tables'): void {
     const { moves, propertyRuns, ...ofSearch } = this.effort;
     Object.assign(this.#earlier, ofSearch, tables === 'new tables' && { moves, propertyRuns });
-    if (tables === 'new tables') this.#tables = this.#newTables();
+    if (tables === 'new tables') {
+      this.#tables = this.#newTables();
+      // A constraint that reads these messages may end the loop.
+      this.hasRepeats = false;
+    }
     this.#newSearch();
   }
 

@@ -115,7 +115,13 @@ export class CoveringSearch {
 
   /** Expands the next state, in breadth-first order. */
   expandNext(): void {
-    if (this.#level.length === 0) [this.#level, this.#nextLevel] = [this.#nextLevel.reverse(), []];
+    if (this.#level.length === 0) {
+      // The successors of large bags often cover those of small ones.
+      this.#level = this.#nextLevel
+        .reverse()
+        .sort((one, other) => one.bag.length - other.bag.length);
+      this.#nextLevel = [];
+    }
     const state = this.#level.pop()!;
     if (state.isCovered) return;
     for (const move of this.#movesIn(state)) {
