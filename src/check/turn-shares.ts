@@ -98,9 +98,9 @@ export function turnShares(standings: readonly Standing[], race: TurnState): rea
   const patience = race.work < longRaceWork ? 1 : 3;
   const canFinish = symbolic !== undefined || explicit.some((one) => !isHopeless(one));
   const covering = standings.find(({ name }) => name === 'covering');
-  // Each of its states costs as much as thirty of the plain search, so it waits until that one seems hopeless.
-  const isLarge = race.statesMin > plainStatesMax || race.work >= longRaceWork;
-  const isCoveringFavored = covering?.hasRepeats === true && !race.needsEveryState && isLarge;
+  const isCoveringUseful = covering?.hasRepeats === true && !race.needsEveryState;
+  // Each of its states costs as much as thirty of the plain search, so it waits until that one is hopeless.
+  const isCoveringFavored = isCoveringUseful && race.statesMin > plainStatesMax;
   // In a finite model, it may have as many controls as the others have states.
   const isOutrun = race.isEndless
     ? standings.some(({ name }) => name === 'covering' || name === 'bounded')
@@ -113,7 +113,7 @@ export function turnShares(standings: readonly Standing[], race: TurnState): rea
     if (standing.name === 'walks') return canFinish ? 0.1 : 0.5;
     if (standing.name === 'bounded') return 1;
     if (standing === covering && isOutrun) return 1;
-    if (standing === covering && isCoveringFavored) return 0.5;
+    if (standing === covering && isCoveringUseful && race.work >= longRaceWork) return 0.3;
     if (standing === covering) return (race.needsEveryState ? 0.01 : 0.02) * patience;
     if (standing === symbolic && !isAhead(symbolic, leader, race)) return 0.05 * patience;
     if (standing === symbolic) return isOutrun && symbolic.isExplored !== true ? 0.2 : 1;
