@@ -109,12 +109,12 @@ export function turnShares(standings: readonly Standing[], race: TurnState): rea
   const isBehind =
     isOutrun && !(race.needsDeadlocks && standings.some(({ name }) => name === 'bounded'));
   const ofExplicit = isBehind ? 0.15 : symbolic?.isExplored === true ? 0.25 : 1;
+  const isCoveringDue = isCoveringUseful && race.work >= longRaceWork;
+  const ofCovering = isCoveringDue ? 0.3 : (race.needsEveryState ? 0.01 : 0.02) * patience;
   return standings.map((standing) => {
     if (standing.name === 'walks') return canFinish ? 0.1 : 0.5;
     if (standing.name === 'bounded') return 1;
-    if (standing === covering && isOutrun) return 1;
-    if (standing === covering && isCoveringUseful && race.work >= longRaceWork) return 0.3;
-    if (standing === covering) return (race.needsEveryState ? 0.01 : 0.02) * patience;
+    if (standing === covering) return isOutrun ? 1 : ofCovering;
     if (standing === symbolic && !isAhead(symbolic, leader, race)) return 0.05 * patience;
     if (standing === symbolic) return isOutrun && symbolic.isExplored !== true ? 0.2 : 1;
     // It can only find bugs.

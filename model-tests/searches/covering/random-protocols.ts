@@ -1,7 +1,5 @@
 import { propertiesFor, strong, weak, type Protocol } from '#faultline';
 import fc from 'fast-check';
-import { isCoverable } from '../../../src/engine/covering/covering-run.ts';
-import type { Model } from '../../../src/protocol/model.ts';
 import {
   protocolFromSketch,
   withServer,
@@ -112,14 +110,6 @@ function suitable({ sketch, resend, hasServer, readsMessages }: Case): ProtocolS
       time: time.timeouts === 'accurate' ? { timeouts: 'nondeterministic' } : time,
     },
   };
-}
-
-/** The model with only the properties that covering decides. */
-export function withSafetyOnly(model: Model): Model {
-  const properties = Object.entries(model.properties).filter(([, property]) =>
-    isCoverable(property),
-  );
-  return { ...model, properties: Object.fromEntries(properties) };
 }
 
 /** The protocol with a further constraint: at most this many copies of each message are in flight. */

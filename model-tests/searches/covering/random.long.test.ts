@@ -13,14 +13,18 @@ import { runCheck } from '../../../src/check/plan.ts';
 import type { Search } from '../../../src/check/search.ts';
 import { partKey } from '../../../src/coverage/coverage.ts';
 import { coveringCoverage } from '../../../src/coverage/covering-coverage.ts';
-import { CoveringRun, type CoveringOptions } from '../../../src/engine/covering/covering-run.ts';
+import {
+  CoveringRun,
+  isCoverable,
+  type CoveringOptions,
+} from '../../../src/engine/covering/covering-run.ts';
 import { stateRecord } from '../../../src/engine/system/state-record.ts';
 import type { System } from '../../../src/engine/system/system.ts';
 import { storedSlots } from '../../../src/engine/verdict/trace.ts';
 import type { Model } from '../../../src/protocol/model.ts';
 import { slow } from '../../support/slow.ts';
 import { inShortTurns, requireSameVerdicts } from '../explicit/turns-comparison.ts';
-import { randomProtocols, withCopiesMax, withSafetyOnly } from './random-protocols.ts';
+import { randomProtocols, withCopiesMax } from './random-protocols.ts';
 
 // FAULTLINE_COMPARE=all compares ten times as many protocols, which takes some minutes.
 const count = process.env.FAULTLINE_COMPARE === 'all' ? 1500 : 150;
@@ -30,6 +34,14 @@ const protocols = randomProtocols(20_261_229, count);
 /** The local states that are reachable together, with the monitors and the partition. */
 function localStates(system: System, slots: Int32Array): string {
   return JSON.stringify({ ...stateRecord(system, slots), messages: undefined });
+}
+
+/** The model with only the properties that covering decides. */
+function withSafetyOnly(model: Model): Model {
+  const properties = Object.entries(model.properties).filter(([, property]) =>
+    isCoverable(property),
+  );
+  return { ...model, properties: Object.fromEntries(properties) };
 }
 
 function searchedPlainly(model: Model) {
@@ -191,7 +203,7 @@ it(
   'A bound on copies passes nothing that a constraint with this bound refutes',
   { ...slow, timeout: 3_000_000 },
   () => {
-    const seen = { passes: 0, cycles: 0, traps: 0, deadlocks: 0 };
+    const seen = { passes: 0, cycles: 0, traps: 0 };
     const search: Search = (model, options) =>
       searchInTurns(model, options, {
         scale: 0.02,
@@ -210,7 +222,6 @@ it(
           expect(replayed.cycle?.start).toBe(trace.cycle?.start);
           seen.cycles += Number(trace.cycle !== undefined);
           seen.traps += Number(kind === 'alwaysReachable');
-          seen.deadlocks += Number(kind === 'deadlockFree');
         }
         if (!verdict.startsWith('holds') || kind === 'alwaysReachable') continue;
         const constrained = {
