@@ -15,7 +15,6 @@ import {
   isRefusal,
   SymbolicContender,
   WalkContender,
-  workOf,
   type SearchName,
 } from './contenders.ts';
 import {
@@ -24,13 +23,9 @@ import {
   whyNotCovering,
   withDeadlocksOf,
 } from './covering-contender.ts';
+import { searchInSlices } from './search-in-time.ts';
 import { Decisions, type SearchReport } from './decisions.ts';
-import {
-  searchInSlices,
-  unknownCoverage,
-  type SearchOutcome,
-  type SlicedSearch,
-} from './search.ts';
+import { unknownCoverage, type SearchOutcome, type SlicedSearch } from './search.ts';
 import {
   bestOf,
   entries,
@@ -42,6 +37,7 @@ import {
   type Standing,
   type TurnState,
 } from './turn-shares.ts';
+import { workOf } from './work.ts';
 
 /** What only Faultline itself tells searches that take turns. */
 export interface TurnSettings {

@@ -5,28 +5,18 @@ import type { SearchOptions, SearchResult } from '../engine/verdict/verdict.ts';
 import { specCoverage, type SpecCoverage } from '../coverage/coverage.ts';
 import { growthUntil } from '../coverage/growth.ts';
 import { largestParts } from '../coverage/value-counts.ts';
-import { failedStart, machineStatesMax } from '../machine/findings.ts';
-import { isFailedStart } from '../machine/thrown-errors.ts';
+import { machineStatesMax } from '../machine/findings.ts';
 import { choiceKeys, modelOf, type Model } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { judges } from '../engine/refinement.ts';
 import { symmetryReduction } from '../engine/symmetry/representatives.ts';
 import type { Inference } from '../engine/system/live-messages.ts';
 import { isPilingUp } from '../engine/system/pile-up.ts';
-import { savedHorizon, type Checkpoint } from '../engine/verdict/checkpoint.ts';
 import { auditOutcome } from './audited.ts';
 import type { AsyncCheckOptions, CheckOptions, CheckResult } from './check.ts';
 import { conclude } from './conclude.ts';
 import { modesIn, requireCompatible } from './search-modes.ts';
-import {
-  knownStepsOf,
-  once,
-  searchInSlices,
-  unknownCoverage,
-  type SearchOutcome,
-  type Search,
-  type SlicedSearch,
-} from './search.ts';
+import { knownStepsOf, once, type SearchOutcome, type SlicedSearch } from './search.ts';
 
 const statesPerSlice = 1000;
 /** With a time limit, slices are shorter: a state with many events can take a tenth of a second. */
@@ -36,53 +26,7 @@ const firstProbeStates = 3000;
 /** These take about a tenth of a second. */
 const piledItemsMax = 500_000;
 
-/** The explicit search alone. A saved search continues with its horizon, unless that has to grow. */
-export const searchExplicitly: Search = (given, options) => {
-  const { checkpoint } = options;
-  const saved = checkpoint?.saved && savedHorizon(checkpoint.saved);
-  const start = (model: Model) => {
-    const hasGrown = model !== given && model.time.horizon !== saved;
-    const own = { ...options, checkpoint: checkpoint && hasGrown ? anew(checkpoint) : checkpoint };
-    try {
-      return inSlices(new CheckRun(model, own), own);
-    } catch (error) {
-      if (!isFailedStart(error, model)) throw error;
-      // A machine that throws an error when it starts has no states.
-      return ended({
-        ...failedStart(model, error),
-        knownSteps: [],
-        measureCoverage: unknownCoverage,
-      });
-    }
-  };
-  return searchInSlices(given, options, start, saved);
-};
-
-/** A checkpoint that is overwritten instead of continued. */
-function anew(checkpoint: Checkpoint): Checkpoint {
-  return {
-    code: checkpoint.code,
-    saved: undefined,
-    isDue: () => checkpoint.isDue(),
-    save: (snapshot) => checkpoint.save(snapshot),
-    remove: () => checkpoint.remove(),
-  };
-}
-
-/** A search whose outcome is known from the start. */
-function ended(outcome: SearchOutcome): SlicedSearch {
-  const progress = {
-    distinct: 0,
-    generated: 0,
-    frontier: 0,
-    depth: 0,
-    bytes: 0,
-    liveness: undefined,
-  };
-  return { advance: () => false, progress: () => progress, stop: () => {}, outcome: () => outcome };
-}
-
-/** An explicit search as {@link searchInSlices} runs it. */
+/** An explicit search as `searchInSlices` runs it. */
 export function inSlices(
   run: CheckRun,
   { checkpoint, isOutOfTime, endsAtPiles }: AsyncCheckOptions,
@@ -258,6 +202,7 @@ const checkOptionKeys: Keys<AsyncCheckOptions> = {
   isOutOfTime: true,
   timeUsed: true,
   endsAtPiles: true,
+  agesFirst: true,
   isPauseDue: true,
   pause: true,
 };

@@ -14,9 +14,10 @@ import type { FindingOptions, MachineFindings } from '../machine/finding.ts';
 import type { Model, ModelChoices } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { searchInTurns } from './auto-check.ts';
-import { CheckRun, modelToCheck, searchExplicitly } from './check-run.ts';
+import { CheckRun, modelToCheck } from './check-run.ts';
 import type { SearchReport } from './decisions.ts';
 import type { Doubt } from './doubts.ts';
+import { searchExplicitly } from './explicit-search.ts';
 import type { FaultLevel } from './fault-levels.ts';
 import { searchPlainFirst } from './plain-first.ts';
 import { runCheck } from './plan.ts';
@@ -175,4 +176,6 @@ export interface AsyncCheckOptions extends CheckOptions, SliceOptions<CheckProgr
   readonly timeUsed?: (() => number) | undefined;
   /** Ends a plain search as `statesMax` does if long piles of messages slow it down: the caller has a better one. @internal */
   readonly endsAtPiles?: boolean | undefined;
+  /** Reports the search in which times age. By default, a result up to the horizon keeps its verdict and counts if it is right. @internal */
+  readonly agesFirst?: boolean | undefined;
 }

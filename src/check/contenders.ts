@@ -14,6 +14,7 @@ import type { SearchOutcome } from './search.ts';
 import { symbolicOutcome } from './symbolic-check.ts';
 import type { RandomWalk } from './walk/random-walk.ts';
 import { WalkedModel } from './walk/walk.ts';
+import { workOf, workOfSearch } from './work.ts';
 
 /**
  * The searches that can take turns. `reduced` is the explicit search without the messages that it infers to be obsolete.
@@ -22,28 +23,6 @@ import { WalkedModel } from './walk/walk.ts';
  */
 export type SearchName =
   'plain' | 'symbolic' | 'reduced' | 'symmetric' | 'covering' | 'bounded' | 'walks';
-
-/**
- * The work of each operation: about the microseconds that it takes on one core. They were fitted to ten models, and are
- * within a factor of two for most. Only the length of turns depends on them.
- */
-export const workOf = {
-  computedStep: 70,
-  reusedStep: 4,
-  successor: 0.06,
-  tableEntry: 7,
-  verifiedDelivery: 3,
-  diagramLookup: 0.2,
-  symbolicMove: 30,
-  /** The rest is for each process. */
-  propertyRun: 60,
-  representative: 0.12,
-  tableImage: 3,
-  walkStep: 3,
-  piledItem: 0.2,
-  coveringStep: 2,
-  bagComparison: 0.01,
-} as const;
 
 /** A counterexample or witness that a search has found before its end. */
 export interface EarlyTrace {
@@ -101,7 +80,8 @@ export class ExplicitContender {
     const hasMore = run.advance(this.#slice);
     if (run.isInSlice) return hasMore;
     const before = this.work;
-    this.work = this.#earlierWork + this.#workOfSearch();
+    const sorted = this.name === 'symmetric' ? run.model.processes.length : 0;
+    this.work = this.#earlierWork + workOfSearch(this.#seen, sorted);
     const isLong = this.work - before > sliceWork;
     this.#slice = isLong ? Math.ceil(this.#slice / 2) : Math.min(2 * this.#slice, sliceStatesMax);
     if (run.system !== this.#seen.system) {
@@ -110,20 +90,6 @@ export class ExplicitContender {
       this.#slice = firstSliceStates;
     }
     return hasMore;
-  }
-
-  #workOfSearch(): number {
-    const { system, search } = this.#seen;
-    const { queries, obsolete, processes, inboxes } = system.stateSlots;
-    const sorted = this.name === 'symmetric' ? processes.length : 0;
-    const propertyRuns = queries.reduce((sum, { runCount }) => sum + runCount, 0);
-    return (
-      search.generated * (workOf.successor + sorted * workOf.representative) +
-      system.computed * (workOf.tableEntry + sorted * workOf.tableImage) +
-      inboxes.piledItems * workOf.piledItem +
-      (obsolete?.followedCount ?? 0) * workOf.verifiedDelivery +
-      propertyRuns * processes.length * workOf.propertyRun
-    );
   }
 
   /** Ends a turn. Returns the traces that are new. */

@@ -34,8 +34,12 @@ export type Doubt =
       readonly horizon: number;
     }
   | { readonly kind: 'real date'; readonly what: string }
-  | { readonly kind: 'between ticks'; readonly what: string; readonly tickMs: number }
-  | { readonly kind: 'late time'; readonly what: string; readonly ticksBeyond: number }
+  | {
+      readonly kind: 'between ticks' | 'unchecked half tick' | 'half tick';
+      readonly what: string;
+      readonly tickMs: number;
+    }
+  | { readonly kind: 'horizon'; readonly horizon: number; readonly why: string }
   // The search has left out some behaviors.
   | { readonly kind: 'cut off'; readonly properties: readonly string[] }
   | {
@@ -83,7 +87,7 @@ export function doubtsAboutViolation(result: CheckResult): readonly Doubt[] {
 }
 
 function mayCauseViolation({ kind }: Doubt): boolean {
-  return kind === 'absent reply field' || kind === 'real date';
+  return kind === 'absent reply field' || kind === 'real date' || kind === 'half tick';
 }
 
 /** All doubts about the verdict of random walks. */
@@ -207,11 +211,13 @@ export function ofTime({
   model,
   waits,
   verdict,
-}: Pick<CheckResult, 'model' | 'verdict'> & {
+  aging,
+}: Pick<CheckResult, 'model' | 'verdict' | 'aging'> & {
   readonly waits?: CheckResult['waits'];
 }): readonly Doubt[] {
-  const { horizon = Infinity, tick: tickMs = 1 } = model.time;
-  const { longest, latest, between, realDate } = waits ?? {};
+  const { tick: tickMs = 1 } = model.time;
+  const horizon = (aging ?? model.time).horizon ?? Infinity;
+  const { longest, between, realDate } = waits ?? {};
   const ofDate: Doubt[] =
     realDate === undefined ? [] : [{ kind: 'real date', what: realDate.what }];
   // A real date may have caused the violation.
@@ -221,9 +227,9 @@ export function ofTime({
     const ticks = Math.ceil(longest.ticks);
     const enough = horizonFor(model, ticks);
     doubts.unshift({ kind: 'endless wait', what: longest.what, ticks, tickMs, horizon: enough });
-  } else if (latest !== undefined && latest.ticks > horizon) {
-    doubts.push({ kind: 'late time', what: latest.what, ticksBeyond: latest.ticks - horizon });
   }
+  if (aging?.why !== undefined && verdict !== 'unknown')
+    doubts.unshift({ kind: 'horizon', horizon, why: aging.why });
   if (between !== undefined) doubts.push({ kind: 'between ticks', what: between.what, tickMs });
   return doubts;
 }

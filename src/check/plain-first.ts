@@ -5,7 +5,8 @@ import { FaultlineError } from '../errors.ts';
 import { AutoCheck } from './auto-check.ts';
 import { CheckRun, inSlices } from './check-run.ts';
 import type { AsyncCheckOptions } from './check.ts';
-import { searchInSlices, type SearchOutcome, type SlicedSearch } from './search.ts';
+import { searchInSlices } from './search-in-time.ts';
+import type { SearchOutcome, SlicedSearch } from './search.ts';
 
 /** The default search of the library and of `--json`: see {@link PlainFirst}. */
 export function searchPlainFirst(

@@ -1,7 +1,6 @@
 import type { SpecCoverage } from '../coverage/coverage.ts';
 import { growthUntil } from '../coverage/growth.ts';
 import { largestParts } from '../coverage/value-counts.ts';
-import { withDefaultHorizon } from '../engine/system/horizon.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
 import type { SearchRun } from '../engine/verdict/search-run.ts';
 import type { CheckProgress, SearchResult } from '../engine/verdict/verdict.ts';
@@ -9,7 +8,7 @@ import type { Model } from '../protocol/model.ts';
 import type { CheckRun } from './check-run.ts';
 import type { AsyncCheckOptions, CheckResult } from './check.ts';
 import type { Doubt } from './doubts.ts';
-import { perform, wait, type Waiting } from './waiting.ts';
+import { wait, type Waiting } from './waiting.ts';
 
 /** A way to search a model. Its outcome is a promise only if it has had to wait, such as for `options.pause`. */
 export type Search = (
@@ -79,29 +78,19 @@ export interface SlicedSearch {
   readonly explicitRun?: SearchRun | undefined;
 }
 
-/**
- * Runs a search to its end, or until a limit or the caller stops it. It starts again whenever the model turns out to need a
- * longer horizon.
- *
- * @param firstHorizon - The default horizon to begin with, if one is known to be needed.
- */
-export function searchInSlices(
-  model: Model,
-  options: AsyncCheckOptions,
-  start: (model: Model) => SlicedSearch,
-  firstHorizon?: number,
-): SearchOutcome | Promise<SearchOutcome> {
-  return withDefaultHorizon(
-    model,
-    (timed) => perform(slicesOf(start(timed), options)),
-    firstHorizon,
-  );
-}
-
 /** The number of states after which a search looks for what grows. */
 const growthAfter = 10_000;
 
-function* slicesOf(search: SlicedSearch, options: AsyncCheckOptions): Waiting<SearchOutcome> {
+/**
+ * Runs a search to its end, or until a limit or the caller stops it.
+ *
+ * @param isOver - Ends it as `statesMax` does.
+ */
+export function* slicesOf(
+  search: SlicedSearch,
+  options: AsyncCheckOptions,
+  isOver?: (search: SlicedSearch) => boolean,
+): Waiting<SearchOutcome> {
   const { signal, pause, isShortOfMemory, isOutOfTime, onProgress, onGrowth, onLargest } = options;
   let growthAt = growthAfter;
   const lookInto = ({ system: { stateSlots }, search: { store, ending } }: SearchRun) => {
@@ -113,7 +102,7 @@ function* slicesOf(search: SlicedSearch, options: AsyncCheckOptions): Waiting<Se
   try {
     while (signal?.aborted !== true && search.advance()) {
       if (isShortOfMemory?.() === true) search.stop('bytesMax');
-      else if (isOutOfTime?.() === true) search.stop('statesMax');
+      else if (isOutOfTime?.() === true || isOver?.(search) === true) search.stop('statesMax');
       onProgress?.(search.progress());
       const run = search.explicitRun;
       if (run !== undefined) lookInto(run);

@@ -4,13 +4,8 @@ import { SymbolicRun, type SymbolicTuning } from '../engine/symbolic/symbolic-ru
 import type { Model } from '../protocol/model.ts';
 import { CheckRun } from './check-run.ts';
 import type { AsyncCheckOptions } from './check.ts';
-import {
-  knownStepsOf,
-  once,
-  searchInSlices,
-  unknownCoverage,
-  type SearchOutcome,
-} from './search.ts';
+import { searchInSlices } from './search-in-time.ts';
+import { knownStepsOf, once, unknownCoverage, type SearchOutcome } from './search.ts';
 
 /**
  * The symbolic search alone, after a moment of the explicit one.

@@ -6,7 +6,7 @@ import { formatCheck, type CheckJson } from '../report/formats/check-json.ts';
 import { outlineWithCode, type ChartOutline } from '../engine/statechart/chart-outline.ts';
 import { searchInTurns } from '../check/auto-check.ts';
 import type { AsyncCheckOptions, CheckResult } from '../check/check.ts';
-import { searchExplicitly } from '../check/check-run.ts';
+import { searchExplicitly } from '../check/explicit-search.ts';
 import { explainCheck } from '../check/explain.ts';
 import { runCheck, type Abilities } from '../check/plan.ts';
 import type { Search } from '../check/search.ts';
@@ -265,6 +265,7 @@ async function checkForPage(
     isShortOfMemory,
     bytesMax,
     keepGoing,
+    agesFirst: true,
     onProgress: ({ distinct }) => onProgress?.(question, distinct),
   };
   const variables = keepGoing ? options.variables : undefined;

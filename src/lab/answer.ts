@@ -1,4 +1,5 @@
-import { modelToCheck, searchExplicitly } from '../check/check-run.ts';
+import { modelToCheck } from '../check/check-run.ts';
+import { searchExplicitly } from '../check/explicit-search.ts';
 import type { AsyncCheckOptions } from '../check/check.ts';
 import type { ExplainedCheck } from '../check/explain.ts';
 import { runPlan } from '../check/plan.ts';
@@ -250,7 +251,7 @@ async function checkWith(
   asked: AsyncCheckOptions,
   search: Search = searchUnlessEndless,
 ): Promise<ExplainedCheck> {
-  const options = { ...asked, bytesMax };
+  const options = { ...asked, bytesMax, agesFirst: true };
   const shown = { traces: 'files', coverage: 'unexercised' } as const;
   return (await runPlan(modelToCheck(protocol, options), options, { search }, shown)).explained;
 }

@@ -60,8 +60,25 @@ export function timeText(time: number): string {
   return `T${ms < 0 ? '' : '+'}${ms}`;
 }
 
-/** A text in which each time of a model is written as by {@link timeText}. */
+const timeInText =
+  /("?)(?<![\w.])(13\d{11}|13\d{8}(?:\.\d{1,3})?|201[23]-\d\d-\d\dT[\d:.]{8,12}Z)(?!\w|\.\d)\1/g;
+
+/** A text for people, in which each time of a model is written as by {@link timeText}, whatever its format. */
 export function withTimeTexts(text: string): string {
+  if (!text.includes('13') && !text.includes('2012-')) return text;
+  return text.replace(timeInText, (whole, _, written: string) => {
+    const isMs = /^\d{13}$/.test(written);
+    const time = isMs ? Number(written) : Math.round(1000 * Number(written)) || Date.parse(written);
+    // A number of ten digits may be something else, such as 1.25 GiB.
+    const isNear = isMs || time - startTime > -31 * dayMs;
+    return isNear && time - startTime < 100 * dayMs && time - startTime > -400 * dayMs
+      ? timeText(time)
+      : whole;
+  });
+}
+
+/** The same for the labels that saved traces and links contain. These have only ever named recent milliseconds in this way. */
+export function withTimeLabels(text: string): string {
   if (!text.includes('13')) return text;
   return text.replace(/(?<![\w.])13\d{11}(?![\w.])/g, (digits) =>
     sinceStart(Number(digits)) === undefined ? digits : timeText(Number(digits)),

@@ -99,6 +99,33 @@ export interface Model {
   readonly network: Network;
   readonly faults: Faults;
   readonly time: Time;
+  /** Gives the processes clocks even if `time` has no horizon. @internal */
+  readonly clocks?: Clocks | undefined;
+}
+
+/** The clocks of a model. Without `ages` and a horizon, they advance forever, as in a trace. @internal */
+export interface Clocks {
+  /** If present, the clocks stand still, and stored times age instead. */
+  readonly ages?: Ages | undefined;
+  /** Called with a step or property that gives another result half a tick later. */
+  readonly onBetweenTicks?: ((what: string) => void) | undefined;
+}
+
+/** How precisely a model knows the times in its past. All durations are in milliseconds. @internal */
+export interface Ages {
+  /** Ages up to this are exact. */
+  readonly exactAgeMs: number;
+  /** Older times keep their order, and the gaps between neighbors up to this. Never more than `exactAgeMs`. */
+  readonly exactGapMs: number;
+  /** Times only move by multiples of this: the tick, or whole seconds if a chart rounds to them. */
+  readonly unitMs: number;
+  /** For each field, what steps add to its old times. These sums count as stored, so that their places are exact, too. */
+  readonly addedMs: ReadonlyMap<string, readonly number[]>;
+}
+
+/** Whether the processes of a model can read the time. @internal */
+export function hasClocks({ time, clocks }: Pick<Model, 'time' | 'clocks'>): boolean {
+  return time.horizon !== undefined || clocks !== undefined;
 }
 
 /** The options for making a model of a protocol. */

@@ -1,3 +1,4 @@
+import { withTimeTexts } from './clock-time.ts';
 import { FaultlineError } from '../errors.ts';
 import type { Network, Time } from './faults.ts';
 import type { Envelope, ProcessId, Role } from './role.ts';
@@ -150,5 +151,6 @@ export function commandText(
   replies: readonly Envelope[] = [],
 ): string | undefined {
   const server = serverTraits(model, message.to) ?? serverTraits(model, message.from);
-  return server?.messageText?.(message as never, replies as readonly never[]);
+  const text = server?.messageText?.(message as never, replies as readonly never[]);
+  return text && withTimeTexts(text);
 }

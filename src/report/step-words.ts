@@ -1,3 +1,4 @@
+import { withTimeTexts } from '../protocol/clock-time.ts';
 import { answerText } from '../engine/statechart/answer.ts';
 import {
   driftText,
@@ -351,7 +352,7 @@ export function stepName(step: WordedStep & Pick<Choice, 'label'>, { arrow }: Gl
   const shown = command === undefined ? action : withOtherEvent(action, { type: `"${command}"` });
   const name = action.kind === 'stimulus' || shown !== action ? fullLabelOf(shown) : label;
   const text = 'from' in action && says !== undefined ? `${name}: ${says}` : (says ?? name);
-  return onOneLine(text).replaceAll('→', arrow);
+  return onOneLine(withTimeTexts(text)).replaceAll('→', arrow);
 }
 
 const plainArrow: MessageStroke = { line: 'solid', end: 'head' };

@@ -6,7 +6,7 @@ import { onOneLine, truncated, widthOf } from './text-layout.ts';
 /** A value as text on one line. */
 export function valueText(value: unknown): string {
   if (value === undefined) return 'nothing';
-  return typeof value === 'string' ? value : withTimeTexts(JSON.stringify(value));
+  return withTimeTexts(typeof value === 'string' ? value : JSON.stringify(value));
 }
 
 /** The innermost fields of a value, each with its own key only: `term=2`. */

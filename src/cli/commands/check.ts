@@ -95,7 +95,13 @@ async function setUpSearch({ given, found, protocol, output }: CheckRequest): Pr
   const checkpoint =
     (written.checkpoint ?? written.resume) &&
     (await import('../checkpoint.ts')).checkpointOf(given, await codeToSave(given));
-  const options = { ...choices, ...limits, checkpoint, profile: given.options.profile };
+  const options = {
+    ...choices,
+    ...limits,
+    checkpoint,
+    profile: given.options.profile,
+    agesFirst: output.format !== 'json',
+  };
   return { chosen, options, cluster, faultsMax };
 }
 

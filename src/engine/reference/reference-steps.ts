@@ -55,7 +55,7 @@ export interface ReferenceProcess {
   readonly order: readonly string[];
   /**
    * The possible offsets of its clock from true time, in ticks, ascending. Its timers cannot
-   * distinguish them. With a horizon, there is exactly one.
+   * distinguish them. In a model with clocks, there is exactly one.
    */
   readonly offsets: readonly number[];
   /** See `ClockReading.isWatched`. */
@@ -93,7 +93,7 @@ export interface ReferenceState {
   readonly monitors: readonly LocalState[];
   /** For each monitor, whether it has cooled an odd number of times within a step: see `MonitorTable.phaseOf`. */
   readonly phases?: readonly boolean[];
-  /** The ticks of true time since the start. Present only if the model has a horizon. */
+  /** The ticks of true time since the start. Present only if the model has clocks. */
   readonly time?: number;
   /** What all clocks show in a state that explains a log: the time of the last event. */
   readonly loggedNow?: number;

@@ -9,7 +9,7 @@ import {
   type FaultKindOn,
   type Partition,
 } from '../../protocol/faults.ts';
-import type { Model } from '../../protocol/model.ts';
+import { hasClocks, type Model } from '../../protocol/model.ts';
 import { durablePart, emptyDisk, restartInput } from '../../protocol/role.ts';
 import { hears } from '../statechart/chart.ts';
 import { canonical, transportedCopy } from '../../protocol/plain-data.ts';
@@ -73,10 +73,9 @@ export class Reference {
 
   /** @param loggedNow - The time of the initial states, if they explain a log. */
   constructor(model: Model, loggedNow?: number) {
-    this.#startTime =
-      model.time.horizon === undefined
-        ? { ...(loggedNow !== undefined && { loggedNow }) }
-        : { time: 0 };
+    this.#startTime = hasClocks(model)
+      ? { time: 0 }
+      : { ...(loggedNow !== undefined && { loggedNow }) };
     this.#model = model;
     this.#names = new TimerNames(model);
     this.#keys = new StateKeys(model);
@@ -108,7 +107,7 @@ export class Reference {
   ): readonly ReferenceState[] {
     const model = this.#model;
     const offsetsOf = (index: number) =>
-      model.time.horizon === undefined ? offsetsWithin(model) : [ahead[index] ?? 0];
+      hasClocks(model) ? [ahead[index] ?? 0] : offsetsWithin(model);
     const steps = model.processes.map((declaration, index) => {
       const start = { kind: 'start', input: declaration.inputs[chosen[index] ?? 0] } as const;
       return chartStep(model, this.#startTime, { declaration, offsets: offsetsOf(index) }, start)

@@ -8,7 +8,7 @@ import {
 import { jsonData } from '../../protocol/plain-data.ts';
 import type { ProcessId } from '../../protocol/role.ts';
 import { answerText, type Answer } from '../statechart/answer.ts';
-import { withTimeTexts } from '../../protocol/clock-time.ts';
+import { withTimeLabels, withTimeTexts } from '../../protocol/clock-time.ts';
 
 /** The type and fields of a message or an event. */
 export interface EventData {
@@ -102,7 +102,7 @@ export type ActionKind = Action['kind'];
  * The stable one-line label of an action: `deliver voteYes participant2 → coordinator`.
  */
 export function labelOf(action: Action): string {
-  return writeLabel(action, eventText);
+  return writeLabel(action, eventLabel);
 }
 
 /**
@@ -110,7 +110,7 @@ export function labelOf(action: Action): string {
  * links contain the label without them.
  */
 export function fullLabelOf(action: Action): string {
-  return writeLabel(action, stimulusText);
+  return writeLabel(action, stimulusLabel);
 }
 
 function writeLabel(action: Action, writeStimulus: typeof eventText): string {
@@ -119,7 +119,7 @@ function writeLabel(action: Action, writeStimulus: typeof eventText): string {
     case 'drop':
     case 'duplicate':
     case 'reorder':
-      return `${action.kind} ${eventText(action.received ?? action.message)} ${action.from} → ${action.process}${placeText(action.place)}`;
+      return `${action.kind} ${eventLabel(action.received ?? action.message)} ${action.from} → ${action.process}${placeText(action.place)}`;
     case 'timeout':
       return `timeout ${action.timer} at ${action.process}`;
     case 'stimulus':
@@ -188,11 +188,19 @@ function placeText(place: number | undefined): string {
  * addresses `from` and `to`.
  */
 export function eventText(event: EventData): string {
-  return writeEvent(event, ['type', 'from', 'to']);
+  return withTimeTexts(eventLabel(event));
 }
 
 /** A stimulus as text. It has no arrow that shows its `from` and `to`, so they are fields: `pay(from=ann, to=bob)`. */
 export function stimulusText(event: EventData): string {
+  return withTimeTexts(stimulusLabel(event));
+}
+
+function eventLabel(event: EventData): string {
+  return writeEvent(event, ['type', 'from', 'to']);
+}
+
+function stimulusLabel(event: EventData): string {
   return writeEvent(event, ['type']);
 }
 
@@ -201,7 +209,7 @@ function writeEvent(event: EventData, omitted: readonly string[]): string {
     .filter(([key]) => !omitted.includes(key))
     .map(
       ([key, value]) =>
-        `${key}=${typeof value === 'string' ? value : withTimeTexts(JSON.stringify(value) ?? 'undefined')}`,
+        `${key}=${typeof value === 'string' ? value : withTimeLabels(JSON.stringify(value) ?? 'undefined')}`,
     );
   return fields.length === 0 ? event.type : `${event.type}(${fields.join(', ')})`;
 }

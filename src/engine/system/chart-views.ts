@@ -1,4 +1,5 @@
 import { FaultlineError } from '../../errors.ts';
+import { hasClocks } from '../../protocol/model.ts';
 import type { MonitorView, ProcessView } from '../../protocol/view.ts';
 import { noteFixedSource } from '../../protocol/without-clock.ts';
 import type { ChartPlaces } from './chart-states.ts';
@@ -142,7 +143,7 @@ export function timeIn(
   const { model, processes } = seen.stateSlots;
   const { time } = model;
   if (time.timeouts !== 'timed') throw lacksTime();
-  if (time.horizon === undefined) {
+  if (!hasClocks(model)) {
     noteFixedSource(missingClocks);
     throw new HorizonNeeded('A property reads the time.');
   }

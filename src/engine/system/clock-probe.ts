@@ -1,5 +1,5 @@
 import { FaultlineError } from '../../errors.ts';
-import type { Model } from '../../protocol/model.ts';
+import { hasClocks, type Model } from '../../protocol/model.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
 import { Successors } from '../explore/transition-system.ts';
 import { constraintOf, horizonAskedBy, withDefaultHorizon } from './horizon.ts';
@@ -15,8 +15,7 @@ const probedStatesMax = 1000;
  * that read the clock. If it misses them, the first one is an error that asks for a horizon.
  */
 export function withProbedHorizon(model: Model): Model {
-  const { timeouts, horizon } = model.time;
-  if (timeouts !== 'timed' || horizon !== undefined) return model;
+  if (model.time.timeouts !== 'timed' || hasClocks(model)) return model;
   return withDefaultHorizon(model, (tried) => {
     try {
       probe(tried);
@@ -26,6 +25,13 @@ export function withProbedHorizon(model: Model): Model {
     }
     return tried;
   });
+}
+
+/** Like {@link withProbedHorizon}, but the clocks advance forever. This suits a single run, however long it is. */
+export function withProbedClocks(model: Model): Model {
+  return hasClocks(model) || !hasClocks(withProbedHorizon(model))
+    ? model
+    : { ...model, clocks: {} };
 }
 
 /** Expands the states in which a process has a new local state, those with a new state of a chart first. */

@@ -1,7 +1,7 @@
 import { FaultlineError } from '../../errors.ts';
 import { getOrMake } from '../../maps.ts';
 import { isRealDate, latestTimeIn } from '../../protocol/clock-time.ts';
-import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
+import { hasClocks, type Model, type ProcessDeclaration } from '../../protocol/model.ts';
 import { tickOfDelays, type Vocabulary } from '../statechart/chart.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
 import type { ClockRead } from '../statechart/sandbox.ts';
@@ -11,7 +11,8 @@ import { HorizonNeeded, requireHorizon, timeAfter } from './horizon.ts';
 import { jsonData } from '../../protocol/plain-data.ts';
 
 /** What {@link ClockReads} needs to know about a model. */
-export type TimedModel = Pick<Model, 'time' | 'faults'> & Partial<Pick<Model, 'processes'>>;
+export type TimedModel = Pick<Model, 'time' | 'faults' | 'clocks'> &
+  Partial<Pick<Model, 'processes'>>;
 
 /** Something that a process waits for: a timer, a time that it stores or sends, or a guard that reads the clock. */
 export interface Wait {
@@ -30,8 +31,6 @@ const futureBits = 24;
 export class ClockReads {
   /** The longest wait so far. */
   longest: Wait | undefined;
-  /** The latest time that a step has stored or sent, in ticks since the start. */
-  latest: Wait | undefined;
   /** A stored or sent time that lies between two ticks, in ticks since the start. */
   between: Wait | undefined;
   /** A date of the real clock in a context, a message or a stimulus, as from `Date.now()` when the file is loaded. */
@@ -46,7 +45,7 @@ export class ClockReads {
   constructor(declaration: ProcessDeclaration, model: TimedModel) {
     this.#declaration = declaration;
     this.#model = model;
-    if (model.time.horizon === undefined) return;
+    if (!hasClocks(model)) return;
     for (const stimulus of declaration.stimuli) this.#noteRealDate(stimulus);
   }
 
@@ -116,7 +115,6 @@ export class ClockReads {
       // A millisecond or two only make a time unique, or turn `>` into `>=`.
       const offMs = Math.abs(exact - Math.round(exact)) * tick;
       if (offMs > 2.5) this.between ??= { what, ticks: exact };
-      if (ticks > (this.latest?.ticks ?? 0)) this.latest = { what, ticks };
       this.#noteWait({ what, ticks: ticks - shown });
     }
     this.#notedAt.set(step, shown);
@@ -131,6 +129,7 @@ export class ClockReads {
    * Cost: two steps, and 24 more if the wait is the longest so far.
    */
   noteGuard(stepAt: StepAt, shown: number, label: string): void {
+    if (this.#model.time.horizon === undefined) return;
     const future = 2 ** futureBits;
     const wayAt = (ticks: number) => wayOf(stepAt, ticks);
     const last = wayAt(future);

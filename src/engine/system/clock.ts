@@ -1,6 +1,6 @@
 import { FaultlineError } from '../../errors.ts';
 import { canFail, type Time } from '../../protocol/faults.ts';
-import type { Model } from '../../protocol/model.ts';
+import { hasClocks, type Model } from '../../protocol/model.ts';
 import { timerNameEnd } from '../statechart/chart.ts';
 import type { Timer } from '../statechart/local-state.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
@@ -14,7 +14,7 @@ import { choicesFrom } from './any-order.ts';
  * clock has a range of possible offsets. Drift that a timer measures moves the range, and the bound cuts it off. While
  * no timer runs, each tick widens the range by one at both ends.
  *
- * In a model with a horizon, a chart can read the clock at any moment, so it has an exact {@link ClockReading} instead.
+ * In a model with clocks, a chart can read the clock at any moment, so it has an exact {@link ClockReading} instead.
  */
 export interface Clock {
   /**
@@ -31,7 +31,7 @@ export interface Clock {
   readonly gained: number;
   /** Ticks from the highest possible offset to the highest offset within the bound. */
   readonly lost: number;
-  /** Undefined in a model without a horizon. */
+  /** Undefined in a model without clocks. */
   readonly reading: ClockReading | undefined;
 }
 
@@ -54,7 +54,7 @@ export function ticksShown({ time, offset }: ClockReading): number {
 const startOffsetsMax = 100_000;
 
 /**
- * Every way in which the clocks of all processes can be off at the start, the exact clocks first. Without a horizon there is
+ * Every way in which the clocks of all processes can be off at the start, the exact clocks first. Without clocks there is
  * only that one, as each clock has the range of its offsets.
  *
  * @throws FaultlineError `FL109` for too many ways.
@@ -62,7 +62,7 @@ const startOffsetsMax = 100_000;
 export function allStartOffsets(model: Model): readonly (readonly number[])[] {
   const sizes = Array.from({ length: model.faults.drift?.ticks ?? 0 }, (_, at) => at + 1);
   const lists = model.processes.map((process): readonly [0, ...number[]] =>
-    model.time.horizon !== undefined && canFail(model, 'drift', process)
+    hasClocks(model) && canFail(model, 'drift', process)
       ? [0, ...sizes.flatMap((size) => [size, -size])]
       : [0],
   );
@@ -77,8 +77,8 @@ export function allStartOffsets(model: Model): readonly (readonly number[])[] {
 }
 
 /** The clock of a process at the start. */
-export function startClock({ horizon }: Time, offset: number): Clock {
-  if (horizon === undefined) return freeClock;
+export function startClock(model: Pick<Model, 'time' | 'clocks'>, offset: number): Clock {
+  if (!hasClocks(model)) return freeClock;
   return { ...freeClock, reading: { time: 0, offset, isWatched: false } };
 }
 

@@ -1,6 +1,7 @@
 import { canFail, faultKinds, faultKindsOn, type FaultKindOn } from '../../protocol/faults.ts';
 import { isConnection } from '../../protocol/server.ts';
 import { suspicionsAtCut } from './accurate-timeouts.ts';
+import { sameSlots } from '../explore/transition-system.ts';
 import type { ActionTable } from './action-table.ts';
 import type { ClockMove } from './clock.ts';
 import type { Channel } from './network.ts';
@@ -55,18 +56,28 @@ function partitionMoves(
 }
 
 /**
- * Makes a test of whether time can pass in a state without changing it: nothing is due, and no timer or message comes closer.
+ * Makes a test of whether time can pass in a state without changing it: nothing is due, no timer or message comes closer, and no time ages.
  * Such a tick is no move. In a model with a horizon, only a state at the horizon can be idle.
  */
 export function idleTest(stateSlots: StateSlots): (slots: Int32Array) => boolean {
   if (!stateSlots.isTimed) return () => false;
   const hasHorizon = stateSlots.model.time.horizon !== undefined;
   const effects = hasHorizon ? idleAtHorizon(stateSlots) : tickEffects(stateSlots, new Map());
-  return (slots) =>
-    effects.every(({ slot, operator }) => {
-      const value = slots[slot] ?? 0;
-      return stateSlots.tables.apply(operator, value) === value;
-    });
+  const { aging, tables } = stateSlots;
+  if (aging === undefined) {
+    return (slots) =>
+      effects.every(({ slot, operator }) => {
+        const value = slots[slot] ?? 0;
+        return tables.apply(operator, value) === value;
+      });
+  }
+  return (slots) => {
+    const later = slots.slice();
+    const canTick = effects.every(
+      ({ slot, operator }) => (later[slot] = tables.apply(operator, slots[slot]!)) >= 0,
+    );
+    return canTick && sameSlots(aging.normalize(later), slots);
+  };
 }
 
 /** The clocks that drift during a tick, and the fault record after it. */

@@ -95,6 +95,11 @@ export class MonitorTable {
     return this.#steps.bytes + this.#states.bytes + this.#numbers.bytes;
   }
 
+  /** See `ProcessTable`. */
+  get compute(): Stepper['once'] {
+    return this.#stepper.once;
+  }
+
   /** The state with this number. */
   state(value: number): LocalState {
     return this.states.stateAt(this.chartStateOf(value));

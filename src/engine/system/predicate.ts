@@ -208,6 +208,11 @@ class AskedProperty implements Query {
 
   /** Asks the property about new states for the first time. */
   #first(states: Answered['states'], hooks: Hooks): Answered {
+    const readsTimes = this.#stateSlots.probes?.property(this.name, () =>
+      this.#result(states, 'written'),
+    );
+    // The probes vouch for this combination of times only.
+    if (readsTimes === true) hooks.tally?.giveUp();
     this.#stateSlots.propertyValues.hasOrder = false;
     if (this.#withEntries.size > 0) this.#withEntries.clear();
     const { propertyValues } = this.#stateSlots;

@@ -1,7 +1,7 @@
 import { getOrMake } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
 import { isInScope, limitOf } from '../../protocol/faults.ts';
-import type { ProcessDeclaration } from '../../protocol/model.ts';
+import { hasClocks, type ProcessDeclaration } from '../../protocol/model.ts';
 import { durablePart, emptyDisk, restartInput, type ProcessId } from '../../protocol/role.ts';
 import { ignoresKeyOrder } from '../functions/key-order.ts';
 import { hasActors, vocabularyOf, type Vocabulary } from '../statechart/chart.ts';
@@ -296,7 +296,7 @@ export class ProcessTable {
    * @param offset - See `allStartOffsets`.
    */
   start(choice: number, offset = 0): NumberedStep {
-    const clock = startClock(this.#model.time, offset);
+    const clock = startClock(this.#model, offset);
     // The states of all inputs are numbered first, whichever is asked for.
     if (!this.#starts.has(`${choice} ${offset}`)) {
       for (const index of this.declaration.inputs.keys()) {
@@ -338,6 +338,17 @@ export class ProcessTable {
     this.#outcomes.set(local, number, outcome.next);
     this.onStep?.({ local, trigger, outcome });
     return outcome;
+  }
+
+  /** Computes a step from any state of the chart, without keeping it. */
+  get compute(): TakeStep {
+    return this.#stepper.once;
+  }
+
+  /** Whether a step that was taken reads the clock. */
+  readsClock(local: number, trigger: Trigger): boolean {
+    if (trigger.kind === 'start') return this.#restartFrom(local, trigger).readsClock;
+    return this.#readsClock.get(this.#chartStateOf(local))?.has(trigger) === true;
   }
 
   /** Whether a step changes nothing but the chart's state, and needs no note of when it is first taken. */
@@ -614,7 +625,7 @@ export class ProcessTable {
 
   /** A clock for each time at which the process can restart, by the ticks that it shows. */
   #restartClocks(): ReadonlyMap<number, Clock> {
-    if (this.#model.time.horizon === undefined) return new Map([[0, freeClock]]);
+    if (!hasClocks(this.#model)) return new Map([[0, freeClock]]);
     return new Map(
       [...this.locals.allDown].map(({ clock }) => [ticksShown(clock.reading!), clock]),
     );
@@ -656,9 +667,8 @@ export class ProcessTable {
 
   /** Whether a step at the horizon reads the clock, unless the chart ignores its event for good. */
   #dependsOnTime(local: number, trigger: Trigger, { taken }: LocalStep): boolean {
+    if (!this.readsClock(local, trigger) || !this.isAtHorizon(local)) return false;
     const state = this.#chartStateOf(local);
-    if (this.#readsClock.get(state)?.has(trigger) !== true || !this.isAtHorizon(local))
-      return false;
     const shown = ticksShown(this.local(local).clock.reading!);
     return taken || isTakenLater(this.#stepsOverTime(this.states.stateAt(state), trigger), shown);
   }
@@ -666,7 +676,7 @@ export class ProcessTable {
   /** The condition after a step that may have depended on the clock: see `ClockReading.isWatched`. */
   #watching(from: ProcessCondition, hasDepended: boolean): ProcessCondition {
     const { reading } = from.clock;
-    if (!hasDepended || reading?.time !== this.#model.time.horizon) return from;
+    if (!hasDepended || reading!.time !== this.#model.time.horizon) return from;
     return { ...from, clock: { ...from.clock, reading: { ...reading!, isWatched: true } } };
   }
 

@@ -50,6 +50,8 @@ export class PropertyValues {
   objectsRead = 0;
   /** Counts the times that {@link trim} has replaced all objects. */
   generation = 0;
+  /** While it is set, properties see what it returns for each value: see `AgeProbes`. */
+  lens: ((value: unknown, source: string | number) => unknown) | undefined;
   readonly #tuples: Tuples;
   readonly #shared: SharedValues;
   readonly #objectsMax: number;
@@ -100,6 +102,13 @@ export class PropertyValues {
    * @param source - Names the place in the state from which it comes.
    */
   show(number: number, source: string | number, order: KeyOrder = 'written'): unknown {
+    if (this.lens === undefined) return this.#valueOf(number, source, order);
+    const value = this.#valueOf(number, source, 'written');
+    const changed = this.lens(value, source);
+    return changed === value ? value : this.#valueOf(this.numberOf(changed), source, 'written');
+  }
+
+  #valueOf(number: number, source: string | number, order: KeyOrder): unknown {
     if (number < 0) return this.#tuples.simpleValue(number);
     this.note(number);
     const name = typeof order === 'string' ? order : (order.base ?? 'written');

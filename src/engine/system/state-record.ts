@@ -1,3 +1,4 @@
+import { hasClocks } from '../../protocol/model.ts';
 import { jsonData } from '../../protocol/plain-data.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import { partitionText } from './action.ts';
@@ -28,7 +29,7 @@ export interface ProcessRecord {
   readonly paused?: true;
   /**
    * The ticks that its clock has gained since its timers started; negative when it has lost some.
-   * With a horizon, the ticks by which it is ahead of the true time. Omitted when 0.
+   * If the model reads the clock, the ticks by which it is ahead of the true time. Omitted when 0.
    */
   readonly ahead?: number;
 }
@@ -43,7 +44,7 @@ export interface MonitorRecord {
 
 /** A state of the whole system as plain data. */
 export interface StateRecord {
-  /** The true time, in milliseconds since 1970. Present only if the model has a horizon. */
+  /** The true time, in milliseconds since 1970. Present only if the model reads the clock. */
   readonly now?: number;
   readonly processes: readonly ProcessRecord[];
   /** The messages in flight, by receiver. In a fifo network, each queue starts with its head. */
@@ -97,7 +98,7 @@ export function stateRecord(system: System, found: Int32Array): StateRecord {
   const inForce = stateSlots.partitions[partition - 1];
   const seen: Seen = { stateSlots, slots, side: 0, ask: () => undefined };
   return {
-    ...(stateSlots.model.time.horizon !== undefined && { now: viewOf(seen).now }),
+    ...(hasClocks(stateSlots.model) && { now: viewOf(seen).now }),
     processes,
     messages: inFlight(seen, undefined),
     ...(stateSlots.model.time.delayMax !== undefined && { due }),

@@ -23,6 +23,8 @@ import type { LocalStep } from '../statechart/local-step.ts';
 import { refuseRenamedKeys } from '../statechart/xstate4.ts';
 import type { ValueParts } from '../explore/test-table.ts';
 import type { EventData } from './action.ts';
+import { AgeProbes } from './age-probes.ts';
+import { Aging } from './aging.ts';
 import { listOrders } from './any-order.ts';
 import type { SlotQuestion } from './decision-tree.ts';
 import { noticesSilence, type SilenceChange } from './failures.ts';
@@ -163,6 +165,10 @@ export class StateSlots {
   readonly channels: ChannelSlot[] = [];
   /** Drops obsolete messages. Undefined if they stay in flight. */
   readonly obsolete: ObsoleteMessages | undefined;
+  /** Lets stored times age. Undefined unless the model has ages. */
+  readonly aging: Aging | undefined;
+  /** Tries steps and properties at other times. Undefined unless the model asks for that. */
+  readonly probes: AgeProbes | undefined;
   /** Creates the run of moves that delivers an item to a process slot value. `Moves` sets it. */
   deliveryRun: (item: number, pair: number, slot: ChannelSlot) => number = () => -1;
 
@@ -233,15 +239,19 @@ export class StateSlots {
     this.monitors.forEach(() => this.tables.addSlot(false));
     const needsAll = mayPart || time.delayMax !== undefined || time.timeouts === 'accurate';
     if (needsAll) this.#addAllChannels();
+    const { ages, onBetweenTicks } = model.clocks ?? {};
+    this.probes = (ages ?? onBetweenTicks) && new AgeProbes(this);
+    this.aging = ages && new Aging(this, ages);
   }
 
   /** An estimate of the memory for local states, their data and their steps. */
   get bytes(): number {
     const pairs = this.#pairs.reduce((sum, { bytes }) => sum + bytes, 0);
+    const tables = this.tables.bytes + (this.aging?.bytes ?? 0);
     const charts = [...this.processes, ...this.monitors];
     return charts.reduce(
       (sum, { bytes }) => sum + bytes,
-      pairs + this.tables.bytes + this.values.tuples.bytes + 10 * this.inboxes.piledItems,
+      pairs + tables + this.values.tuples.bytes + 10 * this.inboxes.piledItems,
     );
   }
 

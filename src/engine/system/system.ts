@@ -12,11 +12,13 @@ import type { KernelMemory } from '../explore/kernel/memory.ts';
 import {
   NotComputed,
   sameSlots,
+  slotsAt,
   Successors,
   type ActionRole,
   type Missing,
 } from '../explore/transition-system.ts';
 import type { Recurrence } from '../explore/liveness/stored-graph.ts';
+import { withoutTimes } from '../../protocol/stored-times.ts';
 import { budgetOf, faultKindsOn, limitOf } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import { hears } from '../statechart/chart.ts';
@@ -48,7 +50,8 @@ import { StateSlots, type ChannelSlot } from './state-slots.ts';
 
 /** A protocol as a transition system whose states are packed into a few 32-bit words. */
 export class System {
-  readonly isTable = true;
+  /** False if times age: the kernel's successors then have to be changed. */
+  readonly isTable: boolean;
   readonly stateSlots: StateSlots;
   readonly moves: Moves;
   readonly memory: KernelMemory;
@@ -59,6 +62,7 @@ export class System {
   /** Successors for a buffer in another memory. */
   readonly #found: Successors;
   #hasKnownNames = false;
+  readonly #timeless: Action[] = [];
   /** The number of table entries that expansions found missing and computed. */
   computed = 0;
   /** See `TransitionSystem`. */
@@ -82,6 +86,7 @@ export class System {
     dropsObsolete?: boolean | Inference,
   ) {
     this.stateSlots = new StateSlots(model, recheck, merging, dropsObsolete);
+    this.isTable = this.stateSlots.aging === undefined;
     this.moves = new Moves(this.stateSlots);
     this.memory = this.stateSlots.tables.memory;
     this.#state = this.memory.allocate(0);
@@ -132,6 +137,13 @@ export class System {
   /** The action with this number. */
   action(id: number): Action {
     return this.moves.action(id);
+  }
+
+  /** The same action without its times, unless time ends at a horizon. A message stays the same one while it ages. */
+  timelessAction(id: number): Action {
+    const { clocks, time } = this.stateSlots.model;
+    if (clocks === undefined || time.horizon !== undefined) return this.action(id);
+    return (this.#timeless[id] ??= withoutTimes(this.action(id)));
   }
 
   /** The index of the process that takes a step in an action. Undefined for faults, and for actions of the environment. */
@@ -194,6 +206,7 @@ export class System {
       ...starts.flatMap(([, ...more]) => more),
       ...this.#twins.map(({ slots }) => slots),
     ];
+    for (const slots of states) this.stateSlots.aging?.normalize(slots);
     const { layout } = this;
     this.refresh();
     sink.reserve(states.length, layout.wordCount);
@@ -220,7 +233,8 @@ export class System {
   expand(words: Int32Array, offset: number, sink: Successors): void {
     const { memory, layout } = this;
     const { wordCount } = layout;
-    const found = sink.memory === memory ? sink : this.#found;
+    const { aging } = this.stateSlots;
+    const found = sink.memory === memory && aging === undefined ? sink : this.#found;
     if (found !== sink) found.clear();
     const state = this.#copy(words, offset);
     let end = found.expand(state, wordCount);
@@ -238,6 +252,13 @@ export class System {
       end = found.expand(state, wordCount);
     }
     found.count = end;
+    if (aging !== undefined) {
+      const isTick = (id: number) => this.action(id).kind === 'tick';
+      aging.ageSuccessors(slotsAt(layout, words, offset), found, isTick);
+      this.refresh();
+      if (layout !== this.layout) return;
+      sink.generated += found.count - end;
+    }
     sink.generated += found.fields[GENERATED / 4]!;
     if (found !== sink) sink.addAll(found, wordCount);
   }
@@ -265,8 +286,9 @@ export class System {
     return numbers;
   }
 
-  /** What the steps computed so far tell about cycles. */
-  recurrence(): Recurrence {
+  /** What the steps computed so far tell about cycles. Undefined if times age, because the tables don't show that. */
+  recurrence(): Recurrence | undefined {
+    if (!this.isTable) return undefined;
     const { arena, actionCount } = this.moves;
     const { tables } = this.stateSlots;
     return recurrenceIn({ tables, arena, runs: knownRuns(this), actionCount });

@@ -242,7 +242,7 @@ export class ActionClasses implements FairClasses {
   }
 
   #classesOf(id: number): readonly number[] {
-    const [action, timer] = [this.#system.action(id), this.#system.timerOf(id)];
+    const [action, timer] = [this.#system.timelessAction(id), this.#system.timerOf(id)];
     const classes = this.#fairness.flatMap((one, at) =>
       isAssumedFair(this.#system, id, one)
         ? [this.#numberOf(one, at, classKey(action, one, timer))]
@@ -262,7 +262,10 @@ export class ActionClasses implements FairClasses {
 }
 
 /** The actions of a system, by number. */
-type ActionNumbers = Pick<System, 'action' | 'restartedBy' | 'roleOf' | 'timerOf'>;
+type ActionNumbers = Pick<
+  System,
+  'action' | 'timelessAction' | 'restartedBy' | 'roleOf' | 'timerOf'
+>;
 
 /** Describes a fairness assumption: `deliveries of vote to coordinator`. */
 function classText(of: ProcessFairness['of']): string {
@@ -406,7 +409,7 @@ function reasonsFor(
   const actions = new Map(enabled.flat().flatMap((id) => classes.of(id).map((each) => [each, id])));
   const told = [...actions].map(([each, id]) => ({
     reason: reasonOf(each),
-    text: actionText(system.action(id)),
+    text: actionText(system.timelessAction(id)),
   }));
   const [first] = told;
   if (first === undefined) return [whole('never')];
@@ -424,13 +427,13 @@ function notAssumed(
   { enabled, taken, changing }: CycleActions,
 ): readonly string[] {
   const byLabel = (ids: readonly number[]) =>
-    new Map(ids.map((id) => [fullLabelOf(system.action(id)), id]));
+    new Map(ids.map((id) => [fullLabelOf(system.timelessAction(id)), id]));
   const [first = new Map<string, number>(), ...others] = enabled.map(byLabel);
   const [isTaken, isChanging] = [byLabel(taken), byLabel(changing)];
   const isAssumed = (id: number) => fairness.some((one) => isAssumedFair(system, id, one));
   const always = [...first]
     .filter(([label]) => !isTaken.has(label) && others.every((there) => there.has(label)))
-    .map(([label, id]) => ({ label, id, action: system.action(id) }));
+    .map(([label, id]) => ({ label, id, action: system.timelessAction(id) }));
   const choices = always.flatMap(({ label, id, action }) =>
     action.kind === 'stimulus' && isAssumed(id) && isChanging.has(label) ? action : [],
   );

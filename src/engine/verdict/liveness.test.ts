@@ -199,7 +199,13 @@ function judged(fairness: readonly ProcessFairness[], enabled: readonly string[]
   const steps = { enabled: enabled.map(numbersOf), taken: numbersOf(taken) };
   const cycle = { ...steps, changing: [], hasIdleState: false };
   const judgement = judgeCycle(
-    { action, restartedBy: () => [], roleOf: () => 'progress', timerOf: () => undefined },
+    {
+      action,
+      timelessAction: action,
+      restartedBy: () => [],
+      roleOf: () => 'progress',
+      timerOf: () => undefined,
+    },
     fairness,
     cycle,
   );

@@ -164,6 +164,7 @@ export function needsAllMessages(model: Model): string | undefined {
   if (network.order === 'fifo') return 'in a "fifo" network they hold up the messages behind them';
   if (hasConnections(model)) return 'on a connection they hold up the messages behind them';
   if (time.delayMax !== undefined) return 'with "delayMax" time waits for them';
+  if (model.clocks?.ages !== undefined) return 'the times in them age';
   if (time.timeouts === 'accurate') return '"accurate" timeouts wait for them';
   // If a fault can end a deadlock, it matters whether the budget is left for it.
   const canRescue = faultKindsOn('process').some(
@@ -181,7 +182,8 @@ export function needsAllMessages(model: Model): string | undefined {
   return name && `the property "${name}" counts steps with "next"`;
 }
 
-function countsSteps(property: Property): boolean {
+/** Whether a property has the operator `next`. */
+export function countsSteps(property: Property): boolean {
   const hasNext = (formula: LtlFormula): boolean => {
     if ('operand' in formula) return formula.kind === 'next' || hasNext(formula.operand);
     return 'left' in formula && (hasNext(formula.left) || hasNext(formula.right));

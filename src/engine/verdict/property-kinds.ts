@@ -8,6 +8,7 @@ import type { Model } from '../../protocol/model.ts';
 import {
   isLiveness,
   type AlwaysEventually,
+  type AlwaysReachable,
   type Eventually,
   type EventuallyAlways,
   type LeadsTo,
@@ -25,8 +26,15 @@ import { compileStatePredicate, compileStepPredicate } from '../system/predicate
 import type { System } from '../system/system.ts';
 import { goalSearchOf } from './always-reachable.ts';
 import { fairnessByProcess } from './fairness.ts';
-import { judgeLasso, violatesAtOnce, type CompiledLiveness, type SlotLasso } from './liveness.ts';
+import {
+  judgeLasso,
+  violatesAtOnce,
+  type CompiledLiveness,
+  type LassoJudgement,
+  type SlotLasso,
+} from './liveness.ts';
 import { packedState } from '../system/steps.ts';
+import { clocksAdvance, withAgesAlong } from './timeless-runs.ts';
 import type { TraceCycle } from './trace.ts';
 
 /** Tests the last state of a path, given the slots of all its states from an initial state on. */
@@ -193,6 +201,17 @@ export function testPathEnd(
   property: Property,
   judges: Judges,
 ): PathEndTest {
+  const isAboutFuture =
+    hasTrait(property, 'readsDeadlocks') || hasTrait(property, 'needsGoalSearch');
+  if (isAboutFuture && clocksAdvance(system)) {
+    return (path) =>
+      withAgesAlong(system, { path }, (aged, way) => {
+        const showsAtEnd = testPathEnd(aged.system, name, property, judges);
+        const [stays, waits] = aged.lassos(way, []);
+        const end = isLiveness(property) ? stays : (waits ?? stays);
+        return end !== undefined && showsAtEnd(end.path);
+      }) === true;
+  }
   if (!isLiveness(property)) return testEndBySearch(system, name, property, judges);
   if (hasTrait(property, 'needsGoalSearch')) {
     const search = goalSearchOf(system, name, property);
@@ -212,12 +231,35 @@ export function violatingCycle(
   if (!isLiveness(property)) return undefined;
   const { path, cycleStart: start } = lasso;
   if (path[start] === undefined) return undefined;
-  const judged = judgeLasso(system, compileLiveness(system, name, property), lasso);
-  if (judged.kind !== 'violated') return undefined;
+  const judged = judgeForever(system, name, property, lasso);
+  if (judged?.kind !== 'violated') return undefined;
   const repeats =
+    clocksAdvance(system) ||
     sameSlots(path[start], endOf(path)) ||
     piledUp(system.stateSlots, path.slice(start), name).length > 0;
   return repeats ? { start, fairBecause: judged.because } : undefined;
+}
+
+/**
+ * Decides whether the behavior that repeats a cycle forever satisfies a property. Clocks that advance never return to a time,
+ * so the cycle is judged with times that age. Undefined if it can't be repeated forever there.
+ */
+export function judgeForever(
+  system: System,
+  name: string,
+  property: LivenessProperty,
+  lasso: SlotLasso,
+): LassoJudgement | undefined {
+  if (!clocksAdvance(system))
+    return judgeLasso(system, compileLiveness(system, name, property), lasso);
+  return withAgesAlong(system, lasso, (aged, { initial, steps }) => {
+    const compiled = compileLiveness(aged.system, name, property);
+    const stem = { initial, steps: steps.slice(0, lasso.cycleStart) };
+    const judged = aged
+      .lassos(stem, steps.slice(lasso.cycleStart))
+      .map((one) => judgeLasso(aged.system, compiled, one));
+    return judged.find(({ kind }) => kind === 'violated') ?? judged.at(-1);
+  });
 }
 
 /** The first property that a path violates, at its end or, if it has a cycle, by repeating that forever. */
@@ -238,11 +280,27 @@ export function violatedBy(
         : violatingCycle(system, name, property, { ...way, cycleStart });
     // No check has found this path, so a goal that is only far away must not count.
     const isAtEnd = hasTrait(property, 'needsGoalSearch')
-      ? finish(goalSearchOf(system, name, property).from(endOf(way.path))) === 'never'
+      ? isCertainTrap(system, name, property, way.path)
       : !showsWitness(property.kind) && testPathEnd(system, name, property, judges)(way.path);
     if (isAtEnd || cycle !== undefined) return { name, property, cycle };
   }
   return undefined;
+}
+
+function isCertainTrap(
+  system: System,
+  name: string,
+  property: AlwaysReachable,
+  path: readonly Int32Array[],
+): boolean {
+  if (!clocksAdvance(system))
+    return finish(goalSearchOf(system, name, property).from(endOf(path))) === 'never';
+  return (
+    withAgesAlong(system, { path }, (aged, way) => {
+      const taken = aged.take(way);
+      return taken !== undefined && isCertainTrap(aged.system, name, property, taken.path);
+    }) === true
+  );
 }
 
 /** Tests the end of a path with the check that a search uses. */

@@ -1,7 +1,7 @@
 import type { Ending, Progress } from '../explore/breadth-first.ts';
 import type { Check, StateTest } from '../explore/checks.ts';
 import type { TransitionSystem } from '../explore/transition-system.ts';
-import type { Model } from '../../protocol/model.ts';
+import { hasClocks, type Model } from '../../protocol/model.ts';
 import type { Property } from '../../protocol/property.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
 import { constraintOf, timeAfter } from '../system/horizon.ts';
@@ -12,6 +12,7 @@ import type { Merging } from '../system/merging.ts';
 import { System } from '../system/system.ts';
 import type { ObsoleteReduction } from './obsolete-reduction.ts';
 import { checkOf, safetyOf, type Judges } from './property-kinds.ts';
+import { readsTime } from './time.ts';
 import { verifyTrace, type Trace } from './trace.ts';
 import {
   expectedOf,
@@ -84,7 +85,9 @@ export function prepareSearch(
     system: form ?? system,
     checks: [...properties, ...(obsolete?.conditions ?? [])].map((entry) => {
       const make = () => checkOf(system, entry, features);
-      return form?.everywhere(entry[0], make) ?? make();
+      return (
+        form?.everywhere(entry[0], make) ?? system.stateSlots.aging?.inRealTime(make()) ?? make()
+      );
     }),
     limits: {
       statesMax: options.statesMax ?? Infinity,
@@ -200,7 +203,7 @@ function resultNow(searched: SearchedModel): SearchResult {
     search: 'breadth-first',
     symmetry: form?.permutationCount ?? 1,
     ...(obsolete && { obsolete }),
-    ...(model.time.horizon !== undefined && { waits: waitsIn(system) }),
+    ...(hasClocks(model) && { waits: waitsIn(system) }),
     traces: hasMissed ? 'as found' : 'shortest',
     ending,
     isExplored: coverage.complete,
@@ -245,16 +248,13 @@ const beyondHorizon = {
 
 /** Whether a counterexample stays at the horizon forever, although its property would see the time go on. */
 function needsLaterTimes(system: System, name: string, property: Property, trace: Trace): boolean {
-  const { model, queries } = system.stateSlots;
+  const { model } = system.stateSlots;
   if (model.time.horizon === undefined) return false;
   const isAtHorizon = trace.steps.at(-1)?.state.now === timeAfter(model.time.horizon, model.time);
   const staysThere = trace.cycle !== undefined || hasTrait(property, 'readsDeadlocks');
-  const readsTime = queries.some(
-    (query) =>
-      query.name === name && [...query.asked.values()].some((one) => one.subject?.kind === 'time'),
-  );
   // A counterexample of `alwaysReachable` can end at any time, and says something about all later ones.
-  return readsTime && (property.kind === 'alwaysReachable' || (isAtHorizon && staysThere));
+  const isAboutLater = property.kind === 'alwaysReachable' || (isAtHorizon && staysThere);
+  return isAboutLater && readsTime(system, name);
 }
 
 /** How far ahead the processes look in the known steps of a system. */
@@ -265,7 +265,6 @@ export function waitsIn({ stateSlots }: System): Waits {
       .sort((one, other) => other.ticks - one.ticks)[0];
   return {
     longest: most('longest'),
-    latest: most('latest'),
     between: most('between'),
     realDate: most('realDate'),
   };

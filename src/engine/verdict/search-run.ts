@@ -88,6 +88,11 @@ export class SearchRun {
     this.#options = options;
     this.#features = features;
     this.#merging = Merging.ofData(options.compareAll);
+    // Only one form of a merged state would age.
+    if (model.clocks?.ages !== undefined) {
+      for (const { role } of model.processes) this.#merging.separate(role);
+      for (const { id } of model.monitors) this.#merging.separate(`monitor ${id}`);
+    }
     this.#obsolete = features.obsolete;
     this.#names = safetyOf(model).map(([name]) => name);
     this.#current = this.#firstSearch();

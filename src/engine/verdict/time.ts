@@ -36,6 +36,14 @@ export function mayStopTime({ stateSlots: { isTimed, model, processes } }: Syste
 /** Why no property holds if time stops: the search misses what would follow. */
 export const stoppedTime = { why: 'time stops, because something is always due' } as const;
 
+/** Whether a property has asked for `now` in any state so far. */
+export function readsTime({ stateSlots: { queries } }: System, name: string): boolean {
+  return queries.some(
+    (query) =>
+      query.name === name && [...query.asked.values()].some((one) => one.subject?.kind === 'time'),
+  );
+}
+
 /** Whether an action may have to happen before time goes on. */
 export function comesBeforeTick({ kind }: Action): boolean {
   return kind === 'deliver' || kind === 'timeout';

@@ -8,10 +8,12 @@ import {
 import { FaultlineError } from '../../errors.ts';
 import type { BreadthFirst } from '../explore/breadth-first.ts';
 import { sameSlots, slotsAt, Successors } from '../explore/transition-system.ts';
+import { withTimeTexts } from '../../protocol/clock-time.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import type { View } from '../../protocol/view.ts';
 import { canonical, isSameData, compareTexts } from '../../protocol/plain-data.ts';
+import { withoutTimes } from '../../protocol/stored-times.ts';
 import { commandText, queueIndex, serverTraits } from '../../protocol/server.ts';
 import { isTimerCalled, labelOf, type Action, type EventData } from '../system/action.ts';
 import { Reference } from '../reference/reference.ts';
@@ -173,7 +175,7 @@ export function wordedChanges(
       change.before as never,
       change.after as never,
     );
-    return texts === undefined ? change : { ...change, texts };
+    return texts === undefined ? change : { ...change, texts: texts.map(withTimeTexts) };
   });
 }
 
@@ -204,7 +206,7 @@ export function saysOf({ protocol, processes }: Model, action: Action): string |
 }
 
 function onlyText(value: unknown): string | undefined {
-  return typeof value === 'string' ? value : undefined;
+  return typeof value === 'string' ? withTimeTexts(value) : undefined;
 }
 
 /** The message, the event or the name of the timer that starts a step of a process. */
@@ -354,13 +356,14 @@ function without(all: readonly Envelope[], taken: readonly Envelope[]): readonly
 
 /**
  * Replays a trace with XState's public `transition` function and compares every state. This is independent of
- * the tables that the search used.
+ * the tables that the search used. A trace in which times age is replayed once it has real times: see `inRealTime`.
  *
  * @throws FaultlineError `FL402` if an action isn't enabled or leads to a different state, or if a cycle
- * doesn't return to its first state, apart from messages that pile up.
+ * doesn't return to its first state, apart from messages that pile up and times that have passed.
  */
 export function verifyTrace(trace: Trace): void {
   const { model, initial, start, steps, cycle } = trace;
+  if (model.clocks?.ages !== undefined) return;
   const reference = new Reference(model);
   let state = reference.start(initial);
   const requireSame = (expected: StateRecord, what: string): void => {
@@ -376,8 +379,14 @@ export function verifyTrace(trace: Trace): void {
   if (cycle === undefined) return;
   const [first, last] = [stateAfter(trace, cycle.start), stateAfter(trace, steps.length)!];
   const messages = without(last.messages, piledUpIn(trace));
-  if (first === undefined || recordKey(first, model) !== recordKey({ ...last, messages }, model))
+  const keyOf = model.clocks === undefined ? recordKey : timelessKey;
+  if (first === undefined || keyOf(first, model) !== keyOf({ ...last, messages }, model))
     throw otherState('The cycle');
+}
+
+/** A text that is the same for states that differ only in their times. */
+export function timelessKey(record: StateRecord, model: Model): string {
+  return recordKey(withoutTimes(record), model);
 }
 
 function stateAfter({ start, steps }: Trace, stepCount: number): StateRecord | undefined {
@@ -388,7 +397,8 @@ function stateAfter({ start, steps }: Trace, stepCount: number): StateRecord | u
 export function piledUpIn(trace: Trace): readonly Envelope[] {
   const { model, steps, cycle } = trace;
   const first = cycle && stateAfter(trace, cycle.start);
-  if (first === undefined || whyMessagesHinder(model) !== undefined) return [];
+  // With clocks that advance, the messages of the next round have other times.
+  if (first === undefined || (model.clocks ?? whyMessagesHinder(model)) !== undefined) return [];
   const states = [first, ...steps.slice(cycle!.start).map(({ state }) => state)];
   return without(states.at(-1)!.messages, first.messages).filter(
     (added) =>

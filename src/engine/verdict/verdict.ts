@@ -206,8 +206,10 @@ export interface SearchResult {
   readonly symmetry: number;
   /** Whether obsolete messages were dropped. Present only if a role declares some, or if they were inferred. */
   readonly obsolete?: ObsoleteUse;
-  /** How far ahead the processes look. Present only if the model has a horizon: see `Time.horizon`. */
+  /** How far ahead the processes look. Present only if the model reads the clock. */
   readonly waits?: Waits;
+  /** What is known about all time. Present only if the model reads the clock and declares no horizon. */
+  readonly aging?: AgingResult;
   /**
    * `shortest`: no other path to a violation or witness has fewer steps. `as found`: where searches took turns, one may have
    * fewer. Checks no longer report `shortened`.
@@ -239,15 +241,29 @@ export interface CoveringResult {
   readonly keepsMessages: boolean;
 }
 
-/** How far ahead the processes of a model with a horizon look. */
+/** What the search in which stored times age has found. */
+export interface AgingResult {
+  /** The verdict for all time. It can be `holds` where the check itself reports the search up to a horizon. */
+  readonly verdict: Verdict;
+  /** The number of distinct states that it has found. */
+  readonly states: number;
+  /** Ages up to this many milliseconds were exact. */
+  readonly exactAgeMs: number;
+  /** Older times kept their order, and the gaps between them up to this many milliseconds. */
+  readonly exactGapMs: number;
+  /** Why it has given up, if it has. */
+  readonly why?: string;
+  /** In that case, the longest horizon up to which the model was searched instead, in ticks. */
+  readonly horizon?: number;
+}
+
+/** How far ahead the processes of a model with clocks look. */
 export interface Waits {
   /** The longest timer, lifetime or wait of a guard. It never ends if it exceeds the horizon. */
   readonly longest: Wait | undefined;
-  /** The latest time that a process stores or sends, in ticks since the start. */
-  readonly latest: Wait | undefined;
-  /** Such a time that lies between two ticks, so that no clock ever shows it. */
+  /** A stored or sent time that lies between two ticks, so that no clock ever shows it. */
   readonly between: Wait | undefined;
-  /** A date of the real clock in the data of a process, which is years after the horizon. */
+  /** A date of the real clock in the data of a process, which is years after the start. */
   readonly realDate: Wait | undefined;
 }
 

@@ -1,3 +1,4 @@
+import { withTimeTexts } from '../../protocol/clock-time.ts';
 import { fitting } from '../../report/value-text.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
 import type { Action } from '../../engine/system/action.ts';
@@ -164,7 +165,7 @@ export function textsOfStep(step: TakenStep, ticks: number, isIllustration = fal
     step,
     label: action.kind === 'tick' && action.ms === undefined ? `tick ${ticks}` : label,
     chips: chipsOf(effects),
-    says: onOneLine(step.taken.label),
+    says: onOneLine(withTimeTexts(step.taken.label)),
   };
   return withWidth(isIllustration ? { ...texts, ...illustrateStep(step, texts) } : texts);
 }

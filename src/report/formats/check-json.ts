@@ -90,6 +90,7 @@ export interface CheckJson
       | 'obsolete'
       | 'symbolic'
       | 'covering'
+      | 'aging'
       | 'searches'
       | 'machine'
       | 'largest'
@@ -122,6 +123,7 @@ export function formatCheck(result: ExplainedCheck, about: AboutCheck): CheckJso
     ...(result.obsolete !== undefined && { obsolete: result.obsolete }),
     ...(result.symbolic !== undefined && { symbolic: result.symbolic }),
     ...(result.covering !== undefined && { covering: result.covering }),
+    ...(result.aging !== undefined && { aging: result.aging }),
     ...(result.searches !== undefined && { searches: result.searches }),
     properties: result.properties.map((property) => propertyJson(property, about.spec)),
     coverage: result.coverage,

@@ -207,6 +207,7 @@ function countLines(result: ExplainedCheck, { columns, palette, seconds }: Check
   const order = searchText(result);
   const obsolete = obsoleteText(result);
   const unsuited = unsuitedText(result);
+  const aging = agingText(result);
   return [
     ...hangItems('', figuresOf(result, seconds), columns),
     ...wrap(text, columns).map((line) => palette[tint](line)),
@@ -217,6 +218,7 @@ function countLines(result: ExplainedCheck, { columns, palette, seconds }: Check
     ...(ignored === undefined ? [] : wrap(ignored, columns).map(palette.dim)),
     ...(order === undefined ? [] : wrap(order, columns).map(palette.dim)),
     ...(obsolete === undefined ? [] : wrap(obsolete, columns).map(palette.dim)),
+    ...(aging === undefined ? [] : wrap(aging, columns).map(palette.dim)),
     ...turnLines(result, { columns, palette }),
     ...(unsuited === undefined ? [] : wrap(unsuited, columns).map(palette.dim)),
   ];
@@ -311,6 +313,19 @@ export function obsoleteText({ obsolete, isExplored }: ExplainedCheck): string |
   return `The search dropped obsolete messages (${grouped(obsolete.messages)} different), and verified that they have no effect.`;
 }
 
+/** What the search in which times age has established, and what it assumes. Undefined if it hasn't proved anything. */
+function agingText({ aging, model }: ExplainedCheck): string | undefined {
+  if (aging?.verdict !== 'holds') return undefined;
+  const { states, exactAgeMs, exactGapMs } = aging;
+  const proof =
+    model.time.horizon === undefined
+      ? 'The verdict is for all time.'
+      : `It also holds for all time, as a search of ${counted(states, 'state')} with aging times shows.`;
+  const gaps = exactGapMs === 0 ? '' : `, and of their gaps up to ${grouped(exactGapMs)} ms`;
+  const older = exactAgeMs === 0 ? 'past times' : `times older than ${grouped(exactAgeMs)} ms`;
+  return `${proof} It assumes that the steps depend only on the order of ${older}${gaps}: a test of each step with longer gaps and other dates has confirmed this.`;
+}
+
 const tints: Readonly<Record<ExplainedCheck['verdict'], Tint>> = {
   holds: 'good',
   'holds in bounds': 'good',
@@ -344,8 +359,10 @@ export function holdsText(
 function inBoundsText({
   model,
   properties,
-}: Pick<ExplainedLevels, 'model' | 'properties'>): string {
-  const { horizon, tick = 1 } = model.time;
+  aging,
+}: Pick<ExplainedLevels, 'model' | 'properties' | 'aging'>): string {
+  const { tick = 1 } = model.time;
+  const horizon = aging?.horizon ?? model.time.horizon;
   const bound =
     horizon === undefined
       ? ''

@@ -59,6 +59,20 @@ const wordings: {
     ({ what, tickMs }) =>
       `${subjectOf(what)} lies between two ticks of ${tickMs} ms, where nothing is checked. Let time.tick divide all durations.`,
   ],
+  'unchecked half tick': [
+    'vacuous',
+    ({ what, tickMs }) =>
+      `${subjectOf(what)} gives another result between two ticks, where nothing was checked. Check again with a time.tick shorter than ${tickMs} ms.`,
+  ],
+  'half tick': [
+    'unexplored',
+    ({ what, tickMs }) =>
+      `The counterexample has ticks of ${tickMs / 2} ms instead of ${tickMs} ms, because ${what} gives another result between two ticks.`,
+  ],
+  horizon: [
+    'vacuous',
+    ({ horizon, why }) => `The check ends after ${counted(horizon, 'tick')}, because ${why}.`,
+  ],
   'no properties': [
     'empty',
     ({ areOthersUnasked }) =>
@@ -76,11 +90,6 @@ const wordings: {
     'condition',
     ({ made, needed }) =>
       `key order and shared objects make no difference where they weren't compared (at most ${Math.max(1, Math.ceil((100 * made) / needed))} % were; --compare-all compares the rest)`,
-  ],
-  'late time': [
-    'unexplored',
-    ({ what, ticksBeyond }) =>
-      `${subjectOf(what)} lies up to ${counted(ticksBeyond, 'tick')} beyond the horizon if it is set late. Those behaviors end before it comes.`,
   ],
   'cut off': [
     'unexplored',
@@ -223,7 +232,7 @@ function endlessWaitText({ what, ticks, tickMs, horizon }: DoubtOf<'endless wait
     ticks > manyTicks
       ? `If that duration is right, make the ticks longer than ${tickMs} ms, with time.tick`
       : `Set time.horizon or --horizon to ${horizon}`;
-  return `${subjectOf(what)} waits for ${counted(ticks, 'tick')}, so nothing after that was checked. ${fix}.`;
+  return `${subjectOf(what)} waits for ${counted(ticks, 'tick')}, and the check ends before that. ${fix}.`;
 }
 
 function outOfReachText({ property, steps, stepsToBounds }: DoubtOf<'out of reach'>): string {

@@ -17,7 +17,7 @@ import {
   type TextOptions,
   type Tint,
 } from '../text-layout.ts';
-import { timeText } from '../../protocol/clock-time.ts';
+import { timeText, withTimeTexts } from '../../protocol/clock-time.ts';
 
 /** Lists the possible steps with their numbers and effects. */
 export function choicesText(choices: readonly Choice[], options: TextOptions): string {
@@ -101,7 +101,7 @@ function detailTexts({ context, timers, ticks, alive }: ProcessRecord): readonly
 
 function valueTexts(context: unknown): readonly string[] {
   return Object.entries(context ?? {}).map(([key, value]) =>
-    onOneLine(`${key}=${typeof value === 'string' ? value : JSON.stringify(value)}`),
+    onOneLine(withTimeTexts(`${key}=${typeof value === 'string' ? value : JSON.stringify(value)}`)),
   );
 }
 

@@ -370,7 +370,7 @@ function startText({ start, isStart }: AbstractTrace): string {
 function stateTexts(record: StateRecord): readonly string[] {
   const contexts = record.processes
     .filter(({ context }) => Object.keys(context).length > 0)
-    .map(({ id, context }) => `${id} has ${JSON.stringify(context)}`);
+    .map(({ id, context }) => `${id} has ${valueText(context)}`);
   return [...startTexts(record), ...contexts];
 }
 

@@ -120,7 +120,8 @@ function modelFor(protocol: Protocol, file: TraceFile): Model {
   const model = modelOf(protocol, { parameters, mutation });
   const roles = Object.keys(protocol.rolesFor(model.parameters));
   validateFailures({ roles, processes: model.processes, network, faults, time });
-  return { ...model, network, faults, time };
+  const hasOwnClocks = file.start.now !== undefined && time.horizon === undefined;
+  return { ...model, network, faults, time, ...(hasOwnClocks && { clocks: {} }) };
 }
 
 function startOf(system: System, { initial, start }: TraceFile): Path {

@@ -1,4 +1,6 @@
 import { FaultlineError } from '../../errors.ts';
+import { withProbedHorizon } from '../../engine/system/clock-probe.ts';
+import type { Model } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import {
   begin,
@@ -115,11 +117,19 @@ export function openLink(protocol: Protocol, link: Link): OpenedLink {
   const older = legacy && runOfLink(protocol, { ...link, settings: legacy });
   if (older?.problems.length === 0) return older;
   return (
+    upToHorizon(protocol, link, opened) ??
     withEarlierRoles(protocol, link, opened, withoutSuspicion) ??
     withEarlierRoles(protocol, link, opened, withoutOrder) ??
     withEarlierRoles(protocol, link, opened, (role) => withoutOrder(withoutSuspicion(role))) ??
     opened
   );
+}
+
+/** Opens a link that was made when the lab had a default horizon. An idle state at the horizon had no tick among its steps. */
+function upToHorizon(protocol: Protocol, link: Link, opened: OpenedLink): OpenedLink | undefined {
+  if (selectedNode(opened.session).stepper.model.clocks === undefined) return undefined;
+  const earlier = runOfLink(protocol, link, withProbedHorizon);
+  return earlier.problems.length === 0 ? earlier : undefined;
 }
 
 function withoutSuspicion(role: Role): Role {
@@ -166,12 +176,12 @@ function withEarlierRoles(
   return { ...earlier, session: selectStep(session, link.selected) };
 }
 
-function runOfLink(protocol: Protocol, link: Link): OpenedLink {
+function runOfLink(protocol: Protocol, link: Link, change = (model: Model) => model): OpenedLink {
   const { initial, choices, selected, cycleStart, check } = link;
   const [size] = Object.keys(protocol.sizes);
   const { spec } = link.settings;
   const { stepper, settings, problems } = firstValid(
-    protocol,
+    (one) => change(modelFor(protocol, one)),
     [link.settings, { ...link.settings, size }, settingsFor(spec, size)],
     choices.length > 0,
   );
@@ -208,14 +218,14 @@ function changed(what: string): FaultlineError {
 
 /** The model of the first valid settings. The last ones have to be valid. */
 function firstValid(
-  protocol: Protocol,
+  modelOf: (settings: Settings) => Model,
   [settings, ...others]: readonly [Settings, ...Settings[]],
   isChecked: boolean,
 ): Pick<OpenedLink, 'settings' | 'problems'> & { readonly stepper: ModelStepper } {
   try {
     // The steps were already checked when the link was made, so recheck fewer of them.
     const recheck = isChecked ? { recheckFirst: 0 } : undefined;
-    const stepper = new ModelStepper(modelFor(protocol, settings), recheck);
+    const stepper = new ModelStepper(modelOf(settings), recheck);
     return { stepper, settings, problems: [] };
   } catch (error) {
     const [next, ...rest] = others;
@@ -223,7 +233,7 @@ function firstValid(
     const { code, problem, fix } = error;
     const invalid = `The settings in the link are not valid. ${problem}`;
     return {
-      ...firstValid(protocol, [next, ...rest], isChecked),
+      ...firstValid(modelOf, [next, ...rest], isChecked),
       problems: [new FaultlineError(code, invalid, fix)],
     };
   }

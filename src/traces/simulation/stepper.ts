@@ -20,6 +20,7 @@ import {
 } from '../../engine/verdict/liveness.ts';
 import {
   compileLiveness,
+  judgeForever,
   testPathEnd,
   violatedBy,
   type PathEndTest,
@@ -40,8 +41,9 @@ import {
   type Trace,
   type TraceStep,
 } from '../../engine/verdict/trace.ts';
+import { clocksAdvance } from '../../engine/verdict/timeless-runs.ts';
 import { constraintOf } from '../../engine/system/horizon.ts';
-import { withProbedHorizon } from '../../engine/system/clock-probe.ts';
+import { withProbedClocks } from '../../engine/system/clock-probe.ts';
 
 /** An enabled action. */
 export interface Choice extends Omit<TraceStep, 'state'> {
@@ -104,7 +106,7 @@ export class ModelStepper {
   readonly #liveness = new Map<string, CompiledLiveness>();
 
   constructor(given: Model, recheck?: RecheckOptions) {
-    const model = withProbedHorizon(given);
+    const model = withProbedClocks(given);
     this.model = model;
     const system = new System(model, recheck);
     this.#system = system;
@@ -203,6 +205,8 @@ export class ModelStepper {
   judgeForEver(name: string, lasso: SlotLasso): LassoJudgement | undefined {
     const property = this.model.properties[name];
     if (property === undefined || !isLiveness(property)) return undefined;
+    const aged = clocksAdvance(this.#system) && judgeForever(this.#system, name, property, lasso);
+    if (aged) return aged;
     const compiled = this.#liveness.get(name) ?? compileLiveness(this.#system, name, property);
     this.#liveness.set(name, compiled);
     return judgeLasso(this.#system, compiled, lasso);

@@ -1,0 +1,275 @@
+import { FaultlineError } from '../../errors.ts';
+import { startTime } from '../../protocol/clock-time.ts';
+import type { Ages, Model } from '../../protocol/model.ts';
+import { areSameItems } from '../../protocol/plain-data.ts';
+import {
+  splitTimes,
+  type FieldTime,
+  type Retime,
+  type SplitData,
+} from '../../protocol/stored-times.ts';
+import { AgesTooCoarse, CannotAge, openGaps, withSums, type OpenGap } from './ages.ts';
+
+/** A call of the user's code that can be repeated with other times. */
+export interface Call {
+  /** Its name for users: `the step of row on "take"`. */
+  readonly what: string;
+  /** The data that it gets. */
+  readonly input: unknown;
+  /** Whether it also gets the time of a clock. */
+  readonly readsClock: boolean;
+  /**
+   * @param stored - Changes the times in the state.
+   * @param fresh - Changes the clock, and the times in the event.
+   * @returns Its result, and a text for the way that the code has taken.
+   */
+  readonly run: (
+    stored: Retime,
+    fresh: Retime,
+  ) => { readonly data: unknown; readonly branch?: string };
+}
+
+/** A call with the times that it gets and returns in the search. */
+interface Tested extends Call {
+  readonly times: readonly FieldTime[];
+  readonly result: SplitData;
+}
+
+const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
+
+/** Each open gap is made longer by each number of ticks up to this, and by ten years. */
+const nearTicks = 16;
+const farMs = 3650 * dayMs;
+/** In the first call of its kind, a gap also gets each length up to this many ticks, and then lengths that grow by a tenth. */
+const sweptTicks = 64;
+/** A call is repeated 24 years later. That is after the real dates of today, and before 2^31 seconds. */
+const laterMs = 8766 * dayMs + 17 * hourMs + 47 * minuteMs + 53_000;
+/** The first call of its kind is also repeated at these dates, at which a calendar would schedule something. */
+const calendarMs = [
+  ...multiples(5 * minuteMs, 11),
+  ...multiples(hourMs, 23),
+  ...multiples(dayMs, 31),
+  ...multiples(7919, 16),
+];
+/** A result that still changes after this many ticks counts as one that changes forever. */
+const thresholdTicksMax = 10_000;
+/** Such a result may only be computed from recent times. Ages are kept exact for it up to this many ticks. */
+const alwaysTicksMax = 64;
+/** A chart that computes more different sums from old times probably goes on forever. */
+const sumsMax = 12;
+
+/**
+ * Tests what aging assumes about each call of the user's code:
+ *
+ * 1. At another date, with all times shifted, the result is the shifted result.
+ * 2. With an open gap made longer, the result is the same, with its times moved alike.
+ * 3. Each time that the call makes is recent, so that its place among the other times is exact.
+ *
+ * Test 2 finds every threshold. It misses a result that differs only in a short and distant window of ages.
+ */
+export class AgeTests {
+  /** The number of calls that were repeated. */
+  count = 0;
+  readonly #model: Model;
+  readonly #tick: number;
+  /** The kinds of calls that were tested thoroughly. */
+  readonly #swept = new Set<string>();
+  #isBetweenFound = false;
+
+  constructor(model: Model) {
+    this.#model = model;
+    this.#tick = model.time.tick ?? 1;
+  }
+
+  /** @throws AgesTooCoarse or CannotAge if the call fails a test. */
+  verify(call: Call): void {
+    const { times } = splitTimes(call.input);
+    const { data, branch } = call.run(unchanged, unchanged);
+    const tested = { ...call, times, result: splitTimes([branch, data]) };
+    if (!call.readsClock && times.length + tested.result.times.length === 0) return;
+    this.#testHalfTick(tested);
+    const ages = this.#model.clocks!.ages;
+    if (ages === undefined) return;
+    const kind = `${call.what} ${branch}`;
+    this.#testDates(ages, tested, kind);
+    const known = withSums(ages, times);
+    const made = withSums(ages, tested.result.times).findIndex(
+      (time) => startTime - time > ages.exactAgeMs - ages.exactGapMs && !known.includes(time),
+    );
+    if (made >= 0) throw this.#forMadeTime(ages, tested, made);
+    for (const gap of openGaps(ages, known)) this.#testGap(ages, tested, gap, kind);
+  }
+
+  #resultOf({ run }: Call, movedMs: number, stored: Retime, fresh = stored): SplitData {
+    this.count += 1;
+    try {
+      const { data, branch } = run(stored, fresh);
+      return splitTimes([branch, data], movedMs);
+    } catch (error) {
+      // The search reports the error if the protocol gets there.
+      if (error instanceof FaultlineError) return { shape: [], times: [] };
+      throw error;
+    }
+  }
+
+  #isFirst(kind: string): boolean {
+    return this.#swept.size < this.#swept.add(kind).size;
+  }
+
+  #testHalfTick(call: Tested): void {
+    const { onBetweenTicks } = this.#model.clocks!;
+    if (onBetweenTicks === undefined || this.#isBetweenFound || this.#tick < 2) return;
+    const later = this.#resultOf(call, 0, unchanged, (time) => time + Math.floor(this.#tick / 2));
+    this.#isBetweenFound = !areSameItems(later.shape, call.result.shape);
+    if (this.#isBetweenFound) onBetweenTicks(call.what);
+  }
+
+  #testDates(ages: Ages, call: Tested, kind: string): void {
+    const { unitMs } = ages;
+    const more = this.#isFirst(kind)
+      ? [-unitMs, ...multiples(unitMs, nearTicks), ...calendarMs]
+      : [];
+    for (const ms of inUnits([unitMs, laterMs, ...more], unitMs)) {
+      const shift: Retime = (time) => time + ms;
+      if (isMoved(call.result, this.#resultOf(call, ms, shift), shift)) continue;
+      // A chart that rounds to seconds is the same again after a whole number of them.
+      const secondsMs = multiples(unitMs, 1000).find((one) => one % 1000 === 0);
+      if (secondsMs !== undefined && secondsMs !== unitMs)
+        throw new AgesTooCoarse({ ...ages, unitMs: secondsMs });
+      throw new CannotAge(`${call.what} depends on the date itself`);
+    }
+  }
+
+  #testGap(ages: Ages, call: Tested, gap: OpenGap, kind: string): void {
+    const fieldsAt = (place: number) =>
+      call.times.flatMap(({ time, field }) => (time === place ? field : [])).join();
+    const isFirst = this.#isFirst(`${kind} ${fieldsAt(gap.younger)} ${fieldsAt(gap.older)}`);
+    const lengths = multiples(ages.unitMs, isFirst ? sweptTicks : nearTicks);
+    while (isFirst && lengths.at(-1)! < 31 * dayMs) lengths.push(1.1 * lengths.at(-1)!);
+    for (const ms of inUnits([...lengths, farMs], ages.unitMs)) {
+      const stretch = stretching(gap.older, ms);
+      const result = this.#resultOf(call, -ms, stretch);
+      if (isMoved(call.result, result, stretch)) continue;
+      if (!areSameItems(result.shape, call.result.shape))
+        throw this.#forThreshold(ages, call, gap, ms);
+      const expected = withSums(ages, call.result.times).map(stretch);
+      const made = withSums(ages, result.times).findIndex((time, at) => time !== expected[at]);
+      throw this.#forMadeTime(ages, call, made, gap);
+    }
+  }
+
+  /** The error for a call whose result changes if a gap gets longer by `changedMs`. */
+  #forThreshold(ages: Ages, call: Tested, gap: OpenGap, changedMs: number): Error {
+    const shapeAt = (ms: number) => this.#resultOf(call, -ms, stretching(gap.older, ms)).shape;
+    const [longMs] = inUnits(
+      [Math.min(thresholdTicksMax * this.#tick, farMs / 2)],
+      ages.unitMs,
+    ) as [number];
+    const last = shapeAt(longMs);
+    if (changedMs > longMs || !areSameItems(last, shapeAt(2 * longMs)))
+      return this.#widened(ages, call, gap, Infinity);
+    const lengths = [
+      ...multiples(ages.unitMs, nearTicks + Math.ceil(ages.exactAgeMs / ages.unitMs)),
+      changedMs,
+    ];
+    const differing = lengths.filter((ms) => !areSameItems(shapeAt(ms), last));
+    return this.#widened(ages, call, gap, Math.max(0, ...differing));
+  }
+
+  /**
+   * The error for a time in a result whose place isn't exact.
+   *
+   * @param made - Its index among the times of the result and their sums.
+   * @param gap - The gap on which it depends, if that is known.
+   */
+  #forMadeTime(ages: Ages, call: Tested, made: number, gap?: OpenGap): Error {
+    const { unitMs, exactGapMs } = ages;
+    const time = withSums(ages, call.result.times)[made]!;
+    // The source is the oldest time that takes this one along when it moves.
+    const source = call.times
+      .map((one) => one.time)
+      .sort((one, other) => one - other)
+      .find((one) => {
+        const result = this.#resultOf(call, 0, stretching(one, unitMs));
+        return withSums(ages, result.times)[made] === time - unitMs;
+      });
+    const isNew = (field: string) => ages.addedMs.get(field)?.includes(time - source!) !== true;
+    const fields = call.times.flatMap((one) =>
+      one.time === source && isNew(one.field) ? one.field : [],
+    );
+    if (source === undefined || source === time || this.#isRecent(source) || fields.length === 0) {
+      if (gap !== undefined) return this.#widened(ages, call, gap, Infinity);
+      if (source === undefined || this.#isRecent(source))
+        return new AgesTooCoarse({ ...ages, exactAgeMs: startTime - time + exactGapMs });
+      return this.#alwaysMatters(call);
+    }
+    const addedMs = new Map(ages.addedMs);
+    for (const field of new Set(fields))
+      addedMs.set(field, [...(addedMs.get(field) ?? []), time - source]);
+    if ([...addedMs.values()].flat().length > sumsMax) return this.#alwaysMatters(call);
+    return new AgesTooCoarse(
+      withExactGap({ ...ages, addedMs }, Math.max(exactGapMs, Math.abs(time - source))),
+    );
+  }
+
+  /**
+   * The error that makes a gap exact. The precision at most doubles: the protocol may never have the longer gap.
+   *
+   * @param longerMs - The result no longer changes once the gap has grown by more than this.
+   */
+  #widened(ages: Ages, call: Tested, { younger, older }: OpenGap, longerMs: number): Error {
+    const isAge = this.#isRecent(younger);
+    const exactMs = isAge ? ages.exactAgeMs : ages.exactGapMs;
+    if (longerMs === Infinity && exactMs >= alwaysTicksMax * this.#tick)
+      return this.#alwaysMatters(call);
+    const nextMs = Math.min(
+      (isAge ? startTime : younger) - older + longerMs,
+      Math.max(2 * exactMs, exactMs + ages.unitMs),
+    );
+    return new AgesTooCoarse(isAge ? { ...ages, exactAgeMs: nextMs } : withExactGap(ages, nextMs));
+  }
+
+  #alwaysMatters({ what }: Call): Error {
+    return new CannotAge(`${what} tells old times apart, however old they are`);
+  }
+
+  /** Whether a time can be that of a clock, or of a request that is being answered. Only the choice of what to make exact depends on it. */
+  #isRecent(time: number): boolean {
+    const {
+      time: { delayMax = 0 },
+      faults,
+    } = this.#model;
+    return startTime - time <= (2 * delayMax + (faults.drift?.ticks ?? 0)) * this.#tick;
+  }
+}
+
+/** A time that a step makes must stay further from the capped times than an exact gap, so the exact ages grow, too. */
+function withExactGap(ages: Ages, exactGapMs: number): Ages {
+  return { ...ages, exactGapMs, exactAgeMs: ages.exactAgeMs + exactGapMs - ages.exactGapMs };
+}
+
+/** Whether a result is another one with its times changed. */
+function isMoved(before: SplitData, after: SplitData, retime: Retime): boolean {
+  return (
+    areSameItems(before.shape, after.shape) &&
+    before.times.every(({ time }, at) => after.times[at]?.time === retime(time))
+  );
+}
+
+function unchanged(time: number): number {
+  return time;
+}
+
+/** Moves a time and all older ones into the past. */
+function stretching(older: number, ms: number): Retime {
+  return (time) => (time <= older ? time - ms : time);
+}
+
+function multiples(ms: number, count: number): number[] {
+  return Array.from({ length: count }, (_, at) => (at + 1) * ms);
+}
+
+/** The different durations after rounding up to whole units. */
+function inUnits(durations: readonly number[], unitMs: number): readonly number[] {
+  return [...new Set(durations.map((ms) => Math.ceil(ms / unitMs) * unitMs))];
+}

@@ -1,0 +1,182 @@
+/**
+ * Carries a run between two systems of one model: one whose clocks advance, and one in which times age. The two differ in
+ * their times, but not in the order of these times. So a step is named by its action without times, and by its rank.
+ */
+import { compareTexts } from '../../protocol/plain-data.ts';
+import { sameSlots, Successors } from '../explore/transition-system.ts';
+import type { Action } from '../system/action.ts';
+import { withAges } from '../system/ages.ts';
+import { idleTest } from '../system/environment-moves.ts';
+import { stateRecord } from '../system/state-record.ts';
+import {
+  initialStates,
+  jsonKey,
+  slotKey,
+  slotsNow,
+  stepsFrom,
+  type SystemStep,
+} from '../system/steps.ts';
+import { System } from '../system/system.ts';
+import type { SlotLasso } from './liveness.ts';
+import { timelessKey } from './trace.ts';
+
+/** A step without its times. */
+export interface TimelessStep {
+  /** The action as text. */
+  readonly key: string;
+  /** Its index among the enabled actions with this text, those with older times first. */
+  readonly rank: number;
+}
+
+/** A run without its times. */
+export interface Way {
+  /** The index of its initial state. */
+  readonly initial: number;
+  readonly steps: readonly TimelessStep[];
+}
+
+/** A path of a system. */
+export type SlotPath = Omit<SlotLasso, 'cycleStart'>;
+
+/** A tick in which no clock drifts. */
+export const plainTick: TimelessStep = { key: jsonKey({ kind: 'tick' }), rank: 0 };
+
+/** A cycle is repeated until its times have stopped aging, for at most this many steps. */
+const repeatedStepsMax = 100_000;
+
+/** Whether the clocks of a system advance forever, so that it never returns to a state after a tick. */
+export function clocksAdvance({ stateSlots: { model } }: System): boolean {
+  const { clocks, time } = model;
+  return clocks !== undefined && clocks.ages === undefined && time.horizon === undefined;
+}
+
+/**
+ * Runs some work on a path of a system whose clocks advance, in a system with ages that are exact enough for this work.
+ *
+ * @param given - Without actions, any are taken that connect the states.
+ * @returns Undefined if times can't age in this model.
+ */
+export function withAgesAlong<Result>(
+  system: System,
+  given: Pick<SlotPath, 'path'> & Partial<SlotPath>,
+  work: (runs: TimelessRuns, way: Way) => Result,
+): Result | undefined {
+  const way = new TimelessRuns(system).wayOf(given);
+  return withAges(system.stateSlots.model, (aged) => work(new TimelessRuns(new System(aged)), way));
+}
+
+/** Takes timeless steps in a system. */
+export class TimelessRuns {
+  readonly system: System;
+  /** The number of steps that were taken. */
+  stepCount = 0;
+  readonly #sink = new Successors();
+  readonly #keys: string[] = [];
+  readonly #starts: readonly Int32Array[];
+
+  constructor(system: System) {
+    this.system = system;
+    this.#starts = initialStates(system);
+  }
+
+  /** A path without its times. */
+  wayOf({ path, actions }: Pick<SlotPath, 'path'> & Partial<SlotPath>): Way {
+    const first = this.system.numberedStart(path[0]!);
+    const steps = path.slice(1).map((after, at) => {
+      const enabled = this.#enabled(path[at]!);
+      const wanted = jsonKey(
+        actions?.[at] ?? enabled.find(({ slots }) => sameSlots(slots, after))!.action,
+      );
+      const key = this.#keyOf(enabled.find(({ action }) => jsonKey(action) === wanted)!);
+      return {
+        key,
+        rank: this.#ranked(enabled, key).findIndex(({ action }) => jsonKey(action) === wanted),
+      };
+    });
+    return { initial: this.#starts.findIndex((slots) => sameSlots(slots, first)), steps };
+  }
+
+  /** The path of a way. A tick that changes nothing stays in its state. Undefined if a step isn't enabled. */
+  take({ initial, steps }: Way, from = this.#starts[initial]!): SlotPath | undefined {
+    const path = [from];
+    const actions: Action[] = [];
+    for (const { key, rank } of steps) {
+      this.stepCount += 1;
+      const here = path.at(-1)!;
+      const alike = this.#ranked(this.#enabled(here), key);
+      const step = alike[rank] ?? alike.at(-1);
+      if (step === undefined && !(key === plainTick.key && this.#isIdle(here))) return undefined;
+      if (step === undefined) continue;
+      path.push(step.slots);
+      actions.push(step.action);
+    }
+    return { path, actions };
+  }
+
+  /**
+   * The behaviors that take a way, and then repeat a cycle forever. An empty cycle has two: the behavior stays where it is,
+   * or time passes and nothing else happens.
+   */
+  lassos(stem: Way, cycle: readonly TimelessStep[]): readonly SlotLasso[] {
+    const before = this.take(stem);
+    if (before === undefined) return [];
+    if (cycle.length > 0) return this.#repeated(before, cycle, (slots) => this.textOf(slots));
+    const offersIn = (slots: Int32Array) => {
+      const keys = new Set(this.#enabled(slots).map((step) => this.#keyOf(step))).add(
+        plainTick.key,
+      );
+      return `${this.textOf(slots)} ${[...keys].sort().join()}`;
+    };
+    return [
+      { ...before, cycleStart: before.actions.length },
+      ...this.#repeated(before, [plainTick], offersIn),
+    ];
+  }
+
+  /** A text that is the same for states that differ only in their times. */
+  textOf(slots: Int32Array): string {
+    return timelessKey(stateRecord(this.system, slots), this.system.stateSlots.model);
+  }
+
+  /** Repeats a cycle until a round begins in the same state as an earlier one. None if a round changes the text of the state. */
+  #repeated(
+    before: SlotPath,
+    steps: readonly TimelessStep[],
+    textOf: (slots: Int32Array) => string,
+  ): readonly SlotLasso[] {
+    const [path, actions] = [[...before.path], [...before.actions]];
+    const text = textOf(path.at(-1)!);
+    const roundStarts = new Map<string, number>();
+    while (actions.length < before.actions.length + repeatedStepsMax) {
+      const here = path.at(-1)!;
+      const cycleStart = roundStarts.get(slotKey(here));
+      if (cycleStart !== undefined) return [{ path, actions, cycleStart }];
+      roundStarts.set(slotKey(here), actions.length);
+      const round = this.take({ initial: 0, steps }, here);
+      if (round === undefined || textOf(round.path.at(-1)!) !== text) break;
+      path.push(...round.path.slice(1));
+      actions.push(...round.actions);
+    }
+    return [];
+  }
+
+  #enabled(slots: Int32Array): readonly SystemStep[] {
+    return stepsFrom(this.system, slots, this.#sink);
+  }
+
+  #keyOf({ id }: SystemStep): string {
+    return (this.#keys[id] ??= jsonKey(this.system.timelessAction(id)));
+  }
+
+  /** The steps with a key, one for each action. Times have equally many digits, so their texts sort as they do. */
+  #ranked(enabled: readonly SystemStep[], key: string): readonly SystemStep[] {
+    const alike = enabled.filter((step) => this.#keyOf(step) === key);
+    if (alike.length < 2) return alike;
+    const byText = new Map(alike.toReversed().map((step) => [jsonKey(step.action), step]));
+    return [...byText].sort(([one], [other]) => compareTexts(one, other)).map(([, step]) => step);
+  }
+
+  #isIdle(slots: Int32Array): boolean {
+    return idleTest(this.system.stateSlots)(slotsNow(this.system, slots));
+  }
+}

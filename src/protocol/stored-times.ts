@@ -1,0 +1,121 @@
+/**
+ * Finds and changes the times in a model's data. A time is recognized by its value, because no other number of a model is
+ * near {@link startTime}. It may be in milliseconds or seconds, as a number or as digits, or it may be a `Date` or ISO text.
+ */
+import { startTime } from './clock-time.ts';
+import {
+  isCollection,
+  isDate,
+  isPlain,
+  membersOf,
+  transportedCopy,
+  withParts,
+} from './plain-data.ts';
+
+/** Maps a time to another one. Both are in milliseconds since 1970. */
+export type Retime = (time: number) => number;
+
+/** Times are recognized up to this many milliseconds from the start: 400 days. */
+export const timeRangeMs = 400 * 86_400_000;
+
+/** A time in some data. */
+export interface FieldTime {
+  readonly time: number;
+  /** The innermost key above it. */
+  readonly field: string;
+}
+
+/** Some data, divided into its times and the rest. */
+export interface SplitData {
+  /** The keys and simple values in order, with a placeholder for each time. */
+  readonly shape: readonly unknown[];
+  readonly times: readonly FieldTime[];
+}
+
+/**
+ * Divides data into its times and the rest.
+ *
+ * @param movedMs - Times that were moved this far are recognized, too.
+ */
+export function splitTimes(data: unknown, movedMs = 0): SplitData {
+  const shape: unknown[] = [];
+  const times: FieldTime[] = [];
+  const visit = (value: unknown, field: string): void => {
+    const time = timeOf(value) ?? (movedMs === 0 ? undefined : timeOf(value, startTime + movedMs));
+    if (time !== undefined) {
+      times.push({ time, field });
+      shape.push(placeholder);
+    } else if (typeof value !== 'object' || value === null)
+      shape.push(Number.isNaN(value) ? 'NaN' : value);
+    else if (isDate(value)) shape.push(String(value.getTime()));
+    else if (Array.isArray(value) || isCollection(value)) {
+      const members = membersOf(value);
+      shape.push(members.length);
+      for (const member of members) visit(member, field);
+    } else {
+      for (const [key, part] of Object.entries(value)) {
+        shape.push(key);
+        visit(part, key);
+      }
+    }
+  };
+  visit(data, '');
+  return { shape, times };
+}
+
+/** Makes a function that copies data with other times. Each keeps its format, and parts without a change stay the same objects. */
+export function retiming(retime: Retime): <Data>(data: Data) => Data {
+  return replacing((value, time) => {
+    const other = retime(time);
+    return other === time ? value : inFormatOf(value, other);
+  });
+}
+
+/** A copy of some data in which all times are equal. */
+export function withoutTimes<Data>(data: Data): Data {
+  return replacing(() => placeholder)(data);
+}
+
+const placeholder = 'T…';
+
+function replacing(replace: (value: unknown, time: number) => unknown): <Data>(data: Data) => Data {
+  const copies = new Map<object, unknown>();
+  const change = (value: unknown): unknown => {
+    const time = timeOf(value);
+    if (typeof value !== 'object' || value === null)
+      return time === undefined ? value : replace(value, time);
+    if (time !== undefined && !copies.has(value)) copies.set(value, replace(value, time));
+    return isPlain(value) || isCollection(value)
+      ? withParts(value as never, change, copies)
+      : value;
+  };
+  return change as <Data>(data: Data) => Data;
+}
+
+const digits = /^\d{10}(\d{3})?$/;
+const isoText = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{3})?Z$/;
+
+/** The time that a value stands for, if it is near a date. */
+export function timeOf(value: unknown, near = startTime): number | undefined {
+  const ifNear = (time: number) => (Math.abs(time - near) < timeRangeMs ? time : undefined);
+  if (typeof value === 'number') {
+    const ms = Math.round(1000 * value);
+    return ifNear(value) ?? (ms / 1000 === value ? ifNear(ms) : undefined);
+  }
+  if (typeof value === 'string') {
+    if (value.length < 10) return undefined;
+    if (digits.test(value)) return timeOf(Number(value), near);
+    return isoText.test(value) ? ifNear(Date.parse(value)) : undefined;
+  }
+  return typeof value === 'object' && value !== null && isDate(value)
+    ? ifNear(value.getTime())
+    : undefined;
+}
+
+function inFormatOf(example: unknown, time: number): unknown {
+  if (typeof example === 'number') return example < startTime / 100 ? time / 1000 : time;
+  if (typeof example !== 'string') return transportedCopy(new Date(time));
+  if (digits.test(example)) return String(inFormatOf(Number(example), time));
+  const text = new Date(time).toISOString();
+  return example.includes('.') ? text : text.replace('.000', '');
+}
