@@ -1,3 +1,4 @@
+import { withProbedClocks } from '../engine/system/clock-probe.ts';
 import { SpecError } from '../engine/verdict/trace.ts';
 import type { CheckProgress } from '../engine/verdict/verdict.ts';
 import { adviseOnTask, type Advice, type TutoredTask } from '../lessons/tutor.ts';
@@ -60,8 +61,9 @@ async function resultOf(
 ): Promise<CheckNews | GraphNews> {
   const { settings } = order;
   const runTo = ({ initial, choices }: Extract<WorkerTask, { from: unknown }>['from']) =>
-    follow(begin(new ModelStepper(modelFor(protocol, settings)), initial), { steps: choices })
-      .session;
+    follow(begin(new ModelStepper(withProbedClocks(modelFor(protocol, settings))), initial), {
+      steps: choices,
+    }).session;
   switch (order.kind) {
     case 'graph': {
       const explored = exploreModel(protocol, order, (counters) => {

@@ -85,7 +85,9 @@ export function expectCaught(
     throw failure(`${name} does not violate ${violates}.`, checked, expectCaught);
   }
   const isAsDeclared = options.size === undefined && options.parameters === undefined;
-  const isShortest = checked.result.traces === 'shortest';
+  // A number that was declared for the search with a horizon counts the ticks up to it.
+  const isShortest =
+    checked.result.traces === 'shortest' && found.trace?.model.clocks === undefined;
   const stepsFound = found.trace?.steps.length;
   if (isAsDeclared && isShortest && steps !== undefined && steps !== stepsFound) {
     const problem = `${name} violates ${violates} in ${stepsFound} steps, not in ${steps}.`;

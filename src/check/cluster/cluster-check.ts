@@ -22,6 +22,8 @@ import {
   type Features,
 } from '../../engine/verdict/search-result.ts';
 import type { AsyncCheckOptions, CheckResult } from '../check.ts';
+import { searchForAllTime } from '../search-in-time.ts';
+import { perform } from '../waiting.ts';
 import { runCheck } from '../plan.ts';
 import { knownStepsOf, unknownCoverage, type SearchOutcome } from '../search.ts';
 import { featuresFor } from '../check-run.ts';
@@ -62,9 +64,16 @@ export async function searchTogether(
   model: Model,
   options: ClusterOptions,
 ): Promise<SearchOutcome> {
-  const run = new ClusterRun(withProbedHorizon(model), options);
+  const probed = withProbedHorizon(model);
+  const run = new ClusterRun(probed, options);
   await run.run();
-  return run.outcome();
+  const outcome = run.outcome();
+  if (probed.time.horizon === model.time.horizon || outcome.ending === 'interrupted')
+    return outcome;
+  // Each process lets times age by itself, so that all have the same verdict.
+  return perform(
+    searchForAllTime(model, { ...options, onProgress: undefined, pause: undefined }, () => outcome),
+  );
 }
 
 /** Ends a search that was interrupted. */

@@ -10,6 +10,7 @@ import { memoizeLast } from '../../traces/simulation/memoize-last.ts';
 import {
   compileLiveness,
   testPathEnd,
+  violatingCycle,
   type PathEndTest,
 } from '../../engine/verdict/property-kinds.ts';
 import { initialStates, slotKey, stepsFrom, jsonKey } from '../../engine/system/steps.ts';
@@ -20,6 +21,7 @@ import {
   type TraceCycle,
 } from '../../engine/verdict/trace.ts';
 import { groupedBy } from '../../maps.ts';
+import { clocksAdvance } from '../../engine/verdict/timeless-runs.ts';
 import { constraintOf } from '../../engine/system/horizon.ts';
 
 /** A trace, or the part of it that is needed to repeat it. */
@@ -209,7 +211,10 @@ function lassoAttempts(
     const { path } = way;
     const actions = way.actions.map(({ action }) => action);
     const cycleStart = way.actions.filter(({ isRepeated }) => !isRepeated).length;
-    const fairBecause = fairnessReasons(system, compiled, { path, actions, cycleStart });
+    const lasso = { path, actions, cycleStart };
+    const fairBecause = clocksAdvance(system)
+      ? violatingCycle(system, name, property, lasso)?.fairBecause
+      : fairnessReasons(system, compiled, lasso);
     if (fairBecause === undefined) return undefined;
     const rolled = rolledUp({ states: path, actions, cycleStart }, sameSlots);
     return {

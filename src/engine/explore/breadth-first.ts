@@ -308,6 +308,10 @@ export class BreadthFirst {
       this.#checks.findInSteps(store, index, { sink, first: count }, (check, offset) => {
         this.#found({ check, from: index, slots: this.#slotsOf(offset) });
       });
+      for (const { index: check, findsFrom } of this.#checks.open.step) {
+        if (findsFrom?.(store.segmentOf(index), store.offsetOf(index)) === true)
+          this.#found({ check, from: index, slots: undefined });
+      }
       system.represent?.(sink, count);
       sink.parents.fill(index, count, sink.count);
       recent.dropRecent(sink, count, storesAll);

@@ -19,12 +19,18 @@ export interface Stored {
   readonly questions?: Questions | undefined;
 }
 
+/** For a system that tests its steps itself, because the successors that it writes differ from theirs. */
+interface HiddenSteps {
+  /** Whether the check has found something in a step from the state that was just expanded. */
+  readonly findsFrom?: StateTest;
+}
+
 /** A condition that a search checks. Each check ends at its first finding. */
 export type Check =
   /** Finds a state in which the test is true. */
   | (Stored & { readonly kind: 'state'; readonly finds: StateTest })
   /** Finds a step that changes the state and for which the test is true. */
-  | (Stored & { readonly kind: 'step'; readonly finds: StepTest })
+  | (Stored & HiddenSteps & { readonly kind: 'step'; readonly finds: StepTest })
   /** Finds a deadlocked state in which the test is true. See `Deadlocks`. */
   | { readonly kind: 'deadlock'; readonly finds: StateTest };
 
@@ -42,7 +48,7 @@ export interface Finding {
 }
 
 /** A check with its index. A test of a state ignores the second state. */
-interface NumberedCheck extends Stored {
+interface NumberedCheck extends Stored, HiddenSteps {
   readonly kind: string;
   readonly index: number;
   readonly finds: StepTest;

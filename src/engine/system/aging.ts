@@ -1,7 +1,7 @@
 import { getOrMake } from '../../maps.ts';
 import type { Ages } from '../../protocol/model.ts';
 import { retiming, splitTimes, type Retime } from '../../protocol/stored-times.ts';
-import type { Check } from '../explore/checks.ts';
+import type { Check, StepTest } from '../explore/checks.ts';
 import { absent, PairMap } from '../explore/pair-map.ts';
 import { sameSlots, slotsAt, type Successors } from '../explore/transition-system.ts';
 import { dataOfState, retimedState } from './age-probes.ts';
@@ -19,10 +19,10 @@ interface Rebasing {
   readonly retime: Retime;
 }
 
-/** A check of steps, and the first step in which it has found something. */
+/** A test of steps, and the first state with a step in which it has found something. */
 interface StepCheck {
-  readonly check: Check & { readonly kind: 'step' };
-  found?: { readonly before: Int32Array; readonly after: Int32Array };
+  readonly finds: StepTest;
+  source?: Int32Array;
 }
 
 /**
@@ -71,22 +71,17 @@ export class Aging {
     return tables.reduce((sum, { entries }) => sum + entries.byteLength, 200 * objects);
   }
 
-  /**
-   * Lets a check see each step as it is in real time, where a tick changes the clocks and no stored time. The first step in
-   * which the check finds something becomes a further successor, as it is.
-   */
+  /** Lets a check see each step as it is in real time, where a tick changes the clocks and no stored time. It finds the state before the step. */
   inRealTime(check: Check): Check {
     if (check.kind !== 'step') return check;
-    const own: StepCheck = { check };
+    const own: StepCheck = { finds: check.finds };
     this.#stepChecks.push(own);
-    const isAt = (slots: Int32Array, words: Int32Array, offset: number) =>
-      sameSlots(slots, slotsAt(this.#stateSlots.tables.layout, words, offset));
     return {
       kind: 'step',
-      finds: (before, beforeOffset, after, afterOffset) =>
-        own.found !== undefined &&
-        isAt(own.found.before, before, beforeOffset) &&
-        isAt(own.found.after, after, afterOffset),
+      finds: () => false,
+      findsFrom: (words, offset) =>
+        own.source !== undefined &&
+        sameSlots(own.source, slotsAt(this.#stateSlots.tables.layout, words, offset)),
     };
   }
 
@@ -98,8 +93,7 @@ export class Aging {
     for (let item = 0; item < sink.count; item += 1) {
       const action = sink.actions[item]!;
       const real = slotsAt(layout, sink.words, item * layout.wordCount);
-      if (this.#stepChecks.length > 0 && this.#isFound(state, real))
-        steps.push([action, real.slice()]);
+      if (this.#stepChecks.length > 0) this.#checkStep(state, real);
       const aged = this.normalize(real);
       // A tick that changes nothing is not a move.
       if (!isTick(action) || !sameSlots(aged, state)) steps.push([action, aged]);
@@ -115,21 +109,16 @@ export class Aging {
     }
   }
 
-  /** Whether this is the first step in which a check finds something. */
-  #isFound(before: Int32Array, after: Int32Array): boolean {
-    if (sameSlots(before, after)) return false;
+  #checkStep(before: Int32Array, after: Int32Array): void {
+    if (sameSlots(before, after)) return;
     const { layout } = this.#stateSlots.tables;
     const words = new Int32Array(2 * layout.wordCount);
     layout.pack(before, words, 0);
     layout.pack(after, words, layout.wordCount);
     for (const own of this.#stepChecks) {
-      if (own.found === undefined && own.check.finds(words, 0, words, layout.wordCount))
-        own.found = { before, after: after.slice() };
+      if (own.source === undefined && own.finds(words, 0, words, layout.wordCount))
+        own.source = before;
     }
-    return this.#stepChecks.some(
-      ({ found }) =>
-        found !== undefined && sameSlots(found.before, before) && sameSlots(found.after, after),
-    );
   }
 
   /** Replaces a state by its normal form, and returns it. */

@@ -1,14 +1,19 @@
 /** Turns the traces of a search in which times age into traces with clocks that advance. */
 import { FaultlineError } from '../../errors.ts';
-import type { Property } from '../../protocol/property.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
-import { isLiveness } from '../../protocol/property.ts';
-import { initialStates } from '../system/steps.ts';
+import { isLiveness, type Property } from '../../protocol/property.ts';
+import { initialStates, successorsOf } from '../system/steps.ts';
 import { System } from '../system/system.ts';
 import { judgeLasso } from './liveness.ts';
-import { compileLiveness, testPathEnd, type Judges } from './property-kinds.ts';
+import { compileLiveness, testPathEnd, type Judges, type PathEndTest } from './property-kinds.ts';
 import { readsTime } from './time.ts';
-import { plainTick, TimelessRuns, type TimelessStep, type Way } from './timeless-runs.ts';
+import {
+  plainTick,
+  TimelessRuns,
+  type SlotPath,
+  type TimelessStep,
+  type Way,
+} from './timeless-runs.ts';
 import { retraceActions, traceAlong, verifyTrace, type Trace } from './trace.ts';
 import type { PropertyResult } from './verdict.ts';
 
@@ -25,11 +30,13 @@ export function inRealTime(aged: System, result: PropertyResult, judges: Judges)
   const runs = new TimelessRuns(aged);
   const property = aged.stateSlots.model.properties[name]!;
   const isEndless = trace?.cycle !== undefined || hasTrait(property, 'readsDeadlocks');
+  const endTest = (system: System) =>
+    isLiveness(property) ? () => true : testPathEnd(system, name, property, judges);
   const real =
     trace &&
     (isEndless
       ? withoutWaiting(runs, [name, property], trace, judges)
-      : realTrace(runs, wayOf(runs, trace)));
+      : realTrace(runs, wayOf(runs, trace), { endTest }));
   return {
     ...result,
     trace: real,
@@ -45,11 +52,21 @@ function wayOf(runs: TimelessRuns, trace: Trace): Way {
   return runs.wayOf({ path, actions: steps.map(({ action }) => action) });
 }
 
-function realTrace(aged: TimelessRuns, way: Way, cycle?: Trace['cycle']): Trace {
+/** How a trace ends: with a cycle, or in a state that passes a test. A check of steps has found the state before that one. */
+interface TraceEnd {
+  readonly cycle?: Trace['cycle'] | undefined;
+  readonly endTest?: (system: System) => PathEndTest;
+}
+
+function realTrace(aged: TimelessRuns, way: Way, { cycle, endTest }: TraceEnd = {}): Trace {
   const model = { ...aged.system.stateSlots.model, clocks: {} };
   const system = new System(model);
   const taken = new TimelessRuns(system).take(way);
-  if (taken === undefined) {
+  const isEnd = endTest?.(system) ?? (() => true);
+  const whole =
+    taken &&
+    (isEnd(taken.path) ? taken : withOneMore(system, taken).find(({ path }) => isEnd(path)));
+  if (whole === undefined) {
     throw new FaultlineError(
       'FL901',
       'A trace with aged times is not possible in real time.',
@@ -57,11 +74,18 @@ function realTrace(aged: TimelessRuns, way: Way, cycle?: Trace['cycle']): Trace 
     );
   }
   const trace = {
-    ...traceAlong(model, system, taken.path, taken.actions),
+    ...traceAlong(model, system, whole.path, whole.actions),
     ...(cycle && { cycle }),
   };
   verifyTrace(trace);
   return trace;
+}
+
+function withOneMore(system: System, { path, actions }: SlotPath): readonly SlotPath[] {
+  return successorsOf(system, path.at(-1)!).map(({ action, slots }) => ({
+    path: [...path, slots],
+    actions: [...actions, action],
+  }));
 }
 
 /**
@@ -97,7 +121,7 @@ function withoutWaiting(
   return realTrace(
     runs,
     { initial, steps: [...stem, ...cycle] },
-    trace.cycle && { start: stem.length, fairBecause },
+    { cycle: trace.cycle && { start: stem.length, fairBecause } },
   );
 }
 

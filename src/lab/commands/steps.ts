@@ -2,7 +2,7 @@ import { signal } from '@preact/signals';
 import { actionStyles } from '../../report/step-words.ts';
 import { settingsOf, type BudgetName, type Settings } from '../../traces/files/link.ts';
 import type { TraceFile } from '../../traces/files/trace-file.ts';
-import type { Enabled } from '../../traces/simulation/stepper.ts';
+import { ModelStepper, type Enabled } from '../../traces/simulation/stepper.ts';
 import { cutsOff } from '../session/faults.ts';
 import { swapped } from '../session/swap.ts';
 import { open, type OpenModel, type OpenProtocol } from '../state/lab.ts';
@@ -150,11 +150,15 @@ export function loadSteps(
 ): void {
   const { session: before } = shown;
   const actions = trace.steps.map(({ action }) => action);
-  const root = before.nodes[0];
-  const from: Run =
-    root?.choice === trace.initial
-      ? select(before, 0)
-      : begin(selectedNode(before).stepper, trace.initial);
+  const { stepper } = selectedNode(before);
+  const { time = stepper.model.time, faults } = trace;
+  // A check may have halved the tick.
+  const own =
+    time.tick === stepper.model.time.tick
+      ? stepper
+      : new ModelStepper({ ...stepper.model, time, faults });
+  const isSameRoot = own === stepper && before.nodes[0]?.choice === trace.initial;
+  const from: Run = isSameRoot ? select(before, 0) : begin(own, trace.initial);
   const { cycleStart } = trace;
   const { session, steps } = follow(from, { steps: actions, cycleStart, fairBecause });
   show(session, 'place');

@@ -1,3 +1,4 @@
+import { withProbedClocks } from '../../engine/system/clock-probe.ts';
 import { budgetsOf, modelFor, type BudgetName, type Settings } from '../../traces/files/link.ts';
 import {
   begin,
@@ -35,7 +36,7 @@ export function inOtherModel(
   keepSteps = true,
 ): { readonly play: Play; readonly left: readonly string[] } {
   const settings = { ...own, ...changes };
-  const stepper = new ModelStepper(modelFor(model.protocol, settings));
+  const stepper = new ModelStepper(withProbedClocks(modelFor(model.protocol, settings)));
   const branch = branchOf(before);
   const labels = keepSteps
     ? branch.flatMap(({ taken }) => (taken ? fullLabelOf(taken.action) : []))

@@ -130,9 +130,13 @@ function cycleLines(trace: Trace, options: TraceTextOptions) {
   if (cycle === undefined) return [];
   const { columns, palette, property, isBrief = false } = options;
   const repeated = property === undefined ? [`${cycleText(cycle, steps.length)}.`] : [];
+  const hasLaterTimes =
+    trace.model.clocks !== undefined &&
+    steps.slice(cycle.start).some(({ action }) => action.kind === 'tick');
   const piled = new Set(piledUpIn(trace).map(({ type, to }) => `${type} to ${to}`));
   const piles = `Each round leaves more of these in flight: ${[...piled].join(', ')}.`;
   return [
+    ...(hasLaterTimes ? wrap('Each round has later times than the one before.', columns) : []),
     ...(piled.size === 0 ? [] : wrap(onOneLine(piles), columns)),
     ...repeated.flatMap((text) => wrap(text, columns)).map(palette.strong),
     ...fairnessTexts(cycle, isBrief).flatMap((text) =>

@@ -1,5 +1,5 @@
 import { FaultlineError } from '../../errors.ts';
-import { withProbedHorizon } from '../../engine/system/clock-probe.ts';
+import { withProbedClocks, withProbedHorizon } from '../../engine/system/clock-probe.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import {
@@ -176,7 +176,7 @@ function withEarlierRoles(
   return { ...earlier, session: selectStep(session, link.selected) };
 }
 
-function runOfLink(protocol: Protocol, link: Link, change = (model: Model) => model): OpenedLink {
+function runOfLink(protocol: Protocol, link: Link, change = withProbedClocks): OpenedLink {
   const { initial, choices, selected, cycleStart, check } = link;
   const [size] = Object.keys(protocol.sizes);
   const { spec } = link.settings;

@@ -1,3 +1,4 @@
+import { withProbedClocks } from '../../engine/system/clock-probe.ts';
 import { BreadthFirst } from '../../engine/explore/breadth-first.ts';
 import type { StateTest } from '../../engine/explore/checks.ts';
 import type { Successors, TransitionSystem } from '../../engine/explore/transition-system.ts';
@@ -29,10 +30,11 @@ export type NearestViolation =
  * Cost: a breadth-first search up to the violation.
  */
 export function nearestViolation(
-  model: Model,
+  given: Model,
   before: { readonly initial: number; readonly choices: readonly number[] },
   limits: { readonly statesMax: number; readonly property?: string | undefined },
 ): NearestViolation {
+  const model = withProbedClocks(given);
   const all = safetyOf(model).filter(([, property]) => !hasTrait(property, 'hasAbstractTrace'));
   const aimed = all.filter(([name]) => name === limits.property);
   const asked = aimed.length > 0 ? aimed : all.filter(([, { kind }]) => !showsWitness(kind));

@@ -43,7 +43,7 @@ import {
 } from '../../engine/verdict/trace.ts';
 import { clocksAdvance } from '../../engine/verdict/timeless-runs.ts';
 import { constraintOf } from '../../engine/system/horizon.ts';
-import { withProbedClocks } from '../../engine/system/clock-probe.ts';
+import { withProbedHorizon } from '../../engine/system/clock-probe.ts';
 
 /** An enabled action. */
 export interface Choice extends Omit<TraceStep, 'state'> {
@@ -106,7 +106,7 @@ export class ModelStepper {
   readonly #liveness = new Map<string, CompiledLiveness>();
 
   constructor(given: Model, recheck?: RecheckOptions) {
-    const model = withProbedClocks(given);
+    const model = withProbedHorizon(given);
     this.model = model;
     const system = new System(model, recheck);
     this.#system = system;
