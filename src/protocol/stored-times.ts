@@ -49,7 +49,7 @@ export function splitTimes(data: unknown, movedMs = 0): SplitData {
       shape.push(Number.isNaN(value) ? 'NaN' : value);
     else if (isDate(value)) shape.push(String(value.getTime()));
     else if (Array.isArray(value) || isCollection(value)) {
-      const members = membersOf(value);
+      const members = Array.isArray(value) ? (value as unknown[]) : membersOf(value);
       shape.push(members.length);
       for (const member of members) visit(member, field);
     } else {

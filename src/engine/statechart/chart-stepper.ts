@@ -44,6 +44,8 @@ export interface Stepper {
   readonly step: TakeStep;
   /** The same steps without rechecks. Use it when the caller compares the steps with others anyway. */
   readonly once: TakeStep;
+  /** Whether a step can't call any of the author's functions. */
+  isIdle(from: LocalState, trigger: Trigger): boolean;
   /**
    * Makes the result of a step rebuildable, if it can. Only a second computation shows which of its objects are constants.
    *
@@ -129,6 +131,7 @@ export function stepperOf(
       values,
       step: atTimeOfTrigger((given) => finished(steps.checked(given), given.from)),
       once: atTimeOfTrigger((given) => finished(steps.once(given), given.from)),
+      isIdle: (from, trigger) => idleStep(runner, stepInput(from, trigger)) !== undefined,
       settle: (from, trigger, step) =>
         atTime(trigger.now, () => finished(steps.settle(stepInput(from, trigger), step), from)),
       onCopies: (from, trigger, copies) =>

@@ -51,15 +51,16 @@ export class AgeProbes {
     if (!this.#isNew(declaration.id, number, this.#triggers.get(trigger), readsClock && now))
       return;
     const { state } = from;
+    if (table.stepper.isIdle(state, trigger)) return;
     this.tests.verify({
       what: `the step of ${declaration.role} on ${triggerText(table, trigger)}`,
-      input: [dataOfState(state), trigger],
+      input: [state.snapshot.value, dataOfState(state), trigger],
       readsClock,
       run: (stored, fresh) => {
         const given = { ...retiming(fresh)(trigger), now: fresh(now) };
         return this.#resultOf(
           declaration,
-          table.compute(retimedState(declaration, state, stored), given),
+          table.stepper.once(retimedState(declaration, state, stored), given),
         );
       },
     });
@@ -108,7 +109,7 @@ export class AgeProbes {
         const input = restartInput(declaration.inputs[from.input], retiming(stored)(recovered));
         return this.#resultOf(
           declaration,
-          table.compute(undefined, { kind: 'start', input, now: fresh(now) }),
+          table.stepper.once(undefined, { kind: 'start', input, now: fresh(now) }),
         );
       },
     });
@@ -118,15 +119,16 @@ export class AgeProbes {
     if (!this.isOn) return;
     const { declaration } = table;
     const state = table.state(value);
+    if (table.stepper.isIdle(state, { kind: 'event', event })) return;
     this.tests.verify({
       what: `the step of the monitor ${declaration.id} on "${event.type}"`,
-      input: [dataOfState(state), event],
+      input: [state.snapshot.value, dataOfState(state), event],
       readsClock: false,
       run: (stored, fresh) => {
         const given = { kind: 'event', event: retiming(fresh)(event) } as const;
         return this.#resultOf(
           { durable: [] },
-          table.compute(retimedState(declaration, state, stored), given),
+          table.stepper.once(retimedState(declaration, state, stored), given),
         );
       },
     });
@@ -214,7 +216,10 @@ export function retimedState(
   state: LocalState,
   retime: Retime,
 ): LocalState {
-  const image = withData(declaration.chart, state, retiming(retime), declaration);
+  const change = retiming(retime);
+  const data = dataOfState(state);
+  if (change(data) === data) return state;
+  const image = withData(declaration.chart, state, change, declaration);
   // Its objects are those of the state, or new ones.
   image.isRebuildable = state.isRebuildable;
   return image;

@@ -8,7 +8,7 @@ import {
   type Retime,
   type SplitData,
 } from '../../protocol/stored-times.ts';
-import { AgesTooCoarse, CannotAge, openGaps, withSums, type OpenGap } from './ages.ts';
+import { AgesTooCoarse, CannotAge, cappedTimes, openGaps, withSums, type OpenGap } from './ages.ts';
 
 /** A call of the user's code that can be repeated with other times. */
 export interface Call {
@@ -40,16 +40,20 @@ const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
 /** Each open gap is made longer by each number of ticks up to this, and by ten years. */
 const nearTicks = 16;
 const farMs = 3650 * dayMs;
-/** In the first call of its kind, a gap also gets each length up to this many ticks, and then lengths that grow by a tenth. */
-const sweptTicks = 64;
+/** The first gap between two fields also gets each length up to 64 ticks. Then lengths grow by a tenth, and from 1,000 ticks on they double. */
+const sweptTicks = multiples(1, 64);
+while (sweptTicks.at(-1)! < 2 ** 22)
+  sweptTicks.push(sweptTicks.at(-1)! * (sweptTicks.at(-1)! < 1000 ? 1.1 : 2));
 /** A call is repeated 24 years later. That is after the real dates of today, and before 2^31 seconds. */
 const laterMs = 8766 * dayMs + 17 * hourMs + 47 * minuteMs + 53_000;
 /** The first call of its kind is also repeated at these dates, at which a calendar would schedule something. */
 const calendarMs = [
   ...multiples(5 * minuteMs, 11),
   ...multiples(hourMs, 23),
-  ...multiples(dayMs, 31),
-  ...multiples(7919, 16),
+  ...multiples(dayMs, 7),
+  // The first of a month.
+  20 * dayMs,
+  ...multiples(7919, 8),
 ];
 /** A result that still changes after this many ticks counts as one that changes forever. */
 const thresholdTicksMax = 10_000;
@@ -72,18 +76,22 @@ export class AgeTests {
   count = 0;
   readonly #model: Model;
   readonly #tick: number;
+  readonly #ids: ReadonlySet<unknown>;
   /** The kinds of calls that were tested thoroughly. */
   readonly #swept = new Set<string>();
+  /** For each pattern of a call and a gap, the shortest length at which it was tested. */
+  readonly #shortest = new Map<string, number>();
   #isBetweenFound = false;
 
   constructor(model: Model) {
     this.#model = model;
+    this.#ids = new Set(model.processes.map(({ id }) => id));
     this.#tick = model.time.tick ?? 1;
   }
 
   /** @throws AgesTooCoarse or CannotAge if the call fails a test. */
   verify(call: Call): void {
-    const { times } = splitTimes(call.input);
+    const { times, shape } = splitTimes(call.input);
     const { data, branch } = call.run(unchanged, unchanged);
     const tested = { ...call, times, result: splitTimes([branch, data]) };
     if (!call.readsClock && times.length + tested.result.times.length === 0) return;
@@ -97,7 +105,39 @@ export class AgeTests {
       (time) => startTime - time > ages.exactAgeMs - ages.exactGapMs && !known.includes(time),
     );
     if (made >= 0) throw this.#forMadeTime(ages, tested, made);
-    for (const gap of openGaps(ages, known)) this.#testGap(ages, tested, gap, kind);
+    const gaps = openGaps(ages, known);
+    if (gaps.length === 0) return;
+    const words = shape.map((part) => (this.#ids.has(part) ? 'id' : String(part)));
+    const pattern = `${kind} ${words.join()} ${cappedTimes(ages, known).join()}`;
+    for (const [at, gap] of gaps.entries()) {
+      const lengths = this.#lengthsFor(
+        ages,
+        gap,
+        pairsAcross(times, gap).map((pair) => `${kind} ${pair}`),
+        `${pattern} ${at}`,
+      );
+      this.#testGap(ages, tested, gap, [...lengths, farMs]);
+    }
+  }
+
+  /**
+   * By how much to lengthen a gap, besides ten years.
+   *
+   * @param pairs - Names the fields whose distance the gap is a part of, and the way that the call takes.
+   * @param pattern - The same for calls that differ only in the names of processes, and in the lengths of their open gaps.
+   */
+  #lengthsFor(
+    { unitMs }: Ages,
+    { younger, older }: OpenGap,
+    pairs: readonly string[],
+    pattern: string,
+  ): readonly number[] {
+    if (younger - older >= (this.#shortest.get(pattern) ?? Infinity)) return [];
+    this.#shortest.set(pattern, younger - older);
+    const isNew = pairs.filter((pair) => this.#isFirst(pair)).length > 0;
+    return isNew
+      ? sweptTicks.map((ticks) => ticks * unitMs).filter((ms) => ms < farMs)
+      : multiples(unitMs, nearTicks);
   }
 
   #resultOf({ run }: Call, movedMs: number, stored: Retime, fresh = stored): SplitData {
@@ -126,9 +166,7 @@ export class AgeTests {
 
   #testDates(ages: Ages, call: Tested, kind: string): void {
     const { unitMs } = ages;
-    const more = this.#isFirst(kind)
-      ? [-unitMs, ...multiples(unitMs, nearTicks), ...calendarMs]
-      : [];
+    const more = this.#isFirst(kind) ? [-unitMs, ...multiples(unitMs, 4), ...calendarMs] : [];
     for (const ms of inUnits([unitMs, laterMs, ...more], unitMs)) {
       const shift: Retime = (time) => time + ms;
       if (isMoved(call.result, this.#resultOf(call, ms, shift), shift)) continue;
@@ -140,13 +178,8 @@ export class AgeTests {
     }
   }
 
-  #testGap(ages: Ages, call: Tested, gap: OpenGap, kind: string): void {
-    const fieldsAt = (place: number) =>
-      call.times.flatMap(({ time, field }) => (time === place ? field : [])).join();
-    const isFirst = this.#isFirst(`${kind} ${fieldsAt(gap.younger)} ${fieldsAt(gap.older)}`);
-    const lengths = multiples(ages.unitMs, isFirst ? sweptTicks : nearTicks);
-    while (isFirst && lengths.at(-1)! < 31 * dayMs) lengths.push(1.1 * lengths.at(-1)!);
-    for (const ms of inUnits([...lengths, farMs], ages.unitMs)) {
+  #testGap(ages: Ages, call: Tested, gap: OpenGap, lengths: readonly number[]): void {
+    for (const ms of inUnits(lengths, ages.unitMs)) {
       const stretch = stretching(gap.older, ms);
       const result = this.#resultOf(call, -ms, stretch);
       if (isMoved(call.result, result, stretch)) continue;
@@ -253,6 +286,14 @@ function isMoved(before: SplitData, after: SplitData, retime: Retime): boolean {
   return (
     areSameItems(before.shape, after.shape) &&
     before.times.every(({ time }, at) => after.times[at]?.time === retime(time))
+  );
+}
+
+/** Each field behind a gap, with the present and with each field in front of the gap. */
+function pairsAcross(times: readonly FieldTime[], { older }: OpenGap): readonly string[] {
+  const inFront = ['', ...times.flatMap(({ time, field }) => (time > older ? field : []))];
+  return times.flatMap(({ time, field }) =>
+    time > older ? [] : inFront.map((other) => `${other} ${field}`),
   );
 }
 

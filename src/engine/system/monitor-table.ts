@@ -96,8 +96,8 @@ export class MonitorTable {
   }
 
   /** See `ProcessTable`. */
-  get compute(): Stepper['once'] {
-    return this.#stepper.once;
+  get stepper(): Pick<Stepper, 'once' | 'isIdle'> {
+    return this.#stepper;
   }
 
   /** The state with this number. */

@@ -340,9 +340,9 @@ export class ProcessTable {
     return outcome;
   }
 
-  /** Computes a step from any state of the chart, without keeping it. */
-  get compute(): TakeStep {
-    return this.#stepper.once;
+  /** Computes steps from any state of the chart, without keeping them. */
+  get stepper(): Pick<Stepper, 'once' | 'isIdle'> {
+    return this.#stepper;
   }
 
   /** Whether a step that was taken reads the clock. */

@@ -394,7 +394,9 @@ function reasonsFor(
   if (one.of.kind === 'tick') {
     const steps = taken.map((id) => system.action(id));
     if (stopsTime(steps, hasIdleState)) return [whole('postponed')];
-    const lacksTick = steps.length > 0 && !steps.some(({ kind }) => kind === 'tick');
+    const isTick = (id: number) => system.action(id).kind === 'tick';
+    // In an idle state, only a tick in which a clock drifts is enabled.
+    const lacksTick = taken.length > 0 ? !taken.some(isTick) : enabled.flat().some(isTick);
     if (hasIdleState && lacksTick) return [whole('idle')];
   }
   const classes = new ActionClasses(system, [one]);

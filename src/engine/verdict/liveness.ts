@@ -206,16 +206,23 @@ export class LivenessCheck {
         if (property.fairness.length > 0) classes.set(key, known);
         return known;
       });
-      const cycles = yield* cycleGraph(
-        found,
-        [...classes.values()],
-        this.#cycleTest(open),
-        system.recurrence(),
-      );
+      const cycles = yield* cycleGraph(found, [...classes.values()], this.#cycleTest(open), {
+        recurrence: system.recurrence(),
+        mayStay: this.#idleWithDrift(),
+      });
       // Classes and cycles are only those of steps that had been computed.
       if (system.computed !== computed) continue;
       return { graph: new StoredGraph(found), cycles, fairness };
     }
+  }
+
+  /** Where times age, a clock can drift in a state in which time passes without a change. Fairness doesn't demand that. */
+  #idleWithDrift(): ((state: number) => boolean) | undefined {
+    const { stateSlots } = this.#system;
+    if (stateSlots.aging === undefined || stateSlots.model.faults.drift === undefined)
+      return undefined;
+    const isIdle = idleTest(stateSlots);
+    return (state) => isIdle(storedSlots(this.#search.store, state));
   }
 
   /** Tests whether a cycle through a state could violate a property. In a bounded search, any cycle counts. */

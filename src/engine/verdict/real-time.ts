@@ -99,45 +99,43 @@ function withoutWaiting(
   judges: Judges,
 ): Trace {
   const { initial, steps } = wayOf(runs, trace);
+  const reasonsFor = endlessTest(runs, named, judges);
+  const stepsMax = runs.stepCount + shorteningStepsMax;
   const start = trace.cycle?.start ?? steps.length;
-  const cycle = steps.slice(start);
-  const reasonsFor = endlessTest(runs, named, cycle, judges);
-  let best = {
-    stem: steps.slice(0, start) as Way['steps'],
-    fairBecause: trace.cycle?.fairBecause ?? [],
-  };
-  for (let isImproved = true; isImproved;) {
-    isImproved = false;
-    for (const stem of withLessWaiting(runs, { initial, steps: best.stem })) {
-      if (runs.stepCount > shorteningStepsMax) break;
-      const fairBecause = reasonsFor({ initial, steps: stem });
-      isImproved = fairBecause !== undefined;
-      if (fairBecause === undefined) continue;
-      best = { stem, fairBecause };
-      break;
+  let best: EndlessWay = { initial, steps: steps.slice(0, start), cycle: steps.slice(start) };
+  let fairBecause = trace.cycle?.fairBecause ?? [];
+  const improve = (): boolean => {
+    for (const way of withLessWaiting(runs, best)) {
+      if (runs.stepCount > stepsMax) break;
+      const reasons = reasonsFor(way);
+      if (reasons === undefined) continue;
+      [best, fairBecause] = [way, reasons];
+      return true;
     }
-  }
-  const { stem, fairBecause } = best;
-  return realTrace(
-    runs,
-    { initial, steps: [...stem, ...cycle] },
-    { cycle: trace.cycle && { start: stem.length, fairBecause } },
-  );
+    return false;
+  };
+  while (improve());
+  const cycle = trace.cycle && { start: best.steps.length, fairBecause };
+  return realTrace(runs, { initial, steps: [...best.steps, ...best.cycle] }, { cycle });
+}
+
+/** A stem, and the steps that repeat after it. */
+interface EndlessWay extends Way {
+  readonly cycle: readonly TimelessStep[];
 }
 
 /** Makes the test whether a stem and then a cycle violate a property. It returns why the cycle is fair, or nothing for a deadlock. */
 function endlessTest(
   runs: TimelessRuns,
   [name, property]: readonly [string, Property],
-  cycle: readonly TimelessStep[],
   judges: Judges,
-): (stem: Way) => readonly string[] | undefined {
+): (stem: EndlessWay) => readonly string[] | undefined {
   const { system } = runs;
   // A reader has to see the times at which such a property is false.
   const mustShowAll = readsTime(system, name);
-  const lassosOf = (stem: Way) =>
+  const lassosOf = (stem: EndlessWay) =>
     runs
-      .lassos(stem, cycle)
+      .lassos(stem, stem.cycle)
       .filter(({ cycleStart }) => !mustShowAll || cycleStart <= stem.steps.length);
   if (!isLiveness(property)) {
     const isDeadlock = testPathEnd(system, name, property, judges);
@@ -150,18 +148,29 @@ function endlessTest(
       .find((judged) => judged.kind === 'violated')?.because;
 }
 
-/** The stems without a part in which only times change, longest part first. Then those with one tick less, or one tick later. */
-function* withLessWaiting(runs: TimelessRuns, way: Way): Generator<readonly TimelessStep[]> {
-  const { steps } = way;
-  const isTick = ({ key }: TimelessStep) => key === plainTick.key;
+/** The ways without a part in which only times change, longest part first. Then those with one tick less, or one tick later. */
+function* withLessWaiting(runs: TimelessRuns, way: EndlessWay): Generator<EndlessWay> {
+  const { steps, cycle } = way;
   const texts = runs.take(way)!.path.map((slots) => runs.textOf(slots));
-  const places = [...steps.keys()];
-  const loops = places.map((from) => ({ from, length: texts.lastIndexOf(texts[from]!) - from }));
+  const loops = steps.map((_, from) => ({ from, length: texts.lastIndexOf(texts[from]!) - from }));
   for (const { from, length } of loops.sort((one, other) => other.length - one.length)) {
-    if (steps.slice(from, from + length).some(isTick)) yield steps.toSpliced(from, length);
+    if (steps.slice(from, from + length).some(isTick))
+      yield { ...way, steps: steps.toSpliced(from, length) };
   }
-  const ticks = places.filter((at) => isTick(steps[at]!) && steps[at - 1]?.key !== plainTick.key);
-  for (const at of ticks) yield steps.toSpliced(at, 1);
-  for (const at of ticks)
-    if (!steps.slice(at).every(isTick)) yield [...steps.toSpliced(at, 1), plainTick];
+  for (const at of firstTicks(steps)) yield { ...way, steps: steps.toSpliced(at, 1) };
+  for (const at of firstTicks(cycle))
+    if (cycle.length > 1) yield { ...way, cycle: cycle.toSpliced(at, 1) };
+  for (const at of firstTicks(steps)) {
+    if (!steps.slice(at).every(isTick))
+      yield { ...way, steps: [...steps.toSpliced(at, 1), plainTick] };
+  }
+}
+
+/** The index of the first tick in each run of ticks. */
+function firstTicks(steps: readonly TimelessStep[]): readonly number[] {
+  return [...steps.keys()].filter((at) => isTick(steps[at]) && !isTick(steps[at - 1]));
+}
+
+function isTick(step: TimelessStep | undefined): boolean {
+  return step?.key === plainTick.key;
 }

@@ -19,6 +19,13 @@ export interface CycleGraph {
   readonly actions: Int32Array;
 }
 
+/** What a system knows about its cycles. */
+interface CycleHints {
+  readonly recurrence?: Recurrence | undefined;
+  /** Whether a fair behavior may stay in a state although a fair action is enabled there. */
+  readonly mayStay?: ((state: number) => boolean) | undefined;
+}
+
 /**
  * Finds the states that are on cycles, or in which a behavior can stay, with their transitions.
  *
@@ -36,7 +43,7 @@ export function* cycleGraph(
   found: Explored,
   fairness: readonly FairClasses[],
   isOpen: (state: number) => boolean,
-  recurrence?: Recurrence,
+  { recurrence, mayStay }: CycleHints = {},
 ): Pausable<CycleGraph, Bytes> {
   const { count } = found.store;
   const judges = fairness.map((fair) => new FairnessJudge(fair));
@@ -48,6 +55,7 @@ export function* cycleGraph(
     state = reader.read(state, isOpen);
     for (let at = 0; at < reader.count; at += 1) {
       for (const judge of judges) if (reader.canStay(at, judge)) isKept[reader.members[at]!] = 1;
+      if (mayStay?.(reader.members[at]!) === true) isKept[reader.members[at]!] = 1;
       links.addLinks(reader, at);
     }
     yield 5 * count + links.bytes;
