@@ -20,9 +20,10 @@ export const workOf = {
   piledItem: 0.2,
   coveringStep: 2,
   bagComparison: 0.01,
-  agedSuccessor: 0.6,
-  agedImage: 30,
-  repeatedCall: 25,
+  agedSuccessor: 1.5,
+  agedData: 70,
+  agedImage: 4,
+  repeatedCall: 70,
 } as const;
 
 /** The work of an explicit search since its last start, with its local steps. */
@@ -44,7 +45,9 @@ export function workOfSearch(
   const ofAging =
     aging === undefined
       ? 0
-      : search.generated * workOf.agedSuccessor + aging.imageCount * workOf.agedImage;
+      : search.generated * workOf.agedSuccessor +
+        aging.imageCounts.data * workOf.agedData +
+        aging.imageCounts.all * workOf.agedImage;
   return (
     search.generated * (workOf.successor + sorted * workOf.representative) +
     system.computed * (workOf.tableEntry + sorted * workOf.tableImage) +

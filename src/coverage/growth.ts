@@ -285,7 +285,7 @@ function* sizesOf(
   boundOfKey: (key: string) => string,
 ): Generator<Sized> {
   for (const [key, value] of Object.entries(context)) {
-    // The horizon limits a time.
+    // A time ages, or ends at the horizon.
     if (typeof value === 'number' && sinceStart(value) !== undefined) continue;
     yield {
       what: `${key} of ${owner}`,

@@ -114,7 +114,7 @@ export interface PartitionFault extends FaultScope {
 export interface DriftFault extends FaultScope {
   /** How many ticks a clock can be ahead of or behind real time. */
   readonly ticks: number;
-  /** The maximum number of one-tick errors, over all clocks. Without a horizon, they count only while a timer runs. `unbounded` by default. */
+  /** The maximum number of one-tick errors, over all clocks. Unless the model reads the clock, they count only while a timer runs. `unbounded` by default. */
   readonly max?: number | 'unbounded';
 }
 
@@ -146,7 +146,7 @@ export interface Time {
   readonly delayMax?: number;
   /**
    * For how many ticks time passes in a model that reads the clock. With it, time is part of the state, and a verdict holds in
-   * bounds. By default, there is none until a chart or a property reads the clock. Then it is twice the longest wait, from 8 to
+   * bounds. By default, a check covers all time if it can. Otherwise the horizon is at least twice the longest wait, from 8 to
    * 100 ticks. Needs `timed` timeouts.
    */
   readonly horizon?: number;

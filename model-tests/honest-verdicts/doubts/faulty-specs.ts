@@ -394,7 +394,7 @@ export const propertySpecs: Readonly<Record<string, WrittenSpec>> = {
   'assumes that a promise never fails': shift(neverFired, 'because there is no onError', {
     working: "invoke: { id: 'save', src: fromPromise(async () => {}), onDone: {} }",
   }),
-  'depends on a timer beyond the horizon': shift(neverFired, 'so nothing after that was checked', {
+  'depends on a timer beyond the horizon': shift(neverFired, 'the check ends before that', {
     working: "after: { 50: 'fired' }",
     fields: "time: { timeouts: 'timed', tick: 1, horizon: 4 },",
   }),

@@ -47,7 +47,8 @@ describe('The guide to clocks', () => {
     const fixed = { parameters: { checksOwner: true } };
     expect(await check(lock, fixed)).toMatchObject({
       verdict: 'holds in bounds',
-      model: { time: { horizon: 8 } },
+      distinctStates: 43_856,
+      aging: { verdict: 'holds', states: 6408 },
     });
     const { trace } = (await check(lock, { ...fixed, faults: { drift: { ticks: 1 } } }))
       .properties[0]!;

@@ -202,7 +202,9 @@ describe('The horizon', () => {
     const until = Date.parse('2026-12-28');
     const look = { guard: isOver, target: 'z' };
     const protocol = alone({ a: { entry: assign({ until }), on: { look } }, z: {} }, ['look']);
-    expect(doubtsOf(checkSync(protocol))[0]).toMatch(/^The time in "until" of p is a real date/);
+    expect(doubtsOf(checkSync(protocol, { time: { horizon: 8 } }))[0]).toMatch(
+      /^The time in "until" of p is a real date/,
+    );
   });
 
   it('lets timers run one after the other, and covers a comparison in an action', () => {
@@ -247,16 +249,15 @@ describe('The horizon', () => {
 
   it('is said to be too short for a wait, with a fix that works', () => {
     const protocol = waiting(isOver, 100_000);
-    expect(doubtsOf(checkSync(protocol))).toEqual([
-      'The time in "until" of p waits for 100 ticks, so nothing after that was checked. Set time.horizon or --horizon to 200.',
+    expect(doubtsOf(checkSync(protocol, { time: { horizon: 8 } }))).toEqual([
+      'The time in "until" of p waits for 100 ticks, and the check ends before that. Set time.horizon or --horizon to 200.',
     ]);
     expect(checkSync(protocol, { time: { horizon: 200 } }).verdict).toBe('violated');
   });
 
-  it('names a time beyond it, and one between two ticks', () => {
+  it('names a time between two ticks', () => {
     expect(doubtsOf(checkSync(waiting(() => false, 2500)))).toEqual([
       'The time in "until" of p lies between two ticks of 1000 ms, where nothing is checked. Let time.tick divide all durations.',
-      'The time in "until" of p lies up to 3 ticks beyond the horizon if it is set late. Those behaviors end before it comes.',
     ]);
   });
 
@@ -295,6 +296,7 @@ describe('The horizon', () => {
 
   it('leaves a property open that waits for a time beyond it', () => {
     const protocol = alone({ a: {}, z: {} }, [], {
+      time: { ...time, horizon: 8 },
       properties: ({ eventually, alwaysReachable }) => ({
         late: eventually('it gets late', (view) => view.now > startTime + 60_000),
         may: alwaysReachable('it can get late', (view) => view.now > startTime + 60_000),

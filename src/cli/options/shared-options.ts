@@ -165,7 +165,7 @@ export const timeSection = {
     ),
     tick: wholeOption('<n>', "the length of a tick, in the units of the charts' delays"),
     delayMax: wholeOption('<ticks>', 'the longest time that a message takes, in ticks'),
-    horizon: wholeOption('<ticks>', 'how many ticks to explore if a chart reads the clock'),
+    horizon: wholeOption('<ticks>', 'explore only so many ticks, instead of all time'),
   },
 } as const;
 

@@ -7,7 +7,7 @@ import type { LocalState } from '../statechart/local-state.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
 import { stimuliIn } from '../statechart/stimuli.ts';
 import type { Trigger } from '../statechart/trigger.ts';
-import { AgeTests, type Call } from './age-tests.ts';
+import { AgeTests, type Call, type CallResult } from './age-tests.ts';
 import type { HeardStep, MonitorTable } from './monitor-table.ts';
 import { amnesia, type ProcessTable, type TabledStep } from './process-table.ts';
 import type { StateSlots } from './state-slots.ts';
@@ -33,11 +33,15 @@ export class AgeProbes {
       table.onStep = (step) => this.#observation(table, step);
   }
 
+  get #mayBeCut(): boolean {
+    return this.#stateSlots.model.faults.crash?.cutsBroadcast === true;
+  }
+
   #isNew(...parts: readonly unknown[]): boolean {
     return this.isOn && this.#known.size < this.#known.add(parts.join()).size;
   }
 
-  #step(table: ProcessTable, { local, trigger }: TabledStep): void {
+  #step(table: ProcessTable, { local, trigger, outcome }: TabledStep): void {
     if (trigger.kind === 'start') {
       if (trigger === amnesia) this.#restart(table, local, emptyDisk);
       return;
@@ -55,7 +59,10 @@ export class AgeProbes {
     this.tests.verify({
       what: `the step of ${declaration.role} on ${triggerText(table, trigger)}`,
       input: [state.snapshot.value, dataOfState(state), trigger],
-      readsClock,
+      owner: declaration.id,
+      now: readsClock ? now : undefined,
+      // A kept step lacks the context at each emission.
+      result: this.#mayBeCut ? undefined : this.#resultOf(declaration, outcome.step),
       run: (stored, fresh) => {
         const given = { ...retiming(fresh)(trigger), now: fresh(now) };
         return this.#resultOf(
@@ -77,8 +84,8 @@ export class AgeProbes {
       chooseStimuli !== undefined || state.answers.length + Object.keys(awaits).length > 0;
     this.tests.verify({
       what: `what the environment sends to ${role}`,
-      input: isComputed ? dataOfState(state) : undefined,
-      readsClock: false,
+      input: isComputed ? [state.snapshot.value, dataOfState(state)] : undefined,
+      owner: declaration.id,
       run: (stored) => {
         const other = isComputed ? retimedState(declaration, state, stored) : state;
         const awaited = other.timers.map((timer) => table.awaitedIn(other, timer));
@@ -104,7 +111,8 @@ export class AgeProbes {
     this.tests.verify({
       what: `the restart of ${declaration.role}`,
       input: recovered,
-      readsClock: true,
+      owner: `${declaration.id} ${from.input}`,
+      now,
       run: (stored, fresh) => {
         const input = restartInput(declaration.inputs[from.input], retiming(stored)(recovered));
         return this.#resultOf(
@@ -123,7 +131,7 @@ export class AgeProbes {
     this.tests.verify({
       what: `the step of the monitor ${declaration.id} on "${event.type}"`,
       input: [state.snapshot.value, dataOfState(state), event],
-      readsClock: false,
+      owner: declaration.id,
       run: (stored, fresh) => {
         const given = { kind: 'event', event: retiming(fresh)(event) } as const;
         return this.#resultOf(
@@ -151,8 +159,9 @@ export class AgeProbes {
       }
     };
     const input: unknown[] = [];
+    let answer: boolean | number;
     try {
-      askThrough((value) => (input.push(value), value));
+      answer = askThrough((value) => (input.push(value), value));
     } catch (error) {
       // The run that counts will report it.
       if (error instanceof FaultlineError) return false;
@@ -165,20 +174,22 @@ export class AgeProbes {
       return { data, branch: String(data) };
     };
     const what = name === 'constraint' ? 'the constraint' : `the property ${name}`;
-    this.tests.verify({ what, input, readsClock: false, run });
+    this.tests.verify({
+      what,
+      input,
+      owner: name,
+      result: { data: answer, branch: String(answer) },
+      run,
+    });
     return true;
   }
 
   /** All that a step does. */
-  #resultOf(
-    { durable }: Pick<ProcessDeclaration, 'durable'>,
-    step: LocalStep,
-  ): ReturnType<Call['run']> {
+  #resultOf({ durable }: Pick<ProcessDeclaration, 'durable'>, step: LocalStep): CallResult {
     const { next, emissions, visited, taken, timersBefore, timersStarted } = step;
-    const mayBeCut = this.#stateSlots.model.faults.crash?.cutsBroadcast === true;
     const emitted = emissions.map(({ event, context }) => [
       event,
-      mayBeCut && durablePart(context, durable),
+      this.#mayBeCut && durablePart(context, durable),
     ]);
     return {
       branch: `${taken} ${visited.map(({ name }) => name).join()} ${JSON.stringify(next.snapshot.value)}`,

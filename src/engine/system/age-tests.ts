@@ -16,28 +16,35 @@ export interface Call {
   readonly what: string;
   /** The data that it gets. */
   readonly input: unknown;
-  /** Whether it also gets the time of a clock. */
-  readonly readsClock: boolean;
+  /** The process, monitor or property whose code it runs. */
+  readonly owner: string;
+  /** What the clock shows, if it reads one. */
+  readonly now?: number | undefined;
+  /** Its result in the search, if the caller has it. */
+  readonly result?: CallResult | undefined;
   /**
    * @param stored - Changes the times in the state.
    * @param fresh - Changes the clock, and the times in the event.
-   * @returns Its result, and a text for the way that the code has taken.
    */
-  readonly run: (
-    stored: Retime,
-    fresh: Retime,
-  ) => { readonly data: unknown; readonly branch?: string };
+  readonly run: (stored: Retime, fresh: Retime) => CallResult;
+}
+
+/** What a call returns. */
+export interface CallResult {
+  readonly data: unknown;
+  /** A text for the way that the code has taken. */
+  readonly branch?: string;
 }
 
 /** A call with the times that it gets and returns in the search. */
 interface Tested extends Call {
   readonly times: readonly FieldTime[];
-  readonly result: SplitData;
+  readonly split: SplitData;
 }
 
 const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
 
-/** Each open gap is made longer by each number of ticks up to this, and by ten years. */
+/** Each open gap is made longer by one tick and by ten years. In a call with new data, it gets each length up to this many ticks. */
 const nearTicks = 16;
 const farMs = 3650 * dayMs;
 /** The first gap between two fields also gets each length up to 64 ticks. Then lengths grow by a tenth, and from 1,000 ticks on they double. */
@@ -79,9 +86,11 @@ export class AgeTests {
   readonly #ids: ReadonlySet<unknown>;
   /** The kinds of calls that were tested thoroughly. */
   readonly #swept = new Set<string>();
-  /** For each pattern of a call and a gap, the shortest length at which it was tested. */
-  readonly #shortest = new Map<string, number>();
+  /** For each pattern of a call, the lengths of the open gaps with which it was last tested. */
+  readonly #shortest = new Map<string, readonly number[]>();
   #isBetweenFound = false;
+  /** Later calls of a kind take turns at the first two dates. */
+  #turn = 0;
 
   constructor(model: Model) {
     this.#model = model;
@@ -92,52 +101,59 @@ export class AgeTests {
   /** @throws AgesTooCoarse or CannotAge if the call fails a test. */
   verify(call: Call): void {
     const { times, shape } = splitTimes(call.input);
-    const { data, branch } = call.run(unchanged, unchanged);
-    const tested = { ...call, times, result: splitTimes([branch, data]) };
-    if (!call.readsClock && times.length + tested.result.times.length === 0) return;
-    this.#testHalfTick(tested);
-    const ages = this.#model.clocks!.ages;
-    if (ages === undefined) return;
-    const kind = `${call.what} ${branch}`;
-    this.#testDates(ages, tested, kind);
+    const { data, branch } = call.result ?? call.run(unchanged, unchanged);
+    const tested = { ...call, times, split: splitTimes([branch, data]) };
+    if (call.now === undefined && times.length + tested.split.times.length === 0) return;
+    const { ages } = this.#model.clocks!;
+    if (ages === undefined) return this.#testHalfTick(tested);
     const known = withSums(ages, times);
-    const made = withSums(ages, tested.result.times).findIndex(
+    const made = withSums(ages, tested.split.times);
+    const gaps = openGaps(ages, known);
+    const kind = `${call.what} ${branch}`;
+    const inexact = made.findIndex(
       (time) => startTime - time > ages.exactAgeMs - ages.exactGapMs && !known.includes(time),
     );
-    if (made >= 0) throw this.#forMadeTime(ages, tested, made);
-    const gaps = openGaps(ages, known);
-    if (gaps.length === 0) return;
-    const words = shape.map((part) => (this.#ids.has(part) ? 'id' : String(part)));
-    const pattern = `${kind} ${words.join()} ${cappedTimes(ages, known).join()}`;
-    for (const [at, gap] of gaps.entries()) {
-      const lengths = this.#lengthsFor(
-        ages,
-        gap,
-        pairsAcross(times, gap).map((pair) => `${kind} ${pair}`),
-        `${pattern} ${at}`,
+    if (gaps.length > 0 && inexact < 0) {
+      const parts = [
+        call.owner,
+        call.what,
+        call.now,
+        shape,
+        tested.split.shape,
+        cappedTimes(ages, [...known, ...made]),
+      ];
+      if (!this.#isShortest(JSON.stringify(parts, asText), gaps)) return;
+    }
+    this.#testHalfTick(tested);
+    this.#testDates(ages, tested, kind);
+    if (inexact >= 0) throw this.#forMadeTime(ages, tested, inexact);
+    const context = `${kind} ${JSON.stringify(
+      shape.map((part) => (this.#ids.has(part) ? 'id' : part)),
+      asText,
+    )}`;
+    for (const gap of gaps) {
+      const pairs = pairsAcross(times, gap);
+      const isNewFor = (start: string) =>
+        pairs.filter((pair) => this.#isFirst(`${start} ${pair}`)).length > 0;
+      const [isSwept, isNear] = [isNewFor(kind), isNewFor(context)];
+      const lengths = (isSwept ? sweptTicks : multiples(1, isNear ? nearTicks : 1)).map(
+        (ticks) => ticks * ages.unitMs,
       );
-      this.#testGap(ages, tested, gap, [...lengths, farMs]);
+      this.#testGap(ages, tested, gap, [...lengths.filter((ms) => ms < farMs), farMs]);
     }
   }
 
   /**
-   * By how much to lengthen a gap, besides ten years.
+   * Whether a call needs its own tests. It doesn't if a call with the same result and no longer open gaps has passed them.
    *
-   * @param pairs - Names the fields whose distance the gap is a part of, and the way that the call takes.
-   * @param pattern - The same for calls that differ only in the names of processes, and in the lengths of their open gaps.
+   * @param pattern - The same for calls that differ only in the lengths of their open gaps, and whose results differ alike.
    */
-  #lengthsFor(
-    { unitMs }: Ages,
-    { younger, older }: OpenGap,
-    pairs: readonly string[],
-    pattern: string,
-  ): readonly number[] {
-    if (younger - older >= (this.#shortest.get(pattern) ?? Infinity)) return [];
-    this.#shortest.set(pattern, younger - older);
-    const isNew = pairs.filter((pair) => this.#isFirst(pair)).length > 0;
-    return isNew
-      ? sweptTicks.map((ticks) => ticks * unitMs).filter((ms) => ms < farMs)
-      : multiples(unitMs, nearTicks);
+  #isShortest(pattern: string, gaps: readonly OpenGap[]): boolean {
+    const lengths = gaps.map(({ younger, older }) => younger - older);
+    if (this.#shortest.get(pattern)?.every((length, at) => length <= lengths[at]!) === true)
+      return false;
+    this.#shortest.set(pattern, lengths);
+    return true;
   }
 
   #resultOf({ run }: Call, movedMs: number, stored: Retime, fresh = stored): SplitData {
@@ -159,17 +175,23 @@ export class AgeTests {
   #testHalfTick(call: Tested): void {
     const { onBetweenTicks } = this.#model.clocks!;
     if (onBetweenTicks === undefined || this.#isBetweenFound || this.#tick < 2) return;
-    const later = this.#resultOf(call, 0, unchanged, (time) => time + Math.floor(this.#tick / 2));
-    this.#isBetweenFound = !areSameItems(later.shape, call.result.shape);
+    const shapeAfter = (ms: number) =>
+      this.#resultOf(call, 0, unchanged, (time) => time + ms).shape;
+    const later = shapeAfter(Math.floor(this.#tick / 2));
+    // A test for equal times, as in a compare-and-set, fails on both sides. That isn't a matter of ticks.
+    this.#isBetweenFound =
+      !areSameItems(later, call.split.shape) &&
+      !areSameItems(later, shapeAfter(-Math.floor(this.#tick / 2)));
     if (this.#isBetweenFound) onBetweenTicks(call.what);
   }
 
   #testDates(ages: Ages, call: Tested, kind: string): void {
     const { unitMs } = ages;
-    const more = this.#isFirst(kind) ? [-unitMs, ...multiples(unitMs, 4), ...calendarMs] : [];
-    for (const ms of inUnits([unitMs, laterMs, ...more], unitMs)) {
+    const all = [unitMs, laterMs, -unitMs, ...multiples(unitMs, 4), ...calendarMs];
+    this.#turn += 1;
+    for (const ms of inUnits(this.#isFirst(kind) ? all : [all[this.#turn % 2]!], unitMs)) {
       const shift: Retime = (time) => time + ms;
-      if (isMoved(call.result, this.#resultOf(call, ms, shift), shift)) continue;
+      if (isMoved(call.split, this.#resultOf(call, ms, shift), shift)) continue;
       // A chart that rounds to seconds is the same again after a whole number of them.
       const secondsMs = multiples(unitMs, 1000).find((one) => one % 1000 === 0);
       if (secondsMs !== undefined && secondsMs !== unitMs)
@@ -182,10 +204,10 @@ export class AgeTests {
     for (const ms of inUnits(lengths, ages.unitMs)) {
       const stretch = stretching(gap.older, ms);
       const result = this.#resultOf(call, -ms, stretch);
-      if (isMoved(call.result, result, stretch)) continue;
-      if (!areSameItems(result.shape, call.result.shape))
+      if (isMoved(call.split, result, stretch)) continue;
+      if (!areSameItems(result.shape, call.split.shape))
         throw this.#forThreshold(ages, call, gap, ms);
-      const expected = withSums(ages, call.result.times).map(stretch);
+      const expected = withSums(ages, call.split.times).map(stretch);
       const made = withSums(ages, result.times).findIndex((time, at) => time !== expected[at]);
       throw this.#forMadeTime(ages, call, made, gap);
     }
@@ -217,7 +239,7 @@ export class AgeTests {
    */
   #forMadeTime(ages: Ages, call: Tested, made: number, gap?: OpenGap): Error {
     const { unitMs, exactGapMs } = ages;
-    const time = withSums(ages, call.result.times)[made]!;
+    const time = withSums(ages, call.split.times)[made]!;
     // The source is the oldest time that takes this one along when it moves.
     const source = call.times
       .map((one) => one.time)
@@ -295,6 +317,12 @@ function pairsAcross(times: readonly FieldTime[], { older }: OpenGap): readonly 
   return times.flatMap(({ time, field }) =>
     time > older ? [] : inFront.map((other) => `${other} ${field}`),
   );
+}
+
+function asText(_: string, part: unknown): unknown {
+  return typeof part === 'bigint' || typeof part === 'function' || part === undefined
+    ? `=${String(part)}`
+    : part;
 }
 
 function unchanged(time: number): number {

@@ -1,13 +1,11 @@
-import { getOrMake } from '../../maps.ts';
 import type { Ages } from '../../protocol/model.ts';
 import { retiming, splitTimes, type Retime } from '../../protocol/stored-times.ts';
 import type { Check, StepTest } from '../explore/checks.ts';
 import { absent, PairMap } from '../explore/pair-map.ts';
 import { sameSlots, slotsAt, type Successors } from '../explore/transition-system.ts';
+import type { LocalState } from '../statechart/local-state.ts';
 import { dataOfState, retimedState } from './age-probes.ts';
 import { cappedTimes, withSums } from './ages.ts';
-import type { MonitorTable } from './monitor-table.ts';
-import type { ProcessTable } from './process-table.ts';
 import { Interner } from './slot-tables.ts';
 import type { StateSlots } from './state-slots.ts';
 
@@ -35,8 +33,8 @@ interface StepCheck {
  * Source: the regions of Alur & Dill, "A theory of timed automata", TCS 126(2), 1994, §4.2, with constants that are learned.
  */
 export class Aging {
-  /** The number of images that were computed. */
-  imageCount = 0;
+  /** The number of images that were computed: of the data of charts and messages, and of anything. */
+  readonly imageCounts = { data: 0, all: 0 };
   readonly #stateSlots: StateSlots;
   readonly #ages: Ages;
   /** Numbers the sets of times. The empty one is 0. */
@@ -52,10 +50,13 @@ export class Aging {
   /** By the ticks of true time, and by the set of all times. Null for a state in its normal form. */
   readonly #rebasings: (Rebasing | null)[][] = [];
   #rebasingCount = 0;
-  /** For each slot, the image for a value and the number of a rebasing. */
-  readonly #images: PairMap[] = [];
-  /** The images of the states of charts and of messages, by a text with their new times. */
-  readonly #parts = new Map<string, number>();
+  /** The image of a set of times under a rebasing. */
+  readonly #setImages = new PairMap();
+  /** Times keep their order, so the image of anything follows from the image of its set. These have it by both numbers. */
+  readonly #valueImages: PairMap[] = [];
+  readonly #localImages: PairMap[] = [];
+  readonly #chartImages: PairMap[] = [];
+  readonly #messageImages = new PairMap();
   readonly #stepChecks: StepCheck[] = [];
 
   constructor(stateSlots: StateSlots, ages: Ages) {
@@ -66,9 +67,17 @@ export class Aging {
 
   /** An estimate of the memory. */
   get bytes(): number {
-    const tables = [this.#unions, ...this.#images];
-    const objects = this.#sets.count + this.#rebasingCount + this.#parts.size;
-    return tables.reduce((sum, { entries }) => sum + entries.byteLength, 200 * objects);
+    const images = [
+      ...this.#valueImages,
+      ...this.#localImages,
+      ...this.#chartImages,
+      this.#messageImages,
+    ];
+    const tables = [this.#unions, this.#setImages, ...images.filter(Boolean)];
+    return tables.reduce(
+      (sum, { entries }) => sum + entries.byteLength,
+      200 * (this.#sets.count + this.#rebasingCount),
+    );
   }
 
   /** Lets a check see each step as it is in real time, where a tick changes the clocks and no stored time. It finds the state before the step. */
@@ -132,15 +141,14 @@ export class Aging {
       known[set] === undefined ? (known[set] = this.#rebasingOf(ticks, set)) : known[set]!;
     if (rebasing === null) return slots;
     for (let slot = 0; slot < slots.length; slot += 1) {
-      const images = (this.#images[slot] ??= new PairMap());
-      let image = images.get(slots[slot]!, rebasing.number);
-      if (image === absent)
-        images.set(
-          slots[slot]!,
-          rebasing.number,
-          (image = this.#imageOf(slot, slots[slot]!, rebasing)),
-        );
-      slots[slot] = image;
+      const value = slots[slot]!;
+      const images = (this.#valueImages[slot] ??= new PairMap());
+      const times = this.#setImage(this.#setAt(slot, value), rebasing);
+      const known = images.get(value, times);
+      slots[slot] =
+        known === absent
+          ? this.#keep(images, value, times, this.#imageOf(slot, value, rebasing))
+          : known;
     }
     return slots;
   }
@@ -239,7 +247,7 @@ export class Aging {
       );
     }
     const state = this.#chartImage(
-      table,
+      slot,
       table.chartStateOf(value),
       this.#setAt(slot, value),
       rebasing,
@@ -250,56 +258,75 @@ export class Aging {
   }
 
   #localImage(process: number, local: number, rebasing: Rebasing): number {
-    const table = this.#stateSlots.processes[process]!;
-    const { clock, ...condition } = table.locals.conditionOf(local);
-    const { alive, state, wake } = table.local(local);
-    const reading = { ...clock.reading!, time: clock.reading!.time - rebasing.ticks };
     const set = this.#setOfLocal(process, local);
-    return table.numberOf({
-      ...condition,
-      clock: { ...clock, reading },
+    const images = (this.#localImages[process] ??= new PairMap());
+    const times = this.#setImage(set, rebasing);
+    const known = images.get(local, times);
+    if (known !== absent) return known;
+    const table = this.#stateSlots.processes[process]!;
+    const { alive, wake, input, paused, clock, blockedSenders, suspects, silence } =
+      table.local(local);
+    const image = table.numberOf({
       alive,
       // While a process is down, only what it recovers counts.
       state: alive
-        ? this.#chartImage(table, table.locals.chartStateOf(local), set, rebasing)
-        : state,
+        ? this.#chartImage(process, table.locals.chartStateOf(local), set, rebasing)
+        : table.local(local).state,
       wake: wake && { ...wake, recovered: retiming(rebasing.retime)(wake.recovered) },
+      clock: {
+        ...clock,
+        reading: { ...clock.reading!, time: clock.reading!.time - rebasing.ticks },
+      },
+      input,
+      paused,
+      blockedSenders,
+      suspects,
+      silence,
     });
+    return this.#keep(images, local, times, image);
   }
 
-  #chartImage(
-    { states, declaration }: ProcessTable | MonitorTable,
-    state: number,
-    set: number,
-    rebasing: Rebasing,
-  ) {
-    const name = `${'role' in declaration} ${declaration.id} ${state}`;
-    const make = () =>
-      states.indexOf(retimedState(declaration, states.stateAt(state), rebasing.retime));
-    return states.stateAt(set === 0 ? state : this.#part(name, set, rebasing, make));
+  #chartImage(slot: number, state: number, set: number, rebasing: Rebasing): LocalState {
+    const { states, declaration } = this.#stateSlots.chartAt(slot)!;
+    const images = (this.#chartImages[slot] ??= new PairMap());
+    const times = this.#setImage(set, rebasing);
+    const known = times === set ? state : images.get(state, times);
+    if (known !== absent) return states.stateAt(known);
+    this.imageCounts.data += 1;
+    const image = retimedState(declaration, states.stateAt(state), rebasing.retime);
+    return states.stateAt(this.#keep(images, state, times, states.indexOf(image)));
   }
 
   #itemImage(item: number, rebasing: Rebasing): number {
     const { messageTable } = this.#stateSlots;
     const message = messageTable.messageOf(item);
     const set = this.#setOfMessage(message);
-    if (set === 0) return item;
-    const image = this.#part(String(message), set, rebasing, () => {
+    const times = this.#setImage(set, rebasing);
+    let image = times === set ? message : this.#messageImages.get(message, times);
+    if (image === absent) {
+      this.imageCounts.data += 1;
       const { event, from } = messageTable.message(message);
-      return messageTable.number(from, {
-        ...retiming(rebasing.retime)(event),
-        to: messageTable.envelope(message).to,
-      });
-    });
+      const sent = { ...retiming(rebasing.retime)(event), to: messageTable.envelope(message).to };
+      image = this.#keep(this.#messageImages, message, times, messageTable.number(from, sent));
+    }
     // Both are due at the same time.
     return item - messageTable.itemOf(message) + messageTable.itemOf(image);
   }
 
-  /** The number of an image. It only depends on where the times of its original go. */
-  #part(name: string, set: number, { retime }: Rebasing, make: () => number): number {
-    return getOrMake(this.#parts, `${name} ${this.#sets.valueOf(set).map(retime).join()}`, () => {
-      this.imageCount += 1;
-      return make();
-    });
+  #setImage(set: number, { number, retime }: Rebasing): number {
+    const known = set === 0 ? 0 : this.#setImages.get(set, number);
+    if (known !== absent) return known;
+    return this.#keep(
+      this.#setImages,
+      set,
+      number,
+      this.#setOf(this.#sets.valueOf(set).map(retime)),
+    );
+  }
+
+  #keep(images: PairMap, one: number, other: number, image: number): number {
+    this.imageCounts.all += 1;
+    images.set(one, other, image);
+    return image;
   }
 }

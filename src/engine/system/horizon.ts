@@ -1,5 +1,5 @@
 /**
- * The horizon: the number of ticks up to which a model that reads the clock is explored. See ADR 26.
+ * The horizon: the number of ticks up to which a model that reads the clock is explored if its times don't age. See ADR 26.
  *
  * Only a step can tell that a chart reads the clock, and how long it waits. So a model without a declared horizon starts
  * without clocks, a step throws {@link HorizonNeeded}, and the work starts again with the horizon that it asks for.

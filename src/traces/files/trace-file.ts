@@ -159,7 +159,7 @@ export interface NetworkVariables {
   readonly faults: string;
   /** The ticks until messages are due. Present only if delivery times are limited. */
   readonly due: string;
-  /** The true time. Present only if the model has a horizon. */
+  /** The true time. Present only if the model reads the clock. */
   readonly now: string;
   readonly monitors: string;
   /** The current partition, or an empty string. Present only if partitions are possible. */

@@ -209,7 +209,7 @@ const change: z.ZodMiniType<Change> = z
 export const stateRecordSchema: z.ZodMiniType<StateRecord> = z.object({
   now: described(
     z.exactOptional(z.number()),
-    'The true time in milliseconds since 1970, if the model has a horizon.',
+    'The true time in milliseconds since 1970, if the model reads the clock.',
   ),
   processes: z.array(
     z.object({

@@ -1,0 +1,455 @@
+import {
+  check,
+  checkJson,
+  checkSync,
+  checkText,
+  defineProtocol,
+  linkToTrace,
+  plainPalette,
+  replayTrace,
+  reply,
+  role,
+  send,
+  shortenTrace,
+  strong,
+  traceFromJson,
+  traceOfLink,
+  traceToJson,
+  weak,
+  type CheckOptions,
+  type CheckResult,
+  type Protocol,
+} from '#faultline';
+import { describe, expect, it } from 'vitest';
+import { assign, createMachine, emit } from 'xstate';
+import { table } from '../../../specs/table/role.ts';
+import { startTime } from '../../../src/protocol/clock-time.ts';
+import type { View } from '../../../src/protocol/view.ts';
+import { expectHolds } from '../../../src/testing/index.ts';
+
+type Given = { context: Record<string, number>; event: Record<string, number> };
+type Fields = Partial<Parameters<typeof defineProtocol>[0]>;
+
+const time = { timeouts: 'timed', tick: 1000 } as const;
+const chart = (config: object) => createMachine(config as never);
+const protocolWith = (fields: Fields) =>
+  defineProtocol({ id: 'aging', time, ...fields } as never) as Protocol;
+const isIn =
+  (state: string, id = 'p') =>
+  (view: View) =>
+    view.process(id).matches(state);
+
+/** The result as the command has it. */
+const checked = (protocol: Protocol, options: CheckOptions = {}) =>
+  checkSync(protocol, { ...options, agesFirst: true } as never);
+const textOf = (result: CheckResult) =>
+  checkText(result, { columns: 400, unicode: true, palette: plainPalette, seconds: 0 });
+const traceOf = ({ properties }: CheckResult) => properties.find(({ trace }) => trace)!.trace!;
+const ticksIn = (result: CheckResult) =>
+  traceOf(result).steps.filter(({ action }) => action.kind === 'tick').length;
+
+/** `go` stores `since`, and `look` leads to `z` if the guard holds. */
+function looking(
+  guard: (given: Given) => boolean,
+  since: () => unknown = () => Date.now(),
+  fields: Fields = {},
+) {
+  const states = {
+    a: { on: { go: 'b' } },
+    b: { entry: assign({ since }), on: { look: { guard, target: 'z' } } },
+    z: {},
+  };
+  return protocolWith({
+    roles: () => ({
+      p: role(chart({ context: { since: 0 }, initial: 'a', states }), {
+        stimuli: ['go', 'look'],
+      } as never),
+    }),
+    properties: ({ invariant }) => ({
+      early: invariant('p is never in z', (view) => !isIn('z')(view)),
+    }),
+    ...fields,
+  });
+}
+
+const ageOf = ({ context }: Given) => Date.now() - context.since!;
+
+describe('A bug that needs an old time', () => {
+  it.each<[string, () => unknown, (since: never) => number]>([
+    ['milliseconds', () => Date.now(), (since) => since],
+    ['seconds', () => Math.floor(Date.now() / 1000), (since) => 1000 * since],
+    ['digits', () => String(Date.now()), Number],
+    ['a Date', () => new Date(), (since: Date) => since.getTime()],
+    ['ISO text', () => new Date().toISOString(), Date.parse],
+    [
+      'a Map',
+      () => new Map([['at', Date.now()]]),
+      (since: Map<string, number>) => since.get('at')!,
+    ],
+  ])('is found in %s, and its trace has times after T', (_, write, read) => {
+    const isOld = ({ context }: Given) => Date.now() - read(context.since as never) >= 150_000;
+    const result = checked(looking(isOld, write));
+    expect(result).toMatchObject({ verdict: 'violated', aging: { exactAgeMs: 149_000 } });
+    expect(ticksIn(result)).toBe(150);
+    expect(textOf(result)).toContain('T+0');
+    expect(textOf(result)).not.toMatch(/1350000|2012-/);
+  });
+
+  it.each([
+    [41, 41],
+    [300, 340],
+  ])('is found in the window from %i to %i ticks', (from, to) => {
+    const isInside = (given: Given) => ageOf(given) >= 1000 * from && ageOf(given) <= 1000 * to;
+    expect(ticksIn(checked(looking(isInside)))).toBe(from);
+  });
+
+  it('is found in seconds with a shorter tick', () => {
+    const seconds = () => Math.floor(Date.now() / 1000);
+    const protocol = looking(({ context }) => seconds() - context.since! >= 6, seconds, {
+      time: { ...time, tick: 500 },
+    });
+    // The first second may be almost over.
+    expect(ticksIn(checked(protocol))).toBe(12);
+  });
+
+  it('is found by a property, and by a monitor', () => {
+    const isFresh = (view: View) =>
+      !isIn('b')(view) || view.now - (view.process('p').context.since as number) < 30_000;
+    const byProperty = looking(() => false, undefined, {
+      properties: ({ invariant }) => ({ fresh: invariant('fresh', isFresh) }),
+    });
+    expect(ticksIn(checked(byProperty))).toBe(30);
+
+    const isLate = ({ context, event }: Given) =>
+      context.last! > 0 && event.at! - context.last! >= 25_000;
+    const watcher = chart({
+      context: { last: 0 },
+      initial: 'fine',
+      states: {
+        fine: {
+          on: {
+            beat: [
+              { guard: isLate, target: 'late' },
+              { actions: assign({ last: ({ event }: Given) => event.at }) },
+            ],
+          },
+        },
+        late: { tags: 'violation' },
+      },
+    });
+    const beating = chart({
+      on: { go: { actions: emit(() => ({ type: 'beat', at: Date.now() })) } },
+    });
+    const byMonitor = protocolWith({
+      roles: () => ({ p: role(beating, { stimuli: ['go'] } as never) }),
+      properties: ({ monitor }) => ({ steady: monitor('the beats are steady', watcher) }),
+    });
+    expect(ticksIn(checked(byMonitor))).toBe(25);
+  });
+
+  it('is found in a restart that reads a durable time', () => {
+    const machine = chart({
+      context: ({ input }: { input?: { recovered?: object } }) => ({
+        since: Date.now(),
+        ...input?.recovered,
+      }),
+      initial: 'a',
+      states: {
+        a: { always: { guard: (given: Given) => ageOf(given) >= 120_000, target: 'z' } },
+        z: {},
+      },
+    });
+    const protocol = looking(() => false, undefined, {
+      roles: () => ({ p: role(machine, { durable: ['since'] } as never) }),
+      faults: { crash: { max: 1, restart: true } },
+    });
+    expect(ticksIn(checked(protocol))).toBe(120);
+  });
+});
+
+/** A row gives a lease from the time in the request. Two nodes ask for it once. */
+function leasing({ trustedMs = 10_000, isStrict = false, fields = {} as Fields }) {
+  const isFree = ({ context, event }: Given) =>
+    isStrict ? event.now! > context.until! : event.now! >= context.until!;
+  const row = chart({
+    context: { until: 0 },
+    on: {
+      take: {
+        guard: isFree,
+        actions: [
+          assign({ until: ({ event }: Given) => event.now! + 10_000 }),
+          reply({ type: 'taken' } as never),
+        ],
+      },
+    },
+  });
+  const node = chart({
+    context: { askedAt: 0 },
+    initial: 'idle',
+    states: {
+      idle: { on: { go: 'asking' } },
+      asking: {
+        entry: [
+          assign({ askedAt: () => Date.now() }),
+          send('row', (() => ({ type: 'take', now: Date.now() })) as never),
+        ],
+        on: { taken: 'holding' },
+      },
+      holding: {},
+    },
+  });
+  const trusts = (one: View['processes'][number]) =>
+    one.matches('holding') && one.now < (one.context.askedAt as number) + trustedMs;
+  return protocolWith({
+    roles: () => ({ row: role(row), node: role(node, { count: 2, stimuli: ['go'] } as never) }),
+    time: { ...time, tick: 2000, delayMax: 1 },
+    properties: ({ invariant }) => ({
+      alone: invariant(
+        'one node trusts its lease',
+        (view) => view.count('node', trusts as never) <= 1,
+      ),
+    }),
+    ...fields,
+  });
+}
+
+describe('A lease', () => {
+  it.each<[string, Fields]>([
+    ['with short delays', {}],
+    ['with pauses', { faults: { pause: { max: 1 } } }],
+    ['whose request can be arbitrarily late', { time: { ...time, tick: 5000 } }],
+  ])('holds for all time %s, unless a node trusts it for too long', (_, fields) => {
+    expect(checked(leasing({ fields })).verdict).toBe('holds');
+    expect(checked(leasing({ fields, trustedMs: 20_000 })).verdict).toBe('violated');
+  });
+
+  it('needs a margin of twice the drift', () => {
+    const fields = { faults: { drift: { ticks: 1, roles: ['node'] } } };
+    expect(checked(leasing({ fields, trustedMs: 8000 })).verdict).toBe('violated');
+    expect(checked(leasing({ fields, trustedMs: 6000 })).verdict).toBe('holds');
+  });
+
+  it('is checked with half the tick if it compares strictly', () => {
+    expect(textOf(checked(leasing({ isStrict: true })))).toContain('Holds. Every reachable state');
+    // With whole ticks, the row waits one tick longer than it says.
+    const result = checked(leasing({ isStrict: true, trustedMs: 12_000 }));
+    expect([result.verdict, traceOf(result).model.time.tick]).toEqual(['violated', 1000]);
+    expect(textOf(result)).toContain('has ticks of 1000 ms instead of 2000 ms');
+  });
+
+  it('says so if the tick has no half', () => {
+    const protocol = looking((given) => ageOf(given) > 0 && ageOf(given) < 5, undefined, {
+      time: { ...time, tick: 5 },
+    });
+    expect(textOf(checked(protocol))).toContain(
+      'Holds, but the step of p on "look" gives another result between two ticks',
+    );
+  });
+
+  it('keeps its counts in the library, which also finds the bug', async () => {
+    const { distinctStates } = checkSync(leasing({}), { time: { horizon: 12 } });
+    const result = await check(leasing({}));
+    expect(checkJson(result, { spec: '', seconds: 0 })).toMatchObject({
+      verdict: 'holds in bounds',
+      distinctStates,
+      aging: { verdict: 'holds' },
+    });
+    const late = looking((given) => ageOf(given) >= 150_000);
+    expect(checkSync(late, { time: { horizon: 8 } }).verdict).toBe('holds in bounds');
+    for (const options of [{}, { search: 'auto' }, { symbolic: true }] as const)
+      expect((await check(late, options)).verdict).toBe('violated');
+    expect(() => expectHolds(late)).toThrow('does not hold');
+  });
+});
+
+/** A worker polls for a job, and may crash while it has the job. */
+function polling(reclaims: boolean) {
+  const claim = () => ({
+    type: 'update',
+    row: 'job',
+    set: { status: 'running', claimedAt: Date.now() },
+    where: [
+      { status: 'queued' },
+      { status: reclaims ? 'running' : 'lost', claimedAt: { lte: Date.now() - 20_000 } },
+    ],
+  });
+  const worker = chart({
+    initial: 'idle',
+    states: {
+      idle: { after: { 1000: 'claiming' } },
+      claiming: {
+        entry: send('db', claim as never),
+        on: {
+          changed: [{ guard: ({ event }: Given) => event.count === 1, target: 'done' }, 'idle'],
+        },
+      },
+      done: {},
+    },
+  });
+  const fairness = [weak('deliver'), weak('timeout'), weak('restart'), strong('tick')];
+  return protocolWith({
+    roles: () => ({ db: table({ job: { status: 'queued', claimedAt: null } }), p: role(worker) }),
+    faults: { crash: { max: 1, roles: ['p'], restart: true } },
+    time: { ...time, delayMax: 0 },
+    properties: ({ eventuallyAlways }) => ({
+      works: eventuallyAlways('the worker has the job', isIn('done'), { fairness }),
+    }),
+  });
+}
+
+const stuck = (kind: 'eventually' | 'deadlockFree' | 'alwaysReachable') =>
+  looking((given) => ageOf(given) >= 40_000 && ageOf(given) < 0, undefined, {
+    properties: (make) => ({
+      ends:
+        kind === 'deadlockFree'
+          ? make.deadlockFree('p ends', { ends: isIn('z') })
+          : make[kind](
+              'p ends',
+              isIn('z'),
+              ...(kind === 'eventually' ? [{ fairness: [weak('stimulus'), strong('tick')] }] : []),
+            ),
+    }),
+  });
+
+describe('A behavior that never ends', () => {
+  it('is judged on real cycles', () => {
+    expect(checked(polling(true)).verdict).toBe('holds');
+    const result = checkSync(polling(false));
+    // One tick comes before the claim, and one is in the cycle. Nothing waits for the 20 seconds.
+    expect([result.verdict, ticksIn(result)]).toEqual(['violated', 2]);
+    expect(textOf(result)).toContain('claimedAt=T+1000');
+  });
+
+  it.each([
+    ['a cycle', polling(false)],
+    ['a standstill', stuck('eventually')],
+    ['a deadlock', stuck('deadlockFree')],
+    ['a trap', stuck('alwaysReachable')],
+  ])('in %s is confirmed from a file and from a link', async (_, protocol) => {
+    const result = checked(protocol);
+    const [property] = result.properties;
+    const trace = traceOf(result);
+    const file = await traceFromJson(
+      JSON.stringify(traceToJson(trace, { spec: 'aging', property })),
+    );
+    expect(replayTrace(protocol, file).steps).toEqual(trace.steps);
+    expect(traceOfLink(protocol, linkToTrace(trace, 'aging')!).violated?.name).toBe(property!.name);
+    expect(shortenTrace(trace, property!.name).steps.length).toBeLessThanOrEqual(
+      trace.steps.length,
+    );
+  });
+
+  it('is no longer confirmed once a timeout ends it', async () => {
+    const result = checked(stuck('deadlockFree'));
+    expect(ticksIn(result)).toBe(0);
+    const file = await traceFromJson(
+      JSON.stringify(
+        traceToJson(traceOf(result), { spec: 'aging', property: result.properties[0] }),
+      ),
+    );
+    const fixed = looking((given) => ageOf(given) >= 40_000, undefined, {
+      properties: ({ deadlockFree }) => ({ ends: deadlockFree('p ends', { ends: isIn('z') }) }),
+    });
+    expect(checked(fixed).verdict).toBe('holds');
+    expect(() => replayTrace(fixed, file)).toThrow('is not violated');
+  });
+
+  it('need not let a clock drift', () => {
+    const protocol = looking(() => false, undefined, {
+      faults: { drift: { ticks: 1, max: 1 } },
+      properties: ({ eventually }) => ({
+        drifts: eventually('a clock drifts', (view) => view.faults.drifts > 0, {
+          fairness: [weak('stimulus'), strong('tick')],
+        }),
+      }),
+    });
+    expect(checked(protocol).verdict).toBe('violated');
+  });
+});
+
+describe('A step invariant', () => {
+  const since = (view: View) => view.process('p').context.since as number;
+  const withStep = (holds: (before: View, after: View) => boolean) =>
+    checked(
+      looking(() => false, undefined, {
+        properties: ({ stepInvariant }) => ({ step: stepInvariant('step', holds) }),
+      }),
+    );
+
+  it('sees the clock advance in a tick, and no stored time change', () => {
+    expect(withStep((before, after) => since(after) >= since(before)).verdict).toBe('holds');
+    expect(ticksIn(withStep((before, after) => after.now === before.now))).toBe(1);
+    expect(
+      ticksIn(
+        withStep((before, after) => since(before) === 0 || after.now - since(before) < 20_000),
+      ),
+    ).toBe(20);
+  });
+});
+
+describe('Where times cannot age, the verdict names the horizon and the reason', () => {
+  const counting = (entry: object) =>
+    looking(() => false, undefined, {
+      roles: () => ({
+        p: role(
+          chart({
+            context: { since: 0, count: 0 },
+            entry: assign({ since: () => Date.now() }),
+            initial: 'a',
+            states: { a: { entry, after: { 1000: { target: 'a', reenter: true } } }, z: {} },
+          }),
+        ),
+      }),
+    });
+
+  it.each([
+    [
+      'a time in an id',
+      looking(
+        () => false,
+        () => `job-${Date.now()}`,
+      ),
+      'the step of p on "go" depends on the date itself',
+    ],
+    [
+      'a minute',
+      looking(
+        () => false,
+        () => Math.floor(Date.now() / 60_000),
+      ),
+      'the step of p on "go" depends on the date itself',
+    ],
+    [
+      'a stored duration',
+      counting(assign({ count: ageOf })),
+      'the step of p on the timer "1000" tells old times apart, however old they are',
+    ],
+    [
+      'a counter',
+      counting(assign({ count: ({ context }: Given) => context.count! + 1 })),
+      'the search for all time has no end',
+    ],
+  ])('for %s', (_, protocol, why) => {
+    const result = checked(protocol);
+    const horizon = result.aging!.horizon!;
+    expect(horizon).toBeGreaterThanOrEqual(32);
+    expect(textOf(result).replaceAll(/(?<=\d)\s(?=\d)/gu, '')).toContain(
+      `up to the horizon of ${horizon} ticks (${horizon * 1000} ms), but the check ends after ${horizon} ticks, because ${why}`,
+    );
+  });
+
+  it('and a longer horizon finds the bug', () => {
+    const protocol = looking(
+      ({ context }) =>
+        Date.now() % 20_000 === 0 && Date.now() > Math.max(startTime, context.since!),
+    );
+    expect(checkSync(protocol, { time: { horizon: 8 } }).verdict).toBe('holds in bounds');
+    expect(ticksIn(checkSync(protocol))).toBe(20);
+  });
+
+  it('and an error in a late step has its real trace', () => {
+    const guard = (given: Given) =>
+      ageOf(given) >= 110_000 && (given as unknown as { none: { field: boolean } }).none.field;
+    expect(() => checkSync(looking(guard))).toThrow('[FL203]');
+  });
+});
