@@ -93,24 +93,14 @@ export function* searchForAllTime(
     searchToHorizon(mayGiveUp ? workFor.counting : Infinity, errorHorizon),
   );
   if (aging.isOpen && bounded.ending === 'stopped') return bounded;
-  yield* finishAging(aging, options);
+  const isUnlimited = options.agesFirst === true && options.search === 'breadth-first';
+  yield* aging.searchUntil(isUnlimited ? Infinity : workFor.aging);
   if (aging.errorTicks !== undefined && errorHorizon === undefined)
     yield* wait(searchToHorizon(Infinity, Math.max(8, aging.errorTicks + 1)));
   if (aging.decided === undefined) return yield* withLongerHorizons(options, bounded, aging);
+  if (refutes(bounded, aging.decided)) return bounded;
   const aged = yield* ofAging(model, options, aging);
   return options.agesFirst === true ? aged : corrected(bounded, aged);
-}
-
-/** Lets the search with ages go on until it ends, something is found to grow, or it has had its share of work. */
-function* finishAging(aging: SideSearch, { agesFirst, search }: AsyncCheckOptions): Waiting<void> {
-  const workMax = agesFirst === true && search === 'breadth-first' ? Infinity : workFor.aging;
-  while (aging.isOpen && aging.work < workMax) {
-    aging.lookForGrowth();
-    if (
-      !(yield* aging.searchUntil(Math.min(workMax, Math.max(workFor.firstAging, 2 * aging.work))))
-    )
-      return;
-  }
 }
 
 /** The outcome of a search with ages that has ended, after a look between its ticks. */
@@ -242,6 +232,16 @@ function withViolationsOf(other: SearchOutcome | undefined, outcome: SearchOutco
   return properties.every((one, at) => one === outcome.properties[at])
     ? outcome
     : { ...outcome, properties };
+}
+
+/** Whether a search up to a horizon has reached a state that aging has missed, so that one of its assumptions must be wrong. */
+function refutes(bounded: SearchOutcome, aged: SearchOutcome): boolean {
+  return bounded.properties.some((own, at) => {
+    const other = aged.properties[at]!;
+    const isReached =
+      own.trace !== undefined && (hasTrait(own, 'isAssertion') || showsWitness(own.kind));
+    return isReached && other.trace === undefined && other.verdict !== 'unknown';
+  });
 }
 
 /** The outcome up to the default horizon, on whose counts programs rely, wherever a better search agrees with it. */

@@ -36,6 +36,8 @@ export class SideSearch {
   #outcome: SearchOutcome | undefined;
   /** The work before the last restart. */
   #earlierWork = 0;
+  /** The work after which it next looks for growing data. */
+  #growthWork = 300_000;
 
   constructor(model: Model, options: AsyncCheckOptions, ages?: Ages) {
     this.#model = model;
@@ -70,6 +72,8 @@ export class SideSearch {
     while (this.isOpen && this.work < workMax) {
       if (signal?.aborted === true || isOutOfTime?.() === true || (timeUsed?.() ?? 0) > timeShare)
         return false;
+      if (this.ages !== undefined && this.work > this.#growthWork) this.#lookForGrowth();
+      if (!this.isOpen) break;
       this.#guarded(() => {
         const run = (this.#run ??= this.#newRun());
         if (isShortOfMemory?.() === true) run.stop('bytesMax');
@@ -82,7 +86,8 @@ export class SideSearch {
   }
 
   /** Gives up if some data keeps growing, so that the search would never end. */
-  lookForGrowth(): void {
+  #lookForGrowth(): void {
+    this.#growthWork = 3 * this.work;
     this.#guarded(() => {
       const [growth] =
         this.#run === undefined ? [] : growthUntil('interrupted', this.#run.system.stateSlots);

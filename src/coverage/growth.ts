@@ -100,7 +100,8 @@ const unboundedIn = new WeakMap<Model, Map<string, boolean>>();
 const itemsMax = 50_000;
 
 function isUnbounded(model: Model, { slot: example, key }: Field): boolean {
-  const system = new System(model);
+  // A single run needs no ages.
+  const system = new System(model.clocks?.ages === undefined ? model : { ...model, clocks: {} });
   const { stateSlots } = system;
   const { owner } = stateSlots.chartAt(example)!;
   const sizes = new Map<string, number>();

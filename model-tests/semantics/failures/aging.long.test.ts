@@ -422,7 +422,7 @@ describe('Where times cannot age, the verdict names the horizon and the reason',
     [
       'a stored duration',
       counting(assign({ count: ageOf })),
-      'the step of p on the timer "1000" tells old times apart, however old they are',
+      'the step of p on the timer "1000" tells very old times apart',
     ],
     [
       'a counter',

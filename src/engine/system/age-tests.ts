@@ -4,6 +4,7 @@ import type { Ages, Model } from '../../protocol/model.ts';
 import { areSameItems } from '../../protocol/plain-data.ts';
 import {
   splitTimes,
+  timeRangeMs,
   type FieldTime,
   type Retime,
   type SplitData,
@@ -44,13 +45,17 @@ interface Tested extends Call {
 
 const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
 
-/** Each open gap is made longer by one tick and by ten years. In a call with new data, it gets each length up to this many ticks. */
-const nearTicks = 16;
+/** Each open gap is made longer by one tick and by ten years. */
 const farMs = 3650 * dayMs;
-/** The first gap between two fields also gets each length up to 64 ticks. Then lengths grow by a tenth, and from 1,000 ticks on they double. */
-const sweptTicks = multiples(1, 64);
-while (sweptTicks.at(-1)! < 2 ** 22)
-  sweptTicks.push(sweptTicks.at(-1)! * (sweptTicks.at(-1)! < 1000 ? 1.1 : 2));
+/** In a call with new data, it gets each length up to this many ticks, and then lengths that grow by half. */
+const nearTicks = 16;
+const ticksForNewData = growing(multiples(1, nearTicks), 1.5, 1000);
+/** The first gap between two fields gets each length up to 64 ticks. Then lengths grow by a tenth, and later they double. */
+const ticksForNewFields = growing(growing(multiples(1, 64), 1.1, 1000), 2, 2 ** 22);
+/** Up to this many open gaps are made longer in every combination. */
+const combinedGapsMax = 4;
+/** A call that gets more different times probably keeps a list that grows forever. */
+const timesMax = 24;
 /** A call is repeated 24 years later. That is after the real dates of today, and before 2^31 seconds. */
 const laterMs = 8766 * dayMs + 17 * hourMs + 47 * minuteMs + 53_000;
 /** The first call of its kind is also repeated at these dates, at which a calendar would schedule something. */
@@ -62,6 +67,8 @@ const calendarMs = [
   20 * dayMs,
   ...multiples(7919, 8),
 ];
+/** If it reads the clock, it also gets each second of a minute and each minute of an hour. */
+const secondsAndMinutesMs = multiples(minuteMs + 1000, 59);
 /** A result that still changes after this many ticks counts as one that changes forever. */
 const thresholdTicksMax = 10_000;
 /** Such a result may only be computed from recent times. Ages are kept exact for it up to this many ticks. */
@@ -73,7 +80,7 @@ const sumsMax = 12;
  * Tests what aging assumes about each call of the user's code:
  *
  * 1. At another date, with all times shifted, the result is the shifted result.
- * 2. With an open gap made longer, the result is the same, with its times moved alike.
+ * 2. With open gaps made longer, the result is the same, with its times moved alike.
  * 3. Each time that the call makes is recent, so that its place among the other times is exact.
  *
  * Test 2 finds every threshold. It misses a result that differs only in a short and distant window of ages.
@@ -124,22 +131,35 @@ export class AgeTests {
       ];
       if (!this.#isShortest(JSON.stringify(parts, asText), gaps)) return;
     }
+    if (new Set(known).size > timesMax)
+      throw new CannotAge(`${call.what} gets more than ${timesMax} different times`);
     this.#testHalfTick(tested);
-    this.#testDates(ages, tested, kind);
+    this.#testDates(ages, tested, `${kind} ${Math.min(gaps.length, 1)}`);
     if (inexact >= 0) throw this.#forMadeTime(ages, tested, inexact);
     const context = `${kind} ${JSON.stringify(
       shape.map((part) => (this.#ids.has(part) ? 'id' : part)),
       asText,
     )}`;
-    for (const gap of gaps) {
-      const pairs = pairsAcross(times, gap);
+    const newGaps = gaps.filter((gap) => {
       const isNewFor = (start: string) =>
-        pairs.filter((pair) => this.#isFirst(`${start} ${pair}`)).length > 0;
-      const [isSwept, isNear] = [isNewFor(kind), isNewFor(context)];
-      const lengths = (isSwept ? sweptTicks : multiples(1, isNear ? nearTicks : 1)).map(
-        (ticks) => ticks * ages.unitMs,
+        pairsAcross(times, gap).filter((pair) => this.#isFirst(`${start} ${pair}`)).length > 0;
+      const [isNew, isDataNew] = [isNewFor(kind), isNewFor(context)];
+      this.#testGap(
+        ages,
+        tested,
+        gap,
+        isNew ? ticksForNewFields : isDataNew ? ticksForNewData : [1],
       );
-      this.#testGap(ages, tested, gap, [...lengths.filter((ms) => ms < farMs), farMs]);
+      if (isNew) this.#testHalfTicksOf(tested, gap);
+      return isNew;
+    });
+    for (const [gap, ...others] of combinationsOf(gaps)) {
+      const hasAll = others.length === gaps.length - 1;
+      const isSwept = hasAll && newGaps.includes(gap);
+      if (hasAll && !isSwept && gap !== gaps[0]) continue;
+      const { call: longer, moved } = withLongGaps(tested, others, ages.unitMs);
+      const place = { younger: moved(gap.younger), older: moved(gap.older) };
+      this.#testGap(ages, longer, place, isSwept ? ticksForNewData : []);
     }
   }
 
@@ -172,24 +192,60 @@ export class AgeTests {
     return this.#swept.size < this.#swept.add(kind).size;
   }
 
-  #testHalfTick(call: Tested): void {
+  /** Whether a call that tells half ticks from whole ones is still looked for. */
+  get #seeksHalfTick(): boolean {
     const { onBetweenTicks } = this.#model.clocks!;
-    if (onBetweenTicks === undefined || this.#isBetweenFound || this.#tick < 2) return;
-    const shapeAfter = (ms: number) =>
-      this.#resultOf(call, 0, unchanged, (time) => time + ms).shape;
-    const later = shapeAfter(Math.floor(this.#tick / 2));
-    // A test for equal times, as in a compare-and-set, fails on both sides. That isn't a matter of ticks.
-    this.#isBetweenFound =
-      !areSameItems(later, call.split.shape) &&
-      !areSameItems(later, shapeAfter(-Math.floor(this.#tick / 2)));
-    if (this.#isBetweenFound) onBetweenTicks(call.what);
+    return onBetweenTicks !== undefined && !this.#isBetweenFound && this.#tick >= 2;
+  }
+
+  /** Makes the present later by half a tick, and likewise each distance between two times. */
+  #testHalfTick(call: Tested): void {
+    if (!this.#seeksHalfTick) return;
+    const halfMs = Math.floor(this.#tick / 2);
+    const [, ...earlier] = [...new Set(call.times.map(({ time }) => time))].sort(
+      (one, other) => other - one,
+    );
+    const shapesAfter = [
+      (ms: number) => this.#resultOf(call, 0, unchanged, (time) => time + ms).shape,
+      ...earlier.map(
+        (older) => (ms: number) => this.#resultOf(call, 0, stretching(older, ms)).shape,
+      ),
+    ];
+    const differs = shapesAfter.some((shapeAfter) => {
+      const later = shapeAfter(halfMs);
+      // A test for equal times, as in a compare-and-set, fails on both sides. That isn't a matter of ticks.
+      return !areSameItems(later, call.split.shape) && !areSameItems(later, shapeAfter(-halfMs));
+    });
+    if (differs) this.#reportHalfTick(call);
+  }
+
+  /** Looks for a window between two lengths of a gap that give the same result. No state has these lengths. */
+  #testHalfTicksOf(call: Tested, { older }: OpenGap): void {
+    const differs = (ms: number) => {
+      const stretch = stretching(older, ms + Math.floor(this.#tick / 2));
+      return !areSameItems(this.#resultOf(call, 0, stretch).shape, call.split.shape);
+    };
+    if (this.#seeksHalfTick && multiples(this.#tick, 64).some(differs)) this.#reportHalfTick(call);
+  }
+
+  #reportHalfTick({ what }: Call): void {
+    this.#isBetweenFound = true;
+    this.#model.clocks!.onBetweenTicks!(what);
   }
 
   #testDates(ages: Ages, call: Tested, kind: string): void {
     const { unitMs } = ages;
-    const all = [unitMs, laterMs, -unitMs, ...multiples(unitMs, 4), ...calendarMs];
     this.#turn += 1;
-    for (const ms of inUnits(this.#isFirst(kind) ? all : [all[this.#turn % 2]!], unitMs)) {
+    const dates = this.#isFirst(kind)
+      ? [
+          laterMs,
+          -unitMs,
+          ...multiples(unitMs, nearTicks),
+          ...calendarMs,
+          ...(call.now === undefined ? [] : secondsAndMinutesMs),
+        ]
+      : [this.#turn % 2 === 0 ? unitMs : laterMs];
+    for (const ms of inUnits(dates, unitMs)) {
       const shift: Retime = (time) => time + ms;
       if (isMoved(call.split, this.#resultOf(call, ms, shift), shift)) continue;
       // A chart that rounds to seconds is the same again after a whole number of them.
@@ -200,8 +256,10 @@ export class AgeTests {
     }
   }
 
-  #testGap(ages: Ages, call: Tested, gap: OpenGap, lengths: readonly number[]): void {
-    for (const ms of inUnits(lengths, ages.unitMs)) {
+  /** Makes a gap longer by each of these numbers of ticks, and by years. */
+  #testGap(ages: Ages, call: Tested, gap: OpenGap, ticks: readonly number[]): void {
+    const lengths = ticks.map((count) => count * ages.unitMs).filter((ms) => ms < farMs);
+    for (const ms of inUnits([...lengths, farMs], ages.unitMs)) {
       const stretch = stretching(gap.older, ms);
       const result = this.#resultOf(call, -ms, stretch);
       if (isMoved(call.split, result, stretch)) continue;
@@ -285,7 +343,7 @@ export class AgeTests {
   }
 
   #alwaysMatters({ what }: Call): Error {
-    return new CannotAge(`${what} tells old times apart, however old they are`);
+    return new CannotAge(`${what} tells very old times apart`);
   }
 
   /** Whether a time can be that of a clock, or of a request that is being answered. Only the choice of what to make exact depends on it. */
@@ -309,6 +367,50 @@ function isMoved(before: SplitData, after: SplitData, retime: Retime): boolean {
     areSameItems(before.shape, after.shape) &&
     before.times.every(({ time }, at) => after.times[at]?.time === retime(time))
   );
+}
+
+/**
+ * Lists of two or more gaps, the short lists first. Each gap is the first of one list that has them all. Of many gaps, only
+ * pairs and all but one are combined.
+ */
+function combinationsOf(gaps: readonly OpenGap[]): readonly (readonly [OpenGap, ...OpenGap[]])[] {
+  if (gaps.length < 2) return [];
+  const without = (gap: OpenGap) => gaps.filter((other) => other !== gap);
+  const parts =
+    gaps.length <= combinedGapsMax
+      ? gaps.reduce<OpenGap[][]>(
+          (lists, gap) => lists.flatMap((list) => [list, [...list, gap]]),
+          [[]],
+        )
+      : [
+          ...gaps.flatMap((gap, at) => gaps.slice(at + 1).map((other) => [gap, other])),
+          ...gaps.map(without),
+        ];
+  return [
+    ...parts
+      .filter(({ length }) => length > 1 && length < gaps.length)
+      .sort((one, other) => one.length - other.length),
+    ...gaps.map((gap) => [gap, ...without(gap)]),
+  ] as [OpenGap, ...OpenGap[]][];
+}
+
+/** A call in which some gaps are months longer, with the result that it should have, and the new place of each time. */
+function withLongGaps(
+  call: Tested,
+  gaps: readonly OpenGap[],
+  unitMs: number,
+): { readonly call: Tested; readonly moved: Retime } {
+  const [ms] = inUnits([(0.75 * timeRangeMs) / gaps.length], unitMs) as [number];
+  const moved: Retime = (time) => time - ms * gaps.filter(({ older }) => time <= older).length;
+  const movedAll = (times: readonly FieldTime[]) =>
+    times.map(({ time, field }) => ({ time: moved(time), field }));
+  const run: Call['run'] = (stored, fresh) =>
+    call.run(
+      (time) => stored(moved(time)),
+      (time) => fresh(moved(time)),
+    );
+  const split = { shape: call.split.shape, times: movedAll(call.split.times) };
+  return { call: { ...call, times: movedAll(call.times), split, run }, moved };
 }
 
 /** Each field behind a gap, with the present and with each field in front of the gap. */
@@ -336,6 +438,13 @@ function stretching(older: number, ms: number): Retime {
 
 function multiples(ms: number, count: number): number[] {
   return Array.from({ length: count }, (_, at) => (at + 1) * ms);
+}
+
+/** Continues a list with numbers that grow by a factor, until one has reached a limit. */
+function growing(first: readonly number[], factor: number, limit: number): readonly number[] {
+  const numbers = [...first];
+  while (numbers.at(-1)! < limit) numbers.push(numbers.at(-1)! * factor);
+  return numbers;
 }
 
 /** The different durations after rounding up to whole units. */

@@ -25,6 +25,7 @@ import { piledUp } from '../system/pile-up.ts';
 import { compileStatePredicate, compileStepPredicate } from '../system/predicate.ts';
 import type { System } from '../system/system.ts';
 import { goalSearchOf } from './always-reachable.ts';
+import type { GoalOutcome } from './goal-search.ts';
 import { fairnessByProcess } from './fairness.ts';
 import {
   judgeLasso,
@@ -280,26 +281,26 @@ export function violatedBy(
         : violatingCycle(system, name, property, { ...way, cycleStart });
     // No check has found this path, so a goal that is only far away must not count.
     const isAtEnd = hasTrait(property, 'needsGoalSearch')
-      ? isCertainTrap(system, name, property, way.path)
+      ? goalAfter(system, name, property, way.path) === 'never'
       : !showsWitness(property.kind) && testPathEnd(system, name, property, judges)(way.path);
     if (isAtEnd || cycle !== undefined) return { name, property, cycle };
   }
   return undefined;
 }
 
-function isCertainTrap(
+/** What the search for the goal of `alwaysReachable` finds from the end of a path. */
+export function goalAfter(
   system: System,
   name: string,
   property: AlwaysReachable,
   path: readonly Int32Array[],
-): boolean {
-  if (!clocksAdvance(system))
-    return finish(goalSearchOf(system, name, property).from(endOf(path))) === 'never';
+): GoalOutcome {
+  if (!clocksAdvance(system)) return finish(goalSearchOf(system, name, property).from(endOf(path)));
   return (
     withAgesAlong(system, { path }, (aged, way) => {
       const taken = aged.take(way);
-      return taken !== undefined && isCertainTrap(aged.system, name, property, taken.path);
-    }) === true
+      return taken && goalAfter(aged.system, name, property, taken.path);
+    }) ?? 'not found'
   );
 }
 

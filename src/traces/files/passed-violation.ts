@@ -1,8 +1,6 @@
-import { finish } from '../../engine/explore/pausable.ts';
 import { judges } from '../../engine/refinement.ts';
 import { System } from '../../engine/system/system.ts';
-import { goalSearchOf } from '../../engine/verdict/always-reachable.ts';
-import { safetyOf, testPathEnd } from '../../engine/verdict/property-kinds.ts';
+import { goalAfter, safetyOf, testPathEnd } from '../../engine/verdict/property-kinds.ts';
 import { initialStates } from '../../engine/system/steps.ts';
 import { retraceActions, type Trace } from '../../engine/verdict/trace.ts';
 import { declaredOf } from '../../engine/verdict/verdict.ts';
@@ -48,6 +46,6 @@ export function isTrapUnproven(trace: Trace, name: string): boolean {
   if (!hasTrait(property, 'needsGoalSearch')) return false;
   const system = new System(trace.model);
   const start = initialStates(system)[trace.initial]!;
-  const end = retraceActions(system, trace).at(-1)?.slots ?? start;
-  return finish(goalSearchOf(system, name, property).from(end)) === 'not found';
+  const after = retraceActions(system, trace).map(({ slots }) => slots);
+  return goalAfter(system, name, property, [start, ...after]) === 'not found';
 }

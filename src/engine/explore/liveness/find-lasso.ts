@@ -25,12 +25,13 @@ export function* findLasso(question: LassoQuestion): Pausable<Lasso | undefined,
   const product = new Product(question);
   const accepts = stopTest(question);
   if (question.required === undefined && mayStop(question, accepts)) {
-    const { fair, graph } = question;
-    const { expandedCount } = graph;
+    const { expandedCount } = question.graph;
     const stop = yield* product.reach((pair) => {
       const state = product.stateOf(pair);
       const isAccepted = state < expandedCount && accepts(state, product.placeOf(pair));
-      return isAccepted && product.actionsIn(state).every((action) => fair.of(action).length === 0);
+      return (
+        isAccepted && product.actionsIn(state).every((action) => canWait(question, state, action))
+      );
     });
     if (stop >= 0) {
       const path = product.pathTo(stop);
@@ -72,8 +73,15 @@ function stopTest({ automaton, labels }: LassoQuestion): StopTest {
   };
 }
 
+/** Whether a fair behavior can stay in a state although this action is enabled there. */
+function canWait({ fair, servedIn }: LassoQuestion, state: number, action: number): boolean {
+  const classes = fair.of(action);
+  return classes.length === 0 || classes.every((one) => servedIn?.(state).includes(one));
+}
+
 /** Whether there is a state that enables no fair action, and a state of the automaton that lets a behavior stay there. */
-function mayStop({ cycles, graph, automaton, fair }: LassoQuestion, accepts: StopTest): boolean {
+function mayStop(question: LassoQuestion, accepts: StopTest): boolean {
+  const { cycles, graph, automaton, fair } = question;
   const places = [...automaton.edges.keys()];
   const canStayIn = (state: number) => places.some((place) => accepts(state, place));
   if (fair.isStrong.length === 0) {
@@ -85,7 +93,7 @@ function mayStop({ cycles, graph, automaton, fair }: LassoQuestion, accepts: Sto
     if (state >= graph.expandedCount) break;
     let edge = offsets[number]!;
     const end = offsets[number + 1]!;
-    while (edge < end && fair.of(actions[edge]!).length === 0) edge += 1;
+    while (edge < end && canWait(question, state, actions[edge]!)) edge += 1;
     if (edge === end && canStayIn(state)) return true;
   }
   return false;
