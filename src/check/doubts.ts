@@ -212,9 +212,9 @@ export function ofTime({
   waits,
   verdict,
   aging,
-}: Pick<CheckResult, 'model' | 'verdict' | 'aging'> & {
-  readonly waits?: CheckResult['waits'];
-}): readonly Doubt[] {
+  ending,
+}: Pick<CheckResult, 'model' | 'verdict'> &
+  Partial<Pick<CheckResult, 'aging' | 'waits' | 'ending'>>): readonly Doubt[] {
   const { tick: tickMs = 1 } = model.time;
   const horizon = (aging ?? model.time).horizon ?? Infinity;
   const { longest, between, realDate } = waits ?? {};
@@ -228,7 +228,7 @@ export function ofTime({
     const enough = horizonFor(model, ticks);
     doubts.unshift({ kind: 'endless wait', what: longest.what, ticks, tickMs, horizon: enough });
   }
-  if (aging?.why !== undefined && verdict !== 'unknown')
+  if (aging?.why !== undefined && (verdict !== 'unknown' || ending === 'complete'))
     doubts.unshift({ kind: 'horizon', horizon, why: aging.why });
   if (between !== undefined) doubts.push({ kind: 'between ticks', what: between.what, tickMs });
   return doubts;

@@ -22,7 +22,7 @@ const workFor = {
   /** The search with a horizon, if it only adds its counts to a result that is known. */
   counting: 30_000_000,
   /** All searches with a doubled horizon together. */
-  doubling: 2_000_000,
+  doubling: 1_500_000,
   /** The search with half the tick, beyond eight times the work with whole ticks. */
   halfTick: 3_000_000,
 };
@@ -145,7 +145,10 @@ function* withLongerHorizons(
   const halved =
     probed === undefined ? longest : yield* withHalfTick(first.model, options, longest, probed);
   const best = withViolationsOf(partial, halved);
-  const why = aging.why ?? `the search for all time was given up after ${aging.states} states`;
+  const isCut = aging.work < workFor.aging;
+  const why =
+    aging.why ??
+    `the search for all time ${isCut ? 'was stopped by a limit' : 'has too many states'}`;
   const report = {
     ...reportOf(aging),
     verdict: 'unknown',

@@ -24,6 +24,7 @@ export const workOf = {
   agedData: 70,
   agedImage: 4,
   repeatedCall: 70,
+  timedLocalState: 100,
 } as const;
 
 /** The work of an explicit search since its last start, with its local steps. */
@@ -48,6 +49,8 @@ export function workOfSearch(
       : search.generated * workOf.agedSuccessor +
         aging.imageCounts.data * workOf.agedData +
         aging.imageCounts.all * workOf.agedImage;
+  const timedLocals =
+    probes === undefined ? 0 : processes.reduce((sum, { localCount }) => sum + localCount, 0);
   return (
     search.generated * (workOf.successor + sorted * workOf.representative) +
     system.computed * (workOf.tableEntry + sorted * workOf.tableImage) +
@@ -55,6 +58,7 @@ export function workOfSearch(
     (obsolete?.followedCount ?? 0) * workOf.verifiedDelivery +
     propertyRuns * processes.length * workOf.propertyRun +
     (probes?.tests.count ?? 0) * workOf.repeatedCall +
+    timedLocals * workOf.timedLocalState +
     ofAging
   );
 }

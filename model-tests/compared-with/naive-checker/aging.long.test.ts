@@ -237,14 +237,6 @@ describe('On random protocols that store, send, compare and subtract times', () 
           .toEqual(['violated', trace.steps.length]);
       }
     }
-    if (process.env.AGING_STATS)
-      console.log(
-        Object.entries(
-          seen.reduce((c: any, k) => ((c[k.slice(0, 70)] = (c[k.slice(0, 70)] ?? 0) + 1), c), {}),
-        )
-          .sort()
-          .join('\n'),
-      );
     expect(seen.filter((one) => one === 'aged').length).toBeGreaterThan(numRuns / 2);
     for (const name of ['apart', 'fresh', 'rises', 'ends', 'stops'])
       expect(seen).toEqual(expect.arrayContaining([`${name} holds`, `${name} violated`]));

@@ -4,7 +4,7 @@ import {
   checkSync,
   checkText,
   defineProtocol,
-  linkToTrace,
+  monitor,
   plainPalette,
   replayTrace,
   reply,
@@ -13,7 +13,6 @@ import {
   shortenTrace,
   strong,
   traceFromJson,
-  traceOfLink,
   traceToJson,
   weak,
   type CheckOptions,
@@ -26,6 +25,7 @@ import { table } from '../../../specs/table/role.ts';
 import { startTime } from '../../../src/protocol/clock-time.ts';
 import type { View } from '../../../src/protocol/view.ts';
 import { expectHolds } from '../../../src/testing/index.ts';
+import { linkToTrace, traceOfLink } from '../../../src/traces/files/trace-link.ts';
 
 type Given = { context: Record<string, number>; event: Record<string, number> };
 type Fields = Partial<Parameters<typeof defineProtocol>[0]>;
@@ -74,6 +74,20 @@ function looking(
 
 const ageOf = ({ context }: Given) => Date.now() - context.since!;
 
+/** `go` stores three times in turn. Then `look` leads to `z` if the gaps between them and the present are bad, in ticks. */
+function stamping(isBad: (gaps: number[]) => boolean) {
+  const stamp = (key: string, target: string) => ({
+    on: { go: { target, actions: assign({ [key]: () => Date.now() }) } },
+  });
+  const guard = ({ context: { a, b, c } }: Given) =>
+    isBad([b! - a!, c! - b!, Date.now() - c!].map((ms) => ms / 1000));
+  const look = { on: { look: { guard, target: 'z' } } };
+  const states = { a: stamp('a', 'b'), b: stamp('b', 'c'), c: stamp('c', 'd'), d: look, z: {} };
+  const machine = chart({ context: { a: 0, b: 0, c: 0 }, initial: 'a', states });
+  const roles = () => ({ p: role(machine, { stimuli: ['go', 'look'] } as never) });
+  return looking(() => false, undefined, { roles });
+}
+
 describe('A bug that needs an old time', () => {
   it.each<[string, () => unknown, (since: never) => number]>([
     ['milliseconds', () => Date.now(), (since) => since],
@@ -103,6 +117,39 @@ describe('A bug that needs an old time', () => {
     expect(ticksIn(checked(looking(isInside)))).toBe(from);
   });
 
+  it('is found in a window that a flag opens later', () => {
+    const isInside = (given: Given) =>
+      given.context.isRevoked === 1 && ageOf(given) >= 30_000 && ageOf(given) < 60_000;
+    const machine = chart({
+      context: () => ({ since: Date.now(), isRevoked: 0 }),
+      on: { revoke: { actions: assign({ isRevoked: 1 }) } },
+      initial: 'a',
+      states: { a: { on: { look: { guard: isInside, target: 'z' } } }, z: {} },
+    });
+    const roles = () => ({ p: role(machine, { stimuli: ['look', 'revoke'] } as never) });
+    expect(ticksIn(checked(looking(() => false, undefined, { roles })))).toBe(30);
+  });
+
+  it.each<[string, (gaps: number[]) => boolean, number]>([
+    ['two long gaps', ([first, second]) => first! >= 3 && second! >= 3, 6],
+    ['three long gaps', (gaps) => gaps.every((gap) => gap >= 2), 6],
+    ['two long gaps around a short one', ([a, b, c]) => a! >= 4 && b === 1 && c! >= 4, 9],
+    ['a window beside a long gap', ([first, , last]) => first! >= 4 && last === 5, 9],
+  ])('is found if it needs %s', (_, isBad, ticks) => {
+    expect(ticksIn(checked(stamping(isBad)))).toBe(ticks);
+  });
+
+  it('is found between two ticks that agree, and between two stored times', () => {
+    const isBetween = (ticks: number) => ticks > 2 && ticks < 3;
+    for (const protocol of [
+      looking((given) => isBetween(ageOf(given) / 1000)),
+      stamping(([first]) => isBetween(first!)),
+    ]) {
+      const result = checked(protocol);
+      expect([traceOf(result).model.time.tick, ticksIn(result)]).toEqual([500, 5]);
+    }
+  });
+
   it('is found in seconds with a shorter tick', () => {
     const seconds = () => Math.floor(Date.now() / 1000);
     const protocol = looking(({ context }) => seconds() - context.since! >= 6, seconds, {
@@ -130,7 +177,7 @@ describe('A bug that needs an old time', () => {
           on: {
             beat: [
               { guard: isLate, target: 'late' },
-              { actions: assign({ last: ({ event }: Given) => event.at }) },
+              { actions: assign({ last: ({ event }: Given) => event.at! }) },
             ],
           },
         },
@@ -142,7 +189,7 @@ describe('A bug that needs an old time', () => {
     });
     const byMonitor = protocolWith({
       roles: () => ({ p: role(beating, { stimuli: ['go'] } as never) }),
-      properties: ({ monitor }) => ({ steady: monitor('the beats are steady', watcher) }),
+      monitors: { steady: monitor('the beats are steady', watcher) },
     });
     expect(ticksIn(checked(byMonitor))).toBe(25);
   });
@@ -420,6 +467,24 @@ describe('Where times cannot age, the verdict names the horizon and the reason',
       'the step of p on "go" depends on the date itself',
     ],
     [
+      'a schedule',
+      looking(() => false, undefined, {
+        roles: () => ({
+          p: role(
+            chart({
+              context: { isDue: false },
+              on: { look: { actions: assign({ isDue: () => new Date().getUTCSeconds() === 37 }) } },
+            }),
+            { stimuli: ['look'] } as never,
+          ),
+        }),
+        properties: ({ invariant }) => ({
+          any: invariant('anything', (view) => view.process('p').context.isDue !== null),
+        }),
+      }),
+      'the step of p on "look" depends on the date itself',
+    ],
+    [
       'a stored duration',
       counting(assign({ count: ageOf })),
       'the step of p on the timer "1000" tells very old times apart',
@@ -434,7 +499,7 @@ describe('Where times cannot age, the verdict names the horizon and the reason',
     const horizon = result.aging!.horizon!;
     expect(horizon).toBeGreaterThanOrEqual(32);
     expect(textOf(result).replaceAll(/(?<=\d)\s(?=\d)/gu, '')).toContain(
-      `up to the horizon of ${horizon} ticks (${horizon * 1000} ms), but the check ends after ${horizon} ticks, because ${why}`,
+      `Holds in bounds, but the check ends at a horizon of ${horizon} ticks, because ${why}`,
     );
   });
 

@@ -83,10 +83,10 @@ const sumsMax = 12;
  * 2. With open gaps made longer, the result is the same, with its times moved alike.
  * 3. Each time that the call makes is recent, so that its place among the other times is exact.
  *
- * Test 2 finds every threshold. It misses a result that differs only in a short and distant window of ages.
+ * Test 2 finds thresholds, also on several gaps at once. It misses a result that differs only in a short and distant window of ages.
  */
 export class AgeTests {
-  /** The number of calls that were repeated. */
+  /** The number of calls that were repeated. One with many times counts as several. */
   count = 0;
   readonly #model: Model;
   readonly #tick: number;
@@ -140,7 +140,7 @@ export class AgeTests {
       shape.map((part) => (this.#ids.has(part) ? 'id' : part)),
       asText,
     )}`;
-    const newGaps = gaps.filter((gap) => {
+    for (const gap of gaps) {
       const isNewFor = (start: string) =>
         pairsAcross(times, gap).filter((pair) => this.#isFirst(`${start} ${pair}`)).length > 0;
       const [isNew, isDataNew] = [isNewFor(kind), isNewFor(context)];
@@ -151,16 +151,20 @@ export class AgeTests {
         isNew ? ticksForNewFields : isDataNew ? ticksForNewData : [1],
       );
       if (isNew) this.#testHalfTicksOf(tested, gap);
-      return isNew;
-    });
-    for (const [gap, ...others] of combinationsOf(gaps)) {
-      const hasAll = others.length === gaps.length - 1;
-      const isSwept = hasAll && newGaps.includes(gap);
-      if (hasAll && !isSwept && gap !== gaps[0]) continue;
-      const { call: longer, moved } = withLongGaps(tested, others, ages.unitMs);
-      const place = { younger: moved(gap.younger), older: moved(gap.older) };
-      this.#testGap(ages, longer, place, isSwept ? ticksForNewData : []);
     }
+    if (gaps.length > 1) this.#testGapsTogether(ages, tested, gaps, kind);
+  }
+
+  /** Makes each gap longer while others are long, too. */
+  #testGapsTogether(ages: Ages, call: Tested, gaps: readonly OpenGap[], kind: string): void {
+    const test = (gap: OpenGap, others: readonly OpenGap[], ticks: readonly number[]) => {
+      const { longer, moved } = withLongGaps(call, others, ages.unitMs);
+      this.#testGap(ages, longer, { younger: moved(gap.younger), older: moved(gap.older) }, ticks);
+    };
+    for (const [gap, ...others] of combinationsOf(gaps)) test(gap!, others, []);
+    const order = gaps.map(({ older }) => call.times.find(({ time }) => time === older)?.field);
+    if (!this.#isFirst(`${kind} ${order.join()}`)) return;
+    for (const gap of gaps) test(gap, without(gaps, gap), ticksForNewData);
   }
 
   /**
@@ -176,8 +180,8 @@ export class AgeTests {
     return true;
   }
 
-  #resultOf({ run }: Call, movedMs: number, stored: Retime, fresh = stored): SplitData {
-    this.count += 1;
+  #resultOf({ run, times }: Tested, movedMs: number, stored: Retime, fresh = stored): SplitData {
+    this.count += 1 + times.length / 4;
     try {
       const { data, branch } = run(stored, fresh);
       return splitTimes([branch, data], movedMs);
@@ -369,29 +373,20 @@ function isMoved(before: SplitData, after: SplitData, retime: Retime): boolean {
   );
 }
 
-/**
- * Lists of two or more gaps, the short lists first. Each gap is the first of one list that has them all. Of many gaps, only
- * pairs and all but one are combined.
- */
-function combinationsOf(gaps: readonly OpenGap[]): readonly (readonly [OpenGap, ...OpenGap[]])[] {
-  if (gaps.length < 2) return [];
-  const without = (gap: OpenGap) => gaps.filter((other) => other !== gap);
-  const parts =
-    gaps.length <= combinedGapsMax
-      ? gaps.reduce<OpenGap[][]>(
-          (lists, gap) => lists.flatMap((list) => [list, [...list, gap]]),
-          [[]],
-        )
-      : [
-          ...gaps.flatMap((gap, at) => gaps.slice(at + 1).map((other) => [gap, other])),
-          ...gaps.map(without),
-        ];
-  return [
-    ...parts
-      .filter(({ length }) => length > 1 && length < gaps.length)
-      .sort((one, other) => one.length - other.length),
-    ...gaps.map((gap) => [gap, ...without(gap)]),
-  ] as [OpenGap, ...OpenGap[]][];
+/** The lists of two or more gaps, the short ones first. Of many gaps, only the pairs, all but one, and all. */
+function combinationsOf(gaps: readonly OpenGap[]): readonly (readonly OpenGap[])[] {
+  if (gaps.length > combinedGapsMax) {
+    const pairs = gaps.flatMap((gap, at) => gaps.slice(at + 1).map((other) => [gap, other]));
+    return [...pairs, ...gaps.map((gap) => without(gaps, gap)), gaps];
+  }
+  return gaps
+    .reduce<OpenGap[][]>((lists, gap) => lists.flatMap((list) => [list, [...list, gap]]), [[]])
+    .filter(({ length }) => length > 1)
+    .sort((one, other) => one.length - other.length);
+}
+
+function without(gaps: readonly OpenGap[], gap: OpenGap): readonly OpenGap[] {
+  return gaps.filter((other) => other !== gap);
 }
 
 /** A call in which some gaps are months longer, with the result that it should have, and the new place of each time. */
@@ -399,7 +394,7 @@ function withLongGaps(
   call: Tested,
   gaps: readonly OpenGap[],
   unitMs: number,
-): { readonly call: Tested; readonly moved: Retime } {
+): { readonly longer: Tested; readonly moved: Retime } {
   const [ms] = inUnits([(0.75 * timeRangeMs) / gaps.length], unitMs) as [number];
   const moved: Retime = (time) => time - ms * gaps.filter(({ older }) => time <= older).length;
   const movedAll = (times: readonly FieldTime[]) =>
@@ -410,7 +405,7 @@ function withLongGaps(
       (time) => fresh(moved(time)),
     );
   const split = { shape: call.split.shape, times: movedAll(call.split.times) };
-  return { call: { ...call, times: movedAll(call.times), split, run }, moved };
+  return { longer: { ...call, times: movedAll(call.times), split, run }, moved };
 }
 
 /** Each field behind a gap, with the present and with each field in front of the gap. */

@@ -160,6 +160,8 @@ function* withLessWaiting(runs: TimelessRuns, way: EndlessWay): Generator<Endles
   for (const at of firstTicks(steps)) yield { ...way, steps: steps.toSpliced(at, 1) };
   for (const at of firstTicks(cycle))
     if (cycle.length > 1) yield { ...way, cycle: cycle.toSpliced(at, 1) };
+  if (isTick(steps.at(-1)) && isTick(cycle.at(-1)))
+    yield { ...way, steps: steps.slice(0, -1), cycle: [plainTick, ...cycle.slice(0, -1)] };
   for (const at of firstTicks(steps)) {
     if (!steps.slice(at).every(isTick))
       yield { ...way, steps: [...steps.toSpliced(at, 1), plainTick] };

@@ -362,9 +362,10 @@ function inBoundsText({
   aging,
 }: Pick<ExplainedLevels, 'model' | 'properties' | 'aging'>): string {
   const { tick = 1 } = model.time;
-  const horizon = aging?.horizon ?? model.time.horizon;
+  const { horizon } = model.time;
+  // If aging has failed, a doubt names the horizon with its reason.
   const bound =
-    horizon === undefined
+    horizon === undefined || aging?.why !== undefined
       ? ''
       : `, up to the horizon of ${counted(horizon, 'tick')} (${grouped(horizon * tick)} ms)`;
   return `Holds in bounds${bound}${copiesText(properties)}`;

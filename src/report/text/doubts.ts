@@ -71,7 +71,8 @@ const wordings: {
   ],
   horizon: [
     'vacuous',
-    ({ horizon, why }) => `The check ends after ${counted(horizon, 'tick')}, because ${why}.`,
+    ({ horizon, why }) =>
+      `The check ends at a horizon of ${counted(horizon, 'tick')}, because ${why}.`,
   ],
   'no properties': [
     'empty',
