@@ -65,7 +65,7 @@ const calendarMs = [
   ...multiples(dayMs, 7),
   // The first of a month.
   20 * dayMs,
-  ...multiples(7919, 8),
+  ...multiples(7919, 4),
 ];
 /** If it reads the clock, it also gets each second of a minute and each minute of an hour. */
 const secondsAndMinutesMs = multiples(minuteMs + 1000, 59);
@@ -134,7 +134,7 @@ export class AgeTests {
     if (new Set(known).size > timesMax)
       throw new CannotAge(`${call.what} gets more than ${timesMax} different times`);
     this.#testHalfTick(tested);
-    this.#testDates(ages, tested, `${kind} ${Math.min(gaps.length, 1)}`);
+    this.#testDates(ages, tested, `${kind} ${call.now !== undefined && gaps.length > 0}`);
     if (inexact >= 0) throw this.#forMadeTime(ages, tested, inexact);
     const context = `${kind} ${JSON.stringify(
       shape.map((part) => (this.#ids.has(part) ? 'id' : part)),
@@ -229,7 +229,8 @@ export class AgeTests {
       const stretch = stretching(older, ms + Math.floor(this.#tick / 2));
       return !areSameItems(this.#resultOf(call, 0, stretch).shape, call.split.shape);
     };
-    if (this.#seeksHalfTick && multiples(this.#tick, 64).some(differs)) this.#reportHalfTick(call);
+    if (this.#seeksHalfTick && multiples(this.#tick, 2 * nearTicks).some(differs))
+      this.#reportHalfTick(call);
   }
 
   #reportHalfTick({ what }: Call): void {
@@ -240,14 +241,10 @@ export class AgeTests {
   #testDates(ages: Ages, call: Tested, kind: string): void {
     const { unitMs } = ages;
     this.#turn += 1;
+    const ofClock =
+      call.now === undefined ? [] : [...multiples(unitMs, nearTicks), ...secondsAndMinutesMs];
     const dates = this.#isFirst(kind)
-      ? [
-          laterMs,
-          -unitMs,
-          ...multiples(unitMs, nearTicks),
-          ...calendarMs,
-          ...(call.now === undefined ? [] : secondsAndMinutesMs),
-        ]
+      ? [unitMs, laterMs, -unitMs, ...calendarMs, ...ofClock]
       : [this.#turn % 2 === 0 ? unitMs : laterMs];
     for (const ms of inUnits(dates, unitMs)) {
       const shift: Retime = (time) => time + ms;
