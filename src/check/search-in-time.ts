@@ -22,7 +22,7 @@ const workFor = {
   /** The search with a horizon, if it only adds its counts to a result that is known. */
   counting: 30_000_000,
   /** All searches with a doubled horizon together. */
-  doubling: 1_500_000,
+  doubling: 1_200_000,
   /** The search with half the tick, beyond eight times the work with whole ticks. */
   halfTick: 3_000_000,
 };
