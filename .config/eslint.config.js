@@ -10,8 +10,11 @@ const core = [
 ];
 const configs = ['**/*.config.{js,ts}', 'docs/.vitepress/**'];
 
-/** The one core file that names the clock and `Math.random`: in order to forbid them. */
-const clockGuards = ['src/protocol/{without-clock,clock-time}.ts', 'src/engine/xstate.ts'];
+/** The core files that name `Date` or `Math.random`: in order to forbid them, or to convert a given time. */
+const clockGuards = [
+  'src/protocol/{without-clock,clock-time,stored-times}.ts',
+  'src/engine/xstate.ts',
+];
 
 /** Bugs that neither the compiler nor the typed rules report. */
 const correctness = {

@@ -214,7 +214,9 @@ export function ofTime({
   aging,
   ending,
 }: Pick<CheckResult, 'model' | 'verdict'> &
-  Partial<Pick<CheckResult, 'aging' | 'waits' | 'ending'>>): readonly Doubt[] {
+  Partial<Pick<CheckResult, 'aging' | 'ending'>> & {
+    readonly waits?: CheckResult['waits'];
+  }): readonly Doubt[] {
   const { tick: tickMs = 1 } = model.time;
   const horizon = (aging ?? model.time).horizon ?? Infinity;
   const { longest, between, realDate } = waits ?? {};

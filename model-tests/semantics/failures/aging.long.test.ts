@@ -32,8 +32,8 @@ type Fields = Partial<Parameters<typeof defineProtocol>[0]>;
 
 const time = { timeouts: 'timed', tick: 1000 } as const;
 const chart = (config: object) => createMachine(config as never);
-const protocolWith = (fields: Fields) =>
-  defineProtocol({ id: 'aging', time, ...fields } as never) as Protocol;
+const protocolWith = (fields: Fields): Protocol =>
+  defineProtocol({ id: 'aging', time, ...fields } as never);
 const isIn =
   (state: string, id = 'p') =>
   (view: View) =>

@@ -212,7 +212,7 @@ function triggerText(
 export function dataOfState({ snapshot, timers, actors: tree }: LocalState): unknown {
   const running = (tree?.timers ?? timers).map(({ event, delay }) => [event, delay]);
   if (tree === undefined) return [snapshot.context, running];
-  const actors = tree.actors.map(({ id, data, isRunning, machineSnapshot }) => [
+  const actors = tree.actors.map(({ id, data, isRunning, machineSnapshot }): unknown[] => [
     id,
     data,
     isRunning,

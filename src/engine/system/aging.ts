@@ -4,7 +4,7 @@ import type { Check, StepTest } from '../explore/checks.ts';
 import { absent, PairMap } from '../explore/pair-map.ts';
 import { sameSlots, slotsAt, type Successors } from '../explore/transition-system.ts';
 import type { LocalState } from '../statechart/local-state.ts';
-import { dataOfState, retimedState } from './age-probes.ts';
+import { AgeProbes, dataOfState, retimedState } from './age-probes.ts';
 import { cappedTimes, withSums } from './ages.ts';
 import { Interner } from './slot-tables.ts';
 import type { StateSlots } from './state-slots.ts';
@@ -21,6 +21,15 @@ interface Rebasing {
 interface StepCheck {
   readonly finds: StepTest;
   source?: Int32Array;
+}
+
+/** The parts of a system that its model's `clocks` ask for. */
+export function agingOf(stateSlots: StateSlots): Pick<StateSlots, 'probes' | 'aging'> {
+  const { ages, onBetweenTicks } = stateSlots.model.clocks ?? {};
+  return {
+    probes: (ages ?? onBetweenTicks) && new AgeProbes(stateSlots),
+    aging: ages && new Aging(stateSlots, ages),
+  };
 }
 
 /**

@@ -23,8 +23,8 @@ import type { LocalStep } from '../statechart/local-step.ts';
 import { refuseRenamedKeys } from '../statechart/xstate4.ts';
 import type { ValueParts } from '../explore/test-table.ts';
 import type { EventData } from './action.ts';
-import { AgeProbes } from './age-probes.ts';
-import { Aging } from './aging.ts';
+import type { AgeProbes } from './age-probes.ts';
+import { agingOf, type Aging } from './aging.ts';
 import { listOrders } from './any-order.ts';
 import type { SlotQuestion } from './decision-tree.ts';
 import { noticesSilence, type SilenceChange } from './failures.ts';
@@ -239,9 +239,7 @@ export class StateSlots {
     this.monitors.forEach(() => this.tables.addSlot(false));
     const needsAll = mayPart || time.delayMax !== undefined || time.timeouts === 'accurate';
     if (needsAll) this.#addAllChannels();
-    const { ages, onBetweenTicks } = model.clocks ?? {};
-    this.probes = (ages ?? onBetweenTicks) && new AgeProbes(this);
-    this.aging = ages && new Aging(this, ages);
+    ({ probes: this.probes, aging: this.aging } = agingOf(this));
   }
 
   /** An estimate of the memory for local states, their data and their steps. */
