@@ -4,6 +4,7 @@
  */
 import { startTime } from './clock-time.ts';
 import {
+  compareTexts,
   isCollection,
   isDate,
   isPlain,
@@ -61,6 +62,14 @@ export function splitTimes(data: unknown, movedMs = 0): SplitData {
   };
   visit(data, '');
   return { shape, times };
+}
+
+/** Orders two values that differ only in their times by the first time that differs. */
+export function compareTimes(one: unknown, other: unknown): number {
+  const [mine, theirs] = [one, other].map((data) =>
+    splitTimes(data).times.toSorted((a, b) => compareTexts(a.field, b.field)),
+  );
+  return mine!.map(({ time }, at) => time - theirs![at]!.time).find((ms) => ms !== 0) ?? 0;
 }
 
 /** Makes a function that copies data with other times. Each keeps its format, and parts without a change stay the same objects. */

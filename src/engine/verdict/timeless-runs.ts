@@ -2,7 +2,7 @@
  * Carries a run between two systems of one model: one whose clocks advance, and one in which times age. The two differ in
  * their times, but not in the order of these times. So a step is named by its action without times, and by its rank.
  */
-import { compareTexts } from '../../protocol/plain-data.ts';
+import { compareTimes } from '../../protocol/stored-times.ts';
 import { sameSlots, Successors } from '../explore/transition-system.ts';
 import type { Action } from '../system/action.ts';
 import { withAges } from '../system/ages.ts';
@@ -168,12 +168,12 @@ export class TimelessRuns {
     return (this.#keys[id] ??= jsonKey(this.system.timelessAction(id)));
   }
 
-  /** The steps with a key, one for each action. Times have equally many digits, so their texts sort as they do. */
+  /** The steps with a key, one for each action, in the order of their times. */
   #ranked(enabled: readonly SystemStep[], key: string): readonly SystemStep[] {
     const alike = enabled.filter((step) => this.#keyOf(step) === key);
     if (alike.length < 2) return alike;
     const byText = new Map(alike.toReversed().map((step) => [jsonKey(step.action), step]));
-    return [...byText].sort(([one], [other]) => compareTexts(one, other)).map(([, step]) => step);
+    return [...byText.values()].sort((one, other) => compareTimes(one.action, other.action));
   }
 
   #isIdle(slots: Int32Array): boolean {
