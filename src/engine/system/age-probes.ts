@@ -7,7 +7,7 @@ import type { LocalState } from '../statechart/local-state.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
 import { stimuliIn } from '../statechart/stimuli.ts';
 import type { Trigger } from '../statechart/trigger.ts';
-import { AgeTests, type Call, type CallResult } from './age-tests.ts';
+import { AgeTests, type RepeatableCall, type CallResult } from './age-tests.ts';
 import type { HeardStep, MonitorTable } from './monitor-table.ts';
 import { amnesia, type ProcessTable, type TabledStep } from './process-table.ts';
 import type { StateSlots } from './state-slots.ts';
@@ -168,7 +168,7 @@ export class AgeProbes {
       throw error;
     }
     if (splitTimes(input).times.length === 0) return false;
-    const run: Call['run'] = (stored, fresh) => {
+    const run: RepeatableCall['run'] = (stored, fresh) => {
       const isClock = (source: string | number) => /^\d+ (own|true) time/.test(String(source));
       const data = askThrough((value, source) => retiming(isClock(source) ? fresh : stored)(value));
       return { data, branch: String(data) };

@@ -12,7 +12,7 @@ import {
 import { AgesTooCoarse, CannotAge, cappedTimes, openGaps, withSums, type OpenGap } from './ages.ts';
 
 /** A call of the user's code that can be repeated with other times. */
-export interface Call {
+export interface RepeatableCall {
   /** Its name for users: `the step of row on "take"`. */
   readonly what: string;
   /** The data that it gets. */
@@ -38,7 +38,7 @@ export interface CallResult {
 }
 
 /** A call with the times that it gets and returns in the search. */
-interface Tested extends Call {
+interface Tested extends RepeatableCall {
   readonly times: readonly FieldTime[];
   readonly split: SplitData;
 }
@@ -106,7 +106,7 @@ export class AgeTests {
   }
 
   /** @throws AgesTooCoarse or CannotAge if the call fails a test. */
-  verify(call: Call): void {
+  verify(call: RepeatableCall): void {
     const { times, shape } = splitTimes(call.input);
     const { data, branch } = call.result ?? call.run(unchanged, unchanged);
     const tested = { ...call, times, split: splitTimes([branch, data]) };
@@ -233,7 +233,7 @@ export class AgeTests {
       this.#reportHalfTick(call);
   }
 
-  #reportHalfTick({ what }: Call): void {
+  #reportHalfTick({ what }: RepeatableCall): void {
     this.#isBetweenFound = true;
     this.#model.clocks!.onBetweenTicks!(what);
   }
@@ -343,7 +343,7 @@ export class AgeTests {
     return new AgesTooCoarse(isAge ? { ...ages, exactAgeMs: nextMs } : withExactGap(ages, nextMs));
   }
 
-  #alwaysMatters({ what }: Call): Error {
+  #alwaysMatters({ what }: RepeatableCall): Error {
     return new CannotAge(`${what} tells very old times apart`);
   }
 
@@ -396,7 +396,7 @@ function withLongGaps(
   const moved: Retime = (time) => time - ms * gaps.filter(({ older }) => time <= older).length;
   const movedAll = (times: readonly FieldTime[]) =>
     times.map(({ time, field }) => ({ time: moved(time), field }));
-  const run: Call['run'] = (stored, fresh) =>
+  const run: RepeatableCall['run'] = (stored, fresh) =>
     call.run(
       (time) => stored(moved(time)),
       (time) => fresh(moved(time)),

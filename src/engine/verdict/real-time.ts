@@ -12,7 +12,7 @@ import {
   TimelessRuns,
   type SlotPath,
   type TimelessStep,
-  type Way,
+  type TimelessWay,
 } from './timeless-runs.ts';
 import { retraceActions, traceAlong, verifyTrace, type Trace } from './trace.ts';
 import type { PropertyResult } from './verdict.ts';
@@ -46,7 +46,7 @@ export function inRealTime(aged: System, result: PropertyResult, judges: Judges)
   };
 }
 
-function wayOf(runs: TimelessRuns, trace: Trace): Way {
+function wayOf(runs: TimelessRuns, trace: Trace): TimelessWay {
   const steps = retraceActions(runs.system, trace);
   const path = [initialStates(runs.system)[trace.initial]!, ...steps.map(({ slots }) => slots)];
   return runs.wayOf({ path, actions: steps.map(({ action }) => action) });
@@ -58,7 +58,7 @@ interface TraceEnd {
   readonly endTest?: (system: System) => PathEndTest;
 }
 
-function realTrace(aged: TimelessRuns, way: Way, { cycle, endTest }: TraceEnd = {}): Trace {
+function realTrace(aged: TimelessRuns, way: TimelessWay, { cycle, endTest }: TraceEnd = {}): Trace {
   const model = { ...aged.system.stateSlots.model, clocks: {} };
   const system = new System(model);
   const taken = new TimelessRuns(system).take(way);
@@ -120,7 +120,7 @@ function withoutWaiting(
 }
 
 /** A stem, and the steps that repeat after it. */
-interface EndlessWay extends Way {
+interface EndlessWay extends TimelessWay {
   readonly cycle: readonly TimelessStep[];
 }
 

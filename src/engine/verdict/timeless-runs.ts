@@ -29,7 +29,7 @@ export interface TimelessStep {
 }
 
 /** A run without its times. */
-export interface Way {
+export interface TimelessWay {
   /** The index of its initial state. */
   readonly initial: number;
   readonly steps: readonly TimelessStep[];
@@ -59,7 +59,7 @@ export function clocksAdvance({ stateSlots: { model } }: System): boolean {
 export function withAgesAlong<Result>(
   system: System,
   given: Pick<SlotPath, 'path'> & Partial<SlotPath>,
-  work: (runs: TimelessRuns, way: Way) => Result,
+  work: (runs: TimelessRuns, way: TimelessWay) => Result,
 ): Result | undefined {
   const way = new TimelessRuns(system).wayOf(given);
   return withAges(system.stateSlots.model, (aged) => work(new TimelessRuns(new System(aged)), way));
@@ -80,7 +80,7 @@ export class TimelessRuns {
   }
 
   /** A path without its times. */
-  wayOf({ path, actions }: Pick<SlotPath, 'path'> & Partial<SlotPath>): Way {
+  wayOf({ path, actions }: Pick<SlotPath, 'path'> & Partial<SlotPath>): TimelessWay {
     const first = this.system.numberedStart(path[0]!);
     const steps = path.slice(1).map((after, at) => {
       const enabled = this.#enabled(path[at]!);
@@ -97,7 +97,7 @@ export class TimelessRuns {
   }
 
   /** The path of a way. A tick that changes nothing stays in its state. Undefined if a step isn't enabled. */
-  take({ initial, steps }: Way, from = this.#starts[initial]!): SlotPath | undefined {
+  take({ initial, steps }: TimelessWay, from = this.#starts[initial]!): SlotPath | undefined {
     const path = [from];
     const actions: Action[] = [];
     for (const { key, rank } of steps) {
@@ -117,7 +117,7 @@ export class TimelessRuns {
    * The behaviors that take a way, and then repeat a cycle forever. An empty cycle has two: the behavior stays where it is,
    * or time passes and nothing else happens.
    */
-  lassos(stem: Way, cycle: readonly TimelessStep[]): readonly SlotLasso[] {
+  lassos(stem: TimelessWay, cycle: readonly TimelessStep[]): readonly SlotLasso[] {
     const before = this.take(stem);
     if (before === undefined) return [];
     if (cycle.length > 0) return this.#repeated(before, cycle, (slots) => this.textOf(slots));
