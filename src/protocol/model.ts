@@ -1,4 +1,4 @@
-import type { AnyStateMachine } from 'xstate';
+import type { AnyStateMachine, EventObject } from 'xstate';
 import { FaultlineError, requireKeys, requireKind, type Keys } from '../errors.ts';
 import {
   countedFaults,
@@ -36,7 +36,9 @@ import type { CountedFaults } from './view.ts';
 import { withoutClock } from './without-clock.ts';
 import type { ServerTraits } from './server.ts';
 import { strictPolicy, type ProcessPolicy } from './policy.ts';
-import { frozenCopy } from './plain-data.ts';
+import { frozenCopy, membersOf } from './plain-data.ts';
+import { isObject } from './records.ts';
+import { copyWithConstants, noteConstants } from './values/notes.ts';
 
 /** One process of a model: its chart and its inputs. */
 export interface ProcessDeclaration {
@@ -391,7 +393,7 @@ function processesOf(name: string, role: Role, mutation: Mutation<RoleRecord> | 
   const ids = role.count === undefined ? [name] : processIds(name, role.count);
   const chart = mutation?.charts?.[name]?.(role.chart) ?? role.chart;
   const policy = role.makePolicy?.() ?? strictPolicy();
-  // A check freezes events and answers. Each delivery is a copy anyway, so no chart can tell that these are.
+  // A check freezes answers. Each delivery is a copy anyway, so no chart can tell that these are.
   const actors = frozenCopy(role.actors);
   return ids.map((id, index): ProcessDeclaration => {
     const info = { id, index };
@@ -404,7 +406,10 @@ function processesOf(name: string, role: Role, mutation: Mutation<RoleRecord> | 
       chart,
       policy,
       inputs,
-      stimuli: frozenCopy(stimuli),
+      stimuli:
+        policy.constantsInStimuli === 'kept'
+          ? withConstants(stimuli, () => role.stimuliOf(info))
+          : frozenCopy(stimuli),
       ...chosen,
       ...(actors && { actors }),
       durable: mutation?.durable?.[name] ?? role.durable,
@@ -417,6 +422,19 @@ function processesOf(name: string, role: Role, mutation: Mutation<RoleRecord> | 
       ...(role.program && { program: role.program }),
     };
   });
+}
+
+/** Frozen copies of some stimuli, whose fields keep their constants. These are the objects that a second list has, too. */
+function withConstants(
+  stimuli: readonly EventObject[],
+  again: () => readonly EventObject[],
+): readonly EventObject[] {
+  // Anything else is rejected later.
+  if (!Array.isArray(stimuli as unknown) || stimuli.some((event) => !isObject(event)))
+    return frozenCopy(stimuli);
+  const fieldsOf = (events: readonly EventObject[]) => events.flatMap((event) => membersOf(event));
+  if (fieldsOf(stimuli).some(isObject)) noteConstants([], fieldsOf(stimuli), fieldsOf(again()));
+  return Object.freeze(stimuli.map(copyWithConstants));
 }
 
 /**

@@ -32,6 +32,18 @@ export function isSameData(one: unknown, other: unknown): boolean {
   return canonical(one, 'a state', 'any') === canonical(other, 'a state', 'any');
 }
 
+/** Like {@link isSameData} for plain data. It freezes nothing, and is faster if the values differ early. */
+export function isAlike(one: unknown, other: unknown): boolean {
+  if (one === other || !isObject(one) || !isObject(other)) return Object.is(one, other);
+  if (!isPlain(one) || !isPlain(other)) return isSameData(one, other);
+  let count = 0;
+  for (const key in one) {
+    if (!isAlike(one[key], other[key]) || !(key in other)) return false;
+    count += 1;
+  }
+  return count === Object.keys(other).length && Array.isArray(one) === Array.isArray(other);
+}
+
 /**
  * Makes a Set that holds equal records, arrays or Sets only once, as a set in TLA+ does. `new Set` compares them by
  * identity, so adding an equal record again makes a new state. Freezes the items.
@@ -80,13 +92,22 @@ const jsonTexts: Texts = { known: new WeakMap(), isJson: true };
 /**
  * Copies a value: new arrays and records at every level, frozen, with their keys in the same order. An object that
  * occurs twice does so in the copy, too. Values that are not plain data are not copied.
+ *
+ * @param copies - What to use in place of some objects. It gets the new copies.
  */
-export function frozenCopy<Value>(value: Value): Value {
+export function frozenCopy<Value>(value: Value, copies?: Copies): Value {
+  if (copies !== undefined) return copyOf(value, copies) as Value;
   return (flatCopy(value) ?? copyOf(value, new Map())) as Value;
 }
 
+/** The objects that stand for others in a copy. */
+export interface Copies {
+  get(original: object): object | undefined;
+  set(original: object, copy: object): unknown;
+}
+
 /** The frozen copy of a record without objects, such as most events. Undefined for other values. */
-function flatCopy(value: unknown): object | undefined {
+export function flatCopy(value: unknown): object | undefined {
   if (!isObject(value) || Object.getPrototypeOf(value) !== Object.prototype) return undefined;
   for (const key in value) if (isObject(value[key]) || key === '__proto__') return undefined;
   // Freezing the result of a spread takes five times as long.
@@ -103,7 +124,7 @@ export function transportedCopy<Value>(value: Value): Value {
   return (flatCopy(value) ?? copyOf(value)) as Value;
 }
 
-function copyOf(value: unknown, copies?: Map<object, object>): unknown {
+function copyOf(value: unknown, copies?: Copies): unknown {
   if (typeof value !== 'object' || value === null) return value;
   if (isCollection(value)) {
     const known = copies?.get(value);

@@ -35,6 +35,8 @@ export interface ProcessPolicy {
   readonly classes?: Classes;
   /** Whether the events that the chart emits become messages and observations. */
   readonly emissions: 'delivered' | 'dropped';
+  /** Whether the chart gets the very objects in the fields of a declared stimulus. Generated payloads are copied for each delivery. */
+  readonly constantsInStimuli: 'kept' | 'copied';
   /** What happens to a plain function that could send events to an actor. A check never calls plain functions. */
   readonly unseenSends: 'refused' | 'assumed';
   /** Whether the verdict lists the events that an actor of the environment may send, and that the check leaves out. */
@@ -81,6 +83,7 @@ export function strictPolicy(): ProcessPolicy {
     startError: unchanged,
     childEvents: noEvents,
     emissions: 'delivered',
+    constantsInStimuli: 'kept',
     unseenSends: 'refused',
     listsOmittedEvents: true,
     checksNames: true,

@@ -12,7 +12,7 @@ import { hears, unnamed } from '../engine/statechart/chart.ts';
 import { LiveChart, type ChartState } from '../engine/reference/live-chart.ts';
 import { isOwnType, startType } from '../engine/xstate.ts';
 import { explain } from '../engine/statechart/sandbox.ts';
-import { stimuliIn } from '../engine/statechart/stimuli.ts';
+import { offeredEvent, stimuliIn } from '../engine/statechart/stimuli.ts';
 import type { EventData } from '../engine/system/action.ts';
 import { jsonData } from '../protocol/plain-data.ts';
 import { requireRequest } from '../protocol/server.ts';
@@ -287,9 +287,14 @@ class Running implements RunningProcess {
    */
   sendChoice(fraction: number): Promise<void> {
     return this.#send(() => {
-      const stimuli = stimuliIn(this.#declaration, this.#chart.snapshot);
-      const event = stimuli[Math.floor(fraction * stimuli.length)];
-      return event && { event, logged: jsonData(event) as EventData };
+      const { snapshot } = this.#chart;
+      const stimuli = stimuliIn(this.#declaration, snapshot);
+      const name = stimuli[Math.floor(fraction * stimuli.length)];
+      if (name === undefined) return undefined;
+      return {
+        event: offeredEvent(this.#declaration, snapshot, name) ?? name,
+        logged: jsonData(name) as EventData,
+      };
     });
   }
 

@@ -124,9 +124,13 @@ export class ConformanceRunner {
     );
     this.#settings = settings;
     [this.#chosen, this.#enumerator] = this.#compile();
-    for (const { id, role, chart } of model.processes) {
+    for (const declaration of model.processes) {
+      const { id, role, chart } = declaration;
       if (role !== (settings.role ?? role)) continue;
-      this.#driven.set(id, new DrivenProcess({ id, role, chart }, settings.implementation));
+      this.#driven.set(
+        id,
+        new DrivenProcess({ id, role, chart }, settings.implementation, declaration),
+      );
     }
   }
 

@@ -96,14 +96,16 @@ export async function expectConforms<Chart extends AnyChart = never>(
     return `expectConforms has taken ${taken} of ${planned} steps.${driven.at(-1)?.delayText ?? ''}`;
   };
   return withinTimeout(progress, async () => {
-    const coverage = testCoverage(modelOf(protocol, options));
+    const model = modelOf(protocol, options);
+    const coverage = testCoverage(model);
     const tested: Conformance[] = [];
     const processes = await plannedProcesses(protocol, options);
     planned = processes
       .flatMap(({ paths }) => paths.map(({ steps }) => steps.length))
       .reduce((sum, count) => sum + count, 0);
     for (const { paths, visit, shorter, complete, ...process } of processes) {
-      const subject = new DrivenProcess(process, implementation);
+      const declaration = model.processes.find(({ id }) => id === process.id)!;
+      const subject = new DrivenProcess(process, implementation, declaration);
       driven.push(subject);
       let count = 0;
       const test = (path: PathTest) => {

@@ -4,6 +4,8 @@ import { didYouMean } from '../protocol/nearest.ts';
 import { canonical } from '../protocol/plain-data.ts';
 import type { ContextOf, ProcessId, ReceivedEvent, StartInput } from '../protocol/role.ts';
 import { LiveChart, type Inspector } from '../engine/reference/live-chart.ts';
+import { offeredEvent } from '../engine/statechart/stimuli.ts';
+import type { ProcessDeclaration } from '../protocol/model.ts';
 import { WritableCopies } from '../engine/statechart/repeated-step.ts';
 import { isTimerCalled, type EventData } from '../engine/system/action.ts';
 import { Handlers, type ServiceAnswer } from './handlers.ts';
@@ -87,12 +89,15 @@ export class DrivenProcess {
   /** @param implement - Default: the chart itself, as a live actor. */
   constructor(
     process: TestedProcess,
-    implement: (process: ImplementedProcess) => object = ({ chart, id }) =>
-      liveActor(chart, undefined, id),
+    implement: ((process: ImplementedProcess) => object) | undefined,
+    declaration?: ProcessDeclaration,
   ) {
     this.role = process.role;
     const { answerFrom } = this.#handlers;
-    this.#implementation = implement({ ...process, answerFrom }) as Implementation;
+    this.#implementation =
+      implement === undefined
+        ? implementationOf(new LiveChart(process.chart, undefined, process.id), declaration)
+        : (implement({ ...process, answerFrom }) as Implementation);
   }
 
   /** Whether the implementation has `runningTimers`. */
@@ -219,10 +224,15 @@ export function requireRole({ protocol, processes }: Model, role: string | undef
  * @param id - The process id, which the chart reads as `self.id`.
  */
 export function liveActor(chart: AnyChart, inspect?: Inspector, id?: string): Implementation {
-  const live = new LiveChart(chart, inspect, id);
+  return implementationOf(new LiveChart(chart, inspect, id));
+}
+
+/** @param declaration - If given, a stimulus has the objects that the role offers to this actor. */
+function implementationOf(live: LiveChart, declaration?: ProcessDeclaration): Implementation {
   return {
     start: (input) => live.start(input),
-    receive: (event) => live.receive(event),
+    receive: (event) =>
+      live.receive((declaration && offeredEvent(declaration, live.snapshot, event)) ?? event),
     fire: (timer) => live.fire(timer),
     crash: () => live.crash(),
     runningTimers: () => Object.keys(live.state.timers),

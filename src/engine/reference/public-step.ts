@@ -13,7 +13,8 @@ import {
 import { restingStep, stepOf, stillStep, type LocalStep } from '../statechart/local-step.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { PassedParts, reportParts } from '../statechart/parts.ts';
-import { frozenCopy } from '../../protocol/plain-data.ts';
+import { environmentOf } from '../statechart/environment.ts';
+import { receivedEvent } from '../statechart/received-event.ts';
 import { atTime } from '../../protocol/without-clock.ts';
 import type { Executable } from '../statechart/repeated-step.ts';
 import { attempt, ClockRead, selfOf } from '../statechart/sandbox.ts';
@@ -79,13 +80,19 @@ export function publicStep(
   chart: AnyStateMachine,
   state: LocalState,
   trigger: Trigger,
-  { id: process = chart.id, policy = strictPolicy(), actors, stimuli }: StepRunner = {},
+  declared: StepRunner = {},
 ): LocalStep {
   const finalStep = restingStep(state);
   if (finalStep !== undefined) return finalStep;
-  const isEvent = trigger.kind === 'event';
-  const own = isEvent ? { ...trigger, event: frozenCopy(trigger.event) } : trigger;
-  const given = stepInput(state, own);
+  const { id: process = chart.id } = declared;
+  const surroundings = environmentOf(declared);
+  const { policy, chooser } = surroundings;
+  const given = stepInput(
+    state,
+    trigger.kind === 'event'
+      ? { ...trigger, event: receivedEvent(chooser, state, trigger.event), isLive: true }
+      : trigger,
+  );
   const { event, isFromOutside } = given;
   const from = given.from!;
   const copy = copyOf(chart, process);
@@ -109,7 +116,6 @@ export function publicStep(
       ? stillStep(from, parts)
       : frozenStep(place, { snapshot, executed, parts }, state.values);
   };
-  const surroundings = { actors, stimuli, policy };
   const runner = { machine, process, surroundings, values: state.values };
   return aloneOrWithActors(runner, given, () => allowingWrites(policy, given, stepAlone));
 }

@@ -12,7 +12,13 @@ import {
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { emptyDisk, nonceType, restartInput } from '../../protocol/role.ts';
 import { vocabularyOf, type Vocabulary } from '../statechart/chart.ts';
-import { canonical, isSameData, jsonData, transportedCopy } from '../../protocol/plain-data.ts';
+import {
+  isAlike,
+  canonical,
+  isSameData,
+  jsonData,
+  transportedCopy,
+} from '../../protocol/plain-data.ts';
 import { isConnection, networkBetween, queueIndex, requireRequest } from '../../protocol/server.ts';
 import type { LocalState, Timer } from '../statechart/local-state.ts';
 import { publicStart, publicStep, stepReading } from './public-step.ts';
@@ -514,7 +520,10 @@ export function startedStep(
     case 'stimulus': {
       const process = awake(state, action.process);
       if (process === undefined || !isStimulus(process, action.event)) return undefined;
-      const next = chartStep(model, state, process, { kind: 'event', event: action.event });
+      // An action from a file has lost the constants of a declared stimulus.
+      const event =
+        process.declaration.stimuli.find((one) => isAlike(one, action.event)) ?? action.event;
+      const next = chartStep(model, state, process, { kind: 'event', event });
       return next.step.taken ? stepOf(state, process, next) : undefined;
     }
     case 'answer': {

@@ -2,8 +2,15 @@ import * as xstate from 'xstate';
 import type { AnyStateMachine } from 'xstate';
 import { FaultlineError } from '../../errors.ts';
 import { checkRestrictions, nodesOf, noticesAllWrites, readyToExplore } from './chart.ts';
-import { neverFailing, requireActors, type DeclaredEnvironment } from './environment.ts';
-import { noteConstants } from '../../protocol/values/notes.ts';
+import {
+  environmentOf,
+  neverFailing,
+  requireActors,
+  type DeclaredEnvironment,
+} from './environment.ts';
+import { membersOf } from '../../protocol/plain-data.ts';
+import { isObject } from '../../protocol/records.ts';
+import { noteConstants, noteOf } from '../../protocol/values/notes.ts';
 import { ValueTable } from '../../protocol/values/value-table.ts';
 import { atTime } from '../../protocol/without-clock.ts';
 import { AssignSteps } from './assign-steps.ts';
@@ -28,7 +35,6 @@ import {
   type StepInput,
 } from './compute-step.ts';
 import { withData } from './actor-step.ts';
-import { strictPolicy } from '../../protocol/policy.ts';
 
 /**
  * Computes what a process does on a trigger.
@@ -47,7 +53,7 @@ export interface Stepper {
   /** Whether a step can't call any of the author's functions. */
   isIdle(from: LocalState, trigger: Trigger): boolean;
   /**
-   * Makes the result of a step rebuildable, if it can. Only a second computation shows which of its objects are constants.
+   * Finds the constants in the result of a step, which only a second computation shows. Makes it rebuildable, if it can.
    *
    * @returns The same step. It is computed anew if the form of its result has lacked a constant.
    */
@@ -121,10 +127,10 @@ export function stepperOf(
     if (freezesLater !== true || from === undefined) frozenState(step.next);
     return step;
   };
-  const stepperAs: Stepper['as'] = (process, { actors, stimuli, policy = strictPolicy() } = {}) => {
-    requireActors(machine, actors);
-    const self = selfOf(machine, process, { policy });
-    const surroundings = { actors, stimuli, policy };
+  const stepperAs: Stepper['as'] = (process, declared = {}) => {
+    const surroundings = environmentOf(declared);
+    requireActors(machine, surroundings.actors);
+    const self = selfOf(machine, process, { policy: surroundings.policy });
     const runner = { machine, process, surroundings, values, self, hasAlways, transition };
     const steps = new StepComputer(runner, prepared);
     return {
@@ -158,6 +164,7 @@ class StepComputer {
   readonly #prepared: PreparedChart;
   /** Whether two computations of a step have differed, and the policy has accepted that. Then each step needs both. */
   #isUnsteady = false;
+  #lastSettled: LocalStep | undefined;
 
   constructor(runner: Runner, prepared: PreparedChart) {
     this.#runner = runner;
@@ -168,9 +175,7 @@ class StepComputer {
     const idle = idleStep(this.#runner, given);
     if (idle !== undefined) return idle;
     const step = this.#computed(given);
-    const recheck = this.#isUnsteady
-      ? 'as before'
-      : (this.#prepared.recheckFor(given.event.type) ?? (given.from ? undefined : 'by XState'));
+    const recheck = this.#recheckOf(given, step);
     if (recheck === undefined) return step;
     frozenState(step.next);
     const second = this.#computed(given, recheck === 'as before');
@@ -180,12 +185,23 @@ class StepComputer {
     const place = { chart: machine, from: given.from, event: given.event };
     if (step.next.form === second.next.form || surroundings.policy.steadyValue === undefined) {
       requireSame(place, step, second);
-      return this.#settled(given, step, objectsOfState(second.next));
+      return this.#settled(given, step, objectsAfter(second));
     }
     this.#isUnsteady = true;
     const steady = this.#steadied(step, second);
     requireSame(place, steady, this.#steadied(second, step));
     return steady;
+  }
+
+  #recheckOf({ from, event }: StepInput, step: LocalStep): Recheck | undefined {
+    if (this.#isUnsteady) return 'as before';
+    const sampled = this.#prepared.recheckFor(event.type) ?? (from ? undefined : 'by XState');
+    if (sampled !== undefined || step.emissions.length === 0) return sampled;
+    // A monitor has to get a constant as itself, and only a second computation shows whether an object is one.
+    const hasUnknown = observedBy(step).some(
+      (field) => isObject(field) && noteOf(field) === undefined,
+    );
+    return hasUnknown ? 'as before' : undefined;
   }
 
   once(given: StepInput): LocalStep {
@@ -194,12 +210,13 @@ class StepComputer {
   }
 
   settle(given: StepInput, step: LocalStep): LocalStep {
-    const { isRebuildable, isPlain } = step.next;
-    if (isRebuildable || this.#isUnsteady || !given.from!.isRebuildable || !isPlain) return step;
+    if (step.next.isRebuildable || this.#isUnsteady || step === this.#lastSettled) return step;
+    const mayRebuild = given.from!.isRebuildable && step.next.isPlain;
+    if (!mayRebuild && !hasNewObject(step.next, given.from!)) return step;
     const selected = selectedBy(this.#runner, given);
     const context =
       selected && this.#prepared.assignSteps.contextAfter(this.#runner, given.from!, selected);
-    const again = context ? [context] : objectsOfState(this.#computed(given).next);
+    const again = context ? [context] : objectsAfter(this.#computed(given));
     return this.#settled(given, step, again);
   }
 
@@ -259,18 +276,39 @@ class StepComputer {
     return { ...step, next: withData(machine, step.next, steady, surroundings) };
   }
 
-  /** @param again - The objects of the next state when the step is computed again. */
+  /** @param again - The objects after the step when the step is computed again. */
   #settled(given: StepInput, step: LocalStep, again: readonly unknown[]): LocalStep {
     const { from, event, input } = given;
-    if (step.next === from) return step;
+    if (step.next === from && step.emissions.length === 0) return step;
     const before = [...(from === undefined ? [] : objectsOfState(from)), event, input];
-    const hasNew = noteConstants(before, objectsOfState(step.next), again);
+    const hasNew = noteConstants(before, objectsAfter(step), again);
     // The form of a state includes constants only once they are known, so compute the step again.
     const result = hasNew ? this.#computed(given) : step;
     result.next.isRebuildable =
       (from?.isRebuildable ?? this.#prepared.mayRebuild) && result.next.isPlain;
-    return result;
+    return (this.#lastSettled = result);
   }
+}
+
+/** Whether a field of the context has another object than before, which may be a constant. */
+function hasNewObject({ snapshot }: LocalState, from: LocalState): boolean {
+  const before = from.snapshot.context as Readonly<Record<string, unknown>> | undefined;
+  const context: unknown = snapshot.context;
+  return (
+    isObject(context) &&
+    Object.entries(context).some(([key, field]) => isObject(field) && field !== before?.[key])
+  );
+}
+
+/** The objects that outlive a step: those of the next state, and those that monitors get. */
+function objectsAfter(step: LocalStep): readonly unknown[] {
+  const own = objectsOfState(step.next);
+  return step.emissions.length === 0 ? own : [...own, ...observedBy(step)];
+}
+
+/** The fields of the observations of a step. */
+function observedBy({ emissions }: LocalStep): readonly unknown[] {
+  return emissions.flatMap(({ event }) => ('to' in event ? [] : membersOf(event)));
 }
 
 function atTimeOfTrigger(compute: (given: StepInput) => LocalStep): TakeStep {

@@ -8,12 +8,14 @@ import type {
 import { FaultlineError } from '../../errors.ts';
 import { memoize } from '../../maps.ts';
 import { hasGuardFor, hearsIn, inMachine } from './chart.ts';
-import { deepFreeze, frozenCopy } from '../../protocol/plain-data.ts';
+import { deepFreeze } from '../../protocol/plain-data.ts';
 import type { LocalState } from './local-state.ts';
 import { answerText } from './answer.ts';
 import type { Trigger } from './trigger.ts';
 import { reactWithActors, type ActorRunner } from './actor-step.ts';
 import { hasOutsideMark } from './outside-actor.ts';
+import { receivedEvent } from './received-event.ts';
+import { mayOfferObjects } from './stimuli.ts';
 import { PassedParts } from './parts.ts';
 import { withContextIn, WritableCopies, type Executable } from './repeated-step.ts';
 import { attempt, needsActors, type ProcessSelf } from './sandbox.ts';
@@ -69,6 +71,15 @@ export function stepInput(from: LocalState | undefined, trigger: Trigger): StepI
       given.event = { type: answerText(trigger.answer) };
       return given;
   }
+}
+
+/** The event of a step as the chart gets it. */
+export function eventFor(
+  { chooser }: ActorRunner['surroundings'],
+  { from, event, trigger, isFromOutside }: StepInput,
+): EventObject {
+  const isOwn = !isFromOutside || (trigger.kind === 'event' && trigger.isLive === true);
+  return isOwn ? event : receivedEvent(chooser, from!, event);
 }
 
 const startEvent: EventObject = Object.freeze({ type: startType });
@@ -165,7 +176,9 @@ export function selectedBy(
   if (!isPlain || !canSelect(hasAlways, event)) return undefined;
   let unused = unusedCopies.get(event);
   if (unused === undefined) unusedCopies.set(event, (unused = { event: undefined }));
-  const copy = (unused.event ??= frozenCopy(event));
+  // What a stimulus offers depends on the state.
+  if (mayOfferObjects(surroundings.chooser, event)) unused.event = undefined;
+  const copy = (unused.event ??= eventFor(surroundings, given));
   const before = inMachine(from!.snapshot, machine);
   try {
     const place = { chart: machine, policy: surroundings.policy, from, event };
@@ -201,8 +214,7 @@ export function stepAlone(
 ): LocalStep {
   const { machine, self, hasAlways, surroundings } = runner;
   const { from, isFromOutside, copies } = given;
-  // Each delivery creates new objects, which the chart cannot hold yet.
-  const sent = selected?.event ?? (isFromOutside ? frozenCopy(given.event) : given.event);
+  const sent = selected?.event ?? eventFor(surroundings, given);
   const originals = { context: from?.snapshot.context as unknown, event: sent, input: given.input };
   const { context, event, input } = copies?.read(originals) ?? originals;
   // Another copy of the chart may have made the state.
@@ -258,7 +270,7 @@ function noop(): void {}
 /** The step of a process with several actors. */
 function stepWithActors(runner: ActorRunner, given: StepInput): LocalStep {
   const { from, isFromOutside, copies } = given;
-  const event = isFromOutside ? frozenCopy(given.event) : given.event;
+  const event = eventFor(runner.surroundings, given);
   const read = copies?.read({ event }).event ?? event;
   const trigger: Trigger = isFromOutside ? { kind: 'event', event: read } : given.trigger;
   const place = { chart: runner.machine, policy: runner.surroundings.policy, from, event };

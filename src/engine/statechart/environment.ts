@@ -11,7 +11,8 @@ import type { ActorTree, RestingActor } from './local-state.ts';
 import { assumeIn } from './plain-actions.ts';
 import type { Undeclared } from './undeclared.ts';
 import { actorEvents, isMachine, isNamed, placesIn } from '../xstate.ts';
-import type { ProcessPolicy } from '../../protocol/policy.ts';
+import type { ProcessDeclaration } from '../../protocol/model.ts';
+import { strictPolicy, type ProcessPolicy } from '../../protocol/policy.ts';
 
 /** The possible actions of a process's environment, as its role declares them. */
 export interface DeclaredEnvironment {
@@ -20,6 +21,16 @@ export interface DeclaredEnvironment {
   /** The events that the process receives from outside. Callbacks send the same. */
   readonly stimuli?: readonly EventObject[] | undefined;
   readonly policy: ProcessPolicy;
+  /** The process, if a function chooses its stimuli. */
+  readonly chooser?: ProcessDeclaration | undefined;
+}
+
+/** The environment of a process, or that of a chart without a role. */
+export function environmentOf(
+  declared: Partial<DeclaredEnvironment & Pick<ProcessDeclaration, 'chooseStimuli'>>,
+): DeclaredEnvironment {
+  const { actors, stimuli, policy = strictPolicy(), chooseStimuli } = declared;
+  return { actors, stimuli, policy, chooser: chooseStimuli && (declared as ProcessDeclaration) };
 }
 
 /**

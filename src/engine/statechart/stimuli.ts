@@ -2,8 +2,9 @@ import type { EventObject } from 'xstate';
 import { memoize } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
-import { transportedCopy } from '../../protocol/plain-data.ts';
+import { areSameItems, isAlike, membersOf, transportedCopy } from '../../protocol/plain-data.ts';
 import { isObject } from '../../protocol/records.ts';
+import { noteConstants, noteOf } from '../../protocol/values/notes.ts';
 import { vocabularyOf, type ChartRun, type Vocabulary } from './chart.ts';
 import type { LocalState } from './local-state.ts';
 import type { WritableCopies } from './repeated-step.ts';
@@ -14,16 +15,123 @@ type Snapshot = LocalState['snapshot'];
 /** An event that the environment sends to a process. */
 export type StimulusEvent = EventObject;
 
+/** The field that tells apart the stimuli with equal data that offer different objects: 2 for the second, and so on. No chart gets it. */
+const twinKey = '#';
+
+/** A stimulus in a state. */
+export interface Offer {
+  /** As the function `stimuli` has returned it. */
+  readonly event: EventObject;
+  /** The data that names it in actions and traces. */
+  readonly name: EventObject;
+  /** The first offer with equal data, if that has other objects. */
+  readonly twinOf?: Offer;
+}
+
 /**
- * The events that the environment can send to a process in a local state. The chart may ignore them.
- *
- * They come from outside the chart, so they share no objects with its context.
+ * The events that the environment can send to a process in a local state, as data. The chart may ignore them.
  *
  * @throws FaultlineError of {@link callStimuli}.
  */
 export function stimuliIn(process: ProcessDeclaration, snapshot: Snapshot): readonly EventObject[] {
   if (process.chooseStimuli === undefined) return process.stimuli;
-  return callStimuli(process, snapshot).map(transportedCopy);
+  return offersIn(process, snapshot).map(({ name }) => transportedCopy(name));
+}
+
+/** The steps from a state follow each other, and each needs its offer. */
+let last:
+  | {
+      readonly process: ProcessDeclaration;
+      readonly snapshot: Snapshot;
+      readonly offers: readonly Offer[];
+    }
+  | undefined;
+
+/** For each role's function, the types of the events in which it has offered objects. */
+const typesWithObjects = memoize((_: object) => new Set<string>());
+
+/**
+ * Calls the function `stimuli` of a role, and finds the constants and the twins among its events.
+ *
+ * Cost: a second call if an event has a field with an unknown object.
+ */
+export function offersIn(process: ProcessDeclaration, snapshot: Snapshot): readonly Offer[] {
+  const events = callStimuli(process, snapshot);
+  const types = typesWithObjects(process.chooseStimuli!);
+  const withObjects: Offer[] = [];
+  let areConstantsKnown = false;
+  const offers = events.map((event): Offer => {
+    if (!hasObjects(event)) return { event, name: event };
+    types.add(event.type);
+    if (!areConstantsKnown && hasUnknownObject(event)) {
+      const fieldsOf = (all: readonly EventObject[]) => all.flatMap((one) => membersOf(one));
+      noteConstants([snapshot.context], fieldsOf(events), fieldsOf(callStimuli(process, snapshot)));
+      areConstantsKnown = true;
+    }
+    const offer = offerAfter(withObjects, event);
+    withObjects.push(offer);
+    return offer;
+  });
+  last = { process, snapshot, offers };
+  return offers;
+}
+
+/** The offer of an event that follows some others. */
+function offerAfter(earlier: readonly Offer[], event: EventObject): Offer {
+  const equal = earlier.filter((other) => isAlike(other.event, event));
+  if (equal.length === 0) return { event, name: event };
+  const same = equal.find((other) =>
+    areSameItems(knownObjectsIn(other.event), knownObjectsIn(event)),
+  );
+  return (
+    same ?? {
+      event,
+      name: { ...event, [twinKey]: equal.length + 1 } as EventObject,
+      twinOf: equal[0]!,
+    }
+  );
+}
+
+/** Whether an event is a part of a state, or has an object in a field. */
+function hasObjects(event: EventObject): boolean {
+  for (const key in event) if (isObject(event[key as keyof EventObject])) return true;
+  return noteOf(event) !== undefined;
+}
+
+/** Whether a field has an object that is neither in a state, nor known to be a constant. */
+function hasUnknownObject(event: EventObject): boolean {
+  return membersOf(event).some((field) => isObject(field) && noteOf(field) === undefined);
+}
+
+/** The outermost objects in a value that belong to a state, or are constants. */
+function knownObjectsIn(value: unknown): readonly object[] {
+  if (!isObject(value)) return [];
+  return noteOf(value) === undefined ? membersOf(value).flatMap(knownObjectsIn) : [value];
+}
+
+/** Whether a stimulus with the type of this event may have objects that a copy would lose. */
+export function mayOfferObjects(
+  process: ProcessDeclaration | undefined,
+  { type }: EventObject,
+): boolean {
+  return process?.chooseStimuli !== undefined && typesWithObjects(process.chooseStimuli).has(type);
+}
+
+/** The event that the environment offers in a state under a name. Undefined if there is none. */
+export function offeredEvent(
+  process: ProcessDeclaration,
+  snapshot: Snapshot,
+  name: EventObject,
+): EventObject | undefined {
+  if (process.chooseStimuli === undefined)
+    return process.stimuli.find((event) => isAlike(event, name));
+  const offers =
+    last?.snapshot === snapshot && last.process === process
+      ? last.offers
+      : offersIn(process, snapshot);
+  if (!(twinKey in name)) return offers.find(({ event }) => isAlike(event, name))?.event;
+  const { [twinKey]: place, ...data } = name;
+  return offers.filter(({ event }) => isAlike(event, data))[(place as number) - 1]?.event;
 }
 
 /**

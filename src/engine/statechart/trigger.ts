@@ -12,7 +12,12 @@ export type Trigger = {
       readonly input?: unknown;
     }
   /** A delivered message or a stimulus. */
-  | { readonly kind: 'event'; readonly event: EventObject }
+  | {
+      readonly kind: 'event';
+      readonly event: EventObject;
+      /** Whether the chart gets this very object: see `receivedEvent`. */
+      readonly isLive?: true;
+    }
   /** A running timer fires. It then stops, unless the step starts it again. */
   | { readonly kind: 'timer'; readonly id: string }
   /** An actor of the environment does what `LocalState.answers` lists. */

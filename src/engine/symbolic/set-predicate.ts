@@ -3,7 +3,7 @@ import { FaultlineError } from '../../errors.ts';
 import type { Pausable } from '../explore/pausable.ts';
 import { mayDefineWriter, mayWriteOutside } from '../functions/side-effects.ts';
 import type { Asked, Counting, Examine, SlotQuestion } from '../system/decision-tree.ts';
-import type { KeyOrder } from '../system/property-values.ts';
+import type { Showing } from '../system/property-values.ts';
 import { Reordering } from '../system/reordering.ts';
 import { isOutOfMemory } from '../verdict/property-kinds.ts';
 import { DiagramsFull, none } from './diagrams.ts';
@@ -288,17 +288,18 @@ export class SetPredicate {
     const slots = run.slots[side]!;
     const own = slots[slot]!;
     const tested: Tested = { level, side, substitute, asked: [], isAbandoned: false };
-    const attempt = (order?: KeyOrder) => {
+    const attempt = (showing?: Showing) => {
       tested.asked.length = 0;
-      return { result: passes(slot, order) ? 1 : 0, askedCount: tested.asked.length };
+      return { result: passes(slot, showing) ? 1 : 0, askedCount: tested.asked.length };
     };
     slots[slot] = encoding.slotIn(run.states[side], process, substitute);
     run.tested = tested;
     try {
+      const { propertyValues } = encoding.slots;
       const { result, askedCount } = attempt();
-      // A test that memoizes would take one value for another. One that sees an order needs the usual checks.
-      const order = encoding.slots.propertyValues.hasOrder ? new Reordering({}) : undefined;
-      const again = attempt(order);
+      // A test that memoizes would take one value for another. One that sees an order or a constant needs the usual checks.
+      const order = propertyValues.hasOrder ? new Reordering({}) : undefined;
+      const again = attempt({ order, constants: propertyValues.constants.asCopies });
       const isUnreliable =
         again.result !== result || again.askedCount !== askedCount || (order?.listed.size ?? 0) > 0;
       if (isUnreliable && !tested.isAbandoned) this.#countOneByOne();

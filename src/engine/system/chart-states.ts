@@ -1,7 +1,7 @@
 import { getOrMake } from '../../maps.ts';
 import { collectionWith, isCollection, isPlain, setKey } from '../../protocol/plain-data.ts';
 import { isObject } from '../../protocol/records.ts';
-import { noteOf } from '../../protocol/values/notes.ts';
+import { isConstant } from '../../protocol/values/notes.ts';
 import { Trait } from '../../protocol/values/tuples.ts';
 import type { ValueTable } from '../../protocol/values/value-table.ts';
 import { IntList } from '../explore/int-list.ts';
@@ -134,6 +134,19 @@ export class ChartStates {
     return tuples.isRecord(context) && !tuples.has(context, Trait.opaque) ? context : undefined;
   }
 
+  /** Whether the state at an index is known to contain no constant. */
+  isFreeOfConstants(index: number): boolean {
+    return (
+      this.#kept.get(index)?.actors === undefined &&
+      !this.values.hasConstants(this.#forms.at(index))
+    );
+  }
+
+  /** For each state with several forms, their indices. */
+  get merged(): Iterable<readonly number[]> {
+    return this.#merged.values();
+  }
+
   /** Whether the forms that are merged differ in nothing but the order of keys in records. */
   differInKeyOrder(run: ChartRun): boolean {
     const sortedFormAt = (index: number): number | undefined => {
@@ -185,7 +198,7 @@ export class ChartStates {
 
 /** A copy in which all records have sorted keys. It has the same constants, and the same objects occur twice. */
 function withSortedKeys(value: unknown, copies: Map<object, unknown>): unknown {
-  if (!isObject(value) || noteOf(value)?.isConstant === true) return value;
+  if (!isObject(value) || isConstant(value)) return value;
   return getOrMake(copies, value, (): unknown => {
     const sorted = (part: unknown) => withSortedKeys(part, copies);
     if (isCollection(value)) return collectionWith(value, sorted);

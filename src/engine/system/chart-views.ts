@@ -2,6 +2,9 @@ import { FaultlineError } from '../../errors.ts';
 import { hasClocks } from '../../protocol/model.ts';
 import type { MonitorView, ProcessView } from '../../protocol/view.ts';
 import { noteFixedSource } from '../../protocol/without-clock.ts';
+import { Trait } from '../../protocol/values/tuples.ts';
+import { IntList } from '../explore/int-list.ts';
+import type { LocalState } from '../statechart/local-state.ts';
 import type { ChartPlaces } from './chart-states.ts';
 import { ticksShown, type ClockReading } from './clock.ts';
 import { timerTest } from './declared-names.ts';
@@ -248,7 +251,7 @@ class ContextReader implements ProxyHandler<object> {
     }
     const asked = contextQuestion(seen, this.#slot, key);
     const number = numberAsked(seen, asked);
-    const value = seen.stateSlots.propertyValues.show(number, asked.sources[seen.side], seen.order);
+    const value = seen.stateSlots.propertyValues.show(number, asked.sources[seen.side], seen);
     if (seen.readsOnce === true) (this.#known ??= new Map()).set(key, [number, value]);
     return value;
   }
@@ -270,19 +273,35 @@ export function contextQuestion(
     const table = stateSlots.chartAt(slot)!;
     const parts = 'locals' in table ? stateSlots.partsOf(slot).locals : undefined;
     const keyNumber = tuples.simple(key);
-    const numberFor = (value: number) => {
-      const own = parts?.table[value] ?? value;
-      const state = 'locals' in table ? table.locals.chartStateOf(own) : table.chartStateOf(own);
-      const number = stateSlots.contextOf(table, state);
-      if (number !== undefined && key === undefined) return number;
-      const field = number === undefined ? undefined : tuples.fieldOf(number, keyNumber);
-      if (field !== undefined) return field;
-      if (number !== undefined && !(key! in Object.prototype)) return tuples.simple(undefined);
-      const { snapshot } = 'locals' in table ? table.local(own).state : table.state(own);
-      const context = snapshot.context as Context;
-      return propertyValues.numberOf(key === undefined ? context : context[key]);
+    const fromObjects = ({ snapshot }: LocalState) =>
+      propertyValues.markedNumberOf(snapshot.context as Context, key);
+    /** The numbers with constants, by the index of the state. */
+    const marked = new IntList();
+    const numberAt = (index: number) => {
+      const number = stateSlots.contextOf(table, index);
+      const field =
+        number === undefined || key === undefined ? number : tuples.fieldOf(number, keyNumber);
+      if (field !== undefined && (field < 0 || table.states.isFreeOfConstants(index))) return field;
+      if (field === undefined && number !== undefined && !(key! in Object.prototype))
+        return tuples.simple(undefined);
+      if (marked.at(index) === 0) marked.set(index, fromObjects(table.states.stateAt(index)));
+      return marked.at(index);
     };
-    return { numberFor, parts, subject: { kind: 'context', name: key } };
+    const numberFor = (value: number) => {
+      if (!('locals' in table)) return numberAt(table.chartStateOf(value));
+      const local = parts!.table[value]!;
+      const index = table.locals.chartStateOf(local);
+      return index < 0 ? fromObjects(table.local(local).state) : numberAt(index);
+    };
+    const varyingForms = () =>
+      [...table.states.merged].flatMap((indices) => {
+        if (indices.every((index) => table.states.isFreeOfConstants(index))) return [];
+        const numbers = [
+          ...new Set(indices.map((index) => propertyValues.answerOf(numberAt(index)))),
+        ];
+        return numbers.length > 1 ? numbers.filter((one) => tuples.has(one, Trait.constant)) : [];
+      });
+    return { numberFor, parts, subject: { kind: 'context', name: key }, varyingForms };
   });
 }
 

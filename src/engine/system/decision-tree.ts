@@ -1,7 +1,7 @@
 import type { Questions, SlotReading, ValueParts } from '../explore/test-table.ts';
 import { absent, PairMap } from '../explore/pair-map.ts';
 import { parseFunction } from '../functions/function-source.ts';
-import type { KeyOrder } from './property-values.ts';
+import type { Showing } from './property-values.ts';
 import type { Layout } from './slot-tables.ts';
 
 const isTrue = -1;
@@ -32,6 +32,8 @@ export interface SlotQuestion {
   readonly parts?: ValueParts | undefined;
   /** The data that it asks for. Undefined for other questions, such as those about the states of a chart. */
   readonly subject?: QuestionSubject | undefined;
+  /** The numbers of its data in the merged states whose forms have different constants there. */
+  readonly varyingForms?: (() => readonly number[]) | undefined;
 }
 
 /** A key of a context, a tag of a monitor, a clock, or a type of message in flight. Without a name, the whole context or all messages. */
@@ -81,7 +83,7 @@ export interface Counting {
   /** The author's test, whose code may be read. */
   readonly test: unknown;
   /** Tests a process with the value that its slot has now. */
-  readonly passes: (slot: number, order?: KeyOrder) => boolean;
+  readonly passes: (slot: number, showing?: Showing) => boolean;
 }
 
 /**

@@ -1,5 +1,6 @@
 import { getOrMake } from '../../maps.ts';
 import { areSameItems } from '../../protocol/plain-data.ts';
+import { constantsText } from '../../protocol/values/notes.ts';
 import { ValueTable } from '../../protocol/values/value-table.ts';
 import { IntList } from '../explore/int-list.ts';
 import type { LocalState } from '../statechart/local-state.ts';
@@ -109,7 +110,11 @@ export class KeptSteps {
           timersStarted,
           actorsStarted,
           written,
-          emissions.map(({ event, state }) => [event, state]),
+          emissions.map(({ event, state }) => [
+            event,
+            state,
+            'to' in event || constantsText(event),
+          ]),
         ]);
     const indices = getOrMake(this.#indices, visited, () => new Map<string, number>());
     return (this.#lastOutline = getOrMake(indices, text, () => {

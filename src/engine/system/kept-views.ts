@@ -68,9 +68,12 @@ export class KeptViews {
     let hasOrder = tuples.has(keys!, Trait.keyOrder);
     for (const [at, field] of fields.entries()) {
       const key = tuples.simpleValue(tuples.partOf(keys!, at)) as string;
-      const isAsked = this.#asked.has(contextQuestion(seen, slot, key).asked[0].key);
-      // It matters in which runs a property reads a Set or a Map.
-      if (isAsked && !tuples.has(field, Trait.entryOrder)) {
+      const { asked, numberFor } = contextQuestion(seen, slot, key);
+      // It matters in which runs a property reads a Set, a Map or a constant.
+      if (
+        this.#asked.has(asked[0].key) &&
+        !tuples.has(numberFor(seen.slots[slot]!), Trait.entryOrder | Trait.constant)
+      ) {
         setKey(context, key, reader[key]);
         hasOrder ||= tuples.has(field, Trait.keyOrder);
       } else Object.defineProperty(context, key, { get: () => reader[key], enumerable: true });

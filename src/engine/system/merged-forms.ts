@@ -73,8 +73,8 @@ export class MergedForms {
     const found = this.#foundOrders();
     if (!this.isRefuted) yield* this.#watchRuns(found);
     for (const query of this.isRefuted ? [] : queries)
-      yield* query.compareOrders(found, comparesAll);
-    for (const owner of queries.flatMap((query) => query.ownersReadInOrder())) {
+      yield* query.compareForms(found, comparesAll);
+    for (const owner of queries.flatMap((query) => query.ownersToldApart())) {
       this.isRefuted ||= merging.merges(owner);
       merging.separate(owner);
     }

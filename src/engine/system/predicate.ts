@@ -3,6 +3,7 @@ import type { StateTest, StepTest } from '../explore/checks.ts';
 import type { View } from '../../protocol/view.ts';
 import { readsDate, withoutClock } from '../../protocol/without-clock.ts';
 import type { Pausable } from '../explore/pausable.ts';
+import { ConstantTrials } from './constant-trials.ts';
 import { DecisionTree, type Examine, type SlotQuestion } from './decision-tree.ts';
 import type { FoundOrders } from './found-orders.ts';
 import { KeptViews } from './kept-views.ts';
@@ -10,6 +11,7 @@ import { OrderTrials, Runs } from './order-trials.ts';
 import type { Comparison } from './merging.ts';
 import type { KeyOrder } from './property-values.ts';
 import { Reordering } from './reordering.ts';
+import type { ConstantsAs } from './shown-constants.ts';
 import type { Query, StateSlots } from './state-slots.ts';
 import type { System } from './system.ts';
 import { viewOf } from './view.ts';
@@ -106,7 +108,7 @@ const stride = 7_919;
 /** `watchRuns` pauses after this many. */
 const runsPerSlice = 1_000;
 
-type Hooks = Partial<Pick<Seen, 'ask' | 'count' | 'tally' | 'processView'>> & {
+type Hooks = Partial<Pick<Seen, 'ask' | 'count' | 'tally' | 'processView' | 'constants'>> & {
   readonly wrap?: (view: View) => View;
 };
 
@@ -144,12 +146,17 @@ class AskedProperty implements Query {
     },
     readsMergedEntries: () =>
       [...this.#withEntries].some(
-        (slot) => !this.#readInOrder.has(slot) && !this.#tableAt(slot).areSingle,
+        (slot) => !this.#toldApart.has(slot) && !this.#tableAt(slot).areSingle,
       ),
-    onEntryOrder: () => this.#withEntries.forEach((slot) => this.#readInOrder.add(slot)),
+    onEntryOrder: () => this.#withEntries.forEach((slot) => this.#toldApart.add(slot)),
   });
-  /** The slots from which it has read a Set or a Map whose order made a difference. */
-  readonly #readInOrder = new Set<number>();
+  readonly #constants: ConstantTrials;
+  /** How constants were shown in the last run that has read any. */
+  #lastChoice:
+    | { readonly states: Answered['states']; readonly constants: ConstantsAs | undefined }
+    | undefined;
+  /** The slots whose merged forms it can tell apart: by the order of a Set or a Map, or by a constant. */
+  readonly #toldApart = new Set<number>();
   /** The slots from which it has read a Set or a Map with several entries, since it was last examined. */
   readonly #withEntries = new Set<number>();
   /** The direct runs that have read data with an order, and how many of them were watched since. */
@@ -165,6 +172,9 @@ class AskedProperty implements Query {
     this.#type = type;
     this.#stateSlots = stateSlots;
     this.#call = call;
+    this.#constants = new ConstantTrials(stateSlots, (states, hooks) =>
+      this.#runOnce(states, 'written', hooks),
+    );
     stateSlots.queries.push(this);
   }
 
@@ -227,6 +237,7 @@ class AskedProperty implements Query {
 
   #keepExample(states: Answered['states'], isNovel: boolean): void {
     this.#objectRuns += 1;
+    this.#constants.add(states);
     if (isNovel && this.#novel.length < againFirst) this.#novel.push(states);
     else if (this.#objectRuns >= this.#sampleAt) {
       this.#sample.push(states);
@@ -260,7 +271,7 @@ class AskedProperty implements Query {
     }
   }
 
-  /** Finds out whose order the property sees. If it sees any, returns true, and keeps its states for {@link compareOrders}. */
+  /** Finds out whose order the property sees. If it sees any, returns true, and keeps its states for {@link compareForms}. */
   #noteListed(answered: Answered, isOften: boolean): boolean {
     const orders = this.#orders;
     let order = new Reordering({ isEager: orders.isEager });
@@ -290,7 +301,7 @@ class AskedProperty implements Query {
     if (isAlike && this.#resultIfAny(states, separate) === result) {
       return this.#result(states, 'entries ascending', { ask: report });
     }
-    for (const slot of this.#withEntries) this.#readInOrder.add(slot);
+    for (const slot of this.#withEntries) this.#toldApart.add(slot);
     return result;
   }
 
@@ -327,12 +338,14 @@ class AskedProperty implements Query {
     return this.#orders.comparison;
   }
 
-  *compareOrders(found: FoundOrders, comparesAll: boolean): Pausable<void> {
+  *compareForms(found: FoundOrders, comparesAll: boolean): Pausable<void> {
     if (yield* this.#orders.compare(found, comparesAll)) throw this.#dependsOnOrder();
+    for (const slot of yield* this.#constants.slotsToSeparate(this.asked.values()))
+      this.#toldApart.add(slot);
   }
 
-  ownersReadInOrder(): readonly string[] {
-    const tables = [...this.#readInOrder].map((slot) => this.#tableAt(slot));
+  ownersToldApart(): readonly string[] {
+    const tables = [...this.#toldApart].map((slot) => this.#tableAt(slot));
     return tables.filter(({ areSingle }) => !areSingle).map(({ owner }) => owner);
   }
 
@@ -352,10 +365,41 @@ class AskedProperty implements Query {
     }
   }
 
-  #result(
+  /** The result of the property, with the constants shown as {@link ConstantTrials} chooses. */
+  #result(states: readonly Int32Array[], order: KeyOrder, hooks: Hooks = {}): boolean | number {
+    if (order !== 'written')
+      return this.#runOnce(states, order, { ...hooks, constants: this.#constantsFor(states) });
+    const { propertyValues } = this.#stateSlots;
+    const { constantsRead } = propertyValues;
+    let [exact, failure]: [boolean | number | undefined, unknown] = [undefined, undefined];
+    try {
+      exact = this.#runOnce(states, order, hooks);
+    } catch (error) {
+      if (!(error instanceof FaultlineError) || error.code !== 'FL302') throw error;
+      failure = error;
+    }
+    if (propertyValues.constantsRead > constantsRead) {
+      const constants = this.#constants.choose(states, exact, hooks);
+      this.#lastChoice = { states, constants };
+      if (constants !== undefined) return this.#runOnce(states, order, { constants });
+    }
+    if (exact === undefined) throw failure;
+    return exact;
+  }
+
+  #constantsFor(states: readonly Int32Array[]): ConstantsAs | undefined {
+    if (this.#lastChoice === undefined) return undefined;
+    if (this.#lastChoice.states !== states) {
+      this.#lastChoice = { states, constants: undefined };
+      this.#resultIfAny(states, 'written');
+    }
+    return this.#lastChoice.constants;
+  }
+
+  #runOnce(
     states: readonly Int32Array[],
     order: KeyOrder,
-    { ask, count, tally, processView, wrap }: Hooks = {},
+    { ask, count, tally, processView, constants, wrap }: Hooks,
   ): boolean | number {
     const stateSlots = this.#stateSlots;
     stateSlots.propertyValues.trim();
@@ -374,6 +418,7 @@ class AskedProperty implements Query {
         side,
         slots,
         order,
+        constants,
         ask: (asked) => void (isCurrent && ask?.(asked)),
         onEntries: this.#noteEntries,
         readsOnce: true,

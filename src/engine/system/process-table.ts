@@ -144,7 +144,7 @@ export class ProcessTable {
     declaration: ProcessDeclaration,
     stepper: Stepper,
     model: TimedModel,
-    { merging = Merging.none, stimuli = new StimulusTable(declaration) } = {},
+    { merging = Merging.none, stimuli = new StimulusTable(declaration, stepper.once) } = {},
   ) {
     this.#recovered = new Forms(declaration.role, merging);
     // The inputs are created once, so a chart gets the same objects each time it starts.
@@ -840,7 +840,7 @@ export class ProcessTable {
  * is still unchanged.
  */
 function stateWhileDown({ next }: LocalStep, recovered: Context): LocalState {
-  const context = { ...(next.snapshot.context as Context), ...recovered };
+  const context = { ...(next.snapshot.context as Context), ...transportedCopy(recovered) };
   const snapshot = { ...next.snapshot, context } as LocalState['snapshot'];
   return { ...next, snapshot, isRebuildable: false };
 }

@@ -1,10 +1,11 @@
 import { getOrMake } from '../../maps.ts';
-import { canonical, compareTexts } from '../../protocol/plain-data.ts';
+import { canonical, compareTexts, frozenCopy } from '../../protocol/plain-data.ts';
 import { SharedValues } from '../../protocol/values/shared-values.ts';
 import { entriesIn, isArrayIndex, Kind, Trait, type Tuples } from '../../protocol/values/tuples.ts';
 import type { Source, ValueTable } from '../../protocol/values/value-table.ts';
 import { absent, PairMap } from '../explore/pair-map.ts';
 import type { Reordering } from './reordering.ts';
+import { ShownConstants, type ConstantsAs } from './shown-constants.ts';
 
 /**
  * The order of keys in the records, and of entries in the Sets and Maps, that a property sees.
@@ -13,6 +14,14 @@ import type { Reordering } from './reordering.ts';
  */
 export type KeyOrder = SharedOrder | Reordering;
 type SharedOrder = 'written' | `${'keys' | 'entries'} ${'ascending' | 'descending'}`;
+
+/** How a property sees the data of a state. */
+export interface Showing {
+  /** Default: as written. */
+  order?: KeyOrder | undefined;
+  /** Default: each as itself. */
+  constants?: ConstantsAs | undefined;
+}
 
 /** The order of both keys and entries in one copy: 1 is ascending, -1 descending, and 0 as written. */
 interface Arrangement {
@@ -37,17 +46,21 @@ const anything: Source = {
 };
 
 /**
- * The data of states as properties see it: frozen, and equal values are one object, wherever they come from.
+ * The data of states as properties see it: frozen, and equal values are one object, wherever they come from. A constant is the
+ * exception: it is the very object that the chart has.
  *
  * Sets and Maps have the order that they have in the state. Keys of records keep the order in which they were first written.
  * The other orders are for asking a property again.
  */
 export class PropertyValues {
   readonly table: ValueTable;
+  readonly constants: ShownConstants;
   /** Whether any value since this was last set to false contains keys or entries that can have another order. */
   hasOrder = false;
   /** Counts the records, lists and other objects that properties have read. */
   objectsRead = 0;
+  /** Counts those that contain a constant. */
+  constantsRead = 0;
   /** Counts the times that {@link trim} has replaced all objects. */
   generation = 0;
   /** While it is set, properties see what it returns for each value: see `AgeProbes`. */
@@ -65,15 +78,23 @@ export class PropertyValues {
     this.#objectsMax = comeBack ? 2 ** 13 : 2 ** 8;
     this.table = table;
     this.#tuples = table.tuples;
+    this.constants = new ShownConstants(table.tuples);
     this.#shared = new SharedValues(table);
   }
 
-  /** The number of any value. */
+  /** The number of any value, in which no constant is marked. */
   numberOf(value: unknown): number {
     return this.table.numberOf(value, anything);
   }
 
-  /** What identifies the value with a number. It is the same for equal values, if their Sets and Maps have the same order. */
+  /** The number of a context, or of its field with a key, in which the constants are marked. */
+  markedNumberOf(context: Readonly<Record<string, unknown>>, key: string | undefined): number {
+    if (key !== undefined) return this.constants.marked(context[key], this.numberOf(context[key]));
+    const number = this.numberOf(context);
+    return this.#tuples.isRecord(number) ? this.constants.markedInside(context, number) : number;
+  }
+
+  /** What identifies the value with a number. It is the same for equal values, if they have the same constants and order of entries. */
   answerOf(number: number): number {
     return this.#arranged(number, arrangements.written);
   }
@@ -93,6 +114,7 @@ export class PropertyValues {
   /** Records in {@link hasOrder} and {@link objectsRead} that a property reads an object. */
   note(number: number): void {
     this.objectsRead += 1;
+    if (this.#tuples.has(number, Trait.constant)) this.constantsRead += 1;
     this.hasOrder ||= this.#tuples.has(number, Trait.keyOrder | Trait.entryOrder);
   }
 
@@ -101,18 +123,27 @@ export class PropertyValues {
    *
    * @param source - Names the place in the state from which it comes.
    */
-  show(number: number, source: string | number, order: KeyOrder = 'written'): unknown {
-    if (this.lens === undefined) return this.#valueOf(number, source, order);
-    const value = this.#valueOf(number, source, 'written');
+  show(number: number, source: string | number, showing: Showing = {}): unknown {
+    if (this.lens === undefined) return this.#valueOf(number, source, showing);
+    const written = { constants: showing.constants };
+    const value = this.#valueOf(number, source, {});
     const changed = this.lens(value, source);
-    return changed === value ? value : this.#valueOf(this.numberOf(changed), source, 'written');
+    const other =
+      changed === value ? number : this.constants.marked(changed, this.numberOf(changed));
+    return this.#valueOf(other, source, written);
   }
 
-  #valueOf(number: number, source: string | number, order: KeyOrder): unknown {
-    if (number < 0) return this.#tuples.simpleValue(number);
-    this.note(number);
+  #valueOf(
+    given: number,
+    source: string | number,
+    { order = 'written', constants }: Showing,
+  ): unknown {
+    if (given < 0) return this.#tuples.simpleValue(given);
+    this.note(given);
+    const number = constants?.replace?.(given) ?? given;
     const name = typeof order === 'string' ? order : (order.base ?? 'written');
     const value = this.#shared.valueOf(this.#arranged(number, arrangements[name]));
+    if (constants?.standIns !== undefined) return frozenCopy(value, constants.standIns);
     return typeof order === 'string' ? value : order.show(value as object, source);
   }
 
@@ -140,7 +171,7 @@ export class PropertyValues {
   #arrange(number: number, order: Arrangement): number {
     const tuples = this.#tuples;
     const kind = tuples.kindOf(number);
-    if (kind === Kind.keys) return number;
+    if (kind === Kind.keys || kind === Kind.constant) return number;
     const parts = tuples.partsOf(number).map((part) => this.#arranged(part, order));
     if (tuples.isRecord(number)) {
       const first = tuples.partOf(tuples.canonicalOf(number), 0);

@@ -1,17 +1,15 @@
 import { FaultlineError } from '../../errors.ts';
 import type { ProcessView } from '../../protocol/view.ts';
 import type { Asked, Counting, SlotQuestion, Tally } from './decision-tree.ts';
-import type { KeyOrder } from './property-values.ts';
+import type { Showing } from './property-values.ts';
 import type { StateSlots } from './state-slots.ts';
 
 /** The state that a view shows. */
-export interface Seen {
+export interface Seen extends Showing {
   readonly stateSlots: StateSlots;
   /** The position of the state in a step: 0 before, 1 after. */
   readonly side: 0 | 1;
   slots: Int32Array;
-  /** The order of keys and entries in the data that it shows. Default: as written. */
-  order?: KeyOrder | undefined;
   /** Called with each question that a property asks. */
   readonly ask: (asked: Asked) => void;
   /** Called with each slot from which it reads a Set or a Map with several entries. */
@@ -41,15 +39,15 @@ export function question(
   stateSlots: StateSlots,
   slot: number,
   name: string,
-  make: () => Pick<DataQuestion, 'numberFor' | 'parts' | 'subject'>,
+  make: () => Pick<DataQuestion, 'numberFor' | 'parts' | 'subject' | 'varyingForms'>,
 ): DataQuestion {
   const questions = (stateSlots.questions[slot] ??= new Map());
   const known = questions.get(name);
   if (known !== undefined) return known;
-  const { numberFor, parts, subject } = make();
+  const { numberFor, parts, subject, varyingForms } = make();
   const answerFor = (value: number) => stateSlots.propertyValues.answerOf(numberFor(value));
   const key = `${slot} ${name}`;
-  const about = { slot, answerFor, parts, subject };
+  const about = { slot, answerFor, parts, subject, varyingForms };
   const asked = [
     { key, side: 0, question: about },
     { key, side: 1, question: about },
@@ -62,7 +60,7 @@ export function question(
 /** Reports a question and answers it for the current state. */
 export function answered(seen: Seen, asked: DataQuestion): unknown {
   const number = numberAsked(seen, asked);
-  return seen.stateSlots.propertyValues.show(number, asked.sources[seen.side], seen.order);
+  return seen.stateSlots.propertyValues.show(number, asked.sources[seen.side], seen);
 }
 
 /** Like {@link answered}, but gives the number of the data. */

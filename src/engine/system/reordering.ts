@@ -1,4 +1,5 @@
 import { collectionWith, isCollection, isInstance } from '../../protocol/plain-data.ts';
+import { isConstant } from '../../protocol/values/notes.ts';
 import { isArrayIndex } from '../../protocol/values/tuples.ts';
 
 /** How a {@link Reordering} shows values. */
@@ -49,6 +50,8 @@ export class Reordering {
 
   #shown(value: unknown): unknown {
     if (typeof value !== 'object' || value === null) return value;
+    // The property may compare it with `===`, and all who have it see the same order.
+    if (isConstant(value)) return value;
     const known = this.#byValue.get(value);
     this.isAliased ||= known !== undefined;
     if (known !== undefined) return known;

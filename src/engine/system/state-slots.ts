@@ -108,15 +108,15 @@ export interface Query {
   /** Whether it has seen the order of keys in a record. */
   readonly listsKeys: boolean;
   /**
-   * Asks it again with the orders in which charts have written the values that it lists.
+   * Asks it again with the orders in which charts have written the values that it lists, and with the constants of merged forms.
    *
    * @throws FaultlineError `FL302` if the order of keys in a record changes an answer.
    */
-  compareOrders(found: FoundOrders, comparesAll: boolean): Pausable<void>;
+  compareForms(found: FoundOrders, comparesAll: boolean): Pausable<void>;
   /** How many combinations of these orders it has been asked about. */
   readonly comparison: Comparison;
-  /** The roles and monitors whose Sets or Maps it reads in order, and whose states were found in several forms. */
-  ownersReadInOrder(): readonly string[];
+  /** The roles and monitors whose states were found in several forms, which it may tell apart. */
+  ownersToldApart(): readonly string[];
   /** Every question that the function has asked so far, by key. */
   readonly asked: ReadonlyMap<string, SlotQuestion>;
 }
@@ -202,19 +202,12 @@ export class StateSlots {
     this.propertyValues = new PropertyValues(values, model.processes.length > 1);
     const steppers = new Map<unknown, Stepper>();
     this.processes = model.processes.map((declaration) => {
-      const stimuli = new StimulusTable(declaration, model);
-      const shared = sharedStepper(declaration);
-      if (shared !== undefined)
-        return new ProcessTable(declaration, shared, model, { merging, stimuli });
       const { chart, id, role } = declaration;
+      const make = () => stepperOf(chart, { ...recheck, name: role, values, freezesLater: true });
       const stepper =
-        steppers.get(chart) ??
-        stepperOf(chart, { ...recheck, name: role, values, freezesLater: true });
-      steppers.set(chart, stepper);
-      return new ProcessTable(declaration, stepper.as(id, declaration), model, {
-        merging,
-        stimuli,
-      });
+        sharedStepper(declaration) ?? getOrMake(steppers, chart, make).as(id, declaration);
+      const stimuli = new StimulusTable(declaration, stepper.once, model);
+      return new ProcessTable(declaration, stepper, model, { merging, stimuli });
     });
     this.monitors = model.monitors.map(
       (declaration) => new MonitorTable(declaration, merging, values),

@@ -8,7 +8,14 @@ import type { LocalState } from '../statechart/local-state.ts';
 import { WritableCopies } from '../statechart/repeated-step.ts';
 import { placeText } from '../statechart/sandbox.ts';
 import { hidesWrites } from '../functions/side-effects.ts';
-import { callStimuli, placeOfStimuli, type StimulusEvent } from '../statechart/stimuli.ts';
+import type { TakeStep } from '../statechart/chart-stepper.ts';
+import {
+  callStimuli,
+  offersIn,
+  placeOfStimuli,
+  type Offer,
+  type StimulusEvent,
+} from '../statechart/stimuli.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { requireKnownStimulus } from './declared-names.ts';
 
@@ -30,6 +37,7 @@ export class StimulusTable {
   readonly all: Stimulus[];
   readonly #indices: Map<Trigger, number>;
   readonly #process: ProcessDeclaration;
+  readonly #take: TakeStep;
   readonly #model: Model | undefined;
   /** Whether a write to the frozen context might go unnoticed. */
   readonly #hidesWrites: boolean;
@@ -47,7 +55,8 @@ export class StimulusTable {
   #stateCount = 0;
 
   /** @param model - If given, the types of events that the function returns are checked against its charts. */
-  constructor(process: ProcessDeclaration, model?: Model) {
+  constructor(process: ProcessDeclaration, take: TakeStep, model?: Model) {
+    this.#take = take;
     this.#source = { where: () => `a stimulus of "${process.role}"` };
     this.#process = process;
     this.#model = model;
@@ -73,12 +82,13 @@ export class StimulusTable {
    */
   listIn(state: () => LocalState): number {
     if (this.#process.chooseStimuli === undefined) return 0;
-    const { snapshot } = state();
-    const offered = this.#listOf(callStimuli(this.#process, snapshot));
+    const from = state();
+    const { snapshot } = from;
+    const offered = this.#listOf(from);
     this.#stateCount += 1;
     const isSampled = this.#stateCount <= recheckFirst || this.#stateCount % recheckEvery === 0;
     if (!isSampled && !this.#hidesWrites && !noticesAllWrites()) return offered;
-    if (this.#listOf(callStimuli(this.#process, snapshot)) !== offered) {
+    if (this.#listOf(from) !== offered) {
       throw new FaultlineError(
         'FL208',
         `${placeText(placeOfStimuli(this.#process, snapshot))} gave two answers when it was called twice.`,
@@ -139,17 +149,33 @@ export class StimulusTable {
     }
   }
 
-  #listOf(events: readonly StimulusEvent[]): number {
+  #listOf(from: LocalState): number {
     const { tuples } = this.#values;
     this.#listCount += 1;
     const indices: number[] = [];
-    for (const event of events) {
+    for (const offer of offersIn(this.#process, from.snapshot)) {
+      const { name: event, twinOf } = offer;
+      if (twinOf !== undefined && this.#haveOneResult(from, offer, twinOf)) continue;
       const number = this.#values.numberOfCopy(event, this.#source);
       const index = this.#found.get(number) ?? this.#add(event, number);
       if (this.#lastLists[index] !== this.#listCount) indices.push(tuples.simple(index));
       this.#lastLists[index] = this.#listCount;
     }
     return tuples.of(Kind.list, indices);
+  }
+
+  /** Whether two stimuli with equal data are one choice, because the chart doesn't tell their objects apart. */
+  #haveOneResult(from: LocalState, ...offers: readonly [Offer, Offer]): boolean {
+    try {
+      const [one, other] = offers.map(({ name }) => {
+        const { next, emissions, taken } = this.#take(from, { kind: 'event', event: name });
+        return JSON.stringify([next.form, taken, emissions.map(({ event }) => event)]);
+      });
+      return one === other;
+    } catch {
+      // The search takes both steps, with a clock if they need one, and reports their errors.
+      return false;
+    }
   }
 
   /** Adds an event with its number, and returns its index. */

@@ -10,6 +10,7 @@ import type { ValueParts } from '../explore/test-table.ts';
 import { monitorView, processView, source, timeIn } from './chart-views.ts';
 import type { Asked } from './decision-tree.ts';
 import { listingGetters } from './own-getters.ts';
+import type { Showing } from './property-values.ts';
 import { answered, question, unknownName, type Seen } from './questions.ts';
 import type { StateSlots } from './state-slots.ts';
 
@@ -100,14 +101,16 @@ function countOf(
   test: (process: ProcessView) => boolean,
 ): number {
   const slots = slotsOfRole(seen.stateSlots.model, role);
-  const passes = (slot: number, order = seen.order) => {
-    const { order: usual, readsOnce = false } = seen;
-    seen.order = order;
+  const passes = (slot: number, showing?: Showing) => {
+    const { order, constants, readsOnce = false } = seen;
+    seen.order = showing?.order ?? order;
+    seen.constants = showing?.constants ?? constants;
     seen.readsOnce = false;
     try {
       return test(processAt(slot));
     } finally {
-      seen.order = usual;
+      seen.order = order;
+      seen.constants = constants;
       seen.readsOnce = readsOnce;
     }
   };
@@ -201,10 +204,8 @@ interface MessageSlot {
  * The messages in flight, by receiver and then by sender; only those of one type when `type` is
  * given. Cheaper than creating a whole view.
  */
-export function inFlight(
-  { stateSlots, slots, side, ask, order }: Seen,
-  type: string | undefined,
-): readonly Envelope[] {
+export function inFlight(seen: Seen, type: string | undefined): readonly Envelope[] {
+  const { stateSlots, slots, side, ask } = seen;
   const { messageTable, propertyValues } = stateSlots;
   const envelopes: Envelope[] = [];
   for (const { key, question: asked, itemsAt } of messageQuestions(stateSlots, type)) {
@@ -213,7 +214,7 @@ export function inFlight(
     for (const item of itemsAt(slots[asked.slot] ?? 0)) {
       const envelope = messageTable.envelope(messageTable.messageOf(item));
       envelopes.push(
-        propertyValues.show(propertyValues.numberOf(envelope), item, order) as Envelope,
+        propertyValues.show(propertyValues.numberOf(envelope), item, seen) as Envelope,
       );
     }
   }

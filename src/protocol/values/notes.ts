@@ -1,4 +1,12 @@
-import { isCollection, isPlain, membersOf, objectsIn } from '../plain-data.ts';
+import { getOrMake } from '../../maps.ts';
+import {
+  deepFreeze,
+  frozenCopy,
+  isCollection,
+  isPlain,
+  membersOf,
+  objectsIn,
+} from '../plain-data.ts';
 import { isObject } from '../records.ts';
 
 /** What is known about an array, a record, a Set, a Map or a Date, so that it is looked at only once. */
@@ -72,6 +80,42 @@ export function noteConstant(value: unknown): void {
     note.isConstant = true;
     detached.set(object, note);
   }
+}
+
+/** Whether an object is known to live outside the states of charts. */
+export function isConstant(object: object): boolean {
+  return noteOf(object)?.isConstant === true;
+}
+
+/** A frozen copy of a value that shares the objects that pass a test with the original. */
+export function sharingCopy<Value>(value: Value, isShared: (object: object) => boolean): Value {
+  const copies = new Map<object, object>();
+  return frozenCopy(value, {
+    get: (object) => (isShared(object) ? (deepFreeze(object), object) : copies.get(object)),
+    set: (object, copy) => copies.set(object, copy),
+  });
+}
+
+/** A frozen copy of an event whose fields have the same constants. */
+export function copyWithConstants<Event extends object>(event: Event): Event {
+  return sharingCopy(event, (object) => object !== event && isConstant(object));
+}
+
+const constantIds = new WeakMap<object, number>();
+let constantCount = 0;
+
+/** A text that says which constants the fields of an event contain, and where. Empty if there are none. */
+export function constantsText(event: object): string {
+  let [text, place] = ['', 0];
+  const visit = (value: unknown): void => {
+    if (!isObject(value)) return;
+    place += 1;
+    if (isConstant(value))
+      text += ` ${place}:${getOrMake(constantIds, value, () => (constantCount += 1))}`;
+    else membersOf(value).forEach(visit);
+  };
+  membersOf(event).forEach(visit);
+  return text;
 }
 
 /**

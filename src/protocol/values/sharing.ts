@@ -89,6 +89,16 @@ export class Sharing {
     return tuples.close(Kind.sharing, 0);
   }
 
+  /** Whether a form has the place of a constant. */
+  hasConstants(form: number): boolean {
+    const tuples = this.#tuples;
+    if (this.#constants.length === 0 || tuples.kindOf(form) !== Kind.sharing) return false;
+    for (let at = 2; at < tuples.lengthOf(form); at += 2) {
+      if ((tuples.simpleValue(tuples.partOf(form, at)) as number) < 0) return true;
+    }
+    return false;
+  }
+
   /** The values of a form. States that follow each other have mostly equal parts, so they get the same objects for these. */
   rebuild(form: number, list: number): readonly unknown[] {
     const tuples = this.#tuples;

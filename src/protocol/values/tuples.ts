@@ -17,6 +17,8 @@ export const Kind = {
   sharing: 8,
   /** Its first part is a value, and its second part tells it apart from others with the same data. */
   variant: 9,
+  /** A constant in the data for a property. Its parts are its data, and the object itself as a simple value. */
+  constant: 10,
 } as const;
 
 /** A value of {@link Kind}. */
@@ -31,11 +33,12 @@ export const Trait = {
   opaque: 64,
   /** The data was first seen in another order, or a record has no prototype. */
   reordered: 128,
+  constant: 256,
 } as const;
 
 const kindMask = 15;
-const traitMask = 240;
-const lengthShift = 8;
+const traitMask = 496;
+const lengthShift = 9;
 /** A tuple starts with its length, traits and kind in one cell, and its canonical number in the next. */
 const headLength = 2;
 /** Integers from minus this up to this are encoded in their numbers. */
@@ -80,7 +83,7 @@ export class Tuples {
     return this.#used;
   }
 
-  /** The number of a value that isn't an object. */
+  /** The number of a value that is only equal to itself, such as a text. */
   simple(value: unknown): number {
     let key = value;
     if (typeof value === 'number') {
@@ -218,6 +221,8 @@ export class Tuples {
         return length > 2 ? Trait.entryOrder : 0;
       case Kind.opaque:
         return Trait.opaque;
+      case Kind.constant:
+        return Trait.constant;
       case Kind.bareRecord:
         return Trait.reordered;
       default:
@@ -228,7 +233,7 @@ export class Tuples {
   /** All tuples with the same data have the same normal form, which knows the first of them. */
   #findCanonical(tuple: number): void {
     const kind = this.kindOf(tuple);
-    if (kind === Kind.sharing || kind === Kind.variant) {
+    if (kind >= Kind.sharing) {
       this.#setCanonical(tuple, this.canonicalOf(this.partOf(tuple, 0)));
       return;
     }

@@ -130,9 +130,16 @@ export class ValueTable {
 
   /** Frozen objects with a form, or a variant of it. No program can distinguish them from those that were numbered. */
   rebuild(form: number): readonly unknown[] {
-    const { tuples } = this;
-    const shared = tuples.kindOf(form) === Kind.variant ? tuples.partOf(form, 0) : form;
-    return this.#sharing.rebuild(shared, this.listOf(form));
+    return this.#sharing.rebuild(this.#withoutVariant(form), this.listOf(form));
+  }
+
+  /** Whether the values of a form, or of a variant of it, contain a constant. */
+  hasConstants(form: number): boolean {
+    return this.#sharing.hasConstants(this.#withoutVariant(form));
+  }
+
+  #withoutVariant(form: number): number {
+    return this.tuples.kindOf(form) === Kind.variant ? this.tuples.partOf(form, 0) : form;
   }
 
   /**
@@ -144,6 +151,7 @@ export class ValueTable {
     const { tuples } = this;
     const kind = tuples.kindOf(number);
     if (kind === Kind.opaque) return this.#opaque.get(number);
+    if (kind === Kind.constant) return tuples.simpleValue(tuples.partOf(number, 1));
     const notes = this.#notes;
     const firstNote = notes.length;
     const object = tuples.isRecord(number)

@@ -173,6 +173,7 @@ export class ModelStepper {
       stateSlots: this.#system.stateSlots,
       slots: now,
       side: 0,
+      constants: this.#system.stateSlots.propertyValues.constants.asKnown,
       ask: () => undefined,
     });
   }
