@@ -6,6 +6,7 @@ import type {
   PropertyResult,
   SearchResult,
 } from '../engine/verdict/verdict.ts';
+import { findEqualPartReaders } from './equal-parts.ts';
 import { findAbsentReplyFields, type AbsentReplyField } from './reply-fields.ts';
 import { findUnofferedStimuli, type UnofferedStimuli } from './unoffered-stimuli.ts';
 import { withVacuity } from './vacuity.ts';
@@ -35,6 +36,7 @@ export type AuditDoubt =
       readonly property: string;
       readonly constants: readonly ConstantValue[];
     }
+  | { readonly kind: 'equal objects'; readonly property: string }
   | ({ readonly kind: 'unoffered stimuli'; readonly extent: AuditExtent } & UnofferedStimuli)
   | ({
       readonly kind: 'absent reply field';
@@ -70,10 +72,14 @@ export function auditSteps(stateSlots: StateSlots, seen: SeenSteps): Audited {
   const constant = properties.flatMap(({ name: property, constants }): AuditDoubt[] =>
     constants === undefined ? [] : [{ kind: 'constant data', property, constants }],
   );
+  const readers = findEqualPartReaders(stateSlots);
+  const equal = properties.flatMap(({ name: property, trace }): AuditDoubt[] =>
+    trace === undefined && readers.has(property) ? [{ kind: 'equal objects', property }] : [],
+  );
   const unoffered = findUnofferedStimuli(stateSlots)
     .filter(({ missing }) => extent === 'all' || missing.length > 0)
     .map((one): AuditDoubt => ({ kind: 'unoffered stimuli', ...one, extent }));
-  return { properties, doubts: [...inReplies, ...absent, ...constant, ...unoffered] };
+  return { properties, doubts: [...inReplies, ...absent, ...constant, ...equal, ...unoffered] };
 }
 
 function extentOf({ isExplored, isRandom, ending }: SeenSteps): AuditExtent | undefined {

@@ -90,7 +90,8 @@ function missingKeys(
   for (const query of queries) {
     let reads = 0;
     for (const call of query.knownCalls()) {
-      if ((reads += keys.record(call, ownerOf)) > readsMax / queries.length) break;
+      if ((reads += keys.record((wrap) => call({ wrap }), ownerOf)) > readsMax / queries.length)
+        break;
     }
   }
   for (let slot = 0; slot < stateSlots.tables.slotCount; slot += 1) {

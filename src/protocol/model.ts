@@ -429,8 +429,9 @@ function withConstants(
   stimuli: readonly EventObject[],
   again: () => readonly EventObject[],
 ): readonly EventObject[] {
+  const given: unknown = stimuli;
   // Anything else is rejected later.
-  if (!Array.isArray(stimuli as unknown) || stimuli.some((event) => !isObject(event)))
+  if (!Array.isArray(given) || stimuli.some((event) => !isObject(event)))
     return frozenCopy(stimuli);
   const fieldsOf = (events: readonly EventObject[]) => events.flatMap((event) => membersOf(event));
   if (fieldsOf(stimuli).some(isObject)) noteConstants([], fieldsOf(stimuli), fieldsOf(again()));

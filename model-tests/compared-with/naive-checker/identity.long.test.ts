@@ -75,8 +75,7 @@ function modelOf({ start, rules, bad }: Drawn<typeof sketches>) {
       };
     };
     const isEnabled = (given: Given) =>
-      guard === null ||
-      (itemOf(guard.left, given) === itemOf(guard.right, given)) !== guard.isNegated;
+      guard ? (itemOf(guard.left, given) === itemOf(guard.right, given)) !== guard.isNegated : true;
     return [`e${at}`, { guard: isEnabled, actions: assign(update as never) }];
   });
   const context = () => ({ one: itemOf(start[0]), other: itemOf(start[1]), list: [] });

@@ -235,6 +235,26 @@ const leaves = (count: number, text: string) => (view: View) =>
     .list.map((one) => (one as Data).value)
     .join('') === text;
 
+describe('A property that compares two parts of a context', () => {
+  const config = {
+    context: () => ({ list: [{ id: 1 }], mode: null }),
+    on: {
+      share: set(({ context }) => ({ mode: context.list[0] })),
+      copy: set(() => ({ mode: { id: 1 } })),
+    },
+  };
+  const isForeign = (view: View) =>
+    own(view).mode !== null && !own(view).list.includes(own(view).mode);
+  const kindsAfter = (stimuli: readonly string[]) =>
+    (checkSync(never(isForeign, config, { stimuli })).audited ?? []).map(({ kind }) => kind);
+
+  it('gets a doubt if they are equal and not the same, also in a merged state', () => {
+    expect(kindsAfter(['share'])).toEqual([]);
+    expect(kindsAfter(['copy'])).toEqual(['equal objects']);
+    expect(kindsAfter(['share', 'copy'])).toEqual(['equal objects']);
+  });
+});
+
 describe('A stimulus', () => {
   it('offers the very part of the context, in a field or as the event', async () => {
     expect(await stepsToBug(never(leaves(2, ''), queue(['a', 'b']), { stimuli: wrapping }))).toBe(

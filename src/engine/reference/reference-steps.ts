@@ -520,9 +520,7 @@ export function startedStep(
     case 'stimulus': {
       const process = awake(state, action.process);
       if (process === undefined || !isStimulus(process, action.event)) return undefined;
-      // An action from a file has lost the constants of a declared stimulus.
-      const event =
-        process.declaration.stimuli.find((one) => isAlike(one, action.event)) ?? action.event;
+      const event = withDeclaredConstants(process, action.event);
       const next = chartStep(model, state, process, { kind: 'event', event });
       return next.step.taken ? stepOf(state, process, next) : undefined;
     }
@@ -788,6 +786,11 @@ function stepOf(
   const watching = { ...process, isWatched: true };
   const processes = replaced(state.processes, process, watching);
   return { state: { ...state, processes }, process: watching, step, durable, readsClock };
+}
+
+/** An action from a file has lost the constants of a declared stimulus. */
+function withDeclaredConstants({ declaration }: ReferenceProcess, event: EventData): EventData {
+  return declaration.stimuli.find((one) => isAlike(one, event)) ?? event;
 }
 
 function isStimulus({ declaration, state }: ReferenceProcess, event: EventData): boolean {

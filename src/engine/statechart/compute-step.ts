@@ -14,8 +14,7 @@ import { answerText } from './answer.ts';
 import type { Trigger } from './trigger.ts';
 import { reactWithActors, type ActorRunner } from './actor-step.ts';
 import { hasOutsideMark } from './outside-actor.ts';
-import { receivedEvent } from './received-event.ts';
-import { mayOfferObjects } from './stimuli.ts';
+import { offeredCopy, receivedEvent } from './received-event.ts';
 import { PassedParts } from './parts.ts';
 import { withContextIn, WritableCopies, type Executable } from './repeated-step.ts';
 import { attempt, needsActors, type ProcessSelf } from './sandbox.ts';
@@ -176,9 +175,9 @@ export function selectedBy(
   if (!isPlain || !canSelect(hasAlways, event)) return undefined;
   let unused = unusedCopies.get(event);
   if (unused === undefined) unusedCopies.set(event, (unused = { event: undefined }));
-  // What a stimulus offers depends on the state.
-  if (mayOfferObjects(surroundings.chooser, event)) unused.event = undefined;
-  const copy = (unused.event ??= eventFor(surroundings, given));
+  const copy =
+    offeredCopy(surroundings.chooser, from!, event) ??
+    (unused.event ??= eventFor(surroundings, given));
   const before = inMachine(from!.snapshot, machine);
   try {
     const place = { chart: machine, policy: surroundings.policy, from, event };

@@ -7,20 +7,32 @@ import type { ProcessDeclaration } from '../../protocol/model.ts';
 import { flatCopy } from '../../protocol/plain-data.ts';
 import { copyWithConstants, noteOf, sharingCopy } from '../../protocol/values/notes.ts';
 import type { LocalState } from './local-state.ts';
-import { mayOfferObjects, offeredEvent } from './stimuli.ts';
+import { offeredObjects } from './stimuli.ts';
 
 /**
  * The frozen event that a chart gets in a state.
  *
- * @param receiver - Undefined for a monitor, or a chart without a role.
+ * @param chooser - The process, if a function chooses its stimuli.
  */
 export function receivedEvent(
-  receiver: ProcessDeclaration | undefined,
+  chooser: ProcessDeclaration | undefined,
   from: LocalState,
   event: EventObject,
 ): EventObject {
-  const offered = mayOfferObjects(receiver, event) && offeredEvent(receiver!, from.snapshot, event);
+  return (
+    offeredCopy(chooser, from, event) ??
+    (flatCopy(event) as EventObject | undefined) ??
+    copyWithConstants(event)
+  );
+}
+
+/** The same, if it depends on the state. Otherwise undefined. */
+export function offeredCopy(
+  chooser: ProcessDeclaration | undefined,
+  from: LocalState,
+  event: EventObject,
+): EventObject | undefined {
+  const offered = chooser && offeredObjects(chooser, from.snapshot, event);
   // Only the objects of states and the constants have notes.
-  if (offered) return sharingCopy(offered, (object) => noteOf(object) !== undefined);
-  return (flatCopy(event) as EventObject | undefined) ?? copyWithConstants(event);
+  return offered && sharingCopy(offered, (object) => noteOf(object) !== undefined);
 }

@@ -38,17 +38,14 @@ export function stimuliIn(process: ProcessDeclaration, snapshot: Snapshot): read
   return offersIn(process, snapshot).map(({ name }) => transportedCopy(name));
 }
 
-/** The steps from a state follow each other, and each needs its offer. */
+/** The events with objects in the last state. The steps from a state follow each other, and each needs its offer. */
 let last:
   | {
       readonly process: ProcessDeclaration;
       readonly snapshot: Snapshot;
-      readonly offers: readonly Offer[];
+      readonly withObjects: readonly EventObject[];
     }
   | undefined;
-
-/** For each role's function, the types of the events in which it has offered objects. */
-const typesWithObjects = memoize((_: object) => new Set<string>());
 
 /**
  * Calls the function `stimuli` of a role, and finds the constants and the twins among its events.
@@ -57,12 +54,10 @@ const typesWithObjects = memoize((_: object) => new Set<string>());
  */
 export function offersIn(process: ProcessDeclaration, snapshot: Snapshot): readonly Offer[] {
   const events = callStimuli(process, snapshot);
-  const types = typesWithObjects(process.chooseStimuli!);
   const withObjects: Offer[] = [];
   let areConstantsKnown = false;
   const offers = events.map((event): Offer => {
     if (!hasObjects(event)) return { event, name: event };
-    types.add(event.type);
     if (!areConstantsKnown && hasUnknownObject(event)) {
       const fieldsOf = (all: readonly EventObject[]) => all.flatMap((one) => membersOf(one));
       noteConstants([snapshot.context], fieldsOf(events), fieldsOf(callStimuli(process, snapshot)));
@@ -72,7 +67,7 @@ export function offersIn(process: ProcessDeclaration, snapshot: Snapshot): reado
     withObjects.push(offer);
     return offer;
   });
-  last = { process, snapshot, offers };
+  last = { process, snapshot, withObjects: withObjects.map(({ event }) => event) };
   return offers;
 }
 
@@ -109,29 +104,37 @@ function knownObjectsIn(value: unknown): readonly object[] {
   return noteOf(value) === undefined ? membersOf(value).flatMap(knownObjectsIn) : [value];
 }
 
-/** Whether a stimulus with the type of this event may have objects that a copy would lose. */
-export function mayOfferObjects(
-  process: ProcessDeclaration | undefined,
-  { type }: EventObject,
-): boolean {
-  return process?.chooseStimuli !== undefined && typesWithObjects(process.chooseStimuli).has(type);
+/** The event that a role's function offers in a state under a name, if it has objects that a copy would lose. */
+export function offeredObjects(
+  process: ProcessDeclaration,
+  snapshot: Snapshot,
+  name: EventObject,
+): EventObject | undefined {
+  try {
+    if (last?.snapshot !== snapshot || last.process !== process) offersIn(process, snapshot);
+  } catch {
+    // Whoever lists the stimuli of this state reports the error.
+    return undefined;
+  }
+  return last!.withObjects.length === 0 ? undefined : named(last!.withObjects, name);
 }
 
-/** The event that the environment offers in a state under a name. Undefined if there is none. */
+/** The event that the environment offers to a live actor under a name. Undefined if there is none. */
 export function offeredEvent(
   process: ProcessDeclaration,
   snapshot: Snapshot,
   name: EventObject,
 ): EventObject | undefined {
-  if (process.chooseStimuli === undefined)
-    return process.stimuli.find((event) => isAlike(event, name));
-  const offers =
-    last?.snapshot === snapshot && last.process === process
-      ? last.offers
-      : offersIn(process, snapshot);
-  if (!(twinKey in name)) return offers.find(({ event }) => isAlike(event, name))?.event;
+  return named(
+    process.chooseStimuli === undefined ? process.stimuli : callStimuli(process, snapshot),
+    name,
+  );
+}
+
+function named(events: readonly EventObject[], name: EventObject): EventObject | undefined {
+  if (!(twinKey in name)) return events.find((event) => isAlike(event, name));
   const { [twinKey]: place, ...data } = name;
-  return offers.filter(({ event }) => isAlike(event, data))[(place as number) - 1]?.event;
+  return events.filter((event) => isAlike(event, data))[(place as number) - 1];
 }
 
 /**

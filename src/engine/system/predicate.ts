@@ -327,7 +327,7 @@ class AskedProperty implements Query {
   *knownCalls(): ReturnType<Query['knownCalls']> {
     const scattered = this.#sample.map((_, at, all) => all[(at * stride) % all.length]!);
     for (const states of [...this.#novel, ...scattered])
-      yield (wrap) => this.#result(states, 'written', { wrap });
+      yield (hooks) => this.#result(states, 'written', hooks);
   }
 
   get listsKeys(): boolean {

@@ -36,6 +36,7 @@ import { MonitorTable } from './monitor-table.ts';
 import type { Inference } from './live-messages.ts';
 import { ObsoleteMessages } from './obsolete-messages.ts';
 import { ProcessTable } from './process-table.ts';
+import type { Seen } from './questions.ts';
 import { PropertyValues } from './property-values.ts';
 import type { DataQuestion } from './questions.ts';
 import { sharedStepper, sharedValues } from './shared-steps.ts';
@@ -100,7 +101,9 @@ export interface Query {
    * Some of its runs that have read objects, to repeat with other views. First come those in which it asked a new question. The rest are spread
    * over the whole search, in an order that lets a caller stop early.
    */
-  knownCalls(): Iterable<(wrap: (view: View) => View) => unknown>;
+  knownCalls(): Iterable<
+    (shown: Pick<Seen, 'processView'> & { readonly wrap?: (view: View) => View }) => unknown
+  >;
   /** Whether it has read data in runs that haven't been watched for the orders that they see. */
   readonly hasUnwatchedRuns: boolean;
   /** Repeats these runs, and watches them. */

@@ -8,6 +8,8 @@ export function auditText(doubt: AuditDoubt): string {
       return absentText(doubt);
     case 'constant data':
       return constantText(doubt);
+    case 'equal objects':
+      return `The property ${doubt.property} compares two equal objects of one context by identity. In a property they are one object, unlike in a guard. To tell them apart, give each an id, and compare the ids.`;
     case 'unoffered stimuli':
       return unofferedText(doubt);
     case 'absent reply field':

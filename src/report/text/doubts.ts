@@ -38,6 +38,7 @@ const wordings: {
   'constant data': ['vacuous', auditText],
   'unoffered stimuli': ['vacuous', auditText],
   'absent reply field': ['vacuous', auditText],
+  'equal objects': ['vacuous', auditText],
   'false premise': [
     'vacuous',
     ({ property, part }) =>
