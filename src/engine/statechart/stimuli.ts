@@ -19,13 +19,13 @@ export type StimulusEvent = EventObject;
 const twinKey = '#';
 
 /** A stimulus in a state. */
-export interface Offer {
+export interface OfferedStimulus {
   /** As the function `stimuli` has returned it. */
   readonly event: EventObject;
   /** The data that names it in actions and traces. */
   readonly name: EventObject;
   /** The first offer with equal data, if that has other objects. */
-  readonly twinOf?: Offer;
+  readonly twinOf?: OfferedStimulus;
 }
 
 /**
@@ -52,11 +52,14 @@ let last:
  *
  * Cost: a second call if an event has a field with an unknown object.
  */
-export function offersIn(process: ProcessDeclaration, snapshot: Snapshot): readonly Offer[] {
+export function offersIn(
+  process: ProcessDeclaration,
+  snapshot: Snapshot,
+): readonly OfferedStimulus[] {
   const events = callStimuli(process, snapshot);
-  const withObjects: Offer[] = [];
+  const withObjects: OfferedStimulus[] = [];
   let areConstantsKnown = false;
-  const offers = events.map((event): Offer => {
+  const offers = events.map((event): OfferedStimulus => {
     if (!hasObjects(event)) return { event, name: event };
     if (!areConstantsKnown && hasUnknownObject(event)) {
       const fieldsOf = (all: readonly EventObject[]) => all.flatMap((one) => membersOf(one));
@@ -72,7 +75,7 @@ export function offersIn(process: ProcessDeclaration, snapshot: Snapshot): reado
 }
 
 /** The offer of an event that follows some others. */
-function offerAfter(earlier: readonly Offer[], event: EventObject): Offer {
+function offerAfter(earlier: readonly OfferedStimulus[], event: EventObject): OfferedStimulus {
   const equal = earlier.filter((other) => isAlike(other.event, event));
   if (equal.length === 0) return { event, name: event };
   const same = equal.find((other) =>

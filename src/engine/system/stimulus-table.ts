@@ -13,7 +13,7 @@ import {
   callStimuli,
   offersIn,
   placeOfStimuli,
-  type Offer,
+  type OfferedStimulus,
   type StimulusEvent,
 } from '../statechart/stimuli.ts';
 import type { Trigger } from '../statechart/trigger.ts';
@@ -165,7 +165,10 @@ export class StimulusTable {
   }
 
   /** Whether two stimuli with equal data are one choice, because the chart doesn't tell their objects apart. */
-  #haveOneResult(from: LocalState, ...offers: readonly [Offer, Offer]): boolean {
+  #haveOneResult(
+    from: LocalState,
+    ...offers: readonly [OfferedStimulus, OfferedStimulus]
+  ): boolean {
     try {
       const [one, other] = offers.map(({ name }) => {
         const { next, emissions, taken } = this.#take(from, { kind: 'event', event: name });
