@@ -35,6 +35,11 @@ export function isSameData(one: unknown, other: unknown): boolean {
 /** Like {@link isSameData} for plain data. It freezes nothing, and is faster if the values differ early. */
 export function isAlike(one: unknown, other: unknown): boolean {
   if (one === other || !isObject(one) || !isObject(other)) return Object.is(one, other);
+  if (Array.isArray(one) && Array.isArray(other)) {
+    let at = one.length === other.length ? 0 : -1;
+    while (at >= 0 && at < one.length && isAlike(one[at], other[at])) at += 1;
+    return at === one.length;
+  }
   if (!isPlain(one) || !isPlain(other)) return isSameData(one, other);
   let count = 0;
   for (const key in one) {

@@ -10,12 +10,13 @@ import {
 } from './environment.ts';
 import { membersOf } from '../../protocol/plain-data.ts';
 import { isObject } from '../../protocol/records.ts';
-import { noteConstants, noteOf } from '../../protocol/values/notes.ts';
+import { noteConstants } from '../../protocol/values/notes.ts';
 import { ValueTable } from '../../protocol/values/value-table.ts';
 import { atTime } from '../../protocol/without-clock.ts';
 import { AssignSteps } from './assign-steps.ts';
 import { frozenState, objectsOfState, type LocalState } from './local-state.ts';
 import type { Trigger } from './trigger.ts';
+import { hasUnknownObject } from './stimuli.ts';
 import { reportParts } from './parts.ts';
 import { assumedIn } from './plain-actions.ts';
 import { WritableCopies } from './repeated-step.ts';
@@ -198,8 +199,8 @@ class StepComputer {
     const sampled = this.#prepared.recheckFor(event.type) ?? (from ? undefined : 'by XState');
     if (sampled !== undefined || step.emissions.length === 0) return sampled;
     // A monitor has to get a constant as itself, and only a second computation shows whether an object is one.
-    const hasUnknown = observedBy(step).some(
-      (field) => isObject(field) && noteOf(field) === undefined,
+    const hasUnknown = step.emissions.some(
+      (one) => !('to' in one.event) && hasUnknownObject(one.event),
     );
     return hasUnknown ? 'as before' : undefined;
   }

@@ -4,10 +4,10 @@
  */
 import type { EventObject } from 'xstate';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
-import { flatCopy } from '../../protocol/plain-data.ts';
+import { deepFreeze, flatCopy } from '../../protocol/plain-data.ts';
 import { copyWithConstants, noteOf, sharingCopy } from '../../protocol/values/notes.ts';
 import type { LocalState } from './local-state.ts';
-import { offeredObjects } from './stimuli.ts';
+import { hasUnknownObject, offeredObjects } from './stimuli.ts';
 
 /**
  * The frozen event that a chart gets in a state.
@@ -33,6 +33,11 @@ export function offeredCopy(
   event: EventObject,
 ): EventObject | undefined {
   const offered = chooser && offeredObjects(chooser, from.snapshot, event);
+  if (offered === undefined) return undefined;
   // Only the objects of states and the constants have notes.
-  return offered && sharingCopy(offered, (object) => noteOf(object) !== undefined);
+  if (noteOf(offered) !== undefined || hasUnknownObject(offered))
+    return sharingCopy(offered, (object) => noteOf(object) !== undefined);
+  const copy = Object.assign({}, offered);
+  deepFreeze(copy);
+  return copy;
 }

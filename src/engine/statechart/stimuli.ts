@@ -76,7 +76,9 @@ export function offersIn(
 
 /** The offer of an event that follows some others. */
 function offerAfter(earlier: readonly OfferedStimulus[], event: EventObject): OfferedStimulus {
-  const equal = earlier.filter((other) => isAlike(other.event, event));
+  const equal = earlier.filter(
+    (other) => other.event.type === event.type && isAlike(other.event, event),
+  );
   if (equal.length === 0) return { event, name: event };
   const same = equal.find((other) =>
     areSameItems(knownObjectsIn(other.event), knownObjectsIn(event)),
@@ -97,8 +99,12 @@ function hasObjects(event: EventObject): boolean {
 }
 
 /** Whether a field has an object that is neither in a state, nor known to be a constant. */
-function hasUnknownObject(event: EventObject): boolean {
-  return membersOf(event).some((field) => isObject(field) && noteOf(field) === undefined);
+export function hasUnknownObject(event: EventObject): boolean {
+  for (const key in event) {
+    const field: unknown = event[key as keyof EventObject];
+    if (isObject(field) && noteOf(field) === undefined) return true;
+  }
+  return false;
 }
 
 /** The outermost objects in a value that belong to a state, or are constants. */
@@ -135,7 +141,8 @@ export function offeredEvent(
 }
 
 function named(events: readonly EventObject[], name: EventObject): EventObject | undefined {
-  if (!(twinKey in name)) return events.find((event) => isAlike(event, name));
+  if (!(twinKey in name))
+    return events.find((event) => event.type === name.type && isAlike(event, name));
   const { [twinKey]: place, ...data } = name;
   return events.filter((event) => isAlike(event, data))[(place as number) - 1];
 }
