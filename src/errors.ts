@@ -62,6 +62,8 @@ export const errorCodes = {
   FL306: 'A temporal formula uses an undefined predicate, or one of its predicates is unused.',
   FL307: 'A refinement maps one state to several states of the abstract protocol.',
   FL308: 'The abstract protocol of a refinement has too many states.',
+  FL309:
+    'A `linearizable` monitor has reached its limit, because a history has too many orders to try. The result is unknown, and the exit code is 3.',
   FL401: 'A protocol has no initial state.',
   FL402:
     'Faultline repeated a step, but the step was no longer enabled or led to a different state.',

@@ -13,7 +13,11 @@ import { textOptions, writeOut } from './terminal.ts';
 export function reportFailure(error: unknown): ExitCode {
   const options = textOptions(undefined, process.stderr);
   writeOut(`${failureText(error, options)}\n`, process.stderr);
-  return exitCodes.refused;
+  return isHistoryLimit(error) ? exitCodes.unknown : exitCodes.refused;
+}
+
+function isHistoryLimit(error: unknown): boolean {
+  return error instanceof FaultlineError && error.code === 'FL309';
 }
 
 /** Describes an error. For an error in a spec, the steps that lead to it are included. */

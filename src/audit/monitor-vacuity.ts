@@ -169,14 +169,14 @@ function repeatStep(
 
 /** Without answers, every history is linearizable. With some, the sequential object may read a field that never exists. */
 function absentInHistory(
-  { object, checked }: HistoryRules,
+  { object, table }: HistoryRules,
   reports: readonly Report[],
   { isField, isValue }: KeyKinds,
 ): readonly Absent[] {
   if (!reports.some((report) => 'answer' in report))
     return [{ kind: 'answer', name: 'answer', nearest: null }];
   const calls = new Set(reports.flatMap((report) => ('call' in report ? [report.call] : [])));
-  const invocations = checked.invocationsOf([...calls]);
+  const invocations = table.invocationsOf([...calls]);
   const copies = new MissedKeys();
   for (const invocation of invocations) {
     const { state, call } = copies.read(invocation);

@@ -11,6 +11,7 @@ import { notAskedIn } from '../protocol/model.ts';
 import { showsWitness } from '../protocol/property-scopes.ts';
 import type { AuditedOutcome } from './audited.ts';
 import type { CheckResult } from './check.ts';
+import { unlessSkipping } from './hard-histories.ts';
 import type { SearchOutcome } from './search.ts';
 
 /** Turns the outcome of any search into the result of the check. No other function makes one or sets its verdict. */
@@ -21,7 +22,8 @@ export function conclude(
 ): CheckResult {
   const { knownSteps, measureCoverage, run, doubts, isBounded, machine: _, ...found } = outcome;
   const { assumed, machine } = audited;
-  const properties = hasMoreFaults(outcome) ? audited.properties.map(inBounds) : audited.properties;
+  const judged = audited.properties.map((one) => unlessSkipping(outcome.model, one));
+  const properties = hasMoreFaults(outcome) ? judged.map(inBounds) : judged;
   const fields = {
     ...found,
     verdict: verdictOf({ ...outcome, properties, machine }, options),

@@ -8,6 +8,7 @@ import { auditOutcome } from './audited.ts';
 import type { AsyncCheckOptions, CheckResult } from './check.ts';
 import { conclude } from './conclude.ts';
 import { explainCheck, type ExplainedCheck, type Shown } from './explain.ts';
+import { skippingHardHistories } from './hard-histories.ts';
 import type { SearchOutcome, Search } from './search.ts';
 import { perform, wait, type Waiting } from './waiting.ts';
 
@@ -15,6 +16,8 @@ import { perform, wait, type Waiting } from './waiting.ts';
 export interface Abilities {
   /** Usually `chooseSearch(options)`. The lab loads fewer searches, and the command shows their progress. */
   readonly search: Search;
+  /** Whether other processes take part in the search, so that it can't start again after an error. */
+  readonly isShared?: boolean;
   /** Watches the variables outside the charts. That needs Node. */
   readonly variables?: VariableAudit | undefined;
   /** A model to check instead, because the result has shown that it lacks something. Undefined if the result stands. */
@@ -65,7 +68,15 @@ function* decide(
   abilities: Abilities,
 ): Waiting<CheckResult> {
   const search = () => abilities.search(model, options);
-  const { outcome, variables } = yield* watchingVariables(model, abilities, search);
+  let searched;
+  try {
+    searched = yield* watchingVariables(model, abilities, search);
+  } catch (error) {
+    // A later check would trust the histories that the second search has let into a checkpoint.
+    if (options.checkpoint !== undefined || abilities.isShared === true) throw error;
+    return yield* decide(skippingHardHistories(model, error), options, abilities);
+  }
+  const { outcome, variables } = searched;
   const result = conclude(outcome, auditOutcome(outcome, options, variables), options);
   const revised = abilities.revise?.(result);
   if (revised === undefined) return result;

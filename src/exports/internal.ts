@@ -7,7 +7,9 @@
 
 export { modelOf, type ModelChoices } from '../protocol/model.ts';
 export { ltlText, parseLtl, type LtlFormula } from '../protocol/ltl.ts';
-export { linearization, type Placed, type SequentialObject } from '../protocol/history.ts';
+export type { SequentialObject } from '../protocol/history.ts';
+export { linearization } from '../protocol/linearizable.ts';
+export type { Placed } from '../protocol/order-search.ts';
 export {
   chartOutline,
   type ChartOutline,

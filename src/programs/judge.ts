@@ -4,12 +4,13 @@ import type { EventData } from '../engine/system/action.ts';
 import { askProperty } from '../engine/system/predicate.ts';
 import { isTrueOfLasso } from '../protocol/ltl.ts';
 import type { MonitorDeclaration } from '../protocol/model.ts';
+import { workMax } from '../protocol/order-search.ts';
 import { hasTrait } from '../protocol/property-scopes.ts';
 import type { Property } from '../protocol/property.ts';
 import type { View } from '../protocol/view.ts';
 import { chartWords } from './chart-instance.ts';
 import { errorProperty } from './live-model.ts';
-import type { MonitorMoment } from './live-monitor.ts';
+import type { MonitorMoment, SearchBudget } from './live-monitor.ts';
 import type { LiveRun } from './live-run.ts';
 import { LiveView, notStarted, takeSnapshot, type RunSnapshot } from './live-view.ts';
 
@@ -38,6 +39,7 @@ export class RunJudge {
   /** The liveness properties that were unmet when the calm end was given up. */
   undecided: readonly string[] = [];
   monitors: readonly MonitorMoment[];
+  readonly budget: SearchBudget;
   /** Those of the current step. */
   observations: EventData[] = [];
   /** Whether the protocol has a property that no monitor defines. */
@@ -49,6 +51,8 @@ export class RunJudge {
   constructor(run: LiveRun) {
     const { model } = run.live;
     this.#run = run;
+    const { historyWorkMax = workMax, hasTime } = run.options;
+    this.budget = { workMax: historyWorkMax, hasTime, spent: 0 };
     this.monitors = run.live.monitors.map(({ start }) => start);
     const all = Object.entries(model.properties)
       .filter(([name]) => name !== errorProperty)
@@ -72,7 +76,9 @@ export class RunJudge {
   /** Passes an observation to all monitors. */
   observe(event: EventData): void {
     this.observations.push(event);
-    this.monitors = this.#run.live.monitors.map((one, at) => one.hear(this.monitors[at]!, event));
+    this.monitors = this.#run.live.monitors.map((one, at) =>
+      one.hear(this.monitors[at]!, event, this.budget),
+    );
   }
 
   /** Judges the state after a step. */

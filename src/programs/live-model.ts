@@ -83,7 +83,7 @@ export class LiveModel {
     this.#steppers.clear();
     for (const { chart } of this.model.monitors) {
       const rules = monitorRules.get(chart.config);
-      if (rules?.kind === 'history') rules.checked.forget();
+      if (rules?.kind === 'history') rules.table.forget();
     }
   }
 }

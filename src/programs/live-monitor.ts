@@ -8,8 +8,18 @@ import type { EventData } from '../engine/system/action.ts';
 import { monitorStart } from '../engine/system/monitor-table.ts';
 import { actionTypes, withContext } from '../engine/xstate.ts';
 import { getOrMake } from '../maps.ts';
+import type { History } from '../protocol/history.ts';
+import {
+  checkedReport,
+  isAnsweredTwice,
+  limitText,
+  withReport,
+  type HistoryRules,
+} from '../protocol/linearizable.ts';
 import type { MonitorDeclaration } from '../protocol/model.ts';
 import { checkedChange, monitorRules } from '../protocol/observer.ts';
+import { searchOrder } from '../protocol/order-search.ts';
+import { ruleKeyFor } from '../traces/simulation/call-history.ts';
 
 type Snapshot = LocalState['snapshot'];
 
@@ -21,7 +31,21 @@ export interface MonitorMoment {
   readonly phase: 0 | 1;
   /** Whether it has had a transition for some observation. */
   readonly hasHeard: boolean;
+  /** Present once a `linearizable` monitor has given up. It then only records the calls. */
+  readonly whyUnknown?: string | undefined;
 }
+
+/** Limits the searches of `linearizable` monitors in one run. */
+export interface SearchBudget {
+  /** The maximum work of one search. */
+  readonly workMax: number;
+  readonly hasTime: (() => boolean) | undefined;
+  /** The work of all searches so far. */
+  spent: number;
+}
+
+/** A search looks at the clock after this much work, which takes a few milliseconds. */
+const workPerLook = 10_000;
 
 /**
  * Takes the steps of a monitor in live runs.
@@ -46,12 +70,14 @@ export class LiveMonitor {
   }
 
   /** The monitor after an observation. It stays in a violation, even in one that it would only pass. */
-  hear(before: MonitorMoment, event: EventData): MonitorMoment {
+  hear(before: MonitorMoment, event: EventData, budget: SearchBudget): MonitorMoment {
     const { id, snapshot, phase } = before;
     const isHeard = getOrMake(this.#isHeard, event.type, () => hears(this.#chart, event.type));
     if (!isHeard || snapshot.status !== 'active' || snapshot.hasTag('violation')) return before;
     let passed: readonly Snapshot[];
     try {
+      const own = monitorRules.get(this.#chart.config);
+      if (own?.kind === 'history') return this.#extendHistory(own, before, event, budget);
       passed = this.#applyRule(snapshot, event) ?? this.#transition(snapshot, event);
     } catch (error) {
       throw explain({ chart: this.#chart, from: before, event }, error);
@@ -64,6 +90,52 @@ export class LiveMonitor {
       phase: cools ? ((1 - phase) as 0 | 1) : phase,
       hasHeard: before.hasHeard || next !== snapshot || hearsIn(snapshot, event.type),
     };
+  }
+
+  /** Those of a run's observations for which the monitor had a transition. */
+  selectUsed<Observed extends { readonly event: EventData }>(all: readonly Observed[]): Observed[] {
+    const budget = { workMax: 0, hasTime: undefined, spent: 0 };
+    let moment = this.start;
+    return all.filter(({ event }) => {
+      moment = this.hear({ ...moment, hasHeard: false }, event, budget);
+      return moment.hasHeard;
+    });
+  }
+
+  /** The step of a `linearizable` monitor. Its chart would search after each call too, and couldn't stop in time. */
+  #extendHistory(
+    rules: HistoryRules,
+    before: MonitorMoment,
+    event: EventData,
+    budget: SearchBudget,
+  ): MonitorMoment {
+    const { snapshot } = before;
+    const known = (snapshot.context as { readonly history: History }).history;
+    const key = ruleKeyFor(rules, event.type);
+    if (key === undefined) return before;
+    const report = checkedReport(rules.says, event, rules.rules[key]!(event as never, known));
+    const heard = { ...before, hasHeard: true };
+    if (report === undefined) return heard;
+    const refute = (history: History) => ({
+      ...heard,
+      snapshot: this.#chart.resolveState({ value: 'refuted', context: { history } }) as Snapshot,
+    });
+    if (isAnsweredTwice(known, report)) return refute(known);
+    const history = withReport(known, report);
+    const next = { ...heard, snapshot: withContext(snapshot, { history }) };
+    // A new call needn't take effect, so only an answer can refute a history.
+    if (!('answer' in report) || history === known || before.whyUnknown !== undefined) return next;
+    let [work, lookAt] = [0, workPerLook];
+    const order = searchOrder(history, rules.table, (done) => {
+      work = done;
+      if (work < lookAt) return work <= budget.workMax;
+      lookAt = work + workPerLook;
+      return work <= budget.workMax && budget.hasTime?.() !== false;
+    });
+    budget.spent += Math.min(work, budget.workMax);
+    if (order === 'none') return refute(history);
+    if (order !== 'unknown') return next;
+    return { ...next, whyUnknown: limitText(history, work <= budget.workMax) };
   }
 
   /** The step of an `observer` that only changes its memory. XState would take ten times as long. */

@@ -64,8 +64,10 @@ export interface LiveRunOptions {
   readonly sought: readonly string[];
   /** Whether to keep each state, and to let programs print. */
   readonly isRecorded?: boolean;
-  /** Once this returns false, a calm end is given up. */
+  /** Once this returns false, a calm end or the search of a `linearizable` monitor is given up. */
   readonly hasTime?: (() => boolean) | undefined;
+  /** A lower limit for each search of a `linearizable` monitor. */
+  readonly historyWorkMax?: number | undefined;
 }
 
 /** A program whose start makes more calls than these keeps its last context while it is down. */

@@ -7,6 +7,7 @@ import { declaredOf, expectedOf } from '../engine/verdict/verdict.ts';
 import { getOrMake } from '../maps.ts';
 import { allFaultKinds, faultCounts, type FaultKind } from '../protocol/faults.ts';
 import type { Model } from '../protocol/model.ts';
+import { quickWorkMax } from '../protocol/order-search.ts';
 import { hasTrait, showsWitness } from '../protocol/property-scopes.ts';
 import { isLiveness, type Property } from '../protocol/property.ts';
 import { realTime } from '../races/activity.ts';
@@ -55,6 +56,8 @@ export class LiveWalk {
   readonly #judged = new Map<string, number>();
   /** The liveness properties that were unmet in a calm end that was given up. */
   readonly #undecided = new Set<string>();
+  /** The `linearizable` monitors that have given up on a history, with the cause. Later runs still look for a violation. */
+  readonly #givenUp = new Map<string, string>();
   readonly #doubts = new Doubts();
   readonly #faults = new Map<FaultKind, number>();
   /** The kinds of steps that were taken, each with its channel. */
@@ -68,6 +71,8 @@ export class LiveWalk {
     virtualMs: 0,
     outageMaxMs: 0,
   };
+  /** The number of runs that a violation or the constraint has ended. */
+  #cutShortCount = 0;
   #turnedAt = realTime();
 
   /**
@@ -113,7 +118,8 @@ export class LiveWalk {
     );
     const drive = (run: LiveRun) => driveRandomly(run, { ...this.#rules, fraction });
     const { hasTime } = this.#options;
-    await this.#note(await runCalmly(this.#live, { seed, sought, hasTime }, drive));
+    const historyWorkMax = this.#givenUp.size > 0 ? quickWorkMax : undefined;
+    await this.#note(await runCalmly(this.#live, { seed, sought, hasTime, historyWorkMax }, drive));
   }
 
   /** Takes only the run that a failure has printed. */
@@ -137,6 +143,7 @@ export class LiveWalk {
       await requireRepeatable(run.programs);
     }
     if (violated !== undefined) this.#failures.set(violated, run);
+    if (run.judge.isOver) this.#cutShortCount += 1;
     totals.steps += run.steps.length;
     totals.depth = Math.max(totals.depth, run.steps.length + 1);
     totals.errors += run.errors.length;
@@ -144,6 +151,10 @@ export class LiveWalk {
     totals.outageMaxMs = Math.max(totals.outageMaxMs, run.outageMaxMs);
     this.#doubts.noteRun(run);
     for (const name of undecided) this.#undecided.add(name);
+    for (const { id, whyUnknown } of run.judge.monitors) {
+      if (whyUnknown !== undefined && run.options.sought.includes(id))
+        getOrMake(this.#givenUp, id, () => whyUnknown);
+    }
     for (const name of judged) addTo(this.#judged, name, 1);
     for (const kind of allFaultKinds) addTo(this.#faults, kind, run.faults[kind] ?? 0);
     for (const { kind, offer } of run.steps) {
@@ -179,8 +190,10 @@ export class LiveWalk {
       claims.length === 0
         ? properties.length > 0
         : claims.some(({ verdict }) => verdict !== 'unknown');
-    const unviolated =
-      steps > 0 && isJudged && this.#undecided.size === 0 ? 'no violation found' : 'unknown';
+    const isOpen =
+      this.#undecided.size > 0 ||
+      [...this.#givenUp.keys()].some((name) => !this.#failures.has(name));
+    const unviolated = steps > 0 && isJudged && !isOpen ? 'no violation found' : 'unknown';
     const faults = faultCounts((kind) => this.#faults.get(kind) ?? 0);
     const goals = properties.flatMap(({ name, kind }) =>
       showsWitness(kind) ? [[name, this.#judged.get(name) ?? 0] as const] : [],
@@ -210,10 +223,10 @@ export class LiveWalk {
     const { model } = this.#live;
     const failed = this.#failures.get(name);
     const count = this.#judged.get(name) ?? 0;
-    const isUndecided = this.#undecided.has(name);
+    const cause = this.#undecided.has(name) ? undecidedText : this.#givenUp.get(name);
     const verdict = failed
       ? 'violated'
-      : count > 0 && !isUndecided
+      : count > 0 && cause === undefined
         ? 'no violation found'
         : 'unknown';
     const { kind, says, source } = property;
@@ -224,11 +237,36 @@ export class LiveWalk {
       source,
       verdict,
       ...(verdict === 'unknown' &&
-        !showsWitness(kind) && { why: isUndecided ? undecidedText : explainUnjudged(model, name) }),
+        !showsWitness(kind) && { why: cause ?? this.#explainUnjudged(name) }),
       expected: expectedOf(model, name),
       trace: failed && (await this.#explain(failed)),
       behaviors: isLiveness(property) ? count : undefined,
     };
+  }
+
+  /** Why no run has judged a property. */
+  #explainUnjudged(name: string): string {
+    const { properties, monitors } = this.#live.model;
+    const property = properties[name]!;
+    const isLasso = hasTrait(property, 'hasLasso');
+    if (isLasso && this.#cutShortCount === this.#totals.walks) {
+      return this.#failures.size > 0
+        ? `the runs stopped at a violation of ${[...this.#failures.keys()].join(' or ')} before it could be judged`
+        : 'each run left the constraint before it could be judged; loosen the constraint, or give a program a lower calmMs';
+    }
+    const where = isLasso && this.#cutShortCount > 0 ? ' in a run that reached its end' : '';
+    const monitor = monitors[findMonitor(monitors, name, property)];
+    if (monitor !== undefined) {
+      const types = (monitor.chart.events as readonly string[]).map((type) => `"${type}"`);
+      return `no process observed ${types.join(' or ') || 'anything'}${where}`;
+    }
+    if (property.kind === 'leadsTo') return `its premise was never true${where}`;
+    if (hasTrait(property, 'needsGoalSearch') || hasTrait(property, 'hasAbstractTrace')) {
+      return 'only a check of charts decides it';
+    }
+    return 'when' in property
+      ? 'its "when" was never true'
+      : 'it reads a program that never finished its start';
   }
 
   /** Shrinks a failure, repeats it, and names the assumptions that would rule it out. */
@@ -239,7 +277,12 @@ export class LiveWalk {
     const shrunk = shrinks ? await shrinkLiveRun(failed, this.#rules, this.#mayGoOn) : failed;
     const notes = shrinks && !hasTime() ? ['With more time, this run may shrink further.'] : [];
     const path = writePath(shrunk.options.seed, listCauses(shrunk));
-    const options = { ...shrunk.options, isRecorded: true, hasTime: undefined };
+    const options = {
+      ...shrunk.options,
+      isRecorded: true,
+      hasTime: undefined,
+      historyWorkMax: undefined,
+    };
     const run = isRecorded ? failed : await runCalmly(this.#live, options, readPath(path).drive);
     if (!isRecorded) await requireRepeatable(shrunk.programs);
     if (!failsAlike(run, failed)) {
@@ -269,7 +312,12 @@ export class LiveWalk {
       for (; count < probeRunsMax && steps < probeStepsMax && (await this.#mayGoOn()); count += 1) {
         const run = await runCalmly(
           live,
-          { seed: seed + count, sought, hasTime: this.#options.hasTime },
+          {
+            seed: seed + count,
+            sought,
+            hasTime: this.#options.hasTime,
+            historyWorkMax: quickWorkMax,
+          },
           async (own) => {
             if (count === 0) await driveCatchingUp(own, listCauses(failed));
             await driveRandomly(own, rules);
@@ -293,21 +341,3 @@ function addTo<Key>(counts: Map<Key, number>, key: Key, count: number): void {
 
 const undecidedText =
   'it was still unmet when a calm end became too long; set calmMs to the time that your code needs';
-
-function explainUnjudged({ properties, monitors }: Model, name: string): string {
-  const property = properties[name]!;
-  const monitor = monitors[findMonitor(monitors, name, property)];
-  if (monitor !== undefined) {
-    const types = (monitor.chart.events as readonly string[]).map((type) => `"${type}"`);
-    return `no process observed ${types.join(' or ') || 'anything'}`;
-  }
-  if (property.kind === 'leadsTo') return 'its premise was never true';
-  if (hasTrait(property, 'hasLasso'))
-    return 'no run finished its calm end; give a program a lower calmMs';
-  if (hasTrait(property, 'needsGoalSearch') || hasTrait(property, 'hasAbstractTrace')) {
-    return 'only a check of charts decides it';
-  }
-  return 'when' in property
-    ? 'its "when" was never true'
-    : 'it reads a program that never finished its start';
-}

@@ -9,6 +9,14 @@ import type { Packet } from './instance.ts';
 const depthMax = 500;
 
 const textMax = 300;
+/** Between pieces of text, only this many bytes are shown, so that a long header doesn't hide the text. */
+const hexBytesMax = 16;
+
+/** A printable character, tab or line break in UTF-8, for bytes that are read as Latin-1. */
+const character =
+  /[\t\n\r -~]|[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}/g;
+/** Shorter runs of characters are common in random bytes. */
+const readableRun = new RegExp(`((?:${character.source}){4,}|[A-Za-z]{3})`);
 
 type Bytes = ArrayBufferView | ArrayBuffer;
 
@@ -77,7 +85,7 @@ export function packetEvent({ type, body }: Packet): EventData {
   return body === undefined ? { type } : { type, data: body };
 }
 
-/** Data as diagrams and JSON show it: bytes become text, or hexadecimal digits. Long texts are cut. */
+/** Data as diagrams and JSON show it: the readable parts of bytes become text, and the rest hexadecimal digits. Long texts are cut. */
 export function readableData<Value>(value: Value): Value {
   const cut = (_: string, part: unknown) =>
     typeof part === 'string' && part.length > textMax ? `${part.slice(0, textMax)}…` : part;
@@ -88,6 +96,14 @@ function bytesText(bytes: Bytes): string {
   const buffer = ArrayBuffer.isView(bytes)
     ? Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
     : Buffer.from(bytes);
-  const isText = isUtf8(buffer) && buffer.every((byte) => byte >= 0x20 || byte === 0x0a);
-  return isText ? buffer.toString() : `0x${buffer.toString('hex')}`;
+  const latin = buffer.toString('latin1');
+  if (isUtf8(buffer) && latin.replaceAll(character, '') === '') return buffer.toString();
+  // Text is at the odd indices.
+  const parts = latin.split(readableRun).map((part) => Buffer.from(part, 'latin1'));
+  const texts = parts.map((part, at) => {
+    if (at % 2 === 1 || part.length === 0) return part.toString();
+    const isCut = parts.length > 1 && part.length > hexBytesMax;
+    return isCut ? `0x${part.toString('hex', 0, hexBytesMax)}…` : `0x${part.toString('hex')}`;
+  });
+  return texts.filter((text) => text !== '').join(' ');
 }

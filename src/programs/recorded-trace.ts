@@ -1,9 +1,20 @@
 import { isDeepStrictEqual } from 'node:util';
-import { eventText, partitionText, type Action, type CutStep } from '../engine/system/action.ts';
+import { callWithViews } from '../audit/property-keys.ts';
+import {
+  partitionText,
+  stimulusText,
+  type Action,
+  type CutStep,
+  type EventData,
+} from '../engine/system/action.ts';
 import type { StateRecord } from '../engine/system/state-record.ts';
 import { stepsThrough, type Trace } from '../engine/verdict/trace.ts';
+import { groupedBy } from '../maps.ts';
 import { startTime, timeText } from '../protocol/clock-time.ts';
+import { monitorRules } from '../protocol/observer.ts';
 import { hasTrait } from '../protocol/property-scopes.ts';
+import type { Property } from '../protocol/property.ts';
+import type { View } from '../protocol/view.ts';
 import { counted, grouped, shortened } from '../report/text-layout.ts';
 import { errorProperty } from './live-model.ts';
 import type { LiveMessage } from './live-network.ts';
@@ -16,6 +27,8 @@ import { listCauses } from './shrink.ts';
 
 /** A calm end is shown up to its last change of a state, within these limits. The rest is one step in which time passes. */
 const [calmStepsMin, calmStepsMax] = [8, 40];
+/** The number of observations that are listed for that last step. It can have thousands. */
+const calmObservationsMax = 20;
 
 /**
  * A recorded run with a violation, as a trace that can be printed and drawn.
@@ -62,7 +75,9 @@ export function traceRecordedRun(run: LiveRun, notes: readonly string[], repeat:
       })),
       notes: [
         ...(isLiveness ? [describeCalmEnd(run, shown.length)] : []),
-        ...describeEnd(run),
+        ...describeErrors(run),
+        ...describeObservations(run, steps.length),
+        ...describeDrift(run),
         ...notes,
       ],
       repeat,
@@ -163,9 +178,9 @@ function describeCalmEnd({ calm, steps, elapsedMs }: LiveRun, shownCount: number
   return `The calm end begins with step ${stepCount + 1} and lasts ${length}.${rest} It has no faults or delays, and only fair stimuli. If your code needs more time, raise the program's option calmMs.`;
 }
 
-/** The uncaught errors with their stacks, and what monitors have heard last. */
-function describeEnd({ errors, live, snapshots, judge }: LiveRun): readonly string[] {
-  const thrown = errors
+/** The last uncaught errors, with their stacks. */
+function describeErrors({ errors, live }: LiveRun): readonly string[] {
+  return errors
     .slice(-3)
     .map(({ process, error, isRejection }) =>
       [
@@ -173,10 +188,84 @@ function describeEnd({ errors, live, snapshots, judge }: LiveRun): readonly stri
         ...listUserFrames(error, live),
       ].join('\n'),
     );
-  const heard = judge.violated === errorProperty ? [] : snapshots.at(-1)!.observations;
-  const observed = heard.slice(-3).map((event) => {
-    const text = shortened(eventText(readableData(event)), 300, '…');
-    return `In the last step, ${String(event.from)} observes ${text}.`;
+}
+
+/**
+ * Lists the observations that the monitors of the violated property have used. If it reads no monitor, or one whose calls
+ * the trace already lists, the list has only those of the last step.
+ */
+function describeObservations(
+  { live, snapshots, judge }: LiveRun,
+  lastStep: number,
+): readonly string[] {
+  const violated = judge.violated!;
+  if (violated === errorProperty) return [];
+  const { monitors, properties } = live.model;
+  const read = findMonitorsRead(properties[violated]!, snapshots);
+  // The last step may stand for the rest of a calm end.
+  const all = snapshots.flatMap(({ observations }, at) =>
+    observations.map((event) => ({ step: Math.min(at, lastStep), event })),
+  );
+  const lists = monitors.flatMap(({ id, chart }, index) => {
+    const hasCalls = id === violated && monitorRules.get(chart.config)?.kind === 'history';
+    const used = read.has(id) && !hasCalls ? live.monitors[index]!.selectUsed(all) : [];
+    if (used.length === 0) return [];
+    const rest =
+      snapshots.length - 1 > lastStep ? used.filter(({ step }) => step === lastStep) : [];
+    const hiddenCount = Math.max(0, rest.length - calmObservationsMax);
+    return [
+      `The monitor ${id} used these observations:`,
+      ...used
+        .slice(0, used.length - hiddenCount)
+        .map(
+          ({ step, event }) =>
+            `${step === 0 ? 'At the start' : `In step ${step}`}, ${observationText(event)}.`,
+        ),
+      ...(hiddenCount === 0 ? [] : [`${grouped(hiddenCount)} more follow in the calm end.`]),
+    ].join('\n');
   });
-  return [...thrown, ...observed];
+  if (lists.length > 0) return lists;
+  const last = snapshots.at(-1)!.observations.slice(-3);
+  return last.map((event) => `In the last step, ${observationText(event)}.`);
+}
+
+/** The names of the monitors that a property reads in any state of a run. */
+function findMonitorsRead(
+  property: Property,
+  snapshots: readonly RunSnapshot[],
+): ReadonlySet<string> {
+  const names = new Set<string>();
+  const views = snapshots.map((snapshot): View => {
+    const view = new LiveView(snapshot);
+    const { monitor } = view;
+    return Object.assign(view, { monitor: (name: string) => (names.add(name), monitor(name)) });
+  });
+  for (const [at, view] of views.entries()) {
+    try {
+      if ('whenever' in property) property.whenever(view);
+      if ('when' in property) property.when?.(view);
+      callWithViews(
+        property,
+        hasTrait(property, 'readsStep') ? [views[at - 1] ?? view, view] : [view],
+      );
+    } catch {
+      // The run hasn't asked about every state. In some, a program hasn't started yet.
+    }
+  }
+  return names;
+}
+
+function observationText({ from, ...event }: EventData): string {
+  return `${String(from)} observes ${shortened(stimulusText(readableData(event)), 1000, '…')}`;
+}
+
+/** How far the drift of all steps has put each clock off. */
+function describeDrift({ steps }: LiveRun): readonly string[] {
+  const drifts = steps.filter(({ kind }) => kind === 'drift');
+  const texts = [...groupedBy(drifts, ({ offer }) => offer.process)].flatMap(([process, own]) => {
+    const ms = own.reduce((sum, { offer, amount }) => sum + Number(offer.type) * amount, 0);
+    const side = ms > 0 ? 'ahead of' : 'behind';
+    return ms === 0 ? [] : `the clock of ${process} is ${Math.abs(ms)} ms ${side} the true time`;
+  });
+  return texts.length === 0 ? [] : [`At the end, ${texts.join(', and ')}.`];
 }

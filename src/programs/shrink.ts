@@ -9,6 +9,8 @@ import { thrownText } from './repeat.ts';
 
 /** The maximum number of steps in all attempts to shrink a run. */
 const shrinkingStepsMax = 200_000;
+/** A step takes about as long as this much work of a `linearizable` monitor. */
+const workPerStep = 50;
 /** For a run that stays longer than this, new runs are tried. */
 const longRunSteps = 50;
 /** How many timeouts, stimuli and faults apart two steps may be that are removed together. */
@@ -51,7 +53,7 @@ export async function shrinkLiveRun(
   ): Promise<boolean> => {
     if (stepsLeft <= 0 || !(await mayGoOn())) return false;
     const run = await runCalmly(failed.live, { ...failed.options, seed, sought }, drive);
-    stepsLeft -= run.steps.length + run.programs.length;
+    stepsLeft -= run.steps.length + run.programs.length + run.judge.budget.spent / workPerStep;
     if (!failsAlike(run, failed) || listCauses(run).length >= listBest().length + extra)
       return false;
     best = run;

@@ -1,11 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import {
-  linearization,
-  withAnswer,
-  withCall,
-  type History,
-  type SequentialObject,
-} from './history.ts';
+import { withAnswer, withCall, type History, type SequentialObject } from './history.ts';
+import { linearization } from './linearizable.ts';
 
 type Call = 'read' | { readonly write: string };
 type Answer = string | null;
@@ -98,8 +93,7 @@ describe('linearization', () => {
     expect(linearization(history, versions)).toHaveLength(1);
   });
 
-  // 8 writes have 8! = 40 320 orders. The search only needs to know which writes are placed and
-  // which of them was last: 8 · 2⁷ + 1 = 1 025 positions.
+  // 8 writes have 8! = 40 320 orders. A write that is overwritten only uses up a call, so the search drops it.
   it('does not try again what was hopeless', () => {
     const writers = Array.from({ length: 8 }, (_, at) => `w${at}`);
     const writes = writers.map((id): Event => [id, { write: id }]);
@@ -113,8 +107,7 @@ describe('linearization', () => {
     };
     const history = historyOf(...writes, ['r', 'read'], ['r', 'ok', 'nothing']);
     expect(linearization(history, counting)).toBeUndefined();
-    // From each position, the search tries the read and every write that is not placed yet: 8 from
-    // the first position, and 3.5 on average from the others.
-    expect(tried).toBe(1_025 + 8 + 1_024 * 3.5);
+    // 9 calls in 9 states. Some are repeated, to test that the object is pure.
+    expect(tried).toBeLessThan(500);
   });
 });

@@ -1,9 +1,8 @@
 import * as xstate from 'xstate';
-import type { EventObject } from 'xstate';
+import type { AnyStateMachine, EventObject } from 'xstate';
 import { FaultlineError } from '../errors.ts';
 import {
   isSecondAnswer,
-  linearization,
   withAnswer,
   withCall,
   type History,
@@ -12,8 +11,8 @@ import {
 import { monitorRules } from './observer.ts';
 import { monitor, type Monitor, type MonitorNotes } from './protocol.ts';
 import type { MonitorView } from './view.ts';
-import { ValueTable } from './values/value-table.ts';
-import { canonical } from './plain-data.ts';
+import { quickWorkMax, searchOrder, workMax, type Placed } from './order-search.ts';
+import { ResultTable } from './result-table.ts';
 
 /**
  * The part of an operation that an observation reports: its call, its response, or both at the same
@@ -44,6 +43,7 @@ export type Heard<Call, Answer> = Readonly<
  * clients, and reports a violation when no sequential order of the operations explains the
  * responses, with each operation between its call and its response. A response may be repeated. A second response that
  * differs is a violation, and a response to a client that has never called is an error (`FL107`).
+ * If a history has too many orders to try, the verdict is `unknown`.
  *
  * @param says - The monitored requirement, as a sentence.
  * @param object - The sequential specification of the object that the processes implement. Its states are plain data, and
@@ -71,22 +71,35 @@ export function linearizable<State, Call, Answer>(
   heard: Heard<NoInfer<Call>, NoInfer<Answer>>,
   notes: Omit<MonitorNotes, 'input'> = {},
 ): Monitor {
-  const specified = checkedObject(says, object);
-  const reportOn = (history: History<Call, Answer>, event: EventObject, key: string) =>
+  const table = new ResultTable(object, `sequential object of "${says}"`);
+  const rules = { kind: 'history', says, rules: heard, object, table };
+  return monitor(says, historyChart(rules as HistoryRules), notes);
+}
+
+/** The chart of a monitor made by {@link linearizable}. At the limit, its guard throws `FL309`. @internal */
+export function historyChart(rules: HistoryRules): AnyStateMachine {
+  const { says, rules: heard, table, whyUnknown } = rules;
+  const isRefuted = (history: History) => {
+    const limit = whyUnknown === undefined ? workMax : quickWorkMax;
+    const order = searchOrder(history, table, (work) => work <= limit);
+    if (order === 'unknown' && whyUnknown === undefined)
+      throw undecidedError(monitorClaim(says), history);
+    return order === 'none';
+  };
+  const reportOn = (history: History, event: EventObject, key: string) =>
     checkedReport(says, event, heard[key]!(event as never, history));
   const chart = xstate
     .setup({
       types: {
-        context: {} as { readonly history: History<Call, Answer> },
+        context: {} as { readonly history: History },
         events: {} as EventObject,
         tags: {} as 'violation',
       },
       guards: {
-        isRefuted: ({ context: { history } }) => linearization(history, specified) === undefined,
+        isRefuted: ({ context: { history } }) => isRefuted(history),
         isAnsweredTwice: ({ context: { history }, event }, key: string) => {
           const report = reportOn(history, event, key);
-          if (report === undefined || 'call' in report) return false;
-          return isSecondAnswer(history, report.client, report.answer);
+          return report !== undefined && isAnsweredTwice(history, report);
         },
       },
       actions: {
@@ -119,30 +132,23 @@ export function linearizable<State, Call, Answer>(
         refuted: { tags: 'violation' },
       },
     });
-  const rules = { kind: 'history', rules: heard, object, checked: specified };
-  monitorRules.set(chart.config, rules as HistoryRules);
-  return monitor(says, chart, notes);
+  monitorRules.set(chart.config, rules);
+  return chart;
 }
 
 /** How a monitor made by {@link linearizable} reads observations and judges them. @internal */
 export interface HistoryRules {
   readonly kind: 'history';
+  readonly says: string;
   readonly rules: Heard<unknown, unknown>;
-  /** As its author wrote it. */
   readonly object: SequentialObject<unknown, unknown, unknown>;
-  readonly checked: CheckedObject<unknown, unknown, unknown>;
+  readonly table: ResultTable<unknown, unknown, unknown>;
+  /** Present once a search has given up. The monitor then lets hard histories pass, so it can only show violations. */
+  readonly whyUnknown?: string;
 }
 
-/** A sequential object whose states are texts. */
-interface CheckedObject<State, Call, Answer> extends SequentialObject<string, Call, Answer> {
-  /** Each state in which one of these calls has been tried so far, with that call. */
-  readonly invocationsOf: (calls: readonly Call[]) => readonly { state: State; call: Call }[];
-  /** Frees the states and results so far. Histories don't refer to them. */
-  readonly forget: () => void;
-}
-
-/** @throws FaultlineError `FL107` for a report that would record nothing, or record it for no client. */
-function checkedReport<Report>(says: string, { type }: EventObject, report: Report): Report {
+/** @throws FaultlineError `FL107` for a report that would record nothing, or record it for no client. @internal */
+export function checkedReport<Report>(says: string, { type }: EventObject, report: Report): Report {
   if (report === undefined) return report;
   const told = Object(report) as Partial<Told<unknown, unknown>>;
   const hasClient = ['string', 'number'].includes(typeof told.client);
@@ -155,93 +161,74 @@ function checkedReport<Report>(says: string, { type }: EventObject, report: Repo
 }
 
 /**
- * The same object, with its states as text, so that equal states are recognized whatever they contain. The order of keys and
- * items counts, because the object may read it.
+ * Finds a sequential order of all operations that explains their responses, with each operation between its
+ * call and its response. The history is linearizable if there is one.
  *
- * Its calls throw a FaultlineError `FL202` if the object holds something that is not plain data, and `FL302` if it changes
- * what it is given or keeps a memory.
+ * @param history - A pending operation can take effect at any time after its call, or never.
+ * @returns One such order, or `undefined` if there is none.
+ * @throws FaultlineError `FL309` if the history has too many orders to try.
+ *
+ * Cost: exponential in the number of concurrent operations in the worst case.
+ * Source: Herlihy & Wing 1990.
+ *
+ * @example
+ * const register = {
+ *   initial: 0,
+ *   invoke: (value: number, call: { write?: number }) => {
+ *     const { write = value } = call;
+ *     return { state: write, answer: write };
+ *   },
+ * };
+ * const history = {
+ *   writer: [{ call: { write: 1 }, answer: 1, after: {} }],
+ *   reader: [{ call: {}, answer: 0, after: {} }],
+ * };
+ * const order = linearization(history, register)?.map(({ client }) => client);
+ * console.log(order?.join(', ')); // reader, writer
  */
-function checkedObject<State, Call, Answer>(
-  says: string,
+export function linearization<State, Call, Answer>(
+  history: History<Call, Answer>,
   object: SequentialObject<State, Call, Answer>,
-): CheckedObject<State, Call, Answer> {
-  type Result = { readonly state: string; readonly answer: Answer };
-  const name = `sequential object of "${says}"`;
-  const where = `the ${name}`;
-  const states = new Map<string, State>();
-  /** The results so far, by state and call, and how often each was used. */
-  const results = new Map<string, { result: Result; text: string; uses: number }>();
-  let callTexts = new WeakMap<object, string>();
-  let values = new ValueTable();
-  const source = { where: () => where };
-  const exact = (value: unknown) => {
-    // This freezes it.
-    values.numberOf(value, source);
-    return String(values.formOf([value], source));
-  };
-  const textOf = (state: State): string => {
-    const text = exact(state);
-    if (!states.has(text)) states.set(text, state);
-    return text;
-  };
-  const callTextOf = (call: Call): string => {
-    if (typeof call !== 'object' || call === null) return exact(call);
-    const text = callTexts.get(call) ?? exact(call);
-    callTexts.set(call, text);
-    return text;
-  };
-  const invoke = (text: string, call: Call): Result => {
-    const { state, answer } = attempt(name, () => object.invoke(states.get(text)!, call));
-    return { state: textOf(state), answer };
-  };
-  let initial = textOf(object.initial);
-  return {
-    get initial() {
-      return initial;
-    },
-    forget: () => {
-      [values, callTexts] = [new ValueTable(), new WeakMap()];
-      states.clear();
-      results.clear();
-      initial = textOf(object.initial);
-    },
-    invocationsOf: (calls) =>
-      [...new Map(calls.map((call) => [exact(call), call]))].flatMap(([callText, call]) =>
-        [...states].flatMap(([text, state]) =>
-          results.has(`${text} ${callText}`) ? { state, call } : [],
-        ),
-      ),
-    invoke: (text, call) => {
-      const key = `${text} ${callTextOf(call)}`;
-      const known = results.get(key);
-      if (known !== undefined) known.uses += 1;
-      // The first call is made twice, and then one in 16 is made again.
-      if (known !== undefined && known.uses % 16 !== 0) return known.result;
-      const result = invoke(text, call);
-      const expected = known?.text ?? canonical(invoke(text, call), where);
-      if (canonical(result, where) !== expected) {
-        throw invalidObject(name, 'gave two results for the same state and call');
-      }
-      if (known === undefined) results.set(key, { result, text: expected, uses: 0 });
-      return result;
-    },
-  };
+): readonly Placed<Call, Answer>[] | undefined {
+  const order = searchOrder(history, new ResultTable(object, 'sequential object'));
+  if (order === 'unknown') throw undecidedError('the history is linearizable', history);
+  return order === 'none' ? undefined : order;
 }
 
-function attempt<Result>(name: string, invoke: () => Result): Result {
-  try {
-    return invoke();
-  } catch (error) {
-    throw invalidObject(name, `threw an error: ${String(error)}`);
-  }
+/**
+ * Why a property is unknown after the search has given up on a history, and what helps.
+ *
+ * @param isOutOfTime - Whether the time was over before the limit was reached.
+ * @internal
+ */
+export function limitText(history: History, isOutOfTime: boolean): string {
+  return `${limitCause(history, isOutOfTime)}; ${limitFix}`;
 }
 
-function invalidObject(name: string, what: string): FaultlineError {
-  return new FaultlineError(
-    'FL302',
-    `The ${name} ${what}.`,
-    'let "invoke" return a new state and the answer. It must not change the state or the call, nor use variables outside it.',
-  );
+/** The {@link limitText} of an error, if the monitor with this sentence has thrown it at its limit. @internal */
+export function whyUndecided({ code, problem }: FaultlineError, says: string): string | undefined {
+  const start = undecidedStart(monitorClaim(says));
+  const isOwn = code === 'FL309' && problem.startsWith(start);
+  return isOwn ? `${problem.slice(start.length, -1)}; ${limitFix}` : undefined;
+}
+
+const limitFix =
+  'make fewer calls in a run, use fewer different values, or give each key its own monitor';
+const monitorClaim = (says: string) => `${JSON.stringify(says)} holds`;
+const undecidedStart = (claim: string) => `It is unknown whether ${claim}: `;
+
+function limitCause(history: History, isOutOfTime = false): string {
+  const limit = isOutOfTime
+    ? 'the time that was left'
+    : `the limit of ${workMax / 1e6} million tries`;
+  const operations = Object.values(history).flat();
+  const openCount = operations.filter((operation) => !('answer' in operation)).length;
+  return `a history of ${operations.length} calls, ${openCount} of them without an answer, has too many possible orders for ${limit}`;
+}
+
+function undecidedError(claim: string, history: History): FaultlineError {
+  const problem = `${undecidedStart(claim)}${limitCause(history)}.`;
+  return new FaultlineError('FL309', problem, `${limitFix}.`);
 }
 
 /**
@@ -257,6 +244,11 @@ function invalidObject(name: string, what: string): FaultlineError {
  */
 export function historyIn({ context }: MonitorView): History {
   return context.history as History;
+}
+
+/** Whether a report gives the last call of a client a second, different answer. */
+export function isAnsweredTwice(history: History, report: Told<unknown, unknown>): boolean {
+  return !('call' in report) && isSecondAnswer(history, report.client, report.answer);
 }
 
 /** The history after a reported call, answer, or both. */

@@ -3,6 +3,7 @@ import { FaultlineError, requireKeys, requireKind, type Keys } from '../errors.t
 import { changedChart, type ChartChange } from './chart-change.ts';
 import { reliable, untimed, type Faults, type Network, type Time } from './faults.ts';
 import type { SingleMachine } from './machine.ts';
+import { monitorRules } from './observer.ts';
 import {
   resolveParameters,
   type ParameterRecord,
@@ -552,6 +553,7 @@ function monitorProperties(
 ): Readonly<Record<string, Property>> {
   return Object.fromEntries(
     Object.entries(monitors).flatMap(([name, declared]) => {
+      requireWrapped(name, declared);
       const { kind, says, chart, harm, source, asked, fairness } = declared;
       const isMonitor = (kind as unknown) === 'monitor' && 'root' in ((chart as object) ?? {});
       requireKind(`The monitor "${name}"`, declared, "monitor('…', chart)", isMonitor);
@@ -593,6 +595,21 @@ function monitorProperties(
         'tag a state "violation" if it must never be reached, or "hot" if the monitor must not stay in it forever.',
       );
     }),
+  );
+}
+
+/** @throws FaultlineError `FL108` for a chart that stands in place of a monitor. */
+function requireWrapped(name: string, declared: unknown): void {
+  requireKind(`The monitor "${name}"`, declared, "monitor('…', chart)");
+  const { root, config } = declared as Partial<AnyStateMachine>;
+  if (root === undefined || config === undefined) return;
+  const [what, code] = monitorRules.has(config)
+    ? ['an observer', 'observer(…)']
+    : ['a chart', 'chart'];
+  throw new FaultlineError(
+    'FL108',
+    `The monitor "${name}" is ${what}, which must be wrapped in monitor().`,
+    `write ${name}: monitor('what it requires, as a sentence', ${code}).`,
   );
 }
 

@@ -118,17 +118,16 @@ export const actionStyles: { readonly [Kind in ActionKind]: ActionStyle<Kind> } 
     mark: 'everywhere',
     sentence: (action) => {
       const { drift, ms } = action;
-      const [passing, fast] =
+      const [passing, fast, slow] =
         ms === undefined
-          ? ['one tick of time passes', 'moves by two']
-          : [tickText(action), 'runs twice as fast'];
+          ? ['one tick of time passes', 'moves by two', 'stands still']
+          : [tickText(action), `gains ${ms} ms`, `loses ${ms} ms`];
       const clocks = Object.entries(drift ?? {}).map(
-        ([process, ticks]) => `${process}'s clock ${ticks > 0 ? fast : 'stands still'}`,
+        ([process, ticks]) => `${process}'s clock ${ticks > 0 ? fast : slow}`,
       );
       return [passing, ...clocks].join(', ');
     },
-    brief: (action) =>
-      `${tickText(action)}${action.drift ? `, clock ${driftText(action.drift)}` : ''}`,
+    brief: (action) => `${tickText(action)}${action.drift ? `, clock ${driftText(action)}` : ''}`,
   },
   restart: {
     symbol: '▲',

@@ -24,6 +24,7 @@ import { runLive } from './live-runs.ts';
 import { keepingGlobals } from '../protocol/without-clock.ts';
 import { worstViolation } from '../engine/verdict/verdict.ts';
 import { explainWalks } from '../check/explain.ts';
+import { skippingHardHistories } from '../check/hard-histories.ts';
 import { livePassText } from '../report/text/walk-text.ts';
 import { fileOf, saveRecordedPage } from './shared-page.ts';
 import { ChosenRuns } from '../check/walk/chosen-runs.ts';
@@ -97,8 +98,18 @@ export async function expectNoViolation(
   await keepingGlobals(async () => {
     const model = modelForRuns(protocol, options);
     if (needsLiveRuns(model)) reportLiveRuns(await runLive(model, options), options.save);
-    else await runCharts(withProbedHorizon(model), { runs, stepsMax, faultWeight }, options);
+    else await runToLimit(withProbedHorizon(model), { runs, stepsMax, faultWeight }, options);
   });
+}
+
+/** After a `linearizable` monitor has reached its limit, the test fails with a violation if there is one, or else with that error. */
+async function runToLimit(...[model, ...rest]: Parameters<typeof runCharts>): Promise<void> {
+  try {
+    await runCharts(model, ...rest);
+  } catch (error) {
+    await runToLimit(skippingHardHistories(model, error), ...rest);
+    throw error;
+  }
 }
 
 async function runCharts(

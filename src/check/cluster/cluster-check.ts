@@ -56,7 +56,7 @@ export async function checkTogether(
   options: ClusterOptions,
 ): Promise<CheckResult> {
   const search = (model: Model) => searchTogether(model, options);
-  return runCheck(modelOf(protocol, options), options, { search });
+  return runCheck(modelOf(protocol, options), options, { search, isShared: true });
 }
 
 /** The search of {@link checkTogether}. */

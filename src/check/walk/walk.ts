@@ -35,6 +35,7 @@ import {
 import { constraintOf, withDefaultHorizon } from '../../engine/system/horizon.ts';
 import { auditKnownSteps } from '../audited.ts';
 import { assumptions, ofTime, type Doubt } from '../doubts.ts';
+import { skippingHardHistories, unlessSkipping, whySkipping } from '../hard-histories.ts';
 import { watchingVariables, type Abilities } from '../plan.ts';
 import type { SearchOutcome } from '../search.ts';
 import { perform, wait, type Waiting } from '../waiting.ts';
@@ -51,7 +52,7 @@ export interface WalkedProperty extends PropertyResult {
 /** The result of random walks. */
 export interface WalkResult {
   readonly model: Model;
-  /** Declared violations don't count. `unknown` if there are properties, but the walks took no step or could judge none. */
+  /** Declared violations don't count. `unknown` if there are properties, but the walks took no step or could judge none, or if a `linearizable` monitor has reached its limit. */
   readonly verdict: 'violated' | 'no violation found' | 'unknown';
   readonly properties: readonly WalkedProperty[];
   /** Pass it as `seed` to repeat the walks. */
@@ -131,9 +132,15 @@ export function runWalks(
   options: AsyncWalkOptions,
   abilities: Pick<Abilities, 'variables'> = {},
 ): WalkResult | Promise<WalkResult> {
-  function* stages(): Waiting<WalkResult> {
-    const search = () => withDefaultHorizon(model, (timed) => perform(takeWalks(timed, options)));
-    const { outcome, variables } = yield* watchingVariables(model, abilities, search);
+  function* stages(walked: Model): Waiting<WalkResult> {
+    const search = () => withDefaultHorizon(walked, (timed) => perform(takeWalks(timed, options)));
+    let searched;
+    try {
+      searched = yield* watchingVariables(walked, abilities, search);
+    } catch (error) {
+      return yield* stages(skippingHardHistories(walked, error));
+    }
+    const { outcome, variables } = searched;
     const { result, unfailing, waits } = outcome;
     const { assumed, doubts } = auditKnownSteps(outcome, variables);
     const audited = [
@@ -143,7 +150,7 @@ export function runWalks(
     ];
     return audited.length === 0 ? result : { ...result, audited };
   }
-  return perform(stages());
+  return perform(stages(model));
 }
 
 /** The result of walks, and what the audits need of them. */
@@ -246,14 +253,18 @@ class WalkRun {
 
   #result(): WalkResult {
     const { model, names, system } = this.#walked;
-    const properties = names.map((name, check) => this.#propertyResult(name, check));
+    const properties = names.map((name, check) =>
+      unlessSkipping(model, this.#propertyResult(name, check)),
+    );
     const declared = declaredOf(model);
     const isViolated = properties.some(
       ({ name, verdict }) => verdict === 'violated' && declared[name] !== 'violated',
     );
     const progress = this.walk.progress();
     const isJudged = progress.steps > 0 && properties.some(({ verdict }) => verdict !== 'unknown');
-    const unviolated = isJudged || properties.length === 0 ? 'no violation found' : 'unknown';
+    const isAtLimit = names.some((name) => whySkipping(model, name) !== undefined);
+    const unviolated =
+      (isJudged && !isAtLimit) || properties.length === 0 ? 'no violation found' : 'unknown';
     return {
       model,
       verdict: isViolated ? 'violated' : unviolated,

@@ -123,7 +123,8 @@ async function checkAndSave(request: CheckRequest, { chosen, options, cluster }:
     return Promise.allSettled([saving]);
   };
   const revise = assumingMissingAnswers(found.notes, options);
-  const abilities = { search, variables: found.variables, revise, onConcluded };
+  const isShared = cluster !== undefined;
+  const abilities = { search, isShared, variables: found.variables, revise, onConcluded };
   const { explained } = await runPlan(
     modelToCheck(protocol, options),
     options,

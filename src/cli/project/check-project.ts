@@ -123,7 +123,11 @@ export async function checkApart(spec: string, argv: readonly string[]): Promise
   if (isDecided && stdout.startsWith('{'))
     return { spec, code, check: JSON.parse(stdout) as CheckJson };
   const problem = /^\[FL\d+\][^]*/m.exec(stderr)?.[0] ?? 'The check ended without a result.';
-  return { spec, code: exitCodes.refused, problem: problem.trim() };
+  return {
+    spec,
+    code: code === exitCodes.unknown ? code : exitCodes.refused,
+    problem: problem.trim(),
+  };
 }
 
 function lineText({ spec, code, check, problem = '' }: Line, given: CheckInput): string {

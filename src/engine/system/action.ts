@@ -138,7 +138,7 @@ function writeLabel(action: Action, writeStimulus: typeof eventText): string {
     case 'heal':
       return action.kind;
     case 'tick':
-      return `${tickText(action)}${action.drift ? `, drift ${driftText(action.drift)}` : ''}`;
+      return `${tickText(action)}${action.drift ? `, drift ${driftText(action)}` : ''}`;
   }
 }
 
@@ -152,10 +152,12 @@ export function partitionText({ groups, oneWay }: Partition): string {
   return groups.map((group) => group.join(' ')).join(oneWay ? ' ↛ ' : ' | ');
 }
 
-/** The clocks that drift during a tick, as text: `worker +1, server -1`. */
-export function driftText(drift: Readonly<Record<ProcessId, 1 | -1>>): string {
+/** The clocks that drift during a tick, as text: `worker +1, server -1` in ticks, or `worker +250 ms`. */
+export function driftText({ drift = {}, ms }: Action & { readonly kind: 'tick' }): string {
   return Object.entries(drift)
-    .map(([process, ticks]) => `${process} ${ticks > 0 ? '+1' : '-1'}`)
+    .map(
+      ([process, sign]) => `${process} ${sign > 0 ? '+' : '-'}${ms === undefined ? 1 : `${ms} ms`}`,
+    )
     .join(', ');
 }
 

@@ -71,7 +71,8 @@ export function wordTrace(
     ...(trace.cycle?.isCalmEnd ? [] : inFlightLines(trace, options)),
     ...cycleLines(trace, options),
     ...readLines(trace, reads, options),
-    ...historyLines(calls, options),
+    // The diagram of a recorded run doesn't show its calls, and no command can print the run again.
+    ...historyLines(calls, trace.recording ? { ...options, isBrief: false } : options),
     ...propertyLines(trace, options),
     ...(trace.recording?.notes ?? []).flatMap((note) => ['', ...noteLines(note, options)]),
   ];

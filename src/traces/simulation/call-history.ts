@@ -1,6 +1,7 @@
-import { isSecondAnswer, linearization, type History } from '../../protocol/history.ts';
-import { withReport, type HistoryRules } from '../../protocol/linearizable.ts';
+import type { History } from '../../protocol/history.ts';
+import { isAnsweredTwice, withReport, type HistoryRules } from '../../protocol/linearizable.ts';
 import { monitorRules, recorderChart, type KeyedObservation } from '../../protocol/observer.ts';
+import { searchOrder } from '../../protocol/order-search.ts';
 import { isSameData, jsonData } from '../../protocol/plain-data.ts';
 import { Reference } from '../../engine/reference/reference.ts';
 import type { ReferenceState } from '../../engine/reference/reference-steps.ts';
@@ -61,12 +62,12 @@ export function callHistory(trace: Trace, name: string | undefined): readonly Ca
     }
     const last = calls[lastCall()]!;
     const answer = jsonData(report.answer);
-    if (!('call' in report) && isSecondAnswer(history, client, report.answer)) {
+    if (isAnsweredTwice(history, report)) {
       return [...calls, { ...last, status: 'secondAnswer', answer, answered: { step, index } }];
     }
     history = withReport(history, report);
     if (!('answer' in report) || last.status !== 'pending') continue;
-    const status = linearization(history, rules.checked) ? 'answered' : 'unexplained';
+    const status = searchOrder(history, rules.table) === 'none' ? 'unexplained' : 'answered';
     calls[lastCall()] = { ...last, status, answer, answered: { step, index: index++ } };
     if (status === 'unexplained') break;
   }
@@ -80,13 +81,17 @@ export function areOverlapping(one: CallInterval, other: CallInterval): boolean 
   return !isBefore(one, other) && !isBefore(other, one);
 }
 
-/** As in XState, an observation belongs to the key that is its type, or else to the longest wildcard. */
-function recordedObservations({ recording }: Trace, { rules }: HistoryRules) {
+/** The key of the rule for a type of observation. As in XState, it is the type itself, or else the longest wildcard. */
+export function ruleKeyFor({ rules }: HistoryRules, type: string): string | undefined {
+  if (Object.hasOwn(rules, type)) return type;
   const keys = Object.keys(rules).sort((one, other) => other.length - one.length);
+  return keys.find((one) => matchesType(one, type));
+}
+
+function recordedObservations({ recording }: Trace, rules: HistoryRules) {
   return recording!.states.flatMap(({ observations }, step) =>
     observations.flatMap((event) => {
-      const { type } = event;
-      const key = keys.includes(type) ? type : keys.find((one) => matchesType(one, type));
+      const key = ruleKeyFor(rules, event.type);
       return key === undefined ? [] : { step, key, event };
     }),
   );

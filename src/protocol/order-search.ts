@@ -1,0 +1,399 @@
+import { getOrMake, groupedBy } from '../maps.ts';
+import { answerText, type History, type Operation } from './history.ts';
+import type { CallResults, Outcome, ResultTable } from './result-table.ts';
+
+/** The work after which a search gives up. A try of a call counts 1, and a new result of `invoke` counts its `weight`. */
+export const workMax = 5_000_000;
+/** Once a search has given up, only a violation can change the verdict. Later searches get this much work to find one. */
+export const quickWorkMax = 20_000;
+/** The work that a new position counts, for its memory. */
+const positionWork = 8;
+
+/** Passes up to this width take linear time, so they don't count toward the limit. */
+const narrowWidth = 8;
+const widthFactor = 4;
+/** A position is compared with this many others that have the same state. */
+const rivalsMax = 16;
+
+/** An operation in a sequential order of all operations. */
+export interface Placed<Call, Answer> {
+  readonly client: string;
+  readonly call: Call;
+  readonly answer: Answer;
+}
+
+/** An order, `'none'` if the history isn't linearizable, or `'unknown'` if the search gave up. */
+export type OrderResult<Call, Answer> = readonly Placed<Call, Answer>[] | 'none' | 'unknown';
+
+/**
+ * Searches for a sequential order of a history's operations that explains their answers.
+ *
+ * An unanswered call can take effect at any time or never, so `n` of them have over `n!` orders. The search is exact, and
+ * avoids most of these orders in three ways:
+ *
+ * - Of two positions with the same state and the same answered calls, it drops the one that has used up more unanswered calls.
+ * - Of equal unanswered calls, it tries only one.
+ * - It tries likely orders first. A pass is a beam search that places one answered call per level, and tries only the
+ *   `width` cheapest moves on each level. Passes get wider until one finds an order or leaves out no move.
+ *
+ * @param mayGoOn - Gets the work so far, before each move of a wide pass. If it returns false, the search gives up.
+ *
+ * Cost: linear if a narrow pass finds an order. To refute a history, the search visits each state that the calls can produce.
+ * Source: Wing & Gong 1993, with the cache of Lowe 2017.
+ */
+export function searchOrder<Call, Answer>(
+  history: History<Call, Answer>,
+  table: Table<Call, Answer>,
+  mayGoOn = (work: number) => work <= workMax,
+): OrderResult<Call, Answer> {
+  table.beginSearch();
+  return new OrderSearch(history, table, mayGoOn).run();
+}
+
+/** The search knows states only by their numbers. */
+type Table<Call, Answer> = Omit<ResultTable<unknown, Call, Answer>, 'invocationsOf'>;
+
+/** An operation, as the search needs it. */
+interface Entry<Call, Answer> {
+  readonly client: string;
+  readonly call: Call;
+  readonly results: CallResults<Call, Answer>;
+  /** The text of its answer, if it has one. */
+  readonly answer: string | undefined;
+  /** For each client, how many answered operations must come first. */
+  readonly after: readonly number[];
+  /** The sum of {@link after}, which approximates the time of the call. */
+  readonly time: number;
+  /** For an answered operation, the index of its client. */
+  readonly lane: number;
+  /** For an unanswered operation, its bit in {@link Position.used}. */
+  readonly bit: bigint;
+  /** Where the answers first mention a value of this call. Infinite if they never do. */
+  rank: number;
+}
+
+/** A set of answered operations that can come first, and what can follow them. */
+interface Cut<Call, Answer> {
+  /** The number of these operations for each client. */
+  readonly counts: readonly number[];
+  readonly total: number;
+  /** The answered operations that can come next. */
+  readonly answered: readonly Entry<Call, Answer>[];
+  /** The unanswered operations with a rank, and those without. Equal calls are neighbors. */
+  readonly unanswered: readonly [Entry<Call, Answer>[], Entry<Call, Answer>[]];
+  /** The lowest rank of all remaining answered operations. */
+  readonly rankMin: number;
+  /** The cut after each of {@link answered}, once it is needed. */
+  readonly next: Cut<Call, Answer>[];
+  /** For each state, the sets of unanswered operations with which it was reached. */
+  readonly reached: Map<number, Set<bigint>>;
+}
+
+/** The beginning of an order. */
+interface Position<Call, Answer> {
+  readonly cut: Cut<Call, Answer>;
+  readonly state: number;
+  /** The unanswered operations in the order, as bits. */
+  readonly used: bigint;
+  /** How unlikely the order is. */
+  readonly cost: number;
+  readonly last?: { readonly entry: Entry<Call, Answer>; readonly outcome: Outcome<Answer> };
+  readonly before?: Position<Call, Answer>;
+}
+
+/** The next unanswered operation to try after a position. */
+interface Move<Call, Answer> {
+  readonly from: Position<Call, Answer>;
+  readonly entries: readonly Entry<Call, Answer>[];
+  readonly at: number;
+  /** How many of the entries were tried before. */
+  readonly tried: number;
+  readonly cost: number;
+}
+
+/** The positions and moves of a level, by their cost. */
+type Agenda<Call, Answer> = Map<number, (Position<Call, Answer> | Move<Call, Answer>)[]>;
+
+class OrderSearch<Call, Answer> {
+  readonly #table: Table<Call, Answer>;
+  readonly #mayGoOn: (work: number) => boolean;
+  /** The answered operations of each client. */
+  readonly #lanes: Entry<Call, Answer>[][];
+  readonly #answeredCount: number;
+  #unanswered: Entry<Call, Answer>[] = [];
+  /** For each lane and index, the lowest rank from there on. */
+  #ranksMin: readonly number[][] = [];
+  #work = 0;
+  /**
+   * A guided pass prefers the order in which the answers mention the calls' values, which suits lists and queues. Other
+   * passes prefer few unanswered calls, which suits registers and drops the most positions.
+   */
+  #isGuided = false;
+  /** In a pass, the cuts of the next level. In a dive, all cuts so far. */
+  readonly #cuts = new Map<string, Cut<Call, Answer>>();
+
+  constructor(
+    history: History<Call, Answer>,
+    table: Table<Call, Answer>,
+    mayGoOn: (work: number) => boolean,
+  ) {
+    this.#table = table;
+    this.#mayGoOn = mayGoOn;
+    const clients = Object.keys(history);
+    const toEntry = (operation: Operation<Call, Answer>, lane: number, count: number) => {
+      const after = clients.map((other, at) =>
+        at === lane ? count : Object.hasOwn(operation.after, other) ? operation.after[other]! : 0,
+      );
+      const isAnswered = 'answer' in operation;
+      return {
+        client: clients[lane]!,
+        call: operation.call,
+        results: table.resultsOf(operation.call),
+        answer: isAnswered ? answerText(operation.answer) : undefined,
+        after,
+        time: after.reduce((sum, one) => sum + one),
+        lane,
+        bit: isAnswered ? 0n : 1n << BigInt(this.#unanswered.length),
+        rank: Infinity,
+      };
+    };
+    this.#lanes = clients.map((client, lane) => {
+      const answered: Entry<Call, Answer>[] = [];
+      for (const operation of history[client]!) {
+        const entry = toEntry(operation, lane, answered.length);
+        (entry.answer === undefined ? this.#unanswered : answered).push(entry);
+      }
+      return answered;
+    });
+    this.#answeredCount = this.#lanes.reduce((sum, { length }) => sum + length, 0);
+    const equals = groupedBy(this.#unanswered.sort(byTime), ({ results }) => results);
+    // A call that is often repeated has no value of its own, like `dequeue`. No answer can show that it took effect.
+    this.#unanswered = [...equals.values()].sort((one, other) => other.length - one.length).flat();
+  }
+
+  run(): OrderResult<Call, Answer> {
+    const found = this.#dive(narrowWidth) ?? this.#pass(narrowWidth);
+    if (found !== undefined) return found;
+    // Replays and shrinking ask about the same history again and again.
+    const key = this.#describe();
+    const known = this.#table.failures.get(key);
+    if (known?.isRefuted === true) return 'none';
+    if (known !== undefined && !this.#mayGoOn(known.work)) return 'unknown';
+    const result = this.#widen();
+    if (typeof result === 'string' && this.#work > 2 * quickWorkMax)
+      this.#table.failures.set(key, { isRefuted: result === 'none', work: this.#work });
+    return result;
+  }
+
+  #widen(): OrderResult<Call, Answer> {
+    this.#rankCalls();
+    const hasFewOpen = this.#unanswered.length <= this.#lanes.length;
+    for (let width = narrowWidth; ; width *= widthFactor) {
+      this.#isGuided = true;
+      let result = this.#pass(width);
+      if (width === narrowWidth) this.#work = 0;
+      this.#isGuided = false;
+      if (hasFewOpen) result ??= this.#dive(width * widthFactor);
+      result ??= this.#pass(width * widthFactor);
+      if (result !== undefined) return result;
+    }
+  }
+
+  /** A text that identifies the history. */
+  #describe(): string {
+    return [...this.#lanes.flat(), ...this.#unanswered]
+      .map(({ lane, results, after, answer }) => `${lane} ${results.id} ${after.join()} ${answer}`)
+      .join('\n');
+  }
+
+  /** Ranks each call by the first word in the answers that no other call has. Ranks only decide what is tried first. */
+  #rankCalls(): void {
+    const wordsOf = (text: string) => text.match(/\w+/g) ?? [];
+    const answered = this.#lanes.flat().sort(byTime);
+    const mentioned = new Set(answered.flatMap(({ answer }) => wordsOf(answer!)));
+    const ranks = new Map([...mentioned].map((word, rank) => [word, rank]));
+    const uses = [...answered, ...this.#unanswered].flatMap((entry) =>
+      [...new Set(wordsOf(answerText(entry.call)))].map((word) => ({ word, entry })),
+    );
+    for (const [word, [first, ...others]] of groupedBy(uses, (use) => use.word)) {
+      if (others.some(({ entry }) => entry.results !== first!.entry.results)) continue;
+      for (const { entry } of [first!, ...others])
+        entry.rank = Math.min(entry.rank, ranks.get(word) ?? Infinity);
+    }
+    this.#unanswered.sort((one, other) => (one.rank === other.rank ? 0 : one.rank - other.rank));
+    this.#ranksMin = this.#lanes.map((lane) => {
+      let least = Infinity;
+      const ranksMin = lane.toReversed().map(({ rank }) => (least = Math.min(least, rank)));
+      return ranksMin.reverse();
+    });
+  }
+
+  /** A depth-first search with at most as many moves as a pass. It suits a long history with a few hard places. */
+  #dive(width: number): OrderResult<Call, Answer> | undefined {
+    const stack: (Position<Call, Answer> | Move<Call, Answer>)[] = [this.#start()];
+    const [now, next]: [Agenda<Call, Answer>, Agenda<Call, Answer>] = [new Map(), new Map()];
+    for (let left = width * (this.#answeredCount + 1); left > 0; left -= 1) {
+      const item = stack.pop();
+      if (item === undefined) return 'none';
+      if (width > narrowWidth && !this.#mayGoOn(this.#work)) return 'unknown';
+      const position = 'from' in item ? this.#take(item, now) : item;
+      if (position.cut.total === this.#answeredCount) return orderOf(position);
+      if (isNew(position)) this.#expand(position, now, next);
+      for (const agenda of [now, next]) {
+        for (const items of agenda.values()) stack.push(...items.reverse());
+        agenda.clear();
+      }
+    }
+    return undefined;
+  }
+
+  #start(): Position<Call, Answer> {
+    this.#cuts.clear();
+    const cut = this.#makeCut(this.#lanes.map(() => 0));
+    return { cut, state: this.#table.initial, used: 0n, cost: 0 };
+  }
+
+  /** Returns undefined if it has found no order, but has left out some moves. */
+  #pass(width: number): OrderResult<Call, Answer> | undefined {
+    let agenda: Agenda<Call, Answer> = new Map([[0, [this.#start()]]]);
+    let isExhaustive = true;
+    for (let left = this.#answeredCount; left > 0; left -= 1) {
+      const next: Agenda<Call, Answer> = new Map();
+      let count = 0;
+      const cuts = [...this.#cuts.values()];
+      this.#cuts.clear();
+      for (const item of byCost(agenda)) {
+        if (left === 1 && next.size > 0) break;
+        if ((count += 1) > width) {
+          isExhaustive = false;
+          break;
+        }
+        if (width > narrowWidth && !this.#mayGoOn(this.#work)) return 'unknown';
+        const position = 'from' in item ? this.#take(item, agenda) : item;
+        if (isNew(position)) this.#expand(position, agenda, next);
+      }
+      for (const { reached } of cuts) reached.clear();
+      if (next.size === 0) return isExhaustive ? 'none' : undefined;
+      agenda = next;
+    }
+    const [end] = byCost(agenda);
+    return orderOf(end as Position<Call, Answer>);
+  }
+
+  /** Places each answered operation that can come next, and plans to try the unanswered ones. */
+  #expand(from: Position<Call, Answer>, agenda: Agenda<Call, Answer>, next: typeof agenda): void {
+    const { cut, state, used } = from;
+    this.#work += positionWork;
+    const [ranked] = cut.unanswered.map((entries) => this.#plan(agenda, from, entries, 0, 0));
+    const rankMin = Math.min(cut.rankMin, ranked?.rank ?? Infinity);
+    for (const [at, entry] of cut.answered.entries()) {
+      const outcome = this.#invoke(entry, state);
+      if (outcome.text !== entry.answer) continue;
+      cut.next[at] ??= this.#cutAfter(cut, entry);
+      const isEarly = entry.rank > rankMin && (entry.rank < Infinity || rankMin < cut.rankMin);
+      const cost = from.cost + (this.#isGuided && isEarly ? 2 : 0);
+      const last = { entry, outcome };
+      add(next, { cut: cut.next[at], state: outcome.state, used, cost, last, before: from });
+    }
+  }
+
+  /** Plans to try the first unused entry from an index on, and returns it. */
+  #plan(
+    agenda: Agenda<Call, Answer>,
+    from: Position<Call, Answer>,
+    entries: readonly Entry<Call, Answer>[],
+    first: number,
+    tried: number,
+  ): Entry<Call, Answer> | undefined {
+    const previous = entries[first - 1]?.results;
+    for (let at = first; at < entries.length; at += 1) {
+      const entry = entries[at]!;
+      if (entry.results === previous || (from.used & entry.bit) !== 0n) continue;
+      const guided = Number(entry.rank >= from.cut.rankMin) + 2 * (32 - Math.clz32(tried));
+      add(agenda, { from, entries, at, tried, cost: from.cost + (this.#isGuided ? guided : 1) });
+      return entry;
+    }
+    return undefined;
+  }
+
+  #take(move: Move<Call, Answer>, agenda: Agenda<Call, Answer>): Position<Call, Answer> {
+    const { from, entries, at, tried, cost } = move;
+    const entry = entries[at]!;
+    this.#plan(agenda, from, entries, at + 1, tried + 1);
+    const outcome = this.#invoke(entry, from.state);
+    const used = from.used | entry.bit;
+    const last = { entry, outcome };
+    return { cut: from.cut, state: outcome.state, used, cost, last, before: from };
+  }
+
+  #invoke({ results }: Entry<Call, Answer>, state: number): Outcome<Answer> {
+    const table = this.#table;
+    const { weight } = table;
+    const outcome = table.invoke(results, state);
+    this.#work += 1 + table.weight - weight;
+    return outcome;
+  }
+
+  #cutAfter({ counts }: Cut<Call, Answer>, { lane }: Entry<Call, Answer>): Cut<Call, Answer> {
+    const next = counts.with(lane, counts[lane]! + 1);
+    return getOrMake(this.#cuts, next.join(), () => this.#makeCut(next));
+  }
+
+  #makeCut(counts: readonly number[]): Cut<Call, Answer> {
+    const canBeNext = (entry: Entry<Call, Answer> | undefined): entry is Entry<Call, Answer> =>
+      entry?.after.every((count, lane) => count <= counts[lane]!) === true;
+    const open = this.#unanswered.filter(canBeNext);
+    this.#work += counts.length + open.length;
+    return {
+      counts,
+      total: counts.reduce((sum, count) => sum + count, 0),
+      answered: this.#lanes
+        .map((lane, at) => lane[counts[at]!])
+        .filter(canBeNext)
+        .sort(byTime),
+      unanswered: [
+        open.filter(({ rank }) => rank < Infinity),
+        open.filter(({ rank }) => rank === Infinity),
+      ],
+      rankMin: Math.min(...this.#ranksMin.map((ranks, at) => ranks[counts[at]!] ?? Infinity)),
+      next: [],
+      reached: new Map(),
+    };
+  }
+}
+
+const byTime = (one: { time: number }, other: { time: number }) => one.time - other.time;
+
+function add<Item extends { cost: number }>(agenda: Map<number, Item[]>, item: NoInfer<Item>) {
+  const items = agenda.get(item.cost);
+  if (items === undefined) agenda.set(item.cost, [item]);
+  else items.push(item);
+}
+
+/** Empties an agenda, cheapest first. Items that are added meanwhile must not be cheaper than the current one. */
+function* byCost<Item>(agenda: Map<number, Item[]>): Generator<Item> {
+  while (agenda.size > 0) {
+    const cost = Math.min(...agenda.keys());
+    yield* agenda.get(cost)!;
+    agenda.delete(cost);
+  }
+}
+
+/** Notes a position, unless its state was reached with a subset of its unanswered operations. */
+function isNew<Call, Answer>({ cut, state, used }: Position<Call, Answer>): boolean {
+  const rivals = getOrMake(cut.reached, state, () => new Set());
+  let count = 0;
+  for (const rival of rivals) {
+    if ((rival & used) === rival) return false;
+    if ((count += 1) === rivalsMax) break;
+  }
+  return rivals.size < rivals.add(used).size;
+}
+
+function orderOf<Call, Answer>(end: Position<Call, Answer>): readonly Placed<Call, Answer>[] {
+  const order: Placed<Call, Answer>[] = [];
+  for (let { last, before } = end; last !== undefined; { last, before } = before!) {
+    order.push({ client: last.entry.client, call: last.entry.call, answer: last.outcome.answer });
+  }
+  return order.reverse();
+}

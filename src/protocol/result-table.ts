@@ -1,0 +1,175 @@
+import { FaultlineError } from '../errors.ts';
+import { getOrMake } from '../maps.ts';
+import { answerText, type SequentialObject } from './history.ts';
+import { isSameData } from './plain-data.ts';
+import { ValueTable } from './values/value-table.ts';
+
+/** The weight of a result without its data. It takes as long as about so many tries of a known one. */
+const resultWeight = 8;
+/** So many values in a state or an answer add 1 to the weight. */
+const valuesPerWeight = 4;
+/** Results that weigh more are forgotten before the next search. */
+const keptWeightMax = 2_000_000;
+/** `invoke` is called twice for the first results, and then for one use in `againEvery`. */
+const [againFirst, againEvery] = [10_000, 16];
+
+/** What a call does in one state. */
+export interface Outcome<Answer> {
+  /** The number of the next state. */
+  readonly state: number;
+  readonly answer: Answer;
+  /** The text of the answer. Equal answers have the same one. */
+  readonly text: string;
+  /** Stands for the time and memory that it takes. */
+  readonly weight: number;
+  /** The number of the last search that has used it. */
+  search: number;
+}
+
+/** The known outcomes of one call, by the number of the state. */
+export interface CallResults<Call, Answer> {
+  readonly id: number;
+  readonly call: Call;
+  readonly outcomes: Map<number, Outcome<Answer>>;
+}
+
+/**
+ * Numbers the states of a sequential object, and remembers the results of its calls. The order of keys and items counts,
+ * because the object may read it.
+ *
+ * Its methods throw a FaultlineError `FL202` if the object holds something that is not plain data, and `FL302` if it changes
+ * what it is given or keeps a memory.
+ */
+export class ResultTable<State, Call, Answer> {
+  /** The number of the initial state. */
+  initial = 0;
+  /** The weight of the distinct results that the current search has used. It doesn't depend on earlier searches. */
+  weight = 0;
+  /** The long searches that have found no order, by a text of their history that contains the ids of its calls. */
+  readonly failures = new Map<string, { readonly isRefuted: boolean; readonly work: number }>();
+  readonly #object: SequentialObject<State, Call, Answer>;
+  readonly #name: string;
+  readonly #source = { where: () => `the ${this.#name}` };
+  readonly #states = new Map<number, State>();
+  readonly #calls = new Map<number, CallResults<Call, Answer>>();
+  #callsByObject = new WeakMap<object, CallResults<Call, Answer>>();
+  #callValues = new ValueTable();
+  #stateValues = new ValueTable();
+  #keptWeight = 0;
+  #searchCount = 0;
+  #resultCount = 0;
+  #useCount = 0;
+
+  /** @param name - What errors call the object, without an article. */
+  constructor(object: SequentialObject<State, Call, Answer>, name: string) {
+    this.#object = object;
+    this.#name = name;
+    this.forget();
+  }
+
+  /** Frees the states and results so far. Histories don't refer to them. */
+  forget(): void {
+    this.#callValues = new ValueTable();
+    this.#callsByObject = new WeakMap();
+    this.#calls.clear();
+    this.failures.clear();
+    this.#forgetStates();
+  }
+
+  #forgetStates(): void {
+    this.#stateValues = new ValueTable();
+    this.#keptWeight = 0;
+    this.#states.clear();
+    for (const { outcomes } of this.#calls.values()) outcomes.clear();
+    this.initial = this.#numberState(this.#object.initial);
+  }
+
+  /** Resets {@link weight}. The numbers of states from earlier searches may become invalid. */
+  beginSearch(): void {
+    if (this.#keptWeight > keptWeightMax) this.#forgetStates();
+    this.#searchCount += 1;
+    this.weight = 0;
+  }
+
+  /** The results of a call. Equal calls get the same object. */
+  resultsOf(call: Call): CallResults<Call, Answer> {
+    const find = () => {
+      const id = this.#numberOf(call, this.#callValues);
+      return getOrMake(this.#calls, id, () => ({ id, call, outcomes: new Map() }));
+    };
+    const isObject = typeof call === 'object' && call !== null;
+    return isObject ? getOrMake(this.#callsByObject, call, find) : find();
+  }
+
+  /** The outcome of a call in the state with this number. */
+  invoke({ call, outcomes }: CallResults<Call, Answer>, state: number): Outcome<Answer> {
+    let outcome = outcomes.get(state);
+    const isEarly = outcome === undefined && (this.#resultCount += 1) <= againFirst;
+    if (outcome === undefined) {
+      const result = this.#attempt(state, call);
+      const { answer } = result;
+      const next = this.#numberState(result.state);
+      const text = answerText(answer);
+      const size = countValues(result.state) + countValues(answer);
+      const weight = resultWeight + Math.floor(size / valuesPerWeight);
+      outcomes.set(state, (outcome = { state: next, answer, text, weight, search: 0 }));
+      this.#keptWeight += weight;
+    }
+    if (isEarly || (this.#useCount += 1) % againEvery === 0) {
+      const again = this.#attempt(state, call);
+      if (
+        this.#numberOf(again.state) !== outcome.state ||
+        !isSameData(again.answer, outcome.answer)
+      )
+        throw this.#invalid('gave two results for the same state and call');
+    }
+    if (outcome.search !== this.#searchCount) this.weight += outcome.weight;
+    outcome.search = this.#searchCount;
+    return outcome;
+  }
+
+  /** Each state in which one of these calls has been tried so far, with that call. */
+  invocationsOf(calls: readonly Call[]): readonly { state: State; call: Call }[] {
+    return [...new Set(calls.map((call) => this.resultsOf(call)))].flatMap(({ call, outcomes }) =>
+      [...outcomes.keys()].map((number) => ({ state: this.#states.get(number) as State, call })),
+    );
+  }
+
+  #numberState(state: State): number {
+    const number = this.#numberOf(state);
+    if (!this.#states.has(number)) this.#states.set(number, state);
+    return number;
+  }
+
+  #numberOf(value: unknown, values = this.#stateValues): number {
+    // This freezes it.
+    values.numberOf(value, this.#source);
+    return values.formOf([value], this.#source);
+  }
+
+  #attempt(state: number, call: Call) {
+    try {
+      return this.#object.invoke(this.#states.get(state) as State, call);
+    } catch (error) {
+      throw this.#invalid(`threw an error: ${String(error)}`);
+    }
+  }
+
+  #invalid(what: string): FaultlineError {
+    return new FaultlineError(
+      'FL302',
+      `The ${this.#name} ${what}.`,
+      'let "invoke" return a new state and the answer. It must not change the state or the call, nor use variables outside it.',
+    );
+  }
+}
+
+/** The number of values in some data. A long text counts as several. */
+function countValues(data: unknown): number {
+  if (typeof data === 'string') return 1 + (data.length >> 4);
+  if (typeof data !== 'object' || data === null) return 1;
+  let count = 1;
+  for (const part of Symbol.iterator in data ? (data as Iterable<unknown>) : Object.values(data))
+    count += countValues(part);
+  return count;
+}
