@@ -2,7 +2,13 @@ import { describe, expect, it } from 'vitest';
 import type { History } from '../../../src/protocol/history.ts';
 import { searchOrder } from '../../../src/protocol/order-search.ts';
 import { ResultTable } from '../../../src/protocol/result-table.ts';
-import { services, simulate, type Call, type Service, type TimedCall } from './histories.ts';
+import {
+  services,
+  simulate,
+  type Call,
+  type Service,
+  type TimedCall,
+} from './histories.fixture.ts';
 
 /** Tries every order of every subset, by the times of the calls. It shares no code with the search. */
 function isLinearizable(

@@ -10,7 +10,7 @@ import { defineProtocol, type Protocol } from '../../../src/protocol/protocol.ts
 import { role } from '../../../src/protocol/role.ts';
 import { Random } from '../../../src/random.ts';
 import { expectNoViolation } from '../../../src/testing/expect-no-violation.ts';
-import { services, type Call, type Service } from './histories.ts';
+import { services, type Call, type Service } from './histories.fixture.ts';
 
 const atomicFor = ({ object }: Service) =>
   linearizable('calls are atomic', object, {
