@@ -231,7 +231,8 @@ class OrderSearch<Call, Answer> {
   /** A depth-first search with at most as many moves as a pass. It suits a long history with a few hard places. */
   #dive(width: number): OrderResult<Call, Answer> | undefined {
     const stack: (Position<Call, Answer> | Move<Call, Answer>)[] = [this.#start()];
-    const [now, next]: [Agenda<Call, Answer>, Agenda<Call, Answer>] = [new Map(), new Map()];
+    const now: Agenda<Call, Answer> = new Map();
+    const next: Agenda<Call, Answer> = new Map();
     for (let left = width * (this.#answeredCount + 1); left > 0; left -= 1) {
       const item = stack.pop();
       if (item === undefined) return 'none';
@@ -284,7 +285,9 @@ class OrderSearch<Call, Answer> {
   #expand(from: Position<Call, Answer>, agenda: Agenda<Call, Answer>, next: typeof agenda): void {
     const { cut, state, used } = from;
     this.#work += positionWork;
-    const [ranked] = cut.unanswered.map((entries) => this.#plan(agenda, from, entries, 0, 0));
+    const [ranked] = cut.unanswered.map((entries) =>
+      this.#plan(agenda, { from, entries, at: 0, tried: 0 }),
+    );
     const rankMin = Math.min(cut.rankMin, ranked?.rank ?? Infinity);
     for (const [at, entry] of cut.answered.entries()) {
       const outcome = this.#invoke(entry, state);
@@ -300,15 +303,13 @@ class OrderSearch<Call, Answer> {
   /** Plans to try the first unused entry from an index on, and returns it. */
   #plan(
     agenda: Agenda<Call, Answer>,
-    from: Position<Call, Answer>,
-    entries: readonly Entry<Call, Answer>[],
-    first: number,
-    tried: number,
+    { from, entries, at: first, tried }: Omit<Move<Call, Answer>, 'cost'>,
   ): Entry<Call, Answer> | undefined {
     const previous = entries[first - 1]?.results;
     for (let at = first; at < entries.length; at += 1) {
       const entry = entries[at]!;
       if (entry.results === previous || (from.used & entry.bit) !== 0n) continue;
+      // The first choice is free if the answers mention it next. Later choices cost more, by their logarithm.
       const guided = Number(entry.rank >= from.cut.rankMin) + 2 * (32 - Math.clz32(tried));
       add(agenda, { from, entries, at, tried, cost: from.cost + (this.#isGuided ? guided : 1) });
       return entry;
@@ -319,7 +320,7 @@ class OrderSearch<Call, Answer> {
   #take(move: Move<Call, Answer>, agenda: Agenda<Call, Answer>): Position<Call, Answer> {
     const { from, entries, at, tried, cost } = move;
     const entry = entries[at]!;
-    this.#plan(agenda, from, entries, at + 1, tried + 1);
+    this.#plan(agenda, { from, entries, at: at + 1, tried: tried + 1 });
     const outcome = this.#invoke(entry, from.state);
     const used = from.used | entry.bit;
     const last = { entry, outcome };

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { assign, createMachine, enqueueActions } from 'xstate';
+import { assign, createMachine, enqueueActions, type AnyEventObject } from 'xstate';
 import { checkSync } from '../../../src/check/check.ts';
 import { walkSync } from '../../../src/check/walk/walk.ts';
 import { LiveWalk } from '../../../src/programs/live-walk.ts';
@@ -66,7 +66,7 @@ describe('Programs whose calls get no answer', () => {
           const call = choices[Math.floor(Math.random() * choices.length)]!;
           isBusy = true;
           observe({ type: 'called', call });
-          const reply = (await request('server', call)) as { answer: unknown } | null;
+          const reply = await request<{ answer: unknown } | null>('server', call);
           if (reply !== null) observe({ type: 'answered', answer: reply.answer });
           isBusy = false;
         }
@@ -132,12 +132,14 @@ describe('Programs whose calls get no answer', () => {
 });
 
 describe('A chart whose calls get no answer', () => {
+  const observed = (event: AnyEventObject) => event;
+
   /** The client puts 12 values without an answer, and then gets a list. With `isLate`, it may first wait, and get a wrong list. */
   function protocolWith(service: Service, answer: unknown, isLate = false) {
     const get = (got: unknown) =>
       enqueueActions(({ enqueue }) => {
-        enqueue.emit({ type: 'called', call: { type: 'get' } });
-        enqueue.emit({ type: 'answered', answer: got });
+        enqueue.emit(observed({ type: 'called', call: { type: 'get' } }));
+        enqueue.emit(observed({ type: 'answered', answer: got }));
       });
     const chart = createMachine({
       context: { n: 0 },
@@ -150,7 +152,7 @@ describe('A chart whose calls get no answer', () => {
               { guard: ({ context }) => context.n === 12, actions: get(answer), target: 'done' },
               {
                 actions: enqueueActions(({ context: { n }, enqueue }) => {
-                  enqueue.emit({ type: 'called', call: { type: 'put', n } });
+                  enqueue.emit(observed({ type: 'called', call: { type: 'put', n } }));
                   enqueue.assign({ n: n + 1 });
                 }),
               },
@@ -161,7 +163,7 @@ describe('A chart whose calls get no answer', () => {
           on: {
             go: [
               { guard: ({ context }) => context.n === 20, actions: get([1]), target: 'done' },
-              { actions: assign({ n: ({ context }) => (context.n as number) + 1 }) },
+              { actions: assign({ n: ({ context }) => context.n + 1 }) },
             ],
           },
         },
