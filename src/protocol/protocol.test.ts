@@ -181,7 +181,7 @@ describe('defineProtocol', () => {
     ],
     [
       { monitors: { dark: watch } },
-      'The monitor "dark" is a record.\n  Fix: write monitor(\'…\', chart).',
+      'The monitor "dark" is a chart, which must be wrapped in monitor().\n  Fix: write monitor(\'…\', chart).',
       { monitors: { dark: monitor('never dark', watch) } },
     ],
   ])('refuses %j, and the fix works', (wrong, says, right) => {

@@ -609,7 +609,7 @@ function requireWrapped(name: string, declared: unknown): void {
   throw new FaultlineError(
     'FL108',
     `The monitor "${name}" is ${what}, which must be wrapped in monitor().`,
-    `write ${name}: monitor('what it requires, as a sentence', ${code}).`,
+    `write monitor('…', ${code}).`,
   );
 }
 
