@@ -30,7 +30,6 @@ export class MachinePolicy implements ProcessPolicy, TrialNotes {
   readonly steadyValue = steadyValue;
   readonly outsideActor = outsideActor;
   readonly emissions = 'dropped';
-  readonly constantsInStimuli = 'copied';
   /** What the machine sends to itself can arrive at any moment anyway, and most other actors are outside it. */
   readonly unseenSends = 'assumed';
   /** The findings name all that was generated. */

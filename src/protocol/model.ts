@@ -1,4 +1,4 @@
-import type { AnyStateMachine, EventObject } from 'xstate';
+import type { AnyStateMachine } from 'xstate';
 import { FaultlineError, requireKeys, requireKind, type Keys } from '../errors.ts';
 import {
   countedFaults,
@@ -36,9 +36,9 @@ import type { CountedFaults } from './view.ts';
 import { withoutClock } from './without-clock.ts';
 import type { ServerTraits } from './server.ts';
 import { strictPolicy, type ProcessPolicy } from './policy.ts';
-import { frozenCopy, membersOf } from './plain-data.ts';
+import { frozenCopy } from './plain-data.ts';
 import { isObject } from './records.ts';
-import { copyWithConstants, noteConstants } from './values/notes.ts';
+import { declaredNames } from './stimulus-objects.ts';
 
 /** One process of a model: its chart and its inputs. */
 export interface ProcessDeclaration {
@@ -407,8 +407,8 @@ function processesOf(name: string, role: Role, mutation: Mutation<RoleRecord> | 
       policy,
       inputs,
       stimuli:
-        policy.constantsInStimuli === 'kept'
-          ? withConstants(stimuli, () => role.stimuliOf(info))
+        policy.lent !== undefined && areEvents(stimuli)
+          ? declaredNames(stimuli, () => role.stimuliOf(info))
           : frozenCopy(stimuli),
       ...chosen,
       ...(actors && { actors }),
@@ -424,18 +424,9 @@ function processesOf(name: string, role: Role, mutation: Mutation<RoleRecord> | 
   });
 }
 
-/** Frozen copies of some stimuli, whose fields keep their constants. These are the objects that a second list has, too. */
-function withConstants(
-  stimuli: readonly EventObject[],
-  again: () => readonly EventObject[],
-): readonly EventObject[] {
-  const given: unknown = stimuli;
-  // Anything else is rejected later.
-  if (!Array.isArray(given) || stimuli.some((event) => !isObject(event)))
-    return frozenCopy(stimuli);
-  const fieldsOf = (events: readonly EventObject[]) => events.flatMap((event) => membersOf(event));
-  if (fieldsOf(stimuli).some(isObject)) noteConstants([], fieldsOf(stimuli), fieldsOf(again()));
-  return Object.freeze(stimuli.map(copyWithConstants));
+/** Whether a role lists some events. Anything else is rejected later. */
+function areEvents(stimuli: unknown): boolean {
+  return Array.isArray(stimuli) && stimuli.length > 0 && stimuli.every(isObject);
 }
 
 /**

@@ -2,6 +2,9 @@ import { FaultlineError } from '../errors.ts';
 import { memoize } from '../maps.ts';
 import { isObject, isPlainObject } from './records.ts';
 
+/** The objects that nothing here freezes: see `LentObjects`. */
+export const leftWritable = new WeakSet<object>();
+
 /**
  * Writes plain data as canonical text, and freezes the data. Two values have the same text exactly
  * when they are equal: `-0` differs from `0`, and a key that is undefined from a missing one.
@@ -210,7 +213,7 @@ function textOf(value: unknown, cursor: Cursor): string {
   const keys = Array.isArray(value) ? undefined : keysOf(value, cursor);
   const count = keys?.length ?? lengthOf(value as readonly unknown[], cursor);
   requireOutside(value, cursor);
-  Object.freeze(value);
+  const isFrozen = !leftWritable.has(value) && Object.freeze(value);
   inside.push(value);
   const parts: string[] = [];
   for (let index = 0; index < count; index += 1) {
@@ -226,7 +229,7 @@ function textOf(value: unknown, cursor: Cursor): string {
   ).join();
   const text = keys === undefined ? `[${data}]` : `{${data}}`;
   // The whole value is rarely written again.
-  if (inside.length > 0 && text.length >= longTextMin) texts.known?.set(value, text);
+  if (isFrozen && inside.length > 0 && text.length >= longTextMin) texts.known?.set(value, text);
   return text;
 }
 
@@ -409,6 +412,7 @@ export function deepFreeze(value: unknown): void {
   // A frozen object was already visited. This also ends the recursion when an object contains
   // itself.
   if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return;
+  if (leftWritable.has(value)) return;
   if (isCollection(value)) freezeCollection(value);
   else if (isPlain(value)) Object.freeze(value);
   else return;
@@ -466,7 +470,7 @@ export function collectionWith(
 
 /** `Object.freeze` doesn't keep a Map, a Set or a Date from being changed by its methods. */
 export function freezeCollection<Value extends Collection>(value: Value): Value {
-  if (Object.isFrozen(value)) return value;
+  if (Object.isFrozen(value) || leftWritable.has(value)) return value;
   for (const [name, refusal] of refusalsFor(Object.getPrototypeOf(value) as object)) {
     Object.defineProperty(value, name, refusal);
   }

@@ -1,6 +1,7 @@
 import type { AnyActor, AnyMachineSnapshot, EventObject } from 'xstate';
 import type { FaultlineError } from '../errors.ts';
 import type { Classes } from './plain-data.ts';
+import { LentObjects } from './stimulus-objects.ts';
 import { withClocksReplaced, withoutClock, type Outcome } from './without-clock.ts';
 
 /**
@@ -35,8 +36,8 @@ export interface ProcessPolicy {
   readonly classes?: Classes;
   /** Whether the events that the chart emits become messages and observations. */
   readonly emissions: 'delivered' | 'dropped';
-  /** Whether the chart gets the very objects in the fields of a declared stimulus. Generated payloads are copied for each delivery. */
-  readonly constantsInStimuli: 'kept' | 'copied';
+  /** The constants that the chart has got in stimuli. Without it, the chart gets copies, as suits generated payloads. */
+  readonly lent?: LentObjects;
   /** What happens to a plain function that could send events to an actor. A check never calls plain functions. */
   readonly unseenSends: 'refused' | 'assumed';
   /** Whether the verdict lists the events that an actor of the environment may send, and that the check leaves out. */
@@ -83,7 +84,7 @@ export function strictPolicy(): ProcessPolicy {
     startError: unchanged,
     childEvents: noEvents,
     emissions: 'delivered',
-    constantsInStimuli: 'kept',
+    lent: new LentObjects(),
     unseenSends: 'refused',
     listsOmittedEvents: true,
     checksNames: true,

@@ -12,7 +12,8 @@ import { hears, unnamed } from '../engine/statechart/chart.ts';
 import { LiveChart, type ChartState } from '../engine/reference/live-chart.ts';
 import { isOwnType, startType } from '../engine/xstate.ts';
 import { explain } from '../engine/statechart/sandbox.ts';
-import { offeredEvent, stimuliIn } from '../engine/statechart/stimuli.ts';
+import { declaredEvent } from '../protocol/stimulus-objects.ts';
+import { liveEvent, stimuliIn } from '../engine/statechart/stimuli.ts';
 import type { EventData } from '../engine/system/action.ts';
 import { jsonData } from '../protocol/plain-data.ts';
 import { requireRequest } from '../protocol/server.ts';
@@ -277,7 +278,7 @@ class Running implements RunningProcess {
   }
 
   send(event: EventData): Promise<void> {
-    return this.#send(() => ({ event, logged: event }));
+    return this.#send(() => ({ event: declaredEvent(event) ?? event, logged: event }));
   }
 
   /**
@@ -292,7 +293,7 @@ class Running implements RunningProcess {
       const name = stimuli[Math.floor(fraction * stimuli.length)];
       if (name === undefined) return undefined;
       return {
-        event: offeredEvent(this.#declaration, snapshot, name) ?? name,
+        event: liveEvent(this.#declaration, snapshot, name),
         logged: jsonData(name) as EventData,
       };
     });

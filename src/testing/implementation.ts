@@ -4,7 +4,7 @@ import { didYouMean } from '../protocol/nearest.ts';
 import { canonical } from '../protocol/plain-data.ts';
 import type { ContextOf, ProcessId, ReceivedEvent, StartInput } from '../protocol/role.ts';
 import { LiveChart, type Inspector } from '../engine/reference/live-chart.ts';
-import { offeredEvent } from '../engine/statechart/stimuli.ts';
+import { liveEvent } from '../engine/statechart/stimuli.ts';
 import type { ProcessDeclaration } from '../protocol/model.ts';
 import { WritableCopies } from '../engine/statechart/repeated-step.ts';
 import { isTimerCalled, type EventData } from '../engine/system/action.ts';
@@ -232,7 +232,7 @@ function implementationOf(live: LiveChart, declaration?: ProcessDeclaration): Im
   return {
     start: (input) => live.start(input),
     receive: (event) =>
-      live.receive((declaration && offeredEvent(declaration, live.snapshot, event)) ?? event),
+      live.receive(declaration ? liveEvent(declaration, live.snapshot, event) : event),
     fire: (timer) => live.fire(timer),
     crash: () => live.crash(),
     runningTimers: () => Object.keys(live.state.timers),

@@ -95,6 +95,33 @@ describe('A property that compares with a constant', () => {
     expect(await stepsToBug(never(isCopy, choosing, { stimuli: ['take', 'copy'] }))).toBe(1);
   });
 
+  it('tells a mix of constants and copies from the first form', async () => {
+    const config = {
+      context: () => ({ mode: { ...Mode.EXCLUSIVE }, last: { ...Mode.EXCLUSIVE } }),
+      on: { take: set(() => ({ mode: Mode.EXCLUSIVE, last: Mode.OTHER })) },
+    };
+    const isMixed = ({ mode, last }: Data) => mode === Mode.EXCLUSIVE && last === Mode.OTHER;
+    expect(
+      await stepsToBug(never((view) => isMixed(own(view)), config, { stimuli: ['take'] })),
+    ).toBe(1);
+  });
+
+  it('sees the order of each constant', async () => {
+    const [rising, falling] = [new Set([1, 2]), new Set([2, 1])];
+    const config = { context: { order: rising }, on: { turn: set(() => ({ order: falling })) } };
+    const isTurned = (view: View) => [...(own(view).order as Set<number>)][0] === 2;
+    expect(await stepsToBug(never(isTurned, config, { stimuli: ['turn'] }))).toBe(1);
+  });
+
+  it('sees it in a crashed process that would restart with it', async () => {
+    const config = { context: { mode: Mode.EXCLUSIVE } };
+    const faults = { crash: { max: 1, restart: true } };
+    const isLost = (view: View) => !isExclusive(view.process('p'));
+    expect(
+      await stepsToBug(never(isLost, config, { durable: ['mode'] }, { faults })),
+    ).toBeUndefined();
+  });
+
   it('does so with symmetry', async () => {
     const options = { count: 3, stimuli: ['copy', 'take'], symmetric: true };
     expect((await check(never(areTwo, choosing, options), { symmetry: true })).verdict).toBe(
@@ -165,6 +192,8 @@ describe('A property that compares with a constant', () => {
       view.all('p').some(({ id }) => own(view, id).list !== own(view, 'p1').list);
     expect(await stepsToBug(never(differ, config, options))).toBeUndefined();
     expect(checkSync(never(differ, config, options)).distinctStates).toBe(4);
+    const differIdle = (view: View) => own(view, 'p2').mode === Mode.NONE && differ(view);
+    expect(await stepsToBug(never(differIdle, config, options))).toBeUndefined();
   });
 
   it('may be a constraint, a step invariant or a goal', () => {
@@ -330,6 +359,32 @@ describe('A stimulus', () => {
     expect(
       await stepsToBug(never((view) => own(view).list.includes(JOBS[1]), finishing, { stimuli })),
     ).toBe(steps);
+  });
+
+  it('may be a constant itself', async () => {
+    const commands = [{ type: 'run' }, { type: 'run', again: true }];
+    const run = set(({ context, event }) => ({ list: [event, ...context.list].slice(0, 2) }));
+    const config = { context: { list: [] }, on: { run } };
+    const hasAll = (view: View) => commands.every((one) => own(view).list.includes(one));
+    const left = ({ context }: Given) => commands.filter((one) => !context.list.includes(one));
+    for (const stimuli of [commands, left])
+      expect(await stepsToBug(never(hasAll, config, { stimuli }))).toBe(2);
+    expect(Object.isFrozen(commands[0])).toBe(false);
+  });
+
+  it('in a list may have the data of another', async () => {
+    const stimuli = [Mode.OTHER, Mode.EXCLUSIVE].map((job) => ({ type: 'finish', job }));
+    expect(
+      await stepsToBug(
+        never((view) => own(view).list.includes(Mode.EXCLUSIVE), finishing, { stimuli }),
+      ),
+    ).toBe(1);
+  });
+
+  it('must not be changed by the chart', () => {
+    const write = set(({ event }) => ({ count: ((event.job as Data).id = 2) }));
+    const stimuli = [{ type: 'write', job: { id: 1 } }];
+    expect(() => checkSync(never(() => false, { on: { write } }, { stimuli }))).toThrow('[FL207]');
   });
 
   it('has new objects for each step if its function makes them', async () => {

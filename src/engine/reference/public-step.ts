@@ -86,11 +86,11 @@ export function publicStep(
   if (finalStep !== undefined) return finalStep;
   const { id: process = chart.id } = declared;
   const surroundings = environmentOf(declared);
-  const { policy, chooser } = surroundings;
+  const { policy } = surroundings;
   const given = stepInput(
     state,
     trigger.kind === 'event'
-      ? { ...trigger, event: receivedEvent(chooser, state, trigger.event), isLive: true }
+      ? { ...trigger, event: receivedEvent(surroundings, state, trigger.event), isLive: true }
       : trigger,
   );
   const { event, isFromOutside } = given;

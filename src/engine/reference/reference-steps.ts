@@ -12,20 +12,14 @@ import {
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { emptyDisk, nonceType, restartInput } from '../../protocol/role.ts';
 import { vocabularyOf, type Vocabulary } from '../statechart/chart.ts';
-import {
-  isAlike,
-  canonical,
-  isSameData,
-  jsonData,
-  transportedCopy,
-} from '../../protocol/plain-data.ts';
+import { canonical, isSameData, jsonData, transportedCopy } from '../../protocol/plain-data.ts';
 import { isConnection, networkBetween, queueIndex, requireRequest } from '../../protocol/server.ts';
 import type { LocalState, Timer } from '../statechart/local-state.ts';
 import { publicStart, publicStep, stepReading } from './public-step.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
 import { partitionText, type Action, type EventData } from '../system/action.ts';
 import { passedStates } from '../statechart/passed-states.ts';
-import { stimuliIn } from '../statechart/stimuli.ts';
+import { declaredName, stimuliIn } from '../statechart/stimuli.ts';
 import { listOrders } from '../system/any-order.ts';
 import { awaitingName } from '../system/declared-names.ts';
 import { isTakenLater } from '../system/clock-reads.ts';
@@ -520,7 +514,7 @@ export function startedStep(
     case 'stimulus': {
       const process = awake(state, action.process);
       if (process === undefined || !isStimulus(process, action.event)) return undefined;
-      const event = withDeclaredConstants(process, action.event);
+      const event = declaredName(process.declaration, action.event);
       const next = chartStep(model, state, process, { kind: 'event', event });
       return next.step.taken ? stepOf(state, process, next) : undefined;
     }
@@ -786,11 +780,6 @@ function stepOf(
   const watching = { ...process, isWatched: true };
   const processes = replaced(state.processes, process, watching);
   return { state: { ...state, processes }, process: watching, step, durable, readsClock };
-}
-
-/** An action from a file has lost the constants of a declared stimulus. */
-function withDeclaredConstants({ declaration }: ReferenceProcess, event: EventData): EventData {
-  return declaration.stimuli.find((one) => isAlike(one, event)) ?? event;
 }
 
 function isStimulus({ declaration, state }: ReferenceProcess, event: EventData): boolean {

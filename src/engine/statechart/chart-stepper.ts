@@ -8,15 +8,13 @@ import {
   requireActors,
   type DeclaredEnvironment,
 } from './environment.ts';
-import { membersOf } from '../../protocol/plain-data.ts';
 import { isObject } from '../../protocol/records.ts';
-import { noteConstants } from '../../protocol/values/notes.ts';
+import { hasUnknownField, noteConstants } from '../../protocol/values/notes.ts';
 import { ValueTable } from '../../protocol/values/value-table.ts';
 import { atTime } from '../../protocol/without-clock.ts';
 import { AssignSteps } from './assign-steps.ts';
 import { frozenState, objectsOfState, type LocalState } from './local-state.ts';
 import type { Trigger } from './trigger.ts';
-import { hasUnknownObject } from './stimuli.ts';
 import { reportParts } from './parts.ts';
 import { assumedIn } from './plain-actions.ts';
 import { WritableCopies } from './repeated-step.ts';
@@ -177,6 +175,7 @@ class StepComputer {
     if (idle !== undefined) return idle;
     const step = this.#computed(given);
     const recheck = this.#recheckOf(given, step);
+    this.#requireNoWrite(given, recheck === undefined ? 'recent' : 'all');
     if (recheck === undefined) return step;
     frozenState(step.next);
     const second = this.#computed(given, recheck === 'as before');
@@ -194,20 +193,31 @@ class StepComputer {
     return steady;
   }
 
+  #requireNoWrite({ from, event }: StepInput, among: 'recent' | 'all'): void {
+    if (this.#runner.surroundings.policy.lent?.hasChanged(among) !== true) return;
+    throw new FaultlineError(
+      'FL207',
+      `${placeText({ chart: this.#runner.machine, from, event })} changes an object of a stimulus in place, or an earlier step has.`,
+      'make a new object instead, as in { ...job, isDone: true }.',
+    );
+  }
+
   #recheckOf({ from, event }: StepInput, step: LocalStep): Recheck | undefined {
     if (this.#isUnsteady) return 'as before';
     const sampled = this.#prepared.recheckFor(event.type) ?? (from ? undefined : 'by XState');
     if (sampled !== undefined || step.emissions.length === 0) return sampled;
     // A monitor has to get a constant as itself, and only a second computation shows whether an object is one.
     const hasUnknown = step.emissions.some(
-      (one) => !('to' in one.event) && hasUnknownObject(one.event),
+      (one) => !('to' in one.event) && hasUnknownField(one.event),
     );
     return hasUnknown ? 'as before' : undefined;
   }
 
   once(given: StepInput): LocalStep {
     if (this.#isUnsteady) return this.checked(given);
-    return idleStep(this.#runner, given) ?? this.#computed(given);
+    const step = idleStep(this.#runner, given) ?? this.#computed(given);
+    this.#requireNoWrite(given, 'recent');
+    return step;
   }
 
   settle(given: StepInput, step: LocalStep): LocalStep {
@@ -282,7 +292,7 @@ class StepComputer {
     const { from, event, input } = given;
     if (step.next === from && step.emissions.length === 0) return step;
     const before = [...(from === undefined ? [] : objectsOfState(from)), event, input];
-    const hasNew = noteConstants(before, objectsAfter(step), again);
+    const hasNew = noteConstants(before, objectsAfter(step), again).length > 0;
     // The form of a state includes constants only once they are known, so compute the step again.
     const result = hasNew ? this.#computed(given) : step;
     result.next.isRebuildable =
@@ -307,9 +317,9 @@ function objectsAfter(step: LocalStep): readonly unknown[] {
   return step.emissions.length === 0 ? own : [...own, ...observedBy(step)];
 }
 
-/** The fields of the observations of a step. */
+/** The observations of a step. */
 function observedBy({ emissions }: LocalStep): readonly unknown[] {
-  return emissions.flatMap(({ event }) => ('to' in event ? [] : membersOf(event)));
+  return emissions.flatMap(({ event }) => ('to' in event ? [] : [event]));
 }
 
 function atTimeOfTrigger(compute: (given: StepInput) => LocalStep): TakeStep {

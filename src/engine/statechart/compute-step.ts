@@ -74,11 +74,11 @@ export function stepInput(from: LocalState | undefined, trigger: Trigger): StepI
 
 /** The event of a step as the chart gets it. */
 export function eventFor(
-  { chooser }: ActorRunner['surroundings'],
+  surroundings: ActorRunner['surroundings'],
   { from, event, trigger, isFromOutside }: StepInput,
 ): EventObject {
   const isOwn = !isFromOutside || (trigger.kind === 'event' && trigger.isLive === true);
-  return isOwn ? event : receivedEvent(chooser, from!, event);
+  return isOwn ? event : receivedEvent(surroundings, from!, event);
 }
 
 const startEvent: EventObject = Object.freeze({ type: startType });
@@ -176,8 +176,7 @@ export function selectedBy(
   let unused = unusedCopies.get(event);
   if (unused === undefined) unusedCopies.set(event, (unused = { event: undefined }));
   const copy =
-    offeredCopy(surroundings.chooser, from!, event) ??
-    (unused.event ??= eventFor(surroundings, given));
+    offeredCopy(surroundings, from!, event) ?? (unused.event ??= eventFor(surroundings, given));
   const before = inMachine(from!.snapshot, machine);
   try {
     const place = { chart: machine, policy: surroundings.policy, from, event };

@@ -3,41 +3,36 @@
  * and a stimulus or an observation may carry a constant. These stay the same objects, as they do in XState.
  */
 import type { EventObject } from 'xstate';
-import type { ProcessDeclaration } from '../../protocol/model.ts';
-import { deepFreeze, flatCopy } from '../../protocol/plain-data.ts';
-import { copyWithConstants, noteOf, sharingCopy } from '../../protocol/values/notes.ts';
+import { flatCopy } from '../../protocol/plain-data.ts';
+import { declaredEvent } from '../../protocol/stimulus-objects.ts';
+import { isConstant, noteOf, sharingCopy } from '../../protocol/values/notes.ts';
+import type { DeclaredEnvironment } from './environment.ts';
 import type { LocalState } from './local-state.ts';
-import { hasUnknownObject, offeredObjects } from './stimuli.ts';
+import { chosenEvent } from './stimuli.ts';
 
-/**
- * The frozen event that a chart gets in a state.
- *
- * @param chooser - The process, if a function chooses its stimuli.
- */
+/** The event that a chart gets in a state. */
 export function receivedEvent(
-  chooser: ProcessDeclaration | undefined,
+  environment: DeclaredEnvironment,
   from: LocalState,
-  event: EventObject,
+  name: EventObject,
 ): EventObject {
   return (
-    offeredCopy(chooser, from, event) ??
-    (flatCopy(event) as EventObject | undefined) ??
-    copyWithConstants(event)
+    offeredCopy(environment, from, name) ??
+    (flatCopy(name) as EventObject | undefined) ??
+    sharingCopy(name, isConstant)
   );
 }
 
-/** The same, if it depends on the state. Otherwise undefined. */
+/** The same for a stimulus that has objects of the context or constants. Otherwise undefined. */
 export function offeredCopy(
-  chooser: ProcessDeclaration | undefined,
+  { chooser, policy }: DeclaredEnvironment,
   from: LocalState,
-  event: EventObject,
+  name: EventObject,
 ): EventObject | undefined {
-  const offered = chooser && offeredObjects(chooser, from.snapshot, event);
-  if (offered === undefined) return undefined;
+  const event =
+    chooser === undefined ? declaredEvent(name) : chosenEvent(chooser, from.snapshot, name);
   // Only the objects of states and the constants have notes.
-  if (noteOf(offered) !== undefined || hasUnknownObject(offered))
-    return sharingCopy(offered, (object) => noteOf(object) !== undefined);
-  const copy = Object.assign({}, offered);
-  deepFreeze(copy);
-  return copy;
+  const isShared = (object: object) =>
+    noteOf(object) !== undefined && (policy.lent?.add(object), true);
+  return event && sharingCopy(event, isShared);
 }

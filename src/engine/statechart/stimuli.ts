@@ -2,9 +2,15 @@ import type { EventObject } from 'xstate';
 import { memoize } from '../../maps.ts';
 import { FaultlineError } from '../../errors.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
-import { areSameItems, isAlike, membersOf, transportedCopy } from '../../protocol/plain-data.ts';
+import { isAlike, transportedCopy } from '../../protocol/plain-data.ts';
+import {
+  declaredEvent,
+  NamedStimuli,
+  noteStimulusConstants,
+} from '../../protocol/stimulus-objects.ts';
 import { isObject } from '../../protocol/records.ts';
-import { noteConstants, noteOf } from '../../protocol/values/notes.ts';
+import { hasUnknownField, isConstant, noteOf, sharingCopy } from '../../protocol/values/notes.ts';
+import { withContext } from '../xstate.ts';
 import { vocabularyOf, type ChartRun, type Vocabulary } from './chart.ts';
 import type { LocalState } from './local-state.ts';
 import type { WritableCopies } from './repeated-step.ts';
@@ -15,136 +21,79 @@ type Snapshot = LocalState['snapshot'];
 /** An event that the environment sends to a process. */
 export type StimulusEvent = EventObject;
 
-/** The field that tells apart the stimuli with equal data that offer different objects: 2 for the second, and so on. No chart gets it. */
-const twinKey = '#';
-
-/** A stimulus in a state. */
-export interface OfferedStimulus {
-  /** As the function `stimuli` has returned it. */
-  readonly event: EventObject;
-  /** The data that names it in actions and traces. */
-  readonly name: EventObject;
-  /** The first offer with equal data, if that has other objects. */
-  readonly twinOf?: OfferedStimulus;
-}
-
 /**
- * The events that the environment can send to a process in a local state, as data. The chart may ignore them.
+ * The names of the events that the environment can send to a process in a local state. The chart may ignore them.
  *
  * @throws FaultlineError of {@link callStimuli}.
  */
 export function stimuliIn(process: ProcessDeclaration, snapshot: Snapshot): readonly EventObject[] {
   if (process.chooseStimuli === undefined) return process.stimuli;
-  return offersIn(process, snapshot).map(({ name }) => transportedCopy(name));
+  return chosenIn(process, snapshot).all.map(({ name }) => transportedCopy(name));
 }
 
-/** The events with objects in the last state. The steps from a state follow each other, and each needs its offer. */
+/** The stimuli of the last state. The steps from a state follow each other, and each needs its event. */
 let last:
   | {
       readonly process: ProcessDeclaration;
       readonly snapshot: Snapshot;
-      readonly withObjects: readonly EventObject[];
+      readonly stimuli: NamedStimuli;
     }
   | undefined;
 
 /**
- * Calls the function `stimuli` of a role, and finds the constants and the twins among its events.
+ * Calls the function `stimuli` of a role. A second call finds the constants among its events.
  *
- * Cost: a second call if an event has a field with an unknown object.
+ * @param areEventsKnown - Whether the caller has seen them before, so that only their fields can have new constants.
  */
-export function offersIn(
+export function chosenIn(
   process: ProcessDeclaration,
   snapshot: Snapshot,
-): readonly OfferedStimulus[] {
+  areEventsKnown = false,
+): NamedStimuli {
   const events = callStimuli(process, snapshot);
-  const withObjects: OfferedStimulus[] = [];
-  let areConstantsKnown = false;
-  const offers = events.map((event): OfferedStimulus => {
-    if (!hasObjects(event)) return { event, name: event };
-    if (!areConstantsKnown && hasUnknownObject(event)) {
-      const fieldsOf = (all: readonly EventObject[]) => all.flatMap((one) => membersOf(one));
-      noteConstants([snapshot.context], fieldsOf(events), fieldsOf(callStimuli(process, snapshot)));
-      areConstantsKnown = true;
-    }
-    const offer = offerAfter(withObjects, event);
-    withObjects.push(offer);
-    return offer;
-  });
-  last = { process, snapshot, withObjects: withObjects.map(({ event }) => event) };
-  return offers;
-}
-
-/** The offer of an event that follows some others. */
-function offerAfter(earlier: readonly OfferedStimulus[], event: EventObject): OfferedStimulus {
-  const equal = earlier.filter(
-    (other) => other.event.type === event.type && isAlike(other.event, event),
-  );
-  if (equal.length === 0) return { event, name: event };
-  const same = equal.find((other) =>
-    areSameItems(knownObjectsIn(other.event), knownObjectsIn(event)),
-  );
-  return (
-    same ?? {
-      event,
-      name: { ...event, [twinKey]: equal.length + 1 } as EventObject,
-      twinOf: equal[0]!,
-    }
-  );
-}
-
-/** Whether an event is a part of a state, or has an object in a field. */
-function hasObjects(event: EventObject): boolean {
-  for (const key in event) if (isObject(event[key as keyof EventObject])) return true;
-  return noteOf(event) !== undefined;
-}
-
-/** Whether a field has an object that is neither in a state, nor known to be a constant. */
-export function hasUnknownObject(event: EventObject): boolean {
-  for (const key in event) {
-    const field: unknown = event[key as keyof EventObject];
-    if (isObject(field) && noteOf(field) === undefined) return true;
+  const isUnknown = (event: EventObject) =>
+    areEventsKnown ? hasUnknownField(event) : noteOf(event) === undefined;
+  if (process.policy.lent !== undefined && events.some(isUnknown)) {
+    // A function that memoizes by the objects of the context would return the same new objects again.
+    const context = sharingCopy({ ...(snapshot.context as object) }, isConstant);
+    noteStimulusConstants(events, callStimuli(process, withContext(snapshot, context)));
   }
-  return false;
+  last = { process, snapshot, stimuli: new NamedStimuli(events) };
+  return last.stimuli;
 }
 
-/** The outermost objects in a value that belong to a state, or are constants. */
-function knownObjectsIn(value: unknown): readonly object[] {
-  if (!isObject(value)) return [];
-  return noteOf(value) === undefined ? membersOf(value).flatMap(knownObjectsIn) : [value];
-}
-
-/** The event that a role's function offers in a state under a name, if it has objects that a copy would lose. */
-export function offeredObjects(
+/** The event that a role's function chooses in a state under a name. Undefined if a copy of the name is as good. */
+export function chosenEvent(
   process: ProcessDeclaration,
   snapshot: Snapshot,
   name: EventObject,
 ): EventObject | undefined {
+  if (last?.snapshot === snapshot && last.process === process) return last.stimuli.eventOf(name);
   try {
-    if (last?.snapshot !== snapshot || last.process !== process) offersIn(process, snapshot);
+    return chosenIn(process, snapshot).eventOf(name);
   } catch {
     // Whoever lists the stimuli of this state reports the error.
     return undefined;
   }
-  return last!.withObjects.length === 0 ? undefined : named(last!.withObjects, name);
 }
 
-/** The event that the environment offers to a live actor under a name. Undefined if there is none. */
-export function offeredEvent(
+/** The event with a name, as the environment gives it to a live actor. */
+export function liveEvent(
   process: ProcessDeclaration,
   snapshot: Snapshot,
   name: EventObject,
-): EventObject | undefined {
-  return named(
-    process.chooseStimuli === undefined ? process.stimuli : callStimuli(process, snapshot),
-    name,
-  );
+): EventObject {
+  if (process.chooseStimuli === undefined)
+    return declaredEvent(declaredName(process, name)) ?? name;
+  return new NamedStimuli(callStimuli(process, snapshot), true).eventOf(name) ?? name;
 }
 
-function named(events: readonly EventObject[], name: EventObject): EventObject | undefined {
-  if (!(twinKey in name))
-    return events.find((event) => event.type === name.type && isAlike(event, name));
-  const { [twinKey]: place, ...data } = name;
-  return events.filter((event) => isAlike(event, data))[(place as number) - 1];
+/** The name of a listed stimulus, given a copy of it, as from a file. Any other event is returned as it is. */
+export function declaredName<Event extends EventObject>(
+  { stimuli }: ProcessDeclaration,
+  event: Event,
+): Event {
+  return (stimuli.find((one) => isAlike(one, event)) as Event | undefined) ?? event;
 }
 
 /**

@@ -299,7 +299,9 @@ export function contextQuestion(
         const numbers = [
           ...new Set(indices.map((index) => propertyValues.answerOf(numberAt(index)))),
         ];
-        return numbers.length > 1 ? numbers.filter((one) => tuples.has(one, Trait.constant)) : [];
+        return numbers.length > 1 && numbers.some((one) => tuples.has(one, Trait.constant))
+          ? numbers
+          : [];
       });
     return { numberFor, parts, subject: { kind: 'context', name: key }, varyingForms };
   });

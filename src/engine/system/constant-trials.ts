@@ -1,69 +1,87 @@
-import { getOrMake } from '../../maps.ts';
-import { Trait } from '../../protocol/values/tuples.ts';
+import { groupedBy } from '../../maps.ts';
 import type { Pausable } from '../explore/pausable.ts';
 import type { SlotQuestion } from './decision-tree.ts';
 import { Merging } from './merging.ts';
 import { Runs } from './order-trials.ts';
 import type { Seen } from './questions.ts';
-import type { ConstantsAs } from './shown-constants.ts';
+import type { ConstantsAs, ShownConstants } from './shown-constants.ts';
 import type { StateSlots } from './state-slots.ts';
 
 /** The comparison pauses after this many runs. */
 const runsPerSlice = 200;
+/** After this many trials with other forms in one or two places, all places only change together. */
+const mixesMax = 5_000;
 
 type States = readonly Int32Array[];
-
-/** What a run of a property reports to. */
-export type Reports = Partial<Pick<Seen, 'ask' | 'tally'>>;
+type Replace = NonNullable<ConstantsAs['replace']>;
 
 /** Runs a property once, with its keys as written. */
-type Run = (states: States, hooks: Reports & Pick<Seen, 'constants'>) => boolean | number;
+type Run = (
+  states: States,
+  hooks: Partial<Pick<Seen, 'ask' | 'tally' | 'constants'>>,
+) => boolean | number;
 
 /**
  * Decides what `===` means in a property that reads constants.
  *
  * A property may compare a value with a constant, as a guard does. It may also compare two values of the state, which are then
  * one object if their data is equal. The two meanings conflict if a constant meets an equal value: typically, a list that has
- * become empty meets the `[]` of an initial context. The property then gets the constant itself only if it knows that constant.
- * It does if it can tell the constant from a stand-in.
+ * become empty meets the `[]` of an initial context. The property then gets the constant itself only if it *knows* that constant,
+ * so that it can tell it from a stand-in.
  *
- * Cost: a second run for each run that reads a constant, and a few more if these two differ.
+ * Cost: a second run for each run that reads a constant, a third for a conflict, and a few more if that changes the result.
  */
 export class ConstantTrials {
   readonly #stateSlots: StateSlots;
+  readonly #shown: ShownConstants;
   readonly #run: Run;
   /** The runs that have read objects, in a search that merges states. */
   readonly #runs = new Runs();
-  /** The constants with which these were compared, and how many of the runs. */
-  #compared = { constants: '', count: 0 };
+  /** The values with which these were compared, how many of the runs, and with how many mixes. */
+  #compared = { values: '', count: 0, mixes: 0 };
 
   constructor(stateSlots: StateSlots, run: Run) {
     this.#stateSlots = stateSlots;
+    this.#shown = stateSlots.propertyValues.constants;
     this.#run = run;
   }
 
-  /**
-   * How to show the constants in some states, after a run that has read some. Undefined if each is itself.
-   *
-   * @param exact - The result of that run. Undefined after an error.
-   */
+  /** How to show the constants in some states, after a run that has read some. Undefined if each is itself. */
   choose(
     states: States,
-    exact: boolean | number | undefined,
-    { ask, tally }: Reports,
+    { ask, tally }: Partial<Pick<Seen, 'ask' | 'tally'>>,
   ): ConstantsAs | undefined {
-    const { asCopies } = this.#stateSlots.propertyValues.constants;
-    if (tally !== undefined) {
-      // Tests of single processes stand for other states, too. So each of them has to agree.
-      if (this.#course(states, {}) === this.#course(states, asCopies)) return undefined;
-      tally.giveUp();
-    }
-    if (this.#resultIfAny(states, { ...(ask && { ask }), constants: asCopies }) === exact)
-      return undefined;
+    const shown = this.#shown;
     const read: number[] = [];
-    const noting = { replace: (number: number) => (read.push(number), number) };
-    const isKnown = (constants: ConstantsAs) => this.#tellsStandIns(states, constants, ask);
-    return isKnown(noting) || this.#unified(read).some(isKnown) ? undefined : asCopies;
+    const exact = this.#course(states, { replace: (number) => (read.push(number), number) });
+    const ambiguous = shown.ambiguousIn(read);
+    const copying =
+      (copied: readonly number[]): Replace =>
+      (number) =>
+        shown.copying(number, (one) => copied.includes(one));
+    // The tests of single processes stand for other states, too. So all of the course has to agree.
+    if (ambiguous.length === 0 || exact === this.#course(states, { replace: copying(ambiguous) }))
+      return undefined;
+    tally?.giveUp();
+    const unknown = this.#byData(ambiguous).flatMap((equal) => {
+      const others = copying(ambiguous.filter((one) => !equal.includes(one)));
+      const ways = [
+        copying([]),
+        others,
+        ...equal.map(
+          (one): Replace =>
+            (number, source) =>
+              this.#unified(others(number, source), [one]),
+        ),
+      ];
+      return ways.some((replace) => this.#knows(states, replace, equal, ask)) ? [] : equal;
+    });
+    return unknown.length === 0 ? undefined : { replace: copying(unknown) };
+  }
+
+  /** Whether the property runs in the same way with two ways to show the constants. */
+  agree(states: States, one: ConstantsAs, other: ConstantsAs): boolean {
+    return this.#course(states, one) === this.#course(states, other);
   }
 
   /** Keeps a run that has read objects for {@link slotsToSeparate}. */
@@ -75,57 +93,92 @@ export class ConstantTrials {
    * Finds the slots whose states must not be merged. A merged state may have a constant in one form, and an equal value in
    * another. The property has seen only the first form, which is right unless it knows that constant.
    */
-  *slotsToSeparate(questions: Iterable<SlotQuestion>): Pausable<readonly number[]> {
+  *slotsToSeparate(questions: ReadonlyMap<string, SlotQuestion>): Pausable<readonly number[]> {
     if (this.#runs.count === 0) return [];
-    const varying = [...questions]
-      .map((question) => ({ slot: question.slot, values: question.varyingForms?.() ?? [] }))
-      .filter(({ values }) => values.length > 0);
-    const values = varying.flatMap((one) => one.values);
-    const choices = this.#unified(values);
-    const constants = this.#constantsIn(values).join();
-    if (constants !== this.#compared.constants) this.#compared = { constants, count: 0 };
+    const varying = [...questions].flatMap(([key, { slot, varyingForms }]) => {
+      const values = [...new Set(varyingForms?.())];
+      return values.length === 0 ? [] : { key, slot, values };
+    });
+    const text = varying.map(({ values }) => values.join()).join(' ');
+    if (text !== this.#compared.values) this.#compared = { values: text, count: 0, mixes: 0 };
+    const constants = [
+      ...new Set(
+        varying.flatMap(({ values }) => values.flatMap((one) => this.#shown.constantsIn(one))),
+      ),
+    ];
+    const { tuples } = this.#stateSlots.values;
+    const forms = new Map(
+      varying.map(({ key, values }) => [key, groupedBy(values, (one) => tuples.canonicalOf(one))]),
+    );
+    // A source is the key of a question, and then the side of the step.
+    const formsAt = (number: number, source: string | number) =>
+      forms.get(String(source).slice(0, -1))?.get(tuples.canonicalOf(number)) ?? [];
     let count = 0;
-    for (const states of choices.length === 0 ? [] : this.#runs) {
+    for (const states of constants.length === 0 ? [] : this.#runs) {
       if ((count += 1) <= this.#compared.count) continue;
-      if (choices.some((choice) => this.#tellsStandIns(states, choice)))
-        return varying.map(({ slot }) => slot);
+      for (const replace of this.#otherForms(constants, formsAt))
+        if (this.#knows(states, replace, constants)) return varying.map(({ slot }) => slot);
       this.#compared.count = count;
       if (count % runsPerSlice === 0) yield;
     }
     return [];
   }
 
-  #constantsIn(values: readonly number[]): readonly number[] {
-    const { constants } = this.#stateSlots.propertyValues;
-    return [...new Set(values.flatMap((value) => constants.constantsIn(value)))];
+  /**
+   * The ways to show the forms of one state. The first is as it was found, and notes what the property reads. Then each constant
+   * is in all places with its data, and then another form is in one or two places.
+   */
+  *#otherForms(
+    constants: readonly number[],
+    formsAt: (number: number, source: string | number) => readonly number[],
+  ): Generator<Replace> {
+    const changes = new Map<string, readonly [source: string | number, form: number]>();
+    yield (number, source) => {
+      for (const form of formsAt(number, source))
+        if (form !== number) changes.set(`${source} ${form}`, [source, form]);
+      return number;
+    };
+    if (changes.size === 0) return;
+    const classes = this.#byData(constants);
+    for (let at = 0; classes.some(({ length }) => at < length); at += 1)
+      yield (number) =>
+        this.#unified(
+          number,
+          classes.map((equal) => equal[at % equal.length]!),
+        );
+    const all = [...changes.values()];
+    for (const [at, one] of all.entries()) {
+      for (const other of all.slice(at)) {
+        if ((this.#compared.mixes += 1) > mixesMax) return;
+        const mix = new Map([one, other]);
+        yield (number, source) => mix.get(source) ?? number;
+      }
+    }
   }
 
-  /** The ways to show all equal values as one of the constants in some values. Each constant is shown in at least one. */
-  #unified(values: readonly number[]): readonly ConstantsAs[] {
-    const { propertyValues, values: table } = this.#stateSlots;
-    const byData = new Map<number, number[]>();
-    for (const constant of this.#constantsIn(values))
-      getOrMake(byData, table.tuples.canonicalOf(constant), () => []).push(constant);
-    const length = Math.max(0, ...[...byData.values()].map((equal) => equal.length));
-    return Array.from({ length }, (_, at) =>
-      propertyValues.constants.unifying(
-        new Map([...byData].map(([data, equal]) => [data, equal[at % equal.length]!])),
-      ),
+  #byData(constants: readonly number[]): readonly (readonly number[])[] {
+    const { tuples } = this.#stateSlots.values;
+    return [...groupedBy(constants, (one) => tuples.canonicalOf(one)).values()];
+  }
+
+  #unified(number: number, constants: readonly number[]): number {
+    const { tuples } = this.#stateSlots.values;
+    return this.#shown.unified(
+      number,
+      new Map(constants.map((one) => [tuples.canonicalOf(one), one])),
     );
   }
 
-  /** Whether the property runs differently if it gets stand-ins for the constants. */
-  #tellsStandIns(states: States, { replace }: ConstantsAs, ask?: Seen['ask']): boolean {
-    const { tuples } = this.#stateSlots.values;
-    let hasConstant = false;
-    const noting = (number: number) => {
-      const shown = replace!(number);
-      hasConstant ||= tuples.has(shown, Trait.constant);
-      return shown;
-    };
-    const course = this.#course(states, { replace: noting }, ask);
+  /** Whether the property runs differently if it gets stand-ins for some constants. */
+  #knows(
+    states: States,
+    replace: Replace,
+    constants: readonly number[],
+    ask?: Seen['ask'],
+  ): boolean {
+    const standIns = this.#shown.standInsFor(constants);
     return (
-      hasConstant && course !== this.#course(states, { replace: noting, standIns: new Map() }, ask)
+      this.#course(states, { replace }, ask) !== this.#course(states, { replace, standIns }, ask)
     );
   }
 
@@ -141,20 +194,12 @@ export class ConstantTrials {
       text += results.join();
       return results.filter(Boolean).length;
     };
-    const result = this.#resultIfAny(states, {
-      constants,
-      ask,
-      tally: { count, giveUp: () => {} },
-    });
-    return `${text} ${result}`;
-  }
-
-  /** Undefined for an error: a property may look for an object, and not find it. */
-  #resultIfAny(...given: Parameters<Run>): boolean | number | undefined {
     try {
-      return this.#run(...given);
+      const result = this.#run(states, { constants, ask, tally: { count, giveUp: () => {} } });
+      return `${text} ${result}`;
     } catch {
-      return undefined;
+      // A property may look for an object, and not find it.
+      return text;
     }
   }
 }

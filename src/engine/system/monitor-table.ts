@@ -3,10 +3,8 @@ import { FaultlineError } from '../../errors.ts';
 import type { MonitorDeclaration } from '../../protocol/model.ts';
 import { ignoresKeyOrder } from '../functions/key-order.ts';
 import { hasActors, vocabularyOf, type Vocabulary } from '../statechart/chart.ts';
-import { monitorRules } from '../../protocol/observer.ts';
-import { isObject } from '../../protocol/records.ts';
-import { canonical, frozenCopy, membersOf, objectsIn } from '../../protocol/plain-data.ts';
-import { constantsText, isConstant, noteConstant, noteOf } from '../../protocol/values/notes.ts';
+import { canonical } from '../../protocol/plain-data.ts';
+import { constantsText, noteConstant } from '../../protocol/values/notes.ts';
 import { ValueTable } from '../../protocol/values/value-table.ts';
 import { IntList } from '../explore/int-list.ts';
 import type { ChartStates } from './chart-states.ts';
@@ -18,6 +16,7 @@ import type { Trigger } from '../statechart/trigger.ts';
 import type { EventData } from './action.ts';
 import { Forms, Merging, type Form, type Trial } from './merging.ts';
 import { Interner } from './slot-tables.ts';
+import { requireNoIdentity } from './observed-objects.ts';
 import { StepTable } from './step-table.ts';
 
 /** An event that a monitor observes. */
@@ -179,53 +178,11 @@ export class MonitorTable {
     const from = this.states.stateAt(state);
     const computed = this.#stepper.step(from, trigger);
     requireSilent(this.declaration.id, computed);
-    this.#requireNoIdentity(from, event, computed);
+    requireNoIdentity(this.declaration, this.#stepper, { from, event, step: computed });
     const step = this.#steps.add(state, trigger, from, computed);
     const next = this.numberOf(step.next, this.phaseOf(value));
     this.onStep?.({ state: value, event, next });
     return step;
-  }
-
-  /**
-   * A process may observe one object twice, but the monitor gets two copies. So the step is repeated as if each object that the
-   * monitor has stored had come again.
-   *
-   * @throws FaultlineError `FL107` if that has another result.
-   */
-  #requireNoIdentity(from: LocalState, event: EventData, step: LocalStep): void {
-    const { id, chart } = this.declaration;
-    if (!membersOf(event).some(isObject) || monitorRules.get(chart.config)?.kind === 'history')
-      return;
-    const { values } = this.states;
-    const stored = new Map(
-      [...objectsIn(from.snapshot.context)].flatMap((object) => {
-        const note = noteOf(object);
-        return note === undefined || note.isConstant ? [] : [[note.number, object] as const];
-      }),
-    );
-    const fields = Object.entries(event).filter(([, field]) => isObject(field));
-    let repeated: string | undefined;
-    const sameAs = (key: string) => (object: object) => {
-      if (isConstant(object)) return object;
-      const same = stored.get(values.numberOfCopy(object, { where: () => 'an observation' }));
-      if (same !== undefined) repeated ??= key;
-      return same;
-    };
-    const changed = fields.map(
-      ([key, field]) => [key, frozenCopy(field, { get: sameAs(key), set: () => {} })] as const,
-    );
-    if (repeated === undefined) return;
-    const again = Object.freeze({ ...event, ...Object.fromEntries(changed) });
-    if (
-      this.#stepper.once(from, { kind: 'event', event: again, isLive: true }).next.key ===
-      step.next.key
-    )
-      return;
-    throw new FaultlineError(
-      'FL107',
-      `The monitor "${id}" compares "${repeated}" of the observation "${event.type}" by identity, as ===, includes or a Set do. But it gets a copy of each object that isn't a constant.`,
-      'compare a field of the object, such as its id. For a Set of records, use valueSet.',
-    );
   }
 
   /** The text that identifies this observation in a new search. */

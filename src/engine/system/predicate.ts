@@ -151,8 +151,9 @@ class AskedProperty implements Query {
     onEntryOrder: () => this.#withEntries.forEach((slot) => this.#toldApart.add(slot)),
   });
   readonly #constants: ConstantTrials;
-  /** How constants were shown in the last run that has read any. */
-  #lastChoice:
+  #readsConstants = false;
+  /** The last result of {@link #constantsToReorder}. */
+  #reordered:
     | { readonly states: Answered['states']; readonly constants: ConstantsAs | undefined }
     | undefined;
   /** The slots whose merged forms it can tell apart: by the order of a Set or a Map, or by a constant. */
@@ -340,7 +341,7 @@ class AskedProperty implements Query {
 
   *compareForms(found: FoundOrders, comparesAll: boolean): Pausable<void> {
     if (yield* this.#orders.compare(found, comparesAll)) throw this.#dependsOnOrder();
-    for (const slot of yield* this.#constants.slotsToSeparate(this.asked.values()))
+    for (const slot of yield* this.#constants.slotsToSeparate(this.asked))
       this.#toldApart.add(slot);
   }
 
@@ -368,10 +369,14 @@ class AskedProperty implements Query {
   /** The result of the property, with the constants shown as {@link ConstantTrials} chooses. */
   #result(states: readonly Int32Array[], order: KeyOrder, hooks: Hooks = {}): boolean | number {
     if (order !== 'written')
-      return this.#runOnce(states, order, { ...hooks, constants: this.#constantsFor(states) });
+      return this.#runOnce(states, order, {
+        ...hooks,
+        constants: this.#constantsToReorder(states),
+      });
     const { propertyValues } = this.#stateSlots;
     const { constantsRead } = propertyValues;
-    let [exact, failure]: [boolean | number | undefined, unknown] = [undefined, undefined];
+    let exact: boolean | number | undefined;
+    let failure: unknown;
     try {
       exact = this.#runOnce(states, order, hooks);
     } catch (error) {
@@ -379,21 +384,27 @@ class AskedProperty implements Query {
       failure = error;
     }
     if (propertyValues.constantsRead > constantsRead) {
-      const constants = this.#constants.choose(states, exact, hooks);
-      this.#lastChoice = { states, constants };
-      if (constants !== undefined) return this.#runOnce(states, order, { constants });
+      this.#readsConstants = true;
+      const constants = this.#constants.choose(states, hooks);
+      if (constants !== undefined)
+        return this.#runOnce(states, order, { constants, ...(hooks.ask && { ask: hooks.ask }) });
     }
     if (exact === undefined) throw failure;
     return exact;
   }
 
-  #constantsFor(states: readonly Int32Array[]): ConstantsAs | undefined {
-    if (this.#lastChoice === undefined) return undefined;
-    if (this.#lastChoice.states !== states) {
-      this.#lastChoice = { states, constants: undefined };
-      this.#resultIfAny(states, 'written');
+  /** A constant has only its own order. So other orders are tried on copies, unless the property needs the constants. */
+  #constantsToReorder(states: readonly Int32Array[]): ConstantsAs | undefined {
+    if (!this.#readsConstants) return undefined;
+    if (this.#reordered?.states !== states) {
+      const { asCopies } = this.#stateSlots.propertyValues.constants;
+      const chosen = this.#constants.choose(states, {});
+      this.#reordered = {
+        states,
+        constants: this.#constants.agree(states, chosen ?? {}, asCopies) ? asCopies : chosen,
+      };
     }
-    return this.#lastChoice.constants;
+    return this.#reordered.constants;
   }
 
   #runOnce(

@@ -8,6 +8,7 @@ import { hasActors, vocabularyOf, type Vocabulary } from '../statechart/chart.ts
 import {
   areSameItems,
   canonical,
+  isAlike,
   requireJson,
   transportedCopy,
 } from '../../protocol/plain-data.ts';
@@ -840,7 +841,11 @@ export class ProcessTable {
  * is still unchanged.
  */
 function stateWhileDown({ next }: LocalStep, recovered: Context): LocalState {
-  const context = { ...(next.snapshot.context as Context), ...transportedCopy(recovered) };
+  const restarted = next.snapshot.context as Context;
+  const changed = Object.entries(transportedCopy(recovered)).filter(
+    ([key, value]) => !isAlike(value, restarted[key]),
+  );
+  const context = { ...restarted, ...Object.fromEntries(changed) };
   const snapshot = { ...next.snapshot, context } as LocalState['snapshot'];
   return { ...next, snapshot, isRebuildable: false };
 }

@@ -140,7 +140,7 @@ export class PropertyValues {
   ): unknown {
     if (given < 0) return this.#tuples.simpleValue(given);
     this.note(given);
-    const number = constants?.replace?.(given) ?? given;
+    const number = constants?.replace?.(given, source) ?? given;
     const name = typeof order === 'string' ? order : (order.base ?? 'written');
     const value = this.#shared.valueOf(this.#arranged(number, arrangements[name]));
     if (constants?.standIns !== undefined) return frozenCopy(value, constants.standIns);

@@ -1,13 +1,14 @@
-import { areSameItems, membersOf } from '../../protocol/plain-data.ts';
-import { noteOfValue } from '../../protocol/values/notes.ts';
+import { getOrMake } from '../../maps.ts';
+import { areSameItems, membersOf, objectsIn, type Copies } from '../../protocol/plain-data.ts';
+import { isConstant, noteOfValue } from '../../protocol/values/notes.ts';
 import { Kind, Trait, type Tuples } from '../../protocol/values/tuples.ts';
 
 /** Which objects a property gets for the constants in a state, and for the values that equal them. By default, each is itself. */
 export interface ConstantsAs {
-  /** Replaces the number of a value. */
-  readonly replace?: (number: number) => number;
-  /** If present, the property gets copies that it can't know. They are collected here, so that equal objects stay equal. */
-  readonly standIns?: Map<object, object>;
+  /** Replaces the number of the value at a place in the state. */
+  readonly replace?: (number: number, source: string | number) => number;
+  /** If present, the property gets a copy of each value, with these objects in it. */
+  readonly standIns?: Copies;
 }
 
 /**
@@ -25,9 +26,10 @@ export class ShownConstants {
 
   constructor(tuples: Tuples) {
     this.#tuples = tuples;
-    this.asCopies = this.unifying(new Map());
+    this.asCopies = { replace: (number) => this.copying(number) };
     this.asKnown = {
-      replace: (number) => (this.#known.size === 0 ? number : this.#withKnown(number)),
+      replace: (number) =>
+        this.#known.size === 0 ? number : this.unified(number, this.#known, true),
     };
   }
 
@@ -63,33 +65,63 @@ export class ShownConstants {
   }
 
   /**
-   * Shows all values with equal data as one object.
+   * The constants in some values whose data, or a part of it, also occurs outside them.
    *
-   * @param chosen - The constant to show for a canonical number. Other data is shown as a copy.
+   * Cost: a look at each part of the values.
    */
-  unifying(chosen: ReadonlyMap<number, number>): ConstantsAs {
+  ambiguousIn(values: readonly number[]): readonly number[] {
     const tuples = this.#tuples;
-    const images = new Map<number, number>();
-    const replace = (number: number): number => {
-      if (number < 0 || (chosen.size === 0 && !tuples.has(number, Trait.constant))) return number;
-      if (images.size > imagesMax) images.clear();
-      let image = images.get(number) ?? chosen.get(tuples.canonicalOf(number));
-      image ??=
-        tuples.kindOf(number) === Kind.constant
-          ? replace(tuples.partOf(number, 0))
-          : this.#withParts(number, replace);
-      images.set(number, image);
-      return image;
+    /** For each canonical number, the constants that contain it. 0 stands for the rest. */
+    const owners = new Map<number, Set<number>>();
+    const visit = (number: number, owner: number): void => {
+      if (number < 0 || tuples.kindOf(number) === Kind.keys) return;
+      if (tuples.kindOf(number) === Kind.constant) return visit(tuples.partOf(number, 0), number);
+      getOrMake(owners, tuples.canonicalOf(number), () => new Set()).add(owner);
+      for (const part of tuples.partsOf(number)) visit(part, owner);
     };
-    return { replace };
+    for (const value of new Set(values)) visit(value, 0);
+    const shared = [...owners.values()].flatMap((some) => (some.size > 1 ? [...some] : []));
+    return [...new Set(shared)].filter((owner) => owner !== 0);
   }
 
-  #withKnown(number: number): number {
-    if (number < 0 || this.#tuples.kindOf(number) === Kind.constant) return number;
+  /** A value in which the constants that pass a test are copies. Equal copies are one object. */
+  copying(number: number, isCopied: (constant: number) => boolean = () => true): number {
+    const tuples = this.#tuples;
+    if (!tuples.has(number, Trait.constant)) return number;
+    if (tuples.kindOf(number) !== Kind.constant)
+      return this.#withParts(number, (part) => this.copying(part, isCopied));
+    return isCopied(number) ? tuples.partOf(number, 0) : number;
+  }
+
+  /**
+   * A value in which all parts with the data of some constants are these constants.
+   *
+   * @param chosen - The constant for each canonical number.
+   * @param keepsOthers - Whether another constant with the same data stays itself.
+   */
+  unified(number: number, chosen: ReadonlyMap<number, number>, keepsOthers = false): number {
+    const tuples = this.#tuples;
+    if (number < 0) return number;
+    const isMarked = tuples.kindOf(number) === Kind.constant;
+    if (isMarked && keepsOthers) return number;
     return (
-      this.#known.get(this.#tuples.canonicalOf(number)) ??
-      this.#withParts(number, (part) => this.#withKnown(part))
+      chosen.get(tuples.canonicalOf(number)) ??
+      (isMarked
+        ? number
+        : this.#withParts(number, (part) => this.unified(part, chosen, keepsOthers)))
     );
+  }
+
+  /** Copies of all data, in which some constants are replaced by objects that nobody knows. */
+  standInsFor(constants: readonly number[]): Copies {
+    const hidden = objectsIn(
+      constants.map((one) => this.#tuples.simpleValue(this.#tuples.partOf(one, 1))),
+    );
+    const copies = new Map<object, object>();
+    return {
+      get: (object) => (isConstant(object) && !hidden.has(object) ? object : copies.get(object)),
+      set: (object, copy) => copies.set(object, copy),
+    };
   }
 
   #withParts(number: number, change: (part: number, at: number) => number): number {
@@ -99,5 +131,3 @@ export class ShownConstants {
     return areSameItems(changed, parts) ? number : tuples.of(tuples.kindOf(number), changed);
   }
 }
-
-const imagesMax = 2 ** 16;

@@ -1,6 +1,8 @@
 import { FaultlineError } from '../../errors.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { canonical, transportedCopy } from '../../protocol/plain-data.ts';
+import type { NamedStimulus } from '../../protocol/stimulus-objects.ts';
+import { constantsText } from '../../protocol/values/notes.ts';
 import { Kind } from '../../protocol/values/tuples.ts';
 import { ValueTable, type Source } from '../../protocol/values/value-table.ts';
 import { noticesAllWrites } from '../statechart/chart.ts';
@@ -11,9 +13,8 @@ import { hidesWrites } from '../functions/side-effects.ts';
 import type { TakeStep } from '../statechart/chart-stepper.ts';
 import {
   callStimuli,
-  offersIn,
+  chosenIn,
   placeOfStimuli,
-  type OfferedStimulus,
   type StimulusEvent,
 } from '../statechart/stimuli.ts';
 import type { Trigger } from '../statechart/trigger.ts';
@@ -149,30 +150,33 @@ export class StimulusTable {
     }
   }
 
-  #listOf(from: LocalState): number {
+  #listOf(from: LocalState, areEventsKnown = true): number {
     const { tuples } = this.#values;
+    const knownCount = this.all.length;
     this.#listCount += 1;
     const indices: number[] = [];
-    for (const offer of offersIn(this.#process, from.snapshot)) {
-      const { name: event, twinOf } = offer;
-      if (twinOf !== undefined && this.#haveOneResult(from, offer, twinOf)) continue;
-      const number = this.#values.numberOfCopy(event, this.#source);
-      const index = this.#found.get(number) ?? this.#add(event, number);
+    for (const stimulus of chosenIn(this.#process, from.snapshot, areEventsKnown).all) {
+      const { name, twinOf } = stimulus;
+      if (twinOf !== undefined && this.#haveOneResult(from, stimulus, twinOf)) continue;
+      const number = this.#values.numberOfCopy(name, this.#source);
+      const index = this.#found.get(number) ?? this.#add(name, number);
       if (this.#lastLists[index] !== this.#listCount) indices.push(tuples.simple(index));
       this.#lastLists[index] = this.#listCount;
     }
-    return tuples.of(Kind.list, indices);
+    const hasNew = areEventsKnown && this.all.length > knownCount;
+    return hasNew ? this.#listOf(from, false) : tuples.of(Kind.list, indices);
   }
 
   /** Whether two stimuli with equal data are one choice, because the chart doesn't tell their objects apart. */
-  #haveOneResult(
-    from: LocalState,
-    ...offers: readonly [OfferedStimulus, OfferedStimulus]
-  ): boolean {
+  #haveOneResult(from: LocalState, ...stimuli: readonly [NamedStimulus, NamedStimulus]): boolean {
     try {
-      const [one, other] = offers.map(({ name }) => {
+      const [one, other] = stimuli.map(({ name }) => {
         const { next, emissions, taken } = this.#take(from, { kind: 'event', event: name });
-        return JSON.stringify([next.form, taken, emissions.map(({ event }) => event)]);
+        return JSON.stringify([
+          next.form,
+          taken,
+          emissions.map(({ event }) => [event, 'to' in event || constantsText(event)]),
+        ]);
       });
       return one === other;
     } catch {

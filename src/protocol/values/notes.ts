@@ -87,6 +87,15 @@ export function isConstant(object: object): boolean {
   return noteOf(object)?.isConstant === true;
 }
 
+/** Whether a field of an event has an object that is neither in a state, nor known to be a constant. */
+export function hasUnknownField(event: object): boolean {
+  for (const key in event) {
+    const field: unknown = event[key as keyof typeof event];
+    if (isObject(field) && noteOf(field) === undefined) return true;
+  }
+  return false;
+}
+
 /** A frozen copy of a value that shares the objects that pass a test with the original. */
 export function sharingCopy<Value>(value: Value, isShared: (object: object) => boolean): Value {
   const copies = new Map<object, object>();
@@ -96,15 +105,10 @@ export function sharingCopy<Value>(value: Value, isShared: (object: object) => b
   });
 }
 
-/** A frozen copy of an event whose fields have the same constants. */
-export function copyWithConstants<Event extends object>(event: Event): Event {
-  return sharingCopy(event, (object) => object !== event && isConstant(object));
-}
-
 const constantIds = new WeakMap<object, number>();
 let constantCount = 0;
 
-/** A text that says which constants the fields of an event contain, and where. Empty if there are none. */
+/** A text that says which constants an observation contains, and where. Empty if there are none. */
 export function constantsText(event: object): string {
   let [text, place] = ['', 0];
   const visit = (value: unknown): void => {
@@ -114,7 +118,7 @@ export function constantsText(event: object): string {
       text += ` ${place}:${getOrMake(constantIds, value, () => (constantCount += 1))}`;
     else membersOf(value).forEach(visit);
   };
-  membersOf(event).forEach(visit);
+  visit(event);
   return text;
 }
 
@@ -124,13 +128,13 @@ export function constantsText(event: object): string {
  *
  * @param before - The values that the step could read.
  * @param one - The values after the step. They have the same form as `other`.
- * @returns Whether it found any new ones.
+ * @returns The outermost new ones.
  */
 export function noteConstants(
   before: readonly unknown[],
   one: readonly unknown[],
   other: readonly unknown[],
-): boolean {
+): readonly object[] {
   const now = (visits.count += 1);
   for (const value of before) visitValue(value, now);
   const found: object[] = [];
@@ -153,7 +157,7 @@ export function noteConstants(
   };
   compare(one, other);
   found.forEach(noteConstant);
-  return found.length > 0;
+  return found;
 }
 
 /** The note of any value. Undefined for simple values, and for those that are no data. */

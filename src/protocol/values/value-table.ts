@@ -7,6 +7,7 @@ import {
   isDate,
   isInstance,
   isProtected,
+  leftWritable,
   membersOf,
   setKey,
   type Collection,
@@ -290,8 +291,8 @@ export class ValueTable {
     const changeable = this.#changeable;
     const number = this.#close(value, kind, depth, this.#number);
     const note = known ?? addNote(value);
-    if (kind < Kind.set) Object.freeze(value);
-    else this.#freezeCollection(value as Collection, number);
+    if (kind < Kind.set && !(note.isConstant && leftWritable.has(value))) Object.freeze(value);
+    if (kind >= Kind.set) this.#freezeCollection(value as Collection, number);
     note.number = number;
     note.table = this.#changeable === changeable ? this.#id : 0;
     note.parts = takeFrom(notes, firstNote);
@@ -323,7 +324,8 @@ export class ValueTable {
 
   #freezeCollection(collection: Collection, number: number): void {
     const isBare = Object.keys(collection).length === 0;
-    if (!isProtected(freezeCollection(collection)) || !isBare) this.#changeable += 1;
+    const isSteady = isProtected(freezeCollection(collection)) || leftWritable.has(collection);
+    if (!isSteady || !isBare) this.#changeable += 1;
     const isNewDate = this.tuples.kindOf(number) === Kind.date && !this.#opaque.has(number);
     // Core modules can't name the class, so they copy an example.
     if (isNewDate && isDate(collection)) this.#opaque.set(number, structuredClone(collection));

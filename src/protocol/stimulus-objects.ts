@@ -1,0 +1,166 @@
+/**
+ * The objects in stimuli. Tables and traces know a stimulus by its data, its *name*. But the chart gets the objects that the
+ * role has put into the event, if they are constants or parts of the context.
+ */
+import type { EventObject } from 'xstate';
+import { getOrMake } from '../maps.ts';
+import {
+  areSameItems,
+  frozenCopy,
+  isAlike,
+  leftWritable,
+  membersOf,
+  objectsIn,
+} from './plain-data.ts';
+import { isObject } from './records.ts';
+import { noteConstants, noteOf } from './values/notes.ts';
+
+/** The field that tells apart stimuli with equal data and different objects: 2 for the second, and so on. No chart gets it. */
+const twinKey = '#twin';
+
+/** A stimulus with its name. */
+export interface NamedStimulus {
+  /** As the role has given it. */
+  readonly event: EventObject;
+  readonly name: EventObject;
+  /** The first stimulus with equal data, if that has other objects. */
+  readonly twinOf?: NamedStimulus;
+}
+
+/** The stimuli of one state, and a way from their names back to them. */
+export class NamedStimuli {
+  readonly all: readonly NamedStimulus[];
+  /** By a hash of their data. Empty if no event has an object that a copy would lose. */
+  readonly #byHash = new Map<number, NamedStimulus[]>();
+
+  /** @param areLive - Whether any object may be a part of the context. Otherwise only those count that have a note. */
+  constructor(events: readonly EventObject[], areLive = false) {
+    const isKept = areLive || events.some(hasKnownObject);
+    this.all = events.map((event) => (isKept ? this.#add(event) : { event, name: event }));
+  }
+
+  /** The event with a name. Undefined if a copy of the name is as good, or if there is none. */
+  eventOf(name: EventObject): EventObject | undefined {
+    if (this.#byHash.size === 0) return undefined;
+    if (!(twinKey in name)) return this.#equalTo(name)[0]?.event;
+    const { [twinKey]: place, ...data } = name;
+    return this.#equalTo(data)[(place as number) - 1]?.event;
+  }
+
+  #equalTo(data: EventObject, hash = hashOf(data)): readonly NamedStimulus[] {
+    return this.#byHash.get(hash)?.filter(({ event }) => isAlike(event, data)) ?? [];
+  }
+
+  #add(event: EventObject): NamedStimulus {
+    const hash = hashOf(event);
+    const equal = this.#equalTo(event, hash);
+    const same = equal.find((other) =>
+      areSameItems(knownObjectsIn(other.event), knownObjectsIn(event)),
+    );
+    const [twinOf] = equal;
+    const named =
+      same ??
+      (twinOf
+        ? { event, name: { ...event, [twinKey]: equal.length + 1 }, twinOf }
+        : { event, name: event });
+    getOrMake(this.#byHash, hash, () => []).push(same === undefined ? named : { ...same, event });
+    return named;
+  }
+}
+
+/** Whether a value has an object of a state, or a constant. Only these have notes. */
+function hasKnownObject(value: unknown): boolean {
+  if (!isObject(value)) return false;
+  if (noteOf(value) !== undefined) return true;
+  if (value instanceof Set || value instanceof Map) return membersOf(value).some(hasKnownObject);
+  for (const key in value) if (hasKnownObject(value[key])) return true;
+  return false;
+}
+
+/** The outermost objects in a value that have notes, with `undefined` in the place of each other object. */
+function knownObjectsIn(value: unknown): readonly unknown[] {
+  if (!isObject(value)) return [];
+  return noteOf(value) === undefined
+    ? [undefined, ...membersOf(value).flatMap(knownObjectsIn)]
+    : [value];
+}
+
+/** A number that is the same for equal data, whatever its order. */
+function hashOf(value: unknown): number {
+  if (typeof value === 'number') return Math.imul(value, 0x9e3779b1);
+  if (typeof value === 'string')
+    return Math.imul(31 * value.length + (value.charCodeAt(value.length - 1) | 0), 0x85ebca6b);
+  let hash = 1;
+  if (!isObject(value)) return hash;
+  if (Array.isArray(value))
+    return value.reduce((sum: number, item) => (Math.imul(sum, 31) + hashOf(item)) | 0, hash);
+  for (const key in value)
+    hash = (hash + Math.imul(hashOf(value[key]), 2 * key.charCodeAt(0) + 1)) | 0;
+  return hash;
+}
+
+/** Finds the constants in two lists of the same stimuli. They belong to the user, who may change them after a check. */
+export function noteStimulusConstants(
+  one: readonly EventObject[],
+  other: readonly EventObject[],
+): void {
+  for (const constant of noteConstants([], one, other))
+    for (const object of objectsIn(constant))
+      if (!Object.isFrozen(object)) leftWritable.add(object);
+}
+
+const originals = new WeakMap<EventObject, EventObject>();
+
+/**
+ * The frozen names of the stimuli that a role lists.
+ *
+ * @param again - Lists them once more.
+ */
+export function declaredNames(
+  events: readonly EventObject[],
+  again: () => readonly EventObject[],
+): readonly EventObject[] {
+  noteStimulusConstants(events, again());
+  const names = events.map((event, at) => {
+    // Equal events without objects in their fields are the same stimulus.
+    const isTwin =
+      membersOf(event).some(isObject) && events.slice(0, at).some((other) => isAlike(other, event));
+    const name = frozenCopy(
+      isTwin
+        ? {
+            ...event,
+            [twinKey]: events.slice(0, at + 1).filter((other) => isAlike(other, event)).length,
+          }
+        : event,
+    );
+    if (isTwin || hasKnownObject(event)) originals.set(name, event);
+    return name;
+  });
+  return Object.freeze(names);
+}
+
+/** The event that a role lists, given one of {@link declaredNames}. Undefined if a copy of the name is as good. */
+export function declaredEvent(name: EventObject): EventObject | undefined {
+  return originals.get(name);
+}
+
+/** The constants of stimuli that a chart has got. They aren't frozen, so a write only shows in a comparison with a copy. */
+export class LentObjects {
+  readonly #copies = new Map<object, object>();
+  #recent: object[] = [];
+
+  /** Notes that a chart gets an object. */
+  add(object: object): void {
+    if (!leftWritable.has(object)) return;
+    if (!this.#copies.has(object)) this.#copies.set(object, frozenCopy(object));
+    this.#recent.push(object);
+  }
+
+  /** Whether any object has changed, of those since the last call or of all. */
+  hasChanged(among: 'recent' | 'all'): boolean {
+    if (among === 'recent' && this.#recent.length === 0) return false;
+    const objects = among === 'all' ? [...this.#copies.keys()] : this.#recent;
+    this.#recent = [];
+    return objects.some((object) => !isAlike(object, this.#copies.get(object)));
+  }
+}
