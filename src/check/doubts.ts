@@ -55,6 +55,10 @@ export type Doubt =
   | { readonly kind: 'constant sources' | 'guessed events'; readonly names: readonly string[] }
   // Random walks have never met something.
   | { readonly kind: 'no fault' | 'never connected' }
+  | {
+      readonly kind: 'atomic work';
+      readonly work: readonly { readonly what: string; readonly place: string }[];
+    }
   | { readonly kind: 'stale path'; readonly steps: number }
   | {
       readonly kind: 'unreached' | 'unjudged' | 'unfound violation';

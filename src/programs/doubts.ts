@@ -29,6 +29,10 @@ export class Doubts {
     ) {
       this.add({ kind: 'never connected' });
     }
+    if (live.atomicWork.size > 0) {
+      const work = [...live.atomicWork].map(([what, place]) => ({ what, place }));
+      this.add({ kind: 'atomic work', work });
+    }
   }
 
   list(): readonly Doubt[] {

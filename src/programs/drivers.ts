@@ -8,7 +8,7 @@ import {
 } from '../check/walk/strategies.ts';
 import { FaultlineError } from '../errors.ts';
 import { allFaultKinds, budgetOf, limitOf, repairOf } from '../protocol/faults.ts';
-import type { LiveRun, LiveStep } from './live-run.ts';
+import type { LiveRun, LiveStep, RunConditions } from './live-run.ts';
 import type { LiveOffer } from './offers.ts';
 
 /** How to choose the steps of a random run. */
@@ -122,13 +122,20 @@ export async function driveCatchingUp(run: LiveRun, steps: readonly LiveStep[]):
   }
 }
 
-/** A run as text: its seed, and for each step a letter for its kind, the index of its offer, and its amount and cut. */
-export function writePath(seed: number, steps: readonly LiveStep[]): string {
+/**
+ * A run as text. It begins with the seed, an `i` if the run is interleaved, and each offset of a date after a `+`. For each
+ * step follow a letter for its kind, the index of its offer, and its amount and cut.
+ */
+export function writePath(
+  { seed, isInterleaved, dateOffsetsMs = [] }: RunConditions,
+  steps: readonly LiveStep[],
+): string {
   const texts = steps.map(({ kind, index, amount, cut }) => {
     const letter = String.fromCharCode(97 + offerKinds.indexOf(kind));
     return `${letter}${index}${amount === 0 ? '' : `+${amount}`}${cut === undefined ? '' : `!${cut}`}`;
   });
-  return `${seed}:${texts.join('')}`;
+  const offsets = dateOffsetsMs.map((ms) => `+${ms}`).join('');
+  return `${seed}${isInterleaved === true ? 'i' : ''}${offsets}:${texts.join('')}`;
 }
 
 const pathStep = /([a-p])(\d+)(?:\+([\d.]+))?(?:!(\d+))?/g;
@@ -139,17 +146,23 @@ const pathStep = /([a-p])(\d+)(?:\+([\d.]+))?(?:!(\d+))?/g;
  * @throws FaultlineError `FL108` for any other text.
  */
 export function readPath(path: string) {
-  if (!/^\d+:$/.test(String(path).replaceAll(pathStep, ''))) {
+  const [, seed, mode, offsets, steps = ''] = /^(\d+)(i?)((?:\+\d+)*):(.*)$/.exec(path) ?? [];
+  if (seed === undefined || steps.replaceAll(pathStep, '') !== '') {
     const problem = `The path ${JSON.stringify(path)} is not that of a run with programs.`;
     throw new FaultlineError('FL108', problem, 'copy it from the failure, or leave it out.');
   }
   const drive = async (run: LiveRun): Promise<void> => {
-    for (const [, letter, index, amount = 0, cut] of path.matchAll(pathStep)) {
+    for (const [, letter, index, amount = 0, cut] of steps.matchAll(pathStep)) {
       const kind = offerKinds[letter!.charCodeAt(0) - 97]!;
       const offer = run.offers.list(kind)[Number(index)];
       if (offer === undefined || run.judge.isOver) continue;
       await run.take({ kind, offer, amount: Number(amount), cut: cut ? Number(cut) : undefined });
     }
   };
-  return { seed: Number.parseInt(path), drive, stepCount: [...path.matchAll(pathStep)].length };
+  const conditions: RunConditions = {
+    seed: Number(seed),
+    isInterleaved: mode === 'i',
+    dateOffsetsMs: offsets ? offsets.slice(1).split('+').map(Number) : undefined,
+  };
+  return { conditions, drive, stepCount: [...steps.matchAll(pathStep)].length };
 }

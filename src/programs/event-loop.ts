@@ -1,42 +1,70 @@
-import { createHook } from 'node:async_hooks';
+import { AsyncResource } from 'node:async_hooks';
 import { realTime } from '../races/activity.ts';
-import { callers } from '../races/call-sites.ts';
 import {
-  cancelCallback,
   catchInMicrotask,
-  isAtWork,
-  isPendingImmediate,
   NodeTimer,
   resourceKind,
-  startsWebCrypto,
+  takeImmediate,
+  takeTick,
 } from '../races/node-internals.ts';
+import { runAs } from './globals.ts';
 import type { ProgramInstance } from './program-instance.ts';
 import { realTimers } from './sandbox.ts';
 import { isDebugged } from './watchdog.ts';
 import { stepMaxMs } from './watchdog-state.ts';
 
+/** Something for which a program waits, and that a step of its own can finish. */
+export interface Pending {
+  readonly label: string;
+  readonly finish: () => void;
+}
+
+/**
+ * The phases that Node's event loop repeats in this order. Messages and results of work arrive in `poll`, and immediates
+ * run in `check`.
+ *
+ * Source: "The Node.js Event Loop", nodejs.org.
+ */
+type Phase = 'timers' | 'poll' | 'check';
+
+interface ProgramTimer {
+  readonly timer: NodeTimer;
+  readonly scope: AsyncResource;
+  dueMs: number;
+  /** The number of the phase in which it was last started. */
+  startedIn: number;
+}
+
 /** More callbacks of `setImmediate` and `process.nextTick` in one step are an endless loop. */
 const callbacksMax = 100_000;
 
-/** The timers, callbacks and real work of one program. */
+const scopeType = 'FaultlineScope';
+
+/** Keeps the current stores of `AsyncLocalStorage`, for a callback that Faultline will run in place of Node. */
+export function captureScope(): AsyncResource {
+  return new AsyncResource(scopeType, { requireManualDestroy: true });
+}
+
+/** The timers, ticks and immediates of one program. They run in the orders that Node's event loop allows. */
 export class EventLoop {
   /** Whether the program has ever made a promise or a callback. If not, its steps needn't wait for Node's event loop. */
   isAsync = false;
   readonly #program: ProgramInstance;
-  /** When each running timer is due, in the order in which they were started. */
-  readonly #dueMs = new Map<NodeTimer, number>();
+  /** The running timers, in the order in which they were started. */
+  readonly #timers = new Set<ProgramTimer>();
   /** They stay parked, because `refresh` can start them again. */
   readonly #fired: NodeTimer[] = [];
   readonly #retained: unknown[] = [];
-  #immediates: object[] = [];
+  /** The ticks of the running callback. Undefined outside of {@link run}, where Node runs ticks at the right time. */
+  #ticks: (() => void)[] | undefined;
+  #immediates: { readonly run: () => void; readonly isCleared: () => boolean }[] = [];
+  /** The callbacks that the current step still has to run. */
+  readonly #due: (() => void)[] = [];
+  /** A start counts as `check`, because timers come next. */
+  #phase: Phase = 'check';
+  #phaseCount = 0;
   #callbackCount = 0;
   #turn: NodeJS.Immediate | undefined;
-  /** Work that ends by itself, such as hashing or reading a file, by its async id. */
-  readonly #work = new Map<number, { readonly isStream: boolean; isBusy(): boolean }>();
-  /** This hook slows down every promise, so it is enabled only once there is such work. */
-  readonly #workEnds = createHook({
-    after: (id) => void (this.#work.get(id)?.isStream === false && this.#work.delete(id)),
-  });
 
   constructor(program: ProgramInstance) {
     this.#program = program;
@@ -44,39 +72,73 @@ export class EventLoop {
 
   /** Takes over a new resource of the program. An async hook calls this, so it must not throw. */
   adopt(id: number, type: string, resource: object): void {
+    if (type === scopeType) return;
     if (type === 'Timeout') return this.#park(NodeTimer.of(resource));
+    const program = this.#program;
     this.isAsync = true;
-    if (type === 'PROMISE') return;
+    if (type === 'PROMISE') return program.work.notePromise();
     const kind = resourceKind(type, resource);
     if (kind === 'immediate' || kind === 'promise') {
-      if (kind === 'immediate') this.#immediates.push(resource);
-      if (type === 'Microtask')
-        catchInMicrotask(resource, (error) => this.#program.noteThrown(error));
-      this.#callbackCount += 1;
-      if (this.#callbackCount === callbacksMax) this.#program.stall('it keeps adding callbacks');
-      if (this.#program.error !== undefined) cancelCallback(resource);
+      this.#adoptCallback(type, resource);
     } else if (kind === 'file' || kind === 'crypto' || kind === 'zlib') {
-      const isPromised =
-        kind === 'crypto' && callers().some(({ file, name }) => startsWebCrypto(file, name));
-      const isBusy = () => isPromised || isAtWork(kind, resource);
-      this.#work.set(id, { isStream: kind === 'zlib', isBusy });
-      this.#workEnds.enable();
+      program.work.adopt(id, kind, resource);
     } else if (kind === 'worker thread' || type === 'MESSAGEPORT') {
-      this.#program.refuse('uses a real thread or message channel');
+      program.refuse('uses a real thread or message channel');
     } else if (kind === 'lookup' || kind.endsWith('addon')) {
-      this.#program.refuse(kind === 'lookup' ? 'looks up a real host' : 'waits for a native addon');
+      program.refuse(kind === 'lookup' ? 'looks up a real host' : 'waits for a native addon');
     }
+  }
+
+  #adoptCallback(type: string, resource: object): void {
+    const program = this.#program;
+    this.#callbackCount += 1;
+    if (this.#callbackCount === callbacksMax) program.stall('it keeps adding callbacks');
+    if (type === 'Microtask') {
+      catchInMicrotask(resource, (error) => program.noteThrown(error));
+    } else if (type === 'Immediate') {
+      const { run, isCleared } = takeImmediate(resource);
+      this.#immediates.push({ run: inScope(run), isCleared });
+    } else if (this.#ticks !== undefined || program.error !== undefined) {
+      const tick = takeTick(resource);
+      this.#ticks?.push(inScope(tick));
+    }
+  }
+
+  /**
+   * Runs a callback of the program, and then its ticks. Steps begin in a promise's callback, so Node would run the ticks
+   * only after the program's promises.
+   */
+  run(callback: () => void): void {
+    const program = this.#program;
+    const ticks = (this.#ticks = [callback]);
+    try {
+      runAs(program, () => {
+        for (let at = 0; at < ticks.length && !program.hasFailed; at += 1) ticks[at]!();
+      });
+    } catch (error) {
+      program.noteThrown(error);
+    }
+    this.#ticks = undefined;
+  }
+
+  /** Notes in which phase the next callback runs. Without a waiting immediate, the loop may have gone round since the last one. */
+  enterPhase(phase: Phase): void {
+    if (phase !== this.#phase || !this.#hasImmediates()) this.#phaseCount += 1;
+    this.#phase = phase;
   }
 
   #park(timer: NodeTimer | undefined): void {
     if (timer === undefined) return;
-    timer.park(() => this.#restart(timer));
-    this.#restart(timer);
+    const own = { timer, scope: captureScope(), dueMs: 0, startedIn: 0 };
+    timer.park(() => this.#restart(own));
+    this.#restart(own);
   }
 
-  #restart(timer: NodeTimer): void {
-    this.#dueMs.delete(timer);
-    this.#dueMs.set(timer, this.#program.clockMs + Math.trunc(timer.delayMs));
+  #restart(own: ProgramTimer): void {
+    own.dueMs = this.#program.clockMs + Math.trunc(own.timer.delayMs);
+    own.startedIn = this.#phaseCount;
+    this.#timers.delete(own);
+    this.#timers.add(own);
   }
 
   /** Keeps a value from the garbage collector for as long as the program runs. */
@@ -85,40 +147,66 @@ export class EventLoop {
     return value;
   }
 
-  /** The timer that is due first. Only that one can fire. */
-  nextTimer(): { readonly timer: NodeTimer; readonly dueMs: number } | undefined {
-    let next: { timer: NodeTimer; dueMs: number } | undefined;
-    this.#dueMs.forEach((dueMs, timer) => {
-      if (!timer.isSet) this.#dueMs.delete(timer);
-      else if (next === undefined || dueMs < next.dueMs) next = { timer, dueMs };
-    });
-    return next;
+  /** The timer that can fire next: the one that is due first, unless Node would run the waiting immediates before it. */
+  nextTimer(): Readonly<ProgramTimer> | undefined {
+    let next: ProgramTimer | undefined;
+    for (const own of this.#timers) {
+      if (!own.timer.isSet) this.#timers.delete(own);
+      else if (next === undefined || own.dueMs < next.dueMs) next = own;
+    }
+    if (!this.#hasImmediates() || this.#phase === 'check') return next;
+    return this.#phase === 'timers' && next?.startedIn !== this.#phaseCount ? next : undefined;
   }
 
   /** The longest delay among the running timers. */
   delayMaxMs(): number {
-    return [...this.#dueMs.keys()].reduce(
-      (ms, one) => Math.max(ms, one.isSet ? one.delayMs : 0),
+    return [...this.#timers].reduce(
+      (ms, { timer }) => Math.max(ms, timer.isSet ? timer.delayMs : 0),
       0,
     );
   }
 
   fireTimer(): void {
-    const { timer } = this.nextTimer() ?? {};
-    if (timer === undefined) throw this.#program.differ('another process has cleared its timer');
-    this.#dueMs.delete(timer);
-    if (timer.repeats) this.#restart(timer);
-    else this.#fired.push(timer);
-    timer.fire();
+    const own = this.nextTimer();
+    if (own === undefined) throw this.#program.differ('another process has cleared its timer');
+    const { timer, scope } = own;
+    this.enterPhase('timers');
+    if (!timer.repeats) {
+      this.#timers.delete(own);
+      this.#fired.push(timer);
+    }
+    scope.runInAsyncScope(() => timer.fire());
+    // As in Node, an interval starts again after the timers that its callback has set.
+    if (timer.repeats) this.#restart(own);
   }
 
-  /** Resolves when the program's promises, ticks, immediates and real work have run. */
+  /** The immediates, which run together, and the results of real work. */
+  listPending(): readonly Pending[] {
+    const { results } = this.#program.work;
+    if (!this.#hasImmediates()) return results;
+    return [{ label: 'setImmediate', finish: () => this.#beginImmediates() }, ...results];
+  }
+
+  #hasImmediates(): boolean {
+    return this.#immediates.length > 0 && this.#immediates.some(({ isCleared }) => !isCleared());
+  }
+
+  #beginImmediates(): void {
+    this.enterPhase('check');
+    for (const { run, isCleared } of this.#immediates) this.#due.push(() => isCleared() || run());
+    this.#immediates = [];
+  }
+
+  /** Resolves at the end of the step: when the program's promises and due callbacks have run, and its real work has ended. */
   drain(): Promise<void> {
     const program = this.#program;
     let endsAt: number | undefined;
     return new Promise((resolve) => {
       const look = () => {
-        if (program.error === undefined && (this.#isBusy() || program.isLoading())) {
+        const goesOn =
+          program.error === undefined &&
+          (program.work.isBusy() || this.#runNextDue() || program.isLoading());
+        if (goesOn) {
           endsAt ??= isDebugged() ? Infinity : realTime() + 2 * stepMaxMs;
           if (realTime() > endsAt) program.stall('it keeps waiting for something real');
           this.#turn = realTimers.setImmediate(look);
@@ -131,18 +219,33 @@ export class EventLoop {
     });
   }
 
-  #isBusy(): boolean {
-    if (this.#immediates.length > 0) this.#immediates = this.#immediates.filter(isPendingImmediate);
-    for (const work of this.#work.values()) if (work.isBusy()) return true;
-    return this.#immediates.length > 0;
+  /** Runs only one callback, because its promises come before the next one. Returns false if none is due. */
+  #runNextDue(): boolean {
+    const program = this.#program;
+    if (this.#due.length === 0 && !program.setup.isInterleaved) {
+      if (this.#hasImmediates()) this.#beginImmediates();
+      for (const { finish } of program.work.results) this.#due.push(finish);
+    }
+    const callback = this.#due.shift();
+    if (callback === undefined || program.hasFailed) return false;
+    this.run(callback);
+    return true;
+  }
+
+  /** Adds a callback to the current step. */
+  addDue(callback: () => void): void {
+    this.#due.push(callback);
   }
 
   /** Cancels everything, so that nothing of the program runs any more or keeps Node alive. */
   stop(): void {
-    for (const timer of [...this.#dueMs.keys(), ...this.#fired]) timer.stop();
-    for (const immediate of [...this.#immediates, this.#turn]) {
-      realTimers.clearImmediate(immediate as NodeJS.Immediate | undefined);
-    }
-    this.#workEnds.disable();
+    for (const { timer } of this.#timers) timer.stop();
+    for (const timer of this.#fired) timer.stop();
+    realTimers.clearImmediate(this.#turn);
   }
+}
+
+function inScope(callback: () => void): () => void {
+  const scope = captureScope();
+  return () => scope.runInAsyncScope(callback);
 }

@@ -13,7 +13,7 @@ import { getOrMake } from '../maps.ts';
 import { ownFolder } from '../package-files.ts';
 import { stackFrames } from '../portable.ts';
 import { decodeText } from '../report/decode-text.ts';
-import { runAs } from './globals.ts';
+import { runAs, runningProgram } from './globals.ts';
 import { countOpenSteps } from './watchdog.ts';
 
 /** The code of a file as a function of {@link moduleParameters}. */
@@ -65,6 +65,7 @@ export class FreshModules {
       prepare(this.#paths, `${path} ${specifier}`, () => this.#resolve(specifier, path));
     const require = (specifier: string) => this.#evaluate(find(specifier), loaded);
     require.resolve = find;
+    require.waiting = awaitImport;
     const meta = { url: pathToFileURL(path).href, filename: path, dirname: dirname(path) };
     code.call(module.exports, module.exports, require, module, path, meta.dirname, meta);
     return module.exports;
@@ -132,10 +133,19 @@ export class FreshModules {
     this.#sourceMaps.set(url, map);
     const address = `data:application/json;base64,${Buffer.from(map).toString('base64')}`;
     // The inner function lets an ES module declare a name such as `require`.
-    const body = `(() => {${code}\n})()`;
+    const body = `(() => {${code.replaceAll(compiledImport, 'require.waiting()')}\n})()`;
     // Under the name of its source, a test runner would apply its own source map.
     return compileFunction(`${body}\n//# ${'sourceMappingURL'}=${address}`, `${url}.fresh`);
   }
+}
+
+/** How esbuild begins an `import()`. Its replacement has the same length, so that the source map stays right. */
+const compiledImport = /Promise\.resolve\(\)(?=\.then\(\(\) => __toESM\(require\()/g;
+
+/** Lets other steps happen during an `import()`. */
+function awaitImport(): Promise<void> {
+  const work = runningProgram()?.work;
+  return new Promise((resolve) => (work ? work.addResult('import()', resolve) : resolve()));
 }
 
 const ownRequire = createRequire(join(ownFolder, 'index.js'));

@@ -1,9 +1,12 @@
-// Loads before the user's libraries, and without XState. It must import nothing else of Faultline.
+// Loads before the user's libraries, and without XState. It must import nothing of Faultline that has imports itself.
 import { executionAsyncResource } from 'node:async_hooks';
 import crypto from 'node:crypto';
 import dgram from 'node:dgram';
+import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { performance as nodePerformance } from 'node:perf_hooks';
+import zlib from 'node:zlib';
+import { controlDate, type DateClock } from '../protocol/date-control.ts';
 import type { ProgramInstance } from './program-instance.ts';
 
 /** The key under which a promise or another asynchronous resource keeps the program that has made it. */
@@ -61,28 +64,7 @@ const originalKey = Symbol.for('faultline.original');
 
 /** Wraps functions, which still work as before outside of programs. Returns a function that unwraps them. */
 export function wrapFunctions(overrides: readonly Override[]): () => void {
-  const undo = overrides.map(([holder, name, virtual]) => {
-    const present: unknown = Reflect.get(holder, name);
-    if (typeof present !== 'function' || wrappers.has(present)) return undefined;
-    const isOwn = Object.hasOwn(holder, name);
-    const original = (Reflect.get(present, originalKey) ?? present) as () => unknown;
-    const wrapper: typeof original = new Proxy(original, {
-      get: (target, key, receiver): unknown =>
-        key === originalKey && receiver === wrapper ? target : Reflect.get(target, key),
-      apply: (target, self, given: unknown[]): unknown => {
-        const program = runningProgram();
-        if (program === undefined) return Reflect.apply(target, self, given);
-        return virtual(program, given, (...own) => Reflect.apply(target, self, own), self);
-      },
-    });
-    wrappers.add(wrapper);
-    Reflect.set(holder, name, wrapper);
-    return () => {
-      if (Reflect.get(holder, name) !== wrapper) return;
-      if (isOwn) Reflect.set(holder, name, present);
-      else Reflect.deleteProperty(holder, name);
-    };
-  });
+  const undo = overrides.map(wrapFunction);
   syncBuiltinESMExports();
   return () => {
     for (const unwrap of undo.toReversed()) unwrap?.();
@@ -90,10 +72,47 @@ export function wrapFunctions(overrides: readonly Override[]): () => void {
   };
 }
 
+/** The same for one function that no module exports. Returns undefined if it is missing, or wrapped already. */
+export function wrapFunction([holder, name, virtual]: Override): (() => void) | undefined {
+  const present: unknown = Reflect.get(holder, name);
+  if (typeof present !== 'function' || wrappers.has(present)) return undefined;
+  const isOwn = Object.hasOwn(holder, name);
+  const original = (Reflect.get(present, originalKey) ?? present) as () => unknown;
+  const wrapper: typeof original = new Proxy(original, {
+    get: (target, key, receiver): unknown =>
+      key === originalKey && receiver === wrapper ? target : Reflect.get(target, key),
+    apply: (target, self, given: unknown[]): unknown => {
+      const program = runningProgram();
+      if (program === undefined) return Reflect.apply(target, self, given);
+      return virtual(program, given, (...own) => Reflect.apply(target, self, own), self);
+    },
+  });
+  wrappers.add(wrapper);
+  Reflect.set(holder, name, wrapper);
+  return () => {
+    if (Reflect.get(holder, name) !== wrapper) return;
+    if (isOwn) Reflect.set(holder, name, present);
+    else Reflect.deleteProperty(holder, name);
+  };
+}
+
 /**
- * Wraps the clocks, the sources of randomness and `dgram.createSocket`. Libraries often keep these functions in variables,
- * as in `const { now } = Date`, so call this before they load. Returns a function that unwraps them.
+ * Wraps for good what libraries keep in variables when they load, as in `const { now } = Date`, `promisify(gzip)` or
+ * `new Map([[Date, encodeDate]])`. Call this before they load.
  */
+export function wrapBeforeLibraries(): void {
+  wrapSources();
+  // Decorators may have recorded the real `Date` as the type of a field, which an ORM later compares with the global one.
+  if (!('getMetadata' in Reflect)) controlDate(programClock);
+}
+
+/** Gives each program its own date. */
+export const programClock: DateClock = {
+  isOn: () => runningProgram() !== undefined,
+  now: () => runningProgram()?.readDate() ?? Date.now(),
+};
+
+/** Wraps the clocks, the sources of randomness, real work and `dgram.createSocket`. Returns a function that unwraps them. */
 export function wrapSources(): () => void {
   const webCrypto = Object.getPrototypeOf(crypto.webcrypto) as object;
   return wrapFunctions([
@@ -109,10 +128,47 @@ export function wrapSources(): () => void {
     [webCrypto, 'randomUUID', drawUuid],
     [crypto, 'randomUUID', drawUuid],
     [crypto, 'randomFillSync', fillRandomly],
-    [crypto, 'randomFill', withCallback(fillRandomly)],
-    [crypto, 'randomBytes', withCallback(drawBytes)],
-    [crypto, 'randomInt', withCallback(drawInteger)],
+    drawingLater('randomFill', fillRandomly),
+    drawingLater('randomBytes', drawBytes),
+    drawingLater('randomInt', drawInteger),
     [dgram, 'createSocket', (program, [, listener]) => program.datagrams.open(listener)],
+    ...listWorkOverrides(),
+  ]);
+}
+
+/** The functions of Node that start work which ends by itself. */
+function listWorkOverrides(): readonly Override[] {
+  // `fs.promises.glob` returns an iterator.
+  const listTwins = (holder: object) =>
+    Object.keys(holder).filter((name) => `${name}Sync` in holder && name !== 'glob');
+  const subtle = Object.getPrototypeOf(crypto.webcrypto.subtle) as object;
+  const subtleNames = Object.keys(subtle);
+  const cryptoNames = ['sign', 'verify', 'diffieHellman', 'encapsulate', 'decapsulate'];
+  const wasm = (Reflect.get(globalThis, 'WebAssembly') ?? {}) as object;
+  const wasmNames = ['compile', 'instantiate', 'compileStreaming', 'instantiateStreaming'];
+  return [
+    ...overrideWork(fs, 'fs', listTwins(fs), 'callBack'),
+    ...overrideWork(fs.promises, 'fs', listTwins(fs), 'promise'),
+    ...overrideWork(zlib, 'zlib', listTwins(zlib), 'callBack'),
+    ...overrideWork(crypto, 'crypto', [...listTwins(crypto), ...cryptoNames], 'callBack'),
+    ...overrideWork(subtle, 'subtle', subtleNames, 'promise'),
+    ...overrideWork(wasm, 'WebAssembly', wasmNames, 'promise'),
+    [fs, 'openSync', ({ work }, given, real) => work.noteOpened(real(...given))],
+    [fs, 'closeSync', ({ work }, given, real) => (work.noteClosed(given[0]), real(...given))],
+  ];
+}
+
+/** Passes the calls of some functions to the `RealWork` of the program. Steps name them as `label.name`. */
+export function overrideWork(
+  holder: object,
+  label: string,
+  names: readonly string[],
+  style: 'callBack' | 'promise',
+): readonly Override[] {
+  return names.map((name) => [
+    holder,
+    name,
+    ({ work }, given, real) => work[style](`${label}.${name}`, given, real),
   ]);
 }
 
@@ -146,11 +202,16 @@ function drawInteger({ random }: ProgramInstance, range: unknown[]): number {
   return min + Math.floor(random.fraction() * (max - min));
 }
 
-/** Passes the result to the last argument, if that is a callback. */
-function withCallback(draw: (program: ProgramInstance, given: unknown[]) => unknown): Override[2] {
-  return (program, given) => {
+/** A random function of `crypto` that passes its result to the last argument, if that is a callback. */
+function drawingLater(
+  name: string,
+  draw: (program: ProgramInstance, given: unknown[]) => unknown,
+): Override {
+  const virtual: Override[2] = (program, given) => {
     const callback = given.at(-1);
     if (typeof callback !== 'function') return draw(program, given);
-    return process.nextTick(callback, null, draw(program, given.slice(0, -1)));
+    const result = draw(program, given.slice(0, -1));
+    return program.work.addResult(`crypto.${name}`, () => void callback(null, result));
   };
+  return [crypto, name, virtual];
 }

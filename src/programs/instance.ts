@@ -38,6 +38,7 @@ export interface InstanceOutput {
   /** The timers that can fire next. */
   readonly timers: readonly RunningTimer[];
   readonly stimuli: readonly EventData[];
+  /** Those of a program stand for its oldest `call`, its immediates and the results of its real work. */
   readonly answers: readonly Answer[];
   /** Whether this output can become outdated without a step, so that it needs a `refresh`. */
   readonly isVolatile: boolean;
@@ -59,6 +60,8 @@ export interface RunningTimer {
   readonly dueMs: number;
   /** Whether it stands for something going wrong, so that it needn't fire: see a role's `failures`. */
   readonly isFailure?: boolean;
+  /** Whether it may fire before the `answers` of its process even with `timed`, as `setTimeout(…, 0)` may. */
+  readonly isImmediate?: boolean;
 }
 
 /** What a step does to the rest of the run. */

@@ -29,6 +29,12 @@ export class LiveModel {
   running: readonly Instance[] = [];
   /** The error of a program that has acted outside of its steps. The current run throws it. */
   strayError: FaultlineError | undefined;
+  /** The functions with which its programs have started real work. */
+  readonly workLabels = new Set<string>();
+  /** The kinds of real work during which no other step could happen, each with a line that starts it, or else ''. */
+  readonly atomicWork = new Map<string, string>();
+  /** How many promises its programs have made, and the next one at which to look for an `import()`. */
+  readonly promises = { count: 0, nextSample: 0 };
   #reject: (error: Error) => void = () => undefined;
   readonly #steppers = new Map<object, Stepper>();
   #runCount = 0;

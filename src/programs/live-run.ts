@@ -57,9 +57,17 @@ export interface LiveStep extends Pick<ChosenMove<LiveOffer>, 'kind' | 'offer'> 
 }
 
 /** What decides a run, besides its moves. */
-export interface LiveRunOptions {
+export interface RunConditions {
   /** Decides the inputs of charts and the random numbers of programs. */
   readonly seed: number;
+  /** Whether other steps can happen while a program waits for an immediate or for real work. */
+  readonly isInterleaved?: boolean;
+  /** If given, clocks disagree: the date of each process is so far ahead, and a tick may leave out a clock. */
+  readonly dateOffsetsMs?: readonly number[] | undefined;
+}
+
+/** The conditions of a run, and how to judge it. */
+export interface LiveRunOptions extends RunConditions {
   /** The properties to judge. The first violation ends the run. */
   readonly sought: readonly string[];
   /** Whether to keep each state, and to let programs print. */
@@ -260,7 +268,10 @@ export class LiveRun {
       step.overtaken = waiting.find((one) => one.process === step.offer.process) ?? waiting[0];
     }
     const isAlone = step.kind === 'timeout' && step.amount === 0;
-    for (const moved of isAlone ? [process] : this.processes) moved.clockMs += ms;
+    const still = step.kind === 'tick' ? process : undefined;
+    for (const moved of isAlone ? [process] : this.processes) {
+      if (moved !== still) moved.clockMs += ms;
+    }
     this.elapsedMs = isAlone ? Math.max(this.elapsedMs, process.clockMs) : this.elapsedMs + ms;
     if (this.calm !== undefined) return;
     for (const sinceMs of this.#outages.values()) {
@@ -297,13 +308,15 @@ export class LiveRun {
   #instantiate({ id, index, declaration, starts, disk }: LiveProcess, mayLog: boolean): Instance {
     const { live, network } = this;
     const { model } = live;
-    const { seed } = this.options;
+    const { seed, isInterleaved = false, dateOffsetsMs } = this.options;
     if (declaration.program !== undefined) {
       return new ProgramInstance({
         live,
         declaration,
         disk: new Map(disk),
         seed: mixBits(combinedHash(seed, index) + starts),
+        isInterleaved,
+        dateOffsetMs: dateOffsetsMs?.[index] ?? 0,
         mayLog,
         countSteps: () => this.steps.length,
       });

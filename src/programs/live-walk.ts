@@ -15,6 +15,12 @@ import { doubtText } from '../report/text/doubts.ts';
 import { counted } from '../report/text-layout.ts';
 import { listBrokenAssumptions, type BrokenAssumption } from './assumptions.ts';
 import { runCalmly } from './calm-end.ts';
+import {
+  describeClocks,
+  drawConditions,
+  findAgreeingRun,
+  simplifyConditions,
+} from './conditions.ts';
 import { Doubts } from './doubts.ts';
 import { driveCatchingUp, driveRandomly, readPath, writePath } from './drivers.ts';
 import { findMonitor } from './judge.ts';
@@ -68,6 +74,7 @@ export class LiveWalk {
     virtualMs: 0,
     outageMaxMs: 0,
   };
+  #workLabelCount = 0;
   #turnedAt = realTime();
 
   /**
@@ -113,15 +120,16 @@ export class LiveWalk {
     );
     const drive = (run: LiveRun) => driveRandomly(run, { ...this.#rules, fraction });
     const { hasTime } = this.#options;
-    await this.#note(await runCalmly(this.#live, { seed, sought, hasTime }, drive));
+    const conditions = drawConditions(this.#live.model, seed, this.#totals.walks === 0);
+    await this.#note(await runCalmly(this.#live, { ...conditions, sought, hasTime }, drive));
   }
 
   /** Takes only the run that a failure has printed. */
   async runPath(path: string): Promise<void> {
     const { model } = this.#live;
-    const { seed, drive, stepCount } = readPath(path);
+    const { conditions, drive, stepCount } = readPath(path);
     const sought = Object.keys(model.properties).filter((name) => !declaredOf(model)[name]);
-    const run = await runCalmly(this.#live, { seed, sought, isRecorded: true }, drive);
+    const run = await runCalmly(this.#live, { ...conditions, sought, isRecorded: true }, drive);
     const skipped = stepCount - (run.calm?.stepCount ?? run.steps.length);
     if (skipped > 0) this.#doubts.add({ kind: 'stale path', steps: skipped });
     await this.#note(run);
@@ -133,9 +141,11 @@ export class LiveWalk {
     if (totals.walks === 0)
       requireRoleNames(run.live.model, (at) => run.processes[at]!.context ?? {});
     totals.walks += 1;
-    if (violated !== undefined || totals.walks <= repeatFirst || totals.walks % repeatEvery === 0) {
-      await requireRepeatable(run.programs);
-    }
+    // New work may be for a promise that all runs share. If this run hasn't settled it, later ones would wait forever.
+    const hasNewWork = run.live.workLabels.size > this.#workLabelCount;
+    this.#workLabelCount = run.live.workLabels.size;
+    const isDue = totals.walks <= repeatFirst || totals.walks % repeatEvery === 0;
+    if (violated !== undefined || hasNewWork || isDue) await requireRepeatable(run.programs);
     if (violated !== undefined) this.#failures.set(violated, run);
     totals.steps += run.steps.length;
     totals.depth = Math.max(totals.depth, run.steps.length + 1);
@@ -236,9 +246,11 @@ export class LiveWalk {
     const { isRecorded = false } = failed.options;
     const { shorten = true, repeatText, hasTime } = this.#options;
     const shrinks = shorten && !isRecorded;
-    const shrunk = shrinks ? await shrinkLiveRun(failed, this.#rules, this.#mayGoOn) : failed;
+    let shrunk = isRecorded ? failed : await findAgreeingRun(failed, this.#rules, this.#mayGoOn);
+    if (shrinks) shrunk = await shrinkLiveRun(shrunk, this.#rules, this.#mayGoOn);
+    if (!isRecorded) shrunk = await simplifyConditions(shrunk);
     const notes = shrinks && !hasTime() ? ['With more time, this run may shrink further.'] : [];
-    const path = writePath(shrunk.options.seed, listCauses(shrunk));
+    const path = writePath(shrunk.options, listCauses(shrunk));
     const options = { ...shrunk.options, isRecorded: true, hasTime: undefined };
     const run = isRecorded ? failed : await runCalmly(this.#live, options, readPath(path).drive);
     if (!isRecorded) await requireRepeatable(shrunk.programs);
@@ -250,6 +262,7 @@ export class LiveWalk {
         'let the property read only its view, and pass data to it with `state` or `observe`.',
       );
     }
+    notes.push(...describeClocks(run));
     for (const assumption of isRecorded ? [] : listBrokenAssumptions(run)) {
       notes.push(...(await this.#probe(run, assumption)));
     }
@@ -260,7 +273,8 @@ export class LiveWalk {
   async #probe(failed: LiveRun, { says, advice, stricter }: BrokenAssumption) {
     if (stricter === undefined) return [`${says} ${advice}`];
     const live = new LiveModel({ ...this.#live.model, ...stricter }, this.#live.modules);
-    const { seed } = failed.options;
+    const { seed, isInterleaved = false } = failed.options;
+    const dateOffsetsMs = stricter.time ? undefined : failed.options.dateOffsetsMs;
     const sought = [failed.judge.violated!];
     const random = new Random(seed);
     const rules = { ...this.#rules, fraction: () => random.fraction() };
@@ -269,7 +283,13 @@ export class LiveWalk {
       for (; count < probeRunsMax && steps < probeStepsMax && (await this.#mayGoOn()); count += 1) {
         const run = await runCalmly(
           live,
-          { seed: seed + count, sought, hasTime: this.#options.hasTime },
+          {
+            seed: seed + count,
+            isInterleaved,
+            dateOffsetsMs,
+            sought,
+            hasTime: this.#options.hasTime,
+          },
           async (own) => {
             if (count === 0) await driveCatchingUp(own, listCauses(failed));
             await driveRandomly(own, rules);

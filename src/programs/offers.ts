@@ -51,11 +51,17 @@ export class LiveOffers implements Offers<LiveOffer> {
 
   /** How much time may pass on all clocks. With `timed`, time also waits for calls, and for messages that are due. */
   get slackMs(): number {
+    return this.#findSlackMs();
+  }
+
+  /** @param unawaited - A process for whose calls time doesn't wait. */
+  #findSlackMs(unawaited?: LiveProcess): number {
     const { timeouts, tick = 1, delayMax = Infinity } = this.#model.time;
     let slackMs = this.timerWaitMs;
     if (timeouts !== 'timed') return slackMs;
     const { processes, elapsedMs } = this.#run;
-    const isCalling = ({ output }: LiveProcess) => !output.chart && output.answers.length > 0;
+    const isCalling = (one: LiveProcess) =>
+      one !== unawaited && !one.output.chart && one.output.answers.length > 0;
     if (processes.filter(isAwake).some(isCalling)) return 0;
     for (const { sentMs } of this.list('deliver') as readonly LiveMessage[]) {
       slackMs = Math.min(slackMs, Math.max(0, sentMs + delayMax * tick - elapsedMs));
@@ -108,7 +114,7 @@ export class LiveOffers implements Offers<LiveOffer> {
       case 'answer':
         return this.#findEvents(kind);
       case 'tick':
-        return this.slackMs > 0 ? [everywhere] : [];
+        return this.slackMs > 0 ? [everywhere, ...this.#findSlowClocks()] : [];
       case 'drop':
       case 'duplicate':
       case 'reorder':
@@ -121,6 +127,15 @@ export class LiveOffers implements Offers<LiveOffer> {
       default:
         return this.#findProcesses(kind);
     }
+  }
+
+  /** The ticks in which the clock of one program stands still. */
+  #findSlowClocks(): readonly LiveOffer[] {
+    const { options, processes } = this.#run;
+    if (options.dateOffsetsMs === undefined) return [];
+    return processes.flatMap(({ id, index, declaration }) =>
+      declaration.program ? { process: id, type: '', channel: index } : [],
+    );
   }
 
   #findProcesses(
@@ -150,10 +165,13 @@ export class LiveOffers implements Offers<LiveOffer> {
   #findTimers(): readonly LiveOffer[] {
     const slackMs = this.#model.time.timeouts === 'timed' ? this.slackMs : Infinity;
     const offers: LiveOffer[] = [];
-    for (const { id, index, output, clockMs } of this.#run.processes.filter(isAwake)) {
+    for (const process of this.#run.processes.filter(isAwake)) {
+      const { id, index, output, clockMs } = process;
       for (const timer of output.timers) {
         const waitMs = Math.max(0, timer.dueMs - clockMs);
-        if (waitMs > slackMs) continue;
+        const isTooEarly =
+          waitMs > slackMs && (timer.isImmediate !== true || waitMs > this.#findSlackMs(process));
+        if (isTooEarly) continue;
         offers.push({
           process: id,
           // A program has only one timer that can fire, and its delay is often random.
@@ -198,7 +216,8 @@ export class LiveOffers implements Offers<LiveOffer> {
   }
 }
 
-const everywhere: LiveOffer = { process: '', type: '', channel: -1 };
+/** The offer of a step that affects all processes. */
+export const everywhere: LiveOffer = { process: '', type: '', channel: -1 };
 
 const listPartitions = memoize((partitions: readonly Partition[]): readonly LiveOffer[] =>
   partitions.map((partition) => ({ ...everywhere, type: partitionText(partition), partition })),

@@ -7,7 +7,7 @@ import type { ProgramHandlers, ProgramHost } from '../protocol/program.ts';
 import { isObject, isPlainObject } from '../protocol/records.ts';
 import { Random } from '../random.ts';
 import { Datagrams } from './datagrams.ts';
-import { EventLoop } from './event-loop.ts';
+import { EventLoop, type Pending } from './event-loop.ts';
 import type { LoadedModules } from './fresh-modules.ts';
 import { runAs } from './globals.ts';
 import type {
@@ -20,6 +20,7 @@ import type {
 } from './instance.ts';
 import type { LiveModel } from './live-model.ts';
 import { copyData, findMessageType } from './messages.ts';
+import { RealWork } from './real-work.ts';
 import { countOpenSteps } from './watchdog.ts';
 import { stepMaxMs } from './watchdog-state.ts';
 
@@ -30,6 +31,10 @@ export interface ProgramSetup {
   readonly disk: Disk;
   /** Differs for each start in a run. */
   readonly seed: number;
+  /** Whether immediates and the results of real work get steps of their own. If not, the step that causes them runs them. */
+  readonly isInterleaved: boolean;
+  /** How far its `Date` is ahead of its clock. */
+  readonly dateOffsetMs: number;
   /** Whether its console prints. */
   readonly mayLog: boolean;
   /** The number of the run's current step, for errors. */
@@ -63,7 +68,10 @@ export class ProgramInstance implements Instance {
   readonly mayLog: boolean;
   readonly random: Random;
   readonly loop = new EventLoop(this);
+  readonly work = new RealWork(this);
   readonly datagrams: Datagrams;
+  /** They run when it stops. */
+  readonly cleanups: (() => unknown)[] = [];
   readonly log: LoggedStep[] = [];
   clockMs = 0;
   hasReadClock = false;
@@ -78,7 +86,7 @@ export class ProgramInstance implements Instance {
   #clockReads = 0;
   #requestCount = 0;
   readonly #requests = new Map<string, (reply: unknown) => void>();
-  readonly #calls: { readonly label: string; readonly finish: () => void }[] = [];
+  readonly #calls: Pending[] = [];
   /** The notices about connections that have arrived before the handlers. */
   readonly #early: (() => void)[] = [];
 
@@ -97,27 +105,29 @@ export class ProgramInstance implements Instance {
     this.#effects = [];
     this.#clockReads = 0;
     countOpenSteps(1);
-    try {
-      runAs(this, () => this.#handle(input));
-    } catch (error) {
-      this.noteThrown(error);
-    }
+    if (input.kind !== 'refresh') this.loop.run(() => this.#handle(input));
     return this.loop.isAsync ? this.loop.drain().then(() => this.#endStep()) : this.#endStep();
   }
 
   stop(): void {
     this.isStopped = true;
     this.loop.stop();
+    this.work.stop();
+    for (const cleanUp of this.cleanups.splice(0)) cleanUp();
     const { live } = this.setup;
     live.running = live.running.filter((other) => other !== this);
   }
 
-  #handle(input: InstanceInput): unknown {
+  #handle(input: Exclude<InstanceInput, { readonly kind: 'refresh' }>): unknown {
+    if (input.kind === 'deliver' || input.kind === 'stimulus') this.loop.enterPhase('poll');
     switch (input.kind) {
       case 'start': {
         const made = this.setup.declaration.program!.start(this.#makeHost());
         if (!isObject(made) || !('then' in made)) return this.#setHandlers(made);
-        return Promise.resolve(made).then((handlers) => this.#setHandlers(handlers));
+        return Promise.resolve(made).then((handlers) => {
+          this.work.forgetAtomic();
+          this.#setHandlers(handlers);
+        });
       }
       case 'deliver':
         return this.#receive(input.from, input.packet);
@@ -126,10 +136,22 @@ export class ProgramInstance implements Instance {
       case 'stimulus':
         return this.#handlers!.stimuli![input.event.type]!(input.event.n as number);
       case 'answer':
-        return this.#calls.shift()!.finish();
-      case 'refresh':
-        return undefined;
+        return this.#answer(input.answer.actor);
     }
+  }
+
+  /** All that can finish in the next step. Calls finish in order, and real work in any order. */
+  #listPending(): readonly Pending[] {
+    const pending = this.loop.listPending();
+    const [call] = this.#calls;
+    return call === undefined ? pending : [call, ...pending];
+  }
+
+  #answer(name: string): void {
+    const pending = this.#listPending();
+    const chosen = pending[nameApart(pending).indexOf(name)];
+    if (chosen === undefined) throw this.differ(`it doesn't repeat: "${name}" is not open`);
+    chosen.finish();
   }
 
   #setHandlers(made: unknown = {}): void {
@@ -178,16 +200,24 @@ export class ProgramInstance implements Instance {
       countOpenSteps(-1);
     }
     if (this.error !== undefined) throw this.error;
+    // Messages wait for an asynchronous start anyway.
+    if (this.#handlers === undefined) this.work.forgetAtomic();
+    else this.work.reportAtomic();
     const next = this.loop.nextTimer();
     const delayMs = Math.trunc(next?.timer.delayMs ?? 0);
-    const [call] = this.#calls;
+    const pending = this.#listPending();
+    const isImmediate = delayMs <= 1 && pending.length > 0 && this.#calls.length === 0;
     const output: InstanceOutput = {
       effects: this.#effects!,
       thrown: this.#thrown,
       context: seen!.context,
-      timers: next === undefined ? [] : [{ name: String(delayMs), delayMs, dueMs: next.dueMs }],
+      timers:
+        next === undefined
+          ? []
+          : [{ name: String(delayMs), delayMs, dueMs: next.dueMs, isImmediate }],
       stimuli: seen!.stimuli,
-      answers: call === undefined ? [] : [{ actor: call.label, outcome: 'done' }],
+      answers:
+        pending.length === 0 ? [] : nameApart(pending).map((actor) => ({ actor, outcome: 'done' })),
       isVolatile: this.#clockReads > reads,
     };
     this.#effects = undefined;
@@ -221,10 +251,15 @@ export class ProgramInstance implements Instance {
     return this.#handlers?.connected !== undefined;
   }
 
+  /** Whether an uncaught error or an error of the test has ended it. */
+  get hasFailed(): boolean {
+    return this.#thrown !== undefined || this.error !== undefined;
+  }
+
   /** Whether an asynchronous start waits for something that no step will bring, such as an `import()`. */
   isLoading(): boolean {
     if (this.#handlers !== undefined || this.#thrown !== undefined) return false;
-    const awaited = this.#calls.length + this.#requests.size + this.datagrams.sockets.size;
+    const awaited = this.#listPending().length + this.#requests.size + this.datagrams.sockets.size;
     return awaited === 0 && this.loop.nextTimer() === undefined;
   }
 
@@ -260,9 +295,7 @@ export class ProgramInstance implements Instance {
         if (typeof label !== 'string') {
           throw this.#fail('FL223', 'it makes a call without a label', "write call('save', work).");
         }
-        return new Promise<void>((finish) => this.#calls.push({ label, finish })).then(
-          work,
-        ) as never;
+        return this.#call(label).then(work && (() => this.work.runInCall(work))) as never;
       },
       observe: (given) => {
         const event = this.#copy('an observation', given) as EventData | undefined;
@@ -276,6 +309,17 @@ export class ProgramInstance implements Instance {
           () => live.modules.load(role, specifier, loaded) as never,
         ),
     };
+  }
+
+  #call(label: string): Promise<void> {
+    return new Promise((resolve) => {
+      const finish = () => {
+        this.loop.enterPhase('poll');
+        this.#calls.shift();
+        resolve();
+      };
+      this.#calls.push({ label, finish });
+    });
   }
 
   #request(to: string, message: unknown, timeoutMs = Infinity): Promise<unknown> {
@@ -331,7 +375,8 @@ export class ProgramInstance implements Instance {
   readDate(): number {
     this.hasReadClock = true;
     this.#clockReads += 1;
-    if (this.#clockReads < clockReadsMax) return Math.floor(startTime + this.clockMs);
+    if (this.#clockReads < clockReadsMax)
+      return Math.floor(startTime + this.setup.dateOffsetMs + this.clockMs);
     throw this.stall('it keeps reading the clock');
   }
 
@@ -405,6 +450,17 @@ export function listUserFrames(error: unknown, { modules }: LiveModel): readonly
     .mapStack(stack)
     .split('\n')
     .filter((line) => /^\s+at .*[\\/].*:\d+/.test(line) && !/[( ]node:/.test(line) && !isOwn(line));
+}
+
+/** The labels, with a number after each repetition: `fs.stat`, `fs.stat #2`. */
+function nameApart(pending: readonly Pending[]): readonly string[] {
+  if (pending.length === 1) return [pending[0]!.label];
+  const counts = new Map<string, number>();
+  return pending.map(({ label }) => {
+    const count = (counts.get(label) ?? 0) + 1;
+    counts.set(label, count);
+    return count === 1 ? label : `${label} #${count}`;
+  });
 }
 
 function describeInput(input: InstanceInput): string {

@@ -138,7 +138,7 @@ export function describeMove({
   }
   switch (kind) {
     case 'tick':
-      return { kind, ms: amount };
+      return { kind, ms: amount, ...(process !== '' && { drift: { [process]: -1 } }) };
     case 'drift':
       return { kind: 'tick', ms: amount, drift: { [process]: Number(offer.type) as 1 | -1 } };
     case 'amnesia':

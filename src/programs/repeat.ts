@@ -58,7 +58,7 @@ function listFacts({ effects, thrown, context, timers, stimuli, answers }: Insta
     ['ends in the state', context],
     ['has its next timer at', timers[0]?.dueMs],
     ['accepts', stimuli.map(({ type }) => type)],
-    ['calls', answers[0]?.actor],
+    ['calls', answers.map(({ actor }) => actor)],
   ];
 }
 

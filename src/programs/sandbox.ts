@@ -1,4 +1,4 @@
-import { createHook } from 'node:async_hooks';
+import { AsyncLocalStorage, createHook } from 'node:async_hooks';
 import childProcess, { ChildProcess } from 'node:child_process';
 import dgram from 'node:dgram';
 import { Server, Socket } from 'node:net';
@@ -6,10 +6,11 @@ import { performance } from 'node:perf_hooks';
 import timers from 'node:timers';
 import { runInThisContext } from 'node:vm';
 import { FaultlineError } from '../errors.ts';
+import { controlDate } from '../protocol/date-control.ts';
 import { socketSide } from '../races/node-internals.ts';
-import { controlDate } from '../races/timers.ts';
 import {
   ownerKey,
+  programClock,
   runAs,
   runningProgram,
   sandboxes,
@@ -18,10 +19,14 @@ import {
   type OwnedResource,
   type Override,
 } from './globals.ts';
+import type { ProgramInstance } from './program-instance.ts';
 import { startWatchdog } from './watchdog.ts';
 
 /** Node's timers, even if the test has faked them since. */
 export const realTimers = { ...timers };
+
+/** The same for `Date`. */
+const RealDate = Date;
 
 let undo: readonly (() => void)[] = [];
 
@@ -36,8 +41,13 @@ export async function inSandbox<Result>(work: () => Promise<Result>): Promise<Re
     requireRealTimers();
     undo = [
       wrapSources(),
-      wrapFunctions([...timerOverrides(), ...consoleOverrides(), ...outsideOverrides]),
-      controlDate(() => runningProgram()?.readDate()),
+      wrapFunctions([
+        ...timerOverrides(),
+        ...consoleOverrides(),
+        ...outsideOverrides,
+        storageOverride,
+      ]),
+      controlDate(programClock, RealDate),
       controlTimeOrigin(),
       followResources(),
       catchErrors(),
@@ -129,6 +139,25 @@ function timerOverrides(): readonly Override[] {
     [AbortSignal, 'timeout', (program, given, real) => program.loop.retain(real(...given))],
   ];
 }
+
+/** The programs that use each `AsyncLocalStorage`, if a program was the first to use it. */
+const storageUsers = new WeakMap<object, Set<ProgramInstance>>();
+
+/** Before version 24, Node copies each storage ever used to each new promise. Thousands of runs would crawl. */
+const storageOverride: Override = [
+  AsyncLocalStorage.prototype,
+  '_enable',
+  (program, _, real, self) => {
+    const storage = self as AsyncLocalStorage<unknown> & { readonly enabled: boolean };
+    if (!storage.enabled) storageUsers.set(storage, new Set());
+    const users = storageUsers.get(storage);
+    if (users?.has(program) === false) {
+      users.add(program);
+      program.cleanups.push(() => users.delete(program) && users.size === 0 && storage.disable());
+    }
+    return real();
+  },
+];
 
 /** Thousands of runs would bury the result. A test runner's console also uses timers, which must be real. */
 function consoleOverrides(): readonly Override[] {

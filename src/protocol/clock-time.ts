@@ -1,3 +1,5 @@
+import { controlDate } from './date-control.ts';
+
 /**
  * What `Date.now()` gives when a behavior begins: 12 October 2012, 0:00 UTC. As in production, 0 is long past. Times are also
  * far from any other number in a model, so they can be recognized in its data.
@@ -91,19 +93,5 @@ export function withTimeLabels(text: string): string {
  * @returns A function that restores the clock.
  */
 export function stopDateAt(time: number): () => void {
-  const original = Date;
-  const stopped: DateConstructor = new Proxy(original, {
-    construct: (target, given, type: () => void) =>
-      Reflect.construct(
-        target,
-        given.length === 0 ? [time] : given,
-        type === stopped ? target : type,
-      ) as object,
-    apply: (target) => String(new target(time)),
-    get: (target, key) => (key === 'now' ? () => time : (Reflect.get(target, key) as unknown)),
-  });
-  globalThis.Date = stopped;
-  return () => {
-    globalThis.Date = original;
-  };
+  return controlDate({ isOn: () => true, now: () => time });
 }

@@ -1,3 +1,5 @@
+import { controlDate, type DateClock } from './date-control.ts';
+
 /**
  * Runs a function without access to the clock, randomness and everything else outside the model.
  *
@@ -51,8 +53,7 @@ export function withClocksReplaced<Value>(run: () => Value): Value {
  * if those were replacements too.
  */
 function replaceClocks(): () => void {
-  const originalDate = Date;
-  globalThis.Date = guardedDate(originalDate);
+  const restoreDate = controlDate(stepClock);
   // Assigning a function costs a tenth of defining and deleting it, and a name in the code less than a computed one.
   const { random } = Math;
   Math.random = refuseRandom;
@@ -71,7 +72,7 @@ function replaceClocks(): () => void {
     uuids.randomUUID = randomUUID;
     clock.now = now;
     Math.random = random;
-    globalThis.Date = originalDate;
+    restoreDate();
   };
 }
 
@@ -264,7 +265,7 @@ export function refuseInSteps<Key extends PropertyKey>(
  */
 export function refuseTakenClocks(): void {
   refuseInSteps(Date, 'now', refuseDateNow);
-  globalThis.Date = guardedDate(Date);
+  controlDate(stepClock);
   refuseInSteps(Math, 'random', refuseRandom);
   refuseInSteps(holderOf(performance, 'now'), 'now', refuseNow);
   refuseInSteps(holderOf(crypto, 'randomUUID'), 'randomUUID', refuseUuid);
@@ -292,10 +293,15 @@ export function readsDate({ name }: Use): boolean {
   return name === 'Date.now()' || name === 'new Date()';
 }
 
-const refuseUnsetDate = refusal('new Date()', 'clock', () => new Date(standing.time));
+const refuseUnsetDate = refusal('new Date()', 'clock', () => standing.time);
 const refuseUnsetNow = refusal('Date.now()', 'clock', () => standing.time);
-const refuseDate = () => (shownTime === undefined ? refuseUnsetDate() : new Date(shownTime));
 const refuseDateNow = () => shownTime ?? refuseUnsetNow();
+/** Within a step, `Date` accepts given times, but refuses to read the current time. */
+const stepClock: DateClock = {
+  isOn: () => depth > 0,
+  now: refuseDateNow,
+  newDate: () => shownTime ?? refuseUnsetDate(),
+};
 const refuseRandom = refusal('Math.random()', 'clock', nextRandom);
 const refuseNow = refusal('performance.now()', 'clock', () => standing.time - start);
 const refuseUuid = refusal(
@@ -398,25 +404,6 @@ function wrapFormatGetter(formats: Intl.DateTimeFormat): void {
       return made;
     },
   });
-}
-
-/** The last `Date` that was replaced, and its replacement. It is nearly always the same one. */
-let lastDate: { readonly original: DateConstructor; readonly guarded: DateConstructor } | undefined;
-
-/** A `Date` that accepts given times, but refuses to read the current time within a step. */
-function guardedDate(original: DateConstructor): DateConstructor {
-  if (original === lastDate?.guarded || original === lastDate?.original) return lastDate.guarded;
-  const guarded: DateConstructor = new Proxy(original, {
-    construct: (target, given, type: () => void) =>
-      given.length === 0 && depth > 0
-        ? refuseDate()
-        : (Reflect.construct(target, given, type === guarded ? target : type) as object),
-    apply: (target) => (depth > 0 ? String(refuseDate()) : target()),
-    get: (target, key) =>
-      key === 'now' && depth > 0 ? refuseDateNow : (Reflect.get(target, key) as unknown),
-  });
-  lastDate = { original, guarded };
-  return guarded;
 }
 
 /** The object that defines a property: `owner` or one of its prototypes. */

@@ -81,10 +81,10 @@ export interface Caller {
 }
 
 /** The innermost functions on the stack, without Faultline's. It skips source maps, so it is quick. */
-export function callers(): readonly Caller[] {
+export function callers(countMax = framesMax): readonly Caller[] {
   const prepareStackTrace: unknown = Reflect.get(Error, 'prepareStackTrace');
   const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = framesMax;
+  Error.stackTraceLimit = countMax;
   Error.prepareStackTrace = (_, sites) => sites;
   const sites = new Error().stack as unknown as readonly NodeJS.CallSite[];
   Object.assign(Error, { prepareStackTrace, stackTraceLimit });
@@ -121,7 +121,13 @@ const [ownFrame = ''] = new Error().stack?.split('\n').slice(1) ?? [];
 /** Where this module is, as source or in a package. */
 const ownFolder = dirname(positionIn(ownFrame)?.path ?? '');
 const ownFolders = [ownFolder, join(ownFolder, 'wire'), join(dirname(ownFolder), 'testing')];
+/** As source, these modules lie between the user's code and the functions of Node that they wrap. */
+const wrappers = ['protocol/date-control.ts', 'programs/globals.ts'].map((file) =>
+  join(dirname(ownFolder), file),
+);
 
 function isOwn(path: string): boolean {
-  return ownFolders.includes(dirname(path)) && !path.includes('.test.');
+  return (
+    (ownFolders.includes(dirname(path)) && !path.includes('.test.')) || wrappers.includes(path)
+  );
 }

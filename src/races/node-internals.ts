@@ -223,14 +223,40 @@ export function changesFiles(file: string, name: string): boolean {
   return /^node:(?:internal\/)?fs/.test(file) && changes.test(name);
 }
 
-/** Whether an immediate has neither run nor been cleared. */
-export function isPendingImmediate(immediate: object): boolean {
-  return Reflect.get(immediate, '_destroyed') !== true;
+/** Whether a file belongs to a loader of modules: that of Node, with the packages that Node loads lazily, or that of Vitest. */
+export function isModuleLoader(file: string): boolean {
+  return /^node:internal\/(?:modules|deps)\/|[\\/]vite(?:st|-node)?[\\/]dist[\\/].*(?:module-?runner|client)/i.test(
+    file,
+  );
 }
 
-/** Keeps the callback of a new tick or immediate from running. */
-export function cancelCallback(resource: object): void {
-  Reflect.set(resource, '_onImmediate' in resource ? '_onImmediate' : 'callback', () => undefined);
+/** Keeps a new tick from running, and returns its callback. */
+export function takeTick(resource: object): () => void {
+  const tick = resource as { callback: (...args: unknown[]) => void; args?: unknown[] };
+  const { callback, args = [] } = tick;
+  tick.callback = () => undefined;
+  return () => callback(...args);
+}
+
+/** Keeps a new immediate from running. Returns its callback, and a test of whether `clearImmediate` has got it since. */
+export function takeImmediate(resource: object): { run(): void; isCleared(): boolean } {
+  const immediate = resource as {
+    _onImmediate: (...args: unknown[]) => void;
+    _argv?: unknown[];
+    _destroyed: boolean;
+  };
+  const { _onImmediate: callback, _argv: args = [] } = immediate;
+  let isCleared: boolean | undefined;
+  immediate._onImmediate = () => {
+    // For Node, the immediate has now run. From here on, `clearImmediate` only reads this field, and nothing else does.
+    isCleared = false;
+    const get = () => (isCleared = true);
+    Object.defineProperty(immediate, '_destroyed', { get, set() {}, enumerable: false });
+  };
+  return {
+    run: () => callback.apply(immediate, args),
+    isCleared: () => isCleared ?? immediate._destroyed,
+  };
 }
 
 /** Catches the error of a callback of `queueMicrotask`. Node would report it only after it has left the callback's context. */

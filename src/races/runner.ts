@@ -14,7 +14,7 @@ import { effectOf } from './search.ts';
 import { SlowRequests } from './slow-requests.ts';
 import { Sockets } from './sockets.ts';
 import { runIn, setHost, type SearchNote, type TaskOperation } from './task.ts';
-import { controlDate, controlStopwatches } from './timers.ts';
+import { controlEveryDate, controlStopwatches } from './timers.ts';
 import type { World } from './public-types.ts';
 import { ScheduledWorld } from './world.ts';
 import { beginsTransaction, ClientWrapper } from './wrap.ts';
@@ -86,7 +86,7 @@ export class ScheduleRunner {
     this.#mocks = new MockedHttp(this.#sockets, settings.ignorePorts);
     this.#connectionUse = new ConnectionUse();
     this.#restoreClocks = [
-      controlDate(() => {
+      controlEveryDate(() => {
         this.#slowRequests.noteClockRead();
         return this.#schedule?.time.now;
       }),

@@ -1,4 +1,5 @@
 import { createHook } from 'node:async_hooks';
+import { controlDate } from '../protocol/date-control.ts';
 import { realTime } from './activity.ts';
 import { isSignalModule, isTimerModule, NodeTimer } from './node-internals.ts';
 import { callers, currentCallSite, isLibrary, type CallSite } from './call-sites.ts';
@@ -239,18 +240,8 @@ export function ownerOf(file: string): TaskTimer['owner'] {
 }
 
 /** Makes everyone's `Date` follow a clock. Returns a function that ends this. */
-export function controlDate(clock: () => number | undefined): () => void {
-  const now = () => Math.floor(clock() ?? realNow());
-  const previous = globalThis.Date;
-  globalThis.Date = new Proxy(RealDate, {
-    construct: (date, args, target) =>
-      Reflect.construct(date, args.length === 0 ? [now()] : args, target) as Date,
-    apply: () => new RealDate(now()).toString(),
-    get: (date, name) => (name === 'now' ? now : (Reflect.get(date, name) as unknown)),
-  });
-  return () => {
-    globalThis.Date = previous;
-  };
+export function controlEveryDate(clock: () => number | undefined): () => void {
+  return controlDate({ isOn: () => true, now: () => Math.floor(clock() ?? realNow()) }, RealDate);
 }
 
 /**

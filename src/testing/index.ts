@@ -4,9 +4,9 @@
  * @module faultline/testing
  */
 
-import { wrapSources } from '../programs/globals.ts';
+import { wrapBeforeLibraries } from '../programs/globals.ts';
 
-wrapSources();
+wrapBeforeLibraries();
 
 // Check a protocol or a machine.
 export { expectCaught, expectHolds } from './expect-holds.ts';

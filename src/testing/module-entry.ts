@@ -1,11 +1,11 @@
 // `faultline/testing` for `import`. It loads without XState, too.
 import { createRequire } from 'node:module';
-import { wrapSources } from '../programs/globals.ts';
+import { wrapBeforeLibraries } from '../programs/globals.ts';
 import type * as Testing from './index.ts';
 import type * as Entry from './module-entry.ts';
 
 // The libraries that a test imports next are evaluated while this module waits.
-wrapSources();
+wrapBeforeLibraries();
 
 const testing = await import('./index.ts').catch((error: Error) => {
   if (!/Cannot find (?:package|module) 'xstate'/.test(error.message)) throw error;

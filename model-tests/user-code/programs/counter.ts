@@ -9,3 +9,8 @@ export function countCall(): number {
 export function failInModule(): never {
   throw new Error('from the module');
 }
+
+/** Waits for an `import()`. */
+export function importLater(): Promise<unknown> {
+  return import('node:os');
+}

@@ -4,7 +4,7 @@ import { counted, grouped, jsonText } from '../../report/text-layout.ts';
 import { walkJson, walkText } from '../../exports/reports.ts';
 import { runWalks, type AsyncWalkOptions, type WalkOptions } from '../../check/walk/walk.ts';
 import { betweenSlices } from '../../engine/verdict/slices.ts';
-import { wrapSources } from '../../programs/globals.ts';
+import { wrapBeforeLibraries } from '../../programs/globals.ts';
 import { modelForRuns, needsLiveRuns, type Model } from '../../protocol/model.ts';
 import { Random } from '../../random.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
@@ -17,7 +17,7 @@ import type { WalkInput } from './walk-options.ts';
 /** `faultline walk`. */
 export const walkCommand: CommandRun<WalkInput> = async (typed) => {
   // The libraries of a program may keep a clock while they load.
-  wrapSources();
+  wrapBeforeLibraries();
   const open = await openSpec(typed);
   const { found, given } = open;
   const plan = planOf(given);

@@ -135,6 +135,11 @@ const wordings: {
     'empty',
     () => "`connected` was never called: that needs network: { order: 'connections' }.",
   ],
+  'atomic work': [
+    'unexplored',
+    ({ work }) =>
+      `No other step ever happened while a program waited for ${work.map(({ what, place }) => (place === '' ? what : `${what} (${place})`)).join(' or ')}. To test that, wrap the work in the program's \`call\`: await call('label', () => …).`,
+  ],
   'stale path': [
     'unexplored',
     ({ steps }) =>

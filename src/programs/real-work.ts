@@ -1,0 +1,240 @@
+import { createHook } from 'node:async_hooks';
+import { closeSync } from 'node:fs';
+import type { FileHandle } from 'node:fs/promises';
+import { isPromise } from 'node:util/types';
+import { callers, callSiteText } from '../races/call-sites.ts';
+import { isAtWork, isModuleLoader, startsWebCrypto } from '../races/node-internals.ts';
+import { captureScope, type Pending } from './event-loop.ts';
+import { overrideWork, runAs, wrapFunction } from './globals.ts';
+import { listUserFrames, type ProgramInstance } from './program-instance.ts';
+
+type NodeFunction = (...given: unknown[]) => unknown;
+
+/** Work whose callback Node runs as soon as the work ends. */
+interface AtomicWork {
+  readonly kind: keyof typeof atomicNames;
+  readonly site: Error;
+  readonly isBusy: () => boolean;
+}
+
+/** How a result names each kind of such work. */
+const atomicNames = {
+  file: 'a file operation',
+  crypto: 'a function of crypto',
+  zlib: 'a zlib stream',
+  import: 'import()',
+};
+
+/** The methods of a `FileHandle` that return a promise. Its streams use them, too. */
+const handleMethods = [
+  ...['read', 'readv', 'readFile', 'write', 'writev', 'writeFile', 'appendFile', 'truncate'],
+  ...['sync', 'datasync', 'stat', 'chmod', 'chown', 'utimes', 'close'],
+];
+
+/** After this many promises, the gap between two looks for an `import()` grows by one. A look takes about 10 µs. */
+const promisesPerGap = 100;
+/** The async hook takes the rest of these frames. */
+const importFramesMax = 9;
+
+/**
+ * The real work of one program, such as hashing or reading a file.
+ *
+ * Real work takes a different time in each run. So it ends within the step that starts it, and the program gets the result
+ * in a step that the run chooses. That needs a wrapper around the function that starts the work. All other work stays
+ * atomic: its callback runs in the same step, and the result of the test says so.
+ */
+export class RealWork {
+  /** The results that the program hasn't got yet, in the order in which their work was started. */
+  results: readonly Pending[] = [];
+  readonly #program: ProgramInstance;
+  #runningCount = 0;
+  /** By async id. */
+  readonly #atomic = new Map<number, AtomicWork>();
+  /** The atomic work of the current step, without that inside a `call`. */
+  #unreported: Pick<AtomicWork, 'kind' | 'site'>[] = [];
+  #openCallCount = 0;
+  readonly #openFiles = new Set<number | FileHandle>();
+  /** This hook slows down every promise, so it is enabled only once there is atomic work. */
+  readonly #atomicEnds = createHook({ after: (id) => this.#endAtomic(id) });
+
+  constructor(program: ProgramInstance) {
+    this.#program = program;
+  }
+
+  /** Calls a function of Node whose last argument may be a callback. */
+  callBack(label: string, given: unknown[], real: NodeFunction): unknown {
+    const callback = given.at(-1) as NodeFunction;
+    if (typeof callback !== 'function') return real(...given);
+    if (label === 'fs.close') this.noteClosed(given[0]);
+    return this.#start(label, (end) =>
+      real(...given.slice(0, -1), (...results: unknown[]) => {
+        if (label === 'fs.open') this.noteOpened(results[1]);
+        end(() => callback(...results));
+      }),
+    );
+  }
+
+  /** Calls a function of Node that returns a promise. */
+  promise(label: string, given: unknown[], real: NodeFunction): unknown {
+    // A stream or a promise among the arguments may need later steps of the program.
+    if (given.some((one) => Symbol.asyncIterator in Object(one))) return real(...given);
+    const [source] = given;
+    if (label.endsWith('Streaming') && isPromise(source)) {
+      return source.then((response) => this.promise(label, given.with(0, response), real));
+    }
+    return new Promise((resolve, reject) => {
+      this.#start(label, (end) =>
+        Promise.resolve(real(...given)).then(
+          (value) => {
+            if (label === 'fs.open') this.#adoptHandle(value as FileHandle);
+            end(() => resolve(value));
+          },
+          (error: Error) => end(() => reject(error)),
+        ),
+      );
+    });
+  }
+
+  /** @param begin - Starts the work outside of the program. At its end, the work passes on a function that delivers its result. */
+  #start(label: string, begin: (end: (deliver: () => void) => void) => unknown): unknown {
+    const { loop } = this.#program;
+    // A module loads only once for all runs, so a step for its work would not repeat.
+    const isOnce = callers().some(({ file }) => isModuleLoader(file));
+    const scope = captureScope();
+    let deliver: () => void;
+    const run = () => scope.runInAsyncScope(deliver);
+    const returned = runAs(null, () =>
+      begin((given) => {
+        deliver = given;
+        this.#runningCount -= 1;
+        if (isOnce) loop.addDue(run);
+      }),
+    );
+    this.#runningCount += 1;
+    loop.isAsync = true;
+    if (!isOnce) this.addResult(label, run);
+    return returned;
+  }
+
+  /** Lets the run choose when `deliver` runs. */
+  addResult(label: string, deliver: () => void): void {
+    const { loop } = this.#program;
+    const scope = captureScope();
+    const finish = () => {
+      this.results = this.results.filter((other) => other.finish !== finish);
+      loop.enterPhase('poll');
+      scope.runInAsyncScope(deliver);
+    };
+    this.results = [...this.results, { label, finish }];
+    this.#program.setup.live.workLabels.add(label);
+    loop.isAsync = true;
+  }
+
+  /** Whether the step has to wait. */
+  isBusy(): boolean {
+    for (const work of this.#atomic.values()) if (work.isBusy()) return true;
+    return this.#runningCount > 0;
+  }
+
+  /** Takes over work that no wrapper has seen. An async hook calls this, so it must not throw. */
+  adopt(id: number, kind: 'file' | 'crypto' | 'zlib', resource: object): void {
+    const isPromised =
+      kind === 'crypto' && callers().some(({ file, name }) => startsWebCrypto(file, name));
+    const isBusy = () => isPromised || isAtWork(kind, resource);
+    this.#atomic.set(id, { kind, site: captureSite(), isBusy });
+    this.#atomicEnds.enable();
+  }
+
+  /** Synchronous work, such as `gzipSync`, has no callback, and so never comes here. */
+  #endAtomic(id: number): void {
+    const work = this.#atomic.get(id);
+    if (work === undefined) return;
+    if (work.kind !== 'zlib') this.#atomic.delete(id);
+    if (this.#openCallCount === 0) this.#unreported.push(work);
+  }
+
+  /** An `import()` can't be wrapped, and shows only in the stacks of its promises. So this looks at a sample of all promises. */
+  notePromise(): void {
+    const { promises } = this.#program.setup.live;
+    promises.count += 1;
+    if (promises.count < promises.nextSample || this.#openCallCount > 0) return;
+    promises.nextSample = promises.count + promises.count / promisesPerGap;
+    const isImport = ({ file }: { readonly file: string }) =>
+      isModuleLoader(file) && !/^node:internal\/(?:deps|modules\/cjs)/.test(file);
+    if (callers(importFramesMax).some(isImport)) {
+      this.#unreported.push({ kind: 'import', site: captureSite() });
+    }
+  }
+
+  /** Runs the work of a `call`. Other steps have had their turn before it, so it may be atomic. */
+  runInCall(work: () => unknown): unknown {
+    const close = () => void (this.#openCallCount -= 1);
+    let result: unknown;
+    this.#openCallCount += 1;
+    try {
+      result = work();
+      return isPromise(result) ? result.finally(close) : result;
+    } finally {
+      if (!isPromise(result)) close();
+    }
+  }
+
+  /** Adds the atomic work of this step to the result of the test. */
+  reportAtomic(): void {
+    if (this.#unreported.length === 0) return;
+    const { live } = this.#program.setup;
+    for (const { kind, site } of this.#unreported.splice(0)) {
+      const what = atomicNames[kind];
+      if (live.atomicWork.get(what)) continue;
+      const frames = listUserFrames(site, live);
+      const place = callSiteText({ ...site, stack: frames.join('\n') });
+      live.atomicWork.set(what, place || (frames[0]?.replace(/^\s+at /, '') ?? ''));
+    }
+  }
+
+  /** Leaves the atomic work of this step so far out of the result. */
+  forgetAtomic(): void {
+    this.#unreported = [];
+  }
+
+  #adoptHandle(handle: FileHandle): void {
+    this.#openFiles.add(handle);
+    for (const override of overrideWork(handle, 'file', handleMethods, 'promise')) {
+      wrapFunction(override);
+    }
+  }
+
+  /** Notes a file descriptor, and returns it. */
+  noteOpened(descriptor: unknown): unknown {
+    if (typeof descriptor === 'number') this.#openFiles.add(descriptor);
+    return descriptor;
+  }
+
+  noteClosed(descriptor: unknown): void {
+    this.#openFiles.delete(descriptor as number);
+  }
+
+  /** A program that stops in the middle of its work on a file will never close that file. */
+  stop(): void {
+    this.#atomicEnds.disable();
+    if (!this.results.some(({ label }) => /^(?:fs|file)\./.test(label))) return;
+    for (const file of this.#openFiles) {
+      try {
+        if (typeof file === 'number') closeSync(file);
+        else file.close().catch(() => undefined);
+      } catch {
+        // Other code has closed it.
+      }
+    }
+    this.#openFiles.clear();
+  }
+}
+
+/** The current stack. It is formatted only if it is read. */
+function captureSite(): Error {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 40;
+  const site = new Error();
+  Error.stackTraceLimit = stackTraceLimit;
+  return site;
+}
