@@ -76,7 +76,7 @@ export class EventLoop {
     if (type === 'Timeout') return this.#park(NodeTimer.of(resource));
     const program = this.#program;
     this.isAsync = true;
-    if (type === 'PROMISE') return program.work.notePromise();
+    if (type === 'PROMISE') return program.work.notePromise(id);
     const kind = resourceKind(type, resource);
     if (kind === 'immediate' || kind === 'promise') {
       this.#adoptCallback(type, resource);

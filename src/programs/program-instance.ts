@@ -202,7 +202,7 @@ export class ProgramInstance implements Instance {
     if (this.error !== undefined) throw this.error;
     // Messages wait for an asynchronous start anyway.
     if (this.#handlers === undefined) this.work.forgetAtomic();
-    else this.work.reportAtomic();
+    this.work.endStep();
     const next = this.loop.nextTimer();
     const delayMs = Math.trunc(next?.timer.delayMs ?? 0);
     const pending = this.#listPending();

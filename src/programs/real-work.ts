@@ -1,9 +1,15 @@
 import { createHook } from 'node:async_hooks';
-import { closeSync } from 'node:fs';
+import { closeSync, type Dir } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
 import { isPromise } from 'node:util/types';
 import { callers, callSiteText } from '../races/call-sites.ts';
-import { isAtWork, isModuleLoader, startsWebCrypto } from '../races/node-internals.ts';
+import {
+  callsHooks,
+  isAtWork,
+  isImporter,
+  isModuleLoader,
+  startsWebCrypto,
+} from '../races/node-internals.ts';
 import { captureScope, type Pending } from './event-loop.ts';
 import { overrideWork, runAs, wrapFunction } from './globals.ts';
 import { listUserFrames, type ProgramInstance } from './program-instance.ts';
@@ -53,9 +59,14 @@ export class RealWork {
   /** The atomic work of the current step, without that inside a `call`. */
   #unreported: Pick<AtomicWork, 'kind' | 'site'>[] = [];
   #openCallCount = 0;
-  readonly #openFiles = new Set<number | FileHandle>();
+  /** Whether the current step has been seen to call `import()`. */
+  #isImporting = false;
+  readonly #openFiles = new Set<number | FileHandle | Dir>();
   /** This hook slows down every promise, so it is enabled only once there is atomic work. */
-  readonly #atomicEnds = createHook({ after: (id) => this.#endAtomic(id) });
+  readonly #atomicEnds = createHook({
+    after: (id) => this.#endAtomic(id),
+    promiseResolve: (id) => this.#endAtomic(id),
+  });
 
   constructor(program: ProgramInstance) {
     this.#program = program;
@@ -64,11 +75,11 @@ export class RealWork {
   /** Calls a function of Node whose last argument may be a callback. */
   callBack(label: string, given: unknown[], real: NodeFunction): unknown {
     const callback = given.at(-1) as NodeFunction;
-    if (typeof callback !== 'function') return real(...given);
     if (label === 'fs.close') this.noteClosed(given[0]);
+    if (typeof callback !== 'function') return real(...given);
     return this.#start(label, (end) =>
       real(...given.slice(0, -1), (...results: unknown[]) => {
-        if (label === 'fs.open') this.noteOpened(results[1]);
+        if (label.startsWith('fs.open')) this.noteOpened(results[1]);
         end(() => callback(...results));
       }),
     );
@@ -86,7 +97,8 @@ export class RealWork {
       this.#start(label, (end) =>
         Promise.resolve(real(...given)).then(
           (value) => {
-            if (label === 'fs.open') this.#adoptHandle(value as FileHandle);
+            if (label.startsWith('fs.open')) this.noteOpened(value);
+            if (label === 'fs.open') wrapHandle(value as FileHandle);
             end(() => resolve(value));
           },
           (error: Error) => end(() => reject(error)),
@@ -153,17 +165,20 @@ export class RealWork {
     if (this.#openCallCount === 0) this.#unreported.push(work);
   }
 
-  /** An `import()` can't be wrapped, and shows only in the stacks of its promises. So this looks at a sample of all promises. */
-  notePromise(): void {
+  /**
+   * Notes a new promise of the program. An `import()` can't be wrapped, and shows only in the stacks of its promises. So
+   * this looks at a sample of all promises, and after a hit at all of that step.
+   */
+  notePromise(id: number): void {
     const { promises } = this.#program.setup.live;
     promises.count += 1;
-    if (promises.count < promises.nextSample || this.#openCallCount > 0) return;
+    if (promises.count < promises.nextSample && !this.#isImporting) return;
     promises.nextSample = promises.count + promises.count / promisesPerGap;
-    const isImport = ({ file }: { readonly file: string }) =>
-      isModuleLoader(file) && !/^node:internal\/(?:deps|modules\/cjs)/.test(file);
-    if (callers(importFramesMax).some(isImport)) {
-      this.#unreported.push({ kind: 'import', site: captureSite() });
-    }
+    const files = callers(importFramesMax).map(({ file }) => file);
+    if (!isImporter(files[files.findLastIndex(callsHooks) + 1] ?? '')) return;
+    this.#isImporting = true;
+    this.#atomic.set(id, { kind: 'import', site: captureSite(), isBusy: () => true });
+    this.#atomicEnds.enable();
   }
 
   /** Runs the work of a `call`. Other steps have had their turn before it, so it may be atomic. */
@@ -179,8 +194,9 @@ export class RealWork {
     }
   }
 
-  /** Adds the atomic work of this step to the result of the test. */
-  reportAtomic(): void {
+  /** Adds the atomic work of the step that ends to the result of the test. */
+  endStep(): void {
+    this.#isImporting = false;
     if (this.#unreported.length === 0) return;
     const { live } = this.#program.setup;
     for (const { kind, site } of this.#unreported.splice(0)) {
@@ -197,27 +213,20 @@ export class RealWork {
     this.#unreported = [];
   }
 
-  #adoptHandle(handle: FileHandle): void {
-    this.#openFiles.add(handle);
-    for (const override of overrideWork(handle, 'file', handleMethods, 'promise')) {
-      wrapFunction(override);
-    }
-  }
-
-  /** Notes a file descriptor, and returns it. */
-  noteOpened(descriptor: unknown): unknown {
-    if (typeof descriptor === 'number') this.#openFiles.add(descriptor);
-    return descriptor;
+  /** Notes a file descriptor or a handle, and returns it. */
+  noteOpened(file: unknown): unknown {
+    if (file !== undefined) this.#openFiles.add(file as number);
+    return file;
   }
 
   noteClosed(descriptor: unknown): void {
     this.#openFiles.delete(descriptor as number);
   }
 
-  /** A program that stops in the middle of its work on a file will never close that file. */
+  /** A program that stops in the middle of its work will never close its files. */
   stop(): void {
     this.#atomicEnds.disable();
-    if (!this.results.some(({ label }) => /^(?:fs|file)\./.test(label))) return;
+    if (this.#program.loop.listPending().length === 0) return;
     for (const file of this.#openFiles) {
       try {
         if (typeof file === 'number') closeSync(file);
@@ -227,6 +236,12 @@ export class RealWork {
       }
     }
     this.#openFiles.clear();
+  }
+}
+
+function wrapHandle(handle: FileHandle): void {
+  for (const override of overrideWork(handle, 'file', handleMethods, 'promise')) {
+    wrapFunction(override);
   }
 }
 

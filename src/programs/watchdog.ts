@@ -3,7 +3,7 @@ import { runInThisContext } from 'node:vm';
 import { isMainThread, Worker } from 'node:worker_threads';
 import { watchdogScript } from '../embedded-scripts.ts';
 import { callers } from '../races/call-sites.ts';
-import { unwindAsyncStack } from '../races/node-internals.ts';
+import { callsHooks, unwindAsyncStack } from '../races/node-internals.ts';
 import { leaveProgram, runningProgram } from './globals.ts';
 import { stallHandler, watchdogFields } from './watchdog-state.ts';
 
@@ -44,7 +44,7 @@ function abandonStep(heartbeats: number): boolean {
   const program = runningProgram();
   if (program === undefined || heartbeats !== state[watchdogFields.heartbeats]) return false;
   // Inside an async hook, Node's own counters would stay wrong. The thread tries again.
-  if (callers().some(({ file }) => /^node:.*(?:async|promise)_hooks/.test(file))) return false;
+  if (callers().some(({ file }) => callsHooks(file))) return false;
   program.abandon();
   unwindAsyncStack();
   leaveProgram();

@@ -223,11 +223,22 @@ export function changesFiles(file: string, name: string): boolean {
   return /^node:(?:internal\/)?fs/.test(file) && changes.test(name);
 }
 
-/** Whether a file belongs to a loader of modules: that of Node, with the packages that Node loads lazily, or that of Vitest. */
-export function isModuleLoader(file: string): boolean {
-  return /^node:internal\/(?:modules|deps)\/|[\\/]vite(?:st|-node)?[\\/]dist[\\/].*(?:module-?runner|client)/i.test(
-    file,
+/** Whether a file implements `import()`, in Node or in Vitest. */
+export function isImporter(file: string): boolean {
+  return (
+    file.startsWith('node:internal/modules/esm/') ||
+    /[\\/]vite(?:st|-node)?[\\/]dist[\\/].*(?:module-?runner|client)/i.test(file)
   );
+}
+
+/** Whether a file runs only while a module loads, or belongs to a package that Node loads on demand. */
+export function isModuleLoader(file: string): boolean {
+  return isImporter(file) || /^node:internal\/(?:modules|deps)\//.test(file);
+}
+
+/** Whether Node calls async hooks from this file. */
+export function callsHooks(file: string): boolean {
+  return /^node:.*(?:async|promise)_hooks/.test(file);
 }
 
 /** Keeps a new tick from running, and returns its callback. */

@@ -120,6 +120,7 @@ describe('Work that stays atomic', () => {
     ['a zlib stream', compress],
     ['a file operation', listFolder],
     ['import\\(\\)', importBuiltin],
+    ['import\\(\\)', () => import('./imported-late.ts')],
   ])('is named with its line, and the advice works: %s', async (name, wait) => {
     expect(await reportOn(selling(wait))).toMatch(
       new RegExp(
