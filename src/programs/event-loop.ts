@@ -76,7 +76,7 @@ export class EventLoop {
     if (type === 'Timeout') return this.#park(NodeTimer.of(resource));
     const program = this.#program;
     this.isAsync = true;
-    if (type === 'PROMISE') return program.work.notePromise(id);
+    if (type === 'PROMISE') return program.work.notePromise(resource as Promise<unknown>);
     const kind = resourceKind(type, resource);
     if (kind === 'immediate' || kind === 'promise') {
       this.#adoptCallback(type, resource);
@@ -205,7 +205,10 @@ export class EventLoop {
       const look = () => {
         const goesOn =
           program.error === undefined &&
-          (program.work.isBusy() || this.#runNextDue() || program.isLoading());
+          (program.work.isBusy() ||
+            this.#runNextDue() ||
+            program.work.awaitsImport() ||
+            program.isLoading());
         if (goesOn) {
           endsAt ??= isDebugged() ? Infinity : realTime() + 2 * stepMaxMs;
           if (realTime() > endsAt) program.stall('it keeps waiting for something real');

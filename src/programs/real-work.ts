@@ -61,12 +61,12 @@ export class RealWork {
   #openCallCount = 0;
   /** Whether the current step has been seen to call `import()`. */
   #isImporting = false;
+  /** The promises of such imports. A hook can't wait for a promise that is still being made, so {@link awaitsImport} does. */
+  readonly #imports: Promise<unknown>[] = [];
+  #openImportCount = 0;
   readonly #openFiles = new Set<number | FileHandle | Dir>();
   /** This hook slows down every promise, so it is enabled only once there is atomic work. */
-  readonly #atomicEnds = createHook({
-    after: (id) => this.#endAtomic(id),
-    promiseResolve: (id) => this.#endAtomic(id),
-  });
+  readonly #atomicEnds = createHook({ after: (id) => this.#endAtomic(id) });
 
   constructor(program: ProgramInstance) {
     this.#program = program;
@@ -148,6 +148,16 @@ export class RealWork {
     return this.#runningCount > 0;
   }
 
+  /** Whether an `import()` is under way. Unlike other work, it may need the program's due callbacks to go on. */
+  awaitsImport(): boolean {
+    for (const promise of this.#imports.splice(0)) {
+      const end = () => (this.#openImportCount -= 1);
+      this.#openImportCount += 1;
+      promise.then(end, end);
+    }
+    return this.#openImportCount > 0;
+  }
+
   /** Takes over work that no wrapper has seen. An async hook calls this, so it must not throw. */
   adopt(id: number, kind: 'file' | 'crypto' | 'zlib', resource: object): void {
     const isPromised =
@@ -169,7 +179,7 @@ export class RealWork {
    * Notes a new promise of the program. An `import()` can't be wrapped, and shows only in the stacks of its promises. So
    * this looks at a sample of all promises, and after a hit at all of that step.
    */
-  notePromise(id: number): void {
+  notePromise(promise: Promise<unknown>): void {
     const { promises } = this.#program.setup.live;
     promises.count += 1;
     if (promises.count < promises.nextSample && !this.#isImporting) return;
@@ -177,8 +187,8 @@ export class RealWork {
     const files = callers(importFramesMax).map(({ file }) => file);
     if (!isImporter(files[files.findLastIndex(callsHooks) + 1] ?? '')) return;
     this.#isImporting = true;
-    this.#atomic.set(id, { kind: 'import', site: captureSite(), isBusy: () => true });
-    this.#atomicEnds.enable();
+    this.#imports.push(promise);
+    if (this.#openCallCount === 0) this.#unreported.push({ kind: 'import', site: captureSite() });
   }
 
   /** Runs the work of a `call`. Other steps have had their turn before it, so it may be atomic. */

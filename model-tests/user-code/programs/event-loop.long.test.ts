@@ -246,7 +246,7 @@ describe('As in Node', () => {
   });
 
   const names = new Map<unknown, string>([[Date, 'date']]);
-  const isDate = (value: object) => value.constructor === Date && names.has(value.constructor);
+  const isDate = (value: object) => names.has(value.constructor) && value.constructor === Date;
 
   it('the constructor of a date is Date, in programs, charts and tests', async () => {
     class Day extends Date {}
