@@ -27,12 +27,17 @@ export interface Pending {
  */
 type Phase = 'timers' | 'poll' | 'check';
 
-interface ProgramTimer {
+/** V8 would soon allocate an object literal as an old object, which keeps its whole run from young collections. */
+class ProgramTimer {
   readonly timer: NodeTimer;
-  readonly scope: AsyncResource;
-  dueMs: number;
+  readonly scope = captureScope();
+  dueMs = 0;
   /** The number of the phase in which it was last started. */
-  startedIn: number;
+  startedIn = 0;
+
+  constructor(timer: NodeTimer) {
+    this.timer = timer;
+  }
 }
 
 /** More callbacks of `setImmediate` and `process.nextTick` in one step are an endless loop. */
@@ -129,7 +134,7 @@ export class EventLoop {
 
   #park(timer: NodeTimer | undefined): void {
     if (timer === undefined) return;
-    const own = { timer, scope: captureScope(), dueMs: 0, startedIn: 0 };
+    const own = new ProgramTimer(timer);
     timer.park(() => this.#restart(own));
     this.#restart(own);
   }
