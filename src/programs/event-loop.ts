@@ -1,4 +1,4 @@
-import { AsyncResource } from 'node:async_hooks';
+import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
 import { realTime } from '../races/activity.ts';
 import {
   catchInMicrotask,
@@ -30,13 +30,14 @@ type Phase = 'timers' | 'poll' | 'check';
 /** V8 would soon allocate an object literal as an old object, which keeps its whole run from young collections. */
 class ProgramTimer {
   readonly timer: NodeTimer;
-  readonly scope = captureScope();
+  readonly fire: () => void;
   dueMs = 0;
   /** The number of the phase in which it was last started. */
   startedIn = 0;
 
-  constructor(timer: NodeTimer) {
+  constructor(timer: NodeTimer, fire: () => void) {
     this.timer = timer;
+    this.fire = fire;
   }
 }
 
@@ -45,15 +46,12 @@ const callbacksMax = 100_000;
 
 const scopeType = 'FaultlineScope';
 
-/** Keeps the current stores of `AsyncLocalStorage`, for a callback that Faultline will run in place of Node. */
-export function captureScope(): AsyncResource {
-  return new AsyncResource(scopeType, { requireManualDestroy: true });
-}
-
 /** The timers, ticks and immediates of one program. They run in the orders that Node's event loop allows. */
 export class EventLoop {
   /** Whether the program has ever made a promise or a callback. If not, its steps needn't wait for Node's event loop. */
   isAsync = false;
+  /** Whether the program may use `AsyncLocalStorage`. From Node 24 on, the sandbox can't tell. */
+  usesStorage = !('_enable' in AsyncLocalStorage.prototype);
   readonly #program: ProgramInstance;
   /** The running timers, in the order in which they were started. */
   readonly #timers = new Set<ProgramTimer>();
@@ -102,11 +100,18 @@ export class EventLoop {
       catchInMicrotask(resource, (error) => program.noteThrown(error));
     } else if (type === 'Immediate') {
       const { run, isCleared } = takeImmediate(resource);
-      this.#immediates.push({ run: inScope(run), isCleared });
+      this.#immediates.push({ run: this.keepStores(run), isCleared });
     } else if (this.#ticks !== undefined || program.error !== undefined) {
       const tick = takeTick(resource);
-      this.#ticks?.push(inScope(tick));
+      this.#ticks?.push(this.keepStores(tick));
     }
+  }
+
+  /** Binds a callback to the current stores of `AsyncLocalStorage`, because Faultline will run it in place of Node. */
+  keepStores(callback: () => void): () => void {
+    if (!this.usesStorage) return callback;
+    const scope = new AsyncResource(scopeType, { requireManualDestroy: true });
+    return () => scope.runInAsyncScope(callback);
   }
 
   /**
@@ -134,7 +139,10 @@ export class EventLoop {
 
   #park(timer: NodeTimer | undefined): void {
     if (timer === undefined) return;
-    const own = new ProgramTimer(timer);
+    const own = new ProgramTimer(
+      timer,
+      this.keepStores(() => timer.fire()),
+    );
     timer.park(() => this.#restart(own));
     this.#restart(own);
   }
@@ -174,13 +182,13 @@ export class EventLoop {
   fireTimer(): void {
     const own = this.nextTimer();
     if (own === undefined) throw this.#program.differ('another process has cleared its timer');
-    const { timer, scope } = own;
+    const { timer, fire } = own;
     this.enterPhase('timers');
     if (!timer.repeats) {
       this.#timers.delete(own);
       this.#fired.push(timer);
     }
-    scope.runInAsyncScope(() => timer.fire());
+    fire();
     // As in Node, an interval starts again after the timers that its callback has set.
     if (timer.repeats) this.#restart(own);
   }
@@ -251,9 +259,4 @@ export class EventLoop {
     for (const timer of this.#fired) timer.stop();
     realTimers.clearImmediate(this.#turn);
   }
-}
-
-function inScope(callback: () => void): () => void {
-  const scope = captureScope();
-  return () => scope.runInAsyncScope(callback);
 }

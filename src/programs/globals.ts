@@ -6,7 +6,7 @@ import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { performance as nodePerformance } from 'node:perf_hooks';
 import zlib from 'node:zlib';
-import { controlDate, type DateClock } from '../protocol/date-control.ts';
+import { controlDate, type DateClock } from '../date-control.ts';
 import type { ProgramInstance } from './program-instance.ts';
 
 /** The key under which a promise or another asynchronous resource keeps the program that has made it. */
@@ -211,7 +211,10 @@ function drawingLater(
     const callback = given.at(-1);
     if (typeof callback !== 'function') return draw(program, given);
     const result = draw(program, given.slice(0, -1));
-    return program.work.addResult(`crypto.${name}`, () => void callback(null, result));
+    return program.work.addResult(
+      `crypto.${name}`,
+      () => void Reflect.apply(callback, undefined, [null, result]),
+    );
   };
   return [crypto, name, virtual];
 }

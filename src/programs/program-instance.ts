@@ -402,6 +402,11 @@ export class ProgramInstance implements Instance {
     }
   }
 
+  /** The lines of a stack that are in the user's code or in a package. */
+  listUserFrames(site: Error): readonly string[] {
+    return listUserFrames(site, this.setup.live);
+  }
+
   /** Makes the error for something real that the program uses. */
   refuse(what: string): FaultlineError {
     const fix =

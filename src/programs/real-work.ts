@@ -10,9 +10,9 @@ import {
   isModuleLoader,
   startsWebCrypto,
 } from '../races/node-internals.ts';
-import { captureScope, type Pending } from './event-loop.ts';
+import type { Pending } from './event-loop.ts';
 import { overrideWork, runAs, wrapFunction } from './globals.ts';
-import { listUserFrames, type ProgramInstance } from './program-instance.ts';
+import type { ProgramInstance } from './program-instance.ts';
 
 type NodeFunction = (...given: unknown[]) => unknown;
 
@@ -112,9 +112,8 @@ export class RealWork {
     const { loop } = this.#program;
     // A module loads only once for all runs, so a step for its work would not repeat.
     const isOnce = callers().some(({ file }) => isModuleLoader(file));
-    const scope = captureScope();
     let deliver: () => void;
-    const run = () => scope.runInAsyncScope(deliver);
+    const run = loop.keepStores(() => deliver());
     const returned = runAs(null, () =>
       begin((given) => {
         deliver = given;
@@ -131,11 +130,11 @@ export class RealWork {
   /** Lets the run choose when `deliver` runs. */
   addResult(label: string, deliver: () => void): void {
     const { loop } = this.#program;
-    const scope = captureScope();
+    const run = loop.keepStores(deliver);
     const finish = () => {
       this.results = this.results.filter((other) => other.finish !== finish);
       loop.enterPhase('poll');
-      scope.runInAsyncScope(deliver);
+      run();
     };
     this.results = [...this.results, { label, finish }];
     this.#program.setup.live.workLabels.add(label);
@@ -212,7 +211,7 @@ export class RealWork {
     for (const { kind, site } of this.#unreported.splice(0)) {
       const what = atomicNames[kind];
       if (live.atomicWork.get(what)) continue;
-      const frames = listUserFrames(site, live);
+      const frames = this.#program.listUserFrames(site);
       const place = callSiteText({ ...site, stack: frames.join('\n') });
       live.atomicWork.set(what, place || (frames[0]?.replace(/^\s+at /, '') ?? ''));
     }

@@ -6,7 +6,7 @@ import { performance } from 'node:perf_hooks';
 import timers from 'node:timers';
 import { runInThisContext } from 'node:vm';
 import { FaultlineError } from '../errors.ts';
-import { controlDate } from '../protocol/date-control.ts';
+import { controlDate } from '../date-control.ts';
 import { socketSide } from '../races/node-internals.ts';
 import {
   ownerKey,
@@ -143,12 +143,13 @@ function timerOverrides(): readonly Override[] {
 /** The programs that use each `AsyncLocalStorage`, if a program was the first to use it. */
 const storageUsers = new WeakMap<object, Set<ProgramInstance>>();
 
-/** Before version 24, Node copies each storage ever used to each new promise. Thousands of runs would crawl. */
+/** Before version 24, Node copies each enabled storage to each new promise. So a storage is disabled with its last program. */
 const storageOverride: Override = [
   AsyncLocalStorage.prototype,
   '_enable',
   (program, _, real, self) => {
     const storage = self as AsyncLocalStorage<unknown> & { readonly enabled: boolean };
+    program.loop.usesStorage = true;
     if (!storage.enabled) storageUsers.set(storage, new Set());
     const users = storageUsers.get(storage);
     if (users?.has(program) === false) {

@@ -1,4 +1,4 @@
-import { controlDate, type DateClock } from './date-control.ts';
+import { controlDate, type DateClock } from '../date-control.ts';
 
 /**
  * Runs a function without access to the clock, randomness and everything else outside the model.

@@ -250,7 +250,10 @@ export function takeTick(resource: object): () => void {
 }
 
 /** Keeps a new immediate from running. Returns its callback, and a test of whether `clearImmediate` has got it since. */
-export function takeImmediate(resource: object): { run(): void; isCleared(): boolean } {
+export function takeImmediate(resource: object): {
+  readonly run: () => void;
+  readonly isCleared: () => boolean;
+} {
   const immediate = resource as {
     _onImmediate: (...args: unknown[]) => void;
     _argv?: unknown[];

@@ -262,7 +262,7 @@ describe('As in Node', () => {
       id: 'dates',
       roles: () => ({ node: role(chart) }),
       properties: ({ invariant }) => ({
-        safe: invariant('it is a date', (view) => view.process('node').context.isDate),
+        safe: invariant('it is a date', (view) => view.process('node').context.isDate === true),
       }),
     });
     expect(checkSync(protocol).verdict).toBe('holds');
