@@ -223,14 +223,54 @@ export function changesFiles(file: string, name: string): boolean {
   return /^node:(?:internal\/)?fs/.test(file) && changes.test(name);
 }
 
-/** Whether an immediate has neither run nor been cleared. */
-export function isPendingImmediate(immediate: object): boolean {
-  return Reflect.get(immediate, '_destroyed') !== true;
+/** Whether a file implements `import()`, in Node or in Vitest. */
+export function isImporter(file: string): boolean {
+  return (
+    file.startsWith('node:internal/modules/esm/') ||
+    /[\\/]vite(?:st|-node)?[\\/]dist[\\/].*(?:module-?runner|client)/i.test(file)
+  );
 }
 
-/** Keeps the callback of a new tick or immediate from running. */
-export function cancelCallback(resource: object): void {
-  Reflect.set(resource, '_onImmediate' in resource ? '_onImmediate' : 'callback', () => undefined);
+/** Whether a file runs only while a module loads, or belongs to a package that Node loads on demand. */
+export function isModuleLoader(file: string): boolean {
+  return isImporter(file) || /^node:internal\/(?:modules|deps)\//.test(file);
+}
+
+/** Whether Node calls async hooks from this file. */
+export function callsHooks(file: string): boolean {
+  return /^node:.*(?:async|promise)_hooks/.test(file);
+}
+
+/** Keeps a new tick from running, and returns its callback. */
+export function takeTick(resource: object): () => void {
+  const tick = resource as { callback: (...args: unknown[]) => void; args?: unknown[] };
+  const { callback, args = [] } = tick;
+  tick.callback = () => undefined;
+  return () => callback(...args);
+}
+
+/** Keeps a new immediate from running. Returns its callback, and a test of whether `clearImmediate` has got it since. */
+export function takeImmediate(resource: object): {
+  readonly run: () => void;
+  readonly isCleared: () => boolean;
+} {
+  const immediate = resource as {
+    _onImmediate: (...args: unknown[]) => void;
+    _argv?: unknown[];
+    _destroyed: boolean;
+  };
+  const { _onImmediate: callback, _argv: args = [] } = immediate;
+  let isCleared: boolean | undefined;
+  immediate._onImmediate = () => {
+    // For Node, the immediate has now run. From here on, `clearImmediate` only reads this field, and nothing else does.
+    isCleared = false;
+    const get = () => (isCleared = true);
+    Object.defineProperty(immediate, '_destroyed', { get, set() {}, enumerable: false });
+  };
+  return {
+    run: () => callback.apply(immediate, args),
+    isCleared: () => isCleared ?? immediate._destroyed,
+  };
 }
 
 /** Catches the error of a callback of `queueMicrotask`. Node would report it only after it has left the callback's context. */
