@@ -44,6 +44,28 @@ export function controlDate(clock: DateClock, original: DateConstructor = Date):
   };
 }
 
+/** Like {@link controlDate}, without an end. If a test runner puts its saved `Date` back, that is the `constructor` of dates again. */
+export function controlDateForGood(clock: DateClock): void {
+  const { prototype } = Date;
+  const original: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value;
+  controlDate(clock);
+  if (original === undefined) return;
+  const standIn = Date;
+  Object.defineProperty(prototype, 'constructor', {
+    configurable: true,
+    get: () => (globalThis.Date === original ? original : standIn),
+    set(this: object, value: unknown) {
+      if (this !== prototype)
+        Object.defineProperty(this, 'constructor', {
+          value,
+          writable: true,
+          configurable: true,
+          enumerable: true,
+        });
+    },
+  });
+}
+
 function addStandIn(original: DateConstructor): StandIn {
   const standIn = (Reflect.get(original, standInKey) as StandIn | undefined) ?? wrapDate(original);
   standIns.set(original, standIn).set(standIn.Date, standIn);

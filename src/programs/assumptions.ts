@@ -43,7 +43,7 @@ function findHastyTimer(
   const { type, from, process } = overtaken;
   const [noun, waiting] =
     from === undefined
-      ? ['call', `the call "${type}" of ${process} is open`]
+      ? ['call', `${process} waits for "${type}"`]
       : ['message', `"${type}" from ${from} to ${process} is in flight`];
   const [subject, event] =
     kind === 'timeout'

@@ -17,6 +17,8 @@ import { stepMaxMs } from './watchdog-state.ts';
 export interface Pending {
   readonly label: string;
   readonly finish: () => void;
+  /** For real work, the number of a poll phase in which it can't end. */
+  readonly notIn?: number | undefined;
 }
 
 /**
@@ -66,6 +68,8 @@ export class EventLoop {
   /** A start counts as `check`, because timers come next. */
   #phase: Phase = 'check';
   #phaseCount = 0;
+  /** Whether the last callback has got the result of real work. */
+  #isResult = false;
   #callbackCount = 0;
   #turn: NodeJS.Immediate | undefined;
 
@@ -131,8 +135,18 @@ export class EventLoop {
     this.#ticks = undefined;
   }
 
+  /**
+   * The number of the present phase, if work that starts now can't end in it. A poll phase collects results only once, so
+   * it has no room for a second request to Node's threads.
+   */
+  pollPhaseBefore(requestCount: 1 | 2): number | undefined {
+    const isLate = this.#phase === 'poll' && (this.#isResult || requestCount > 1);
+    return isLate ? this.#phaseCount : undefined;
+  }
+
   /** Notes in which phase the next callback runs. Without a waiting immediate, the loop may have gone round since the last one. */
-  enterPhase(phase: Phase): void {
+  enterPhase(phase: Phase, isResult = false): void {
+    this.#isResult = isResult;
     if (phase !== this.#phase || !this.#hasImmediates()) this.#phaseCount += 1;
     this.#phase = phase;
   }
@@ -197,7 +211,8 @@ export class EventLoop {
   listPending(): readonly Pending[] {
     const { results } = this.#program.work;
     if (!this.#hasImmediates()) return results;
-    return [{ label: 'setImmediate', finish: () => this.#beginImmediates() }, ...results];
+    const ended = results.filter(({ notIn }) => notIn !== this.#phaseCount);
+    return [{ label: 'setImmediate', finish: () => this.#beginImmediates() }, ...ended];
   }
 
   #hasImmediates(): boolean {

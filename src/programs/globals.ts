@@ -6,7 +6,7 @@ import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { performance as nodePerformance } from 'node:perf_hooks';
 import zlib from 'node:zlib';
-import { controlDate, type DateClock } from '../date-control.ts';
+import { controlDateForGood, type DateClock } from '../date-control.ts';
 import type { ProgramInstance } from './program-instance.ts';
 
 /** The key under which a promise or another asynchronous resource keeps the program that has made it. */
@@ -103,7 +103,7 @@ export function wrapFunction([holder, name, virtual]: Override): (() => void) | 
 export function wrapBeforeLibraries(): void {
   wrapSources();
   // Decorators may have recorded the real `Date` as the type of a field, which an ORM later compares with the global one.
-  if (!('getMetadata' in Reflect)) controlDate(programClock);
+  if (!('getMetadata' in Reflect)) controlDateForGood(programClock);
 }
 
 /** Gives each program its own date. */
@@ -153,7 +153,6 @@ function listWorkOverrides(): readonly Override[] {
     ...overrideWork(crypto, 'crypto', [...listTwins(crypto), ...cryptoNames], 'callBack'),
     ...overrideWork(subtle, 'subtle', subtleNames, 'promise'),
     ...overrideWork(wasm, 'WebAssembly', wasmNames, 'promise'),
-    [fs, 'openSync', ({ work }, given, real) => work.noteOpened(real(...given))],
     [fs, 'closeSync', ({ work }, given, real) => (work.noteClosed(given[0]), real(...given))],
   ];
 }

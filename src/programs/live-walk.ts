@@ -127,9 +127,18 @@ export class LiveWalk {
     const { hasTime } = this.#options;
     const historyWorkMax = this.#givenUp.size > 0 ? quickWorkMax : undefined;
     const conditions = drawConditions(this.#live.model, seed, this.#totals.walks === 0);
-    await this.#note(
-      await runCalmly(this.#live, { ...conditions, sought, hasTime, historyWorkMax }, drive),
-    );
+    const options = { ...conditions, sought, hasTime, historyWorkMax };
+    let run = await runCalmly(this.#live, options, drive);
+    try {
+      await this.#requireRepeatable(run);
+    } catch (error) {
+      // A cache of real work that all processes share takes a step only while it is empty. Without such steps, that is no difference.
+      const mayBeCache = conditions.isInterleaved === true && this.#live.workLabels.size > 0;
+      if (!mayBeCache || !(error instanceof FaultlineError) || error.code !== 'FL220') throw error;
+      run = await runCalmly(this.#live, { ...options, isInterleaved: false }, drive);
+      await requireRepeatable(run.programs);
+    }
+    await this.#note(run);
   }
 
   /** Takes only the run that a failure has printed. */
@@ -137,10 +146,25 @@ export class LiveWalk {
     const { model } = this.#live;
     const { conditions, drive, stepCount } = readPath(path);
     const sought = Object.keys(model.properties).filter((name) => !declaredOf(model)[name]);
+    // Like the first random run, this one fills the caches that all processes share.
+    if (conditions.isInterleaved === true)
+      await runCalmly(this.#live, { ...conditions, isInterleaved: false, sought: [] }, drive);
     const run = await runCalmly(this.#live, { ...conditions, sought, isRecorded: true }, drive);
     const skipped = stepCount - (run.calm?.stepCount ?? run.steps.length);
     if (skipped > 0) this.#doubts.add({ kind: 'stale path', steps: skipped });
+    await this.#requireRepeatable(run);
     await this.#note(run);
+  }
+
+  /** Repeats the processes of some runs alone. */
+  async #requireRepeatable(run: LiveRun): Promise<void> {
+    const number = this.#totals.walks + 1;
+    // New work may be for a promise that all runs share. If this run hasn't settled it, later ones would wait forever.
+    const hasNewWork = run.live.workLabels.size > this.#workLabelCount;
+    this.#workLabelCount = run.live.workLabels.size;
+    const isDue = number <= repeatFirst || number % repeatEvery === 0;
+    if (run.judge.violated !== undefined || hasNewWork || isDue)
+      await requireRepeatable(run.programs);
   }
 
   async #note(run: LiveRun): Promise<void> {
@@ -149,11 +173,6 @@ export class LiveWalk {
     if (totals.walks === 0)
       requireRoleNames(run.live.model, (at) => run.processes[at]!.context ?? {});
     totals.walks += 1;
-    // New work may be for a promise that all runs share. If this run hasn't settled it, later ones would wait forever.
-    const hasNewWork = run.live.workLabels.size > this.#workLabelCount;
-    this.#workLabelCount = run.live.workLabels.size;
-    const isDue = totals.walks <= repeatFirst || totals.walks % repeatEvery === 0;
-    if (violated !== undefined || hasNewWork || isDue) await requireRepeatable(run.programs);
     if (violated !== undefined) this.#failures.set(violated, run);
     if (run.judge.isOver) this.#cutShortCount += 1;
     totals.steps += run.steps.length;

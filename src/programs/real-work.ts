@@ -79,7 +79,7 @@ export class RealWork {
     if (typeof callback !== 'function') return real(...given);
     return this.#start(label, (end) =>
       real(...given.slice(0, -1), (...results: unknown[]) => {
-        if (label.startsWith('fs.open')) this.noteOpened(results[1]);
+        if (label.startsWith('fs.open')) this.#noteOpened(results[1]);
         end(() => callback(...results));
       }),
     );
@@ -97,7 +97,7 @@ export class RealWork {
       this.#start(label, (end) =>
         Promise.resolve(real(...given)).then(
           (value) => {
-            if (label.startsWith('fs.open')) this.noteOpened(value);
+            if (label.startsWith('fs.open')) this.#noteOpened(value);
             if (label === 'fs.open') wrapHandle(value as FileHandle);
             end(() => resolve(value));
           },
@@ -133,10 +133,12 @@ export class RealWork {
     const run = loop.keepStores(deliver);
     const finish = () => {
       this.results = this.results.filter((other) => other.finish !== finish);
-      loop.enterPhase('poll');
+      loop.enterPhase('poll', true);
       run();
     };
-    this.results = [...this.results, { label, finish }];
+    // These functions open and close their file.
+    const notIn = loop.pollPhaseBefore(/^fs\.(?:read|write|append)File$/.test(label) ? 2 : 1);
+    this.results = [...this.results, { label, finish, notIn }];
     this.#program.setup.live.workLabels.add(label);
     loop.isAsync = true;
   }
@@ -222,10 +224,9 @@ export class RealWork {
     this.#unreported = [];
   }
 
-  /** Notes a file descriptor or a handle, and returns it. */
-  noteOpened(file: unknown): unknown {
+  /** Notes a file descriptor or a handle. */
+  #noteOpened(file: unknown): void {
     if (file !== undefined) this.#openFiles.add(file as number);
-    return file;
   }
 
   noteClosed(descriptor: unknown): void {

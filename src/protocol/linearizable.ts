@@ -190,7 +190,7 @@ export function linearization<State, Call, Answer>(
   history: History<Call, Answer>,
   object: SequentialObject<State, Call, Answer>,
 ): readonly Placed<Call, Answer>[] | undefined {
-  const order = searchOrder(history, new ResultTable(object, 'sequential object'));
+  const order = searchOrder(history, new ResultTable(object, 'sequential object', new Set()));
   if (order === 'unknown') throw undecidedError('the history is linearizable', history);
   return order === 'none' ? undefined : order;
 }

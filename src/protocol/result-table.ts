@@ -2,7 +2,7 @@ import { FaultlineError } from '../errors.ts';
 import { getOrMake } from '../maps.ts';
 import { answerText, type SequentialObject } from './history.ts';
 import { isSameData } from './plain-data.ts';
-import { ValueTable } from './values/value-table.ts';
+import { ValueTable, type Source } from './values/value-table.ts';
 
 /** The weight of a result without its data. It takes as long as about so many tries of a known one. */
 const resultWeight = 8;
@@ -49,7 +49,7 @@ export class ResultTable<State, Call, Answer> {
   readonly failures = new Map<string, { readonly isRefuted: boolean; readonly work: number }>();
   readonly #object: SequentialObject<State, Call, Answer>;
   readonly #name: string;
-  readonly #source = { where: () => `the ${this.#name}` };
+  readonly #source: Source;
   readonly #states = new Map<number, State>();
   readonly #calls = new Map<number, CallResults<Call, Answer>>();
   #callsByObject = new WeakMap<object, CallResults<Call, Answer>>();
@@ -60,8 +60,16 @@ export class ResultTable<State, Call, Answer> {
   #resultCount = 0;
   #useCount = 0;
 
-  /** @param name - What errors call the object, without an article. */
-  constructor(object: SequentialObject<State, Call, Answer>, name: string) {
+  /**
+   * @param name - What errors call the object, without an article.
+   * @param classes - If given, states and calls may hold bytes and objects of classes.
+   */
+  constructor(
+    object: SequentialObject<State, Call, Answer>,
+    name: string,
+    classes?: Source['classes'],
+  ) {
+    this.#source = { where: () => `the ${name}`, classes };
     this.#object = object;
     this.#name = name;
     this.forget();

@@ -32,7 +32,7 @@ interface Loop {
   readonly order: readonly string[];
   /** In the order in which they were started. */
   readonly waiting: readonly Task[];
-  /** The timers or immediates that were waiting when this phase began. */
+  /** The tasks that were waiting when this phase began, or when its message had been handled. */
   readonly ready: readonly Task[];
 }
 
@@ -44,9 +44,11 @@ export function listAllowedOrders({ origin, tasks }: Script): ReadonlySet<string
   const orders = new Set<string>();
   const seen = new Set<string>();
   const phase = origin === 'start' ? 'check' : 'poll';
-  const open = [
-    runTicksAndPromises(startTasks({ phase, order: [], waiting: [], ready: [] }, tasks)),
-  ];
+  const first = runTicksAndPromises(
+    startTasks({ phase, order: [], waiting: [], ready: [] }, tasks),
+  );
+  const files = first.waiting.filter(({ kind }) => kind === 'file');
+  const open: Loop[] = [{ ...first, ready: phase === 'poll' ? files : [] }];
   for (const loop of open) {
     const key = JSON.stringify(loop);
     if (seen.has(key)) continue;
@@ -59,8 +61,7 @@ export function listAllowedOrders({ origin, tasks }: Script): ReadonlySet<string
 
 /** A timer may not be due yet, and a file may not be ready. But all immediates of a phase run. */
 function listSuccessors(loop: Loop): readonly Loop[] {
-  const files = loop.waiting.filter(({ kind }) => kind === 'file');
-  const runnable = loop.phase === 'poll' ? files : loop.ready.slice(0, 1);
+  const runnable = loop.phase === 'poll' ? loop.ready : loop.ready.slice(0, 1);
   const successors = runnable.map((task) => runTicksAndPromises(runCallback(loop, task)));
   if (loop.phase === 'check' && runnable.length > 0) return successors;
   const phase = nextPhases[loop.phase];

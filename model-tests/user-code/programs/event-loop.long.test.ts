@@ -109,6 +109,47 @@ describe('Other steps happen while a program waits', () => {
   });
 });
 
+describe('Correct code with real work passes', () => {
+  it.each([1, 2, 3, 4])(
+    'if its processes share a cache that a late run fills, with the seed %i',
+    async (seed) => {
+      const texts = new Map<number, Promise<unknown>>();
+      const protocol = twoNodes(() => {
+        let openCount = 0;
+        const order = async (n: number) => {
+          if (Math.random() > 0.05) return;
+          openCount += 1;
+          if (!texts.has(n % 3)) texts.set(n % 3, readFile(ownFile));
+          await texts.get(n % 3);
+          openCount -= 1;
+        };
+        return { stimuli: { order }, state: () => ({ isBad: false, openCount }) };
+      });
+      expect(await reportOn(protocol, { seed, runs: 60 })).toContain(passed);
+    },
+  );
+
+  it.each<[string, Wait]>([
+    ['a file', () => readFile(ownFile)],
+    [
+      'a second hash',
+      () => subtle.digest('SHA-1', emptyModule).then((hash) => subtle.digest('SHA-1', hash)),
+    ],
+  ])('if an immediate comes before %s from the same handler', async (_, wait) => {
+    const protocol = twoNodes((host) => {
+      let isBad = false;
+      const order = async () => {
+        let hasRun = false;
+        setImmediate(() => (hasRun = true));
+        await wait(host);
+        isBad ||= !hasRun;
+      };
+      return { stimuli: { order }, state: () => ({ isBad }) };
+    });
+    expect(await reportOn(protocol)).toContain(passed);
+  });
+});
+
 describe('Work that stays atomic', () => {
   const compress = () => text(zlib.createGzip().end('text'));
   const listFolder = async () => {

@@ -151,8 +151,8 @@ describe('A table of values', () => {
     table.numberOf(old, source);
     const step = () => [{ list: none, old, made: [2] }];
     const before = table.formOf(step(), source);
-    expect(noteConstants([old], step(), step())).toBe(true);
-    expect(noteConstants([old], step(), step())).toBe(false);
+    expect(noteConstants([old], step(), step())).toEqual([none]);
+    expect(noteConstants([old], step(), step())).toEqual([]);
     const form = table.formOf(step(), source);
     expect(form).not.toBe(before);
     const [rebuilt] = table.rebuild(form) as ReturnType<typeof step>;
