@@ -4,7 +4,7 @@
  */
 import type { PropertyResult } from '../engine/verdict/verdict.ts';
 import { FaultlineError } from '../errors.ts';
-import { historyChart, whyUndecided } from '../protocol/linearizable.ts';
+import { historyChart, whyGivenUp } from '../protocol/linearizable.ts';
 import type { Model } from '../protocol/model.ts';
 import { monitorRules } from '../protocol/observer.ts';
 
@@ -20,7 +20,7 @@ export function skippingHardHistories(model: Model, error: unknown): Model {
     monitors.flatMap(({ id, chart }) => {
       const rules = monitorRules.get(chart.config);
       if (rules?.kind !== 'history' || rules.whyUnknown !== undefined) return [];
-      const whyUnknown = error instanceof FaultlineError && whyUndecided(error, rules.says);
+      const whyUnknown = error instanceof FaultlineError && whyGivenUp(error, rules.says);
       const isAsked = Object.hasOwn(properties, id);
       return whyUnknown && isAsked ? [[id, historyChart({ ...rules, whyUnknown })] as const] : [];
     }),

@@ -157,7 +157,7 @@ function listWorkOverrides(): readonly Override[] {
   ];
 }
 
-/** Passes the calls of some functions to the `RealWork` of the program. Steps name them as `label.name`. */
+/** Passes the calls of some functions to the `ProgramWork` of the program. Steps name them as `label.name`. */
 export function overrideWork(
   holder: object,
   label: string,

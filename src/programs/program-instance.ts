@@ -20,7 +20,7 @@ import type {
 } from './instance.ts';
 import type { LiveModel } from './live-model.ts';
 import { copyData, findMessageType } from './messages.ts';
-import { RealWork } from './real-work.ts';
+import { ProgramWork } from './real-work.ts';
 import { countOpenSteps } from './watchdog.ts';
 import { stepMaxMs } from './watchdog-state.ts';
 
@@ -68,7 +68,7 @@ export class ProgramInstance implements Instance {
   readonly mayLog: boolean;
   readonly random: Random;
   readonly loop = new EventLoop(this);
-  readonly work = new RealWork(this);
+  readonly work = new ProgramWork(this);
   readonly datagrams: Datagrams;
   /** They run when it stops. */
   readonly cleanups: (() => unknown)[] = [];

@@ -49,7 +49,7 @@ const importFramesMax = 9;
  * in a step that the run chooses. That needs a wrapper around the function that starts the work. All other work stays
  * atomic: its callback runs in the same step, and the result of the test says so.
  */
-export class RealWork {
+export class ProgramWork {
   /** The results that the program hasn't got yet, in the order in which their work was started. */
   results: readonly Pending[] = [];
   readonly #program: ProgramInstance;

@@ -77,7 +77,7 @@ export function withAnswer<Call, Answer>(
 /** Whether the last operation of a client already has another response. */
 export function isSecondAnswer(history: History, client: string, answer: unknown): boolean {
   const last = history[client]?.at(-1);
-  return last !== undefined && 'answer' in last && answerText(last.answer) !== answerText(answer);
+  return last !== undefined && 'answer' in last && answerKey(last.answer) !== answerKey(answer);
 }
 
 /** The completed operations of a client. */
@@ -95,7 +95,7 @@ export interface SequentialObject<State, Call, Answer> {
 }
 
 /** A text that is the same for responses that are equal as data, regardless of the order of keys. */
-export function answerText(answer: unknown): string {
+export function answerKey(answer: unknown): string {
   const data = jsonData(answer);
   // A replacer makes `stringify` several times slower.
   const hasKeys = Array.isArray(data) ? data.some(isObject) : isObject(data);

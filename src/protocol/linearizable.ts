@@ -147,7 +147,12 @@ export interface HistoryRules {
   readonly whyUnknown?: string;
 }
 
-/** @throws FaultlineError `FL107` for a report that would record nothing, or record it for no client. @internal */
+/**
+ * Returns the report of an observation.
+ *
+ * @throws FaultlineError `FL107` for a report that would record nothing, or record it for no client.
+ * @internal
+ */
 export function checkedReport<Report>(says: string, { type }: EventObject, report: Report): Report {
   if (report === undefined) return report;
   const told = Object(report) as Partial<Told<unknown, unknown>>;
@@ -206,7 +211,7 @@ export function limitText(history: History, isOutOfTime: boolean): string {
 }
 
 /** The {@link limitText} of an error, if the monitor with this sentence has thrown it at its limit. @internal */
-export function whyUndecided({ code, problem }: FaultlineError, says: string): string | undefined {
+export function whyGivenUp({ code, problem }: FaultlineError, says: string): string | undefined {
   const start = undecidedStart(monitorClaim(says));
   const isOwn = code === 'FL309' && problem.startsWith(start);
   return isOwn ? `${problem.slice(start.length, -1)}; ${limitFix}` : undefined;

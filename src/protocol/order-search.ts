@@ -1,6 +1,6 @@
 import { getOrMake, groupedBy } from '../maps.ts';
-import { answerText, type History, type Operation } from './history.ts';
-import type { CallResults, Outcome, ResultTable } from './result-table.ts';
+import { answerKey, type History, type Operation } from './history.ts';
+import type { CallResults, CallOutcome, ResultTable } from './result-table.ts';
 
 /** The work after which a search gives up. A try of a call counts 1, and a new result of `invoke` counts its `weight`. */
 export const workMax = 5_000_000;
@@ -97,7 +97,7 @@ interface Position<Call, Answer> {
   readonly used: bigint;
   /** How unlikely the order is. */
   readonly cost: number;
-  readonly last?: { readonly entry: Entry<Call, Answer>; readonly outcome: Outcome<Answer> };
+  readonly last?: { readonly entry: Entry<Call, Answer>; readonly outcome: CallOutcome<Answer> };
   readonly before?: Position<Call, Answer>;
 }
 
@@ -149,7 +149,7 @@ class OrderSearch<Call, Answer> {
         client: clients[lane]!,
         call: operation.call,
         results: table.resultsOf(operation.call),
-        answer: isAnswered ? answerText(operation.answer) : undefined,
+        answer: isAnswered ? answerKey(operation.answer) : undefined,
         after,
         time: after.reduce((sum, one) => sum + one),
         lane,
@@ -213,7 +213,7 @@ class OrderSearch<Call, Answer> {
     const mentioned = new Set(answered.flatMap(({ answer }) => wordsOf(answer!)));
     const ranks = new Map([...mentioned].map((word, rank) => [word, rank]));
     const uses = [...answered, ...this.#unanswered].flatMap((entry) =>
-      [...new Set(wordsOf(answerText(entry.call)))].map((word) => ({ word, entry })),
+      [...new Set(wordsOf(answerKey(entry.call)))].map((word) => ({ word, entry })),
     );
     for (const [word, [first, ...others]] of groupedBy(uses, (use) => use.word)) {
       if (others.some(({ entry }) => entry.results !== first!.entry.results)) continue;
@@ -327,7 +327,7 @@ class OrderSearch<Call, Answer> {
     return { cut: from.cut, state: outcome.state, used, cost, last, before: from };
   }
 
-  #invoke({ results }: Entry<Call, Answer>, state: number): Outcome<Answer> {
+  #invoke({ results }: Entry<Call, Answer>, state: number): CallOutcome<Answer> {
     const table = this.#table;
     const { weight } = table;
     const outcome = table.invoke(results, state);

@@ -213,7 +213,7 @@ function textOf(value: unknown, cursor: Cursor): string {
   const keys = Array.isArray(value) ? undefined : keysOf(value, cursor);
   const count = keys?.length ?? lengthOf(value as readonly unknown[], cursor);
   requireOutside(value, cursor);
-  const isFrozen = !leftWritable.has(value) && Object.freeze(value);
+  if (!leftWritable.has(value)) Object.freeze(value);
   inside.push(value);
   const parts: string[] = [];
   for (let index = 0; index < count; index += 1) {
@@ -229,8 +229,12 @@ function textOf(value: unknown, cursor: Cursor): string {
   ).join();
   const text = keys === undefined ? `[${data}]` : `{${data}}`;
   // The whole value is rarely written again.
-  if (isFrozen && inside.length > 0 && text.length >= longTextMin) texts.known?.set(value, text);
+  if (inside.length > 0) keepText(texts, value, text);
   return text;
+}
+
+function keepText({ known }: Texts, value: object, text: string): void {
+  if (text.length >= longTextMin && !leftWritable.has(value)) known?.set(value, text);
 }
 
 function requireOutside(value: object, cursor: Cursor): void {

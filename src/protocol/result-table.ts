@@ -1,6 +1,6 @@
 import { FaultlineError } from '../errors.ts';
 import { getOrMake } from '../maps.ts';
-import { answerText, type SequentialObject } from './history.ts';
+import { answerKey, type SequentialObject } from './history.ts';
 import { isSameData } from './plain-data.ts';
 import { ValueTable, type Source } from './values/value-table.ts';
 
@@ -14,7 +14,7 @@ const keptWeightMax = 2_000_000;
 const [againFirst, againEvery] = [10_000, 16];
 
 /** What a call does in one state. */
-export interface Outcome<Answer> {
+export interface CallOutcome<Answer> {
   /** The number of the next state. */
   readonly state: number;
   readonly answer: Answer;
@@ -30,7 +30,7 @@ export interface Outcome<Answer> {
 export interface CallResults<Call, Answer> {
   readonly id: number;
   readonly call: Call;
-  readonly outcomes: Map<number, Outcome<Answer>>;
+  readonly outcomes: Map<number, CallOutcome<Answer>>;
 }
 
 /**
@@ -110,14 +110,14 @@ export class ResultTable<State, Call, Answer> {
   }
 
   /** The outcome of a call in the state with this number. */
-  invoke({ call, outcomes }: CallResults<Call, Answer>, state: number): Outcome<Answer> {
+  invoke({ call, outcomes }: CallResults<Call, Answer>, state: number): CallOutcome<Answer> {
     let outcome = outcomes.get(state);
     const isEarly = outcome === undefined && (this.#resultCount += 1) <= againFirst;
     if (outcome === undefined) {
       const result = this.#attempt(state, call);
       const { answer } = result;
       const next = this.#numberState(result.state);
-      const text = answerText(answer);
+      const text = answerKey(answer);
       const size = countValues(result.state) + countValues(answer);
       const weight = resultWeight + Math.floor(size / valuesPerWeight);
       outcomes.set(state, (outcome = { state: next, answer, text, weight, search: 0 }));
