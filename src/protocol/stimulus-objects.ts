@@ -8,6 +8,7 @@ import {
   areSameItems,
   frozenCopy,
   isAlike,
+  isPlain,
   leftWritable,
   membersOf,
   objectsIn,
@@ -146,21 +147,45 @@ export function declaredEvent(name: EventObject): EventObject | undefined {
 
 /** The constants of stimuli that a chart has got. They aren't frozen, so a write only shows in a comparison with a copy. */
 export class LentObjects {
-  readonly #copies = new Map<object, object>();
-  #recent: object[] = [];
+  readonly #loans = new Map<object, Loan>();
+  /** Those since the last comparison. */
+  readonly #recent: Loan[] = [];
 
-  /** Notes that a chart gets an object. */
-  add(object: object): void {
-    if (!leftWritable.has(object)) return;
-    if (!this.#copies.has(object)) this.#copies.set(object, frozenCopy(object));
-    this.#recent.push(object);
+  /** Whether an object is such a constant. If so, notes that a chart gets it. */
+  lends(object: object): boolean {
+    let loan = this.#loans.get(object);
+    if (loan === undefined) {
+      if (!leftWritable.has(object)) return false;
+      const keys = isPlain(object) ? Object.keys(object) : undefined;
+      this.#loans.set(object, (loan = { object, copy: frozenCopy(object), keys } as Loan));
+    }
+    this.#recent.push(loan);
+    return true;
   }
 
   /** Whether any object has changed, of those since the last call or of all. */
   hasChanged(among: 'recent' | 'all'): boolean {
-    if (among === 'recent' && this.#recent.length === 0) return false;
-    const objects = among === 'all' ? [...this.#copies.keys()] : this.#recent;
-    this.#recent = [];
-    return objects.some((object) => !isAlike(object, this.#copies.get(object)));
+    let isSame = among === 'recent' || [...this.#loans.values()].every(isUnchanged);
+    for (let loan; (loan = this.#recent.pop());) isSame &&= isUnchanged(loan);
+    return !isSame;
   }
+}
+
+interface Loan {
+  readonly object: Readonly<Record<string, unknown>>;
+  readonly copy: Readonly<Record<string, unknown>>;
+  /** Undefined for a Set, a Map or a Date. */
+  readonly keys: readonly string[] | undefined;
+}
+
+/** This runs after each step on a listed stimulus, so it allocates nothing for a record. */
+function isUnchanged({ object, copy, keys }: Loan): boolean {
+  if (keys === undefined || Array.isArray(object)) return isAlike(object, copy);
+  let at = 0;
+  for (const key in object) {
+    if (key !== keys[at] || (object[key] !== copy[key] && !isAlike(object[key], copy[key])))
+      return false;
+    at += 1;
+  }
+  return at === keys.length;
 }

@@ -31,8 +31,11 @@ export function offeredCopy(
 ): EventObject | undefined {
   const event =
     chooser === undefined ? declaredEvent(name) : chosenEvent(chooser, from.snapshot, name);
+  if (event === undefined) return undefined;
+  if (policy.lent?.lends(event) === true) return event;
   // Only the objects of states and the constants have notes.
-  const isShared = (object: object) =>
-    noteOf(object) !== undefined && (policy.lent?.add(object), true);
-  return event && sharingCopy(event, isShared);
+  return sharingCopy(
+    event,
+    (object) => policy.lent?.lends(object) === true || noteOf(object) !== undefined,
+  );
 }
