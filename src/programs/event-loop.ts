@@ -29,18 +29,12 @@ export interface Pending {
  */
 type Phase = 'timers' | 'poll' | 'check';
 
-/** V8 would soon allocate an object literal as an old object, which keeps its whole run from young collections. */
-class ProgramTimer {
+interface ProgramTimer {
   readonly timer: NodeTimer;
   readonly fire: () => void;
-  dueMs = 0;
+  dueMs: number;
   /** The number of the phase in which it was last started. */
-  startedIn = 0;
-
-  constructor(timer: NodeTimer, fire: () => void) {
-    this.timer = timer;
-    this.fire = fire;
-  }
+  startedIn: number;
 }
 
 /** More callbacks of `setImmediate` and `process.nextTick` in one step are an endless loop. */
@@ -153,10 +147,7 @@ export class EventLoop {
 
   #park(timer: NodeTimer | undefined): void {
     if (timer === undefined) return;
-    const own = new ProgramTimer(
-      timer,
-      this.keepStores(() => timer.fire()),
-    );
+    const own = { timer, fire: this.keepStores(() => timer.fire()), dueMs: 0, startedIn: 0 };
     timer.park(() => this.#restart(own));
     this.#restart(own);
   }

@@ -192,10 +192,6 @@ export class LiveWalk {
       if (kind === 'stimulus') totals.stimuli += 1;
       getOrMake(this.#actions, kind, () => new Set()).add(offer.channel);
     }
-    // V8 soon allocates some objects of runs as old ones. Even as garbage, they would keep all this from young collections.
-    if (violated === undefined)
-      for (const list of [run.steps, run.network.inFlight, ...run.programs.map(({ log }) => log)])
-        list.length = 0;
     await this.#mayGoOn();
   }
 

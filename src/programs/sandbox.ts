@@ -4,6 +4,7 @@ import dgram from 'node:dgram';
 import { Server, Socket } from 'node:net';
 import { performance } from 'node:perf_hooks';
 import timers from 'node:timers';
+import { setFlagsFromString } from 'node:v8';
 import { runInThisContext } from 'node:vm';
 import { FaultlineError } from '../errors.ts';
 import { controlDate } from '../date-control.ts';
@@ -39,6 +40,8 @@ let undo: readonly (() => void)[] = [];
 export async function inSandbox<Result>(work: () => Promise<Result>): Promise<Result> {
   if (sandboxes.count === 0) {
     requireRealTimers();
+    // V8 would soon allocate some objects of runs as old ones. Even as garbage, these keep their whole run from young collections.
+    setFlagsFromString('--no-allocation-site-pretenuring');
     undo = [
       wrapSources(),
       wrapFunctions([
