@@ -67,7 +67,15 @@ function writeDeclarations(): void {
   const list = ['--ignoreConfig', '--listFilesOnly', '--module', 'nodenext', ...entries];
   const listed = execFileSync(process.execPath, [tsc, ...list], { encoding: 'utf8' });
   const used = new Set(listed.split(/\r?\n/).map((path) => resolve(path)));
-  for (const path of written) if (!used.has(path)) rmSync(path);
+  for (const path of written) {
+    if (used.has(path)) writeFileSync(path, withPlainTypedArrays(readFileSync(path, 'utf8')));
+    else rmSync(path);
+  }
+}
+
+/** Typed arrays have a type parameter only from TypeScript 5.7 on. */
+function withPlainTypedArrays(declarations: string): string {
+  return declarations.replace(/(?<=\dArray)<ArrayBuffer(?:Like)?>/g, '');
 }
 
 function runNode(...argv: readonly string[]): void {

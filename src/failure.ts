@@ -29,7 +29,12 @@ export function failureText(error: unknown, options: TextOptions): string {
   }
   const says = errorText(isOfProperty(error) ? withPlace(error) : error, options.columns);
   if (!(error instanceof SpecError)) return says;
-  if (error.trace.steps.length === 0) return `${says}\n\nThis happens in the initial state.`;
+  if (error.trace.steps.length === 0) {
+    const when = isOfProperty(error)
+      ? 'This happens in the initial state.'
+      : 'No other step has to come first.';
+    return `${says}\n\n${when}`;
+  }
   return `${says}\n\nThe steps that lead there:\n\n${wordTrace(error.trace, options).trimEnd()}`;
 }
 

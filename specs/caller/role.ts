@@ -1,5 +1,5 @@
 import { role, send, type ProcessId, type Received, type Sent } from '#faultline';
-import { assign, setup, type EventObject } from 'xstate';
+import { assign, setup, type AnyEventObject, type EventObject } from 'xstate';
 
 interface Call {
   readonly to: ProcessId;
@@ -13,7 +13,7 @@ export interface CallerOptions<Count extends number | undefined> {
   /** The process that it asks, or a function of the caller's position, which starts at 0. */
   readonly to: ProcessId | ((index: number) => ProcessId);
   /** The message that it sends, the same each time. */
-  readonly request: EventObject;
+  readonly request: AnyEventObject;
   /** The types of the messages that answer it. */
   readonly answers: readonly string[];
   /** How often it repeats the request if no answer comes; 1 by default. */

@@ -1,129 +1,61 @@
-import { asServer, FaultlineError, reply, requireShape, role, shape, withEvent } from '#faultline';
-import type { Received, Sent, Shape } from '#faultline';
+import { asServer, reply, requireShape, role, shape, withEvent } from '#faultline';
+import type { Received, Role, Sent, Shape, WithContext } from '#faultline';
 import { assign, enqueueActions, setup } from 'xstate';
+import type {
+  CallNumber,
+  Cell,
+  Changed,
+  ChangedRows,
+  ColumnTest,
+  DeleteRow,
+  Fields,
+} from './messages.ts';
+import type {
+  Insert,
+  Read,
+  Row,
+  RowId,
+  SelectedRows,
+  SelectRows,
+  TableRequest,
+  Update,
+} from './messages.ts';
+import { changedRows, fieldsAt, isNumeric, selectedRows } from './rows.ts';
+import type { Relation, RowChange, RowsById } from './rows.ts';
+import { rowChangeTexts, statementText } from './texts.ts';
 
-type Cell = string | number | boolean | null;
-
-/** The columns of a row. A column that is left out is null. */
-export type Fields = Readonly<Record<string, Cell>>;
-
-/** Tests of one column, all of which must be true. As in SQL, they are false for a column that is null. */
-export interface ColumnTest {
-  /** `<>`, or `is not null` for `null`. */
-  readonly ne?: Cell;
-  readonly lt?: string | number;
-  readonly lte?: string | number;
-  readonly gt?: string | number;
-  readonly gte?: string | number;
-}
-
-/** What a row has to contain: `{ owner: null, until: { lt: 5 } }`. `null` means `is null`. */
-export type RowCondition = Readonly<Record<string, Cell | ColumnTest>>;
-
-/** A statement can have a number, which its answer repeats. */
-interface Numbered {
-  readonly call?: number;
-}
-
-interface Conditional extends Numbered {
-  /** What the row has to contain. One of several is enough. Left out: the statement is unconditional. */
-  readonly where?: RowCondition | readonly RowCondition[];
-}
-
-/** `select * … where id = row` */
-export interface Read extends Numbered {
-  readonly type: 'read';
-  readonly row: string;
-}
-
-/** The answer to {@link Read}: `null` if there is no such row. */
-export interface Row<Columns extends Fields = Fields> extends Numbered {
-  readonly type: 'row';
-  readonly row: string;
-  readonly fields: Columns | null;
-}
-
-/** `select * … where … order by …, id limit …` */
-export interface SelectRows extends Conditional {
-  readonly type: 'select';
-  /** A column, or `id`. Null is the greatest value. Without it, the rows come in any order, and a `limit` is an error. */
-  readonly orderBy?: string;
-  readonly descending?: boolean;
-  readonly limit?: number;
-}
-
-/** The answer to {@link SelectRows}. */
-export interface SelectedRows<Columns extends Fields = Fields> extends Numbered {
-  readonly type: 'rows';
-  readonly rows: readonly { readonly row: string; readonly fields: Columns }[];
-  /** Present if the statement has no `orderBy`. */
-  readonly unordered?: true;
-}
-
-/** `insert … on conflict do nothing` */
-export interface Insert extends Numbered {
-  readonly type: 'insert';
-  readonly row: string;
-  readonly fields: Fields;
-}
-
-/** `update … set … where id = row and …` */
-export interface Update extends Conditional {
-  readonly type: 'update';
-  readonly row: string;
-  readonly set: Fields;
-  /** `set column = column + amount`. A column that is null stays null. */
-  readonly add?: Readonly<Record<string, number>>;
-  /** Whether the answer contains the changed row: `returning *`. */
-  readonly returning?: boolean;
-}
-
-/** `delete … where id = row and …` */
-export interface DeleteRow extends Conditional {
-  readonly type: 'delete';
-  readonly row: string;
-}
-
-/** The answer to {@link Insert}, {@link Update} and {@link DeleteRow}: how many rows have changed. */
-export interface Changed<Columns extends Fields = Fields> extends Numbered {
-  readonly type: 'changed';
-  readonly row: string;
-  readonly count: 0 | 1;
-  /** The row after an update with `returning` that has changed it. */
-  readonly fields?: Columns;
-}
-
-/** `update … set … where …`, for all rows that match. */
-export type UpdateRows = Omit<Update, 'row'> & Required<Pick<Conditional, 'where'>>;
-
-/** `delete … where …`, for all rows that match. */
-export type DeleteRows = Omit<DeleteRow, 'row'> & Required<Pick<Conditional, 'where'>>;
-
-/** The answer to {@link UpdateRows} and {@link DeleteRows}. */
-export interface ChangedRows<Columns extends Fields = Fields> extends Numbered {
-  readonly type: 'changed';
-  readonly count: number;
-  /** The changed rows after an update with `returning`, in any order. */
-  readonly rows?: SelectedRows<Columns>['rows'];
-}
+export type {
+  Changed,
+  ChangedRows,
+  ColumnTest,
+  DeleteRow,
+  DeleteRows,
+  Fields,
+  Insert,
+  Read,
+  Row,
+  RowCondition,
+  SelectedRows,
+  SelectRows,
+  TableRequest,
+  TableResponse,
+  Update,
+  UpdateRows,
+} from './messages.ts';
 
 /** How a table behaves in a model. */
-export interface TableOptions {
-  /** Its columns besides `id`. With this list, each row has all of them, and naming any other is an error. */
-  readonly columns?: readonly string[];
+export interface TableOptions<Name extends string = string> {
+  /** Its columns. With this list, each row has all of them, and naming any other is an error. `id` can always be named. */
+  readonly columns?: readonly Name[];
   /** Whether each client's connection keeps its order; true by default. If false, messages travel over the protocol's network. */
   readonly ordered?: boolean;
 }
 
-interface Rows {
-  readonly rows: Readonly<Record<string, Fields>>;
-}
-
-type Change = Update | UpdateRows | DeleteRow | DeleteRows;
-
 /**
  * A table of a database, as a role of your protocol. Each statement is a message and takes effect at once. What is
  * written survives a crash.
+ *
+ * Properties see each column with the type of its initial values. To choose the types, write `table<Job>(…)`.
  *
  * @param rows - The rows at the start, by their ids.
  * @throws FaultlineError `FL108` for an invalid row, or an unknown or invalid option.
@@ -135,74 +67,143 @@ type Change = Update | UpdateRows | DeleteRow | DeleteRows;
  *   roles: () => ({ seats: table({ a1: { soldTo: null } }), buyer: role(buyer, { count: 2 }) }),
  * });
  */
-export function table(rows: Rows['rows'] = {}, options: TableOptions = {}) {
+export function table<
+  Columns extends object = never,
+  Given extends Readonly<Record<string, object>> = Readonly<Record<string, Partial<Columns>>>,
+  const Name extends string = keyof Columns & string,
+>(rows: Given = {} as Given, options: TableOptions<Name> = {}) {
   const known = { columns: optional(shape.list(shape.text)), ordered: optional(shape.flag) };
   requireShape('table() is called', options, record(known));
   const { columns, ordered = true } = options;
   requireShape('table() is called', rows, shape.dictionary(byColumn(columns, shape.any)));
-  const nulls = Object.fromEntries((columns ?? []).map((column) => [column, null]));
+  const ids = Object.keys(rows);
+  const idType = ids.length === 0 ? undefined : ids.every(isNumeric) ? 'number' : 'string';
+  const schema = { columns: columns ?? [], idType } as const;
   const filled = Object.entries(rows).map(
-    ([row, fields]) => [row, { ...nulls, ...fields }] as const,
+    ([row, fields]) => [row, filledRow(schema, row, fields as Fields)] as const,
   );
-  const input = { rows: Object.fromEntries(filled) };
   const anyOrder = {
     rows: ({ unordered }: SelectedRows) => (unordered === true ? 'rows' : undefined),
     changed: (answer: ChangedRows) => (answer.rows === undefined ? undefined : 'rows'),
   };
-  return asServer(role(chartFor(nulls), { input, durable: ['rows'], anyOrder }), {
+  type Typed = [Columns] extends [never] ? RowLike<Given[keyof Given], Name> : Columns;
+  const declared = role(chartFor(schema), {
+    input: { rows: Object.fromEntries(filled) },
+    durable: ['rows'],
+    anyOrder,
+  });
+  return asServer(declared as unknown as TableRole<Typed>, {
     isOrdered: ordered,
     requests: statementsFor(columns),
-    messageText,
-    changeTexts,
+    messageText: statementText,
+    changeTexts: rowChangeTexts,
   });
 }
 
-/** @param nulls - The columns that an insert leaves null unless it sets them. */
-const chartFor = (nulls: Fields) =>
+type TableRole<Columns> = Role<
+  WithContext<ReturnType<typeof chartFor>, Stored<Columns>>,
+  undefined
+>;
+
+/** The type of a row, from the initial rows. Unless the columns are listed, a statement can add others. */
+type RowLike<Initial, Name extends string> = string extends Name
+  ? ColumnsLike<Initial, KeysOf<Initial>> & Fields
+  : ColumnsLike<Initial, Name>;
+
+type ColumnsLike<Initial, Name extends string> = {
+  readonly [Column in Name]: ColumnLike<CellsOf<Initial, Column>>;
+};
+
+type KeysOf<Initial> = Initial extends unknown ? keyof Initial & string : never;
+
+type CellsOf<Initial, Name> = Initial extends unknown
+  ? Name extends keyof Initial
+    ? Initial[Name]
+    : null
+  : never;
+
+/** A column that starts with only nulls can get any value. */
+type ColumnLike<Cells> = [Cells] extends [null | undefined] ? Cell : Widened<Cells>;
+
+type Widened<Value> = Value extends string
+  ? string
+  : Value extends number
+    ? number
+    : Value extends boolean
+      ? boolean
+      : Value extends undefined
+        ? null
+        : Value;
+
+/** The context of a table. */
+interface Stored<Columns = Fields> {
+  readonly rows: Readonly<Record<string, Columns>>;
+}
+
+/** What the arguments of `table` say about its rows. */
+interface Schema {
+  readonly columns: readonly string[];
+  readonly idType: Relation['idType'];
+}
+
+/** A row with all listed columns. */
+function filledRow({ columns, idType }: Schema, row: RowId, fields: Fields): Fields {
+  const id = idType === 'number' ? Number(row) : row;
+  const defaults = columns.map((column) => [column, column === 'id' ? id : null] as const);
+  return { ...Object.fromEntries(defaults), ...fields };
+}
+
+function relationOf({ rows }: Stored, { idType }: Schema): Relation {
+  return { rows, idType: idType ?? (Object.keys(rows).every(isNumeric) ? undefined : 'string') };
+}
+
+const chartFor = (schema: Schema) =>
   setup({
     types: {
-      input: {} as Rows & { readonly recovered?: Rows },
-      context: {} as Rows,
-      events: {} as Received<Read | SelectRows | Insert | Change>,
+      input: {} as Stored & { readonly recovered?: Stored },
+      context: {} as Stored,
+      events: {} as Received<TableRequest>,
       emitted: {} as Sent<Row | SelectedRows | Changed | ChangedRows>,
     },
     guards: {
-      isMissing: ({ context }, { row }: Insert) => fieldsAt(context, row) === null,
+      // A column of text takes a number as its digits.
+      isMissing: ({ context }, { row }: Insertion) =>
+        fieldsAt(relationOf(context, schema), String(row)) === null,
     },
     actions: {
       insert: assign({
-        rows: ({ context: { rows } }, { row, fields }: Insert) => ({
+        rows: ({ context: { rows } }, { row, fields }: Insertion) => ({
           ...rows,
-          [row]: { ...nulls, ...fields },
+          [row]: filledRow(schema, row, fields),
         }),
       }),
-      change: enqueueActions(({ context, enqueue }, statement: Received<Change>) => {
-        const found = rowsFor(context, statement);
-        const rows = rowsAfter(context, statement, found);
-        enqueue.assign({ rows });
+      change: enqueueActions(({ context, enqueue }, statement: Received<RowChange>) => {
+        const found = changedRows(relationOf(context, schema), statement);
+
+        enqueue.assign({ rows: rowsAfter(context, statement, found) });
         enqueue.emit({ ...changeAnswer(statement, found), to: statement.from });
       }),
-      answerRow: reply(({ context }, read: Read) => ({
+      answerRow: reply(({ context }, read: Read<RowId>) => ({
         type: 'row',
-        row: read.row,
-        fields: fieldsAt(context, read.row),
+        row: read.row as string,
+        fields: fieldsAt(relationOf(context, schema), read.row),
         ...callIn(read),
       })),
       answerRows: reply(({ context }, select: SelectRows) => ({
         type: 'rows',
-        rows: selected(context, select),
+        rows: selectedRows(relationOf(context, schema), select),
         ...(select.orderBy === undefined && { unordered: true }),
         ...callIn(select),
       })),
-      answerChanged: reply((_, insert: Insert) => ({
+      answerChanged: reply((_, insert: Insertion) => ({
         type: 'changed',
-        row: insert.row,
+        row: insert.row as string,
         count: 1,
         ...callIn(insert),
       })),
-      answerUnchanged: reply((_, insert: Insert) => ({
+      answerUnchanged: reply((_, insert: Insertion) => ({
         type: 'changed',
-        row: insert.row,
+        row: insert.row as string,
         count: 0,
         ...callIn(insert),
       })),
@@ -225,107 +226,25 @@ const chartFor = (nulls: Fields) =>
     },
   });
 
-/** The rows that a statement changes. Those of an update have their new fields. */
-function rowsFor(before: Rows, statement: Change): SelectedRows['rows'] {
-  const ids = 'row' in statement ? [statement.row] : Object.keys(before.rows).sort();
-  return ids.flatMap((row) => {
-    const fields = fieldsAt(before, row);
-    if (fields === null || !matches(row, fields, statement)) return [];
-    return {
-      row,
-      fields: statement.type === 'update' ? updated(fields, { ...statement, row }) : fields,
-    };
-  });
-}
+type Insertion = Insert<Fields, RowId>;
 
-function rowsAfter({ rows }: Rows, { type }: Change, changed: SelectedRows['rows']): Rows['rows'] {
+function rowsAfter({ rows }: Stored, { type }: RowChange, changed: SelectedRows['rows']): RowsById {
   const byId = Object.fromEntries(changed.map(({ row, fields }) => [row, fields]));
   if (type === 'update') return { ...rows, ...byId };
   return Object.fromEntries(Object.entries(rows).filter(([row]) => !Object.hasOwn(byId, row)));
 }
 
-function changeAnswer(statement: Change, rows: SelectedRows['rows']): Changed | ChangedRows {
+function changeAnswer(statement: RowChange, rows: SelectedRows['rows']): Changed | ChangedRows {
   const isReturned = statement.type === 'update' && statement.returning === true;
   const answer = { type: 'changed', ...callIn(statement) } as const;
   if (!('row' in statement)) return { ...answer, count: rows.length, ...(isReturned && { rows }) };
-  const { row } = statement;
+  const row = statement.row as string;
   if (rows[0] === undefined) return { ...answer, row, count: 0 };
   return { ...answer, row, count: 1, ...(isReturned && { fields: rows[0].fields }) };
 }
 
-function callIn({ call }: Numbered): Numbered {
+function callIn({ call }: CallNumber): CallNumber {
   return call === undefined ? {} : { call };
-}
-
-function fieldsAt({ rows }: Rows, row: string): Fields | null {
-  return (Object.hasOwn(rows, row) ? rows[row] : null) ?? null;
-}
-
-function cellAt(row: string, fields: Fields, column: string): Cell {
-  if (Object.hasOwn(fields, column)) return fields[column] ?? null;
-  return column === 'id' ? row : null;
-}
-
-function matches(row: string, fields: Fields, { where = {} }: Conditional): boolean {
-  return [where].flat().some((condition) =>
-    Object.entries(condition).every(([column, wanted]) => {
-      const cell = cellAt(row, fields, column);
-      if (typeof wanted !== 'object' || wanted === null) return cell === wanted;
-      return (
-        cell !== null &&
-        testsIn(wanted).every(([name, operand]) => passes(column, cell, name, operand))
-      );
-    }),
-  );
-}
-
-function testsIn(test: ColumnTest) {
-  return (['ne', 'lt', 'lte', 'gt', 'gte'] as const).flatMap((name) => {
-    const operand = test[name];
-    return operand === undefined ? [] : [[name, operand] as const];
-  });
-}
-
-function passes(column: string, cell: Cell, test: keyof ColumnTest, operand: Cell): boolean {
-  if (test === 'ne') return cell !== operand;
-  const order = orderIn(column, cell, operand);
-  return { lt: order < 0, lte: order <= 0, gt: order > 0, gte: order >= 0 }[test];
-}
-
-/** Negative if the first value is less. Strings are compared by their characters, as with `collate "C"`. */
-function orderIn(column: string, one: Cell, other: Cell): number {
-  if (one === null || other === null) return Number(one === null) - Number(other === null);
-  if (typeof one !== typeof other) throw mixedTypes(column, one, other);
-  return one === other ? 0 : one < other ? -1 : 1;
-}
-
-function mixedTypes(column: string, ...values: readonly Cell[]): FaultlineError {
-  return new FaultlineError(
-    'FL203',
-    `The table can't compare or add ${values.map((one) => JSON.stringify(one)).join(' and ')} in the column "${column}".`,
-    'use values of one type in a column.',
-  );
-}
-
-function updated(fields: Fields, { row, set, add = {} }: Update): Fields {
-  const sums = Object.entries(add).flatMap(([column, amount]) => {
-    const cell = cellAt(row, fields, column);
-    if (cell !== null && typeof cell !== 'number') throw mixedTypes(column, cell, amount);
-    return cell === null ? [] : [[column, cell + amount] as const];
-  });
-  return { ...fields, ...set, ...Object.fromEntries(sums) };
-}
-
-function selected({ rows }: Rows, select: SelectRows): SelectedRows['rows'] {
-  const { orderBy = 'id', descending = false, limit } = select;
-  return Object.entries(rows)
-    .filter(([row, fields]) => matches(row, fields, select))
-    .sort((one, other) => {
-      const order = orderIn(orderBy, cellAt(...one, orderBy), cellAt(...other, orderBy));
-      return (descending ? -order : order) || orderIn('id', one[0], other[0]);
-    })
-    .slice(0, limit)
-    .map(([row, fields]) => ({ row, fields }));
 }
 
 const { optional, record } = shape;
@@ -382,7 +301,7 @@ function statementsFor(columns: readonly string[] | undefined) {
   const update = record({
     call,
     row: optional(row),
-    set: fields,
+    set: optional(fields),
     add: optional(byColumn(columns, number)),
     where,
     returning: flag,
@@ -398,82 +317,18 @@ function statementsFor(columns: readonly string[] | undefined) {
         : undefined,
     ),
     insert: record({ call, row, fields }),
-    update: shape.refined(targeted(update), ({ set, add = {} }: Update) => {
-      const both = Object.keys(add).find((column) => Object.hasOwn(set, column));
+    update: shape.refined(targeted(update), ({ set, add }: Update) => {
+      if ((set ?? add) === undefined) {
+        return {
+          problem: 'neither "set" nor "add"',
+          fix: 'say what to write, as in set: { owner: null }.',
+        };
+      }
+      const both = Object.keys(add ?? {}).find((column) => Object.hasOwn(set ?? {}, column));
       return both === undefined
         ? undefined
         : { problem: `"${both}" in "set" and in "add"`, fix: 'keep one of them.' };
     }),
     delete: targeted(record({ call, row: optional(row), where })),
   };
-}
-
-type Message = Read | SelectRows | Insert | Change | Row | SelectedRows | Changed | ChangedRows;
-
-/** A message as a statement, with its result if it is being executed: `update c1 set owner=a: 1 row`. */
-function messageText(message: Message, [answer]: readonly Message[]): string {
-  const result = answer === undefined ? '' : `: ${messageText(answer, [])}`;
-  const target = 'row' in message ? ` ${message.row}` : '';
-  switch (message.type) {
-    case 'read':
-      return `read ${message.row}${result}`;
-    case 'select':
-      return `select${whereText(message)}${result}`;
-    case 'insert':
-      return `insert ${message.row}${result}`;
-    case 'update': {
-      const sums = Object.entries(message.add ?? {}).map((pair) => pair.join('+='));
-      return `update${target} set ${[...cellTexts(message.set), ...sums].join(', ')}${whereText(message)}${result}`;
-    }
-    case 'delete':
-      return `delete${target}${whereText(message)}${result}`;
-    case 'row':
-      return message.fields === null ? 'no row' : cellTexts(message.fields).join(', ') || '1 row';
-    case 'rows':
-      return message.rows.length === 0
-        ? '0 rows'
-        : `${rowsText(message.rows.length)} (${message.rows.map(({ row }) => row).join(', ')})`;
-    case 'changed':
-      return rowsText(message.count);
-  }
-}
-
-const signs = { ne: '<>', lt: '<', lte: '<=', gt: '>', gte: '>=' };
-
-function whereText({ where = {} }: Conditional): string {
-  const alternatives = [where]
-    .flat()
-    .map((condition) => Object.entries(condition).flatMap(testTexts).join(' and '));
-  return alternatives.includes('') ? '' : ` where ${alternatives.join(' or ') || 'false'}`;
-}
-
-function testTexts([column, wanted]: readonly [string, Cell | ColumnTest]): readonly string[] {
-  if (typeof wanted !== 'object' || wanted === null) return [`${column}=${wanted}`];
-  return testsIn(wanted).map(([name, operand]) => `${column}${signs[name]}${operand}`);
-}
-
-function rowsText(count: number): string {
-  return `${count} ${count === 1 ? 'row' : 'rows'}`;
-}
-
-function cellTexts(fields: Fields): readonly string[] {
-  return Object.entries(fields).map(
-    ([column, cell]) => `${column}=${typeof cell === 'string' ? cell : JSON.stringify(cell)}`,
-  );
-}
-
-/** The changed columns of each row: `c1.owner=ada`. */
-function changeTexts(
-  _: string,
-  before: Rows['rows'] = {},
-  after: Rows['rows'] = {},
-): readonly string[] {
-  const deleted = Object.keys(before).filter((row) => !Object.hasOwn(after, row));
-  const written = Object.entries(after).flatMap(([row, fields]) => {
-    const old = cellTexts(fieldsAt({ rows: before }, row) ?? {});
-    return cellTexts(fields)
-      .filter((text) => !old.includes(text))
-      .map((text) => `${row}.${text}`);
-  });
-  return [...deleted.map((row) => `${row} deleted`), ...written];
 }

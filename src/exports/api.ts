@@ -36,6 +36,7 @@ export {
 export { boolean, choice, integer, type ValuesOf } from '../protocol/parameters.ts';
 export type { Faults, Network, Time } from '../protocol/faults.ts';
 export {
+  defaultFairness,
   propertiesFor,
   strong,
   weak,

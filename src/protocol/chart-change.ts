@@ -1,4 +1,11 @@
-import type { AnyStateMachine, ContextFrom, InputFrom } from 'xstate';
+import type {
+  AnyStateMachine,
+  ContextFrom,
+  EventObject,
+  InputFrom,
+  MachineContext,
+  StateMachine,
+} from 'xstate';
 import { FaultlineError, requireKeys, type Keys } from '../errors.ts';
 import { isRecord } from './records.ts';
 
@@ -152,3 +159,45 @@ function mergeItems(items: readonly unknown[], patch: ChartPatch): readonly unkn
     return patch[index] === undefined ? [] : [merge(item, patch[index])];
   });
 }
+
+/** The type of a chart, with another type of context, and with more events and messages. */
+export type WithContext<
+  Chart,
+  Context extends MachineContext,
+  MoreEvents extends EventObject = never,
+  MoreEmitted extends EventObject = never,
+> =
+  Chart extends StateMachine<
+    // eslint-disable-next-line @typescript-eslint/no-unused-vars -- It is replaced.
+    infer _Context,
+    infer Event,
+    infer Children,
+    infer Actor,
+    infer Action,
+    infer Guard,
+    infer Delay,
+    infer Value,
+    infer Tag,
+    infer Input,
+    infer Output,
+    infer Emitted,
+    infer Meta,
+    infer Schema
+  >
+    ? StateMachine<
+        Context,
+        Event | MoreEvents,
+        Children,
+        Actor,
+        Action,
+        Guard,
+        Delay,
+        Value,
+        Tag,
+        Input,
+        Output,
+        Emitted | MoreEmitted,
+        Meta,
+        Schema
+      >
+    : never;

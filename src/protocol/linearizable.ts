@@ -13,6 +13,7 @@ import { monitor, type Monitor, type MonitorNotes } from './protocol.ts';
 import type { MonitorView } from './view.ts';
 import { quickWorkMax, searchOrder, workMax, type Placed } from './order-search.ts';
 import { ResultTable } from './result-table.ts';
+import type { Fixed } from './records.ts';
 
 /**
  * The part of an operation that an observation reports: its call, its response, or both at the same
@@ -68,7 +69,7 @@ export type Heard<Call, Answer> = Readonly<
 export function linearizable<State, Call, Answer>(
   says: string,
   object: SequentialObject<State, Call, Answer>,
-  heard: Heard<NoInfer<Call>, NoInfer<Answer>>,
+  heard: Heard<Fixed<Call>, Fixed<Answer>>,
   notes: Omit<MonitorNotes, 'input'> = {},
 ): Monitor {
   const table = new ResultTable(object, `sequential object of "${says}"`);

@@ -1,4 +1,5 @@
 import { FaultlineError } from '../errors.ts';
+import type { Fixed } from './records.ts';
 
 /** A whole number in a range. */
 export interface IntegerParameter {
@@ -93,8 +94,8 @@ export function boolean(options: Partial<Omit<BooleanParameter, 'kind'>> = {}): 
 export function choice<const Choice extends string>(
   choices: readonly [Choice, ...Choice[]],
   options: {
-    readonly default?: NoInfer<Choice>;
-    readonly legacy?: NoInfer<Choice>;
+    readonly default?: Fixed<Choice>;
+    readonly legacy?: Fixed<Choice>;
     readonly says?: string;
   } = {},
 ): ChoiceParameter<Choice> {

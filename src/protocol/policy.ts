@@ -69,7 +69,7 @@ export interface GuardCall {
   readonly guard: (...given: unknown[]) => unknown;
   readonly given: readonly [
     seen: { readonly context?: unknown; readonly event?: Readonly<Record<string, unknown>> },
-    ...unknown[],
+    ...others: unknown[],
   ];
 }
 

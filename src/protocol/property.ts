@@ -311,7 +311,7 @@ export interface LivenessNotes<
 > extends PropertyNotes<Parameters> {
   /**
    * What is assumed about every behavior. By default, messages are delivered, timers fire and time passes
-   * (weak fairness, see `weak`). With an empty list a behavior can stop anywhere.
+   * (see {@link defaultFairness}). With an empty list a behavior can stop anywhere.
    */
   readonly fairness?: readonly Fairness[];
 }
@@ -502,6 +502,9 @@ export function isFairKind(kind: string): kind is FairKind {
 /**
  * The default assumptions: a message that can always be delivered is eventually delivered, timers fire,
  * promises and observables answer, and time passes. Stimuli and repairs may never occur.
+ *
+ * @example
+ * const fairness = [...defaultFairness, weak('restart')];
  */
 export const defaultFairness: readonly Fairness[] = [
   weak('deliver'),

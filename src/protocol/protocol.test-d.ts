@@ -1,8 +1,8 @@
-import { setup } from 'xstate';
+import { setup, type AnyStateMachine } from 'xstate';
 import { boolean, choice, integer } from './parameters.ts';
 import { propertiesFor } from './property.ts';
 import { defineProtocol, monitor, type MutationsOf } from './protocol.ts';
-import { role, type ProcessId, type Received, type Sent } from './role.ts';
+import { role, type ProcessId, type Received, type Role, type Sent } from './role.ts';
 import type { ViewOf } from './view.ts';
 
 type Ask = { type: 'ask'; ballot: number };
@@ -324,3 +324,8 @@ role(boss, {
   // @ts-expect-error The context of the boss has no key "worker".
   awaits: { patience: ({ context }) => (context.worker === undefined ? [] : ['worker1']) },
 });
+
+/** A function that declares a role for any chart keeps the chart's type. */
+export function pairOf<Chart extends AnyStateMachine>(chart: Chart): Role<Chart, number> {
+  return role(chart, { count: 2 });
+}

@@ -32,6 +32,7 @@ import type {
 } from './looks.ts';
 import type { LogRules } from './log-rules.ts';
 import type { ProcessView, SituationSteps, View } from './view.ts';
+import type { Fixed } from './records.ts';
 
 /** A value, or a function that returns it for the parameters of a check. */
 export type ByParameters<Parameters, Value> = Value | ((parameters: Parameters) => Value);
@@ -178,7 +179,7 @@ export interface ProtocolDeclaration<
   /** The properties that this protocol is known to violate. All others are expected to hold. */
   readonly expectations?: ByParameters<
     ValuesOf<Parameters>,
-    Readonly<Partial<Record<keyof NoInfer<Properties> | Watched<MonitorName>, 'violated'>>>
+    Readonly<Partial<Record<keyof Fixed<Properties> | Watched<MonitorName>, 'violated'>>>
   >;
   /** The main guarantees with their conditions, in the order in which a page lists them. */
   readonly promises?: readonly Promises[];
@@ -197,7 +198,7 @@ export interface ProtocolDeclaration<
   /** The mutants that may survive `mutate` although they change the behavior, with the reasons. */
   readonly survivors?: readonly AllowedSurvivors[];
   /** What the log of an implementation may contain beyond the steps of the charts. Checks don't read it. */
-  readonly logs?: LogRules<NoInfer<Roles>>;
+  readonly logs?: LogRules<Fixed<Roles>>;
 }
 
 /** Properties that a protocol guarantees under the same condition. */
@@ -217,7 +218,7 @@ export interface AllowedSurvivors {
 }
 
 /** The names of the properties that monitors define. */
-type Watched<Name extends string> = NoInfer<Name> | `${NoInfer<Name>}-hot`;
+type Watched<Name extends string> = Fixed<Name> | `${Fixed<Name>}-hot`;
 
 /** A function that puts a step into words. See {@link SentencesOf}. */
 type StepSentence = (step: {

@@ -14,3 +14,9 @@ export function isPlainObject(value: unknown): value is Record<string, unknown> 
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === Object.prototype || prototype === null;
 }
+
+/**
+ * Prevents inference like `NoInfer`, in the form that XState uses. `NoInfer` needs TypeScript 5.4, and rejects a union
+ * of messages next to a function.
+ */
+export type Fixed<Type> = [Type][Type extends unknown ? 0 : never];

@@ -14,7 +14,7 @@ import type {
 import { requireKeys, requireKind, type Keys } from '../errors.ts';
 import type { ParameterValues } from './parameters.ts';
 import type { Program } from './program.ts';
-import { isRecord } from './records.ts';
+import { isRecord, type Fixed } from './records.ts';
 import type { ServerTraits } from './server.ts';
 import type { ProcessPolicy } from './policy.ts';
 
@@ -64,14 +64,33 @@ type FirstInput<Chart extends AnyStateMachine> = Omit<InputFrom<Chart>, 'recover
 // function argument, so that the strings it returns keep their literal types.
 type InputOf<Chart> = Chart extends AnyStateMachine ? Given<FirstInput<Chart>> : never;
 type InputsOf<Chart> = Chart extends AnyStateMachine ? Given<readonly FirstInput<Chart>[]> : never;
-type StimuliOf<Chart> = Chart extends AnyStateMachine
-  ? | EventList<Chart>
-    | ((process: ProcessNow<ContextOf<Chart>, StateOf<Chart>, TagOf<Chart>>) => EventList<Chart>)
+type ChosenStimuli<Chart, Type> = Chart extends AnyStateMachine
+  ? (
+      process: ProcessNow<ContextOf<Chart>, StateOf<Chart>, TagOf<Chart>>,
+    ) => readonly Stimulus<Chart, Type>[]
   : never;
 
-type EventList<Chart extends AnyStateMachine> = readonly (
-  EventFromLogic<Chart> | BareType<EventFromLogic<Chart>>
-)[];
+type StimuliOf<Chart extends AnyStateMachine, Type> =
+  | readonly (Stimulus<Chart, Fixed<Type>> | KeepsLiterals)[]
+  | ChosenStimuli<Chart, Fixed<Type>>
+  | InferredFrom<Type>;
+
+/** In a list that is made outside the call of `role`, each `type` is any string. A check refuses one that the chart lacks. */
+type Stimulus<Chart extends AnyStateMachine, Type> =
+  | EventFromLogic<Chart>
+  | BareType<EventFromLogic<Chart>>
+  | (string extends Type ? WithAnyType<EventFromLogic<Chart>> | string : never);
+
+type WithAnyType<Event> = Event extends unknown ? Omit<Event, 'type'> & EventObject : never;
+
+/** No value has this type. Next to it, the events that `map` makes keep their literal `type`. */
+type KeepsLiterals = { readonly type: ''; readonly impossible: never };
+
+/** No value has this type. The compiler looks into it to infer the types of the stimuli. */
+type InferredFrom<Type> = [Type] extends [unknown]
+  ? never
+  : ListOfTypes<Type> | ((process: never) => ListOfTypes<Type>);
+type ListOfTypes<Type> = readonly (Type | { readonly type: Type })[];
 
 /** The types of the events that need no other fields. */
 type BareType<Event extends EventObject> = Event extends unknown
@@ -166,7 +185,11 @@ type ActorsOf<Chart> = Chart extends AnyStateMachine
   : never;
 
 /** The options of a role. */
-export interface RoleOptions<Chart extends AnyStateMachine, Count extends number | undefined> {
+export interface RoleOptions<
+  Chart extends AnyStateMachine,
+  Count extends number | undefined,
+  Type extends string = never,
+> {
   /**
    * How many processes play the role. They are named `role1`, `role2` and so on. Without a count there is one
    * process, named like the role.
@@ -187,7 +210,7 @@ export interface RoleOptions<Chart extends AnyStateMachine, Count extends number
    * A function returns the events that are possible in a local state, and must be pure like a guard:
    * `({ context }) => context.free.map((seat) => ({ type: 'book', seat }))`.
    */
-  readonly stimuli?: StimuliOf<Chart>;
+  readonly stimuli?: StimuliOf<Chart, Type>;
   /**
    * What the promises, observables and callbacks that the chart invokes can answer, by the name of the actor:
    * `{ fetchUser: { done: [user, null], error: [notFound] } }`.
@@ -329,10 +352,11 @@ const optionKeys: Keys<RoleOptions<never, undefined>> = {
  * @param chart - A machine made by XState's `setup(…).createMachine(…)`.
  * @param options - Count, inputs, durable context keys, stimuli, awaited processes. See {@link RoleOptions}.
  */
-export function role<Chart extends AnyStateMachine, Count extends number | undefined = undefined>(
-  chart: Chart,
-  options: RoleOptions<Chart, Count> = {},
-): Role<Chart, Count> {
+export function role<
+  Chart extends AnyStateMachine,
+  Count extends number | undefined = undefined,
+  Type extends string = never,
+>(chart: Chart, options: RoleOptions<Chart, Count, Type> = {}): Role<Fixed<Chart>, Count> {
   requireKeys(`The role of the chart "${chart.id}"`, options, optionKeys);
   const { durable = [], failures = [], anyOrder, symmetric = false } = options;
   const list = `a list, durable: ${JSON.stringify([durable])}`;

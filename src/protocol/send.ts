@@ -1,6 +1,7 @@
 import * as xstate from 'xstate';
 import type { ActionFunction, EventObject, MachineContext, ParameterizedObject } from 'xstate';
 import { FaultlineError } from '../errors.ts';
+import type { Fixed } from './records.ts';
 import type { ProcessId, Sent } from './role.ts';
 
 type Params = ParameterizedObject['params'] | undefined;
@@ -13,12 +14,6 @@ interface SendArguments<Context, Event> {
 
 type Expression<Context, Event, P, Value> =
   Value | ((args: SendArguments<Context, Event>, params: P) => Value);
-
-/**
- * Prevents inference like `NoInfer`, in the form that XState uses. TypeScript's own `NoInfer`
- * rejects a union of messages next to a function.
- */
-type Fixed<Type> = [Type][Type extends unknown ? 0 : never];
 
 /** The message without its receiver. */
 type Body<Emitted> = Emitted extends { readonly to: ProcessId } ? Omit<Emitted, 'to'> : never;

@@ -1,19 +1,22 @@
 import {
   checkSync,
   defineProtocol,
+  modelOf,
   plainPalette,
   propertiesFor,
+  Reference,
   role,
   send,
   traceText,
 } from '#faultline';
-import type { EventData, Protocol, ViewOf } from '#faultline';
+import type { EventData, Protocol, ReferenceState, ViewOf } from '#faultline';
 import { etcd } from 'faultline/specs/etcd';
 import { redis } from 'faultline/specs/redis';
 import { table } from 'faultline/specs/table';
 import { ensemble } from 'faultline/specs/zookeeper';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, type AnyEventObject, type AnyStateMachine } from 'xstate';
+import { RoleRunner } from './role-runner.ts';
 
 type Roles = ReturnType<Protocol['rolesFor']>;
 type View = ViewOf<Roles>;
@@ -101,6 +104,7 @@ describe('A ready-made server refuses what it does not implement', () => {
     ['redis', redis, command('BLPOP', 'a', 'b'), '"b" as the timeout of BLPOP'],
     ['table', table, { type: 'select', limit: 1 }, '"limit" but no "orderBy"'],
     ['table', table, { type: 'delete' }, 'neither "row" nor "where"'],
+    ['table', table, { type: 'update', row: 'a' }, 'neither "set" nor "add"'],
     ['table', table, { type: 'begin' }, 'the type "begin"'],
     ['table', table, { type: 'read', row: 'a', forUpdate: true }, '"forUpdate"'],
     [
@@ -444,6 +448,75 @@ it.each([
   const startsWithB = (view: View) =>
     (heardIn(view)[0]?.rows as { row: string }[] | undefined)?.[0]?.row === 'b';
   expect(canReach(roles, startsWithB)).toBe(expected);
+});
+
+describe('A table', () => {
+  const lastReply = (server: Roles[string], ...requests: readonly object[]) => {
+    const runner = new RoleRunner(server);
+    return requests.map((request) => runner.request('client', request as EventData)).at(-1)![0];
+  };
+  const insert = (row: string | number) => ({ type: 'insert', row, fields: {} });
+  const byId = { type: 'select', orderBy: 'id' };
+
+  it('compares numeric ids as numbers', () => {
+    const claim = { type: 'update', set: { owner: 'ada' }, where: { id: 1 } };
+    expect(lastReply(table({ 1: { owner: null } }), claim)).toMatchObject({ count: 1 });
+    const remove = { type: 'delete', where: { id: { lt: 10 } } };
+    expect(lastReply(table(), insert(9), insert(10), remove)).toMatchObject({ count: 1 });
+  });
+
+  it.each<[string, Roles[string], readonly object[], readonly string[]]>([
+    ['initial numbers', table({ 10: {}, 9: {} }), [], ['9', '10']],
+    ['inserted numbers', table(), [insert(10), insert(9)], ['9', '10']],
+    ['initial text', table({ a: {} }), [insert('10'), insert('9')], ['10', '9', 'a']],
+    ['listed text', table({}, { columns: ['id'] }), [insert('9'), insert('10')], ['10', '9']],
+  ])('sorts ids by their type: %s', (_, server, inserts, ids) => {
+    expect(lastReply(server, ...inserts, byId)).toMatchObject({
+      rows: ids.map((row) => ({ row })),
+    });
+  });
+
+  it('fills in the column id if it is listed', () => {
+    const server = table({ 1: {} }, { columns: ['id', 'due'] });
+    expect(lastReply(server, insert('2'), { ...byId, where: { id: 2 } })).toMatchObject({
+      rows: [{ fields: { id: 2, due: null } }],
+    });
+  });
+
+  it.each([
+    [{ type: 'delete', where: { id: 1 } }, 'compare or add "a" and 1 in the column "id"'],
+    [{ type: 'read', row: 1 }, "are strings, so it can't have the row 1"],
+    [{ type: 'select', where: [{}, { done: { ne: 0 } }] }, 'false and 0 in the column "done"'],
+  ])('names a comparison of different types: %j', (request, text) => {
+    const roles = { server: table({ a: { done: false } }), client: sending(request) };
+    expect(() => checkSync(protocolOf(roles))).toThrow(text);
+  });
+
+  it('adds without "set"', () => {
+    const update = { type: 'update', row: 'a', add: { n: 2 }, returning: true };
+    expect(lastReply(table({ a: { n: 1 } }), update)).toMatchObject({ fields: { n: 3 } });
+  });
+});
+
+describe('An error about a request names the step that sends it', () => {
+  const actions = ask({ type: 'reed', row: 'a' });
+  it.each([
+    [{ on: { click: { actions } } }, ['click'], 'stimulus click at client'],
+    [
+      { entry: ask({ type: 'read', row: 'a' }), on: { row: { actions } } },
+      [],
+      'deliver row(row=a, fields=null) server → client',
+    ],
+  ])('chart %#', (config, stimuli, step) => {
+    const client = role(createMachine(config as never), { stimuli });
+    const protocol = protocolOf({ server: table(), client });
+    const named = `This happens in the step "${step}".`;
+    expect(() => checkSync(protocol)).toThrow(named);
+    const reference = new Reference(modelOf(protocol));
+    const explore = (state: ReferenceState): unknown =>
+      reference.successors(state).map((next) => explore(next.state));
+    expect(() => reference.starts().map(explore)).toThrow(named);
+  });
 });
 
 describe('The steps of a ready-made server read like commands', () => {

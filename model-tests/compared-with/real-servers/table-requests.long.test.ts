@@ -1,28 +1,18 @@
 import type { EventData } from '#faultline';
 import fc from 'fast-check';
-import {
-  table,
-  type DeleteRow,
-  type DeleteRows,
-  type Insert,
-  type Read,
-  type RowCondition,
-  type SelectRows,
-  type Update,
-  type UpdateRows,
-} from 'faultline/specs/table';
+import { table, type Fields, type RowCondition, type TableRequest } from 'faultline/specs/table';
 import { Client, escapeLiteral } from 'pg';
-import { expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { postgres, startPostgres } from '../../user-code/races/postgres-server.ts';
-import { RoleRunner } from './role-runner.ts';
+import { outcomeOf, RoleRunner } from './role-runner.ts';
 
 /** `TABLE_RUNS=1000` compares more. */
 const numRuns = Number(process.env.TABLE_RUNS ?? 15);
 
-type Statement = Read | SelectRows | Insert | Update | DeleteRow | UpdateRows | DeleteRows;
+type Statement = TableRequest;
 
 const values = {
-  owner: fc.constantFrom('ada', 'Bob', ''),
+  owner: fc.constantFrom('ada', 'Bob', '', '\uff5e', '😀'),
   due: fc.constantFrom(-1, 2, 10),
   done: fc.boolean(),
 };
@@ -43,72 +33,75 @@ const testOf = (value: fc.Arbitrary<unknown>) =>
     partial({ ne: fc.option(value) }, 'ne'),
     fc.dictionary(fc.constantFrom('lt', 'lte', 'gt', 'gte'), value, { minKeys: 1, maxKeys: 2 }),
   );
-const row = fc.constantFrom('a', 'b', '10', '9');
-const condition = fc.oneof(
-  partial({ owner: testOf(values.owner), due: testOf(values.due) }),
-  partial({ done: cells.done, id: testOf(row) }),
-);
-const where = fc.oneof(condition, fc.array(condition, { maxLength: 2 }));
-const [call, is] = [fc.nat(3), fc.constant];
+/** Statements about these ids. */
+function statementsFor(row: fc.Arbitrary<string | number>) {
+  const condition = fc.oneof(
+    partial({ owner: testOf(values.owner), due: testOf(values.due) }),
+    partial({ done: cells.done, id: testOf(row) }),
+    // SQL reads a quoted number as a number.
+    partial({ due: testOf(values.due.map(String)) }),
+  );
+  const where = fc.oneof(condition, fc.array(condition, { maxLength: 2 }));
+  const [call, is] = [fc.nat(3), fc.constant];
 
-const statement = fc.oneof(
-  partial({ type: is('read'), row, call }, 'type', 'row'),
-  partial({ type: is('insert'), row, fields: partial(cells), call }, 'type', 'row', 'fields'),
-  partial(
-    {
-      type: is('update'),
-      row,
-      set: partial(cells).filter(isFilled),
-      where,
-      returning: fc.boolean(),
-      call,
-    },
-    'type',
-    'row',
-    'set',
-  ),
-  partial(
-    {
-      type: is('update'),
-      row,
-      set: partial({ owner: cells.owner }),
-      add: partial({ due: values.due }, 'due'),
-      where,
-    },
-    'type',
-    'row',
-    'set',
-    'add',
-  ),
-  partial(
-    {
-      type: is('update'),
-      set: partial({ owner: cells.owner }, 'owner'),
-      add: partial({ due: values.due }),
-      where,
-      returning: fc.boolean(),
-      call,
-    },
-    'type',
-    'set',
-    'where',
-  ),
-  partial({ type: is('delete'), where, call }, 'type', 'where'),
-  partial({ type: is('select'), where, call }, 'type'),
-  partial({ type: is('delete'), row, where, call }, 'type', 'row', 'where'),
-  partial(
-    {
-      type: is('select'),
-      where,
-      orderBy: fc.constantFrom('id', 'owner', 'due', 'done'),
-      descending: fc.boolean(),
-      limit: fc.nat(2),
-      call,
-    },
-    'type',
-    'orderBy',
-  ),
-) as fc.Arbitrary<Statement>;
+  return fc.oneof(
+    partial({ type: is('read'), row, call }, 'type', 'row'),
+    partial({ type: is('insert'), row, fields: partial(cells), call }, 'type', 'row', 'fields'),
+    partial(
+      {
+        type: is('update'),
+        row,
+        set: partial(cells).filter(isFilled),
+        where,
+        returning: fc.boolean(),
+        call,
+      },
+      'type',
+      'row',
+      'set',
+    ),
+    partial(
+      {
+        type: is('update'),
+        row,
+        set: partial({ owner: cells.owner }),
+        add: partial({ due: values.due }, 'due'),
+        where,
+      },
+      'type',
+      'row',
+      'add',
+    ),
+    partial(
+      {
+        type: is('update'),
+        set: partial({ owner: cells.owner }, 'owner'),
+        add: partial({ due: values.due }),
+        where,
+        returning: fc.boolean(),
+        call,
+      },
+      'type',
+      'set',
+      'where',
+    ),
+    partial({ type: is('delete'), where, call }, 'type', 'where'),
+    partial({ type: is('select'), where, call }, 'type'),
+    partial({ type: is('delete'), row, where, call }, 'type', 'row', 'where'),
+    partial(
+      {
+        type: is('select'),
+        where,
+        orderBy: fc.constantFrom('id', 'owner', 'due', 'done'),
+        descending: fc.boolean(),
+        limit: fc.nat(2),
+        call,
+      },
+      'type',
+      'orderBy',
+    ),
+  ) as fc.Arbitrary<Statement>;
+}
 
 const literal = (cell: unknown) => (typeof cell === 'string' ? escapeLiteral(cell) : String(cell));
 const signs: Readonly<Record<string, string>> = {
@@ -147,7 +140,9 @@ function sqlFor(given: Statement): string {
       return `insert into t (${Object.keys(fields).join()}) values (${Object.values(fields).map(literal).join()}) on conflict do nothing`;
     }
     case 'update': {
-      const set = Object.entries(given.set).map(([column, cell]) => `${column} = ${literal(cell)}`);
+      const set = Object.entries((given.set ?? {}) as object).map(
+        ([column, cell]) => `${column} = ${literal(cell)}`,
+      );
       const add = Object.entries(given.add ?? {}).map(
         ([column, by]) => `${column} = ${column} + ${by}`,
       );
@@ -160,8 +155,8 @@ function sqlFor(given: Statement): string {
 
 /** PostgreSQL's answer as a message of the role. */
 async function answerTo(client: Client, given: Statement): Promise<object> {
-  const { rows, rowCount } = await client.query<{ id: string }>(sqlFor(given));
-  const found = rows.map(({ id, ...fields }) => ({ row: id, fields }));
+  const { rows, rowCount } = await client.query<{ id: string | number }>(sqlFor(given));
+  const found = rows.map(({ id, ...fields }) => ({ row: String(id), fields }));
   const common = { to: 'client', ...('call' in given && { call: given.call }) };
   // The role sends unordered rows by id, and a check delivers them in every order.
   const byId = found.toSorted((one, other) => (one.row < other.row ? -1 : 1));
@@ -169,38 +164,80 @@ async function answerTo(client: Client, given: Statement): Promise<object> {
     return { type: 'rows', rows: byId, unordered: true, ...common };
   if (given.type === 'select') return { type: 'rows', rows: found, ...common };
   if (given.type === 'read')
-    return { type: 'row', row: given.row, fields: null, ...found[0], ...common };
+    return { type: 'row', fields: null, ...found[0], row: given.row, ...common };
   if (!('row' in given)) {
     const isReturned = given.type === 'update' && given.returning === true;
     return { type: 'changed', count: rowCount, ...(isReturned && { rows: byId }), ...common };
   }
-  return { type: 'changed', row: given.row, count: rowCount, ...found[0], ...common };
+  return { type: 'changed', count: rowCount, ...found[0], row: given.row, ...common };
 }
 
-it('The role of a table answers random statements like PostgreSQL', async ({ skip }) => {
-  skip(postgres === undefined, 'PostgreSQL is not installed');
-  const server = await startPostgres(postgres!);
-  const client = new Client(server.address);
-  const isAlike = fc.asyncProperty(
-    fc.array(statement, { maxLength: 60, size: 'max' }),
-    async (statements) => {
-      await client.query('delete from t');
-      const model = new RoleRunner(table({}, { columns: Object.keys(cells) }));
+describe.skipIf(postgres === undefined)('The role of a table, compared with PostgreSQL,', () => {
+  let client: Client;
+  beforeAll(async () => {
+    const server = await startPostgres(postgres!);
+    client = new Client(server.address);
+    await client.connect();
+    return async () => {
+      await client.end();
+      await server.stop();
+    };
+  });
+
+  /** Fills the real table with rows, and returns a model of it. */
+  async function bothWith(idType: string, rows: Readonly<Record<string, Fields>>) {
+    await client.query(`drop table if exists t;
+      create temporary table t (id ${idType} primary key, owner text collate "C", due int, done boolean)`);
+    for (const [row, fields] of Object.entries(rows)) {
+      await client.query(sqlFor({ type: 'insert', row, fields }));
+    }
+    return new RoleRunner(table(rows, { columns: Object.keys(cells) }));
+  }
+
+  it.each<[string, Record<string, Fields>, (string | number)[]]>([
+    ['text collate "C"', { a: {} }, ['a', 'b', '10', '9']],
+    ['int', { 9: {} }, [-1, 9, 10, '9', '100']],
+    ['int', {}, [-1, 9, 10, 100]],
+  ])(
+    'answers random statements alike, with ids of the type %s and the rows %j',
+    async (idType, rows, ids) => {
+      const isAlike = fc.asyncProperty(
+        fc.array(statementsFor(fc.constantFrom(...ids)), { maxLength: 60, size: 'max' }),
+        async (statements) => {
+          const model = await bothWith(idType, rows);
+          for (const given of statements) {
+            expect(model.request('client', given as unknown as EventData)).toEqual([
+              await answerTo(client, given),
+            ]);
+          }
+        },
+      );
+      await fc.assert(isAlike, { seed: 20_261_228, numRuns, unbiased: true });
+    },
+  );
+
+  it.each([
+    ['text', 'a'],
+    ['int', '1'],
+  ])(
+    'rejects the same comparisons for their types, with ids of the type %s',
+    async (idType, id) => {
+      const model = await bothWith(idType, { [id]: { owner: 'ada', due: 1, done: true } });
+      const statements = ['ada', 7, true].flatMap((operand): Statement[] => [
+        ...(typeof operand === 'boolean' ? [] : [{ type: 'read', row: operand } as const]),
+        ...['id', ...Object.keys(cells)].flatMap((column) =>
+          [operand, { ne: operand }].map((wanted): Statement => {
+            return { type: 'select', where: { due: { gt: 5 }, [column]: wanted } };
+          }),
+        ),
+      ]);
       for (const given of statements) {
-        expect(model.request('client', given as unknown as EventData)).toEqual([
-          await answerTo(client, given),
-        ]);
+        const real = await outcomeOf(async () => [await answerTo(client, given)]);
+        const modeled = await outcomeOf(() =>
+          model.request('client', given as unknown as EventData),
+        );
+        expect([given, modeled]).toEqual([given, real]);
       }
     },
   );
-  try {
-    await client.connect();
-    await client.query(
-      'create table t (id text collate "C" primary key, owner text collate "C", due int, done boolean)',
-    );
-    await fc.assert(isAlike, { seed: 20_261_228, numRuns, unbiased: true });
-  } finally {
-    await client.end();
-    await server.stop();
-  }
 });

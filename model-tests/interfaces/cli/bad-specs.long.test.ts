@@ -158,7 +158,7 @@ describe.concurrent('a spec that interferes with the process that checks it', ()
 process.exit() (exits-in-guard.mjs:3:112).
   Fix: let the chart enter a final state instead.
 
-This happens in the initial state.
+No other step has to come first.
 `,
     },
     {

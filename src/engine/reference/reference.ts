@@ -24,7 +24,14 @@ import { publicStart } from './public-step.ts';
 import type { Emission, LocalStep } from '../statechart/local-step.ts';
 import type { LocalState } from '../statechart/local-state.ts';
 import { stimuliIn } from '../statechart/stimuli.ts';
-import { cutText, labelOf, partitionText, type Action, type CutStep } from '../system/action.ts';
+import {
+  cutText,
+  inStep,
+  labelOf,
+  partitionText,
+  type Action,
+  type CutStep,
+} from '../system/action.ts';
 import { choicesFrom, resultsInAnyOrder } from '../system/any-order.ts';
 import { allStartOffsets } from '../system/clock.ts';
 import { monitorStart } from '../system/monitor-table.ts';
@@ -258,8 +265,12 @@ export class Reference {
    * the same convention.
    */
   #after(state: ReferenceState, action: Action): ReferenceState | undefined {
-    const next = this.#effectOf(state, action);
-    return next && withHeartbeats(this.#model, state, action, next);
+    try {
+      const next = this.#effectOf(state, action);
+      return next && withHeartbeats(this.#model, state, action, next);
+    } catch (error) {
+      throw inStep(error, action);
+    }
   }
 
   #effectOf(state: ReferenceState, action: Action): ReferenceState | undefined {

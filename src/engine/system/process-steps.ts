@@ -9,7 +9,7 @@ import type { LocalStep } from '../statechart/local-step.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { suspicionsAtSend } from './accurate-timeouts.ts';
 import type { ActionTable } from './action-table.ts';
-import { cutText } from './action.ts';
+import { cutText, inStep } from './action.ts';
 import type { ProcessState } from './process-states.ts';
 import type { NumberedStep, ProcessTable } from './process-table.ts';
 import type { Effect, Move } from './slot-tables.ts';
@@ -106,10 +106,19 @@ export class ProcessSteps {
   /** The move for a complete step. */
   moveOf(step: ProcessStep): Move {
     const { index, outcome, inbox, before = [] } = step;
-    const sends = this.stateSlots.sends(index, outcome.step);
+    const sends = this.#sendsOf(step);
     const effects = before.length === 0 ? sends : [...before, ...sends];
     const action = this.actions.restarting(step.action, this.#restartedBy(step));
     return { own: this.stateSlots.pairValue(index, outcome.next, inbox), action, effects };
+  }
+
+  /** The trace of an error ends before the step that sends a wrong message, so the error names that step. */
+  #sendsOf({ index, outcome, action }: ProcessStep): readonly Effect[] {
+    try {
+      return this.stateSlots.sends(index, outcome.step);
+    } catch (error) {
+      throw inStep(error, this.actions.action(action));
+    }
   }
 
   /** The timeouts and answers of what runs before and after a step, but is started anew by it. */
