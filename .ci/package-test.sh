@@ -57,6 +57,9 @@ main() {
     exits 0 grep 'by: string' "docs-$version/gate.md"
   done
 
+  echo 'The types, with the oldest and the newest TypeScript'
+  examplesCompile
+
   echo 'With pnpm'
   withPnpm
 
@@ -77,6 +80,24 @@ packed() {
   cp -r .github dist docs specs LICENSE README.md CHANGELOG.md "$folder/package"
   node .scripts/published-package.js write "$folder/package/package.json"
   npm pack --silent --ignore-scripts --pack-destination "$folder" "$folder/package" | tail -n 1
+}
+
+# examplesCompile: all of the package's declarations, and the examples in the guides.
+examplesCompile() {
+  local tsc strict=(--noEmit --strict --module nodenext --allowImportingTsExtensions)
+  mkdir "$folder/examples"
+  cd "$folder/examples"
+  echo '{ "private": true, "type": "module" }' >package.json
+  npm install --silent --no-audit --no-fund --legacy-peer-deps "$folder"/faultline-*.tgz xstate typescript@5.0
+  (cd "$top" && node --import tsx model-tests/interfaces/docs/write-examples.ts "$folder/examples")
+  local compilers=(node_modules/typescript/bin/tsc "$top/node_modules/typescript-native/bin/tsc")
+  for tsc in "${compilers[@]}"; do exits 0 node "$tsc" "${strict[@]}" entries.ts; done
+  # The examples also use these packages, whose own declarations need a newer TypeScript.
+  mkdir -p node_modules/@types
+  ln -s "$top"/node_modules/{vitest,@xstate,@nats-io} node_modules
+  ln -s "$top"/node_modules/@types/{node,pg} node_modules/@types
+  for tsc in "${compilers[@]}"; do exits 0 node "$tsc" "${strict[@]}" --skipLibCheck --types node docs/*/*ts; done
+  cd "$folder"
 }
 
 # withPnpm: the types must be those of the project's XState, and the commands must find their own copy for an older one.
