@@ -1,5 +1,5 @@
 import { FaultlineError, type ProcessId } from '#faultline';
-import type { Keyspace, RedisArgs, RedisValue } from './commands.ts';
+import type { Keyspace, RedisArgs } from './commands.ts';
 
 /** A `BLPOP` or `BRPOP` that waits for a value. */
 export interface BlockedPop {
@@ -38,21 +38,19 @@ export function popTimeoutMs({ args }: BlockedPop): number {
 }
 
 /**
- * Pops values for blocked clients after a whole request: list by list, and first come, first served.
+ * The blocked commands that Redis executes again after a whole request: list by list, and first come, first served. The
+ * caller executes each before it takes the next. A command pops from the first of its own keys that has a value, which
+ * may be another list than the one that woke it. Before version 7.2, Redis popped from the list that woke it.
  *
- * Source: Redis 2024, "BLPOP", "What key is served? What client? What element?".
+ * Source: Redis 2025, "BLPOP", "What key is served first? What client? What element?"; redis/redis#11012.
  */
-export function serveBlocked(
-  keys: Keyspace,
-  blocked: readonly BlockedPop[],
-): ReadonlyMap<BlockedPop, RedisValue> {
-  const served = new Map<BlockedPop, RedisValue>();
+export function* readyPops(keys: Keyspace, blocked: readonly BlockedPop[]): Iterable<BlockedPop> {
+  const waiting = new Set(blocked);
   for (const key of keys.newLists) {
-    for (const pop of blocked) {
-      const [name = '', ...lists] = pop.args.slice(0, -1).map(String);
-      if (served.has(pop) || !lists.includes(key) || !keys.holdsList(key)) continue;
-      served.set(pop, keys.execute([name, key, 0]));
+    for (const pop of waiting) {
+      if (!keys.holdsList(key) || !pop.args.slice(1, -1).map(String).includes(key)) continue;
+      waiting.delete(pop);
+      yield pop;
     }
   }
-  return served;
 }

@@ -14,6 +14,13 @@ export interface RedisEntry {
   readonly value: Content;
   /** The time to live that it was last given, in milliseconds. Without one, it doesn't expire. */
   readonly px?: number;
+  /** The id of its timer, if that isn't `ttl key`, because a replica still has an earlier time to live. */
+  readonly timer?: string;
+}
+
+/** The id of a key's timer; undefined if the key doesn't expire. */
+export function keyTimer(key: string, entry: RedisEntry | undefined): string | undefined {
+  return entry?.px === undefined ? undefined : (entry.timer ?? `ttl ${key}`);
 }
 
 /** The keys that each client watches. `null` means that one of them has changed, so its next transaction fails. */
@@ -27,18 +34,26 @@ export type RedisWatches = Readonly<Record<ProcessId, readonly string[] | null>>
 export class Keyspace {
   /** The keys that were written. */
   readonly written = new Set<string>();
-  /** The keys that were deleted, or whose time to live was set or removed. */
-  readonly retimed = new Set<string>();
   /** The keys that have become lists, in this order. Clients that are blocked on them can be served. */
   readonly newLists = new Set<string>();
   readonly #entries: Map<string, RedisEntry>;
+  /** The keys that were deleted, or whose time to live was set or removed. */
+  readonly #retimed = new Set<string>();
+  readonly #freeTimer: (key: string) => string;
 
-  constructor(entries: Readonly<Record<string, RedisEntry>>) {
+  /** @param freeTimer - The id of the timer for a key's new time to live. */
+  constructor(entries: Readonly<Record<string, RedisEntry>>, freeTimer: (key: string) => string) {
+    this.#freeTimer = freeTimer;
     this.#entries = new Map(Object.entries(entries));
   }
 
   get entries(): Readonly<Record<string, RedisEntry>> {
     return Object.fromEntries(this.#entries);
+  }
+
+  /** The timers of the keys that have got a new time to live. */
+  get newTimers(): readonly string[] {
+    return [...this.#retimed].flatMap((key) => keyTimer(key, this.#entries.get(key)) ?? []);
   }
 
   /**
@@ -88,9 +103,11 @@ export class Keyspace {
   expire(key: string, px: number | undefined): number {
     const entry = this.#entries.get(key);
     if (entry === undefined || (px ?? entry.px) === undefined) return 0;
-    this.#entries.set(key, { value: entry.value, ...(px !== undefined && { px }) });
+    const timer = this.#freeTimer(key);
+    const expiry = px !== undefined && { px, ...(timer !== `ttl ${key}` && { timer }) };
+    this.#entries.set(key, { value: entry.value, ...expiry });
     this.written.add(key);
-    this.retimed.add(key);
+    this.#retimed.add(key);
     return 1;
   }
 
@@ -98,8 +115,13 @@ export class Keyspace {
   delete(key: string): boolean {
     if (!this.#entries.delete(key)) return false;
     this.written.add(key);
-    this.retimed.add(key);
+    this.#retimed.add(key);
     return true;
+  }
+
+  /** Deletes the key whose timer has fired, if there is one. */
+  deleteByTimer(timer: string): void {
+    for (const [key, entry] of this.#entries) if (keyTimer(key, entry) === timer) this.delete(key);
   }
 }
 
@@ -187,14 +209,20 @@ function setString(keys: Keyspace, key: string, value: string, ...words: string[
 }
 
 function increment(keys: Keyspace, key: string, by: string): number {
-  const sum = sumOf(keys.text(key), by);
-  keys.write(key, String(sum));
-  return sum;
+  const sum = sumOf(keys.text(key) ?? '0', by);
+  keys.write(key, sum);
+  return Number(sum);
 }
 
-function sumOf(stored: string | null | undefined, by: string): number {
-  if (isInteger(stored ?? '0')) return Number(stored ?? 0) + Number(by);
-  throw refusal(`The value "${stored}" is not an integer`, 'keep the counter in a key of its own.');
+function sumOf(stored: string, by: string): string {
+  if (!isInteger(stored))
+    throw refusal(
+      `The value "${stored}" is not an integer`,
+      'keep the counter in a key of its own.',
+    );
+  const sum = String(BigInt(stored) + BigInt(by));
+  if (isInteger(sum)) return sum;
+  throw refusal(`The sum ${sum} doesn't fit into 64 bits`, 'use smaller numbers.');
 }
 
 function push(keys: Keyspace, key: string, side: string, values: readonly string[]): number {
@@ -254,9 +282,9 @@ function setField(keys: Keyspace, key: string, field: string, value: string): nu
 }
 
 function incrementField(keys: Keyspace, key: string, field: string, by: string): number {
-  const sum = sumOf(keys.hash(key).get(field), by);
-  setField(keys, key, field, String(sum));
-  return sum;
+  const sum = sumOf(keys.hash(key).get(field) ?? '0', by);
+  setField(keys, key, field, sum);
+  return Number(sum);
 }
 
 function deleteField(keys: Keyspace, key: string, field: string): number {
@@ -267,7 +295,8 @@ function deleteField(keys: Keyspace, key: string, field: string): number {
 }
 
 const isLeft = (side: string) => side.toUpperCase() === 'LEFT';
-const isInteger = (word: string) => /^(?:0|-?[1-9]\d*)$/.test(word);
+const isInteger = (word: string) =>
+  /^(?:0|-?[1-9]\d*)$/.test(word) && BigInt.asIntN(64, BigInt(word)) === BigInt(word);
 const isDuration = (word: string) => /^[1-9]\d*$/.test(word);
 
 /** The arguments that can't be just any string, by their names in the syntax. */

@@ -1,17 +1,34 @@
 import { alterChart, asServer, requireShape, role, shape, withEvent } from '#faultline';
 import type { ProcessId, Received, Sent } from '#faultline';
-import { enqueueActions, type AnyEventObject, type EventObject, type StateMachine } from 'xstate';
+import type { StateMachine } from 'xstate';
 import {
   blockedPop,
   popTimeoutMs,
+  readyPops,
   requireUnblocked,
-  serveBlocked,
   type BlockedPop,
 } from './blocking.ts';
 import { dataCommand, Keyspace, redisWords, singleCommand } from './commands.ts';
-import type { RedisArgs, RedisEntry, RedisValue, RedisWatches } from './commands.ts';
-import { redisSentences } from './looks.ts';
-import { server, type Stored, type Token } from './spec.ts';
+import type { RedisArgs, RedisValue, RedisWatches } from './commands.ts';
+import {
+  changeDatasets,
+  datasetOf,
+  expiriesIn,
+  freeExpiryTimer,
+  redisAction,
+  replicasAfterExpiry,
+} from './datasets.ts';
+import type { RedisContext, RedisDataset, RedisExpiry } from './datasets.ts';
+import { replicationStimuli, withFailovers } from './failover.ts';
+import type { RedisCatchUp, RedisFailover } from './failover.ts';
+import {
+  redisChangeTexts,
+  redisFailoverSentences,
+  redisMessageText,
+  redisTimerSentences,
+} from './role-texts.ts';
+import { runRedisScript, type RedisScript } from './scripts.ts';
+import { server, type Stored } from './spec.ts';
 import type * as lock from './spec.ts';
 
 export type {
@@ -25,8 +42,18 @@ export type {
   Token,
 } from './spec.ts';
 export type { RedisArgs, RedisValue } from './commands.ts';
+export type { RedisContext } from './datasets.ts';
 export type { Ack, Stale, Write } from './fencing.ts';
 export type { Copy, Replicate, Replicated, TakeOver, Taken } from './options.ts';
+export type { RedisScript, RedisScriptResult } from './scripts.ts';
+
+/** Every request that a Redis server accepts. Declare a client's messages as `Sent<RedisRequest>`. */
+export type RedisRequest =
+  RedisCommand | RedisExec | RedisEval | lock.Set | lock.CompareAndDelete | lock.CompareAndExpire;
+
+/** Every reply that a Redis server sends. Declare a client's events as `Received<RedisResponse>`. `Value` narrows a `reply`. */
+export type RedisResponse<Value = RedisValue> =
+  RedisReply<Value> | lock.Ok | lock.Nil | lock.Extended | lock.NotExtended;
 
 /** A request can have a number, which its reply repeats. */
 type Numbered = { readonly call?: number };
@@ -55,18 +82,14 @@ export type RedisReply<Value = RedisValue> = Numbered & {
   readonly value: Value;
 };
 
-/** Stands for a Lua script. `call` executes a command, `call.keys` is `KEYS`, and `args` is `ARGV`. It must be pure, like a guard. */
-export type RedisScript = (
-  call: ((...args: RedisArgs) => RedisValue) & { readonly keys: readonly string[] },
-  ...args: string[]
-) => RedisValue | undefined;
-
 /** How a Redis server behaves in a model. */
 export interface RedisOptions<Count extends number | undefined> {
   /** How many independent servers there are, as for `role`. */
   readonly count?: Count;
   /** Whether each write is on the disk before its reply (`appendfsync always`); true by default. */
   readonly persistent?: boolean;
+  /** How often each server can fail over to a replica, which loses any suffix of the writes; 0 by default. */
+  readonly failovers?: number;
   /** The time to live of the lock if a `set` has no `px`, in milliseconds; 30 by default. */
   readonly ttl?: number;
   /** The scripts that clients can run with `eval`, by name. */
@@ -75,22 +98,12 @@ export interface RedisOptions<Count extends number | undefined> {
   readonly ordered?: boolean;
 }
 
-/** The context of a Redis server. The optional fields are missing until they are used. */
-export interface RedisContext extends Stored {
-  /** The time to live of the lock, if its client has chosen one. */
-  readonly px?: number | undefined;
-  /** The keys that commands have written. */
-  readonly data?: Readonly<Record<string, RedisEntry>>;
-  readonly watches?: RedisWatches;
-  /** The clients that wait in `BLPOP` or `BRPOP`, in the order of their arrival. */
-  readonly blocked?: readonly BlockedPop[];
-}
-
 const { optional, record } = shape;
 
 const options = record({
   count: optional(shape.whole(0)),
   persistent: optional(shape.flag),
+  failovers: optional(shape.whole(0)),
   ttl: optional(shape.whole(1)),
   scripts: optional(
     shape.dictionary(shape.where('a function', (one) => typeof one === 'function')),
@@ -113,30 +126,34 @@ export function redis<const Count extends number | undefined = undefined>(
   given: RedisOptions<Count> = {},
 ) {
   requireShape('redis() is called', given, options);
-  const { count, persistent = true, ttl = 30, scripts = {}, ordered = true } = given;
-  const chart = withCommands(withLifetimes(server, ttl), scripts, ordered);
+  const { count, persistent = true, failovers = 0, ttl = 30, scripts = {}, ordered = true } = given;
+  const serve = serveAction(scripts, ordered);
+  const alone = withCommands(withLifetimes(server, ttl), serve, failovers);
+  const chart = failovers === 0 ? alone : withFailovers(alone, ttl, serve);
   const durable: (keyof RedisContext)[] = persistent
     ? ['key', 'fence', 'px', 'data', 'watches']
     : ['watches'];
+  // Replicas are other machines, so they outlast a crash even without persistence.
+  if (failovers > 0)
+    durable.push('replicas', 'beforePops', ...(persistent ? ['timer' as const] : []));
   // eslint-disable-next-line no-restricted-syntax -- `alterChart` keeps a chart's type, and properties need the added keys.
-  const declared = role(chart as unknown as RedisChart, {
+  const declared = role<RedisChart, Count>(chart as unknown as RedisChart, {
     ...(count !== undefined && { count }),
     input: {},
     durable,
+    ...(failovers > 0 && {
+      stimuli: ({ context }) => replicationStimuli(context),
+      failures: ['failover', 'catchUp'],
+    }),
   });
   return asServer(declared, {
     isOrdered: ordered,
     requests: requestsFor(scripts),
-    messageText,
-    changeTexts,
+    messageText: redisMessageText,
+    changeTexts: redisChangeTexts,
     // Its states `absent` and `present` are only about the built-in lock.
     hidesState: true,
-    sentences: {
-      ttl: redisSentences.ttl,
-      'blocked *': () => 'a blocking pop times out',
-      'ttl *': ({ event }: { readonly event: EventObject }) =>
-        `${event.type.slice('ttl '.length)} expires`,
-    },
+    sentences: failovers === 0 ? redisTimerSentences : redisFailoverSentences,
   });
 }
 
@@ -160,7 +177,7 @@ type RedisChart =
   >
     ? StateMachine<
         RedisContext,
-        Event | DataRequest,
+        Event | DataRequest | RedisFailover | RedisCatchUp,
         Children,
         Actor,
         Action,
@@ -203,28 +220,9 @@ function requestsFor(scripts: Readonly<Record<string, RedisScript>>) {
   };
 }
 
-/** An action that the role adds. It has more data and events than the types of the lock's server know. */
-function addedAction<Event extends EventObject = EventObject>(
-  collect: Parameters<
-    typeof enqueueActions<
-      RedisContext,
-      Event,
-      undefined,
-      AnyEventObject,
-      never,
-      never,
-      never,
-      never,
-      AnyEventObject
-    >
-  >[0],
-) {
-  return enqueueActions(collect);
-}
-
 /** A server whose clients choose the time to live of the lock. */
 function withLifetimes(chart: typeof server, ttl: number): typeof server {
-  const notePx = addedAction<lock.Set | lock.CompareAndExpire>(({ context, event, enqueue }) => {
+  const notePx = redisAction<lock.Set | lock.CompareAndExpire>(({ context, event, enqueue }) => {
     const px = event.px ?? (event.type === 'compareAndExpire' ? context.px : undefined);
     if (px !== context.px) enqueue.assign({ px });
   });
@@ -234,7 +232,7 @@ function withLifetimes(chart: typeof server, ttl: number): typeof server {
   return alterChart(timed, {
     states: {
       absent: {
-        entry: addedAction(({ context, enqueue }) => {
+        entry: redisAction(({ context, enqueue }) => {
           if (context.px !== undefined) enqueue.assign({ px: undefined });
         }),
         on: {
@@ -259,7 +257,7 @@ function withLifetimes(chart: typeof server, ttl: number): typeof server {
 }
 
 type DataRequest = Received<RedisCommand | RedisExec | RedisEval>;
-type KeyExpired = { readonly type: 'keyExpired'; readonly key: string };
+type KeyExpired = RedisExpiry & { readonly type: 'keyExpired' };
 type PopTimedOut = { readonly type: 'popTimedOut'; readonly timer: string };
 
 /**
@@ -267,22 +265,47 @@ type PopTimedOut = { readonly type: 'popTimedOut'; readonly timer: string };
  *
  * Differs: after a restart, a key gets its full time to live again. Redis stores the time at which it expires.
  */
-function withCommands(
-  chart: typeof server,
-  scripts: Readonly<Record<string, RedisScript>>,
-  isOrdered: boolean,
-): typeof server {
-  const timerFor = (key: string, delay: number) =>
-    [
-      { type: 'keyExpired', key },
-      { id: `ttl ${key}`, delay },
-    ] as const;
-  const serve = addedAction<DataRequest | KeyExpired>(({ context, event, enqueue }) => {
-    const keys = new Keyspace(context.data ?? {});
-    let { watches = {} } = context;
-    const { blocked = [] } = context;
-    if (event.type === 'keyExpired') keys.delete(event.key);
-    else {
+function withCommands(chart: typeof server, serve: unknown, failovers: number): typeof server {
+  const timeOut = redisAction<PopTimedOut>(({ context: { blocked = [] }, event, enqueue }) => {
+    for (const pop of blocked) if (pop.timer === event.timer) enqueue.emit(replyTo(pop, null));
+    enqueue.assign({ blocked: blocked.filter(({ timer }) => timer !== event.timer) });
+  });
+  return alterChart(chart, {
+    context: ({ input }: { readonly input: { readonly recovered?: Partial<RedisContext> } }) => {
+      const { recovered = {} } = input;
+      // A restart closes the connections, so a transaction that relies on a watch fails.
+      const watches = recovered.watches && { watches: withFailed(recovered.watches, () => true) };
+      const empty = { key: null, fence: 0 };
+      const replicas = Array.from({ length: failovers }, () => datasetOf(empty));
+      return {
+        ...empty,
+        ...(failovers > 0 && { replicas, beforePops: [] }),
+        ...recovered,
+        ...watches,
+      };
+    },
+    entry: redisAction((step) => changeDatasets(step, {}, [...expiriesIn(step.context).keys()])),
+    on: {
+      command: { actions: serve },
+      exec: { actions: serve },
+      eval: { actions: serve },
+      keyExpired: { actions: serve },
+      popTimedOut: { actions: timeOut },
+    },
+  });
+}
+
+/** The action that executes a request, an expiry or the end of a failover, and then serves the blocked clients. */
+function serveAction(scripts: Readonly<Record<string, RedisScript>>, isOrdered: boolean) {
+  return redisAction<DataRequest | KeyExpired | RedisFailover>(({ context, event, enqueue }) => {
+    const keys = new Keyspace(context.data ?? {}, (key) => freeExpiryTimer(context, key));
+    let { watches = {}, blocked = [] } = context;
+    let expired: Partial<RedisContext> = {};
+    if (event.type === 'failover') watches = withFailed(watches, () => true);
+    else if (event.type === 'keyExpired') {
+      keys.deleteByTimer(event.timer);
+      expired = replicasAfterExpiry(context, event.timer);
+    } else {
       if (isOrdered) requireUnblocked(blocked, event.from);
       const value = resultOf(event, keys, watches, scripts);
       if (value === null && event.type === 'command' && /^B[LR]POP$/.test(nameIn(event))) {
@@ -294,43 +317,26 @@ function withCommands(
       } else enqueue.emit(replyTo(event, value));
       watches = watchesAfter(event, watches);
     }
-    const served = serveBlocked(keys, blocked);
-    for (const [pop, value] of served) {
+    const restarted = keys.newTimers;
+    const beforePops: RedisDataset[] = [];
+    // After a failover, each blocked client sends its command again.
+    for (const pop of event.type === 'failover' ? blocked : readyPops(keys, blocked)) {
+      const before = datasetOf({ ...context, data: keys.entries });
+      const value = keys.execute(pop.args);
+      if (value === null) continue;
+      beforePops.push(before);
+      blocked = blocked.filter((other) => other !== pop);
       enqueue.emit(replyTo(pop, value));
       if (pop.timer !== undefined) enqueue.cancel(pop.timer);
     }
-    if (served.size > 0) enqueue.assign({ blocked: blocked.filter((pop) => !served.has(pop)) });
-    const data = keys.entries;
-    enqueue.assign({ data, watches: withFailed(watches, (key) => keys.written.has(key)) });
-    for (const key of keys.retimed) {
-      enqueue.cancel(`ttl ${key}`);
-      const px = Object.hasOwn(data, key) ? data[key]?.px : undefined;
-      if (px !== undefined) enqueue.raise(...timerFor(key, px));
-    }
-  });
-  const timeOut = addedAction<PopTimedOut>(({ context: { blocked = [] }, event, enqueue }) => {
-    for (const pop of blocked) if (pop.timer === event.timer) enqueue.emit(replyTo(pop, null));
-    enqueue.assign({ blocked: blocked.filter(({ timer }) => timer !== event.timer) });
-  });
-  return alterChart(chart, {
-    context: ({ input }: { readonly input: { readonly recovered?: Partial<RedisContext> } }) => {
-      const { recovered = {} } = input;
-      // A restart closes the connections, so a transaction that relies on a watch fails.
-      const watches = recovered.watches && { watches: withFailed(recovered.watches, () => true) };
-      return { key: null, fence: 0, ...recovered, ...watches };
-    },
-    entry: addedAction(({ context: { data = {} }, enqueue }) => {
-      for (const [key, { px }] of Object.entries(data)) {
-        if (px !== undefined) enqueue.raise(...timerFor(key, px));
-      }
-    }),
-    on: {
-      command: { actions: serve },
-      exec: { actions: serve },
-      eval: { actions: serve },
-      keyExpired: { actions: serve },
-      popTimedOut: { actions: timeOut },
-    },
+    const changes = {
+      ...expired,
+      ...(beforePops.length > 0 && { blocked }),
+      ...(context.replicas?.[0] && { beforePops }),
+      data: keys.entries,
+      watches: withFailed(watches, (key) => keys.written.has(key)),
+    };
+    changeDatasets({ context, enqueue }, changes, restarted);
   });
 }
 
@@ -351,15 +357,8 @@ function resultOf(
       return watches[request.from] === null
         ? null
         : request.commands.map((args) => keys.execute(args));
-    case 'eval': {
-      const { script, args = [] } = request;
-      const call = (...command: RedisArgs) => {
-        requireShape(`The script "${script}" calls Redis`, command, dataCommand);
-        return keys.execute(command);
-      };
-      const withKeys = Object.assign(call, { keys: (request.keys ?? []).map(String) });
-      return scripts[script]?.(withKeys, ...args.map(String)) ?? null;
-    }
+    case 'eval':
+      return runRedisScript(scripts[request.script]!, request, keys);
   }
 }
 
@@ -385,65 +384,4 @@ function withFailed(watches: RedisWatches, isChanged: (key: string) => boolean):
       keys?.some(isChanged) === false ? keys : null,
     ]),
   );
-}
-
-type Message =
-  | (RedisCommand | RedisExec | RedisEval | RedisReply)
-  | (lock.Set | lock.CompareAndDelete | lock.CompareAndExpire)
-  | (lock.Ok | lock.Nil | lock.Extended | lock.NotExtended);
-
-/** A message as a command, with its result if it is being executed: `GET lock: client1`. */
-function messageText(message: Message, [reply]: readonly Message[]): string {
-  const result = reply === undefined ? '' : `: ${messageText(reply, [])}`;
-  switch (message.type) {
-    case 'command':
-      return `${message.args.join(' ')}${result}`;
-    case 'exec':
-      return `${['MULTI', ...message.commands.map((args) => args.join(' ')), 'EXEC'].join('; ')}${result}`;
-    case 'eval':
-      return `${['EVAL', message.script, ...(message.keys ?? []), ...(message.args ?? [])].join(' ')}${result}`;
-    case 'reply':
-      return contentText(message.value);
-    case 'set':
-    case 'compareAndExpire':
-      return `${message.type} ${tokenText(message.token)}${message.px === undefined ? '' : ` px ${message.px}`}${result}`;
-    case 'ok':
-      return `ok, fence ${message.fence}`;
-    case 'compareAndDelete':
-      return `${message.type} ${tokenText(message.token)}`;
-    default:
-      return message.type;
-  }
-}
-
-function tokenText({ client, attempt }: Partial<Token>): string {
-  return attempt === undefined ? `${client}` : `${client}#${attempt}`;
-}
-
-function contentText(value: RedisValue | RedisEntry['value']): string {
-  if (value === null) return 'nil';
-  if (typeof value !== 'object') return value === '' ? '""' : String(value);
-  if (Array.isArray(value)) return `[${value.map(contentText).join(', ')}]`;
-  return `{${Object.entries(value)
-    .map((pair) => pair.join(': '))
-    .join(', ')}}`;
-}
-
-type Keys = NonNullable<RedisContext['data']>;
-
-/** The changes of the lock and of the keys. The commands imply the others. */
-function changeTexts(
-  name: string,
-  before: Keys | undefined,
-  after: (Keys & Partial<Token>) | null | undefined,
-) {
-  if (name === 'key') return [after ? `lock=${tokenText(after)}` : 'lock deleted'];
-  if (name !== 'data') return [];
-  const textsIn = (data: Keys) =>
-    new Map(Object.entries(data).map(([key, { value }]) => [key, contentText(value)]));
-  const [was, is] = [textsIn(before ?? {}), textsIn(after ?? {})];
-  return [
-    ...[...was.keys()].filter((key) => !is.has(key)).map((key) => `${key} deleted`),
-    ...[...is].filter(([key, text]) => was.get(key) !== text).map((pair) => pair.join('=')),
-  ];
 }
