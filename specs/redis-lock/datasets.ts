@@ -84,7 +84,8 @@ export function expiriesIn(context: RedisContext) {
     if (timer !== undefined && px !== undefined) expiries.set(timer, { type: 'lockExpired', px });
     for (const [key, entry] of Object.entries(data)) {
       const id = keyTimer(key, entry);
-      if (id !== undefined) expiries.set(id, { type: 'keyExpired', px: entry.px! });
+      if (id !== undefined && entry.px !== undefined)
+        expiries.set(id, { type: 'keyExpired', px: entry.px });
     }
   }
   return expiries;

@@ -358,7 +358,7 @@ function resultOf(
         ? null
         : request.commands.map((args) => keys.execute(args));
     case 'eval':
-      return runRedisScript(scripts[request.script]!, request, keys);
+      return runRedisScript(scripts, request, keys);
   }
 }
 

@@ -26,7 +26,7 @@ export type RedisScriptResult =
  * @throws FaultlineError `FL108` for an invalid command, `FL203` for a result that has no equivalent in Redis.
  */
 export function runRedisScript(
-  script: RedisScript,
+  scripts: Readonly<Record<string, RedisScript>>,
   request: { readonly script: string; readonly keys?: RedisArgs; readonly args?: RedisArgs },
   keyspace: Keyspace,
 ): RedisValue {
@@ -35,7 +35,10 @@ export function runRedisScript(
     requireShape(`The script "${name}" calls Redis`, command, dataCommand);
     return keyspace.execute(command.map(toArgument));
   };
-  const result = script(Object.assign(call, { keys: keys.map(String) }), ...args.map(String));
+  const result = scripts[name]?.(
+    Object.assign(call, { keys: keys.map(String) }),
+    ...args.map(String),
+  );
   return toReply(result, name);
 }
 
@@ -61,7 +64,7 @@ function toReply(value: unknown, script: string): RedisValue {
     const end = value.findIndex((item) => item === undefined);
     return value.slice(0, end < 0 ? undefined : end).map((item) => toReply(item, script));
   }
-  const { ok, err } = value as { readonly ok?: unknown; readonly err?: unknown };
+  const { ok, err }: { readonly ok?: unknown; readonly err?: unknown } = value;
   if (typeof err === 'string') {
     throw badResult(script, `the error "${err}"`, 'return a value that the client can test for.');
   }
