@@ -1,6 +1,11 @@
 import type { EventData } from '#faultline';
 import fc from 'fast-check';
-import { redis, type RedisContext, type RedisScript } from 'faultline/specs/redis';
+import {
+  redis,
+  type RedisContext,
+  type RedisScript,
+  type RedisScriptResult,
+} from 'faultline/specs/redis';
 import { expect, it, vi } from 'vitest';
 import { redisSyntax } from '../../../specs/redis-lock/commands.ts';
 import { redisKeyOf, RedisService, redisTtlMs } from './redis-service.ts';
@@ -21,7 +26,12 @@ const lua = {
   take: "if redis.call('SET', 'a', ARGV[1], 'NX', 'EX', 9000) then return redis.call('INCR', 'n') end",
 };
 
-const value = fc.constantFrom<string | number>('ada', 'bob', 7, '7', '');
+const value = fc.constantFrom<string | number>('ada', 'bob', 7, '7', '', 0.5, -1, 'a b', 'é');
+/** Values for a counter: some are no integers for Redis, and some are at the limits of 53 and 64 bits. */
+const counterValue = fc.constantFrom<string | number>(
+  ...[0, -1, '-0', '007', '+1', ' 1', 1.5, '1e3'],
+  ...['9007199254740993', '9223372036854775807', '-9223372036854775808', '9223372036854775808'],
+);
 const px = fc.constantFrom(5_000_000, 7_000_000);
 const seconds = fc.constantFrom(5000, 7000);
 
@@ -48,7 +58,7 @@ function argumentFor(command: string, name: string): fc.Arbitrary<string | numbe
     source: key,
     destination: key,
     value: command === 'HSET' ? fc.nat(3) : value,
-    field: fc.constantFrom('f', 'g'),
+    field: fc.constantFrom('f', 'g', '__proto__', 1),
     side: fc.constantFrom('LEFT', 'right'),
     seconds,
     milliseconds: px,
@@ -123,6 +133,35 @@ const request = fc.oneof(
   fc.record({ type: is('timeout'), index: fc.nat(1) }),
 ) as fc.Arbitrary<EventData>;
 
+/** Sends a request to both. Returns `'error'` if both refuse it. */
+async function expectSameReplies(
+  service: RedisService,
+  model: RoleRunner,
+  from: string,
+  message: EventData,
+) {
+  const expected = await outcomeOf(() => model.request(from, message));
+  const real = await outcomeOf(() =>
+    service.take({ kind: 'deliver', process: 'redis', from, message }),
+  );
+  expect(real ?? service.sent.splice(0)).toEqual(expected);
+  return real;
+}
+
+const allKeys = ['a', 'b', 'n', 'h', 'jobs', 'taken'];
+
+/** The lifetimes are far longer than a run, and a thousand seconds apart. */
+async function expectSameLifetimes(service: RedisService, model: RoleRunner): Promise<void> {
+  const lifetimes = new Map([...model.timers].map(([id, { delay }]) => [redisKeyOf(id), delay]));
+  expect(lifetimes.size).toBe(model.timers.size);
+  for (const key of ['lock', ...allKeys]) {
+    const leftMs = await service.leftMs(key);
+    expect(leftMs < 0 ? undefined : Math.ceil(leftMs / 600_000), key).toBe(
+      lifetimes.has(key) ? Math.ceil(lifetimes.get(key)! / 600_000) : undefined,
+    );
+  }
+}
+
 it('The role of Redis answers random requests like Redis', async ({ skip }) => {
   skip(!isInstalled('redis-server'), 'redis-server is not installed');
   const service = await RedisService.start(lua);
@@ -142,22 +181,127 @@ it('The role of Redis answers random requests like Redis', async ({ skip }) => {
         model.fire(timer);
       }
       if (message.type === 'timeout') continue;
-      const expected = await outcomeOf(() => model.request(from, message));
-      const real = await outcomeOf(() => service.take({ kind: 'deliver', process, from, message }));
-      expect(real ?? service.sent.splice(0)).toEqual(expected);
-      if (real === 'error') return;
+      if ((await expectSameReplies(service, model, from, message)) === 'error') return;
     }
-    // The lifetimes are far longer than a run, and a thousand seconds apart.
-    const lifetimes = new Map([...model.timers].map(([id, { delay }]) => [redisKeyOf(id), delay]));
-    for (const key of ['lock', 'a', 'b', 'n', 'h', 'jobs', 'taken']) {
-      const leftMs = await service.leftMs(key);
-      expect(leftMs < 0 ? undefined : Math.ceil(leftMs / 600_000), key).toBe(
-        lifetimes.has(key) ? Math.ceil(lifetimes.get(key)! / 600_000) : undefined,
-      );
-    }
+    await expectSameLifetimes(service, model);
   });
   try {
     await fc.assert(isAlike, { seed: 20_261_228, numRuns, unbiased: true });
+  } finally {
+    await service.stop();
+  }
+});
+
+it('The role of Redis loses writes like a replica that is promoted', async ({ skip }) => {
+  skip(!isInstalled('redis-server'), 'redis-server is not installed');
+  const [primary, replica] = [await RedisService.start(lua), await RedisService.start(lua)];
+  // A real connection loses its watches, and the role fails the transaction instead.
+  const unwatched = request.filter(
+    ({ type, args }) => type !== 'timeout' && !/^watch/i.test(String(args)),
+  );
+  const phase = fc.array(unwatched, { maxLength: 12, size: 'max' });
+  const isAlike = fc.asyncProperty(phase, phase, phase, async (kept, lost, later) => {
+    for (const service of [primary, replica]) await service.clear();
+    await replica.follow(primary);
+    const model = new RoleRunner(redis({ scripts, ttl: redisTtlMs, failovers: 1 }));
+    const isRefused = async (service: RedisService, requests: readonly EventData[]) => {
+      for (const message of requests) {
+        if ((await expectSameReplies(service, model, 'ada', message)) === 'error') return true;
+      }
+      return false;
+    };
+    const hasFailed = await isRefused(primary, kept);
+    await replica.leave(primary);
+    model.take({ type: 'catchUp', count: 1, popsBehind: 0 });
+    if (hasFailed || (await isRefused(primary, lost))) return;
+    model.take({ type: 'failover' });
+    await expectSameLifetimes(replica, model);
+    await isRefused(replica, [
+      ...allKeys.map((key) => ({ type: 'command', args: ['EXISTS', key] })),
+      ...later,
+    ]);
+  });
+  try {
+    await fc.assert(isAlike, { seed: 20_261_228, numRuns, unbiased: true, endOnFailure: true });
+  } finally {
+    await Promise.all([primary.stop(), replica.stop()]);
+  }
+});
+
+it('The role of Redis counts like Redis', async ({ skip }) => {
+  skip(!isInstalled('redis-server'), 'redis-server is not installed');
+  // A client rounds a large integer, so the scripts return the stored text.
+  const service = await RedisService.start({
+    text: "redis.call('SET', 'n', ARGV[1]) redis.call('INCRBY', 'n', ARGV[2]) return redis.call('GET', 'n')",
+    hash: "redis.call('HSET', 'h', 'f', ARGV[1]) redis.call('HINCRBY', 'h', 'f', ARGV[2]) return redis.call('HGET', 'h', 'f')",
+  });
+  const counters: Readonly<Record<string, RedisScript>> = {
+    text: (call, start, by) =>
+      [call('SET', 'n', start), call('INCRBY', 'n', by), call('GET', 'n')][2],
+    hash: (call, start, by) =>
+      [call('HSET', 'h', 'f', start), call('HINCRBY', 'h', 'f', by), call('HGET', 'h', 'f')][2],
+  };
+  const model = new RoleRunner(redis({ scripts: counters }));
+  const counting = fc.record({
+    type: is('eval'),
+    script: fc.constantFrom('text', 'hash'),
+    args: fc.tuple(counterValue, counterValue),
+  });
+  const isAlike = fc.asyncProperty(counting, async (message) => {
+    await expectSameReplies(service, model, 'ada', message);
+  });
+  try {
+    await fc.assert(isAlike, { seed: 20_261_228, numRuns: 20 * numRuns, unbiased: true });
+  } finally {
+    await service.stop();
+  }
+});
+
+const { result: scriptResult } = fc.letrec<{ result: RedisScriptResult }>((tie) => ({
+  result: fc.oneof(
+    { maxDepth: 3 },
+    fc.constantFrom(true, false, null, undefined, '', 'ada', '1.5', { ok: 'DONE' }),
+    fc.integer({ min: -40, max: 40 }).map((quarters) => quarters / 4),
+    fc.array(tie('result'), { maxLength: 4 }),
+  ),
+}));
+
+/** `null` is what `call` returns for a missing key. */
+function luaOf(result: RedisScriptResult): string {
+  if (result === undefined) return 'nil';
+  if (result === null) return "redis.call('GET', 'missing')";
+  if (Array.isArray(result)) return `{${result.map(luaOf).join(', ')}}`;
+  return typeof result === 'object' ? "{ok = 'DONE'}" : JSON.stringify(result);
+}
+
+it('The role of Redis converts the values of scripts like Redis', async ({ skip }) => {
+  skip(!isInstalled('redis-server'), 'redis-server is not installed');
+  const sources: Record<string, string> = {};
+  const service = await RedisService.start(sources);
+  const compare = async (script: RedisScript, source: string) => {
+    sources.script = source;
+    const model = new RoleRunner(redis({ scripts: { script } }));
+    await expectSameReplies(service, model, 'ada', { type: 'eval', script: 'script' });
+  };
+  const returnsAlike = fc.asyncProperty(scriptResult, (result) =>
+    compare(() => result, `return ${luaOf(result)}`),
+  );
+  // Before 7.2, Redis stores 0.1 as 0.10000000000000001. All versions agree on quarters.
+  const divisor = fc.constantFrom(1, 4, ...((await service.isAtLeast72()) ? [3, 10, 1e12] : []));
+  const argument = fc.oneof(
+    fc.tuple(fc.integer(), divisor).map(([one, other]) => one / other),
+    fc.constantFrom(true, false, null, 'ada', [1]),
+  );
+  const passesAlike = fc.asyncProperty(argument, (given) =>
+    compare(
+      (call) => [call('SET', 'a', given as number), call('GET', 'a')],
+      `return {redis.call('SET', 'a', ${luaOf(given)}), redis.call('GET', 'a')}`,
+    ),
+  );
+  try {
+    const parameters = { seed: 20_261_228, numRuns: 10 * numRuns, unbiased: true };
+    await fc.assert(returnsAlike, parameters);
+    await fc.assert(passesAlike, parameters);
   } finally {
     await service.stop();
   }
@@ -171,7 +315,23 @@ const listCommand = fc
   )
   .filter((args) => !args.some((word) => ['a', 'b', 'h', 'n'].includes(String(word))));
 
+const lists = fc.shuffledSubarray(['jobs', 'taken', 'urgent'], { minLength: 2 });
+
 const queueRequest = fc.oneof(
+  // Clients wait for several lists, and one transaction fills several lists, each in any order.
+  {
+    weight: 3,
+    arbitrary: fc
+      .tuple(fc.constantFrom('BLPOP', 'BRPOP'), lists)
+      .map(([name, keys]) => ({ type: 'command', args: [name, ...keys, 5000] })),
+  },
+  {
+    weight: 2,
+    arbitrary: lists.map((keys) => ({
+      type: 'exec',
+      commands: keys.map((key) => ['RPUSH', key, `for ${key}`]),
+    })),
+  },
   {
     weight: 4,
     arbitrary: fc.record({
@@ -190,6 +350,17 @@ const queueRequest = fc.oneof(
   }),
 ) as fc.Arbitrary<EventData>;
 
+/** Whether a transaction pushes to two lists of one blocked client, in another order than the client lists them. */
+function dependsOnVersion({ commands = [] }: EventData, blocked: RedisContext['blocked'] = []) {
+  const pushed = (commands as readonly string[][]).flatMap(([name = '', key = '', target = '']) =>
+    /PUSH/i.test(name) ? [key] : /MOVE/i.test(name) ? [target] : [],
+  );
+  return blocked.some(({ args }) => {
+    const ranks = pushed.map((key) => args.indexOf(key)).filter((rank) => rank >= 0);
+    return ranks.some((rank, index) => rank < (ranks[index - 1] ?? 0));
+  });
+}
+
 it('The role of Redis serves blocked clients like Redis', async ({ skip }) => {
   skip(!isInstalled('redis-server'), 'redis-server is not installed');
   const service = await RedisService.start(lua);
@@ -197,6 +368,7 @@ it('The role of Redis serves blocked clients like Redis', async ({ skip }) => {
     maxLength: 40,
     size: 'max',
   });
+  const isRecent = await service.isAtLeast72();
   const byClient = (replies: readonly EventData[]) =>
     replies.toSorted((one, other) => String(one.to).localeCompare(String(other.to)));
   const isAlike = fc.asyncProperty(run, async (requests) => {
@@ -214,6 +386,8 @@ it('The role of Redis serves blocked clients like Redis', async ({ skip }) => {
       service.sent.length = 0;
     };
     for (const [from, message] of requests) {
+      // The role follows Redis 7.2 and later. `redis-role.test.ts` has fixed cases for these requests.
+      if (!isRecent && dependsOnVersion(message, blocked())) continue;
       const own = blocked().find((pop) => pop.from === from);
       if (own === undefined) {
         void service.take({ kind: 'deliver', process: 'redis', from, message });

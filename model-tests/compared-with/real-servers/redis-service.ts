@@ -1,6 +1,8 @@
 import type { EventData } from '#faultline';
 import { Redis } from 'ioredis';
 import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import type {
   CompareAndDelete,
@@ -39,6 +41,11 @@ export const redisTtlMs = 3_600_000;
 
 const run = promisify(execFile);
 
+/** The Redis that `install.sh` gets from conda-forge. It is newer than Debian's, and the role follows the newest. */
+const newerRedis = fileURLToPath(
+  new URL('../../user-code/database-drivers/node_modules/.redis/bin/redis-server', import.meta.url),
+);
+
 /** A Redis server that writes every change to its disk before it replies, as the server of the specs. */
 export class RedisService implements RealService {
   readonly sent: EventData[] = [];
@@ -55,10 +62,11 @@ export class RedisService implements RealService {
     this.#scripts = ownScripts;
     this.#port = port;
     this.#process = new ServerProcess({
-      command: 'redis-server',
+      command: existsSync(newerRedis) ? newerRedis : 'redis-server',
       args: [
         ...['--port', String(port), '--bind', '127.0.0.1', '--dir', this.#folder.path],
         ...['--appendonly', 'yes', '--appendfsync', 'always', '--save', ''],
+        ...['--repl-diskless-sync-delay', '0'],
       ],
       ping: () => run('redis-cli', ['-e', '-p', String(port), 'PING']),
     });
@@ -82,6 +90,27 @@ export class RedisService implements RealService {
   /** The milliseconds that a key has left; negative if it doesn't expire, or doesn't exist. */
   async leftMs(key: string): Promise<number> {
     return this.#connection('test').pttl(key);
+  }
+
+  /** Whether this is Redis 7.2 or later. */
+  async isAtLeast72(): Promise<boolean> {
+    const info = await this.#connection('test').info('server');
+    return /redis_version:(\S+)/.exec(info)![1]!.localeCompare('7.2', 'en', { numeric: true }) >= 0;
+  }
+
+  /** Becomes a replica of another server. */
+  async follow(primary: RedisService): Promise<void> {
+    await this.#connection('test').call('REPLICAOF', '127.0.0.1', primary.#port);
+  }
+
+  /** Waits until this replica has all writes of its primary. Then it stops replicating, and accepts writes itself. */
+  async leave(primary: RedisService): Promise<void> {
+    const [own, other] = [this.#connection('test'), primary.#connection('test')];
+    const marker = String(await other.incr('replicated'));
+    while ((await own.get('replicated').catch(() => null)) !== marker);
+    await own.call('REPLICAOF', 'NO', 'ONE');
+    await own.del('replicated');
+    this.#lockMs = primary.#lockMs;
   }
 
   /** The number of clients that wait in a blocking command. */
@@ -189,7 +218,7 @@ export class RedisService implements RealService {
 
 /** The key whose expiry a timer of the model stands for. */
 export function redisKeyOf(timer: string): string {
-  return timer.startsWith('ttl ') ? timer.slice('ttl '.length) : 'lock';
+  return /^ttl\d* (.*)/.exec(timer)?.[1] ?? 'lock';
 }
 
 function textOf({ client, attempt }: Token): string {
