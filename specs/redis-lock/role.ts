@@ -1,6 +1,5 @@
 import { alterChart, asServer, requireShape, role, shape, withEvent } from '#faultline';
-import type { ProcessId, Received, Sent } from '#faultline';
-import type { StateMachine } from 'xstate';
+import type { ProcessId, Received, Sent, WithContext } from '#faultline';
 import {
   blockedPop,
   popTimeoutMs,
@@ -28,7 +27,7 @@ import {
   redisTimerSentences,
 } from './role-texts.ts';
 import { runRedisScript, type RedisScript } from './scripts.ts';
-import { server, type Stored } from './spec.ts';
+import { server } from './spec.ts';
 import type * as lock from './spec.ts';
 
 export type {
@@ -158,40 +157,12 @@ export function redis<const Count extends number | undefined = undefined>(
 }
 
 /** The type of the lock's server, with the context and the messages that the role adds. */
-type RedisChart =
-  typeof server extends StateMachine<
-    Stored,
-    infer Event,
-    infer Children,
-    infer Actor,
-    infer Action,
-    infer Guard,
-    infer Delay,
-    infer Value,
-    infer Tag,
-    infer Input,
-    infer Output,
-    infer Emitted,
-    infer Meta,
-    infer Schema
-  >
-    ? StateMachine<
-        RedisContext,
-        Event | DataRequest | RedisFailover | RedisCatchUp,
-        Children,
-        Actor,
-        Action,
-        Guard,
-        Delay,
-        Value,
-        Tag,
-        Input,
-        Output,
-        Emitted | Sent<RedisReply>,
-        Meta,
-        Schema
-      >
-    : never;
+type RedisChart = WithContext<
+  typeof server,
+  RedisContext,
+  DataRequest | RedisFailover | RedisCatchUp,
+  Sent<RedisReply>
+>;
 
 function requestsFor(scripts: Readonly<Record<string, RedisScript>>) {
   const scalar = shape.where('a string or a number', (one) =>
@@ -301,6 +272,7 @@ function serveAction(scripts: Readonly<Record<string, RedisScript>>, isOrdered: 
     const keys = new Keyspace(context.data ?? {}, (key) => freeExpiryTimer(context, key));
     let { watches = {}, blocked = [] } = context;
     let expired: Partial<RedisContext> = {};
+    const replies: ReturnType<typeof replyTo>[] = [];
     if (event.type === 'failover') watches = withFailed(watches, () => true);
     else if (event.type === 'keyExpired') {
       keys.deleteByTimer(event.timer);
@@ -314,7 +286,7 @@ function serveAction(scripts: Readonly<Record<string, RedisScript>>, isOrdered: 
         const { timer } = pop;
         if (timer !== undefined)
           enqueue.raise({ type: 'popTimedOut', timer }, { id: timer, delay: popTimeoutMs(pop) });
-      } else enqueue.emit(replyTo(event, value));
+      } else replies.push(replyTo(event, value));
       watches = watchesAfter(event, watches);
     }
     const restarted = keys.newTimers;
@@ -326,7 +298,7 @@ function serveAction(scripts: Readonly<Record<string, RedisScript>>, isOrdered: 
       if (value === null) continue;
       beforePops.push(before);
       blocked = blocked.filter((other) => other !== pop);
-      enqueue.emit(replyTo(pop, value));
+      replies.push(replyTo(pop, value));
       if (pop.timer !== undefined) enqueue.cancel(pop.timer);
     }
     const changes = {
@@ -337,6 +309,8 @@ function serveAction(scripts: Readonly<Record<string, RedisScript>>, isOrdered: 
       watches: withFailed(watches, (key) => keys.written.has(key)),
     };
     changeDatasets({ context, enqueue }, changes, restarted);
+    // A crash in the middle of the step must not lose a write that a client has heard of.
+    for (const reply of replies) enqueue.emit(reply);
   });
 }
 

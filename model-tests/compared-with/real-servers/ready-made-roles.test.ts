@@ -11,7 +11,7 @@ import {
 } from '#faultline';
 import type { EventData, Protocol, ReferenceState, ViewOf } from '#faultline';
 import { etcd } from 'faultline/specs/etcd';
-import { redis } from 'faultline/specs/redis';
+import { redis, type RedisContext } from 'faultline/specs/redis';
 import { table } from 'faultline/specs/table';
 import { ensemble } from 'faultline/specs/zookeeper';
 import { describe, expect, it } from 'vitest';
@@ -449,6 +449,24 @@ it.each([
     (heardIn(view)[0]?.rows as { row: string }[] | undefined)?.[0]?.row === 'b';
   expect(canReach(roles, startsWithB)).toBe(expected);
 });
+
+it.each<[string, Roles[string], object, (context: never) => boolean]>([
+  ['Redis', redis(), command('SET', 'a', 1), ({ data }: RedisContext) => data?.a !== undefined],
+  [
+    'A table',
+    table(),
+    { type: 'insert', row: 'a', fields: {} },
+    ({ rows }: { rows: object }) => 'a' in rows,
+  ],
+])(
+  '%s writes before it replies, even if it crashes in between',
+  (_, server, request, hasWritten) => {
+    const faults = { crash: { max: 1, roles: ['server'], restart: true, cutsBroadcast: true } };
+    const isLost = (view: View) =>
+      heardIn(view).length > 0 && !hasWritten(view.process('server').context as never);
+    expect(canReach({ server, client: sending(request) }, isLost, { faults })).toBe(false);
+  },
+);
 
 describe('A table', () => {
   const lastReply = (server: Roles[string], ...requests: readonly object[]) => {
