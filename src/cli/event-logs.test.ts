@@ -1,8 +1,8 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { gzipSync } from 'node:zlib';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { brotliCompressSync, gzipSync } from 'node:zlib';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { readLogEvents, logFilesAt, overviewOf } from './event-logs.ts';
 
 let folder = '';
@@ -83,4 +83,64 @@ it('refuses other text, and what it cannot decompress', async () => {
   await expect(read()).rejects.toThrow('a.log:1: this is not JSON');
   writeFileSync(join(folder, 'a.log'), Buffer.from('28b52ffd0000', 'hex'));
   await expect(read()).rejects.toThrow('decompress it: unzstd');
+});
+
+describe('A log that is one JSON array', () => {
+  const events = ['a', '],"\\{é'].map((timer) => ({ process: 's', kind: 'timer', timer }));
+  const [compact, pretty] = [JSON.stringify(events), JSON.stringify(events, null, 2)];
+  const first = JSON.stringify(events[0]);
+
+  async function placesIn(content: string | Buffer, name = 'a.json') {
+    writeFileSync(join(folder, name), content);
+    const places: string[] = [];
+    for await (const { place } of readLogEvents([logFilesAt(folder).files])) {
+      places.push(basename(place));
+    }
+    return places;
+  }
+
+  it.each<[string, string | Buffer, number]>([
+    ['a.json', pretty, 2],
+    ['a.log', `\uFEFF\r\n${pretty.replaceAll('\n', '\r\n')}\r\n`, 3],
+    ['a.ndjson', Buffer.from(`\uFEFF${pretty}`, 'utf16le'), 2],
+    ['a.jsonl', Buffer.from(`\uFEFF${pretty}`, 'utf16le').swap16(), 2],
+    ['a.json.gz', gzipSync(pretty), 2],
+    ['a.log.br', brotliCompressSync(`${'\n'.repeat(70_000)}${pretty}`), 70_002],
+  ])('is read from %s, with the line of each event', async (name, content, line) => {
+    expect(await placesIn(content, name)).toEqual([
+      `${name}:${line}, event 1`,
+      `${name}:${line + 5}, event 2`,
+    ]);
+    expect((await read()).timers).toBe('a ],"\\{é');
+  });
+
+  it('can be empty, or one long line', async () => {
+    expect([await placesIn('[]'), await placesIn(' [\n]\n')]).toEqual([[], []]);
+    const places = await placesIn(JSON.stringify(Array(20_000).fill(events[1])));
+    expect([places.length, places.at(-1)]).toEqual([20_000, 'a.json:1, event 20000']);
+  });
+
+  it('is rejected wherever it is cut off', async () => {
+    for (let length = 1; length < compact.length; length += 1) {
+      await expect(placesIn(compact.slice(0, length))).rejects.toThrow('events is cut off');
+    }
+  });
+
+  it.each([
+    [`[\n${first},\n{"kind":"started"}]`, 'a.json:3, event 2: the event has no "process"'],
+    [`[${first} ${first}]`, 'a.json:1, event 1: this element of the array is not JSON'],
+    [`[${first},]`, 'a.json:1, event 2: this element of the array is empty'],
+    [`${compact}\n${compact}`, 'a.json:2: there is more text after the array'],
+    [`[info] ${first}\n`, 'a.json:1: there is text before the event: "[info] "'],
+    [`[] ${first}\n`, 'a.json:1: there is text before the event: "[] "'],
+    ['[2026-12-21] started\n', 'a.json:1: this is not JSON'],
+  ])('names the mistake in %j', async (text, message) => {
+    await expect(placesIn(text)).rejects.toThrow(message);
+  });
+
+  it('is left out of a folder with other logs if its name ends with .json', async () => {
+    write({ 'b.log': 's:b' });
+    await placesIn(compact);
+    expect(await read()).toEqual({ leftOut: ['a.json'], cut: [], timers: 'b' });
+  });
 });

@@ -6,6 +6,7 @@ import { FaultlineError } from '../errors.ts';
 import { decodeChunks } from '../report/decode-text.ts';
 import { shellWord } from '../report/text-layout.ts';
 import type { LoggedEvent } from '../traces/logs/logged-event.ts';
+import { arrayElements, eventLengthMax, startsArray, type EventText } from './log-array.ts';
 import { splitLogLine } from './log-lines.ts';
 
 /** Logs, and the files beside them that aren't read. */
@@ -17,6 +18,9 @@ export interface LogFiles {
 /** A log, perhaps rotated by number or date, and compressed: `app.log.2.gz`, `app-2026-12-21.log`, `app.log-20261221`. */
 const logName =
   /\.(?:ndjson|jsonl|log)(?:[-._](?:old|\d[-\d._:tz]*))?(?:\.(?:gz|br|zstd?|xz|bz2|zip|lz4))?$/i;
+
+/** An export of a log service. Beside other logs, a file with such a name is more likely a configuration or a copy. */
+const exportName = /\.json(?:\.(?:gz|br|zstd?|xz|bz2|zip|lz4))?$/i;
 
 /** The end of the name of a log that has to be decompressed first. */
 const unreadableEnd = /\.(?:zstd?|xz|bz2|zip|lz4)$/i;
@@ -43,10 +47,11 @@ export function logFilesAt(path: string): LogFiles {
   const names = readdirSync(path).sort();
   const hasPlainCopy = (name: string) =>
     unreadableEnd.test(name) && names.includes(name.replace(unreadableEnd, ''));
-  const isLog = (name: string) =>
-    logName.test(name) && !hasPlainCopy(name) && statSync(join(path, name)).isFile();
-  const logs = names.filter(isLog);
-  if (logs.length > 0) {
+  for (const pattern of [logName, exportName]) {
+    const logs = names.filter(
+      (name) => pattern.test(name) && !hasPlainCopy(name) && statSync(join(path, name)).isFile(),
+    );
+    if (logs.length === 0) continue;
     return {
       files: logs.map((name) => join(path, name)),
       leftOut: names.filter((name) => !logs.includes(name)),
@@ -55,15 +60,14 @@ export function logFilesAt(path: string): LogFiles {
   throw new FaultlineError(
     'FL604',
     `The folder "${path}" has no logs.`,
-    'name them *.ndjson, *.jsonl or *.log.',
+    'name them *.ndjson, *.jsonl, *.log or *.json.',
   );
 }
 
 /** An event, and where it is. */
 export interface LogEntry {
   readonly event: LoggedEvent;
-  readonly file: string;
-  readonly line: number;
+  readonly place: EventText['place'];
 }
 
 /** What a first reading of the logs finds. */
@@ -200,8 +204,36 @@ async function* inTurn(files: readonly string[]): AsyncGenerator<LogEntry> {
 }
 
 async function* entriesOf(file: string, onCut: OnCut): AsyncGenerator<LogEntry> {
+  const rest = chunksOf(file, onCut);
+  let head = '';
+  for (let signCount = 0; signCount < 3;) {
+    const next = await rest.next();
+    if (next.done === true) break;
+    head += next.value;
+    signCount += next.value.replaceAll(/\s/g, '').length;
+  }
+  async function* chunks() {
+    yield head;
+    yield* rest;
+  }
+  const texts = startsArray(head)
+    ? arrayElements(file, chunks())
+    : lineValues(file, chunks(), onCut);
+  try {
+    for await (const { json, place } of texts) yield { event: eventIn(json, place), place };
+  } finally {
+    // An error in the head would leave the file open.
+    await rest.return(undefined);
+  }
+}
+
+async function* lineValues(
+  file: string,
+  chunks: AsyncIterable<string>,
+  onCut: OnCut,
+): AsyncGenerator<EventText> {
   let line = 0;
-  for await (const { text, isEnded } of linesOf(file, onCut)) {
+  for await (const { text, isEnded } of linesOf(file, chunks)) {
     line += 1;
     const place = `${file}:${line}`;
     // After a power failure, some file systems leave zeros.
@@ -210,7 +242,7 @@ async function* entriesOf(file: string, onCut: OnCut): AsyncGenerator<LogEntry> 
     const { values, cut, hasText } = splitLogLine(plain);
     if (hasText || (cut === 'end' && isEnded)) throw notJson(plain, file, place);
     if (cut !== undefined) onCut.line?.(place);
-    for (const value of values) yield { event: eventIn(value, place), file, line };
+    for (const json of values) yield { json, place };
   }
 }
 
@@ -234,25 +266,26 @@ interface Line {
 }
 
 /** The lines of a file. `readline` would also end them at U+2028, which JSON may contain. */
-async function* linesOf(file: string, onCut: OnCut): AsyncGenerator<Line> {
+async function* linesOf(file: string, chunks: AsyncIterable<string>): AsyncGenerator<Line> {
   let rest = '';
-  try {
-    for await (const text of decodeChunks(bytesOf(file, onCut))) {
-      // Only the new text is searched: a log without line ends is one long line.
-      const lines = text.split('\n');
-      lines[0] = rest + lines[0];
-      rest = lines.pop() ?? '';
-      if (rest.length > lineLengthMax) throw tooLong(file);
-      for (const line of lines) yield { text: line, isEnded: true };
-    }
-  } catch (error) {
-    throw unreadable(file, error);
+  for await (const text of chunks) {
+    // Only the new text is searched: a log without line ends is one long line.
+    const lines = text.split('\n');
+    lines[0] = rest + lines[0];
+    rest = lines.pop() ?? '';
+    if (rest.length > eventLengthMax) throw tooLong(file);
+    for (const line of lines) yield { text: line, isEnded: true };
   }
   yield { text: rest, isEnded: false };
 }
 
-/** In characters. Parsing a line takes several times its size in memory. */
-const lineLengthMax = 128_000_000;
+async function* chunksOf(file: string, onCut: OnCut): AsyncGenerator<string> {
+  try {
+    yield* decodeChunks(bytesOf(file, onCut));
+  } catch (error) {
+    throw unreadable(file, error);
+  }
+}
 
 function tooLong(file: string): FaultlineError {
   return new FaultlineError(

@@ -23,9 +23,10 @@ export const validateCommandDeclaration = {
     { title: 'Output', options: { coverage: coverageOption, help: helpOption } },
   ],
   notes: [
-    '<log> is a file with one JSON event per line, or a folder of such files (see',
-    'docs/guide/logs.md). The files may be rotated or compressed. If the protocol',
-    'declares a kind of fault, the log may contain any number of such faults.',
+    '<log> is a file with one JSON event per line or one JSON array of events, or a',
+    'folder of such files (see docs/guide/logs.md). The files may be rotated or',
+    'compressed. If the protocol declares a kind of fault, the log may contain any',
+    'number of such faults.',
   ],
   exits: {
     holds: 'the protocol allows the logged events, and no property is violated',

@@ -139,8 +139,8 @@ async function validated(
   // An event may wait for others, so it need not be the last one that was read.
   const places = new WeakMap<LoggedEvent, string>();
   let last = '';
-  for await (const { event, file, line } of readLogEvents(series)) {
-    last = `${file}:${line}`;
+  for await (const { event, place } of readLogEvents(series)) {
+    last = place;
     places.set(event, last);
     unexplained = merger.take(event);
     if (unexplained !== undefined) break;
