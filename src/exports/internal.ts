@@ -60,5 +60,6 @@ export {
 export { flowLayout, type FlowLayout, flowPicture, flowMermaid } from '../pictures/message-flow.ts';
 export { propertyText, quantifiers } from '../report/text/check-text.ts';
 export { pictureText, type Picture, type PictureOptions } from '../pictures/svg.ts';
-export { asServer } from '../protocol/server.ts';
+export type { Role } from '../protocol/role.ts';
+export { asServer, type ServerChart } from '../protocol/server.ts';
 export { requireShape, shape, type Shape } from '../protocol/shape.ts';

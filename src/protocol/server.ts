@@ -1,3 +1,4 @@
+import type { EventObject, MachineContext, StateMachine } from 'xstate';
 import { withTimeTexts } from './clock-time.ts';
 import { FaultlineError } from '../errors.ts';
 import type { Network, Time } from './faults.ts';
@@ -31,7 +32,55 @@ export interface ServerTraits {
   readonly hidesState?: boolean;
   /** How its timers and stimuli read, unless the protocol has its own `sentences` for them. */
   readonly sentences?: Readonly<Record<string, (step: never) => string>>;
+  /** The options as the user has written them, so that a refusal of symmetry can name one. By default, the fields of its input. */
+  readonly options?: object;
+  /** The options that rule out symmetry if they name a symmetric process, even if they name all of them. */
+  readonly asymmetricOptions?: Readonly<Record<string, Asymmetry>>;
+  /** The reason why a request can rule out symmetry, by its type. */
+  readonly asymmetricRequests?: Readonly<Record<string, Asymmetry>>;
 }
+
+/** Why symmetric processes are not interchangeable, and what to write instead. Both are parts of an error, without a period. */
+export interface Asymmetry {
+  readonly because: string;
+  readonly fix: string;
+}
+
+/** The type of a server's chart, with the context and the emitted events that properties see for the user's data. */
+export type ServerChart<Chart, Context extends MachineContext, Emitted extends EventObject> =
+  Chart extends StateMachine<
+    infer _Context,
+    infer Event,
+    infer Children,
+    infer Actor,
+    infer Action,
+    infer Guard,
+    infer Delay,
+    infer State,
+    infer Tag,
+    infer Input,
+    infer Output,
+    infer _Emitted,
+    infer Meta,
+    infer Schema
+  >
+    ? StateMachine<
+        Context,
+        Event,
+        Children,
+        Actor,
+        Action,
+        Guard,
+        Delay,
+        State,
+        Tag,
+        Input,
+        Output,
+        Emitted,
+        Meta,
+        Schema
+      >
+    : never;
 
 /**
  * Turns a role into a ready-made server.

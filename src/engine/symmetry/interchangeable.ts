@@ -1,5 +1,4 @@
 import { getOrMake } from '../../maps.ts';
-import { FaultlineError } from '../../errors.ts';
 import { allFaultKinds, budgetOf, isInScope, limitOf } from '../../protocol/faults.ts';
 import { durablePart } from '../../protocol/role.ts';
 import { canonical } from '../../protocol/plain-data.ts';
@@ -11,6 +10,7 @@ import type { DroppedAt, MessageAt } from '../system/obsolete-messages.ts';
 import type { ProcessTable, TabledStep } from '../system/process-table.ts';
 import type { StateSlots } from '../system/state-slots.ts';
 import type { Exchange, Exchanges } from './process-exchange.ts';
+import { differentStep, notInterchangeable } from './refusals.ts';
 
 type Context = Readonly<Record<string, unknown>>;
 
@@ -191,9 +191,10 @@ export class Interchangeability {
       ];
       this.#noteQueues([...contexts, ...emissions.map(({ event }) => event)]);
     }
-    throw notInterchangeable(
-      `"${this.#labelOf(own)}" is different when the processes are exchanged`,
-    );
+    const table = this.#stateSlots.processes[own.process]!;
+    const action = table.actionOn(own.trigger);
+    const request = action.kind === 'deliver' ? action.message.type : undefined;
+    throw differentStep(table.declaration, labelOf(action), request);
   }
 
   /** The image of a step. Undefined if the other process can't take it. */
@@ -288,10 +289,6 @@ export class Interchangeability {
     const expected = awaited(own).map((ids) => ids.map((id) => permutation.names.get(id)).sort());
     return textOf(expected) === textOf(awaited(image));
   }
-
-  #labelOf({ process, trigger }: ProcessStep): string {
-    return labelOf(this.#stateSlots.processes[process]!.actionOn(trigger));
-  }
 }
 
 /** Whether a chart reacts to a trigger, or throws an error. */
@@ -335,13 +332,4 @@ function textOfAll(emitted: readonly Emitted[]): string {
 
 function textOf(value: unknown): string {
   return canonical(value, 'a step');
-}
-
-/** The error for processes that are declared interchangeable and aren't. */
-export function notInterchangeable(because: string): FaultlineError {
-  return new FaultlineError(
-    'FL404',
-    `Processes that are declared "symmetric" are not interchangeable: ${because}.`,
-    'let charts only compare the names of processes, never order them, and treat none differently; or check without symmetry.',
-  );
 }

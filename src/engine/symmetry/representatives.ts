@@ -6,8 +6,9 @@ import type { Layout } from '../system/slot-tables.ts';
 import type { System } from '../system/system.ts';
 import { CanonicalOrder } from './canonical-order.ts';
 import { ImageSearch } from './image-search.ts';
-import { Interchangeability, notInterchangeable } from './interchangeable.ts';
+import { Interchangeability } from './interchangeable.ts';
 import { Exchanges, type Exchange } from './process-exchange.ts';
+import { differentStart } from './refusals.ts';
 import { initialStates, slotKey, slotsNow, successorsOf } from '../system/steps.ts';
 
 /** Makes the systems of a check with symmetry. Each remembers what the one before has found out about lists. */
@@ -110,7 +111,7 @@ class Representatives implements CanonicalForm {
       const areStarts = this.#exchanges.ofNeighbors.every((exchange) =>
         starts.has(slotKey(exchange.of(slots))),
       );
-      if (!areStarts) throw notInterchangeable('the protocol does not begin with them alike');
+      if (!areStarts) throw differentStart(this.#system.stateSlots, this.#exchanges, states);
     }
     const stored = states.map((slots) => this.arrange(slots));
     this.layout = this.#system.layout;
