@@ -100,7 +100,7 @@ const comparison = refined(
     }),
   ),
   (given: api.Compare, path) =>
-    'lease' in given && (given.result === '<' || given.result === '>')
+    'lease' in given && given.lease !== undefined && (given.result === '<' || given.result === '>')
       ? { problem: `an order of leases in "${path}"`, fix: 'compare a lease with "=" or "!=".' }
       : undefined,
 );

@@ -1,6 +1,6 @@
 import type { LookValue, ProcessId, ProcessLook } from '#faultline';
 import type * as api from './messages.ts';
-import { hasLease, isUnder, type Store } from './store.ts';
+import { hasLease, isPrefix, isUnder, type Store } from './store.ts';
 
 /**
  * etcd as a table of its keys, each with its revision and the owner of its lease.
@@ -75,7 +75,7 @@ function operationText(operations: readonly api.Operation[]): string {
 
 /** The key or the prefix of a range, as `lock/client1`. */
 export function pathIn(range: api.KeyRange): string {
-  return ('under' in range ? range.under : range.key).join('/');
+  return (isPrefix(range) ? range.under : range.key).join('/');
 }
 
 /** How the messages of the server read. */

@@ -167,9 +167,39 @@ export type LeaseRevoked = Numbered & { readonly type: 'leaseRevoked' };
 /** The lease doesn't exist: the reply to a keep-alive (with a TTL of 0) or to a revocation. */
 export type LeaseExpired = Numbered & { readonly type: 'leaseExpired' };
 
-/** The requests that the recipes send. The role also takes {@link WatchKey} and {@link WatchCancel}. */
+/**
+ * Every request that the role `etcd` accepts. `Value` is the type of the stored values.
+ *
+ * @example
+ * setup({ types: { emitted: {} as Sent<EtcdRequest<string>> } });
+ */
+export type EtcdRequest<Value = number> =
+  | Txn<Value>
+  | WatchWithDefaults<Watch>
+  | WatchWithDefaults<WatchKey>
+  | WatchCancel
+  | LeaseGrant
+  | LeaseKeepAlive
+  | LeaseRevoke;
+
+/** `watch` and `startRevision` are 0 by default. */
+type WatchWithDefaults<Full> = Omit<Full, 'watch' | 'startRevision'> &
+  Partial<Pick<Watch, 'watch' | 'startRevision'>>;
+
+/**
+ * Every message that the role `etcd` sends: replies, failures and watch events. `Value` is the type of the stored values.
+ *
+ * @example
+ * setup({ types: { events: {} as Received<EtcdResponse<string>> } });
+ */
+export type EtcdResponse<Value = number> =
+  | (TxnResponse<Value> | LeaseNotFound)
+  | (WatchResponse<Value> | WatchCanceled)
+  | (LeaseGranted | LeaseExists | LeaseKeptAlive | LeaseRevoked | LeaseExpired);
+
+/** The requests that the bundled recipes send. For your own charts, use {@link EtcdRequest}. */
 export type Request = Txn | Watch | LeaseGrant | LeaseKeepAlive | LeaseRevoke;
-/** The messages that the recipes get. The role also sends {@link LeaseExists}. */
+/** The messages that the bundled recipes get. For your own charts, use {@link EtcdResponse}. */
 export type Answer =
   | (TxnResponse | LeaseNotFound)
   | (WatchResponse | WatchCanceled | WatchProgress)

@@ -1,5 +1,5 @@
 import { alterChart, asServer, reply, requireShape, role, shape, withEvent } from '#faultline';
-import type { ProcessId, Received } from '#faultline';
+import type { ProcessId, Received, Role, Sent, ServerChart } from '#faultline';
 import { assign, emit, enqueueActions, type EventObject } from 'xstate';
 import { etcdChangeTexts, etcdMessageText, etcdRequests, leaseTtlHint } from './commands.ts';
 import { serverSentences } from './looks.ts';
@@ -7,6 +7,7 @@ import type * as api from './messages.ts';
 import { server, type Context, type Lease, type Watcher } from './server.ts';
 import {
   changesAt,
+  isPrefix,
   isWithin,
   keyOf,
   resultOf,
@@ -64,7 +65,7 @@ const options = shape.refined(
 
 /**
  * etcd, as a role of your protocol. Its processes send it a `txn`, a `watch`, or a request for a lease. Its data survives
- * a crash.
+ * a crash. `Value` is the type of the stored values, as properties see them: `etcd<string>()`.
  *
  * @throws FaultlineError `FL108` for an unknown or invalid option.
  *
@@ -78,7 +79,12 @@ const options = shape.refined(
  *   }),
  * });
  */
-export function etcd(given: EtcdOptions = {}) {
+export function etcd<Value = number>(
+  given?: EtcdOptions,
+): Role<EtcdChart<NoInfer<Value>>, undefined>;
+/** etcd with numbers as values. `ReturnType<typeof etcd>` takes this last signature. */
+export function etcd(given?: EtcdOptions): Role<EtcdChart<number>, undefined>;
+export function etcd(given: EtcdOptions = {}): Role {
   requireShape('etcd() is called', given, options);
   const { leases = [], expiries = 0, sessions = [], ttl = 30, compactions = 0 } = given;
   const chart = withLeaseTerms(withManyWatches(sortingServer), { leases, sessions, ttl });
@@ -116,8 +122,29 @@ export function etcd(given: EtcdOptions = {}) {
       'lease *': ({ event }: Step) => `${event.type} expires`,
       'session *': ({ event }: Step) => `${event.type} expires`,
     },
+    options: given,
+    asymmetricOptions: {
+      sessions: {
+        because: "and symmetry can't rename the timer of a lease",
+        fix: `move these names from "sessions" to "leases", and ${setExpiries}`,
+      },
+    },
+    asymmetricRequests: {
+      leaseGrant: {
+        because: `The lease is named after a process and has a time to live ("ttl"), and symmetry can't rename its timer`,
+        fix: `don't send "leaseGrant": list the processes in the option "leases" of etcd(), and ${setExpiries}`,
+      },
+    },
   });
 }
+
+const setExpiries = 'set "expiries" to the number of leases that may expire';
+
+type EtcdChart<Value> = ServerChart<
+  typeof server,
+  Omit<Context, 'store'> & { readonly store: Store<Value> },
+  Sent<api.EtcdResponse<Value> | api.WatchProgress> | api.Observation
+>;
 
 /** Keys of one transaction have the same create revision. etcd sorts them by name, as the store does for a named order. */
 const sortingServer = server.provide({
@@ -125,7 +152,7 @@ const sortingServer = server.provide({
     answer: reply(({ context: { store } }, txn: api.Txn) => {
       const sorted = (operations: readonly api.Operation[]) =>
         operations.map((one) =>
-          one.kind === 'range' ? { sortBy: 'createRevision' as const, ...one } : one,
+          one.kind === 'range' ? { ...one, sortBy: one.sortBy ?? 'createRevision' } : one,
         );
       const result = resultOf(store, {
         ...txn,
@@ -153,7 +180,7 @@ interface OpenWatch extends Watcher {
   readonly earlier?: readonly OpenWatch[];
 }
 
-type WatchRequest = Received<api.Watch | api.WatchKey>;
+type WatchRequest = Received<Extract<api.EtcdRequest, { type: 'watch' }>>;
 
 /** The watches of a client, the oldest first. */
 function watchesOf({ watchers }: Context, client: ProcessId): readonly OpenWatch[] {
@@ -166,10 +193,10 @@ function watchesOf({ watchers }: Context, client: ProcessId): readonly OpenWatch
 }
 
 function openedBy(request: WatchRequest, { revision }: Store): OpenWatch {
-  const { watch = 0, only, startRevision } = request;
+  const { watch = 0, only, startRevision = 0 } = request;
   return {
     watch,
-    ...('key' in request ? { under: request.key, isExact: true } : { under: request.under }),
+    ...(isPrefix(request) ? { under: request.under } : { under: request.key, isExact: true }),
     ...(only !== undefined && { only }),
     ...(startRevision > revision + 1 && { startRevision }),
   };
@@ -214,7 +241,7 @@ function withManyWatches(chart: typeof server): typeof server {
           for (const event of eventsAt(store, revision, from, open)) enqueue.emit(event);
         }
       }),
-      cancelWatch: enqueueActions(({ context, enqueue }, { from, watch }) => {
+      cancelWatch: enqueueActions(({ context, enqueue }, { from, watch = 0 }: Closed) => {
         enqueue.assign({ watchers: replacing(context, { from, watch }) });
         const { compactRevision } = context.store;
         enqueue.emit({ type: 'watchCanceled', to: from, watch, compactRevision });

@@ -2,15 +2,15 @@ import type { ProcessId } from '#faultline';
 import type * as api from './messages.ts';
 
 /** The data of the server: keys with revisions, the history of changes, and the leases. */
-export interface Store {
+export interface Store<Value = number> {
   /** Incremented by each transaction that changes keys. A new store has revision 1. */
   readonly revision: number;
   /** Changes before this revision were compacted; 0 if none were. */
   readonly compactRevision: number;
   /** The keys, in the order of their creation. */
-  readonly keys: readonly api.KeyValue[];
+  readonly keys: readonly api.KeyValue<Value>[];
   /** The changes of each revision, starting with the first one that isn't compacted. */
-  readonly history: readonly (readonly api.Change[])[];
+  readonly history: readonly (readonly api.Change<Value>[])[];
   /** The leases that have not expired; `true` for one that was granted without terms. */
   readonly leases: Readonly<Record<api.LeaseId, true | LeaseTerms>>;
 }
@@ -46,7 +46,7 @@ const succeeds = (store: Store, { compare }: Transaction) =>
   compare.every((comparison) => {
     const found = keysWithin(store, comparison);
     if (found.length > 0) return found.every((keyValue) => isTrue(comparison, keyValue));
-    return !('value' in comparison) && isTrue(comparison, missingKey);
+    return targetOf(comparison) !== 'value' && isTrue(comparison, missingKey);
   });
 
 const missingKey = { createRevision: 0, modRevision: 0, version: 0, value: 0, lease: null };
@@ -60,20 +60,31 @@ export const compareTargets = [
   'lease',
 ] as const;
 
+const targetOf = (comparison: Partial<api.KeyValue>) =>
+  compareTargets.find((name) => comparison[name] !== undefined) ?? 'createRevision';
+
 function isTrue(comparison: api.Compare, actual: Omit<api.KeyValue, 'key'>): boolean {
-  const target = compareTargets.find((name) => name in comparison) ?? 'createRevision';
-  const order = orderIn(target, actual, comparison);
+  const order = orderIn(targetOf(comparison), actual, comparison);
   const results = { '=': order === 0, '!=': order !== 0, '<': order < 0, '>': order > 0 };
   return results[comparison.result ?? '='];
 }
 
-/** Negative if the field of the first key is less than that of the second. Keys and values are compared as text. */
+/** Negative if the field of the first key is less than that of the second. Keys and values are compared as bytes. */
 function orderIn(field: keyof api.KeyValue, ...both: Partial<api.KeyValue>[]): number {
   const [one = '', other = ''] = both.map((keyValue) => {
-    if (field === 'key') return pathText(keyValue.key ?? []);
+    if (field === 'key') return keyValue.key?.join('/');
     return field === 'value' ? storedText(keyValue.value) : (keyValue[field] ?? '');
   });
-  return one === other ? 0 : one < other ? -1 : 1;
+  if (one === other) return 0;
+  if (typeof one === 'string' && typeof other === 'string') return byteOrder(one, other);
+  return one < other ? -1 : 1;
+}
+
+/** UTF-8 sorts like code points. JavaScript's `<` compares UTF-16 units, which puts an emoji before U+FF5E. */
+function byteOrder(one: string, other: string): number {
+  let at = 0;
+  while (at < one.length && one[at] === other[at]) at += 1;
+  return (one.codePointAt(at) ?? -1) - (other.codePointAt(at) ?? -1);
 }
 
 /** A value as etcd stores it: a string as it is, and other data as JSON. */
@@ -130,7 +141,12 @@ const keysWithin = ({ keys }: Store, range: api.KeyRange) =>
 
 /** Whether a key is in a range. */
 export function isWithin(key: api.Key, range: api.KeyRange): boolean {
-  return 'under' in range ? isUnder(key, range.under) : isSame(key, range.key);
+  return isPrefix(range) ? isUnder(key, range.under) : isSame(key, range.key);
+}
+
+/** Whether a range is a prefix, and not a single key. A field that is undefined counts as absent. */
+export function isPrefix(range: api.KeyRange): range is { readonly under: api.Key } {
+  return (range as { readonly under?: api.Key }).under !== undefined;
 }
 
 /** Whether a lease is valid. */

@@ -20,20 +20,33 @@ const merged = (...parts: readonly fc.Arbitrary<object>[]) =>
   fc.tuple(...parts).map((all) => Object.assign({}, ...all) as EventData);
 const is = fc.constant;
 
+/** At most 12 different keys: etcd's sort keeps ties in the order of their keys only up to that length. */
 const key = fc.constantFrom(
   ['a'],
   ['ab'],
-  ['a', 'z'],
   ['a', 'b'],
+  ['a/b'],
   ['a', 'b', 'c'],
+  ['q', 10],
   ['q', '10'],
   ['q', '9'],
+  // "-" sorts before "/", and "/" before "2".
+  ['q', 'web'],
+  ['q', 'web-2'],
+  ['q', 'web', 'x'],
+  ['q', 'web2'],
+  // UTF-8 and UTF-16 order these differently.
+  ['q', '\uFF5E'],
+  ['q', '\u{1F600}'],
 );
 const keyRange = fc.oneof(
   some({ key }),
-  some({ under: fc.constantFrom([], ['a'], ['a', 'b'], ['q'], ['none']) }),
+  some({ under: fc.constantFrom([], ['a'], ['a', 'b'], ['a/b'], ['q'], ['q', 1], ['none']) }),
 );
-const value = fc.constantFrom<unknown>(0, 9, 10, '', 'ada', 'bob', { owner: 'ada' });
+const value = fc.constantFrom<unknown>(
+  ...[0, 9, 10, -1, 1.5, [1], { owner: 'ada' }],
+  ...['', 'ada', 'ada-2', 'Bob', '\uFF5E', '\u{1F600}'],
+);
 const leaseId = fc.constantFrom('ada', 'bob', 'x', 'y');
 const lease = fc.option(leaseId, { freq: 2 });
 /** `requestAt` counts a negative revision back from the current one, so that it stays interesting in a long run. */
@@ -76,7 +89,7 @@ const operations = fc.array(
     { weight: 1, arbitrary: merged(keyRange, some({ kind: is('delete') }, { prevKv })) },
     { weight: 4, arbitrary: range },
   ),
-  { maxLength: 3 },
+  { maxLength: 4 },
 );
 const compare = fc.array(comparison, { maxLength: 2 });
 const watch = fc.nat(2);
@@ -91,8 +104,8 @@ const request = fc.oneof(
     arbitrary: merged(
       keyRange,
       some(
-        { type: is('watch'), watch, startRevision: revision },
-        { only: fc.constantFrom('put', 'delete') },
+        { type: is('watch') },
+        { watch, startRevision: revision, only: fc.constantFrom('put', 'delete') },
       ),
     ),
   },

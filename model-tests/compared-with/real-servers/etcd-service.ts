@@ -39,10 +39,7 @@ interface WatchReply {
 /** The time to live of a lease for which the request has none. The test decides when it expires. */
 export const etcdTtlMs = 3_600_000;
 
-/** All requests that the role takes. */
-export type EtcdRequest = etcd.Request | etcd.WatchKey | etcd.WatchCancel;
-
-type WatchRequest = etcd.Watch | etcd.WatchKey;
+type WatchRequest = Extract<etcd.EtcdRequest, { type: 'watch' }>;
 
 /** An open watch, and how to close it. */
 interface OpenWatch {
@@ -85,7 +82,7 @@ export class EtcdService implements RealService {
   async take(step: ServiceStep): Promise<void> {
     switch (step.kind) {
       case 'deliver':
-        return this.#answer(step.from, step.message as EtcdRequest);
+        return this.#answer(step.from, step.message as etcd.EtcdRequest);
       // A lease expires: `lease client1`.
       case 'timeout': {
         const [kind, lease = ''] = step.timer.split(' ');
@@ -103,8 +100,11 @@ export class EtcdService implements RealService {
     }
   }
 
+  /** A real etcd doesn't know whether a key was written as `['a', 'b']` or as `['a/b']`. */
   comparable(message: EventData): EventData {
-    return message;
+    return JSON.parse(JSON.stringify(message), (name, given: unknown) =>
+      name === 'key' ? (given as etcd.Key).join('/') : given,
+    ) as EventData;
   }
 
   async kill(): Promise<void> {
@@ -116,7 +116,10 @@ export class EtcdService implements RealService {
     await this.#server.start();
     const next = (await this.#revision()) + 1;
     for (const { to, request } of [...this.#watches.values()]) {
-      await this.#watch(to, { ...request, startRevision: Math.max(next, request.startRevision) });
+      await this.#watch(to, {
+        ...request,
+        startRevision: Math.max(next, request.startRevision ?? 0),
+      });
     }
   }
 
@@ -131,7 +134,7 @@ export class EtcdService implements RealService {
     await this.#server.stop();
   }
 
-  async #answer(to: string, request: EtcdRequest): Promise<void> {
+  async #answer(to: string, request: etcd.EtcdRequest): Promise<void> {
     const answer = (type: string) => {
       const call = 'call' in request && { call: request.call };
       this.sent.push({ type, to, ...call });
@@ -233,10 +236,10 @@ export class EtcdService implements RealService {
 
   /** Opens a watch. Its replies arrive as long as it is open. */
   async #watch(to: string, request: WatchRequest): Promise<void> {
-    this.#close(to, request.watch);
+    const { watch = 0, startRevision, only } = request;
+    this.#close(to, watch);
     const connection = new AbortController();
-    this.#watches.set(this.#nameOf(to, request.watch), { to, request, connection });
-    const { startRevision, only } = request;
+    this.#watches.set(this.#nameOf(to, watch), { to, request, connection });
     const filters = only === undefined ? [] : [only === 'put' ? 'NODELETE' : 'NOPUT'];
     const replies = this.#server.stream(
       'watch',
@@ -265,7 +268,7 @@ export class EtcdService implements RealService {
 
   async #forward(
     to: string,
-    { watch }: WatchRequest,
+    { watch = 0 }: WatchRequest,
     replies: AsyncIterable<WatchReply>,
   ): Promise<void> {
     for await (const { canceled = false, compact_revision, events = [] } of replies) {
@@ -346,19 +349,23 @@ function valueText(value: unknown): string {
   return keyText(typeof value === 'string' ? value : JSON.stringify(value));
 }
 
-/** A path as a key: `lock/client1/`. */
+/** A path as a key: `lock/client1`. */
 function pathText(path: etcd.Key): string {
-  return keyText(path.map((part) => `${part}/`).join(''));
+  return keyText(path.join('/'));
 }
 
 function pathOf(text: string): etcd.Key {
-  return Buffer.from(text, 'base64').toString().split('/').slice(0, -1);
+  return Buffer.from(text, 'base64').toString().split('/');
 }
 
-/** A key, or all keys that start with a path. `0` is the character after `/`, and `~` is after all that the tests use. */
+/**
+ * A key, or a path and all keys below it. `0` is the character after `/`. The range of `a` would also contain `a-2`, so the
+ * tests have no such key beside a path that they use in `under`.
+ */
 function rangeFor(range: etcd.KeyRange): object {
   if ('key' in range) return { key: pathText(range.key) };
-  if (range.under.length === 0) return { key: keyText('\0'), range_end: keyText('~') };
+  // With the usual end "\0", etcd overlooks that a list puts a key and deletes it.
+  if (range.under.length === 0) return { key: keyText('\0'), range_end: keyText('\u{10FFFF}') };
   return { key: pathText(range.under), range_end: keyText(`${range.under.join('/')}0`) };
 }
 
