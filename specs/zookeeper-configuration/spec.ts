@@ -244,6 +244,8 @@ export const roles = ({ readers, writes, parts }: ValuesOf<typeof parameters>) =
       clients: ['writer', ...processIds('reader', readers)],
       // The network below is the connection, so that a check can show what happens without its order.
       ordered: false,
+      // No client restores a watch on a missing node.
+      remembersWatches: false,
       nodes: nodes.map((path) => ({ path, data, czxid: 0, mzxid: 0, ephemeralOwner: null })),
     }),
     writer: role(parts === 1 ? writer : writerOfParts, {

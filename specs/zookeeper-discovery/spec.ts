@@ -217,6 +217,8 @@ export const roles = ({ providers, reopenings }: ValuesOf<typeof parameters>) =>
       clients: ['consumer', ...ids],
       // The network below is the connection, so that a check can show what happens without its order.
       ordered: false,
+      // No client restores a watch on a missing node.
+      remembersWatches: false,
     }),
     provider: role(provider, {
       count: providers,

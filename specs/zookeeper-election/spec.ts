@@ -124,6 +124,8 @@ export const roles = ({ candidates, sessions }: ValuesOf<typeof parameters>) => 
       clients: ids,
       // The network below is the connection, so that a check can show what happens without its order.
       ordered: false,
+      // No client restores a watch on a missing node.
+      remembersWatches: false,
       nodes: [{ path: state, data: '0', czxid: 0, mzxid: 0, ephemeralOwner: null }],
     }),
     candidate: role(candidate, {

@@ -120,6 +120,8 @@ export const roles = ({ clients, attempts }: ValuesOf<typeof parameters>) => {
       clients: ids,
       // The network below is the connection, so that a check can show what happens without its order.
       ordered: false,
+      // No client restores a watch on a missing node.
+      remembersWatches: false,
     }),
     client: role(client, {
       count: clients,

@@ -64,11 +64,16 @@ export type GetChildren = InSession & {
 };
 /** Reconnect to the same session. The watches of the old connection are gone. */
 export type Connect = InSession & { readonly type: 'connect' };
-/** Watch the data of a node again, and notify me immediately if it has changed since this transaction. */
+/** Restore a watch on a node, and notify me immediately if it would have fired since this transaction. */
 export type SetWatch = InSession & {
   readonly type: 'setWatch';
   readonly path: Path;
   readonly zxid: number;
+  /**
+   * Whether the node existed when the watch was set. If not, the watch waits for `nodeCreated`. By default, false if
+   * `connect` has removed the session's watch on this node while the node was missing.
+   */
+  readonly existed?: boolean;
 };
 /** Close the session. */
 export type Close = InSession & { readonly type: 'close' };
@@ -81,7 +86,42 @@ export type Open = {
 /** Wait until my server has all earlier transactions. */
 export type Sync = InSession & { readonly type: 'sync' };
 
-/** All requests of clients. */
+/**
+ * Every request that the role `ensemble` accepts. `Value` is the type of the nodes' data.
+ *
+ * @example
+ * setup({ types: { emitted: {} as Sent<ZooKeeperRequest> } });
+ */
+export type ZooKeeperRequest<Value = string> =
+  | (InSession & WriteOperation<Value>)
+  | (Omit<Multi, 'operations'> & {
+      readonly operations: readonly (WriteOperation<Value> | CheckOperation)[];
+    })
+  | WithDefault<Exists, 'watch'>
+  | WithDefault<GetData, 'watch'>
+  | WithDefault<GetChildren, 'watch'>
+  | (Connect | SetWatch | Close | Open | Sync);
+
+type WriteOperation<Value> =
+  | WithData<WithDefault<CreateOperation, 'ephemeral' | 'sequential'>, Value>
+  | WithData<SetDataOperation, Value>
+  | DeleteOperation;
+
+type WithDefault<Full, Field extends keyof Full> = Omit<Full, Field> & Partial<Pick<Full, Field>>;
+
+/** `data` is `''` by default, so it is optional only if that is a `Value`. */
+type WithData<Full, Value> = Omit<Full, 'data'> &
+  ({ readonly data: Value } | ('' extends Value ? { readonly data?: never } : never));
+
+/**
+ * Every message that the role `ensemble` sends: replies, failures and notifications. `Value` is the type of the nodes' data.
+ *
+ * @example
+ * setup({ types: { events: {} as Received<ZooKeeperResponse> } });
+ */
+export type ZooKeeperResponse<Value = string> = Exclude<Answer, Data> | Data<Value>;
+
+/** The requests with all their fields, and with text as data. For your own charts, use {@link ZooKeeperRequest}. */
 export type Request =
   | Create
   | Delete
@@ -153,10 +193,10 @@ export type ConnectionRefused = { readonly type: 'connectionRefused' };
 /** The reply to `exists` for an existing node. */
 export type Stat = NodeStat & { readonly type: 'stat'; readonly path: Path };
 /** The data of a node, and the transaction that set it. */
-export type Data = NodeStat & {
+export type Data<Value = string> = NodeStat & {
   readonly type: 'data';
   readonly path: Path;
-  readonly data: string;
+  readonly data: Value;
   readonly zxid: number;
 };
 /** The nodes of a directory, in no particular order. */
@@ -175,10 +215,12 @@ export type SessionExpired = { readonly type: 'sessionExpired'; readonly session
  * other nodes.
  */
 export type WatchEvent =
-  | { readonly type: 'nodeCreated' | 'nodeDeleted' | 'nodeDataChanged'; readonly path: Path }
+  | { readonly type: 'nodeCreated'; readonly path: Path }
+  | { readonly type: 'nodeDeleted'; readonly path: Path }
+  | { readonly type: 'nodeDataChanged'; readonly path: Path }
   | { readonly type: 'nodeChildrenChanged'; readonly directory: string };
 
-/** All messages of the service. */
+/** All messages of the service, with text as data: see {@link ZooKeeperResponse}. */
 export type Answer =
   | Created
   | Deleted

@@ -1,15 +1,16 @@
-import { asServer, requireShape, role, shape, type ProcessId } from '#faultline';
+import { asServer, requireShape, role, shape } from '#faultline';
+import type { ProcessId, Role, Sent, ServerChart } from '#faultline';
 import { treeChangeTexts, zooKeeperCommand } from './commands.ts';
 import type * as api from './messages.ts';
-import { service, type ServiceInput } from './service.ts';
+import { rememberingService, service, type ServiceInput } from './service.ts';
 import { directoryText, isSame, parsePath, type Tree, type Znode } from './tree.ts';
 
 /** What a ZooKeeper ensemble contains in a model. */
-export interface EnsembleOptions {
+export interface EnsembleOptions<Value = string> {
   /** The processes that have a session at the start. The first one has session 1. */
   readonly clients: readonly ProcessId[];
   /** The nodes at the start; none by default. A node without other fields is persistent and has empty data. */
-  readonly nodes?: readonly (Pick<Znode, 'path'> & Partial<Znode>)[];
+  readonly nodes?: readonly (Pick<Znode, 'path'> & Partial<Znode<Value>>)[];
   /**
    * The directories at the start, besides the root and those of `nodes`. They are nodes, so clients can create and delete
    * directories. By default, every directory always exists.
@@ -26,25 +27,37 @@ export interface EnsembleOptions {
   readonly sessionsMax?: number;
   /** Whether children come in any order, as they do by default. If not, they come in the order of their creation. */
   readonly shuffled?: boolean;
+  /**
+   * Whether the role remembers which removed watches were on missing nodes, as it does by default. If not, there are fewer
+   * states, but `setWatch` needs `existed: false` for such a watch.
+   */
+  readonly remembersWatches?: boolean;
   /** Whether each connection keeps its order, as it does by default. If not, messages travel over the protocol's network. */
   readonly ordered?: boolean;
 }
 
 /**
  * ZooKeeper, as a role of your protocol. Its processes send it requests such as `create`, `exists` and `getChildren`,
- * and it sends them replies and the notifications of their watches.
+ * and it sends them replies and the notifications of their watches. `Value` is the type of the nodes' data, as
+ * properties see it: `ensemble<number>({ clients })`.
  *
  * A session may expire at any moment, but it has to only if its client has crashed, or stays paused or cut off.
  *
  * @throws FaultlineError `FL108` for an unknown or invalid option.
  */
-export function ensemble(options: EnsembleOptions) {
+export function ensemble<Value = string>(
+  options: EnsembleOptions<Value>,
+): Role<EnsembleChart<NoInfer<Value>>, undefined>;
+/** ZooKeeper with text as data. `ReturnType<typeof ensemble>` takes this last signature. */
+export function ensemble(options: EnsembleOptions): Role<EnsembleChart<string>, undefined>;
+export function ensemble(options: EnsembleOptions): Role {
   requireShape('ensemble() is called', options, optionsShape);
   const { sessionsMax, versions = false, shuffled = true, ordered = true } = options;
+  const unlimited = options.remembersWatches === false ? service : rememberingService;
   const chart =
     sessionsMax === undefined
-      ? service
-      : service.provide({ guards: { mayOpen: ({ context }) => context.opened < sessionsMax } });
+      ? unlimited
+      : unlimited.provide({ guards: { mayOpen: ({ context }) => context.opened < sessionsMax } });
   const declared = role(chart, {
     input: inputFor(options),
     // The servers log nodes and sessions, and client libraries set their watches again.
@@ -61,8 +74,31 @@ export function ensemble(options: EnsembleOptions) {
     messageText: zooKeeperCommand,
     changeTexts: treeChangeTexts,
     sentences: { 'session *': ({ event }: { event: { type: string } }) => `${event.type} expires` },
+    options,
+    asymmetricOptions,
   });
 }
+
+type EnsembleChart<Value> = ServerChart<
+  typeof service,
+  Tree<Value>,
+  Sent<api.ZooKeeperResponse<Value>>
+>;
+
+const asymmetricOptions = {
+  clients: {
+    because: 'whose sessions are numbered in that order',
+    fix: 'remove these names from "clients", and let each process send "open" and use the session of the reply "opened"',
+  },
+  sessionTimeoutMs: {
+    because: 'whose initial sessions it sets',
+    fix: 'remove these names from "sessionTimeoutMs", and send the timeout as "timeoutMs" in "open"',
+  },
+  nodes: {
+    because: 'whose nodes are created in that order',
+    fix: 'remove these nodes from "nodes", and let the processes create them',
+  },
+};
 
 /** The client whose heartbeats the timer of a session waits for. */
 function ownersOf({ sessions }: Tree, timer: string): readonly ProcessId[] {
@@ -147,6 +183,7 @@ const optionsShape = shape.refined(
     sessionTimeoutMs: optional(shape.either(whole(1), shape.dictionary(whole(1)))),
     sessionsMax: optional(whole(0)),
     shuffled: optional(flag),
+    remembersWatches: optional(flag),
     ordered: optional(flag),
   } satisfies Record<keyof EnsembleOptions, unknown>),
   conflictIn,
@@ -217,7 +254,7 @@ function requestShapes(hasVersions: boolean) {
     getChildren: record({ session, directory, watch }),
     sync: record({ session }),
     connect: record({ session }),
-    setWatch: record({ session, path, zxid: whole(0) }),
+    setWatch: record({ session, path, zxid: whole(0), existed: optional(flag) }),
     close: record({ session }),
     open: record({ timeoutMs: optional(whole(1)) }),
   } satisfies Record<api.Request['type'], unknown>;

@@ -4,6 +4,7 @@ import { assign, cancel, enqueueActions, setup } from 'xstate';
 import type * as api from './messages.ts';
 import {
   afterMulti,
+  awaitedBy,
   childrenIn,
   clientOf,
   counterFor,
@@ -12,11 +13,14 @@ import {
   firedBy,
   firstOf,
   hasDirectory,
+  isSame,
+  missedEvent,
   newPath,
   nodeAt,
   parsePath,
   refusalFor,
   statAt,
+  withAwaited,
   withData,
   withNode,
   withoutNodes,
@@ -87,6 +91,10 @@ const withoutWatches = ({ watches }: Tree, { session }: api.InSession) => ({
   watches: watches.filter((watch) => watch.session !== session),
 });
 
+/** The sessions after a client has set or restored its watch on a node. */
+const rewatched = (tree: Tree, { session, path }: api.InSession & About) =>
+  withAwaited(tree, session, (paths) => paths.filter((other) => !isSame(other, path)));
+
 /** The changes caused by the end of a session. */
 const endOf = (tree: Tree, { session }: api.InSession): readonly Change[] =>
   ephemeralsOf(tree, session).map((path) => ({ type: 'nodeDeleted', path }));
@@ -130,7 +138,7 @@ export const service = setup({
     isThere: ({ context }, asked: Asked & About) =>
       isOpen(context, asked) && nodeAt(context, asked.path) !== undefined,
     hasChanged: ({ context }, asked: Received<api.SetWatch>) =>
-      isOpen(context, asked) && (nodeAt(context, asked.path)?.mzxid ?? Infinity) > asked.zxid,
+      isOpen(context, asked) && missedEvent(context, asked) !== undefined,
     isLater: ({ context }, epoch: number) => context.zxid < firstOf(epoch),
   },
   actions: {
@@ -152,6 +160,8 @@ export const service = setup({
     watch: assign(
       ({ context }, asked: api.Exists | api.GetData | api.GetChildren | api.SetWatch) => ({
         watches: withWatch(context, asked),
+        ...('path' in asked &&
+          (asked.type === 'setWatch' || asked.watch) && { sessions: rewatched(context, asked) }),
       }),
     ),
     dropWatches: assign(({ context }, asked: api.InSession) => withoutWatches(context, asked)),
@@ -204,10 +214,11 @@ export const service = setup({
       ({ context }, { session }: api.InSession) => clientOf(context, session) ?? '',
       (_, { session }) => ({ type: 'sessionExpired', session }),
     ),
-    notifyChanged: reply(({ context }, { path }: About) => ({
-      type: nodeAt(context, path) === undefined ? 'nodeDeleted' : 'nodeDataChanged',
-      path,
-    })),
+    notifyChanged: enqueueActions(({ context, enqueue }, asked: Received<api.SetWatch>) => {
+      const event = missedEvent(context, asked);
+      if (event !== undefined) enqueue.emit({ ...event, to: asked.from });
+      enqueue.assign({ sessions: rewatched(context, asked) });
+    }),
   },
   delays: { sessionTimeout: 30 },
 }).createMachine({
@@ -339,5 +350,15 @@ export const service = setup({
         },
       },
     },
+  },
+});
+
+/** The same service, which notes the watches on missing nodes that `connect` removes, as a client library does. */
+export const rememberingService = service.provide({
+  actions: {
+    dropWatches: assign(({ context }, asked: api.InSession) => ({
+      ...withoutWatches(context, asked),
+      sessions: withAwaited(context, asked.session, () => awaitedBy(context, asked.session)),
+    })),
   },
 });

@@ -2,9 +2,9 @@ import type { ProcessId } from '#faultline';
 import type * as api from './messages.ts';
 
 /** A node of the tree. */
-export interface Znode {
+export interface Znode<Value = string> {
   readonly path: api.Path;
-  readonly data: string;
+  readonly data: Value;
   /** The transaction that created the node. */
   readonly czxid: number;
   /** The transaction that set its data. */
@@ -26,16 +26,18 @@ export interface Session {
   readonly client: ProcessId;
   /** Absent for the default. */
   readonly timeoutMs?: number;
+  /** The missing nodes whose watches `connect` has removed, until the client watches them again. Absent if there are none. */
+  readonly awaited?: readonly api.Path[];
 }
 
 /** The data of the service. */
-export interface Tree {
+export interface Tree<Value = string> {
   /**
    * The ID of the last transaction, which starts with the epoch of its leader ({@link firstOf}); 0 before the first.
    */
   readonly zxid: number;
   /** In the order of creation. */
-  readonly nodes: readonly Znode[];
+  readonly nodes: readonly Znode<Value>[];
   /** How many nodes were ever created in each directory. The next sequential node gets this number. */
   readonly creates: Readonly<Record<string, number>>;
   /** The open sessions. */
@@ -227,6 +229,46 @@ export function withWatch(
   const isOnlyRead = asked.type !== 'setWatch' && !asked.watch;
   if (isOnlyRead || watches.some((other) => isSameWatch(other, watch))) return watches;
   return [...watches, watch].toSorted((left, right) => left.session - right.session);
+}
+
+/**
+ * The notification that a restored watch sends immediately; undefined if the watch keeps waiting.
+ *
+ * Source: `DataTree.setWatches` in ZooKeeper 3.8, for `dataWatches` and `existWatches`.
+ */
+export function missedEvent(tree: Tree, asked: api.SetWatch): api.WatchEvent | undefined {
+  const { session, path, zxid } = asked;
+  const node = nodeAt(tree, path);
+  const wasAwaited = awaitedBy(tree, session).some((other) => isSame(other, path));
+  // A client that has seen the creation no longer waits for it.
+  const { existed = !wasAwaited || (node !== undefined && node.czxid <= zxid) } = asked;
+  if (!existed) return node && { type: 'nodeCreated', path };
+  if (node === undefined) return { type: 'nodeDeleted', path };
+  return node.mzxid > zxid ? { type: 'nodeDataChanged', path } : undefined;
+}
+
+/** The nodes whose creation a session waits for, with a watch that is set or that `connect` has removed. */
+export function awaitedBy(tree: Tree, session: number): readonly api.Path[] {
+  const watched = tree.watches.flatMap((watch) =>
+    watch.kind === 'data' && watch.session === session && !nodeAt(tree, watch.path)
+      ? watch.path
+      : [],
+  );
+  return [...(tree.sessions.find(({ id }) => id === session)?.awaited ?? []), ...watched];
+}
+
+/** The sessions after the field `awaited` of one has changed. */
+export function withAwaited(
+  { sessions }: Tree,
+  session: number,
+  change: (awaited: readonly api.Path[]) => readonly api.Path[],
+): readonly Session[] {
+  return sessions.map((one) => {
+    if (one.id !== session) return one;
+    const { awaited: before = [], ...rest } = one;
+    const awaited = change(before);
+    return awaited.length === 0 ? rest : { ...rest, awaited };
+  });
 }
 
 /** The notification of a watch for these changes; undefined if there is none. */

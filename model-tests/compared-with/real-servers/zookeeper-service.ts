@@ -63,6 +63,8 @@ interface ClientSession {
   /** Undefined after the session has ended. */
   connection: ZooKeeperConnection | undefined;
   readonly id: bigint;
+  /** The missing nodes that the client watches. Like the Java client, it keeps them when it connects again. */
+  readonly existWatches: Set<string>;
 }
 
 /**
@@ -164,8 +166,14 @@ export class ZooKeeperSessions {
         return this.#multi(connection, request);
       case 'exists':
       case 'getData':
-      case 'getChildren':
-        return this.#read(connection, request);
+      case 'getChildren': {
+        const answer = await this.#read(connection, request);
+        const existed = answer.type !== 'noNode';
+        if ('path' in request && request.watch && (existed || request.type === 'exists')) {
+          this.#noteWatch(session, request.path, existed);
+        }
+        return answer;
+      }
       case 'sync':
         return { type: (await connection.ask('sync', text(this.#root))).error ?? 'synced' };
       case 'connect':
@@ -174,8 +182,11 @@ export class ZooKeeperSessions {
         return { type: session.connection === undefined ? 'sessionExpired' : 'connected' };
       case 'setWatch': {
         const since = long(this.#zxids[request.zxid] ?? 2n ** 62n);
+        const [one, none] = [Buffer.concat([int(1), this.#path(request.path)]), int(0)];
+        const { existed = !session.existWatches.has(znodeText(request.path)) } = request;
+        this.#noteWatch(session, request.path, existed);
         // The lists of watches for data, for missing nodes and for children.
-        await connection.ask('setWatches', since, int(1), this.#path(request.path), int(0), int(0));
+        await connection.ask('setWatches', since, ...(existed ? [one, none] : [none, one]), none);
         return undefined;
       }
       case 'close':
@@ -183,6 +194,11 @@ export class ZooKeeperSessions {
         session.connection = undefined;
         return { type: 'closed' };
     }
+  }
+
+  #noteWatch({ existWatches }: ClientSession, path: api.Path, existed: boolean): void {
+    if (existed) existWatches.delete(znodeText(path));
+    else existWatches.add(znodeText(path));
   }
 
   async #read(
@@ -287,7 +303,7 @@ export class ZooKeeperSessions {
   async #open(client: string, timeoutMs?: number): Promise<void> {
     const connection = await this.#connect(client, newZooKeeperSession(timeoutMs));
     if (connection === undefined) throw new Error('ZooKeeper refuses a new session.');
-    this.#sessions.push({ client, connection, id: connection.session.id });
+    this.#sessions.push({ client, connection, id: connection.session.id, existWatches: new Set() });
   }
 
   #connect(to: string, session: ZooKeeperSession) {
@@ -295,6 +311,8 @@ export class ZooKeeperSessions {
       const directory = path.slice(this.#root.length + 1);
       const subject = type === 'nodeChildrenChanged' ? { directory } : { path: this.#parse(path) };
       this.#received.push({ type, to, ...subject });
+      if (type !== 'nodeCreated') return;
+      this.#sessions.find(({ client }) => client === to)?.existWatches.delete(`/${directory}`);
     };
     return ZooKeeperConnection.open(this.#port, notify, session);
   }

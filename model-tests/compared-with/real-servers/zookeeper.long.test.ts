@@ -28,9 +28,21 @@ interface SessionStep {
 
 const directory = fc.constantFrom('', '', '', 'a', 'a', 'b', 'a/b');
 const path = fc
-  .constantFrom('a', 'a', 'b', 'b', 'a/a', 'a/b', 'a/b/a', 'b0000000001', 'a/a0000000000')
+  .constantFrom(
+    'a',
+    'a',
+    'b',
+    'b',
+    'a/a',
+    'a/b',
+    'a/b/a',
+    'b0000000001',
+    'a/a0000000000',
+    'a-2',
+    'é',
+  )
   .map(parsePath);
-const data = fc.constantFrom('', 'x', 'y');
+const data = fc.constantFrom('', 'x', 'é');
 const rarely = fc.constantFrom(false, false, false, true);
 const mostly = rarely.map((flag) => !flag);
 
@@ -51,7 +63,7 @@ function sessionSteps(hasVersions: boolean): fc.Arbitrary<readonly SessionStep[]
   const operations = {
     create: withFields(
       'create',
-      { directory, name: fc.constantFrom('a', 'b') },
+      { directory, name: fc.constantFrom('a', 'a', 'b', 'b', 'a-2', 'é') },
       { data, ephemeral: rarely, sequential: rarely },
     ),
     delete: withFields('delete', { path }, { version }),
@@ -70,7 +82,7 @@ function sessionSteps(hasVersions: boolean): fc.Arbitrary<readonly SessionStep[]
   const rare = {
     sync: withFields('sync', {}),
     connect: withFields('connect', {}),
-    setWatch: withFields('setWatch', { path, zxid: fc.nat(8) }),
+    setWatch: withFields('setWatch', { path, zxid: fc.nat(8), existed: fc.boolean() }),
     close: withFields('close', {}),
     open: withFields('open', {}, { timeoutMs: fc.constantFrom(600_000, 900_000) }),
     expire: withFields('expire', {}),
@@ -83,7 +95,22 @@ function sessionSteps(hasVersions: boolean): fc.Arbitrary<readonly SessionStep[]
     { arbitrary: fc.oneof(...Object.values(frequent)), weight: 8 },
     { arbitrary: fc.oneof(...Object.values(rare)), weight: 1 },
   );
-  return fc.array(fc.record({ choice: fc.nat(11), request }), { maxLength: 60, size: 'max' });
+  const step = fc.record({ choice: fc.nat(11), request });
+  // A client watches a node, connects again, misses some writes, and restores its watch.
+  const write = fc.record({
+    choice: fc.nat(11),
+    request: fc.oneof(create, ...Object.values(writes)),
+  });
+  const restoring = fc
+    .tuple(fc.nat(11), path, fc.array(write, { maxLength: 4 }))
+    .map(([choice, node, missed]) => [
+      { choice, request: { type: 'exists', path: node, watch: true } },
+      { choice, request: { type: 'connect' } },
+      ...missed,
+      { choice, request: { type: 'setWatch', path: node } },
+    ]);
+  const part = fc.oneof({ arbitrary: step.map((one) => [one]), weight: 8 }, restoring);
+  return fc.array(part, { maxLength: 50, size: 'max' }).map((parts) => parts.flat());
 }
 
 type Ensemble = ReturnType<typeof ensemble>;
@@ -144,11 +171,16 @@ async function compareSteps(
 ) {
   const seen: EventData[] = [];
   let { tree } = modelStep(role, {});
+  /** The last transaction before a client has connected again. A `setWatch` without its own `zxid` sends it. */
+  let zxid = 0;
   for (const { choice, request } of steps) {
+    if (request.type === 'connect') ({ zxid } = tree);
     const isOpen = request.type === 'open';
     const session = isOpen ? tree.opened + 1 : 1 + (choice % tree.opened);
     const from = `client${session}`;
-    const asked = isOpen ? request : { ...request, session };
+    const asked = isOpen
+      ? request
+      : { ...(request.type === 'setWatch' && { zxid }), ...request, session };
     let messages: readonly EventData[];
     if (request.type === 'expire') {
       if (!tree.sessions.some(({ id }) => id === session)) continue;
