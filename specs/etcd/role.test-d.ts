@@ -5,6 +5,8 @@ import type { etcdRequests } from './commands.ts';
 import { etcd, guarded, putsOrReads, putsUnlessThere, reads, unguarded } from './role.ts';
 import type { EtcdRequest, EtcdResponse } from './role.ts';
 
+declare const named: ReturnType<typeof etcd>;
+
 const key = ['locks', 'a'];
 
 const client = setup({
@@ -67,7 +69,7 @@ it("shows properties the type of etcd's values", () => {
   });
   defineProtocol({
     id: 'numbers',
-    roles: () => ({ etcd: etcd(), named: etcd() as ReturnType<typeof etcd> }),
+    roles: () => ({ etcd: etcd(), named }),
     properties: ({ invariant }) => ({
       typed: invariant('values are numbers by default', (view) => {
         expectTypeOf(view.process('etcd').context.store.keys[0]!.value).toEqualTypeOf<number>();

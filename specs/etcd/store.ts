@@ -146,7 +146,7 @@ export function isWithin(key: api.Key, range: api.KeyRange): boolean {
 
 /** Whether a range is a prefix, and not a single key. A field that is undefined counts as absent. */
 export function isPrefix(range: api.KeyRange): range is { readonly under: api.Key } {
-  return (range as { readonly under?: api.Key }).under !== undefined;
+  return 'under' in range && Array.isArray(range.under);
 }
 
 /** Whether a lease is valid. */

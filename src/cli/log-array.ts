@@ -20,39 +20,52 @@ export async function* arrayElements(
   file: string,
   chunks: AsyncIterable<string>,
 ): AsyncGenerator<EventText> {
-  let [line, count, depth] = [1, 0, 0];
-  let [isInString, isEscaped, isClosed] = [false, false, false];
+  const cursor: Cursor = { line: 1, depth: 0, isInString: false, isEscaped: false };
+  let [count, isClosed] = [0, false];
   /** The element that is being read, with its text from earlier chunks. */
   let open: { json: string; readonly place: string } | undefined;
   for await (const chunk of chunks) {
     let start = 0;
     for (let at = 0; at < chunk.length; at += 1) {
       const character = chunk[at]!;
-      if (character === '\n') line += 1;
-      if (isInString) {
-        isInString = isEscaped || character !== '"';
-        isEscaped = !isEscaped && character === '\\';
-        continue;
-      }
-      if (character <= ' ') continue;
-      if (isClosed) throw textAfterArray(`${file}:${line}`);
-      const isEmptyArray = count === 0 && character === ']';
-      if (depth === 1 && open === undefined && !isEmptyArray) {
+      const isTopLevel = cursor.depth === 1 && !cursor.isInString;
+      advance(cursor, character);
+      if (!isTopLevel || character <= ' ') continue;
+      if (isClosed) throw textAfterArray(`${file}:${cursor.line}`);
+      isClosed = character === ']';
+      const isEmptyArray = isClosed && count === 0;
+      if (open === undefined && !isEmptyArray) {
         count += 1;
-        [open, start] = [{ json: '', place: `${file}:${line}, event ${count}` }, at];
+        [open, start] = [{ json: '', place: `${file}:${cursor.line}, event ${count}` }, at];
       }
-      if (depth === 1 && (character === ',' || character === ']')) {
-        if (open !== undefined) yield validElement(open.json + chunk.slice(start, at), open.place);
-        [open, isClosed] = [undefined, character === ']'];
-      } else if (character === '"') isInString = true;
-      else if (character === '{' || character === '[') depth += 1;
-      else if (depth > 1 && (character === '}' || character === ']')) depth -= 1;
+      if (open === undefined || !(isClosed || character === ',')) continue;
+      yield validElement(open.json + chunk.slice(start, at), open.place);
+      open = undefined;
     }
     if (open === undefined) continue;
     open.json += chunk.slice(start);
     if (open.json.length > eventLengthMax) throw eventTooLong(open.place);
   }
-  if (!isClosed) throw cutOff(open?.place ?? `${file}:${line}`);
+  if (!isClosed) throw cutOff(open?.place ?? `${file}:${cursor.line}`);
+}
+
+/** A position in the text of an array. */
+interface Cursor {
+  line: number;
+  /** The number of open brackets and braces. It stays 1 after the end of the array. */
+  depth: number;
+  isInString: boolean;
+  isEscaped: boolean;
+}
+
+function advance(cursor: Cursor, character: string): void {
+  if (character === '\n') cursor.line += 1;
+  if (cursor.isInString) {
+    cursor.isInString = cursor.isEscaped || character !== '"';
+    cursor.isEscaped = !cursor.isEscaped && character === '\\';
+  } else if (character === '"') cursor.isInString = true;
+  else if (character === '{' || character === '[') cursor.depth += 1;
+  else if (cursor.depth > 1 && (character === '}' || character === ']')) cursor.depth -= 1;
 }
 
 /**

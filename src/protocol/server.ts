@@ -49,6 +49,7 @@ export interface Asymmetry {
 /** The type of a server's chart, with the context and the emitted events that properties see for the user's data. */
 export type ServerChart<Chart, Context extends MachineContext, Emitted extends EventObject> =
   Chart extends StateMachine<
+    // eslint-disable-next-line @typescript-eslint/no-unused-vars -- It is replaced.
     infer _Context,
     infer Event,
     infer Children,
@@ -60,6 +61,7 @@ export type ServerChart<Chart, Context extends MachineContext, Emitted extends E
     infer Tag,
     infer Input,
     infer Output,
+    // eslint-disable-next-line @typescript-eslint/no-unused-vars -- It is replaced.
     infer _Emitted,
     infer Meta,
     infer Schema
