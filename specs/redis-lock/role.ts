@@ -1,5 +1,6 @@
 import { alterChart, asServer, requireShape, role, shape, withEvent } from '#faultline';
-import type { ProcessId, Received, Sent, WithContext } from '#faultline';
+import type { ProcessId, Received, Sent, ServerChart } from '#faultline';
+import type { EmittedFrom } from 'xstate';
 import {
   blockedPop,
   popTimeoutMs,
@@ -148,6 +149,12 @@ export function redis<const Count extends number | undefined = undefined>(
   return asServer(declared, {
     isOrdered: ordered,
     requests: requestsFor(scripts),
+    asymmetricRequests: {
+      eval: {
+        because: 'The script, from the option "scripts", treats their names differently',
+        fix: 'let the script only compare and store these names, and keep them out of keys that expire',
+      },
+    },
     messageText: redisMessageText,
     changeTexts: redisChangeTexts,
     // Its states `absent` and `present` are only about the built-in lock.
@@ -157,11 +164,11 @@ export function redis<const Count extends number | undefined = undefined>(
 }
 
 /** The type of the lock's server, with the context and the messages that the role adds. */
-type RedisChart = WithContext<
+type RedisChart = ServerChart<
   typeof server,
   RedisContext,
-  DataRequest | RedisFailover | RedisCatchUp,
-  Sent<RedisReply>
+  EmittedFrom<typeof server> | Sent<RedisReply>,
+  DataRequest | RedisFailover | RedisCatchUp
 >;
 
 function requestsFor(scripts: Readonly<Record<string, RedisScript>>) {

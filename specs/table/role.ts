@@ -1,5 +1,5 @@
 import { asServer, reply, requireShape, role, shape, withEvent } from '#faultline';
-import type { Received, Role, Sent, Shape, WithContext } from '#faultline';
+import type { Received, Role, Sent, ServerChart, Shape } from '#faultline';
 import { assign, enqueueActions, setup } from 'xstate';
 import type {
   CallNumber,
@@ -101,7 +101,7 @@ export function table<
 }
 
 type TableRole<Columns> = Role<
-  WithContext<ReturnType<typeof chartFor>, Stored<Columns>>,
+  ServerChart<ReturnType<typeof chartFor>, Stored<Columns>, Sent<Reply>>,
   undefined
 >;
 
@@ -163,7 +163,7 @@ const chartFor = (schema: Schema) =>
       input: {} as Stored & { readonly recovered?: Stored },
       context: {} as Stored,
       events: {} as Received<TableRequest>,
-      emitted: {} as Sent<Row | SelectedRows | Changed | ChangedRows>,
+      emitted: {} as Sent<Reply>,
     },
     guards: {
       // A column of text takes a number as its digits.
@@ -226,6 +226,7 @@ const chartFor = (schema: Schema) =>
     },
   });
 
+type Reply = Row | SelectedRows | Changed | ChangedRows;
 type Insertion = Insert<Fields, RowId>;
 
 function rowsAfter({ rows }: Stored, { type }: RowChange, changed: SelectedRows['rows']): RowsById {

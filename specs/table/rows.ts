@@ -1,4 +1,5 @@
 import { FaultlineError } from '#faultline';
+import { byteOrder } from '../etcd/store.ts';
 import type { Cell, ColumnTest, Conditional, Fields, RowId } from './messages.ts';
 import type { SelectedRows, SelectRows, TableRequest, Update } from './messages.ts';
 
@@ -117,9 +118,7 @@ function orderIn(column: string, one: Cell, other: Cell): number {
   if (typeof one !== typeof other) throw mixedTypes(column, one, other);
   if (one === other) return 0;
   if (typeof one !== 'string' || typeof other !== 'string') return one < other ? -1 : 1;
-  let at = 0;
-  while (one[at] === other[at]) at += 1;
-  return (one.codePointAt(at) ?? -1) - (other.codePointAt(at) ?? -1);
+  return byteOrder(one, other);
 }
 
 function mixedTypes(column: string, ...values: readonly Cell[]): FaultlineError {
