@@ -5,7 +5,9 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 readonly top=$PWD
 folder=$(mktemp -d)
-trap 'rm -rf "$folder"' EXIT
+# TypeScript 5 loads the types of all packages in the folders above a file, so this one is apart.
+examples=$(mktemp -d)
+trap 'rm -rf "$folder" "$examples"' EXIT
 
 main() {
   local tarball version warnings
@@ -85,11 +87,10 @@ packed() {
 # examplesCompile: all of the package's declarations, and the examples in the guides.
 examplesCompile() {
   local tsc strict=(--noEmit --strict --module nodenext --allowImportingTsExtensions)
-  mkdir "$folder/examples"
-  cd "$folder/examples"
+  cd "$examples"
   echo '{ "private": true, "type": "module" }' >package.json
   npm install --silent --no-audit --no-fund --legacy-peer-deps "$folder"/faultline-*.tgz xstate typescript@5.0
-  (cd "$top" && node --import tsx model-tests/interfaces/docs/write-examples.ts "$folder/examples")
+  (cd "$top" && node --import tsx model-tests/interfaces/docs/write-examples.ts "$examples")
   local compilers=(node_modules/typescript/bin/tsc "$top/node_modules/typescript-native/bin/tsc")
   for tsc in "${compilers[@]}"; do exits 0 node "$tsc" "${strict[@]}" entries.ts; done
   # The examples also use these packages, whose own declarations need a newer TypeScript.

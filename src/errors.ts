@@ -130,6 +130,21 @@ export class FaultlineError extends Error {
   }
 }
 
+/**
+ * Adds the label of a step to an error about a message of that step. Any other error is returned as it is.
+ *
+ * @param codes - Those of the errors to change. Default: a wrong request, and a wrong address.
+ */
+export function inStep(
+  error: unknown,
+  label: string,
+  codes: readonly ErrorCode[] = ['FL108', 'FL201'],
+): unknown {
+  if (!(error instanceof FaultlineError) || !codes.includes(error.code)) return error;
+  const problem = `${error.problem} This happens in the step "${label}".`;
+  return new FaultlineError(error.code, problem, error.fix, { cause: error });
+}
+
 type NodeError = Error & { readonly code?: string };
 
 /** The error of a file that could not be written. */

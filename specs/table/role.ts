@@ -18,10 +18,9 @@ import type {
   SelectedRows,
   SelectRows,
   TableRequest,
-  Update,
 } from './messages.ts';
-import { changedRows, fieldsAt, isNumeric, selectedRows } from './rows.ts';
-import type { Relation, RowChange, RowsById } from './rows.ts';
+import { changedRows, matchingRows, replied, selectedRows, storedFields } from './rows.ts';
+import type { Assignments, RowChange, RowsById } from './rows.ts';
 import { rowChangeTexts, statementText } from './texts.ts';
 
 export type {
@@ -71,28 +70,22 @@ export function table<
   Columns extends object = never,
   Given extends Readonly<Record<string, object>> = Readonly<Record<string, Partial<Columns>>>,
   const Name extends string = keyof Columns & string,
->(rows: Given = {} as Given, options: TableOptions<Name> = {}) {
+>(rows?: Given, options?: TableOptions<Name>): TableRole<RowOf<Columns, Given[keyof Given], Name>>;
+export function table(rows: RowsById = {}, options: TableOptions = {}): Role {
   const known = { columns: optional(shape.list(shape.text)), ordered: optional(shape.flag) };
   requireShape('table() is called', options, record(known));
   const { columns, ordered = true } = options;
   requireShape('table() is called', rows, shape.dictionary(byColumn(columns, shape.any)));
-  const ids = Object.keys(rows);
-  const idType = ids.length === 0 ? undefined : ids.every(isNumeric) ? 'number' : 'string';
-  const schema = { columns: columns ?? [], idType } as const;
+  const nulls = Object.fromEntries((columns ?? []).map((column) => [column, null]));
   const filled = Object.entries(rows).map(
-    ([row, fields]) => [row, filledRow(schema, row, fields as Fields)] as const,
+    ([row, fields]) => [row, { ...nulls, ...fields }] as const,
   );
+  const input = { rows: Object.fromEntries(filled) };
   const anyOrder = {
     rows: ({ unordered }: SelectedRows) => (unordered === true ? 'rows' : undefined),
     changed: (answer: ChangedRows) => (answer.rows === undefined ? undefined : 'rows'),
   };
-  type Typed = [Columns] extends [never] ? RowLike<Given[keyof Given], Name> : Columns;
-  const declared = role(chartFor(schema), {
-    input: { rows: Object.fromEntries(filled) },
-    durable: ['rows'],
-    anyOrder,
-  });
-  return asServer(declared as unknown as TableRole<Typed>, {
+  return asServer(role(chartFor(nulls, input.rows), { input, durable: ['rows'], anyOrder }), {
     isOrdered: ordered,
     requests: statementsFor(columns),
     messageText: statementText,
@@ -104,6 +97,13 @@ type TableRole<Columns> = Role<
   ServerChart<ReturnType<typeof chartFor>, Stored<Columns>, Sent<Reply>>,
   undefined
 >;
+
+/** The type of a row. `ReturnType<typeof table>` gives `object` as the columns. */
+type RowOf<Columns, Initial, Name extends string> = [Columns] extends [never]
+  ? RowLike<Initial, Name>
+  : [keyof Columns] extends [never]
+    ? Fields
+    : Columns;
 
 /** The type of a row, from the initial rows. Unless the columns are listed, a statement can add others. */
 type RowLike<Initial, Name extends string> = string extends Name
@@ -140,70 +140,50 @@ interface Stored<Columns = Fields> {
   readonly rows: Readonly<Record<string, Columns>>;
 }
 
-/** What the arguments of `table` say about its rows. */
-interface Schema {
-  readonly columns: readonly string[];
-  readonly idType: Relation['idType'];
-}
-
-/** A row with all listed columns. */
-function filledRow({ columns, idType }: Schema, row: RowId, fields: Fields): Fields {
-  const id = idType === 'number' ? Number(row) : row;
-  const defaults = columns.map((column) => [column, column === 'id' ? id : null] as const);
-  return { ...Object.fromEntries(defaults), ...fields };
-}
-
-function relationOf({ rows }: Stored, { idType }: Schema): Relation {
-  return { rows, idType: idType ?? (Object.keys(rows).every(isNumeric) ? undefined : 'string') };
-}
-
-const chartFor = (schema: Schema) =>
+/** @param nulls - The columns that an insert leaves null unless it sets them. */
+const chartFor = (nulls: Fields, initial: RowsById) =>
   setup({
     types: {
       input: {} as Stored & { readonly recovered?: Stored },
       context: {} as Stored,
       events: {} as Received<TableRequest>,
-      emitted: {} as Sent<Reply>,
+      emitted: {} as Sent<Reply<RowId>>,
     },
     guards: {
-      // A column of text takes a number as its digits.
-      isMissing: ({ context }, { row }: Insertion) =>
-        fieldsAt(relationOf(context, schema), String(row)) === null,
+      isMissing: ({ context }, { row }: Insertion) => !Object.hasOwn(context.rows, row),
     },
     actions: {
       insert: assign({
         rows: ({ context: { rows } }, { row, fields }: Insertion) => ({
           ...rows,
-          [row]: filledRow(schema, row, fields),
+          [row]: { ...nulls, ...storedFields({ rows, initial }, fields) },
         }),
       }),
-      change: enqueueActions(({ context, enqueue }, statement: Received<RowChange>) => {
-        const found = changedRows(relationOf(context, schema), statement);
-
-        enqueue.assign({ rows: rowsAfter(context, statement, found) });
-        enqueue.emit({ ...changeAnswer(statement, found), to: statement.from });
+      change: enqueueActions(({ context: { rows }, enqueue }, statement: Received<RowChange>) => {
+        const found = changedRows({ rows, initial }, statement);
+        enqueue.assign({ rows: rowsAfter(rows, statement, found) });
+        const answer = changeAnswer(statement, replied({ rows, initial }, found));
+        enqueue.emit({ ...answer, to: statement.from });
       }),
-      answerRow: reply(({ context }, read: Read<RowId>) => ({
-        type: 'row',
-        row: read.row as string,
-        fields: fieldsAt(relationOf(context, schema), read.row),
-        ...callIn(read),
-      })),
-      answerRows: reply(({ context }, select: SelectRows) => ({
+      answerRow: reply(({ context: { rows } }, read: Read<RowId>) => {
+        const [found] = replied({ rows, initial }, matchingRows({ rows, initial }, [read.row]));
+        return { type: 'row', row: read.row, fields: found?.fields ?? null, ...callIn(read) };
+      }),
+      answerRows: reply(({ context: { rows } }, select: SelectRows) => ({
         type: 'rows',
-        rows: selectedRows(relationOf(context, schema), select),
+        rows: replied({ rows, initial }, selectedRows({ rows, initial }, select)),
         ...(select.orderBy === undefined && { unordered: true }),
         ...callIn(select),
       })),
       answerChanged: reply((_, insert: Insertion) => ({
         type: 'changed',
-        row: insert.row as string,
+        row: insert.row,
         count: 1,
         ...callIn(insert),
       })),
       answerUnchanged: reply((_, insert: Insertion) => ({
         type: 'changed',
-        row: insert.row as string,
+        row: insert.row,
         count: 0,
         ...callIn(insert),
       })),
@@ -226,20 +206,21 @@ const chartFor = (schema: Schema) =>
     },
   });
 
-type Reply = Row | SelectedRows | Changed | ChangedRows;
+type Reply<Id extends RowId = string> =
+  Row<Fields, Id> | SelectedRows | Changed<Fields, Id> | ChangedRows;
 type Insertion = Insert<Fields, RowId>;
 
-function rowsAfter({ rows }: Stored, { type }: RowChange, changed: SelectedRows['rows']): RowsById {
+function rowsAfter(rows: RowsById, { type }: RowChange, changed: SelectedRows['rows']): RowsById {
   const byId = Object.fromEntries(changed.map(({ row, fields }) => [row, fields]));
   if (type === 'update') return { ...rows, ...byId };
   return Object.fromEntries(Object.entries(rows).filter(([row]) => !Object.hasOwn(byId, row)));
 }
 
-function changeAnswer(statement: RowChange, rows: SelectedRows['rows']): Changed | ChangedRows {
+function changeAnswer(statement: RowChange, rows: SelectedRows['rows']): Reply<RowId> {
   const isReturned = statement.type === 'update' && statement.returning === true;
   const answer = { type: 'changed', ...callIn(statement) } as const;
   if (!('row' in statement)) return { ...answer, count: rows.length, ...(isReturned && { rows }) };
-  const row = statement.row as string;
+  const { row } = statement;
   if (rows[0] === undefined) return { ...answer, row, count: 0 };
   return { ...answer, row, count: 1, ...(isReturned && { fields: rows[0].fields }) };
 }
@@ -318,7 +299,7 @@ function statementsFor(columns: readonly string[] | undefined) {
         : undefined,
     ),
     insert: record({ call, row, fields }),
-    update: shape.refined(targeted(update), ({ set, add }: Update) => {
+    update: shape.refined(targeted(update), ({ set, add }: Assignments) => {
       if ((set ?? add) === undefined) {
         return {
           problem: 'neither "set" nor "add"',

@@ -1,35 +1,37 @@
 import { FaultlineError } from '#faultline';
 import { byteOrder } from '../etcd/store.ts';
-import type { Cell, ColumnTest, Conditional, Fields, RowId } from './messages.ts';
-import type { SelectedRows, SelectRows, TableRequest, Update } from './messages.ts';
+import type { Cell, ColumnTest, Conditional, Fields, RowCondition, RowId } from './messages.ts';
+import type { SelectedRows, SelectRows, TableRequest } from './messages.ts';
 
 /** The rows of a table, by their ids. */
 export type RowsById = Readonly<Record<string, Fields>>;
 
-/** The rows of a table, with the type of the column `id`. */
+/** The rows of a table. Together with its initial rows, they show the types of its columns. */
 export interface Relation {
   readonly rows: RowsById;
-  /** Undefined if the table has started empty, and all its ids so far are numeric. */
-  readonly idType: 'number' | 'string' | undefined;
+  readonly initial: RowsById;
 }
 
 /** An `update` or a `delete`. */
 export type RowChange = Extract<TableRequest, { readonly type: 'update' | 'delete' }>;
+
+/** What an `update` writes. */
+export interface Assignments {
+  readonly set?: Fields;
+  readonly add?: Readonly<Record<string, number>>;
+}
 
 type Found = SelectedRows['rows'];
 
 /** The rows of a `select`, in order. */
 export function selectedRows(relation: Relation, select: SelectRows): Found {
   const { orderBy, descending = false, limit } = select;
-  const found = Object.keys(relation.rows)
-    .sort()
-    .map((row) => ({ row, fields: relation.rows[row]! }))
-    .filter((one) => matches(relation, one, select));
+  const found = matchingRows(relation, Object.keys(relation.rows).sort(), select);
   if (orderBy === undefined) return found;
   const orderOn = (column: string, one: Found[number], other: Found[number]) =>
     orderIn(column, cellAt(relation, one, column), cellAt(relation, other, column));
   return found
-    .sort(
+    .toSorted(
       (one, other) =>
         (descending ? -1 : 1) * orderOn(orderBy, one, other) || orderOn('id', one, other),
     )
@@ -39,32 +41,79 @@ export function selectedRows(relation: Relation, select: SelectRows): Found {
 /** The rows that a statement changes. Those of an update have their new fields. */
 export function changedRows(relation: Relation, statement: RowChange): Found {
   const ids = 'row' in statement ? [statement.row] : Object.keys(relation.rows).sort();
-  return ids.flatMap((id) => {
-    const [row, fields] = [String(id), fieldsAt(relation, id)];
-    if (fields === null || !matches(relation, { row, fields }, statement)) return [];
-    return { row, fields: statement.type === 'update' ? updated(fields, statement) : fields };
-  });
+  const found = matchingRows(relation, ids, statement);
+  if (statement.type === 'delete') return found;
+  return found.map(({ row, fields }) => ({ row, fields: updated(relation, fields, statement) }));
 }
 
 /**
- * The row with an id, or null.
+ * The rows with these ids that satisfy a `where` clause.
  *
- * @throws FaultlineError `FL203` for a missing id of another type than the table's.
+ * @throws FaultlineError `FL203` for a comparison of different types.
  */
-export function fieldsAt({ rows, idType }: Relation, id: RowId): Fields | null {
-  if (Object.hasOwn(rows, id)) return rows[id] ?? null;
-  if (idType === undefined || (idType === 'number' ? isNumeric(id) : typeof id === 'string')) {
-    return null;
-  }
+export function matchingRows(
+  relation: Relation,
+  ids: readonly RowId[],
+  { where = {} }: Conditional = {},
+): Found {
+  return ids.flatMap((id) => {
+    const fields = Object.hasOwn(relation.rows, id) ? relation.rows[id] : undefined;
+    if (fields === undefined) return requireIdType(relation, id);
+    const found = { row: String(id), fields };
+    // Every comparison is made, so that a wrong type is an error whatever the other conditions give.
+    const results = [where].flat().map((condition) => resultsOf(relation, found, condition));
+    return results.some((passed) => !passed.includes(false)) ? found : [];
+  });
+}
+
+/** Rows as a reply has them. A listed column `id` is null in a stored row. */
+export function replied(relation: Relation, found: Found): Found {
+  return found.map(({ row, fields }) => ({
+    row,
+    fields:
+      fields.id === null ? { ...fields, id: cellAt(relation, { row, fields }, 'id') } : fields,
+  }));
+}
+
+/** The fields to store. SQL reads a quoted number as a number if the column is numeric. */
+export function storedFields(relation: Relation, fields: Fields): Fields {
+  const stored = Object.entries(fields).map(([column, cell]) => {
+    const cells = cellsIn(relation, column);
+    const isNumber = cells.length > 0 && cells.every((one) => typeof one === 'number');
+    return [column, isNumber ? unquoted(cell) : cell] as const;
+  });
+  return Object.fromEntries(stored);
+}
+
+/** A table that has started empty may still get ids of any type. */
+function requireIdType(relation: Relation, id: RowId): readonly never[] {
+  const type = hasNumericIds(relation) ? 'number' : 'string';
+  const isOpen = type === 'number' && Object.keys(relation.initial).length === 0;
+  if (isOpen || typeof (type === 'number' ? unquoted(id) : id) === type) return [];
   throw new FaultlineError(
     'FL203',
-    `The ids of the table are ${idType}s, so it can't have the row ${JSON.stringify(id)}.`,
-    `give "row" a ${idType}.`,
+    `The ids of the table are ${type}s, so it can't have the row ${JSON.stringify(id)}.`,
+    `give "row" a ${type}.`,
   );
 }
 
-/** Whether an id is a number, or the text that JavaScript makes of a number. */
-export function isNumeric(id: RowId): boolean {
+function hasNumericIds({ rows, initial }: Relation): boolean {
+  return Object.keys({ ...initial, ...rows }).every(isNumeric);
+}
+
+/** The values that a column has now or had at the start, without nulls. */
+function cellsIn({ rows, initial }: Relation, column: string): readonly Cell[] {
+  return [...Object.values(rows), ...Object.values(initial)]
+    .map((fields) => ownCell(fields, column))
+    .filter((cell) => cell !== null);
+}
+
+function unquoted(cell: Cell): Cell {
+  return typeof cell === 'string' && isNumeric(cell) ? Number(cell) : cell;
+}
+
+/** Whether a value is a number, or the text that JavaScript makes of a number. */
+function isNumeric(id: RowId): boolean {
   return Number.isFinite(Number(id)) && String(Number(id)) === String(id);
 }
 
@@ -76,40 +125,40 @@ export function testsIn(test: ColumnTest) {
   });
 }
 
-/** @param operand - What the cell is compared with. Text shows that ids of an unknown type are text. */
-function cellAt(
-  { idType }: Relation,
-  { row, fields }: Found[number],
-  column: string,
-  operand?: Cell,
-): Cell {
-  if (Object.hasOwn(fields, column)) return fields[column] ?? null;
-  if (column !== 'id') return null;
-  const isText = typeof operand === 'string' && !isNumeric(operand);
-  return idType === 'string' || (idType === undefined && isText) ? row : Number(row);
+function ownCell(fields: Fields, column: string): Cell {
+  return (Object.hasOwn(fields, column) ? fields[column] : null) ?? null;
 }
 
-/** Every comparison is made, so that a wrong type is an error whatever the other conditions give. */
-function matches(relation: Relation, found: Found[number], { where = {} }: Conditional): boolean {
-  const results = [where].flat().map((condition) =>
-    Object.entries(condition).flatMap(([column, wanted = null]) => {
-      if (wanted === null) return cellAt(relation, found, column) === null;
-      const tests = typeof wanted === 'object' ? testsIn(wanted) : [['eq', wanted] as const];
-      return tests.map(([name, operand]) =>
-        passes(column, cellAt(relation, found, column, operand), name, operand),
+function cellAt(relation: Relation, { row, fields }: Found[number], column: string): Cell {
+  const cell = ownCell(fields, column);
+  if (cell !== null || column !== 'id') return cell;
+  return hasNumericIds(relation) ? Number(row) : row;
+}
+
+/** The result of each test in a condition. */
+function resultsOf(
+  relation: Relation,
+  found: Found[number],
+  condition: RowCondition,
+): readonly boolean[] {
+  return Object.entries(condition).flatMap(([column, wanted = null]) => {
+    const cell = cellAt(relation, found, column);
+    if (wanted === null) return cell === null;
+    const tests = typeof wanted === 'object' ? testsIn(wanted) : [['eq', wanted] as const];
+    return tests.map(([name, operand]) => {
+      if (operand === null) return cell !== null;
+      // A null has the type of the other values in its column.
+      const cells = cell === null ? cellsIn(relation, column) : [cell];
+      const sample = cells.find((one) => typeof one === typeof operand) ?? cells[0] ?? null;
+      const order = orderIn(
+        column,
+        sample,
+        typeof sample === 'number' ? unquoted(operand) : operand,
       );
-    }),
-  );
-  return results.some((passed) => !passed.includes(false));
-}
-
-function passes(column: string, cell: Cell, test: keyof ColumnTest | 'eq', operand: Cell): boolean {
-  if (cell === null || operand === null) return cell !== null;
-  // SQL reads a quoted literal as a value of the column's type.
-  const isQuoted = typeof cell === 'number' && typeof operand === 'string' && isNumeric(operand);
-  const order = orderIn(column, cell, isQuoted ? Number(operand) : operand);
-  const [eq, lt, gt] = [order === 0, order < 0, order > 0];
-  return { eq, ne: !eq, lt, lte: !gt, gt, gte: !lt }[test];
+      const [eq, lt, gt] = [order === 0, order < 0, order > 0];
+      return cell !== null && { eq, ne: !eq, lt, lte: !gt, gt, gte: !lt }[name];
+    });
+  });
 }
 
 /** Negative if the first value is less. Strings are compared by their code points, as with `collate "C"`. */
@@ -129,11 +178,11 @@ function mixedTypes(column: string, ...values: readonly Cell[]): FaultlineError 
   );
 }
 
-function updated(fields: Fields, { set, add = {} }: Pick<Update, 'set' | 'add'>): Fields {
+function updated(relation: Relation, fields: Fields, { set = {}, add = {} }: Assignments): Fields {
   const sums = Object.entries(add).flatMap(([column, amount]) => {
-    const cell = Object.hasOwn(fields, column) ? (fields[column] ?? null) : null;
+    const cell = ownCell(fields, column);
     if (cell !== null && typeof cell !== 'number') throw mixedTypes(column, cell, amount);
     return cell === null ? [] : [[column, cell + amount] as const];
   });
-  return { ...fields, ...(set as Fields | undefined), ...Object.fromEntries(sums) };
+  return { ...fields, ...storedFields(relation, set), ...Object.fromEntries(sums) };
 }

@@ -1,5 +1,5 @@
 import type { Conditional, Fields, RowCondition, TableRequest, TableResponse } from './messages.ts';
-import { testsIn, type RowsById } from './rows.ts';
+import { testsIn, type Assignments, type RowsById } from './rows.ts';
 
 type Message = TableRequest | TableResponse;
 
@@ -15,8 +15,9 @@ export function statementText(message: Message, [answer]: readonly Message[]): s
     case 'insert':
       return `insert ${message.row}${result}`;
     case 'update': {
-      const sums = Object.entries(message.add ?? {}).map((pair) => pair.join('+='));
-      return `update${target} set ${[...cellTexts(message.set ?? {}), ...sums].join(', ')}${whereText(message)}${result}`;
+      const { set = {}, add = {} }: Assignments = message;
+      const sums = Object.entries(add).map((pair) => pair.join('+='));
+      return `update${target} set ${[...cellTexts(set), ...sums].join(', ')}${whereText(message)}${result}`;
     }
     case 'delete':
       return `delete${target}${whereText(message)}${result}`;
@@ -49,7 +50,7 @@ function rowsText(count: number): string {
   return `${count} ${count === 1 ? 'row' : 'rows'}`;
 }
 
-function cellTexts(fields: Partial<Fields>): readonly string[] {
+function cellTexts(fields: Fields): readonly string[] {
   return Object.entries(fields).map(
     ([column, cell]) => `${column}=${typeof cell === 'string' ? cell : JSON.stringify(cell)}`,
   );
@@ -63,7 +64,7 @@ export function rowChangeTexts(
 ): readonly string[] {
   const deleted = Object.keys(before).filter((row) => !Object.hasOwn(after, row));
   const written = Object.entries(after).flatMap(([row, fields]) => {
-    const old = Object.hasOwn(before, row) ? cellTexts(before[row]!) : [];
+    const old = cellTexts((Object.hasOwn(before, row) ? before[row] : undefined) ?? {});
     return cellTexts(fields)
       .filter((text) => !old.includes(text))
       .map((text) => `${row}.${text}`);

@@ -48,7 +48,7 @@ it("shows properties the type of the nodes' data", () => {
   defineProtocol({
     id: 'typed',
     roles: () => ({
-      zk: ensemble({ clients: ['client'], nodes: [{ path, data: 0 }] }),
+      zk: ensemble<number>({ clients: ['client'], nodes: [{ path, data: 0 }] }),
       client: role(client),
     }),
     properties: ({ invariant }) => ({

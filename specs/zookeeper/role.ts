@@ -46,7 +46,7 @@ export interface EnsembleOptions<Value = string> {
  * @throws FaultlineError `FL108` for an unknown or invalid option.
  */
 export function ensemble<Value = string>(
-  options: EnsembleOptions<Value>,
+  options: EnsembleOptions<Fixed<Value>>,
 ): Role<EnsembleChart<Fixed<Value>>, undefined>;
 /** ZooKeeper with text as data. `ReturnType<typeof ensemble>` takes this last signature. */
 export function ensemble(options: EnsembleOptions): Role<EnsembleChart<string>, undefined>;

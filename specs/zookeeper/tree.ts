@@ -240,8 +240,7 @@ export function missedEvent(tree: Tree, asked: api.SetWatch): api.WatchEvent | u
   const { session, path, zxid } = asked;
   const node = nodeAt(tree, path);
   const wasAwaited = awaitedBy(tree, session).some((other) => isSame(other, path));
-  // A client that has seen the creation no longer waits for it.
-  const { existed = !wasAwaited || (node !== undefined && node.czxid <= zxid) } = asked;
+  const { existed = !wasAwaited } = asked;
   if (!existed) return node && { type: 'nodeCreated', path };
   if (node === undefined) return { type: 'nodeDeleted', path };
   return node.mzxid > zxid ? { type: 'nodeDataChanged', path } : undefined;

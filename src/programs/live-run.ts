@@ -1,3 +1,4 @@
+import { inStep } from '../errors.ts';
 import type { ChosenMove } from '../check/walk/strategies.ts';
 import type { EventData } from '../engine/system/action.ts';
 import { listOrders } from '../engine/system/any-order.ts';
@@ -366,7 +367,7 @@ export class LiveRun {
   #perform(process: LiveProcess, effect: InstanceEffect): unknown {
     switch (effect.kind) {
       case 'send':
-        return this.network.send(process, effect.to, effect.packet);
+        return this.#send(process, effect);
       case 'write':
         if (effect.value === undefined) return process.disk.delete(effect.key);
         return process.disk.set(effect.key, effect.value);
@@ -374,6 +375,16 @@ export class LiveRun {
         return this.judge.observe(Object.assign({}, effect.event, { from: process.id }));
       case 'bind':
         return this.network.bound.push({ ...effect.endpoint, process: process.id });
+    }
+  }
+
+  #send(process: LiveProcess, { to, packet }: InstanceEffect & { readonly kind: 'send' }): void {
+    try {
+      this.network.send(process, to, packet);
+    } catch (error) {
+      const step = this.steps.at(-1);
+      const cause = step === undefined ? ['start'] : [step.kind, step.offer.type, 'at'];
+      throw inStep(error, [...cause, process.id].filter(Boolean).join(' '));
     }
   }
 

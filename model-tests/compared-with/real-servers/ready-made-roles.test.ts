@@ -3,6 +3,7 @@ import {
   defineProtocol,
   modelOf,
   plainPalette,
+  program,
   propertiesFor,
   Reference,
   role,
@@ -14,6 +15,7 @@ import { etcd } from 'faultline/specs/etcd';
 import { redis, type RedisContext } from 'faultline/specs/redis';
 import { table } from 'faultline/specs/table';
 import { ensemble } from 'faultline/specs/zookeeper';
+import { expectNoViolation } from 'faultline/testing';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, type AnyEventObject, type AnyStateMachine } from 'xstate';
 import { RoleRunner } from './role-runner.ts';
@@ -77,7 +79,7 @@ describe('A ready-made server refuses what it does not implement', () => {
       'etcd',
       etcd,
       txn([], [{ key: ['k'], modRevison: 1 }]),
-      '"compare[0].modRevison", which is not supported.\n  Fix: did you mean "modRevision"?',
+      '"compare[0].modRevison", which is not supported. This happens in the step "start client".\n  Fix: did you mean "modRevision"?',
     ],
     [
       'etcd',
@@ -91,7 +93,7 @@ describe('A ready-made server refuses what it does not implement', () => {
       'redis',
       redis,
       command('HSETNX', 'h', 'f', 0),
-      '"HSETNX", which is not supported.\n  Fix: use one of GET,',
+      '"HSETNX", which is not supported. This happens in the step "start client".\n  Fix: use one of GET,',
     ],
     ['redis', redis, { type: 'get', key: 'k' }, 'Fix: use one of command,'],
     ['redis', redis, { type: 'set', token, nx: true }, 'Fix: leave it out'],
@@ -487,7 +489,8 @@ describe('A table', () => {
     ['initial numbers', table({ 10: {}, 9: {} }), [], ['9', '10']],
     ['inserted numbers', table(), [insert(10), insert(9)], ['9', '10']],
     ['initial text', table({ a: {} }), [insert('10'), insert('9')], ['10', '9', 'a']],
-    ['listed text', table({}, { columns: ['id'] }), [insert('9'), insert('10')], ['10', '9']],
+    ['listed ids', table({}, { columns: ['id'] }), [insert('10'), insert('9')], ['9', '10']],
+    ['inserted text', table({ 9: {} }), [insert('10-retry')], ['10-retry', '9']],
   ])('sorts ids by their type: %s', (_, server, inserts, ids) => {
     expect(lastReply(server, ...inserts, byId)).toMatchObject({
       rows: ids.map((row) => ({ row })),
@@ -505,9 +508,20 @@ describe('A table', () => {
     [{ type: 'delete', where: { id: 1 } }, 'compare or add "a" and 1 in the column "id"'],
     [{ type: 'read', row: 1 }, "are strings, so it can't have the row 1"],
     [{ type: 'select', where: [{}, { done: { ne: 0 } }] }, 'false and 0 in the column "done"'],
+    [{ type: 'delete', row: 'b', where: { done: 'no' } }, 'false and "no" in the column "done"'],
   ])('names a comparison of different types: %j', (request, text) => {
-    const roles = { server: table({ a: { done: false } }), client: sending(request) };
+    const roles = { server: table({ a: { done: false }, b: {} }), client: sending(request) };
     expect(() => checkSync(protocolOf(roles))).toThrow(text);
+  });
+
+  it('stores a quoted number in a numeric column as a number', () => {
+    const update = { type: 'update', row: 'a', set: { n: '5', name: '5' }, returning: true };
+    const rows = { a: { n: 1, name: 'ada' } };
+    expect(lastReply(table(rows), update)).toMatchObject({ fields: { n: 5, name: '5' } });
+    const inserted = { type: 'insert', row: 'b', fields: { n: '10' } };
+    expect(lastReply(table(rows), inserted, { type: 'read', row: 'b' })).toMatchObject({
+      fields: { n: 10 },
+    });
   });
 
   it('adds without "set"', () => {
@@ -535,6 +549,21 @@ describe('An error about a request names the step that sends it', () => {
       reference.successors(state).map((next) => explore(next.state));
     expect(() => reference.starts().map(explore)).toThrow(named);
   });
+});
+
+it('An error about a request names the start, a delivery to the server, and the step of a program', async () => {
+  const checked = (request: object) => () =>
+    checkSync(protocolOf({ server: table({ a: {} }), client: sending(request) }));
+  expect(checked({ type: 'reed' })).toThrow('This happens in the step "start client".');
+  expect(checked({ type: 'read', row: 1 })).toThrow(
+    'the step "deliver read(row=1) client → server".',
+  );
+  const client = program(({ send: request }) => ({
+    stimuli: { click: () => request('server', { type: 'reed' }) },
+  }));
+  await expect(
+    expectNoViolation(protocolOf({ server: table(), client }), { seed: 1 }),
+  ).rejects.toThrow('This happens in the step "stimulus click at client".');
 });
 
 describe('The steps of a ready-made server read like commands', () => {

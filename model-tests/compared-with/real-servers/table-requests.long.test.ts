@@ -33,8 +33,12 @@ const testOf = (value: fc.Arbitrary<unknown>) =>
     partial({ ne: fc.option(value) }, 'ne'),
     fc.dictionary(fc.constantFrom('lt', 'lte', 'gt', 'gte'), value, { minKeys: 1, maxKeys: 2 }),
   );
-/** Statements about these ids. */
-function statementsFor(row: fc.Arbitrary<string | number>) {
+/** @param mayQuote - Whether numbers may be written as text. That needs an initial value, which shows the column's type. */
+function statementsFor(row: fc.Arbitrary<string | number>, mayQuote: boolean) {
+  const written = {
+    ...cells,
+    due: mayQuote ? fc.oneof(cells.due, values.due.map(String)) : cells.due,
+  };
   const condition = fc.oneof(
     partial({ owner: testOf(values.owner), due: testOf(values.due) }),
     partial({ done: cells.done, id: testOf(row) }),
@@ -46,12 +50,12 @@ function statementsFor(row: fc.Arbitrary<string | number>) {
 
   return fc.oneof(
     partial({ type: is('read'), row, call }, 'type', 'row'),
-    partial({ type: is('insert'), row, fields: partial(cells), call }, 'type', 'row', 'fields'),
+    partial({ type: is('insert'), row, fields: partial(written), call }, 'type', 'row', 'fields'),
     partial(
       {
         type: is('update'),
         row,
-        set: partial(cells).filter(isFilled),
+        set: partial(written).filter(isFilled),
         where,
         returning: fc.boolean(),
         call,
@@ -195,14 +199,17 @@ describe.skipIf(postgres === undefined)('The role of a table, compared with Post
   }
 
   it.each<[string, Record<string, Fields>, (string | number)[]]>([
-    ['text collate "C"', { a: {} }, ['a', 'b', '10', '9']],
-    ['int', { 9: {} }, [-1, 9, 10, '9', '100']],
+    ['text collate "C"', { a: { due: 2 } }, ['a', 'b', '10', '9']],
+    ['int', { 9: { due: 2 } }, [-1, 9, 10, '9', '100']],
     ['int', {}, [-1, 9, 10, 100]],
   ])(
     'answers random statements alike, with ids of the type %s and the rows %j',
     async (idType, rows, ids) => {
       const isAlike = fc.asyncProperty(
-        fc.array(statementsFor(fc.constantFrom(...ids)), { maxLength: 60, size: 'max' }),
+        fc.array(statementsFor(fc.constantFrom(...ids), isFilled(rows)), {
+          maxLength: 60,
+          size: 'max',
+        }),
         async (statements) => {
           const model = await bothWith(idType, rows);
           for (const given of statements) {

@@ -6,6 +6,7 @@ import {
   weak,
   type Received,
   type Sent,
+  type ViewOf,
 } from 'faultline';
 import { caller } from 'faultline/specs/caller';
 import { table } from 'faultline/specs/table';
@@ -70,6 +71,9 @@ setup({ types: { events: {} as Received<Row<Job>>, emitted: {} as Sent<Update> }
     send('db', { type: 'update', row: 'a', add: { x: 1 } }),
   ],
 });
+
+export const cellOf = (view: ViewOf<{ db: ReturnType<typeof table> }>) =>
+  view.process('db').context.rows.a?.n;
 
 const names: string[] = ['owner'];
 const loose: Record<string, Fields> = {};

@@ -37,7 +37,7 @@ it.each([
   ['watch connect create delete restore0 create', 'create: nodeCreated'],
   ['watch connect createOther deleteOther restore0', ''],
   ['watch connect create watch connect delete restore1', 'restore1: nodeDeleted'],
-  ['watch connect create restore1 write', 'write: nodeDataChanged'],
+  ['watch connect create restore1 write', 'restore1: nodeCreated'],
   ['create watch connect delete restore1 create', 'restore1: nodeDeleted'],
   ['create watch connect delete create restore1', 'restore1: nodeDataChanged'],
   ['create watch connect restore1 delete', 'delete: nodeDeleted'],

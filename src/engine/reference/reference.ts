@@ -1,4 +1,4 @@
-import { FaultlineError } from '../../errors.ts';
+import { FaultlineError, inStep } from '../../errors.ts';
 import {
   canFail,
   faultKindsOn,
@@ -24,14 +24,7 @@ import { publicStart } from './public-step.ts';
 import type { Emission, LocalStep } from '../statechart/local-step.ts';
 import type { LocalState } from '../statechart/local-state.ts';
 import { stimuliIn } from '../statechart/stimuli.ts';
-import {
-  cutText,
-  inStep,
-  labelOf,
-  partitionText,
-  type Action,
-  type CutStep,
-} from '../system/action.ts';
+import { cutText, labelOf, partitionText, type Action, type CutStep } from '../system/action.ts';
 import { choicesFrom, resultsInAnyOrder } from '../system/any-order.ts';
 import { allStartOffsets } from '../system/clock.ts';
 import { monitorStart } from '../system/monitor-table.ts';
@@ -269,7 +262,7 @@ export class Reference {
       const next = this.#effectOf(state, action);
       return next && withHeartbeats(this.#model, state, action, next);
     } catch (error) {
-      throw inStep(error, action);
+      throw inStep(error, labelOf(action));
     }
   }
 

@@ -140,7 +140,8 @@ export function applyEffects(place: StepPlace, executed: readonly Executable[]):
         if (place.policy.emissions === 'dropped') break;
         const event = emittedEvent(place, (params as { event: unknown }).event);
         emissions.push({ event, context: info.context, state });
-        const where = `the event "${event.type}" that chart "${place.chart.id}" emits`;
+        const cause = place.from === undefined ? '' : ` on event "${place.event.type}"`;
+        const where = `the event "${event.type}" that chart "${place.chart.id}" emits${cause}`;
         requireLastingIds(place, requireJson(event, where));
         break;
       }

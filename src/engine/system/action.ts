@@ -1,4 +1,3 @@
-import { FaultlineError } from '../../errors.ts';
 import {
   allFaultKinds,
   faultKinds,
@@ -141,13 +140,6 @@ function writeLabel(action: Action, writeStimulus: typeof eventText): string {
     case 'tick':
       return `${tickText(action)}${action.drift ? `, drift ${driftText(action)}` : ''}`;
   }
-}
-
-/** An error about what a step sends, with the name of the step. Any other error is returned as it is. */
-export function inStep(error: unknown, step: Action): unknown {
-  if (!(error instanceof FaultlineError) || !['FL108', 'FL201'].includes(error.code)) return error;
-  const problem = `${error.problem} This happens in the step "${labelOf(step)}".`;
-  return new FaultlineError(error.code, problem, error.fix, { cause: error });
 }
 
 /** The time that a step lets pass: `tick`, or `250 ms pass`. */

@@ -1,4 +1,4 @@
-import { FaultlineError } from '../../errors.ts';
+import { FaultlineError, inStep } from '../../errors.ts';
 import { canFail, subsetsOf, type FaultKind } from '../../protocol/faults.ts';
 import { durablePart, emptyDisk } from '../../protocol/role.ts';
 import { hears } from '../statechart/chart.ts';
@@ -9,7 +9,7 @@ import type { LocalStep } from '../statechart/local-step.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { suspicionsAtSend } from './accurate-timeouts.ts';
 import type { ActionTable } from './action-table.ts';
-import { cutText, inStep } from './action.ts';
+import { cutText, labelOf } from './action.ts';
 import type { ProcessState } from './process-states.ts';
 import type { NumberedStep, ProcessTable } from './process-table.ts';
 import type { Effect, Move } from './slot-tables.ts';
@@ -72,7 +72,15 @@ export class ProcessSteps {
 
   /** The step that handles a received message. */
   receive(index: number, local: number, message: number): NumberedStep {
-    return this.table(index).take(local, this.stateSlots.messageTable.message(message).trigger);
+    const table = this.table(index);
+    const { trigger } = this.stateSlots.messageTable.message(message);
+    try {
+      return table.take(local, trigger);
+    } catch (error) {
+      // A ready-made server says what is wrong with a request, but not who has sent it.
+      if (table.declaration.server === undefined) throw error;
+      throw inStep(error, labelOf(table.actionOn(trigger)), ['FL203']);
+    }
   }
 
   /**
@@ -106,18 +114,26 @@ export class ProcessSteps {
   /** The move for a complete step. */
   moveOf(step: ProcessStep): Move {
     const { index, outcome, inbox, before = [] } = step;
-    const sends = this.#sendsOf(step);
+    const sends = this.#sendsOf(index, outcome.step, step.action);
     const effects = before.length === 0 ? sends : [...before, ...sends];
     const action = this.actions.restarting(step.action, this.#restartedBy(step));
     return { own: this.stateSlots.pairValue(index, outcome.next, inbox), action, effects };
   }
 
-  /** The trace of an error ends before the step that sends a wrong message, so the error names that step. */
-  #sendsOf({ index, outcome, action }: ProcessStep): readonly Effect[] {
+  /**
+   * The trace of an error ends before the step that sends a wrong message, so the error names that step.
+   *
+   * @param action - Undefined for the first step of the process.
+   */
+  #sendsOf(index: number, step: LocalStep, action: number | undefined): readonly Effect[] {
     try {
-      return this.stateSlots.sends(index, outcome.step);
+      return this.stateSlots.sends(index, step);
     } catch (error) {
-      throw inStep(error, this.actions.action(action));
+      const { id } = this.table(index).declaration;
+      throw inStep(
+        error,
+        action === undefined ? `start ${id}` : labelOf(this.actions.action(action)),
+      );
     }
   }
 
@@ -206,7 +222,7 @@ export class ProcessSteps {
   firstSteps(index: number, choice: number, offset: number): readonly [FirstStep, ...FirstStep[]] {
     const { stateSlots } = this;
     const { next, step } = this.table(index).start(choice, offset);
-    const whole = { next, effects: stateSlots.sends(index, step) };
+    const whole = { next, effects: this.#sendsOf(index, step, undefined) };
     const mayBeCut = stateSlots.model.faults.crash?.cutsBroadcast === true;
     if (!mayBeCut || !this.canFail('crash', index) || step.emissions.length === 0) return [whole];
     const cuts = this.#cutsOf(index, step, emptyDisk).map((cut) => ({
