@@ -14,11 +14,8 @@ export function statementText(message: Message, [answer]: readonly Message[]): s
       return `select${whereText(message)}${result}`;
     case 'insert':
       return `insert ${message.row}${result}`;
-    case 'update': {
-      const { set = {}, add = {} }: Assignments = message;
-      const sums = Object.entries(add).map((pair) => pair.join('+='));
-      return `update${target} set ${[...cellTexts(set), ...sums].join(', ')}${whereText(message)}${result}`;
-    }
+    case 'update':
+      return `update${target} set ${assignmentsText(message)}${whereText(message)}${result}`;
     case 'delete':
       return `delete${target}${whereText(message)}${result}`;
     case 'row':
@@ -30,6 +27,10 @@ export function statementText(message: Message, [answer]: readonly Message[]): s
     case 'changed':
       return rowsText(message.count);
   }
+}
+
+function assignmentsText({ set = {}, add = {} }: Assignments): string {
+  return [...cellTexts(set), ...Object.entries(add).map((pair) => pair.join('+='))].join(', ');
 }
 
 const signs = { ne: '<>', lt: '<', lte: '<=', gt: '>', gte: '>=' };

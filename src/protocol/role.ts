@@ -73,6 +73,8 @@ type ChosenStimuli<Chart, Type> = Chart extends AnyStateMachine
 type StimuliOf<Chart extends AnyStateMachine, Type> =
   | readonly (Stimulus<Chart, Fixed<Type>> | KeepsLiterals)[]
   | ChosenStimuli<Chart, Fixed<Type>>
+  // TypeScript 5.0 needs this for options that a generic function passes on.
+  | ChosenStimuli<Chart, never>
   | InferredFrom<Type>;
 
 /** In a list that is made outside the call of `role`, each `type` is any string. A check refuses one that the chart lacks. */
