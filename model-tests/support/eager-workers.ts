@@ -21,7 +21,7 @@ export function eagerWorkers(count: number): EagerWorkers {
       chunkStates: 16,
       chunksMax: 8,
       statesMin: 32,
-      leftShareMax: 1,
+      workPerStateMax: Infinity,
       waitMaxMs: 60_000,
       testsMin: 0,
     },

@@ -178,8 +178,9 @@ export class AutoCheck implements SlicedSearch {
     this.#ending ??= ending;
   }
 
-  /** Frees the local steps. */
+  /** Frees the local steps, and ends the threads. */
   close(): void {
+    for (const { contender } of this.#runners) endThreads(contender);
     this.#steps.release();
   }
 
@@ -277,11 +278,13 @@ export class AutoCheck implements SlicedSearch {
   }
 
   #newContender(name: SearchName): Contender {
-    const [model, options, { scale }] = [this.#model, this.#options, this.#settings];
+    const [model, { scale }] = [this.#model, this.#settings];
+    if (name === 'plain') return new ExplicitContender(name, model, this.#options);
+    // Only the plain search gets the threads.
+    const options = { ...this.#options, workers: undefined };
     if (name === 'walks') return new WalkContender(model);
     if (name === 'symbolic') return new SymbolicContender(model, options);
     if (name === 'covering') return new CoveringContender(model, options, this.#decisions, scale);
-    if (name === 'plain') return new ExplicitContender(name, model, options);
     const inferring = { ...options, inference: this.#inference };
     if (name !== 'bounded') return new ExplicitContender(name, model, inferring);
     const covered = this.#best?.covering && this.#best.knownSteps[0]?.tables;
@@ -302,6 +305,7 @@ export class AutoCheck implements SlicedSearch {
 
   /** Takes a search out of the race, which frees its memory. */
   #leave(contender: Contender, refusal?: string): void {
+    endThreads(contender);
     this.#runners = this.#runners.filter((runner) => runner.contender !== contender);
     this.#left.set(contender.name, { ...reportOf(contender), ...(refusal && { refusal }) });
   }
@@ -605,4 +609,8 @@ function standingOf({ contender, work }: Pick<Runner, 'contender' | 'work'>): St
     ...(contender.name === 'covering' && { hasRepeats: contender.hasRepeats }),
     ...(contender.name === 'symbolic' && { isExplored: contender.run.space !== undefined }),
   };
+}
+
+function endThreads(contender: Contender): void {
+  if (contender instanceof ExplicitContender) contender.run.close();
 }

@@ -95,7 +95,7 @@ export const searchModes: Readonly<Record<SearchMode, SearchModeRow>> = {
     option: 'workers',
     does: 'use several threads',
     decidesLiveness: true,
-    ignores: ['auto'],
+    ignores: [],
   },
   checkpoint: {
     flag: ['checkpoint'],

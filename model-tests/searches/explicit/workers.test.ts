@@ -1,7 +1,8 @@
 import { Worker } from 'node:worker_threads';
-import { checkSync, CheckRun, modelOf, searchWorkers } from '#faultline';
+import { checkSync, CheckRun, defineProtocol, modelOf, role, searchWorkers } from '#faultline';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { createMachine, emit } from 'xstate';
 import { microservices } from '../../../specs/microservices/spec.ts';
 import { paxos } from '../../../specs/paxos/spec.ts';
 import { raft } from '../../../specs/raft/spec.ts';
@@ -31,6 +32,47 @@ describe('A check with several threads', () => {
       expect(workers.started()).toBe(count - 1);
     }
   });
+
+  it.each([
+    { protocol: raft, options: { size: 'small', depthMax: 9, keepGoing: true }, started: 0 },
+    {
+      protocol: twoPhaseCommitAbstract,
+      options: { parameters: { resourceManagers: 6 } },
+      started: 1,
+    },
+  ])(
+    'starts threads only once the tables have most steps: $protocol.id',
+    ({ protocol, options, started }) => {
+      const eager = eagerWorkers(2);
+      const shape = { ...eager.shape, statesMin: 512, workPerStateMax: 1 / 50 };
+      checkSync(protocol, { ...options, workers: { ...eager, shape } });
+      expect(eager.started()).toBe(started);
+    },
+  );
+
+  it.each([undefined, 'auto'] as const)(
+    'still lets other searches decide an endless model, with the search %s',
+    (search) => {
+      const resender = createMachine({
+        on: { again: { actions: emit({ type: 'ping', to: 'sink' }) } },
+      });
+      const protocol = defineProtocol({
+        id: 'resending',
+        roles: () => ({
+          resender: role(resender, { stimuli: ['again'] }),
+          sink: role(createMachine({ on: { ping: {} } })),
+        }),
+        properties: ({ invariant }) => ({
+          up: invariant('the sink is up', (view) => view.process('sink').alive),
+        }),
+      });
+      const result = checkSync(protocol, { search, workers: eagerWorkers(2) });
+      expect([result.verdict, result.distinctStates]).toEqual([
+        'holds',
+        checkSync(protocol, { search }).distinctStates,
+      ]);
+    },
+  );
 
   it('runs the kernel in WebAssembly in each thread', () => {
     const instances = new Int32Array(new SharedArrayBuffer(4));
@@ -63,7 +105,13 @@ describe('A check with several threads', () => {
     const workers = {
       ...searchWorkers(Worker, 2),
       start: () => ({ postMessage: () => undefined, terminate: () => (ended += 1) }),
-      shape: { chunkStates: 16, chunksMax: 8, statesMin: 32, leftShareMax: 1, waitMaxMs: 1 },
+      shape: {
+        chunkStates: 16,
+        chunksMax: 8,
+        statesMin: 32,
+        workPerStateMax: Infinity,
+        waitMaxMs: 1,
+      },
     };
     const options = { size: 'tiny' };
     expect(established(checkSync(twoPhaseCommit, { ...options, workers }))).toEqual(

@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import { FaultlineError } from '../../errors.ts';
 import type { Model } from '../../protocol/model.ts';
@@ -179,6 +180,8 @@ async function codeToSave(given: CheckInput): Promise<string | undefined> {
 
 async function limitsOf(given: CheckInput): Promise<AsyncCheckOptions> {
   const workers = given.options.workers ?? 1;
+  // More threads than cores would only wait for each other.
+  const threads = Math.min(workers, availableParallelism());
   return {
     statesMax: given.options.statesMax,
     depthMax: given.options.depthMax,
@@ -191,7 +194,7 @@ async function limitsOf(given: CheckInput): Promise<AsyncCheckOptions> {
     workers:
       workers === 1
         ? undefined
-        : (await import('../../engine/threads/parallel-rounds.ts')).searchWorkers(Worker, workers),
+        : (await import('../../engine/threads/parallel-rounds.ts')).searchWorkers(Worker, threads),
     stuck: given.options.stuck ?? 'warning',
     ignored: given.options.ignored ?? 'note',
     restore: given.options.restore,

@@ -2,9 +2,6 @@ import type { Expander } from './expander.ts';
 import type { StoredChecks } from './stored-checks.ts';
 import { newStatesMax, type OwnPart, type Rounds, type Workers } from './workers.ts';
 
-/** The number of levels that the search expands alone after a level in which threads were of little use. */
-const aloneLevels = 4;
-
 /** What a round has found, besides the new states in the store. */
 export interface SearchedRound {
   /** The index after the last expanded state. */
@@ -25,6 +22,10 @@ export class SearchRounds {
   #rounds: Rounds | undefined;
   /** The search expands the states before this index alone. */
   #aloneUntil = 0;
+  /** Where the present stretch of states began, and the work that only this thread can do until then. */
+  #stretch = { first: 0, work: 0 };
+  /** That work for each state of the last whole stretch. */
+  #workPerState = Infinity;
   /** What this thread has found in its own part of a round. */
   #stuck = 0;
   #constrained = 0;
@@ -62,9 +63,6 @@ export class SearchRounds {
       sink.clear();
       if (result !== undefined) {
         sink.generated += result.generated;
-        if (result.left > this.#workers.shape.leftShareMax * (result.end - first)) {
-          this.#aloneUntil = levelEnd + aloneLevels * (levelEnd - first);
-        }
         const constrained = this.#constrained + result.outside;
         return { next: result.end, stuck: this.#stuck, constrained };
       }
@@ -87,13 +85,28 @@ export class SearchRounds {
     if (this.#workers.count < 2 || system.isTable !== true) return undefined;
     if (first < this.#aloneUntil) return undefined;
     // Rounds go on to the end of a level, so that batches have to be counted only in a few.
-    if (!isInBatch && levelEnd - first < shape.statesMin) return undefined;
+    if (!isInBatch && !this.#isWorthStarting(first, levelEnd)) return undefined;
     // Near a limit, the search has to end at the same state as with one thread.
     const statesMore = newStatesMax(shape);
     if (store.count + statesMore > this.#limits.statesMax) return undefined;
     if (store.bytesWith(statesMore) + (system.bytes ?? 0) > this.#limits.bytesMax) return undefined;
     this.#rounds ??= this.#workers.open(system, store, this.#workers);
     return this.#rounds.isClosed ? undefined : this.#rounds;
+  }
+
+  /**
+   * Whether the rest of a level is long, and the tables have had nearly all that the last states needed. Threads leave
+   * the other states to this one, which then takes several times as long for them as alone.
+   */
+  #isWorthStarting(first: number, levelEnd: number): boolean {
+    const { statesMin, workPerStateMax } = this.#workers.shape;
+    const states = first - this.#stretch.first;
+    if (states >= statesMin) {
+      const work = (this.#expander.system.computed ?? 0) + this.#checks.testCount;
+      this.#workPerState = (work - this.#stretch.work) / states;
+      this.#stretch = { first, work };
+    }
+    return levelEnd - first >= statesMin && this.#workPerState <= workPerStateMax;
   }
 
   /** What this thread does in a round. A finding is left to a search by one thread. */

@@ -15,6 +15,8 @@ export interface Constraint extends Stored {
 /** The checks and the constraint of a search. It stores their results for the kernel and for other threads: see `TestTable`. */
 export class StoredChecks extends Checker {
   readonly constraint: Constraint | undefined;
+  /** The number of states and steps for which the tests have run. */
+  testCount = 0;
   readonly #system: TransitionSystem;
   readonly #testsMin: number | undefined;
   /** The results for states, including those of the constraint, and for steps. */
@@ -87,6 +89,7 @@ export class StoredChecks extends Checker {
 
   /** The checks that find something in a state. It satisfies the constraint if `isInside`. */
   findInState(words: Int32Array, offset: number, isInside: boolean): readonly number[] {
+    this.testCount += 1;
     const found = this.find('state', words, offset);
     const result = isInside ? QUIET : OUTSIDE;
     if (found.length === 0) this.#states?.keep(result, words, offset, words, offset);
@@ -111,6 +114,7 @@ export class StoredChecks extends Checker {
     const [before, start] = [store.segmentOf(state), store.offsetOf(state)];
     const after = { sink, first, wordCount: store.layout.wordCount };
     this.findSteps(before, start, after, (found, offset) => {
+      this.testCount += 1;
       if (found.length === 0) this.#steps?.keep(QUIET, before, start, sink.words, offset);
       for (const check of found) onFinding(check, offset);
     });

@@ -132,7 +132,11 @@ export class TestTable {
     const [before, beforeOffset, after, afterOffset] = states;
     const one = this.#codes[0].of(before, beforeOffset);
     const other = this.#codes[1].of(after, afterOffset);
-    if (this.#results.get(one, other) >= result) return;
+    if (this.#results.get(one, other) >= result) {
+      // The table had the result. A state that threads leave to the search has all its successors tested.
+      if (result !== INSIDE) this.#keptCount -= 1;
+      return;
+    }
     this.#results.set(one, other, result);
     if (this.#results.size > resultsMax) this.close();
     else this.#pointToResults();

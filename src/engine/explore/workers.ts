@@ -27,11 +27,8 @@ export interface RoundShape {
   readonly chunksMax: number;
   /** The number of states to expand in a level for which threads are used. */
   readonly statesMin: number;
-  /**
-   * If threads leave more than this share of their states to the search, it is faster alone, and tries them again some
-   * levels later.
-   */
-  readonly leftShareMax: number;
+  /** Threads are used only while the table entries to compute and the tests to run, for each state, are at most this. */
+  readonly workPerStateMax: number;
   /** The time after which the search gives up on a thread that doesn't finish. */
   readonly waitMaxMs: number;
   /** The number of tests before threads can do without them, see `TestTable`. */
@@ -86,12 +83,10 @@ export interface RoundResult {
   readonly end: number;
   readonly generated: number;
   readonly outside: number;
-  /** The number of states that the threads have left to the search. */
-  readonly left: number;
 }
 
 /** The room for new states in a round, for each state to expand. */
-export const arrivalsPerState = 4;
+const arrivalsPerState = 4;
 /** The maximum number of new states in a round. */
 export function newStatesMax({ chunkStates, chunksMax }: RoundShape): number {
   return arrivalsPerState * chunkStates * chunksMax;

@@ -14,7 +14,6 @@ import {
 import type { StateStore } from '../explore/state-store.ts';
 import type { StateLayout, TransitionSystem } from '../explore/transition-system.ts';
 import {
-  arrivalsPerState,
   newStatesMax,
   type OwnPart,
   type RoundResult,
@@ -30,7 +29,7 @@ const defaultShape: RoundShape = {
   chunkStates: 16_384,
   chunksMax: 16,
   statesMin: 32_768,
-  leftShareMax: 1 / 16,
+  workPerStateMax: 1 / 50,
   waitMaxMs: 60_000,
 };
 
@@ -70,7 +69,9 @@ function withKernel(program: string): string {
   return `'use strict'; const kernelIntegers = ${integers};\n${program}`;
 }
 
-/** The room for notes in a chunk, beside one for each arrival: a whole batch must fit. */
+/** The room for notes in a chunk, for each state. In the first chunk of a level, almost every successor is new. */
+const notesPerState = 16;
+/** More room in each chunk, because a whole batch must fit. */
 const notesMore = 2 ** 14;
 /** More than the number of arrivals in a round. */
 const arrivalsLimit = 2 ** 22;
@@ -137,19 +138,18 @@ class ParallelRounds implements Rounds {
     const isExpanded = this.#wait();
     const isDone = isExpanded && this.#expandLeft(message.round, own);
     if (isDone) {
-      const count = this.#assignNumbers(message.round);
+      counters.nextIndex[0] = this.#store.count;
       this.#begin(2);
       this.#own.number();
-      this.#store.count = count;
     }
     this.#begin(3);
     const isNumbered = this.#wait();
     if (!isDone || !isNumbered) return undefined;
+    this.#store.count = counters.nextIndex[0]!;
     return {
       end,
       generated: counters.generated[0]!,
       outside: counters.outside[0]!,
-      left: counters.left[0]!,
     };
   }
 
@@ -200,8 +200,7 @@ class ParallelRounds implements Rounds {
     const { chunkStates, chunksMax } = this.#shape;
     const arrivalsMax = newStatesMax(this.#shape);
     const arrivalLength = wordCount + ARRIVAL_BYTES / 4;
-    const notesPerChunk = arrivalsPerState * chunkStates + notesMore;
-    const notesMax = (notesPerChunk + 1) * chunksMax;
+    const notesPerChunk = notesPerState * chunkStates + notesMore;
     const { memory } = this.#system;
     for (const array of this.#arrays) memory.free(array);
     const make = (length: number) => memory.allocate(length, false);
@@ -211,8 +210,8 @@ class ParallelRounds implements Rounds {
       notesPerChunk,
       arrivals: make(arrivalsMax * arrivalLength),
       arrivalLength,
-      log: make(noteLength * notesMax),
-      leftLog: make(noteLength * notesMax),
+      log: make(noteLength * (notesPerChunk + 1) * chunksMax),
+      leftLog: make(noteLength * (arrivalsMax + (notesMore + 1) * chunksMax)),
       chunks: make(chunkFields * chunksMax),
       left: make(this.statesMax),
       doubtful: make(arrivalsMax),
@@ -222,6 +221,8 @@ class ParallelRounds implements Rounds {
         failed: counter(),
         chunk: counter(),
         numbered: counter(),
+        counted: counter(),
+        nextIndex: counter(),
         arrivals: counter(),
         left: counter(),
         doubtful: counter(),
@@ -295,29 +296,6 @@ class ParallelRounds implements Rounds {
       doubtful.subarray(0, counters.doubtful[0]),
       (arrival) => arrivals[arrival * arrivalLength + wordCount]! * arrivalsLimit + arrival,
     ).sort();
-  }
-
-  /** Gives each chunk the index of its first new state. Returns the number of states after the round. */
-  #assignNumbers({ first, end, chunkStates }: Round): number {
-    const { arrivals, log, leftLog, chunks, notesPerChunk } = this.#buffers!;
-    const { memory } = this.#system;
-    const { address } = this.#store;
-    const states = memory.addressOf(arrivals);
-    const countIn = (list: Int32Array, from: number, count: number) =>
-      memory.kernel.countNew(
-        address,
-        states,
-        memory.addressOf(list) + 4 * noteLength * from,
-        count,
-      );
-    let { count } = this.#store;
-    for (let chunk = 0; first + chunk * chunkStates < end; chunk += 1) {
-      const [noted = 0, left = 0, leftNoted = 0] = chunks.subarray(chunkFields * chunk);
-      chunks[chunkFields * chunk + 3] = count;
-      count += countIn(log, chunk * (notesPerChunk + 1), noted);
-      count += countIn(leftLog, left, leftNoted);
-    }
-    return count;
   }
 
   undo(): void {

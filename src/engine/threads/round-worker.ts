@@ -15,6 +15,8 @@ import { longer, Successors } from '../explore/transition-system.ts';
 const successorsMin = 2048;
 /** The maximum number of arrivals for which a thread takes room at once. */
 const arrivalsPerBlock = 256;
+/** A thread that waits a minute for its turn assumes that another one has ended. */
+const [turnWaitMs, turnWaitsMax] = [100, 600];
 
 /**
  * Creates a worker. Each thread of a search has one.
@@ -85,16 +87,35 @@ class Thread implements RoundWorker {
   readonly number = (): void => {
     const { memory } = this.#own!;
     const { chunks, counters, arrivals, log, leftLog, notesPerChunk } = this.#buffers!;
+    const { kernel } = memory;
     const [states, others] = [memory.addressOf(arrivals), memory.addressOf(leftLog)];
     for (;;) {
       const chunk = Atomics.add(counters.numbered, 0, 1);
       if (chunk >= this.#chunkCount) return;
-      const [, left = 0, , first = 0] = chunks.subarray(chunkFields * chunk);
+      const [noted = 0, left = 0, leftNoted = 0] = chunks.subarray(chunkFields * chunk);
       const notes = memory.addressOf(log) + 4 * noteLength * chunk * (notesPerChunk + 1);
       const other = others + 4 * noteLength * left;
-      memory.kernel.numberNew(this.#round!.store, states, notes, other, first);
+      const { store } = this.#round!;
+      const count = kernel.countNew(store, states, notes, noted) + kernel.countNew(store, states, other, leftNoted);
+      const first = this.#takeIndices(chunk, count);
+      if (first === undefined) return;
+      kernel.numberNew(store, states, notes, other, first);
     }
   };
+
+  /** Takes the indices for the new states of a chunk, after the chunks before it. Returns the first, unless a thread has failed. */
+  #takeIndices(chunk: number, count: number): number | undefined {
+    const { counted, nextIndex, failed } = this.#buffers!.counters;
+    for (let waits = 0, done; (done = Atomics.load(counted, 0)) < chunk; waits += 1) {
+      if (waits === turnWaitsMax) this.#fail();
+      if (Atomics.load(failed, 0) === 1) return undefined;
+      Atomics.wait(counted, 0, done, turnWaitMs);
+    }
+    const first = Atomics.add(nextIndex, 0, count);
+    Atomics.add(counted, 0, 1);
+    Atomics.notify(counted, 0);
+    return first;
+  }
 
   #receive({ memory, buffer, buffers, forgets, round }: RoundMessage): void {
     if (memory !== undefined) this.#own = new OwnBuffers(new KernelMemory(memory));

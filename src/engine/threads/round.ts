@@ -25,10 +25,10 @@ export interface RoundBuffers {
 }
 
 /**
- * The integers for each chunk: the number of its notes, the place and number of notes for the states in it that the search has
- * expanded itself, and the index of its first new state.
+ * The integers for each chunk: the number of its notes, and the place and number of notes for the states in it that the search
+ * has expanded itself.
  */
-export const chunkFields = 4;
+export const chunkFields = 3;
 
 /** The length of a note in a log: a new state, its place in the table, and a parent. */
 export const noteLength = 4;
@@ -38,6 +38,7 @@ export const noteLength = 4;
  *   2 while new states are numbered, and 3 at the end
  * - `busy`: the number of threads that may be working
  * - `failed`: 1 if there was no room or a thread has failed, so that the round is void
+ * - `counted`, `nextIndex`: the number of chunks whose new states have indices, and the index after these states
  * - the others: how much has been taken of the chunks, arrivals and so on, and the sums of `generated` and `outside`
  */
 export type RoundCounter =
@@ -46,6 +47,8 @@ export type RoundCounter =
   | 'failed'
   | 'chunk'
   | 'numbered'
+  | 'counted'
+  | 'nextIndex'
   | 'arrivals'
   | 'left'
   | 'doubtful'
