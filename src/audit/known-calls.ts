@@ -22,16 +22,14 @@ export interface KnownCall {
  * Each distinct call of a chart's code that a search or a walk has made: its steps, including those on ignored events, and the
  * calls of the function `stimuli`. The calls of a property come from `Query.knownCalls`.
  *
- * @param withSteps - If false, only the calls of `stimuli`.
- *
  * Cost: one look at each step. There are far fewer of them than states of the protocol.
  */
-export function* knownCalls(table: ChartTable, { withSteps = true } = {}): Generator<KnownCall> {
+export function* knownCalls(table: ChartTable): Generator<KnownCall> {
   const { states, steps, declaration } = table;
   const choosesStimuli = 'role' in declaration && declaration.chooseStimuli !== undefined;
   for (let state = 0; state < states.count; state += 1) {
     if (choosesStimuli && steps.hasStimuli(state)) yield { state, trigger: undefined };
-    if (withSteps) for (const trigger of steps.knownTriggers(state)) yield { state, trigger };
+    for (const trigger of steps.knownTriggers(state)) yield { state, trigger };
   }
 }
 

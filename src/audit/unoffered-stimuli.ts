@@ -1,6 +1,7 @@
 import { neighborsOf, type Model, type ProcessDeclaration } from '../protocol/model.ts';
 import { nearest } from '../protocol/nearest.ts';
 import { withClocksReplaced } from '../protocol/without-clock.ts';
+import { mixBits } from '../random.ts';
 import { withContext } from '../engine/xstate.ts';
 import type { LocalState } from '../engine/statechart/local-state.ts';
 import { callStimuli } from '../engine/statechart/stimuli.ts';
@@ -8,7 +9,7 @@ import type { ProcessTable } from '../engine/system/process-table.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
 import { confirmAbsent, isProbe, keyKindsIn } from './absent-keys.ts';
 import { contextOfState, contextsIn } from './found-values.ts';
-import { callAgain, knownCalls, MissedKeys } from './known-calls.ts';
+import { callAgain, MissedKeys } from './known-calls.ts';
 import { Spelling } from './spelling.ts';
 
 /** A role whose function `stimuli` may offer less than its author thinks. */
@@ -33,7 +34,7 @@ interface MissingKey {
  * Finds the functions `stimuli` that never offered an event, and those that read a key that never exists. Without types, a
  * misspelled key is just undefined, and a search skips the choices that depend on it.
  *
- * Cost: one more call of the function in each local state.
+ * Cost: one more call of the function in each local state, or in a sample of them: see {@link statesToRead}.
  */
 export function findUnofferedStimuli(stateSlots: StateSlots): readonly UnofferedStimuli[] {
   // Both the audit and the coverage ask.
@@ -80,9 +81,9 @@ function findMissingKeys(
   const chooseStimuli: typeof choose = (argument) => choose(copies.read({ argument }).argument);
   const callInAll = (process: ProcessTable) => {
     const watched = { ...process.declaration, chooseStimuli };
-    const calls = [...knownCalls(process, { withSteps: false })];
+    const states = statesToRead(process);
     // A function that doesn't read the state was called once, before the search.
-    for (const { state } of calls.length === 0 ? [{ state: 0 }] : calls) {
+    for (const state of states.length === 0 ? [0] : states) {
       const places = process.states.placesAt(state) as LocalState['snapshot'];
       const context = contextOfState(stateSlots, process, state);
       callAgain(() => callStimuli(watched, withContext(places, context)));
@@ -107,6 +108,27 @@ function findMissingKeys(
     if (absent === undefined) return [];
     return [{ of: 'context', name: absent.name, nearest: absent.similar ?? null }];
   });
+}
+
+/** A process with at most this many local states is read in all of them. */
+const statesInFull = 2 ** 14;
+/** The size of each part of the sample. */
+const sampleSize = 2 ** 12;
+
+/** The states in which the function was called. Of many, a sample: the first with each list of stimuli, and some from all over the search. */
+function statesToRead({ states, steps, declaration }: ProcessTable): readonly number[] {
+  if (declaration.chooseStimuli === undefined) return [];
+  const stride = states.count <= statesInFull ? 1 : Math.ceil(states.count / sampleSize);
+  const lists = new Set<number>();
+  const found: number[] = [];
+  for (let state = 0; state < states.count; state += 1) {
+    if (!steps.hasStimuli(state)) continue;
+    const isNovel =
+      lists.size < sampleSize && lists.size < lists.add(steps.listNumberIn(state)).size;
+    // Every nth state could line up with a period of the model.
+    if (isNovel || mixBits(state) % stride === 0) found.push(state);
+  }
+  return found;
 }
 
 const argumentKeys = ['id', 'index', 'context', 'matches', 'hasTag'];

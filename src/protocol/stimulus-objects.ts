@@ -31,25 +31,25 @@ export interface NamedStimulus {
 /** The stimuli of one state, and a way from their names back to them. */
 export class NamedStimuli {
   readonly all: readonly NamedStimulus[];
-  /** By a hash of their data. Empty if no event has an object that a copy would lose. */
-  readonly #byHash = new Map<number, NamedStimulus[]>();
+  /** By a hash of their data. Undefined if no event has an object that a copy would lose. */
+  #byHash: Map<number, NamedStimulus[]> | undefined;
 
   /** @param areLive - Whether any object may be a part of the context. Otherwise only those count that have a note. */
   constructor(events: readonly EventObject[], areLive = false) {
     const isKept = areLive || events.some(hasKnownObject);
-    this.all = events.map((event) => (isKept ? this.#add(event) : { event, name: event }));
+    this.all = isKept ? events.map((event) => this.#add(event)) : events.map(namedByItself);
   }
 
   /** The event with a name. Undefined if a copy of the name is as good, or if there is none. */
   eventOf(name: EventObject): EventObject | undefined {
-    if (this.#byHash.size === 0) return undefined;
+    if (this.#byHash === undefined) return undefined;
     if (!(twinKey in name)) return this.#equalTo(name)[0]?.event;
     const { [twinKey]: place, ...data } = name;
     return this.#equalTo(data)[(place as number) - 1]?.event;
   }
 
   #equalTo(data: EventObject, hash = hashOf(data)): readonly NamedStimulus[] {
-    return this.#byHash.get(hash)?.filter(({ event }) => isAlike(event, data)) ?? [];
+    return this.#byHash?.get(hash)?.filter(({ event }) => isAlike(event, data)) ?? [];
   }
 
   #add(event: EventObject): NamedStimulus {
@@ -64,10 +64,14 @@ export class NamedStimuli {
       (twinOf
         ? { event, name: { ...event, [twinKey]: equal.length + 1 }, twinOf }
         : { event, name: event });
-    getOrMake(this.#byHash, hash, () => []).push(same === undefined ? named : { ...same, event });
+    getOrMake((this.#byHash ??= new Map<number, NamedStimulus[]>()), hash, () => []).push(
+      same === undefined ? named : { ...same, event },
+    );
     return named;
   }
 }
+
+const namedByItself = (event: EventObject): NamedStimulus => ({ event, name: event });
 
 /** Whether a value has an object of a state, or a constant. Only these have notes. */
 function hasKnownObject(value: unknown): boolean {

@@ -1,4 +1,5 @@
-import type { AnyStateMachine, AnyTransitionDefinition } from 'xstate';
+import type { AnyActor, AnyStateMachine, AnyTransitionDefinition, EventObject } from 'xstate';
+import { getOrMake } from '../../maps.ts';
 import { assignmentOf, withContext, type Assignment } from '../xstate.ts';
 import { inMachine } from './chart.ts';
 import type { Runner, SelectedTransitions } from './compute-step.ts';
@@ -34,6 +35,9 @@ export class AssignSteps {
   readonly #machine: AnyStateMachine;
   /** Null for other transitions. */
   readonly #known = new Map<AnyTransitionDefinition, Assigning | null>();
+  #last:
+    | { readonly transition: AnyTransitionDefinition; readonly assigning: Assigning | null }
+    | undefined;
 
   /** @param machine - Its parts must be reported: see `reportParts`. */
   constructor(machine: AnyStateMachine) {
@@ -46,7 +50,7 @@ export class AssignSteps {
     if (context === undefined) return undefined;
     const chart = this.#machine;
     const snapshot = withContext(inMachine(from.snapshot, chart), context);
-    const { visited } = this.#known.get(selected.transitions[0]!)!;
+    const { visited } = this.#assigning(selected.transitions[0]!)!;
     try {
       const run = { chart, policy: runner.surroundings.policy };
       return silentStep(passingState(from.values, run, snapshot, from.timers), visited, true);
@@ -61,30 +65,28 @@ export class AssignSteps {
     from: LocalState,
     { event, transitions }: SelectedTransitions,
   ): Context | undefined {
-    const transition = transitions[0]!;
-    if (transitions.length !== 1) return undefined;
-    if (!this.#known.has(transition)) this.#known.set(transition, this.#read(transition));
-    const found = this.#known.get(transition);
-    if (!found) return undefined;
+    const found = transitions.length === 1 ? this.#assigning(transitions[0]!) : null;
+    if (found === null) return undefined;
     const chart = this.#machine;
     const before = inMachine(from.snapshot, chart);
-    const actor = self.in(before);
-    const assignAll = () => {
-      let context = before.context as Context;
-      for (const { assignment, params } of found.assignments) {
-        const given: unknown =
-          typeof params === 'function' ? (params as Compute)({ context, event }) : params;
-        const seen = { context, event, spawn: throwNeedsActors, self: actor, system: actor.system };
-        context = Object.assign({}, context, updateBy(assignment, seen, given));
-      }
-      return context;
-    };
+    const place = { chart, policy: surroundings.policy, from, event };
     try {
-      return attempt({ chart, policy: surroundings.policy, from, event }, assignAll);
+      return attempt(
+        place,
+        assignAll.bind(undefined, found, before.context as Context, event, self.in(before)),
+      );
     } catch {
       // The whole step knows what to do about an actor or an error.
       return undefined;
     }
+  }
+
+  #assigning(transition: AnyTransitionDefinition): Assigning | null {
+    if (transition !== this.#last?.transition) {
+      const assigning = getOrMake(this.#known, transition, () => this.#read(transition));
+      this.#last = { transition, assigning };
+    }
+    return this.#last.assigning;
   }
 
   #read({ target, actions }: AnyTransitionDefinition): Assigning | null {
@@ -104,6 +106,22 @@ export class AssignSteps {
     });
     return assignments.length < others.length ? null : { assignments, visited: parts.all };
   }
+}
+
+function assignAll(
+  { assignments }: Assigning,
+  before: Context,
+  event: EventObject,
+  self: AnyActor,
+): Context {
+  let context = before;
+  for (const { assignment, params } of assignments) {
+    const given: unknown =
+      typeof params === 'function' ? (params as Compute)({ context, event }) : params;
+    const seen = { context, event, spawn: throwNeedsActors, self, system: self.system };
+    context = Object.assign({}, context, updateBy(assignment, seen, given));
+  }
+  return context;
 }
 
 type Compute = (seen: object, params?: unknown) => unknown;

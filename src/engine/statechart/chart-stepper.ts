@@ -12,6 +12,7 @@ import { isObject } from '../../protocol/records.ts';
 import { hasUnknownField, noteConstants } from '../../protocol/values/notes.ts';
 import { ValueTable } from '../../protocol/values/value-table.ts';
 import { atTime } from '../../protocol/without-clock.ts';
+import { firstRechecks, isRechecked } from './rechecks.ts';
 import { AssignSteps } from './assign-steps.ts';
 import { frozenState, objectsOfState, type LocalState } from './local-state.ts';
 import type { Trigger } from './trigger.ts';
@@ -31,6 +32,7 @@ import {
   stepAlone,
   stepInput,
   type Runner,
+  type SelectedTransitions,
   type StepInput,
 } from './compute-step.ts';
 import { withData } from './actor-step.ts';
@@ -241,23 +243,34 @@ class StepComputer {
 
   /** @param mayAssign - If false, XState takes the whole step. */
   #computed(given: StepInput, mayAssign = true): LocalStep {
-    const runner = this.#runner;
+    const { machine, surroundings } = this.#runner;
     try {
-      return allowingWrites(runner.surroundings.policy, given, (own) => {
-        const selected = selectedBy(runner, own);
-        if (selected?.transitions.length === 0) return stillStep(own.from!);
-        const assigned = mayAssign
-          ? selected && this.#prepared.assignSteps.step(runner, own.from!, selected)
-          : undefined;
-        return assigned ?? aloneOrWithActors(runner, own, () => stepAlone(runner, own, selected));
-      });
+      return allowingWrites(
+        surroundings.policy,
+        given,
+        mayAssign ? this.#assigned : this.#byXState,
+      );
     } catch (error) {
       if (error instanceof FaultlineError && error.code === 'FL209') {
         // Many states may lead to the same loop, so look for it in a fifth of the time from now on.
-        runner.machine.options = { ...runner.machine.options, maxIterations: 1000 };
+        machine.options = { ...machine.options, maxIterations: 1000 };
       }
       throw error;
     }
+  }
+
+  readonly #assigned = (given: StepInput): LocalStep => {
+    const selected = selectedBy(this.#runner, given);
+    const step = selected && this.#prepared.assignSteps.step(this.#runner, given.from!, selected);
+    return step ?? this.#taken(given, selected);
+  };
+
+  readonly #byXState = (given: StepInput): LocalStep =>
+    this.#taken(given, selectedBy(this.#runner, given));
+
+  #taken(given: StepInput, selected: SelectedTransitions | undefined): LocalStep {
+    if (selected?.transitions.length === 0) return stillStep(given.from!);
+    return aloneOrWithActors(this.#runner, given, () => stepAlone(this.#runner, given, selected));
   }
 
   /** The step on writable copies, if the chart writes to what it reads although nothing says so. Otherwise undefined. */
@@ -342,7 +355,7 @@ type Recheck = 'as before' | 'by XState' | 'on copies';
 /** @param isHiding - Whether the chart's code may hide the error of a write. Then each step is computed on copies. */
 function recheckSampler(
   isHiding: boolean,
-  { recheckFirst = 1000, recheckEvery = 16 }: RecheckOptions,
+  { recheckFirst = firstRechecks, recheckEvery }: RecheckOptions,
 ): PreparedChart['recheckFor'] {
   let steps = 0;
   const stepsOnType = new Map<string, { steps: number }>();
@@ -352,7 +365,7 @@ function recheckSampler(
     if (counter === undefined) stepsOnType.set(type, (counter = { steps: 0 }));
     const onType = (counter.steps += 1);
     if (onType <= recheckFirst / 64 || isHiding || noticesAllWrites()) return 'on copies';
-    if (steps > recheckFirst && steps % recheckEvery !== 0) return undefined;
+    if (!isRechecked(steps, recheckFirst, recheckEvery)) return undefined;
     if (onType % 16 === 0) return 'on copies';
     return steps > recheckFirst ? 'as before' : 'by XState';
   };

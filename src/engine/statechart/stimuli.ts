@@ -51,8 +51,7 @@ export function chosenIn(
   areEventsKnown = false,
 ): NamedStimuli {
   const events = callStimuli(process, snapshot);
-  const isUnknown = (event: EventObject) =>
-    areEventsKnown ? hasUnknownField(event) : noteOf(event) === undefined;
+  const isUnknown = areEventsKnown ? hasUnknownField : lacksNote;
   if (process.policy.lent !== undefined && events.some(isUnknown)) {
     // A function that memoizes by the objects of the context would return the same new objects again.
     const context = sharingCopy({ ...(snapshot.context as object) }, isConstant);
@@ -61,6 +60,8 @@ export function chosenIn(
   last = { process, snapshot, stimuli: new NamedStimuli(events) };
   return last.stimuli;
 }
+
+const lacksNote = (event: EventObject) => noteOf(event) === undefined;
 
 /** The event that a role's function chooses in a state under a name. Undefined if a copy of the name is as good. */
 export function chosenEvent(

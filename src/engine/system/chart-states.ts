@@ -48,6 +48,8 @@ export class ChartStates {
   readonly #indices = new PairMap();
   /** By number, the indices of the states that have several forms. */
   readonly #merged = new Map<number, number[]>();
+  readonly #first: LocalState[] = [];
+  /** The later states that can't be rebuilt. */
   readonly #kept = new Map<number, LocalState>();
   readonly #recent = new Array<LocalState | undefined>(recentCount).fill(undefined);
   /** A snapshot for each value of `placesInForm`. */
@@ -70,7 +72,7 @@ export class ChartStates {
   /** An estimate of the memory, without the table of values. */
   get bytes(): number {
     const lists = this.#forms.bytes + this.#numbers.bytes + this.#indices.entries.byteLength;
-    return lists + objectBytes * this.#kept.size;
+    return lists + objectBytes * (this.#first.length + this.#kept.size);
   }
 
   /** Whether all data was found in a single form, so that nothing was merged. */
@@ -110,7 +112,7 @@ export class ChartStates {
     if (recent?.form === form) return recent;
     const { values } = this;
     return (this.#recent[index % recentCount] =
-      this.#kept.get(index) ??
+      this.#keptAt(index) ??
       rebuiltState(values, form, this.#examples.get(placesInForm(values, form))!));
   }
 
@@ -121,14 +123,14 @@ export class ChartStates {
 
   /** The snapshot at an index, for those who don't read its context. States with the same places often have the same object. */
   placesAt(index: number): ChartPlaces {
-    const kept = this.#kept.get(index);
+    const kept = this.#keptAt(index);
     if (kept !== undefined && !kept.isRebuildable) return kept.snapshot;
     return this.#examples.get(placesInForm(this.values, this.#forms.at(index)))!;
   }
 
   /** The number of the context at an index. Undefined unless it is a record of plain data, in a state without actors. */
   contextAt(index: number): number | undefined {
-    if (this.#kept.get(index)?.actors !== undefined) return undefined;
+    if (this.#keptAt(index)?.actors !== undefined) return undefined;
     const { tuples } = this.values;
     const context = contextInForm(this.values, this.#forms.at(index));
     return tuples.isRecord(context) && !tuples.has(context, Trait.opaque) ? context : undefined;
@@ -137,8 +139,7 @@ export class ChartStates {
   /** Whether the state at an index is known to contain no constant. */
   isFreeOfConstants(index: number): boolean {
     return (
-      this.#kept.get(index)?.actors === undefined &&
-      !this.values.hasConstants(this.#forms.at(index))
+      this.#keptAt(index)?.actors === undefined && !this.values.hasConstants(this.#forms.at(index))
     );
   }
 
@@ -167,6 +168,12 @@ export class ChartStates {
     return true;
   }
 
+  /** The state at an index, if it stays an object. */
+  #keptAt(index: number): LocalState | undefined {
+    if (index < keptMax) return this.#first[index];
+    return this.#kept.size === 0 ? undefined : this.#kept.get(index);
+  }
+
   #add(state: LocalState): number {
     const { form, snapshot } = state;
     const index = this.#forms.push(form);
@@ -174,7 +181,8 @@ export class ChartStates {
     this.#numbers.push(number);
     if (number !== index) getOrMake(this.#merged, number, () => [number]).push(index);
     this.#indices.set(form, isForm, index);
-    if (index < keptMax || !state.isRebuildable) this.#kept.set(index, frozenState(state));
+    if (index < keptMax) this.#first[index] = frozenState(state);
+    else if (!state.isRebuildable) this.#kept.set(index, frozenState(state));
     if (state.isRebuildable) {
       const places = placesInForm(this.values, form);
       if (!this.#examples.has(places)) this.#examples.set(places, snapshot);

@@ -3,6 +3,7 @@ import type { StateTest, StepTest } from '../explore/checks.ts';
 import type { View } from '../../protocol/view.ts';
 import { readsDate, withoutClock } from '../../protocol/without-clock.ts';
 import type { Pausable } from '../explore/pausable.ts';
+import { firstRechecks, isRechecked } from '../statechart/rechecks.ts';
 import { ConstantTrials } from './constant-trials.ts';
 import { DecisionTree, type Examine, type SlotQuestion } from './decision-tree.ts';
 import type { FoundOrders } from './found-orders.ts';
@@ -98,9 +99,6 @@ function compile(
   return new DecisionTree(() => system.layout, asked.examine, asked.run);
 }
 
-/** Every property is asked again about this many states, and then about one in `againEvery`. */
-const againFirst = 1_000;
-const againEvery = 16;
 /** A run joins the sample whenever their number has grown by this factor: the first 500, and 3,800 more up to a million. */
 const sampleFactor = 1.002;
 /** A prime above the number of kept runs. Its multiples visit each of them once, in a scattered order. */
@@ -214,7 +212,7 @@ class AskedProperty implements Query {
 
   /** Whether the property is asked again about the present states. */
   get #isOften(): boolean {
-    return this.#count <= againFirst || this.#count % againEvery === 0;
+    return isRechecked(this.#count);
   }
 
   /** Asks the property about new states for the first time. */
@@ -239,7 +237,7 @@ class AskedProperty implements Query {
   #keepExample(states: Answered['states'], isNovel: boolean): void {
     this.#objectRuns += 1;
     this.#constants.add(states);
-    if (isNovel && this.#novel.length < againFirst) this.#novel.push(states);
+    if (isNovel && this.#novel.length < firstRechecks) this.#novel.push(states);
     else if (this.#objectRuns >= this.#sampleAt) {
       this.#sample.push(states);
       this.#sampleAt = this.#objectRuns * sampleFactor;
@@ -254,7 +252,7 @@ class AskedProperty implements Query {
     this.#requireSame(this.#answered[this.#count % this.#answered.length], ['written'], {
       processView,
     });
-    if (this.#answered.length < againFirst) this.#answered.push(answered);
+    if (this.#answered.length < firstRechecks) this.#answered.push(answered);
     return final;
   }
 

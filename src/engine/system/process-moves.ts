@@ -8,8 +8,6 @@ import type { Move } from './slot-tables.ts';
 import type { ProcessSteps } from './process-steps.ts';
 import type { Pair } from './state-slots.ts';
 
-const noMoves: readonly Move[] = [];
-
 const processFaults = faultKindsOn('process');
 
 /** Finds the moves of a process that need no message: timers, stimuli, restarts and faults. */
@@ -27,6 +25,8 @@ export class ProcessMoves {
     drift: () => [],
   };
 
+  readonly #allowed: (typeof processFaults)[] = [];
+
   constructor(steps: ProcessSteps) {
     this.#steps = steps;
   }
@@ -39,19 +39,20 @@ export class ProcessMoves {
     if (paused) return [...this.#crashes(index, pair), this.#resumption(index, pair)];
     // `flatMap` takes longer than a step that ignores its stimulus.
     const moves: Move[] = [];
-    const add = (found: readonly Move[]) => {
-      for (const move of found) moves.push(move);
-    };
-    for (const timer of state.timers) add(this.#timeouts(index, pair, timer));
-    const addOffers = () => {
-      for (const trigger of table.offersIn(pair.local)) add(this.#offers(index, pair, trigger));
-    };
+    for (const timer of state.timers) append(moves, this.#timeouts(index, pair, timer));
     const { policy, stimuli, chooseStimuli } = table.declaration;
     const hasStimuli = stimuli.length > 0 || chooseStimuli !== undefined;
-    if (hasStimuli) policy.runSteps(addOffers);
-    else addOffers();
-    for (const kind of processFaults) add(this.#faults[kind](index, pair));
+    if (hasStimuli) policy.runSteps(this.#addOffers.bind(this, moves, index, pair));
+    else this.#addOffers(moves, index, pair);
+    for (const kind of this.#faultsOf(index)) append(moves, this.#faults[kind](index, pair));
     return moves;
+  }
+
+  /** The kinds of faults that the model allows at a process. */
+  #faultsOf(index: number): typeof processFaults {
+    return (this.#allowed[index] ??= processFaults.filter((kind) =>
+      this.#steps.canFail(kind, index),
+    ));
   }
 
   #timeouts(index: number, { local, inbox }: Pair, timer: Timer): readonly Move[] {
@@ -70,12 +71,15 @@ export class ProcessMoves {
     );
   }
 
-  /** The moves for a stimulus or an answer, if the chart doesn't ignore it. */
-  #offers(index: number, { local, inbox }: Pair, trigger: Trigger): readonly Move[] {
-    const outcome = this.#steps.table(index).take(local, trigger);
-    if (!outcome.step.taken) return noMoves;
-    const action = this.#actionOn(index, local, trigger);
-    return this.#steps.movesOf({ index, local, outcome, inbox, action });
+  /** Adds the moves for the stimuli and answers that the chart doesn't ignore. */
+  #addOffers(moves: Move[], index: number, { local, inbox }: Pair): void {
+    const table = this.#steps.table(index);
+    for (const trigger of table.offersIn(local)) {
+      const outcome = table.take(local, trigger);
+      if (!outcome.step.taken) continue;
+      const action = this.#actionOn(index, local, trigger);
+      append(moves, this.#steps.movesOf({ index, local, outcome, inbox, action }));
+    }
   }
 
   #actionOn(index: number, local: number, trigger: Trigger): number {
@@ -144,4 +148,8 @@ export class ProcessMoves {
     const effects = [...this.#steps.resumeReceiving(index), ...stateSlots.noticed('resume', index)];
     return { own, action: actions.life('resume', index), effects };
   }
+}
+
+function append(moves: Move[], found: readonly Move[]): void {
+  for (const move of found) moves.push(move);
 }

@@ -192,7 +192,7 @@ export class ProcessTable {
   }
 
   /** The steps so far, for reading only. */
-  get steps(): Pick<StepTable, 'get' | 'hasStimuli' | 'knownTriggers'> {
+  get steps(): Pick<StepTable, 'get' | 'hasStimuli' | 'listNumberIn' | 'knownTriggers'> {
     return this.#steps;
   }
 

@@ -31,7 +31,9 @@ import { noticesSilence, type SilenceChange } from './failures.ts';
 import type { FoundOrders } from './found-orders.ts';
 import { Merging, type Comparison } from './merging.ts';
 import { Channel, Inboxes, MessageTable } from './network.ts';
-import { absent, PairMap } from '../explore/pair-map.ts';
+import { IntList } from '../explore/int-list.ts';
+import { PairMap } from '../explore/pair-map.ts';
+import { longer } from '../explore/transition-system.ts';
 import { MonitorTable } from './monitor-table.ts';
 import type { Inference } from './live-messages.ts';
 import { ObsoleteMessages } from './obsolete-messages.ts';
@@ -64,27 +66,27 @@ class PairValues {
   readonly locals = { table: new Int32Array(32) };
   readonly inboxes = { table: new Int32Array(32) };
   readonly #values = new PairMap();
+  /** By local state, one more than its value with the empty inbox. A process that gets no messages has no others. */
+  readonly #alone = new IntList();
   #count = 0;
 
   get bytes(): number {
-    return this.#values.entries.byteLength + 8 * this.#count;
+    return this.#values.entries.byteLength + this.#alone.bytes + 8 * this.#count;
   }
 
   /** The value for a local state and an inbox. A new pair gets the next value. */
   valueOf(local: number, inbox: number): number {
-    const known = this.#values.get(local, inbox);
-    if (known !== absent) return known;
+    const known = inbox === 0 ? this.#alone.at(local) - 1 : this.#values.get(local, inbox);
+    if (known >= 0) return known;
     const value = this.#count;
     this.#count += 1;
-    for (const part of [this.locals, this.inboxes]) {
-      if (value < part.table.length) continue;
-      const larger = new Int32Array(2 * part.table.length);
-      larger.set(part.table);
-      part.table = larger;
+    if (value === this.locals.table.length) {
+      for (const part of [this.locals, this.inboxes]) part.table = longer(part.table, value + 1);
     }
     this.locals.table[value] = local;
     this.inboxes.table[value] = inbox;
-    this.#values.set(local, inbox, value);
+    if (inbox === 0) this.#alone.set(local, value + 1);
+    else this.#values.set(local, inbox, value);
     return value;
   }
 }

@@ -192,6 +192,11 @@ export class StepTable {
     return this.#ofState.at(stateLength * state + offersAt) > 0;
   }
 
+  /** A number that is the same for states with the same list of stimuli. They must have been listed. */
+  listNumberIn(state: number): number {
+    return this.#ofState.at(stateLength * state + offersAt) - 1;
+  }
+
   /** The triggers of all known steps from a state, including the stimuli that it ignores. */
   knownTriggers(state: number): readonly Trigger[] {
     const tried = this.#ofState.at(stateLength * state + triedAt);

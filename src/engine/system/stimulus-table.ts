@@ -5,6 +5,7 @@ import type { NamedStimulus } from '../../protocol/stimulus-objects.ts';
 import { constantsText } from '../../protocol/values/notes.ts';
 import { Kind } from '../../protocol/values/tuples.ts';
 import { ValueTable, type Source } from '../../protocol/values/value-table.ts';
+import { isRechecked } from '../statechart/rechecks.ts';
 import { noticesAllWrites } from '../statechart/chart.ts';
 import type { LocalState } from '../statechart/local-state.ts';
 import { WritableCopies } from '../statechart/repeated-step.ts';
@@ -23,9 +24,6 @@ import { requireKnownStimulus } from './declared-names.ts';
 /** The trigger of a stimulus. */
 export type Stimulus = Extract<Trigger, { readonly kind: 'event' }>;
 
-/** The function `stimuli` is called twice in this many states, and then in one of `recheckEvery`. */
-const recheckFirst = 1000;
-const recheckEvery = 16;
 /** About what an event takes, with its action and its entries in tables. */
 const stimulusBytes = 600;
 
@@ -87,8 +85,8 @@ export class StimulusTable {
     const { snapshot } = from;
     const offered = this.#listOf(from);
     this.#stateCount += 1;
-    const isSampled = this.#stateCount <= recheckFirst || this.#stateCount % recheckEvery === 0;
-    if (!isSampled && !this.#hidesWrites && !noticesAllWrites()) return offered;
+
+    if (!isRechecked(this.#stateCount) && !this.#hidesWrites && !noticesAllWrites()) return offered;
     if (this.#listOf(from) !== offered) {
       throw new FaultlineError(
         'FL208',

@@ -138,26 +138,29 @@ export function noteConstants(
   const now = (visits.count += 1);
   for (const value of before) visitValue(value, now);
   const found: object[] = [];
-  const compare = (lefts: readonly unknown[], rights: readonly unknown[]): void => {
-    for (let at = 0; at < lefts.length; at += 1) {
-      const left = lefts[at];
-      const right = rights[at];
-      if (!isObject(left) || !isObject(right)) continue;
-      const note = noteOf(left);
-      if (
-        note?.visit === now ||
-        note?.isConstant === true ||
-        !(isPlain(left) || isCollection(left))
-      )
-        continue;
-      if (left === right) found.push(left);
-      else if (Array.isArray(left) && Array.isArray(right)) compare(left, right);
-      else compare(membersOf(left), membersOf(right));
-    }
-  };
-  compare(one, other);
+  addCommon(one, other, now, found);
   found.forEach(noteConstant);
   return found;
+}
+
+/** Finds the outermost objects that two lists have in the same places, unless they have been visited now or are constants. */
+function addCommon(
+  lefts: readonly unknown[],
+  rights: readonly unknown[],
+  now: number,
+  found: object[],
+): void {
+  for (let at = 0; at < lefts.length; at += 1) {
+    const left = lefts[at];
+    const right = rights[at];
+    if (!isObject(left) || !isObject(right)) continue;
+    const note = noteOf(left);
+    if (note?.visit === now || note?.isConstant === true) continue;
+    if (!(isPlain(left) || isCollection(left))) continue;
+    if (left === right) found.push(left);
+    else if (Array.isArray(left) && Array.isArray(right)) addCommon(left, right, now, found);
+    else addCommon(membersOf(left), membersOf(right), now, found);
+  }
 }
 
 /** The note of any value. Undefined for simple values, and for those that are no data. */
@@ -170,7 +173,11 @@ function visitValue(value: unknown, now: number): void {
   if (note !== undefined && note.number !== 0) visit(note, now);
   else if (isObject(value)) {
     // An input has no number of its own, but its parts may have.
-    for (const part of [...objectsIn(value)].flatMap((one) => noteOf(one) ?? [])) part.visit = now;
+    if (!membersOf(value).some(isObject)) {
+      if (note !== undefined) note.visit = now;
+    } else
+      for (const part of [...objectsIn(value)].flatMap((one) => noteOf(one) ?? []))
+        part.visit = now;
   }
 }
 

@@ -27,10 +27,14 @@ export class Sharing {
   /** The count of all visits when the present traversal began. */
   #start = 0;
   #pairs: number[] = [];
-  /** The objects without notes in the present traversal, and their places. */
-  #objects: object[] = [];
+  /** The objects without notes in the present traversal, and their places. While a form is rebuilt, all its objects. */
+  #objects: unknown[] = [];
   readonly #places: number[] = [];
-  #indices: Map<object, number> | undefined;
+  #indices: Map<unknown, number> | undefined;
+  /** The form that is being rebuilt, if it has pairs; the index of its next pair, and the place that this pair is about. */
+  #form: number | undefined;
+  #pair = 0;
+  #pairPlace = -1;
   /** Some objects that were rebuilt, by a hash of their numbers. No object occurs twice in any of them. */
   readonly #recent = new Array<ValueNote | undefined>(recentCount).fill(undefined);
   readonly #recentNumbers = new Int32Array(recentCount);
@@ -101,45 +105,60 @@ export class Sharing {
 
   /** The values of a form. States that follow each other have mostly equal parts, so they get the same objects for these. */
   rebuild(form: number, list: number): readonly unknown[] {
-    const tuples = this.#tuples;
-    const end = form === list ? 0 : tuples.lengthOf(form);
-    const integerAt = (at: number) =>
-      at < end ? (tuples.simpleValue(tuples.partOf(form, at)) as number) : -1;
-    const now = (visits.count += 1);
-    const objects: unknown[] = [];
-    let next = 1;
-    let nextPlace = integerAt(next);
-    /** Gives the next places to an object and its parts, unless one of them is in use or has to be another. */
-    const takes = (note: ValueNote): boolean => {
-      if (note.visit === now || note.isConstant || objects.length === nextPlace) return false;
-      note.visit = now;
-      objects.push(note.object);
-      return note.parts.every(takes);
-    };
-    const valueOf = (number: number): unknown => {
-      if (number < 0) return tuples.simpleValue(number);
-      const place = objects.length;
-      if (place === nextPlace) {
-        const same = integerAt(next + 1);
-        nextPlace = integerAt((next += 2));
-        objects.push(undefined);
-        return same < 0 ? this.#constants[~same] : objects[same];
-      }
-      const slot = (Math.imul(number, 0x9e3779b1) >>> 16) % recentCount;
-      if (this.#recentNumbers[slot] === number && takes(this.#recent[slot]!)) return objects[place];
-      while (objects.length > place) objects.pop();
+    this.#form = form === list ? undefined : form;
+    this.#start = visits.count += 1;
+    this.#objects = [];
+    this.#goToPair(1);
+    return this.#tuples.partsOf(list).map(this.#valueOf);
+  }
+
+  /** The value for the next place of the form that is being rebuilt. */
+  readonly #valueOf = (number: number): unknown => {
+    if (number < 0) return this.#tuples.simpleValue(number);
+    const objects = this.#objects;
+    const place = objects.length;
+    const pair = this.#pair;
+    if (place === this.#pairPlace) {
+      const same = this.#integerAt(pair + 1);
+      this.#goToPair(pair + 2);
       objects.push(undefined);
-      const pairsBefore = next;
-      const note = noteOf(this.#build(number, valueOf) as object)!;
-      note.visit = now;
-      // The first object is the context, which rarely comes back.
-      if (place > 0 && next === pairsBefore) {
-        this.#recent[slot] = note;
-        this.#recentNumbers[slot] = number;
-      }
-      return (objects[place] = note.object);
-    };
-    return tuples.partsOf(list).map(valueOf);
+      return same < 0 ? this.#constants[~same] : objects[same];
+    }
+    const slot = (Math.imul(number, 0x9e3779b1) >>> 16) % recentCount;
+    if (this.#recentNumbers[slot] === number && this.#takes(this.#recent[slot]!))
+      return objects[place];
+    while (objects.length > place) objects.pop();
+    objects.push(undefined);
+    const note = noteOf(this.#build(number, this.#valueOf) as object)!;
+    note.visit = this.#start;
+    // The first object is the context, which rarely comes back.
+    if (place > 0 && this.#pair === pair) {
+      this.#recent[slot] = note;
+      this.#recentNumbers[slot] = number;
+    }
+    return (objects[place] = note.object);
+  };
+
+  /** Gives the next places to an object and its parts, unless one of them is in use or has to be another. */
+  #takes(note: ValueNote): boolean {
+    const objects = this.#objects;
+    if (note.visit === this.#start || note.isConstant || objects.length === this.#pairPlace)
+      return false;
+    note.visit = this.#start;
+    objects.push(note.object);
+    for (const part of note.parts) if (!this.#takes(part)) return false;
+    return true;
+  }
+
+  #goToPair(index: number): void {
+    this.#pair = index;
+    this.#pairPlace = this.#integerAt(index);
+  }
+
+  #integerAt(index: number): number {
+    const [tuples, form] = [this.#tuples, this.#form];
+    if (form === undefined || index >= tuples.lengthOf(form)) return -1;
+    return tuples.simpleValue(tuples.partOf(form, index)) as number;
   }
 
   #indexOf(constant: ValueNote): number {

@@ -27,6 +27,9 @@ export interface Source {
   readonly keepsFunctions?: boolean;
 }
 
+/** Which of `formOf`, `numberOfCopy` and `numberOf` is running. */
+type Way = 'form' | 'copy' | 'frozen';
+
 /** Deeper data may contain itself. */
 const depthChecked = 64;
 
@@ -217,20 +220,21 @@ export class ValueTable {
     this.#isFinite = false;
   }
 
-  readonly #numberOfCopy = (value: unknown, depth: number): number => {
+  #numberOfCopy(value: unknown, depth: number): number {
     if (typeof value !== 'object' || value === null || depth === depthChecked)
       return this.#number(value, depth);
     const prototype: unknown = Object.getPrototypeOf(value);
     const kind = prototype === Object.prototype ? Kind.record : copiedKinds.get(prototype);
     return kind === undefined
       ? this.#number(value, depth)
-      : this.#close(value, kind, depth, this.#numberOfCopy);
-  };
+      : this.#close(value, kind, depth, 'copy');
+  }
 
   #numberOfKeys(keys: readonly string[]): number {
     const { tuples } = this;
     // Records of a few shapes come in turn.
-    const slot = (keys.length + 7 * (keys.at(-1)?.length ?? 0)) % recentKeysCount;
+    const last = keys[keys.length - 1] ?? ' ';
+    const slot = (keys.length + 7 * last.length + (last.charCodeAt(0) | 0)) % recentKeysCount;
     const recent = this.#recentKeys[slot];
     if (recent !== undefined && areSameItems(keys, recent.keys)) return recent.number;
     const number = tuples.of(
@@ -241,9 +245,9 @@ export class ValueTable {
     return number;
   }
 
-  /** The number of a value. Reports its objects to {@link #sharing}. */
-  readonly #numberInForm = (value: unknown, depth: number): number => {
-    if (typeof value !== 'object' || value === null) return this.#number(value, depth);
+  /** The number of a value. Reports its objects to {@link #sharing}. Every step runs this on its result. */
+  #numberInForm(value: unknown, depth: number): number {
+    if (typeof value !== 'object' || value === null) return this.#numberOfSimple(value);
     const sharing = this.#sharing;
     const note = noteOf(value);
     if (note?.table === this.#id) {
@@ -264,20 +268,22 @@ export class ValueTable {
     if (known > 0) return known;
     if (known < 0) this.#requireData();
     sharing.numbers[index] = -1;
-    return (sharing.numbers[index] = this.#close(value, kind, depth, this.#numberInForm));
-  };
+    return (sharing.numbers[index] = this.#close(value, kind, depth, 'form'));
+  }
+
+  #numberOfSimple(value: unknown): number {
+    const isData = typeof value !== 'function' && typeof value !== 'symbol';
+    return isData ? this.tuples.simple(value) : this.#numberOfOther(value);
+  }
 
   /** The number of a value, which is frozen. If it has a note, that is left on the stack. */
-  readonly #number = (value: unknown, depth: number): number => {
-    if (typeof value !== 'object' || value === null) {
-      const isData = typeof value !== 'function' && typeof value !== 'symbol';
-      return isData ? this.tuples.simple(value) : this.#numberOfOther(value);
-    }
+  #number(value: unknown, depth: number): number {
+    if (typeof value !== 'object' || value === null) return this.#numberOfSimple(value);
     const note = noteOf(value);
     if (note?.table !== this.#id) return this.#numberOfNew(value, note, depth);
     this.#notes.push(note);
     return note.number;
-  };
+  }
 
   #numberOfNew(value: object, known: ValueNote | undefined, depth: number): number {
     if (depth >= depthChecked && !this.#isFinite) {
@@ -289,7 +295,7 @@ export class ValueTable {
     const notes = this.#notes;
     const firstNote = notes.length;
     const changeable = this.#changeable;
-    const number = this.#close(value, kind, depth, this.#number);
+    const number = this.#close(value, kind, depth, 'frozen');
     const note = known ?? addNote(value);
     if (kind < Kind.set && !(note.isConstant && leftWritable.has(value))) Object.freeze(value);
     if (kind >= Kind.set) this.#freezeCollection(value as Collection, number);
@@ -301,25 +307,33 @@ export class ValueTable {
   }
 
   /** The number of an object of a kind, given how to number its parts. */
-  #close(
-    object: object,
-    kind: Kind,
-    depth: number,
-    numberOf: (part: unknown, depth: number) => number,
-  ): number {
+  #close(object: object, kind: Kind, depth: number, way: Way): number {
     const { tuples } = this;
     const from = tuples.height;
     if (kind === Kind.list) {
       const list = object as readonly unknown[];
-      for (let at = 0; at < list.length; at += 1) tuples.push(numberOf(list[at], depth + 1));
+      for (let at = 0; at < list.length; at += 1) this.#pushPart(list[at], depth, way);
     } else if (kind < Kind.set) {
       const keys = Object.keys(object);
       tuples.push(this.#numberOfKeys(keys));
-      for (const key of keys)
-        tuples.push(numberOf((object as Readonly<Record<string, unknown>>)[key], depth + 1));
+      const end = tuples.height + keys.length;
+      // `for in` reads fields without looking them up. It lists inherited keys last.
+      for (const key in object) {
+        if (tuples.height === end) break;
+        this.#pushPart(object[key as keyof typeof object], depth, way);
+      }
     } else if (kind === Kind.date) tuples.push(tuples.simple((object as Date).getTime()));
-    else for (const part of membersOf(object)) tuples.push(numberOf(part, depth + 1));
+    else for (const part of membersOf(object)) this.#pushPart(part, depth, way);
     return tuples.close(kind, from);
+  }
+
+  #pushPart(part: unknown, depth: number, way: Way): void {
+    let number: number;
+    if (typeof part !== 'object' || part === null) number = this.#numberOfSimple(part);
+    else if (way === 'form') number = this.#numberInForm(part, depth + 1);
+    else if (way === 'copy') number = this.#numberOfCopy(part, depth + 1);
+    else number = this.#number(part, depth + 1);
+    this.tuples.push(number);
   }
 
   #freezeCollection(collection: Collection, number: number): void {

@@ -1,0 +1,12 @@
+/** So many calls of a user's function are all repeated, to find out whether it is pure. That covers a small model completely. */
+export const firstRechecks = 1000;
+
+/**
+ * Whether a call is repeated: the first 1000, and then one in 16. A verdict depends on pure functions, so this sample doesn't get
+ * thinner in a large model.
+ *
+ * @param count - The number of calls so far, including this one.
+ */
+export function isRechecked(count: number, first = firstRechecks, every = 16): boolean {
+  return count <= first || count % every === 0;
+}
