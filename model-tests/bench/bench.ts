@@ -11,8 +11,7 @@ import { findTlcProblem, runTlc } from './tlc.ts';
 /*
  * Explores the models one after another, each in a fresh process. If SPIN is installed, it explores the
  * equivalent model after each run. A model with one global state is also explored by a naive loop and,
- * with `--tlc path/to/tla2tools.jar`, by TLC. Prints the smallest CPU time for each, because other load
- * on the machine can only increase it.
+ * with `--tlc path/to/tla2tools.jar`, by TLC. Prints the medians of the runs.
  */
 const { values } = parseArgs({
   options: {
@@ -76,7 +75,7 @@ function measure(model: BenchModel): Measured {
   const runs = Math.min(repeats, runsMax);
   const others = prepareOtherCheckers(model);
   const costs: Cost[] = [];
-  const otherTimes: Partial<Record<OtherTime, number>> = {};
+  const otherTimes: number[][] = others.map(() => []);
   for (let run = 1; run <= runs; run += 1) {
     process.stderr.write(`${name}: run ${run} of ${runs}\n`);
     const cost =
@@ -84,24 +83,34 @@ function measure(model: BenchModel): Measured {
         ? (runScript('explore-one.js', model) as Cost)
         : runCheckCommand(command);
     costs.push(cost);
-    for (const other of others) {
+    for (const [at, other] of others.entries()) {
       const { distinct, cpuSeconds } = other.run();
       if (distinct !== cost.distinct) {
         throw new Error(
           `The models of "${name}" differ: ${other.name} has ${distinct} distinct states, and Faultline has ${cost.distinct}.`,
         );
       }
-      otherTimes[other.field] = Math.min(cpuSeconds, otherTimes[other.field] ?? Infinity);
+      otherTimes[at]!.push(cpuSeconds);
     }
   }
   for (const other of others) other.remove?.();
-  const best = costs.reduce((one, other) => (other.cpuSeconds < one.cpuSeconds ? other : one));
-  return { model: name, ...best, ...otherTimes };
+  const cpuSeconds = median(costs.map((cost) => cost.cpuSeconds));
+  return {
+    model: name,
+    ...costs.find((cost) => cost.cpuSeconds === cpuSeconds)!,
+    wallSeconds: median(costs.map((cost) => cost.wallSeconds)),
+    ...Object.fromEntries(others.map(({ field }, at) => [field, median(otherTimes[at]!)])),
+  };
+}
+
+/** Of an even number of values, the lower of the two in the middle. */
+function median(numbers: readonly number[]): number {
+  return numbers.toSorted((one, other) => one - other)[(numbers.length - 1) >> 1]!;
 }
 
 function prepareOtherCheckers(model: BenchModel): readonly OtherChecker[] {
   const { promela, globalState, bounds } = model;
-  if (withSpin && promela !== undefined) {
+  if (withSpin && promela !== undefined && model.workers === undefined) {
     return [{ name: 'SPIN', field: 'spinCpuSeconds', ...spinVerifier(promela) }];
   }
   if (globalState === undefined || bounds !== undefined) return [];

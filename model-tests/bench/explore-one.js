@@ -69,6 +69,7 @@ async function explore() {
     symmetry,
     symbolic,
     keepGoing: true,
+    isPauseDue: isBudgetOver,
     onProgress: restoreBudget,
     ...(workers > 1 && { workers: searchWorkers(Worker, workers) }),
   });
@@ -94,8 +95,12 @@ function withoutObsolete(protocol) {
   return { ...protocol, rolesFor };
 }
 
+function isBudgetOver() {
+  return hasHighBudget && performance.now() >= 500;
+}
+
 function restoreBudget() {
-  if (!hasHighBudget || performance.now() < 500) return;
+  if (!isBudgetOver()) return;
   hasHighBudget = false;
   setFlagsFromString('--interrupt-budget=135168');
 }

@@ -86,6 +86,12 @@ const retries = (
   goal: [factor, yardstick.name],
 });
 
+/** A model with one thread, and directly after it with two. */
+const withThreads = (model: BenchModel): readonly BenchModel[] => [
+  model,
+  { ...model, name: `${model.name}, 2 threads`, workers: 2 },
+];
+
 /** The models in which the plain search wins. The turns of the others should cost little. */
 const forPlain: readonly BenchModel[] = [
   { name: 'database-transaction, contending', spec: 'database-transaction', size: 'contending' },
@@ -96,13 +102,7 @@ const forPlain: readonly BenchModel[] = [
 export const benchModels: readonly BenchModel[] = [
   abstract(7),
   abstract(8),
-  yardstick,
-  {
-    name: 'two-phase-commit-abstract, 9 resource managers, 2 threads',
-    spec: 'two-phase-commit-abstract',
-    parameters: { resourceManagers: 9 },
-    workers: 2,
-  },
+  ...withThreads(yardstick),
   crashing,
   { ...crashing, name: `${crashing.name}, with liveness`, liveness: true },
   { name: 'paxos, large', spec: 'paxos', size: 'large', runsMax: 1 },
@@ -112,7 +112,7 @@ export const benchModels: readonly BenchModel[] = [
     liveness: true,
     runsMax: 1,
   })),
-  { name: 'raft, large', spec: 'raft', size: 'large', runsMax: 1 },
+  ...withThreads({ name: 'raft, large', spec: 'raft', size: 'large' }),
   {
     name: 'raft, medium with 2 entries',
     spec: 'raft',
@@ -130,9 +130,9 @@ export const benchModels: readonly BenchModel[] = [
   { name: 'record with fixed keys', shape: 'fixed keys' },
   { name: 'broadcast', shape: 'broadcast' },
   { name: 'broadcast, with symmetry', shape: 'broadcast', symmetry: true },
-  { name: 'global state: bakery', globalState: 'bakery', runsMax: 1 },
-  { name: 'global state: Paxos', globalState: 'paxos', runsMax: 1 },
-  { name: 'global state: Raft', globalState: 'raft', runsMax: 1 },
+  { name: 'global state: bakery', globalState: 'bakery' },
+  { name: 'global state: Paxos', globalState: 'paxos' },
+  { name: 'global state: Raft', globalState: 'raft' },
   {
     name: 'bakery, tickets up to 24',
     globalState: 'bakery',

@@ -62,9 +62,23 @@ const globalStateColumns: Columns = {
   'peak RSS': ({ peakRssBytes }) => `${grouped(peakRssBytes / 2 ** 20)} MiB`,
   'naive loop, CPU s': ({ naiveCpuSeconds }) => naiveCpuSeconds?.toFixed(2) ?? '-',
   'TLC, CPU s': ({ tlcCpuSeconds }) => tlcCpuSeconds?.toFixed(2) ?? '-',
-  'TLC / ours': ({ tlcCpuSeconds, cpuSeconds }) =>
-    tlcCpuSeconds === undefined ? '-' : (tlcCpuSeconds / cpuSeconds).toFixed(2),
+  'ours / TLC': ({ tlcCpuSeconds, cpuSeconds }) =>
+    tlcCpuSeconds === undefined ? '-' : (cpuSeconds / tlcCpuSeconds).toFixed(2),
 };
+
+/** Compares a row with several threads with the row of the same model with one. */
+function threadColumns(measured: readonly Measured[]): Columns {
+  const aloneOf = ({ model, workers }: Measured) =>
+    measured.find((one) => `${one.model}, ${workers} threads` === model)?.wallSeconds;
+  return {
+    'elapsed s': ({ wallSeconds }) => wallSeconds.toFixed(2),
+    'elapsed s with one thread': (one) => aloneOf(one)?.toFixed(2) ?? '-',
+    ratio: (one) => {
+      const alone = aloneOf(one);
+      return alone === undefined ? '-' : (one.wallSeconds / alone).toFixed(2);
+    },
+  };
+}
 
 /** The time and its goal are multiples of *T*, or of the time of the plain search for the same model. */
 function turnColumns(measured: readonly Measured[]): Columns {
@@ -155,6 +169,10 @@ export function markdownTable(measured: readonly Measured[]): string {
   const explicit = measured.filter((one) => !isSymbolic(one) && !hasGlobalState(one));
   const tables = [
     tableOf(explicit, columns),
+    tableOf(
+      measured.filter(({ workers }) => workers > 1),
+      threadColumns(measured),
+    ),
     tableOf(measured.filter(hasGlobalState), globalStateColumns),
     tableOf(
       measured.filter((one) => isSymbolic(one) && !isInTurns(one)),
