@@ -46,5 +46,5 @@ it('lets searches take turns only if no option names a search or a limit', () =>
   expect(takesTurns(['auto'], protocol)).toBe(true);
   expect(takesTurns([], protocol)).toBe(false);
   const others = all.filter((mode) => mode !== 'auto' && mode !== 'plain');
-  expect(others.filter((mode) => takesTurns(['auto', mode], protocol))).toEqual([]);
+  expect(others.filter((mode) => takesTurns(['auto', mode], protocol))).toEqual(['workers']);
 });

@@ -288,7 +288,8 @@ up (model-tests/sample-specs/roles-throw.ts:8:11): the roles are not written yet
     {
       what: 'a message to a process that does not exist',
       spec: 'broken-charts.ts#sends-to-nobody',
-      says: `[FL201] server sends "hello" to "nobody", which does not exist.
+      says: `[FL201] server sends "hello" to "nobody", which does not exist. This happens in
+the step "stimulus fail at server".
   Fix: send to one of server.
 ${firstStep}`,
     },
