@@ -96,7 +96,9 @@ class Thread implements RoundWorker {
       const notes = memory.addressOf(log) + 4 * noteLength * chunk * (notesPerChunk + 1);
       const other = others + 4 * noteLength * left;
       const { store } = this.#round!;
-      const count = kernel.countNew(store, states, notes, noted) + kernel.countNew(store, states, other, leftNoted);
+      const count =
+        kernel.countNew(store, states, notes, noted) +
+        kernel.countNew(store, states, other, leftNoted);
       const first = this.#takeIndices(chunk, count);
       if (first === undefined) return;
       kernel.numberNew(store, states, notes, other, first);
