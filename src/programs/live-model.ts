@@ -68,8 +68,11 @@ export class LiveModel {
   }
 
   /** Makes {@link supervise} reject, but only after the running code has been ended: that discards all microtasks. */
-  abandon(error: Error): void {
-    realTimers.setTimeout(() => this.#reject(error));
+  abandon(error: Error, onEnded: () => void): void {
+    realTimers.setTimeout(() => {
+      onEnded();
+      this.#reject(error);
+    });
   }
 
   /** Computes the steps of a chart. */

@@ -428,10 +428,10 @@ export class ProgramInstance implements Instance {
     return this.#fail('FL220', how, fix);
   }
 
-  /** Ends all runs, because the watchdog is about to end the running code. */
-  abandon(): void {
+  /** Ends all runs, because the watchdog is about to end the running code. `onEnded` runs once it has. */
+  abandon(onEnded: () => void): void {
     const why = `it has computed for ${stepMaxMs / 1000} seconds`;
-    runAs(null, () => this.setup.live.abandon(this.stall(why)));
+    runAs(null, () => this.setup.live.abandon(this.stall(why), onEnded));
   }
 
   #fail(code: ErrorCode, problem: string, fix: string, cause?: unknown): FaultlineError {

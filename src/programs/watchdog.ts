@@ -4,10 +4,12 @@ import { isMainThread, Worker } from 'node:worker_threads';
 import { watchdogScript } from '../embedded-scripts.ts';
 import { callers } from '../races/call-sites.ts';
 import { callsHooks, unwindAsyncStack } from '../races/node-internals.ts';
-import { leaveProgram, runningProgram } from './globals.ts';
+import { leaveProgram, runAs, runningProgram } from './globals.ts';
 import { stallHandler, watchdogFields } from './watchdog-state.ts';
 
 let state: Int32Array = new Int32Array(3);
+/** The program whose step was given up, until the event loop has turned. */
+let abandoned: ReturnType<typeof runningProgram>;
 
 /** Whether a debugger may be attached. It can stop a step for any time. */
 export function isDebugged(): boolean {
@@ -41,13 +43,22 @@ export function startWatchdog(): () => void {
 
 /** Prepares the end of the running code. That will run no `finally` block, neither ours nor Node's. */
 function abandonStep(heartbeats: number): boolean {
-  const program = runningProgram();
+  const program = abandoned ?? runningProgram();
   if (program === undefined || heartbeats !== state[watchdogFields.heartbeats]) return false;
   // Inside an async hook, Node's own counters would stay wrong. The thread tries again.
   if (callers().some(({ file }) => callsHooks(file))) return false;
-  program.abandon();
-  unwindAsyncStack();
+  if (abandoned === undefined) {
+    abandoned = program;
+    // A loop of promises can survive the inspector's attempt. So the step stays open, and watched, until a timer runs.
+    program.abandon(closeAbandonedStep);
+  }
+  runAs(program, unwindAsyncStack);
   leaveProgram();
-  countOpenSteps(-1);
+  state[watchdogFields.heartbeats]! += 1;
   return true;
+}
+
+function closeAbandonedStep(): void {
+  abandoned = undefined;
+  countOpenSteps(-1);
 }
