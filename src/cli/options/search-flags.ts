@@ -37,7 +37,7 @@ export function chooseSearch(given: CheckInput, protocol: Protocol, isJson: bool
     notes: ignoredModes(modes).map(
       ({ mode, because }) => `${flagOfMode(mode)} has no effect with ${flagOfMode(because)}.`,
     ),
-    alone: modes.filter((mode) => mode !== 'auto'),
+    alone: modes.filter((mode) => mode === 'plain' || searchModes[mode].ignores.includes('auto')),
   };
 }
 
