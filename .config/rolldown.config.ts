@@ -128,7 +128,7 @@ export function coreModules(): BuildOptions {
 function specFiles(): readonly string[] {
   const folder = join(packageFolder, 'specs');
   return readdirSync(folder, { recursive: true, encoding: 'utf8' })
-    .filter((path) => /^[^\\/]+[\\/](?:spec|role|lessons[\\/][^.]+)\.ts$/.test(path))
+    .filter((path) => /^[^\\/]+[\\/](?:spec|role|lab[\\/]lessons[\\/][^.]+)\.ts$/.test(path))
     .map((path) => join(folder, path));
 }
 

@@ -1,6 +1,6 @@
 import { fileStorage, runProcess, tcpTransport, type Transport } from 'faultline/runtime';
 import { replicatedStore } from 'faultline/specs/replicated-store';
-import type { Joined } from '../../specs/replicated-store/joining.ts';
+import type { Joined } from '../../specs/replicated-store/options/joining.ts';
 import type { FromServer, ServerTask, ToServer } from './store-cluster.ts';
 
 // One server of a `StoreCluster`, as a process of the operating system.

@@ -18,7 +18,7 @@ export function titleOnCard({ number, title }: Lesson): string {
 }
 
 async function lessonsOf(protocol: Protocol) {
-  const own = new URL(`${protocol.id}/lessons/`, folder);
+  const own = new URL(`${protocol.id}/lab/lessons/`, folder);
   const files = existsSync(own) ? readdirSync(own).filter((file) => file.endsWith('.ts')) : [];
   const modules = await Promise.all(
     files.map((file): Promise<unknown> => import(new URL(file, own).href)),

@@ -63,5 +63,5 @@ export async function mutantNames(protocol: Protocol): Promise<readonly string[]
 }
 
 function fileOf(spec: string): URL {
-  return new URL(`../../specs/${spec}/mutants.json`, import.meta.url);
+  return new URL(`../../specs/${spec}/results/mutants.json`, import.meta.url);
 }

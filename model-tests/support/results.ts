@@ -56,7 +56,8 @@ export function recordOf(spec: string): Recorded {
 /** What was found in one size. */
 export function resultIn(spec: string, size: string): SizeResult {
   const result = resultsOf(spec)[size];
-  if (result === undefined) throw new Error(`specs/${spec}/results.json lacks size "${size}".`);
+  if (result === undefined)
+    throw new Error(`specs/${spec}/results/results.json lacks size "${size}".`);
   return result;
 }
 
@@ -102,5 +103,5 @@ export async function writeResults(spec: string, parts: Partial<Recorded>): Prom
 }
 
 function fileOf(spec: string): URL {
-  return new URL(`../../specs/${spec}/results.json`, import.meta.url);
+  return new URL(`../../specs/${spec}/results/results.json`, import.meta.url);
 }

@@ -1,7 +1,7 @@
 import { defineProtocol, integer, processIds, role } from '#faultline';
 import type { AbstractState, ProcessId, ValuesOf, ViewOf } from '#faultline';
 import { and, or, setup, stateIn } from 'xstate';
-import { looks, sentences } from './looks.ts';
+import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 
 export { commitMonitors } from './monitors.ts';

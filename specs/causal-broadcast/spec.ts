@@ -14,7 +14,7 @@ import { assign, emit, setup } from 'xstate';
 import type { VectorClock } from '../vector-clocks/spec.ts';
 import { counted, countOf, firstDeliverable, isCausallyNext, numberOf } from './delivery.ts';
 import type { Buffered } from './delivery.ts';
-import { looks, sentences } from './looks.ts';
+import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 
 /** A broadcast message. Only its clock matters here, not its content. */

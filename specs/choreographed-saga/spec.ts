@@ -3,7 +3,7 @@ import type { ProcessId, Received, Sent, ValuesOf, ViewOf } from '#faultline';
 import { assign, emit, setup } from 'xstate';
 import { monitors } from '../saga/properties.ts';
 import { serving, type Comp, type Effect, type Entry, type Exec } from '../saga/spec.ts';
-import { looks, sentences } from './looks.ts';
+import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 
 /**

@@ -1,8 +1,8 @@
 import { defineProtocol, integer, processIds, role } from '#faultline';
 import type { AbstractState, ValuesOf, ViewOf } from '#faultline';
 import { assign, setup } from 'xstate';
-import { looks, sentences } from './looks.ts';
-import { mutations } from './mutations.ts';
+import { looks, sentences } from './lab/looks.ts';
+import { mutations } from './mutations/mutations.ts';
 
 export { consensusMonitors } from './monitors.ts';
 

@@ -14,7 +14,7 @@ import {
   type ValuesOf,
 } from '#faultline';
 import { assign, emit, setup, type InputFrom } from 'xstate';
-import { nothingPresumed } from '../two-phase-commit/options.ts';
+import { nothingPresumed } from '../two-phase-commit/options/options.ts';
 import {
   coordinator as twoPhaseCoordinator,
   type Abort,
@@ -25,7 +25,7 @@ import {
   type Prepare,
   type Yes,
 } from '../two-phase-commit/spec.ts';
-import { looks, sentences } from './looks.ts';
+import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 import { monitors, properties } from './properties.ts';
 

@@ -19,7 +19,7 @@ import { serverOf, callGuards, guarded, nextCall, putsOrReads, reads } from '../
 import type { Calling } from '../etcd/requests.ts';
 import { server } from '../etcd/server.ts';
 import { isLive, keysIn } from '../etcd/store.ts';
-import { looks, sentences } from './looks.ts';
+import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 
 /** Each candidate that leads or waits has a key under this path. */

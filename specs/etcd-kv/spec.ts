@@ -15,7 +15,7 @@ import {
 } from '../etcd/store.ts';
 import type { Result, Store } from '../etcd/store.ts';
 import { alarmEffects, type Counted } from '../leader-lease/alarms.ts';
-import { looks, sentences } from './looks.ts';
+import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 
 /** Under this path are two keys that are always written together. */

@@ -19,7 +19,7 @@ import type { Newcomer, Queued } from '../etcd/queue.ts';
 import { serverOf, guarded, putsUnlessThere, reads } from '../etcd/requests.ts';
 import { server } from '../etcd/server.ts';
 import { isLive, keyOf, keysIn } from '../etcd/store.ts';
-import { file, looks, sentences } from './looks.ts';
+import { file, looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 
 /** Observed: a client starts or stops to believe that it holds the lock. */

@@ -6,7 +6,7 @@ import { serverOf, callGuards, nextCall, reads, unguarded } from '../etcd/reques
 import type { Calling } from '../etcd/requests.ts';
 import { server } from '../etcd/server.ts';
 import { withChange } from '../etcd/store.ts';
-import { looks, sentences } from './looks.ts';
+import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 import { monitors, properties, watched } from './properties.ts';
 

@@ -17,9 +17,9 @@ import {
   type ViewOf,
 } from '#faultline';
 import { and, assign, emit, setup } from 'xstate';
-import { looks, printer, sentences } from './looks.ts';
-import { mutations } from './mutations.ts';
-import { survivors } from './survivors.ts';
+import { looks, printer, sentences } from './lab/looks.ts';
+import { mutations } from './mutations/mutations.ts';
+import { survivors } from './mutations/survivors.ts';
 
 /** To all other processes: I want to enter. They put the request into their queues. (rule 1) */
 type Request = { readonly type: 'request'; readonly clock: number };

@@ -18,7 +18,7 @@ import { assign, cancel, emit, enqueueActions, setup } from 'xstate';
 import { areFenced, comesLate, resource } from '../redis-lock/fencing.ts';
 import type { Ack, Stale, Write } from '../redis-lock/fencing.ts';
 import { alarmEffects, type Counted } from './alarms.ts';
-import { looks, sentences } from './looks.ts';
+import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 
 /** Candidate to store: grant me the lease if it is free. */

@@ -14,7 +14,7 @@ import { isMajority } from '../consensus/majority.ts';
 import { valueNames } from '../consensus/spec.ts';
 import type { Ballot, Proposal } from '../paxos/spec.ts';
 import { answerFor, callOf, type Client, type Served } from './clients.ts';
-import { looks, sentences } from './looks.ts';
+import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 import { executedOf, lastFilled, monitors, properties } from './properties.ts';
 

@@ -3,12 +3,12 @@ import type { ProcessId, Received, Sent, ValuesOf } from '#faultline';
 import { and, assign, emit, setup } from 'xstate';
 import { isMajority } from '../consensus/majority.ts';
 import { valueNames } from '../consensus/spec.ts';
-import { ballotTable, looks, sentences } from './looks.ts';
+import { ballotTable, looks, sentences } from './lab/looks.ts';
 import { logs } from './logs.ts';
-import { mutations } from './mutations.ts';
+import { mutations } from './mutations/mutations.ts';
 import { chosenIn, hasAccepted, isChosen, monitors, properties, withVote } from './properties.ts';
 import type { Votes } from './properties.ts';
-import { survivors } from './survivors.ts';
+import { survivors } from './mutations/survivors.ts';
 
 /** The number of a proposal, starting with 1. No two proposers use the same one. */
 export type Ballot = number;

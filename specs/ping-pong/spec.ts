@@ -13,7 +13,7 @@ import {
 } from '#faultline';
 import type { Fairness, ProcessId, Received, Sent, ValuesOf, ViewOf } from '#faultline';
 import { assign, setup } from 'xstate';
-import { looks, sentences } from './looks.ts';
+import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 
 /** Pinger to ponger: are you up? */

@@ -2,7 +2,7 @@ import { broadcast, reply, type Received, type Sent } from '#faultline';
 import { assertEvent, assign, emit, raise, setup } from 'xstate';
 import { restartTimer } from '../consensus/restart-timer.ts';
 import type { Served } from '../multi-paxos/clients.ts';
-import { isQuorum, peersOf } from './membership.ts';
+import { isQuorum, peersOf } from './options/membership.ts';
 import { followerState, termAt } from './state.ts';
 import type { Log, Message, Observed, Request, Server, ServerInput } from './state.ts';
 

@@ -8,7 +8,7 @@ import type {
 } from '#faultline';
 import { assign, enqueueActions } from 'xstate';
 import { asCandidate, isUpToDate, type RequestVote } from './election.ts';
-import { peersOf } from './membership.ts';
+import { peersOf } from './options/membership.ts';
 import type { AppendEntries } from './replication.ts';
 import type { roles, server } from './spec.ts';
 import { ready, startOf, termAt, type Entry, type Server, type ServerInput } from './state.ts';

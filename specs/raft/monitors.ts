@@ -2,7 +2,7 @@ import { monitor, observer, shape, withEvent, type ProcessId, type Received } fr
 import { assign, setup } from 'xstate';
 import { fieldChecker, isSameValue } from '../consensus/observations.ts';
 import { clients } from '../multi-paxos/clients.ts';
-import { areMost } from './membership.ts';
+import { areMost } from './options/membership.ts';
 import type { Applied, Doubted, Elected, Reading, Stood } from './state.ts';
 
 /** The names of the states of these monitors. */

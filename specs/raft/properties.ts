@@ -2,10 +2,10 @@ import { historyIn, propertiesFor, strong, weak, type ViewOf } from '#faultline'
 import { chosenLog, consensus } from '../consensus/spec.ts';
 import { hasRead } from '../multi-paxos/clients.ts';
 import { isUpToDate } from './election.ts';
-import { isOutside, isQuorum, membersAtFirst, membershipsOf } from './membership.ts';
-import { dropsObsolete } from './obsolete.ts';
+import { isOutside, isQuorum, membersAtFirst, membershipsOf } from './options/membership.ts';
+import { dropsObsolete } from './options/obsolete.ts';
 import { hasNoop } from './parameters.ts';
-import { recovery } from './recovery.ts';
+import { recovery } from './options/recovery.ts';
 import type { roles } from './spec.ts';
 import { isLog, noop, startsWith, type Log } from './state.ts';
 

@@ -2,8 +2,8 @@ import { reply, type ProcessId } from '#faultline';
 import { assertEvent, assign, emit, enqueueActions } from 'xstate';
 import { answerFor, callOf } from '../multi-paxos/clients.ts';
 import { election } from './election.ts';
-import { isQuorum, peersOf } from './membership.ts';
-import type { InstallSnapshot } from './options.ts';
+import { isQuorum, peersOf } from './options/membership.ts';
+import type { InstallSnapshot } from './options/options.ts';
 import { commandsIn, ready, stored, termAt } from './state.ts';
 import type { Applied, Log, Persistent, Server } from './state.ts';
 

@@ -7,13 +7,13 @@ import {
   withLeases,
   withNoop,
   withTransfer,
-} from './leadership.ts';
-import { aliases, looks, sentences } from './looks.ts';
+} from './options/leadership.ts';
+import { aliases, looks, sentences } from './lab/looks.ts';
 import { logs } from './logs.ts';
-import { membersAtFirst, membershipsOf } from './membership.ts';
+import { membersAtFirst, membershipsOf } from './options/membership.ts';
 import { monitors } from './monitors.ts';
-import { mutations } from './mutations.ts';
-import { dropsObsolete, isObsolete } from './obsolete.ts';
+import { mutations } from './mutations/mutations.ts';
+import { dropsObsolete, isObsolete } from './options/obsolete.ts';
 import {
   withEarlierRetries,
   withFsync,
@@ -22,12 +22,12 @@ import {
   withPreVote,
   withReads,
   withSnapshots,
-} from './options.ts';
+} from './options/options.ts';
 import { hasNoop, parameters, sizeDescriptions, sizes, type Given } from './parameters.ts';
 import { brokenByAmnesia, candidateCount, properties } from './properties.ts';
 import { noop, startOf, type Log } from './state.ts';
-import { survivors } from './survivors.ts';
-import { timeFor, withShortTimeouts, withTimeouts } from './timing.ts';
+import { survivors } from './mutations/survivors.ts';
+import { timeFor, withShortTimeouts, withTimeouts } from './options/timing.ts';
 
 export { logMonitors } from './monitors.ts';
 export type { Applied, Elected } from './state.ts';

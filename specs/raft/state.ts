@@ -1,8 +1,8 @@
 import type { ProcessId } from '#faultline';
 import type { Client } from '../multi-paxos/clients.ts';
 import type { RequestVote, Vote } from './election.ts';
-import type { LeadershipEvent, LeadershipState, TimeoutNow } from './leadership.ts';
-import type { Option, OptionRequest } from './options.ts';
+import type { LeadershipEvent, LeadershipState, TimeoutNow } from './options/leadership.ts';
+import type { Option, OptionRequest } from './options/options.ts';
 import type { AppendEntries, Appended, ClientRequest } from './replication.ts';
 
 /** A log entry: a command for the state machine, and the term of the leader that appended it. */

@@ -2,12 +2,12 @@ import { boolean, choice, defineProtocol, integer, reply, role, send, withEvent 
 import type { ProcessId, Received, Sent, ValuesOf } from '#faultline';
 import { assign, setup } from 'xstate';
 import { resource, type Ack, type Stale, type Write } from './fencing.ts';
-import { looks, sentences } from './looks.ts';
-import { mutations } from './mutations.ts';
-import { primary, replica } from './options.ts';
+import { looks, sentences } from './lab/looks.ts';
+import { mutations } from './mutations/mutations.ts';
+import { primary, replica } from './options/options.ts';
 import { properties } from './properties.ts';
-import { expiringReplica, extendingPrimary } from './replicated-expiry.ts';
-import { survivors } from './survivors.ts';
+import { expiringReplica, extendingPrimary } from './options/replicated-expiry.ts';
+import { survivors } from './mutations/survivors.ts';
 
 /** The value of the key: the client that has set it, and the number of its attempt. It stands for a random string. */
 export interface Token {

@@ -24,11 +24,11 @@ import {
   type Set,
   type Token,
 } from '../redis-lock/spec.ts';
-import { file, looks, sentences } from './looks.ts';
-import { mutations } from './mutations.ts';
-import { forgetfulServer, majorityClient, parallelClient } from './options.ts';
+import { file, looks, sentences } from './lab/looks.ts';
+import { mutations } from './mutations/mutations.ts';
+import { forgetfulServer, majorityClient, parallelClient } from './options/options.ts';
 import { properties } from './properties.ts';
-import { survivors } from './survivors.ts';
+import { survivors } from './mutations/survivors.ts';
 
 /** What a client asks each instance for: the lock, or more time for the lock that it holds. */
 type Request = Set | CompareAndExpire;

@@ -1,7 +1,7 @@
 import { defineProtocol, integer, processIds, role } from '#faultline';
 import type { AbstractState, ValuesOf } from '#faultline';
 import { assign, setup } from 'xstate';
-import { looks, sentences } from './looks.ts';
+import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 
 /** The entries of a log, oldest first. */

@@ -24,7 +24,7 @@ import {
   mayHaveLostLeader,
 } from '../replicated-service/properties.ts';
 import { replicaRole } from '../replicated-service/spec.ts';
-import { looks, sentences } from './looks.ts';
+import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 
 /** The part of a candidate's context that is needed here: its lease, and its replica. */

@@ -18,7 +18,7 @@ import { isMajority } from '../consensus/majority.ts';
 import type { Log, Observed } from '../raft/state.ts';
 import { logMonitors } from '../raft/monitors.ts';
 import { fencing, isFresh } from '../redis-lock/fencing.ts';
-import { looks, sentences } from './looks.ts';
+import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 import { areWithin, properties } from './properties.ts';
 

@@ -2,17 +2,17 @@ import { alterChart, broadcast, reply, type ProcessId, type Received, type Sent 
 import { and, assertEvent, assign, enqueueActions, raise, setup } from 'xstate';
 import type { EventFrom } from 'xstate';
 import { asCandidate, type RequestVote } from '../raft/election.ts';
-import { peersOf } from '../raft/membership.ts';
+import { peersOf } from '../raft/options/membership.ts';
 import { nextEntryFor, type AppendEntries, type Appended } from '../raft/replication.ts';
 import { server as raftServer } from '../raft/spec.ts';
 import { startOf, termAt, type Log, type ServerInput } from '../raft/state.ts';
 import type { Reply, Request } from './client.ts';
 import { clientOf, entryOf, executed, executedOn, lastCallIn, refusalOf } from './data.ts';
 import type { Command, Layers } from './data.ts';
-import { withJoining, type StoreServer } from './joining.ts';
-import { compacted, discardedBy, installed, lacksParts, positionOf } from './snapshots.ts';
-import { shouldCompact, withReceived } from './snapshots.ts';
-import type { RequestPart, SendPart, Snapshot, Store } from './snapshots.ts';
+import { withJoining, type StoreServer } from './options/joining.ts';
+import { compacted, discardedBy, installed, lacksParts, positionOf } from './options/snapshots.ts';
+import { shouldCompact, withReceived } from './options/snapshots.ts';
+import type { RequestPart, SendPart, Snapshot, Store } from './options/snapshots.ts';
 
 /**
  * A message with indexes of the log. Each server counts from the first entry that it has, and says how many it has

@@ -11,15 +11,21 @@ import {
 import type { Monitor, ProcessId, Received } from '#faultline';
 import type { ValuesOf, ViewOf } from '#faultline';
 import { logMonitors } from '../raft/monitors.ts';
-import { canForget, isWithinLossBounds, nonces, operationsOf, takenNonces } from './amnesia.ts';
+import {
+  canForget,
+  isWithinLossBounds,
+  nonces,
+  operationsOf,
+  takenNonces,
+} from './options/amnesia.ts';
 import { storeClient, type Answered, type Called } from './client.ts';
 import { dataAfter, invoke, noData } from './data.ts';
 import type { Answer, Call, Data } from './data.ts';
-import { joinedKeys } from './joining.ts';
-import { looks, sentences } from './looks.ts';
-import { mutations } from './mutations.ts';
+import { joinedKeys } from './options/joining.ts';
+import { looks, sentences } from './lab/looks.ts';
+import { mutations } from './mutations/mutations.ts';
 import { isConfirmedBefore, serverThatKeeps, type Continued, type Rewound } from './server.ts';
-import { executedCount } from './snapshots.ts';
+import { executedCount } from './options/snapshots.ts';
 
 export type { Reply, Request, Stored } from './client.ts';
 

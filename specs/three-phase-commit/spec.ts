@@ -14,18 +14,18 @@ import {
 import { assign, setup } from 'xstate';
 import type { Vote } from '../atomic-commit/spec.ts';
 import type { Abort, Ack, Commit, No, Yes } from '../two-phase-commit/spec.ts';
-import { looks, sentences } from './looks.ts';
-import { mutations } from './mutations.ts';
+import { looks, sentences } from './lab/looks.ts';
+import { mutations } from './mutations/mutations.ts';
 import {
   coordinatorByQuorum,
   parameters,
   participantByQuorum,
   recoveringCoordinator,
   recoveringParticipant,
-} from './options.ts';
+} from './options/options.ts';
 import { expectations, promises, properties } from './properties.ts';
-import { quorumCoordinator, quorumParticipant } from './quorum.ts';
-import { survivors } from './survivors.ts';
+import { quorumCoordinator, quorumParticipant } from './options/quorum.ts';
+import { survivors } from './mutations/survivors.ts';
 
 /** Coordinator to participants: can you commit? */
 type CanCommit = { readonly type: 'canCommit' };

@@ -11,7 +11,7 @@ import {
   type Sent,
 } from '#faultline';
 import { assign, setup } from 'xstate';
-import { looks, sentences } from './looks.ts';
+import { looks, sentences } from './lab/looks.ts';
 
 /** Resource manager to transaction manager: I am prepared. (`[type |-> "Prepared", rm |-> r]`) */
 type Prepared = { readonly type: 'prepared' };

@@ -13,12 +13,17 @@ import {
 import type { ProcessId, Received, Sent, ValuesOf } from '#faultline';
 import { assign, setup } from 'xstate';
 import type { Decision, Vote } from '../atomic-commit/spec.ts';
-import { looks, sentences } from './looks.ts';
+import { looks, sentences } from './lab/looks.ts';
 import { logs } from './logs.ts';
-import { mutations } from './mutations.ts';
-import { expectedIfPatient, nothingPresumed, type Presumption, withOptions } from './options.ts';
+import { mutations } from './mutations/mutations.ts';
+import {
+  expectedIfPatient,
+  nothingPresumed,
+  type Presumption,
+  withOptions,
+} from './options/options.ts';
 import { properties } from './properties.ts';
-import { survivors } from './survivors.ts';
+import { survivors } from './mutations/survivors.ts';
 
 /** Coordinator to participants: how do you vote? (VOTE-REQ) The reply is yes or no. */
 export type Prepare = { readonly type: 'prepare' };

@@ -10,9 +10,9 @@ import {
 } from '#faultline';
 import type { ProcessId, Received, Sent, ValuesOf, ViewOf } from '#faultline';
 import { assign, setup } from 'xstate';
-import { looks, sentences } from './looks.ts';
-import { mutations } from './mutations.ts';
-import { survivors } from './survivors.ts';
+import { looks, sentences } from './lab/looks.ts';
+import { mutations } from './mutations/mutations.ts';
+import { survivors } from './mutations/survivors.ts';
 
 /** A vector clock: the number of known events of each process. */
 export type VectorClock = Readonly<Record<ProcessId, number>>;

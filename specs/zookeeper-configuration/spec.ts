@@ -14,7 +14,7 @@ import { assign, enqueueActions, setup } from 'xstate';
 import type * as api from '../zookeeper/messages.ts';
 import { connectAgain, serviceOf, type Client } from '../zookeeper/queue.ts';
 import { ensemble } from '../zookeeper/role.ts';
-import { looks, sentences } from './looks.ts';
+import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 
 const directory = 'config';

@@ -13,7 +13,7 @@ import { assign, setup } from 'xstate';
 import type * as api from '../zookeeper/messages.ts';
 import { connectAgain, listIn, serviceOf, type Client } from '../zookeeper/queue.ts';
 import { ensemble } from '../zookeeper/role.ts';
-import { looks, sentences } from './looks.ts';
+import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 
 /** The constant part of an instance's context. */

@@ -15,7 +15,7 @@ import type { Data, DataSet, GetData, Path, SetData } from '../zookeeper/message
 import * as queue from '../zookeeper/queue.ts';
 import type { Client, QueueAnswer, Queued, QueueRequest } from '../zookeeper/queue.ts';
 import { ensemble } from '../zookeeper/role.ts';
-import { looks, sentences } from './looks.ts';
+import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 
 /** The nodes of the candidates. */

@@ -17,7 +17,7 @@ import type { Ack, Stale, Write } from '../redis-lock/fencing.ts';
 import * as queue from '../zookeeper/queue.ts';
 import type { Client, QueueAnswer, Queued, QueueRequest } from '../zookeeper/queue.ts';
 import { ensemble } from '../zookeeper/role.ts';
-import { looks, sentences } from './looks.ts';
+import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 
 /** The nodes of the lock. */

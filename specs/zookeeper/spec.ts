@@ -10,9 +10,9 @@ import {
 } from '#faultline';
 import type { ProcessId, Received, Sent, ValuesOf, ViewOf } from '#faultline';
 import { assign, setup } from 'xstate';
-import { looks, sentences } from './looks.ts';
+import { looks, sentences } from './lab/looks.ts';
 import type * as api from './messages.ts';
-import { mutations } from './mutations.ts';
+import { mutations } from './mutations/mutations.ts';
 import { inTurn, serviceOf, type Client } from './queue.ts';
 import { service } from './service.ts';
 import { firstOf, isSame } from './tree.ts';

@@ -1,5 +1,5 @@
 import { existsSync, readdirSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ownExtension, specsFolder } from '../package-files.ts';
 import { FaultlineError } from '../errors.ts';
@@ -49,10 +49,12 @@ function wrongCount(
   );
 }
 
-/** A lesson in the folder `lessons` of a spec need not export the protocol. */
+/** A lesson in the folder `lessons` or `lab/lessons` of a spec need not export the protocol. */
 async function protocolBeside(path: string): Promise<Protocol> {
-  const spec = join(dirname(resolve(path)), '../spec.ts');
-  if (existsSync(spec)) return (await findSpec(spec)).protocol;
+  const folder = dirname(resolve(path));
+  const top = folder.endsWith(join(sep, 'lab', 'lessons')) ? '../..' : '..';
+  const spec = [join(folder, '../spec.ts'), join(folder, top, 'spec.ts')].find(existsSync);
+  if (spec !== undefined) return (await findSpec(spec)).protocol;
   throw new FaultlineError(
     'FL603',
     `The file "${path}" exports a lesson, but no protocol.`,
@@ -83,7 +85,7 @@ async function bundledLesson(id: string): Promise<FoundLesson> {
 
 /** The lessons of a bundled spec, in order. */
 export async function lessonsOf(spec: string): Promise<readonly Lesson[]> {
-  const folder = join(specsFolder, spec, 'lessons');
+  const folder = join(specsFolder, spec, 'lab', 'lessons');
   const files = existsSync(folder) ? readdirSync(folder) : [];
   const modules = await Promise.all(
     files

@@ -2,7 +2,7 @@ import { checkSync, modelOf, type Protocol } from '#faultline';
 import { readFileSync } from 'node:fs';
 import { expect } from 'vitest';
 import { pingPong } from '../../../specs/ping-pong/spec.ts';
-import { interleaving } from '../../../specs/ping-pong/lessons/02-interleaving.ts';
+import { interleaving } from '../../../specs/ping-pong/lab/lessons/02-interleaving.ts';
 import { headlineOf, type Searched } from '../../../src/lab/state/what-goes-wrong.ts';
 import { homeworkToJson } from '../../../src/lessons/homework.ts';
 import { lampSpec, staysDark, staysUp } from './lamps.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { interleaving } from '../../../specs/ping-pong/lessons/02-interleaving.ts';
+import { interleaving } from '../../../specs/ping-pong/lab/lessons/02-interleaving.ts';
 import { homeworkToJson } from '../../../src/lessons/homework.ts';
 import { warmFaultline } from './support/warm.ts';
 

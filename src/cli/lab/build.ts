@@ -188,19 +188,19 @@ function specModules(top: string, forSpecs: string): Plugin {
 }
 
 function lessonFiles(folder: string): readonly string[] {
-  const lessons = join(folder, 'lessons');
+  const lessons = join(folder, 'lab', 'lessons');
   if (!existsSync(lessons)) return [];
   return readdirSync(lessons)
     .filter((file) => file.endsWith('.ts') && !file.endsWith('.test.ts'))
     .sort()
-    .map((file) => `lessons/${file}`);
+    .map((file) => `lab/lessons/${file}`);
 }
 
 async function listedSpecs(top: string): Promise<readonly ListedSpec[]> {
   const found = await bundledSpecs();
   return Promise.all(
     found.map(async ({ spec, protocol }) => {
-      const results = readFileSync(join(top, 'specs', spec, 'results.json'), 'utf8');
+      const results = readFileSync(join(top, 'specs', spec, 'results', 'results.json'), 'utf8');
       const { sizes, opening } = JSON.parse(results) as Results;
       return {
         name: spec,

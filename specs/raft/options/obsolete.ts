@@ -1,0 +1,38 @@
+import type { Received } from '#faultline';
+import type { Given } from '../parameters.ts';
+import type { Message, Server } from '../state.ts';
+
+/** Whether a search drops obsolete messages. Smaller models keep every message, as the TLA+ specification does. */
+export function dropsObsolete(given: Given): boolean {
+  const { servers, stale, prevote, checkQuorum, amnesias } = given;
+  const doOldOnesMatter = stale || prevote || checkQuorum || given.timed || amnesias > 0;
+  return (servers >= 5 || given.leases || given.prunes) && !doOldOnesMatter;
+}
+
+/**
+ * Whether a message no longer matters to a server. Its term only grows, and within a term it votes once, and is a
+ * candidate and a leader at most once. This is false with replies to old terms, with pre-votes, and after amnesia.
+ */
+export function isObsolete(server: Server, message: Received<Message>): boolean {
+  const { currentTerm, votedFor, votesGranted, matchIndex } = server;
+  if (message.term > currentTerm) return false;
+  const isStale = message.term < currentTerm;
+  switch (message.type) {
+    case 'requestVote':
+      return isStale || (votedFor !== null && votedFor !== message.from);
+    case 'appendEntries':
+    case 'timeoutNow':
+      return isStale;
+    // Only a candidate has votes.
+    case 'vote':
+      return isStale || votesGranted.length === 0 || votesGranted.includes(message.from);
+    // Only a leader knows indices.
+    case 'appended':
+      return isStale || matchIndex[message.from] === undefined;
+    case 'confirm':
+    case 'confirmed':
+      return isStale;
+    default:
+      return false;
+  }
+}

@@ -1,0 +1,121 @@
+import { enqueueActions, type AnyEventObject, type EventObject } from 'xstate';
+import type { BlockedPop } from './blocking.ts';
+import { keyTimer, type RedisEntry, type RedisWatches } from './commands.ts';
+import type { Stored } from '../redis-lock/spec.ts';
+
+/** The data that a Redis server copies to its replicas: the built-in lock and the keys. */
+export interface RedisDataset extends Stored {
+  /** The time to live of the lock, if its client has chosen one. */
+  readonly px?: number | undefined;
+  /** The id of the lock's timer. Only a server with `failovers` has one. */
+  readonly timer?: string | undefined;
+  /** The keys that commands have written. */
+  readonly data?: Readonly<Record<string, RedisEntry>>;
+}
+
+/** The context of a Redis server. The optional fields are missing until they are used. */
+export interface RedisContext extends RedisDataset {
+  readonly watches?: RedisWatches;
+  /** The clients that wait in `BLPOP` or `BRPOP`, in the order of their arrival. */
+  readonly blocked?: readonly BlockedPop[];
+  /** One replica for each remaining failover, in the order of their promotion. None is ahead of an earlier one. */
+  readonly replicas?: readonly RedisDataset[];
+  /**
+   * The data before each pop that the last request has unblocked, oldest first. Each pop is a write of its own, so a
+   * replica can have the push without the pop.
+   */
+  readonly beforePops?: readonly RedisDataset[];
+}
+
+/** A time to live is over. */
+export interface RedisExpiry {
+  readonly type: 'keyExpired' | 'lockExpired';
+  readonly timer: string;
+}
+
+type Collect<Event extends EventObject> = Parameters<
+  typeof enqueueActions<
+    RedisContext,
+    Event,
+    undefined,
+    AnyEventObject,
+    never,
+    never,
+    never,
+    never,
+    AnyEventObject
+  >
+>[0];
+
+/** An action that the role adds. It has more data and events than the types of the lock's server know. */
+export function redisAction<Event extends EventObject = EventObject>(collect: Collect<Event>) {
+  return enqueueActions(collect);
+}
+
+/**
+ * Changes the context, and keeps one timer running for each time to live that the server or a replica has.
+ *
+ * Redis stores the time at which a key expires, but a chart can't read how long a timer has left. So the timer of a
+ * deleted or extended key keeps running while a failover can bring the key back.
+ *
+ * @param restarted - The timers that start again even if they are running.
+ */
+export function changeDatasets(
+  { context, enqueue }: Pick<Parameters<Collect<EventObject>>[0], 'context' | 'enqueue'>,
+  changes: Partial<RedisContext>,
+  restarted: readonly string[] = [],
+): void {
+  const [was, is] = [expiriesIn(context), expiriesIn({ ...context, ...changes })];
+  enqueue.assign(changes);
+  for (const timer of was.keys()) if (!is.has(timer)) enqueue.cancel(timer);
+  for (const timer of restarted) {
+    const expiry = is.get(timer);
+    if (expiry === undefined) continue;
+    enqueue.cancel(timer);
+    enqueue.raise({ type: expiry.type, timer }, { id: timer, delay: expiry.px });
+  }
+}
+
+/** Every time to live of a server and its replicas, by the id of its timer. */
+export function expiriesIn(context: RedisContext) {
+  const { replicas = [], beforePops = [] } = context;
+  const expiries = new Map<string, { readonly type: RedisExpiry['type']; readonly px: number }>();
+  for (const { timer, px, data = {} } of [context, ...replicas, ...beforePops]) {
+    if (timer !== undefined && px !== undefined) expiries.set(timer, { type: 'lockExpired', px });
+    for (const [key, entry] of Object.entries(data)) {
+      const id = keyTimer(key, entry);
+      if (id !== undefined && entry.px !== undefined)
+        expiries.set(id, { type: 'keyExpired', px: entry.px });
+    }
+  }
+  return expiries;
+}
+
+/** The first of `ttl key`, `ttl2 key`, … that no replica uses. The timers of the built-in lock have no key. */
+export function freeExpiryTimer({ replicas = [], beforePops = [] }: RedisContext, key?: string) {
+  const taken = expiriesIn({ key: null, fence: 0, replicas, beforePops });
+  for (let number = 1; ; number += 1) {
+    const timer = `ttl${number === 1 ? '' : number}${key === undefined ? '' : ` ${key}`}`;
+    if (!taken.has(timer)) return timer;
+  }
+}
+
+/** The replicas after a timer has fired. A key expires everywhere at the same time. */
+export function replicasAfterExpiry(
+  { replicas, beforePops = [] }: RedisContext,
+  timer: string,
+): Partial<RedisContext> {
+  const expire = ({ data = {}, ...lock }: RedisDataset): RedisDataset => ({
+    ...(lock.timer === timer ? { key: null, fence: lock.fence } : lock),
+    data: Object.fromEntries(
+      Object.entries(data).filter(([key, entry]) => keyTimer(key, entry) !== timer),
+    ),
+  });
+  if (replicas === undefined) return {};
+  return { replicas: replicas.map(expire), beforePops: beforePops.map(expire) };
+}
+
+/** The part of a context that a replica gets. */
+export function datasetOf({ key, fence, px, timer, data = {} }: RedisContext): RedisDataset {
+  return { key, fence, ...(key !== null && { px, timer }), data };
+}

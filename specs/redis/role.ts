@@ -1,0 +1,374 @@
+import { alterChart, asServer, requireShape, role, shape, withEvent } from '#faultline';
+import type { ProcessId, Received, Sent, ServerChart } from '#faultline';
+import type { EmittedFrom } from 'xstate';
+import {
+  blockedPop,
+  popTimeoutMs,
+  readyPops,
+  requireUnblocked,
+  type BlockedPop,
+} from './blocking.ts';
+import { dataCommand, Keyspace, redisWords, singleCommand } from './commands.ts';
+import type { RedisArgs, RedisValue, RedisWatches } from './commands.ts';
+import {
+  changeDatasets,
+  datasetOf,
+  expiriesIn,
+  freeExpiryTimer,
+  redisAction,
+  replicasAfterExpiry,
+} from './datasets.ts';
+import type { RedisContext, RedisDataset, RedisExpiry } from './datasets.ts';
+import { replicationStimuli, withFailovers } from './failover.ts';
+import type { RedisCatchUp, RedisFailover } from './failover.ts';
+import {
+  redisChangeTexts,
+  redisFailoverSentences,
+  redisMessageText,
+  redisTimerSentences,
+} from './role-texts.ts';
+import { runRedisScript, type RedisScript } from './scripts.ts';
+import { server } from '../redis-lock/spec.ts';
+import type * as lock from '../redis-lock/spec.ts';
+
+export type {
+  CompareAndDelete,
+  CompareAndExpire,
+  Extended,
+  Nil,
+  NotExtended,
+  Ok,
+  Set,
+  Token,
+} from '../redis-lock/spec.ts';
+export type { RedisArgs, RedisValue } from './commands.ts';
+export type { RedisContext } from './datasets.ts';
+export type { Ack, Stale, Write } from '../redis-lock/fencing.ts';
+export type {
+  Copy,
+  Replicate,
+  Replicated,
+  TakeOver,
+  Taken,
+} from '../redis-lock/options/options.ts';
+export type { RedisScript, RedisScriptResult } from './scripts.ts';
+
+/** Every request that a Redis server accepts. Declare a client's messages as `Sent<RedisRequest>`. */
+export type RedisRequest =
+  RedisCommand | RedisExec | RedisEval | lock.Set | lock.CompareAndDelete | lock.CompareAndExpire;
+
+/** Every reply that a Redis server sends. Declare a client's events as `Received<RedisResponse>`. `Value` narrows a `reply`. */
+export type RedisResponse<Value = RedisValue> =
+  RedisReply<Value> | lock.Ok | lock.Nil | lock.Extended | lock.NotExtended;
+
+/** A request can have a number, which its reply repeats. */
+type Numbered = { readonly call?: number };
+
+/** Client to server: execute one command. */
+export type RedisCommand = Numbered & { readonly type: 'command'; readonly args: RedisArgs };
+
+/** Client to server: `MULTI`, these commands, `EXEC`. The result is `null` if a watched key has changed. */
+export type RedisExec = Numbered & {
+  readonly type: 'exec';
+  readonly commands: readonly RedisArgs[];
+};
+
+/** Client to server: run one of the role's `scripts`, atomically. */
+export type RedisEval = Numbered & {
+  readonly type: 'eval';
+  readonly script: string;
+  /** Lua's `KEYS`, which the script reads as `call.keys`. */
+  readonly keys?: RedisArgs;
+  readonly args?: RedisArgs;
+};
+
+/** The result of a command, a transaction or a script. */
+export type RedisReply<Value = RedisValue> = Numbered & {
+  readonly type: 'reply';
+  readonly value: Value;
+};
+
+/** How a Redis server behaves in a model. */
+export interface RedisOptions<Count extends number | undefined> {
+  /** How many independent servers there are, as for `role`. */
+  readonly count?: Count;
+  /** Whether each write is on the disk before its reply (`appendfsync always`); true by default. */
+  readonly persistent?: boolean;
+  /** How often each server can fail over to a replica, which loses any suffix of the writes; 0 by default. */
+  readonly failovers?: number;
+  /** The time to live of the lock if a `set` has no `px`, in milliseconds; 30 by default. */
+  readonly ttl?: number;
+  /** The scripts that clients can run with `eval`, by name. */
+  readonly scripts?: Readonly<Record<string, RedisScript>>;
+  /** Whether each client's connection keeps its order; true by default. If false, messages travel over the protocol's network. */
+  readonly ordered?: boolean;
+}
+
+const { optional, record } = shape;
+
+const options = record({
+  count: optional(shape.whole(0)),
+  persistent: optional(shape.flag),
+  failovers: optional(shape.whole(0)),
+  ttl: optional(shape.whole(1)),
+  scripts: optional(
+    shape.dictionary(shape.where('a function', (one) => typeof one === 'function')),
+  ),
+  ordered: optional(shape.flag),
+});
+
+/**
+ * Redis servers, as a role of your protocol. Its processes send a `command`, a transaction (`exec`) or a script (`eval`).
+ * Each server also has a built-in lock with fencing tokens, for `set`, `compareAndDelete` and `compareAndExpire`.
+ *
+ * @throws FaultlineError `FL108` for an unknown or invalid option.
+ *
+ * @example
+ * redis({
+ *   scripts: { unlock: (call, id) => (call('GET', 'lock') === id ? call('DEL', 'lock') : 0) },
+ * });
+ */
+export function redis<const Count extends number | undefined = undefined>(
+  given: RedisOptions<Count> = {},
+) {
+  requireShape('redis() is called', given, options);
+  const { count, persistent = true, failovers = 0, ttl = 30, scripts = {}, ordered = true } = given;
+  const serve = serveAction(scripts, ordered);
+  const alone = withCommands(withLifetimes(server, ttl), serve, failovers);
+  const chart = failovers === 0 ? alone : withFailovers(alone, ttl, serve);
+  const durable: (keyof RedisContext)[] = persistent
+    ? ['key', 'fence', 'px', 'data', 'watches']
+    : ['watches'];
+  // Replicas are other machines, so they outlast a crash even without persistence.
+  if (failovers > 0)
+    durable.push('replicas', 'beforePops', ...(persistent ? ['timer' as const] : []));
+  // eslint-disable-next-line no-restricted-syntax -- `alterChart` keeps a chart's type, and properties need the added keys.
+  const declared = role<RedisChart, Count>(chart as unknown as RedisChart, {
+    ...(count !== undefined && { count }),
+    input: {},
+    durable,
+    ...(failovers > 0 && {
+      stimuli: ({ context }) => replicationStimuli(context),
+      failures: ['failover', 'catchUp'],
+    }),
+  });
+  return asServer(declared, {
+    isOrdered: ordered,
+    requests: requestsFor(scripts),
+    asymmetricRequests: {
+      eval: {
+        because: 'The script, from the option "scripts", treats their names differently',
+        fix: 'let the script only compare and store these names, and keep them out of keys that expire',
+      },
+    },
+    messageText: redisMessageText,
+    changeTexts: redisChangeTexts,
+    // Its states `absent` and `present` are only about the built-in lock.
+    hidesState: true,
+    sentences: failovers === 0 ? redisTimerSentences : redisFailoverSentences,
+  });
+}
+
+/** The type of the lock's server, with the context and the messages that the role adds. */
+type RedisChart = ServerChart<
+  typeof server,
+  RedisContext,
+  EmittedFrom<typeof server> | Sent<RedisReply>,
+  DataRequest | RedisFailover | RedisCatchUp
+>;
+
+function requestsFor(scripts: Readonly<Record<string, RedisScript>>) {
+  const scalar = shape.where('a string or a number', (one) =>
+    ['string', 'number'].includes(typeof one),
+  );
+  const token = record({ client: scalar, attempt: optional(scalar) });
+  const [px, call] = [optional(shape.whole(1)), optional(shape.any)];
+  const ex = (seconds: unknown) =>
+    `write px: ${1000 * Number(seconds)} in its place, in milliseconds.`;
+  const evaluation = record({ call, keys: optional(redisWords), args: optional(redisWords) });
+  const names = Object.keys(scripts);
+  const withoutScripts = shape.refined(shape.any, ({ script }: RedisEval) => ({
+    problem: `the script "${script}", which the role doesn't have`,
+    fix: `declare it: redis({ scripts: { ${script}: (call, ...args) => … } }).`,
+  }));
+  return {
+    command: record({ call, args: singleCommand }),
+    exec: record({ call, commands: shape.list(dataCommand) }),
+    eval:
+      names.length === 0
+        ? withoutScripts
+        : shape.tagged('script', Object.fromEntries(names.map((name) => [name, evaluation]))),
+    set: record({ token, px }, { ex }),
+    compareAndDelete: record({ token }),
+    compareAndExpire: record({ token, px }, { ex }),
+  };
+}
+
+/** A server whose clients choose the time to live of the lock. */
+function withLifetimes(chart: typeof server, ttl: number): typeof server {
+  const notePx = redisAction<lock.Set | lock.CompareAndExpire>(({ context, event, enqueue }) => {
+    const px = event.px ?? (event.type === 'compareAndExpire' ? context.px : undefined);
+    if (px !== context.px) enqueue.assign({ px });
+  });
+  const timed = chart.provide({
+    delays: { ttl: ({ context }: { readonly context: RedisContext }) => context.px ?? ttl },
+  });
+  return alterChart(timed, {
+    states: {
+      absent: {
+        entry: redisAction(({ context, enqueue }) => {
+          if (context.px !== undefined) enqueue.assign({ px: undefined });
+        }),
+        on: {
+          set: { target: 'present', actions: [notePx, withEvent('setKey'), withEvent('answerOk')] },
+        },
+      },
+      present: {
+        on: {
+          compareAndExpire: [
+            {
+              guard: withEvent('ownsKey'),
+              target: 'present',
+              reenter: true,
+              actions: [notePx, withEvent('answerExtended')],
+            },
+            { actions: withEvent('answerNotExtended') },
+          ],
+        },
+      },
+    },
+  });
+}
+
+type DataRequest = Received<RedisCommand | RedisExec | RedisEval>;
+type KeyExpired = RedisExpiry & { readonly type: 'keyExpired' };
+type PopTimedOut = { readonly type: 'popTimedOut'; readonly timer: string };
+
+/**
+ * A server that also executes commands on any keys.
+ *
+ * Differs: after a restart, a key gets its full time to live again. Redis stores the time at which it expires.
+ */
+function withCommands(chart: typeof server, serve: unknown, failovers: number): typeof server {
+  const timeOut = redisAction<PopTimedOut>(({ context: { blocked = [] }, event, enqueue }) => {
+    for (const pop of blocked) if (pop.timer === event.timer) enqueue.emit(replyTo(pop, null));
+    enqueue.assign({ blocked: blocked.filter(({ timer }) => timer !== event.timer) });
+  });
+  return alterChart(chart, {
+    context: ({ input }: { readonly input: { readonly recovered?: Partial<RedisContext> } }) => {
+      const { recovered = {} } = input;
+      // A restart closes the connections, so a transaction that relies on a watch fails.
+      const watches = recovered.watches && { watches: withFailed(recovered.watches, () => true) };
+      const empty = { key: null, fence: 0 };
+      const replicas = Array.from({ length: failovers }, () => datasetOf(empty));
+      return {
+        ...empty,
+        ...(failovers > 0 && { replicas, beforePops: [] }),
+        ...recovered,
+        ...watches,
+      };
+    },
+    entry: redisAction((step) => changeDatasets(step, {}, [...expiriesIn(step.context).keys()])),
+    on: {
+      command: { actions: serve },
+      exec: { actions: serve },
+      eval: { actions: serve },
+      keyExpired: { actions: serve },
+      popTimedOut: { actions: timeOut },
+    },
+  });
+}
+
+/** The action that executes a request, an expiry or the end of a failover, and then serves the blocked clients. */
+function serveAction(scripts: Readonly<Record<string, RedisScript>>, isOrdered: boolean) {
+  return redisAction<DataRequest | KeyExpired | RedisFailover>(({ context, event, enqueue }) => {
+    const keys = new Keyspace(context.data ?? {}, (key) => freeExpiryTimer(context, key));
+    let { watches = {}, blocked = [] } = context;
+    let expired: Partial<RedisContext> = {};
+    const replies: ReturnType<typeof replyTo>[] = [];
+    if (event.type === 'failover') watches = withFailed(watches, () => true);
+    else if (event.type === 'keyExpired') {
+      keys.deleteByTimer(event.timer);
+      expired = replicasAfterExpiry(context, event.timer);
+    } else {
+      if (isOrdered) requireUnblocked(blocked, event.from);
+      const value = resultOf(event, keys, watches, scripts);
+      if (value === null && event.type === 'command' && /^B[LR]POP$/.test(nameIn(event))) {
+        const pop = blockedPop(event, blocked);
+        enqueue.assign({ blocked: [...blocked, pop] });
+        const { timer } = pop;
+        if (timer !== undefined)
+          enqueue.raise({ type: 'popTimedOut', timer }, { id: timer, delay: popTimeoutMs(pop) });
+      } else replies.push(replyTo(event, value));
+      watches = watchesAfter(event, watches);
+    }
+    const restarted = keys.newTimers;
+    const beforePops: RedisDataset[] = [];
+    // After a failover, each blocked client sends its command again.
+    for (const pop of event.type === 'failover' ? blocked : readyPops(keys, blocked)) {
+      const before = datasetOf({ ...context, data: keys.entries });
+      const value = keys.execute(pop.args);
+      if (value === null) continue;
+      beforePops.push(before);
+      blocked = blocked.filter((other) => other !== pop);
+      replies.push(replyTo(pop, value));
+      if (pop.timer !== undefined) enqueue.cancel(pop.timer);
+    }
+    const changes = {
+      ...expired,
+      ...(beforePops.length > 0 && { blocked }),
+      ...(context.replicas?.[0] && { beforePops }),
+      data: keys.entries,
+      watches: withFailed(watches, (key) => keys.written.has(key)),
+    };
+    changeDatasets({ context, enqueue }, changes, restarted);
+    // A crash in the middle of the step must not lose a write that a client has heard of.
+    for (const reply of replies) enqueue.emit(reply);
+  });
+}
+
+function replyTo({ from: to, call }: Pick<BlockedPop, 'from' | 'call'>, value: RedisValue) {
+  return { type: 'reply', to, ...(call !== undefined && { call }), value };
+}
+
+function resultOf(
+  request: DataRequest,
+  keys: Keyspace,
+  watches: RedisWatches,
+  scripts: Readonly<Record<string, RedisScript>>,
+): RedisValue {
+  switch (request.type) {
+    case 'command':
+      return ['WATCH', 'UNWATCH'].includes(nameIn(request)) ? 'OK' : keys.execute(request.args);
+    case 'exec':
+      return watches[request.from] === null
+        ? null
+        : request.commands.map((args) => keys.execute(args));
+    case 'eval':
+      return runRedisScript(scripts, request, keys);
+  }
+}
+
+function nameIn({ args }: RedisCommand): string {
+  return String(args[0]).toUpperCase();
+}
+
+function watchesAfter(request: DataRequest, watches: RedisWatches): RedisWatches {
+  const { [request.from]: _own, ...others } = watches;
+  if (request.type !== 'command') return request.type === 'exec' ? others : watches;
+  if (nameIn(request) === 'UNWATCH') return others;
+  const own = Object.hasOwn(watches, request.from) ? watches[request.from] : [];
+  if (nameIn(request) !== 'WATCH' || own === null) return watches;
+  const keys = [...(own ?? []), ...request.args.slice(1).map(String)];
+  return { ...others, [request.from]: keys.filter((key, at) => keys.indexOf(key) === at) };
+}
+
+/** The watches after some keys have changed. */
+function withFailed(watches: RedisWatches, isChanged: (key: string) => boolean): RedisWatches {
+  return Object.fromEntries(
+    Object.entries(watches).map(([client, keys]): [ProcessId, readonly string[] | null] => [
+      client,
+      keys?.some(isChanged) === false ? keys : null,
+    ]),
+  );
+}

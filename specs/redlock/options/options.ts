@@ -1,0 +1,99 @@
+import { alterChart, broadcast, withEvent, type ProcessId } from '#faultline';
+import { assign, type ContextFrom } from 'xstate';
+import { server, type Stored, type Token } from '../../redis-lock/spec.ts';
+import type { client } from '../spec.ts';
+
+/** The context of a client that asks in parallel, with the instances whose replies are missing. */
+type Asking = ContextFrom<typeof client> & { readonly missing?: readonly ProcessId[] };
+
+interface Step {
+  readonly context: Asking;
+  readonly event: { readonly type: string; readonly from: ProcessId; readonly token: Token };
+}
+
+/**
+ * A client that sends its request to all instances at once. It counts the grants when all have replied, or when the
+ * timeout is over.
+ *
+ * Source: Redis 2024, "Distributed Locks with Redis", section "The Redlock Algorithm", step 2.
+ */
+export const parallelClient = (chart: typeof client) =>
+  alterChart(
+    chart.provide({
+      guards: { hasNextInstance: () => false },
+      actions: {
+        sendRequest: broadcast(
+          ({ context }) => context.nodes,
+          ({ context: { token, request } }) => ({ type: request, token }),
+        ),
+      },
+    }),
+    {
+      states: {
+        'trying.asking': {
+          entry: assign(({ context }: { readonly context: Asking }) => ({
+            missing: context.nodes,
+          })),
+          exit: assign({ missing: [] }),
+          on: {
+            ok: onReplyTo('set', withEvent('recordCounter'), 'countGrant'),
+            nil: onReplyTo('set'),
+            extended: onReplyTo('compareAndExpire', 'countGrant'),
+            notExtended: onReplyTo('compareAndExpire'),
+          },
+          always: { guard: ({ context }: Step) => context.missing?.length === 0, target: 'next' },
+        },
+        'trying.granted': undefined,
+      },
+    },
+  );
+
+/** Counts the first reply of each instance. The transition has no target, so the timeout keeps running. */
+function onReplyTo(request: Asking['request'], ...actions: readonly unknown[]) {
+  const recordReply = assign(({ context: { missing = [] }, event }: Step) => ({
+    missing: missing.filter((id) => id !== event.from),
+  }));
+  return {
+    guard: ({ context, event }: Step) =>
+      context.request === request &&
+      context.token.attempt === event.token.attempt &&
+      context.missing?.includes(event.from) === true,
+    target: undefined,
+    actions: [recordReply, ...actions],
+  };
+}
+
+/**
+ * A client that stops asking as soon as a majority has granted the lock, as some libraries do. It sends fewer
+ * requests, but the remaining instances have no key that could make up for one that expires early.
+ */
+export const majorityClient = (chart: typeof client) =>
+  alterChart(chart, {
+    states: {
+      'trying.next': {
+        always: [
+          { guard: 'hasMajority', target: 'holding' },
+          {
+            guard: 'hasNextInstance',
+            target: 'asking',
+            actions: ['selectNextInstance', 'sendRequest'],
+          },
+          { target: '#client.releasing' },
+        ],
+      },
+    },
+  });
+
+/**
+ * A server without persistence. After a restart it doesn't know whether its key was set, so it refuses all requests
+ * until any such key has expired.
+ *
+ * Source: Redis 2024, "Distributed Locks with Redis", section "Performance, Crash Recovery and fsync" (delayed restarts).
+ * Differs: it replies that the key is set instead of not replying.
+ */
+export const forgetfulServer = alterChart(server, {
+  context: ({ input }: { readonly input: { readonly recovered?: object } }): Stored => ({
+    key: input.recovered === undefined ? null : { client: 'nobody', attempt: 0 },
+    fence: 0,
+  }),
+});

@@ -1,0 +1,209 @@
+import { alterChart, broadcast, reply, send, withEvent } from '#faultline';
+import type { ProcessId, Received, Sent } from '#faultline';
+import { and, assign, not, setup, type ContextFrom } from 'xstate';
+import { isMajority } from '../../consensus/majority.ts';
+import { coordinatorByQuorum, decisionIn, isIn } from './options.ts';
+import type { coordinator, participant, Phase, StateReport } from '../spec.ts';
+
+/** A backup coordinator also has the latest known phase of each site that has replied. */
+type Site = ContextFrom<typeof participant> & {
+  readonly reports?: Readonly<Record<ProcessId, Phase>>;
+};
+
+/** A preAbort asks a site to join the abort quorum (prepare to abort). The reply is a preAbortAck. */
+type Signal = 'preAbort' | 'preAbortAck' | 'ack' | 'commit' | 'abort';
+
+const { createAction } = setup({
+  types: {
+    context: {} as Site,
+    events: {} as Received<StateReport>,
+    emitted: {} as Sent<StateReport | { readonly type: Signal }>,
+  },
+});
+
+/**
+ * A participant of the quorum-based protocol. It prepares either to commit or to abort, and never changes sides. A backup
+ * coordinator decides only when a majority of the sites is on one side. Two majorities share a site, so backups can't
+ * disagree, however many of them are active.
+ *
+ * Source: Skeen 1982, with one vote per site, and a majority as the quorum for both commit and abort.
+ * Left out: the merge protocol, which polls again when a partition heals. Only a restarted participant polls again.
+ *
+ * @param sites - The number of sites, including the coordinator.
+ */
+export function quorumParticipant(chart: typeof participant, sites: number): typeof participant {
+  const guards = {
+    hasSeen: ({ context }: { context: Site }, phase: Phase) => knownPhases(context).includes(phase),
+    hasQuorum: ({ context }: { context: Site }, phases: readonly Phase[]) =>
+      isMajority(knownPhases(context).filter((one) => phases.includes(one)).length, sites),
+  };
+  return alterChart(chart.provide({ guards }), {
+    initial: 'starting',
+    states: { starting, following, leading, committed: informing, aborted: informing },
+  });
+}
+
+/** The coordinator of the quorum-based protocol. It is a site like the others, so a restarted participant polls it, too. */
+export const quorumCoordinator = (chart: typeof coordinator) =>
+  alterChart(coordinatorByQuorum(chart), {
+    initial: 'starting',
+    states: {
+      // A restarted coordinator repeats its last message. It can abort as long as it hasn't logged its preCommit.
+      starting: {
+        always: [
+          { guard: isIn('initial'), target: 'initial' },
+          { guard: isIn('preCommitted'), target: 'preCommitted' },
+          { guard: isIn('committed'), target: 'committed' },
+          { target: 'aborted' },
+        ],
+      },
+      initial: { on: { abort: 'aborted' } },
+      waiting: { on: { abort: 'aborted', stateRequest: 'aborted' } },
+      preCommitted: {
+        on: {
+          stateRequest: { actions: report },
+          preCommit: { actions: createAction(reply({ type: 'ack' })) },
+          commit: 'committed',
+          abort: 'aborted',
+        },
+      },
+      'preCommitted.counting': { after: undefined },
+      committed: informing,
+      aborted: informing,
+    },
+  });
+
+function knownPhases({ phase, reports = {} }: Site): readonly Phase[] {
+  return [phase, ...Object.values(reports)];
+}
+
+const log = (phase: Phase) => ({ type: 'log', params: phase });
+
+const hasQuorum = (...phases: Phase[]) => ({ type: 'hasQuorum', params: phases });
+
+const report = createAction(reply(({ context: { phase } }) => ({ type: 'stateReport', phase })));
+
+const sendPreAbort = createAction(broadcast(({ context }) => context.after, { type: 'preAbort' }));
+
+/** The coordinator may only be slow, and would wait forever for the acknowledgments of its preCommit. */
+const informCoordinator = createAction(
+  send(({ context }) => context.coordinator, { type: 'abort' }),
+);
+
+const answer = { actions: createAction(reply(decisionIn)) };
+
+/** A site that has decided answers every request with its decision. */
+const informing = { on: { stateRequest: answer, preCommit: answer, preAbort: answer } };
+
+const joinCommitQuorum = [log('preCommitted'), 'acknowledge'];
+
+const joinAbortQuorum = [log('preAborted'), createAction(reply({ type: 'preAbortAck' }))];
+
+/** A backup leaves out the sites that it has given up on. A restarted participant addresses all sites. */
+const leadAll = createAction(
+  assign(({ context: { leaders, after } }) => ({ leaders: [], after: [...leaders, ...after] })),
+);
+
+/** A restarted participant announces its decision, or runs the termination protocol to learn it. */
+const starting = {
+  always: [
+    { guard: isIn('initial'), target: 'initial' },
+    { guard: isIn('committed'), target: 'committed.leading', actions: leadAll },
+    { guard: isIn('aborted'), target: 'aborted.leading', actions: leadAll },
+    { target: 'leading', actions: leadAll },
+  ],
+};
+
+const following = {
+  on: {
+    stateRequest: [
+      // Safety doesn't need this wait. Without it, a late preCommit could split the sites so that neither side has a quorum.
+      {
+        guard: ({ context, event }: { context: Site; event: { from: ProcessId } }) =>
+          context.leaders.includes(event.from),
+        actions: withEvent('recordRequester'),
+      },
+      { actions: report },
+    ],
+  },
+  states: {
+    waiting: { on: { preAbort: { target: 'preAborted', actions: joinAbortQuorum } } },
+    // It ignores a preCommit, just as a precommitted participant ignores a preAbort.
+    preAborted: {
+      on: { preAbort: { actions: joinAbortQuorum } },
+      after: { leaderTimeout: 'leaderless' },
+    },
+    leaderless: {
+      always: [
+        { guard: 'isFirst', target: '#participant.leading' },
+        { guard: 'isPreCommitted', target: 'preCommitted' },
+        { guard: isIn('preAborted'), target: 'preAborted' },
+        { target: 'waiting' },
+      ],
+    },
+  },
+};
+
+/** Records the phase in a report, or the one that an acknowledgment stands for. A late "waiting" replaces no other phase. */
+const recordPhase = (acknowledged?: Phase) =>
+  createAction(
+    assign(({ context: { reports = {}, missing }, event: { from, phase } }) => ({
+      missing: missing.filter((id) => id !== from),
+      reports: {
+        ...reports,
+        [from]: acknowledged ?? (phase === 'waiting' ? (reports[from] ?? phase) : phase),
+      },
+    })),
+  );
+
+/** The backup joins the quorum that it asks for, unless it is on the other side already. */
+const prepare = (prepared: Phase) =>
+  createAction(
+    assign({ phase: ({ context: { phase } }) => (phase === 'waiting' ? prepared : phase) }),
+  );
+
+const leading = {
+  exit: createAction(assign({ reports: {}, missing: [] })),
+  on: {
+    stateReport: { actions: recordPhase() },
+    ack: { actions: recordPhase('preCommitted') },
+    preAbortAck: { actions: recordPhase('preAborted') },
+    // The coordinator and other backups may still be active.
+    stateRequest: { actions: report },
+    preCommit: { guard: not(isIn('preAborted')), actions: joinCommitQuorum },
+    preAbort: { guard: not(isIn('preCommitted')), actions: joinAbortQuorum },
+    commit: 'committed.leading',
+    abort: 'aborted.leading',
+  },
+  always: [
+    { guard: { type: 'hasSeen', params: 'aborted' }, target: 'aborted.leading' },
+    { guard: { type: 'hasSeen', params: 'committed' }, target: 'committed.leading' },
+  ],
+  states: {
+    asking: { entry: ['expectAll', 'requestStates'] },
+    collecting: { on: undefined },
+    // If no rule applies, the backup is blocked until more sites reply.
+    terminating: {
+      always: [
+        {
+          guard: and([
+            { type: 'hasSeen', params: 'preCommitted' },
+            hasQuorum('waiting', 'preCommitted'),
+          ]),
+          target: 'preCommitting',
+        },
+        { guard: hasQuorum('waiting', 'preAborted'), target: 'preAborting' },
+      ],
+    },
+    preCommitting: { entry: [prepare('preCommitted'), 'sendPreCommit'] },
+    counting: { on: undefined, after: undefined, always: { guard: hasQuorum('preCommitted') } },
+    preAborting: {
+      entry: [prepare('preAborted'), sendPreAbort],
+      always: {
+        guard: hasQuorum('preAborted'),
+        target: '#participant.aborted.leading',
+        actions: informCoordinator,
+      },
+    },
+  },
+};

@@ -1,0 +1,171 @@
+import { alterChart, broadcast } from '#faultline';
+import { assign, type ContextFrom } from 'xstate';
+import type { Decision } from '../../atomic-commit/spec.ts';
+import type { coordinator, participant } from '../spec.ts';
+
+interface Charts {
+  readonly coordinator: typeof coordinator;
+  readonly participant: typeof participant;
+}
+
+/** Changes the charts for these options. */
+export function withOptions(
+  charts: Charts,
+  {
+    presumes,
+    patient,
+    resends,
+  }: {
+    readonly presumes: 'nothing' | 'abort' | 'commit';
+    readonly patient: boolean;
+    readonly resends: boolean;
+  },
+): Charts {
+  const presuming = presumes === 'nothing' ? charts : withPresumption(charts, presumes);
+  const resending = resends ? withResending(presuming) : presuming;
+  return patient ? withoutSuspicion(resending) : resending;
+}
+
+/** What a coordinator knows about a presumed outcome. */
+export interface Presumption {
+  /** Its reply about a transaction that it doesn't know. */
+  readonly presumption: Decision;
+  /** Logged: it has requested votes. */
+  readonly begun: boolean;
+  /** Whether it has forgotten the transaction. */
+  readonly forgotten: boolean;
+}
+
+/** The context without a presumed outcome. */
+export const nothingPresumed: Presumption = { presumption: null, begun: false, forgotten: false };
+
+/** What a restarted coordinator with a presumption finds. */
+interface Recovered {
+  readonly participants: readonly string[];
+  readonly recovered?: { readonly begun: boolean; readonly decision: Decision };
+}
+
+/**
+ * Presumed abort and presumed commit. A coordinator without a log entry replies with the presumed decision. So this
+ * decision needs no acknowledgment, and the coordinator forgets the transaction as soon as every participant knows the
+ * decision or would get the right reply.
+ *
+ * Source: Mohan, Lindsay & Obermarck 1986, §3 and §4.
+ */
+function withPresumption(charts: Charts, outcome: 'abort' | 'commit'): Charts {
+  const settling = charts.coordinator.provide({
+    guards: {
+      isSettled: ({ context: { decision, acknowledged, participants } }) =>
+        decision === outcome || acknowledged.length === participants.length,
+    },
+  });
+  return {
+    coordinator: alterChart(settling, {
+      context: ({ input: { participants, recovered } }: { readonly input: Recovered }) => {
+        const forgotten = recovered?.decision === null && !recovered.begun;
+        return {
+          participants,
+          yes: [],
+          acknowledged: [],
+          presumption: outcome,
+          begun: recovered?.begun ?? false,
+          forgotten,
+          decision: recovered === undefined || forgotten ? null : (recovered.decision ?? 'abort'),
+        };
+      },
+      states: {
+        starting: {
+          always: [
+            {
+              guard: ({ context }: { readonly context: { readonly forgotten: boolean } }) =>
+                context.forgotten,
+              target: 'done',
+            },
+            { guard: 'hasLoggedCommit', target: 'committed' },
+            { guard: 'hasLoggedAbort', target: 'aborted' },
+            { target: 'init' },
+          ],
+        },
+        // With presumed commit, the start has to be logged, because no record means commit.
+        init: {
+          on: { begin: { actions: [assign({ begun: outcome === 'commit' }), 'requestVotes'] } },
+        },
+        done: {
+          entry: assign({ forgotten: true, begun: false, decision: null, acknowledged: [] }),
+          on: {
+            decisionRequest: { actions: outcome === 'commit' ? 'answerCommit' : 'answerAbort' },
+          },
+        },
+      },
+    }),
+    participant: charts.participant.provide({
+      actions: {
+        acknowledge: broadcast(
+          ({ context, event }) => (event.type === outcome ? [] : [context.coordinator]),
+          { type: 'ack' },
+        ),
+      },
+    }),
+  };
+}
+
+/**
+ * A coordinator that repeats its decision to the participants that have not acknowledged it. Otherwise, one lost
+ * acknowledgment makes it keep the transaction in its log forever.
+ *
+ * Source: Mohan, Lindsay & Obermarck 1986, the recovery process.
+ */
+function withResending({ coordinator, participant }: Charts): Charts {
+  const missingIn = ({ participants, acknowledged }: ContextFrom<typeof coordinator>) =>
+    participants.filter((id) => !acknowledged.includes(id));
+  const selective = coordinator.provide({
+    actions: {
+      sendCommit: broadcast(({ context }) => missingIn(context), { type: 'commit' }),
+      sendAbort: broadcast(({ context }) => missingIn(context), { type: 'abort' }),
+    },
+  });
+  // Reentering the state sends the decision and restarts the timer.
+  const states = {
+    committed: { after: { ackTimeout: { target: 'committed', reenter: true } } },
+    aborted: { after: { ackTimeout: { target: 'aborted', reenter: true } } },
+  };
+  return { coordinator: alterChart(selective, { states }), participant };
+}
+
+/** The charts without the timeouts that cause an abort. */
+function withoutSuspicion(charts: Charts): Charts {
+  return {
+    coordinator: alterChart(charts.coordinator, { states: { waiting: { after: undefined } } }),
+    participant: alterChart(charts.participant, {
+      states: { 'working.waiting': { after: undefined } },
+    }),
+  };
+}
+
+/** What goes wrong if no process mistakes a slow reply for a failure. */
+export function expectedIfPatient({
+  participants,
+  crashes,
+  cooperative,
+  presumes,
+}: {
+  readonly participants: number;
+  readonly crashes: number;
+  readonly cooperative: boolean;
+  readonly presumes: string;
+}) {
+  const violated = 'violated' as const;
+  return {
+    // The coordinator commits if all votes are yes. But it waits forever for a crashed participant.
+    canAbortAfterYes: violated,
+    ...(crashes > 0 && { decides: violated }),
+    // A restarted coordinator with an empty log doesn't start the transaction again, so participants wait for it
+    // forever. The coordinator also waits forever if no participant is left that asks.
+    ...(crashes > 0 &&
+      (presumes !== 'nothing' || crashes >= participants) && { termination: violated }),
+    // A participant that is asked for the decision before its vote aborts. Then the coordinator waits forever for its
+    // vote.
+    ...(cooperative &&
+      participants > 1 && { termination: violated, decides: violated, neverBlocks: violated }),
+  };
+}

@@ -1,0 +1,23 @@
+import { describe, expect, it } from 'vitest';
+import { lengthsIn } from '../../../model-tests/support/results.ts';
+
+describe('Two-phase commit', () => {
+  it('has witnesses of the lengths worked out by hand', () => {
+    expect(lengthsIn('two-phase-commit', 'tiny')).toMatchObject({
+      // Begin; prepare, choice and vote of each participant; a commit to each.
+      canCommit: 1 + 2 * 3 + 2,
+      // Begin; a timeout, before any prepare is delivered; an abort to each participant.
+      canAbort: 1 + 1 + 2,
+      // Begin; the votes are late; an abort to each participant, and an ack from each.
+      canForget: 1 + 1 + 2 * 2,
+      // Begin; prepare and choice of each participant; the votes are late; an abort to each.
+      canAbortAfterYes: 1 + 2 * 2 + 1 + 2,
+      // Begin; prepare and choice of each participant; the coordinator crashes.
+      canBlock: 1 + 2 * 2 + 1,
+      // As canCommit; a crash and a restart.
+      canRecover: 1 + 2 * 3 + 2 + 2,
+      // As canBlock; a restart; an abort to each participant.
+      canRecoverUndecided: 1 + 2 * 2 + 1 + 1 + 2,
+    });
+  });
+});
