@@ -1,4 +1,4 @@
-// The package has no sources, so it can't offer them: `npm pack` and `npm publish` leave out the condition `source`
+// The package lacks the sources of the checker, so it can't offer them: `npm pack` and `npm publish` leave out the condition `source`
 // of package.json, and put it back afterwards. They also leave out the scripts, of which npm would warn its users.
 //
 //   node .scripts/published-package.js remove | restore | write FILE

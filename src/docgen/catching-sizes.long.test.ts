@@ -112,8 +112,8 @@ it('keeps the faults of a mutation only if they are all that it changes', () => 
   expect([crashes('both'), crashes('crashing')]).toEqual([undefined, 1]);
 });
 
-it.each(['properties', 'mutations'])('admits random runs in the table of %s', (name) => {
-  const page = `<!-- generated: ${name} -->\n<!-- end -->`;
+it('admits random runs in the table of mutations', () => {
+  const page = '<!-- generated: mutations -->\n<!-- end -->';
   const mutated = { caughtIn: { open: null }, byRandomRuns: ['open'] };
   expect(withSections(page, hall, [], mutated)).toContain('only random runs catch this mutation');
 });

@@ -37,7 +37,7 @@ type Section = (
 /** The sections that a hand-written page can ask for, by their names. */
 const sections = new Map<string, Section>([
   ['about', ({ about = '' }) => plain(about)],
-  ['properties', propertiesTable],
+  ['properties', (protocol, sizes) => propertiesTable(protocol, sizes)],
   ['sizes', sizesTable],
   ['mutations', (protocol, _, mutated) => mutationsTable(protocol, mutated)],
 ]);
@@ -46,7 +46,7 @@ const sections = new Map<string, Section>([
  * Fills the marked sections of a hand-written page, such as a README: `about`, `properties`, `sizes` and `mutations`. The
  * rest of the page stays as it is.
  *
- * @param mutated - Adds the sizes that catch the mutations to the tables of properties and mutations.
+ * @param mutated - Adds the sizes that catch the mutations to the table of mutations.
  * @throws FaultlineError `FL601` if the page has none of these sections, or one without an end.
  */
 export function withSections(

@@ -8,6 +8,8 @@ export interface IntegerParameter {
   readonly max: number;
   readonly default: number;
   readonly says?: string;
+  /** The title of the option that the parameter belongs to, such as `Pre-votes`. Leave it out for the protocol's core. */
+  readonly group?: string;
 }
 
 /** A boolean option. */
@@ -15,6 +17,8 @@ export interface BooleanParameter {
   readonly kind: 'boolean';
   readonly default: boolean;
   readonly says?: string;
+  /** The title of the option that the parameter belongs to, such as `Pre-votes`. Leave it out for the protocol's core. */
+  readonly group?: string;
 }
 
 /** One of several strings. */
@@ -28,6 +32,8 @@ export interface ChoiceParameter<Choice extends string = string> {
    */
   readonly legacy?: Choice;
   readonly says?: string;
+  /** The title of the option that the parameter belongs to, such as `Pre-votes`. Leave it out for the protocol's core. */
+  readonly group?: string;
 }
 
 /** A parameter of a protocol, with its default and its possible values. */
@@ -55,7 +61,7 @@ export type ParameterValues = Readonly<Record<string, number | boolean | string>
  * Declares a whole-number parameter.
  *
  * @param range - `min` and `max` (inclusive), `default`, which is `min` unless it is given, and optionally `says`, a line
- * for `--help`.
+ * for `--help`, and `group`.
  * @throws FaultlineError `FL102` if the default isn't a whole number in the range.
  */
 export function integer(
@@ -97,6 +103,7 @@ export function choice<const Choice extends string>(
     readonly default?: Fixed<Choice>;
     readonly legacy?: Fixed<Choice>;
     readonly says?: string;
+    readonly group?: string;
   } = {},
 ): ChoiceParameter<Choice> {
   const parameter = { kind: 'choice', choices, default: choices[0], ...options } as const;

@@ -48,6 +48,8 @@ export interface Mutation<
   readonly says: string;
   /** The property that must be violated. */
   readonly violates: PropertyName;
+  /** The title of the option that the mutation belongs to, such as `Pre-votes`. Leave it out for the protocol's core. */
+  readonly group?: string;
   /** The length of the shortest counterexample in steps, with the parameters below. */
   readonly steps?: number;
   /**
@@ -297,6 +299,7 @@ const declarationKeys: Keys<ProtocolDeclaration<never, never, never>> = {
 const mutationKeys: Keys<Mutation> = {
   says: true,
   violates: true,
+  group: true,
   steps: true,
   parameters: true,
   legacyParameters: true,

@@ -254,6 +254,7 @@ interface DeclaredPromises {
 
 interface DeclaredMutation {
   readonly violates: string;
+  readonly group?: string;
   readonly parameters?: Readonly<Record<string, unknown>>;
 }
 
@@ -277,6 +278,7 @@ export function validateDeclaration(protocol: Declared): void {
     const isKnown = ['integer', 'boolean', 'choice'].includes(parameter.kind);
     const example = `${name}: integer({ min: 1, max: 5, default: 2 })`;
     requireKind(`The parameter "${name}"`, parameter, example, isKnown);
+    validateGroup(`the parameter "${name}"`, parameter.group);
   }
   requireNames('size', sizes);
   requireNames('property', properties);
@@ -295,7 +297,8 @@ export function validateDeclaration(protocol: Declared): void {
   }
   validateExpectations(protocol.expectations, properties);
   validatePromises(protocol);
-  for (const [name, { violates, parameters: values = {} }] of Object.entries(mutations)) {
+  for (const [name, { violates, group, parameters: values = {} }] of Object.entries(mutations)) {
+    validateGroup(`the mutation "${name}"`, group);
     const owner = `The mutation "${name}"`;
     requireKnown(violates, properties, { code: 'FL105', owner, kind: 'property' });
     for (const parameter of Object.keys(values)) {
@@ -303,6 +306,11 @@ export function validateDeclaration(protocol: Declared): void {
     }
     resolveParameters(parameters, values, `of mutation "${name}"`);
   }
+}
+
+function validateGroup(owner: string, group: unknown): void {
+  const isValid = group === undefined || (typeof group === 'string' && group.trim() !== '');
+  requireKind(`The group of ${owner}`, group, "a title, such as group: 'Pre-votes'", isValid);
 }
 
 function validatePromises({ promises = [], tradeOffs = [], properties }: Declared): void {

@@ -10,7 +10,7 @@ import { specPages } from './spec-pages.ts';
 const slowPages = /\b(?:1-states|formats|your-machine|model-your-code|large-models)\.md$/;
 
 function isSlow(path: string): boolean {
-  const [, spec] = /^specs\/(.+)\/README\.md$/.exec(path) ?? [];
+  const [, spec] = /^specs\/([^/]+)\//.exec(path) ?? [];
   if (spec === undefined) return slowPages.test(path);
   return spec !== 'two-phase-commit' && !hasChanged(spec);
 }

@@ -13,8 +13,16 @@ const rowTitles = {
   unchecked: 'are not checked',
 } as const satisfies Record<Exclude<MutantOutcome['kind'], 'caught'>, string>;
 
-/** The section of a spec's README that counts its mutants. */
-export function mutantsSection({ id }: Protocol, { sizes, mutants }: RecordedMutants): string {
+/**
+ * The section of a spec's page that counts its mutants.
+ *
+ * @param root - The path from the page's folder to the root of the repository.
+ */
+export function mutantsSection(
+  { id }: Protocol,
+  { sizes, mutants }: RecordedMutants,
+  root: string,
+): string {
   const kinds = Object.values(mutants).map((outcome) => outcome.split(', ')[0]);
   const count = (kind: string) => kinds.filter((other) => other === kind).length;
   const [first, ...later] = sizes.map((size) => `\`${size}\``);
@@ -22,7 +30,7 @@ export function mutantsSection({ id }: Protocol, { sizes, mutants }: RecordedMut
   const rows = Object.entries(rowTitles).filter(([kind]) => count(kind) > 0);
   return [
     `The properties catch **${count('caught')} of ${kinds.length}** mutants in size ${first}${retries}.`,
-    `[\`faultline mutate ${id}\`](../../docs/guide/mutants.md) makes them by changing the charts in one place at a time.`,
+    `[\`faultline mutate ${id}\`](${root}/docs/guide/mutants.md) makes them by changing the charts in one place at a time.`,
     '',
     '| mutants | that are not caught |',
     '| --- | --- |',

@@ -1,6 +1,10 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { hasProtocolSections, sectionsOf } from 'faultline/docgen';
+import { everySpec } from '../../support/every-spec.ts';
+import { recordedMutants } from '../../support/mutants.ts';
+import { readPage } from './page-files.ts';
 import { repositoryRoot } from '../../support/read-tree.ts';
 import { specPages } from './spec-pages.ts';
 
@@ -10,12 +14,26 @@ describe('The READMEs of the specs', () => {
     const folders = readdirSync(specs)
       .filter((name) => existsSync(join(specs, name, 'spec.ts')))
       .map((name) => `specs/${name}/README.md`);
-    expect(specPages.map(({ path }) => path).sort()).toEqual(folders.sort());
+    const readmes = specPages.map(({ path }) => path).filter((path) => !path.includes('/options/'));
+    expect(readmes.sort()).toEqual(folders.sort());
+  });
+
+  it('have tables, and count the mutants if any are recorded', () => {
+    for (const { id } of everySpec) {
+      const readme = readPage(`specs/${id}/README.md`);
+      const sections = sectionsOf(readme + readPage(`specs/${id}/options/README.md`));
+      expect(hasProtocolSections(readme), id).toBe(true);
+      expect(sections.includes('mutants'), id).toBe(recordedMutants(id) !== undefined);
+    }
   });
 
   it('link only to files that the package has, too', () => {
-    const isShipped = /^(?:specs\/[\w-]+\/README|docs\/.+)\.md$/;
-    const folders = readdirSync(join(repositoryRoot, 'specs')).map((name) => `specs/${name}`);
+    const isShipped =
+      /^(?:specs\/[\w-]+\/(?:options\/|mutations\/)?(?:README\.md|[\w-]+\.ts)|docs\/.+\.md)$/;
+    const folders = readdirSync(join(repositoryRoot, 'specs')).flatMap((name) => [
+      `specs/${name}`,
+      `specs/${name}/options`,
+    ]);
     const targets = folders
       .filter((folder) => existsSync(join(repositoryRoot, folder, 'README.md')))
       .flatMap((folder) => {

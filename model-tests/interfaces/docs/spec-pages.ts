@@ -1,5 +1,12 @@
-import { checkSync, mermaidSequence, type Protocol, type Verdict } from '#faultline';
-import { sectionsOf, withSection, withSections, type SizeResult } from 'faultline/docgen';
+import { checkSync, mermaidSequence, modelOf, type Protocol, type Verdict } from '#faultline';
+import {
+  hasProtocolSections,
+  sectionsOf,
+  withSection,
+  withSections,
+  type SizeResult,
+} from 'faultline/docgen';
+import { coreOf } from '../../../src/protocol/groups.ts';
 import { warmFaultline } from '../cli/support/warm.ts';
 import { everySpec } from '../../support/every-spec.ts';
 import { recordedMutants } from '../../support/mutants.ts';
@@ -7,46 +14,83 @@ import { randomRuns } from '../../support/random-runs.ts';
 import { recordOf, resultIn } from '../../support/results.ts';
 import type { GeneratedPage } from './generated-page.ts';
 import { mutantsSection } from './mutants-section.ts';
+import { readPage } from './page-files.ts';
 
 /** The size whose verdicts and traces a README shows, if the smallest one shows too little. */
 const shownSizes: Readonly<Record<string, string>> = { raft: 'deposing' };
 
 /**
- * The README of every spec, with its tables and pictures.
+ * The README of every spec, and the page of its options if it has one, with their tables and pictures. If there are two pages,
+ * the tables of the README show the core, and those of the other page show the rest.
  *
  * The section `draw redlock --chart client` contains the output of that command, and `check redlock --pauses 1` the
  * first counterexample that it finds. `replay` with a link shows a trace that takes long to find. A section named after
  * a property contains its trace.
  */
-export const specPages: readonly GeneratedPage[] = everySpec.map((protocol) => ({
-  path: `specs/${protocol.id}/README.md`,
-  render: async (present) => {
-    const size = shownSizes[protocol.id] ?? 'tiny';
-    const sections = new Map<string, string>();
-    const properties = sectionsOf(present).filter((name) =>
-      Object.hasOwn(protocol.properties, name),
+export const specPages: readonly GeneratedPage[] = everySpec.flatMap((protocol) => {
+  const readme = `specs/${protocol.id}/README.md`;
+  const options = `specs/${protocol.id}/options/README.md`;
+  if (readPage(options) === '') return [specPage(readme, protocol, 'all')];
+  return [specPage(readme, protocol, 'core'), specPage(options, protocol, 'options')];
+});
+
+/** The part of a protocol that the tables of a page show. */
+type Scope = 'all' | 'core' | 'options';
+
+function specPage(path: string, protocol: Protocol, scope: Scope): GeneratedPage {
+  const render = async (present: string) => {
+    let page = hasProtocolSections(present) ? withTables(present, protocol, scope) : present;
+    for (const name of sectionsOf(present)) {
+      const text = await sectionText(name, protocol, scope);
+      if (text !== undefined) page = withSection(page, name, text);
+    }
+    return page;
+  };
+  return { path, render };
+}
+
+async function sectionText(name: string, protocol: Protocol, scope: Scope) {
+  if (/^(?:draw|check|replay) /.test(name)) return outputOf(name);
+  if (Object.hasOwn(protocol.properties, name)) return traceOf(name, protocol);
+  const mutants = recordedMutants(protocol.id);
+  if (name !== 'mutants' || mutants === undefined) return undefined;
+  return mutantsSection(protocol, mutants, scope === 'options' ? '../../..' : '../..');
+}
+
+function withTables(page: string, protocol: Protocol, scope: Scope): string {
+  const part = partOf(protocol, scope);
+  return withSections(page, part, recordedSizes(part, scope), {
+    caughtIn: recordOf(protocol.id).caughtIn ?? {},
+    byRandomRuns: Object.keys(randomRuns[protocol.id] ?? {}),
+  });
+}
+
+/** The protocol with only what a page lists. The sizes of the options also set parameters of the core, so they keep all parameters. */
+function partOf(protocol: Protocol, scope: Scope): Protocol {
+  if (scope === 'all') return protocol;
+  const core = coreOf(protocol);
+  const only = <Value>(record: Readonly<Record<string, Value>>, ofCore: readonly string[]) =>
+    Object.fromEntries(
+      Object.entries(record).filter(([name]) => ofCore.includes(name) === (scope === 'core')),
     );
-    if (properties.length > 0) {
-      const result = checkSync(protocol, { size });
-      for (const property of result.properties.filter(({ name }) => properties.includes(name))) {
-        if (property.trace === undefined) throw new Error(`"${property.name}" has no trace.`);
-        sections.set(property.name, mermaid(mermaidSequence(property.trace, property)));
-      }
-    }
-    for (const command of sectionsOf(present).filter((name) =>
-      /^(?:draw|check|replay) /.test(name),
-    )) {
-      sections.set(command, await outputOf(command));
-    }
-    const mutants = recordedMutants(protocol.id);
-    if (mutants !== undefined) sections.set('mutants', mutantsSection(protocol, mutants));
-    const withTables = withSections(present, protocol, recordedSizes(protocol, size), {
-      caughtIn: recordOf(protocol.id).caughtIn ?? {},
-      byRandomRuns: Object.keys(randomRuns[protocol.id] ?? {}),
-    });
-    return [...sections].reduce((page, [name, text]) => withSection(page, name, text), withTables);
-  },
-}));
+  return {
+    ...protocol,
+    parameters: scope === 'core' ? only(protocol.parameters, core.parameters) : protocol.parameters,
+    sizes: only(protocol.sizes, core.sizes),
+    properties: only(protocol.properties, core.properties),
+    mutations: only(protocol.mutations, core.mutations),
+  };
+}
+
+/** The counterexample or witness of a property, in the shown size or else in the first size that asks the property. */
+function traceOf(name: string, protocol: Protocol): string {
+  const size = [shownSizes[protocol.id] ?? 'tiny', ...Object.keys(protocol.sizes)].find((one) =>
+    Object.hasOwn(modelOf(protocol, { size: one }).properties, name),
+  );
+  const property = checkSync(protocol, { size }).properties.find((one) => one.name === name);
+  if (property?.trace === undefined) throw new Error(`"${name}" has no trace.`);
+  return mermaid(mermaidSequence(property.trace, property));
+}
 
 async function outputOf(command: string): Promise<string> {
   const { stdout, stderr } = await warmFaultline([...command.split(' '), '--format', 'mermaid']);
@@ -58,8 +102,9 @@ function mermaid(text: string): string {
   return `\`\`\`mermaid\n${text}\`\`\``;
 }
 
-/** What `results.json` says about each size, with the verdicts of one. Its tests accept only expected violations. */
-function recordedSizes({ id, sizes }: Protocol, shown: string): readonly SizeResult[] {
+/** What `results.json` says about each size, with the verdicts of one size of the core. Its tests accept only expected violations. */
+function recordedSizes({ id, sizes }: Protocol, scope: Scope): readonly SizeResult[] {
+  const shown = scope === 'options' ? undefined : (shownSizes[id] ?? 'tiny');
   return Object.keys(sizes).map((size) => {
     const { distinct, generated, depth, properties = {} } = resultIn(id, size);
     const outcomes = Object.entries(properties).map(([name, { verdict, steps = null }]) => {

@@ -1,3 +1,4 @@
+import { coreOf, groupsOf, type Core } from '../../protocol/groups.ts';
 import { modelForRuns, needsLiveRuns } from '../../protocol/model.ts';
 import { resolveParameters, type Parameter } from '../../protocol/parameters.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
@@ -44,6 +45,7 @@ function listed({ id, title, source, parameters, sizes, ...declared }: Protocol)
       says: mutation.says,
       violates: mutation.violates,
       steps: mutation.steps,
+      group: mutation.group,
     })),
   };
 }
@@ -62,42 +64,76 @@ function listText(protocols: readonly Protocol[], { columns, palette }: TextOpti
   ].join('\n');
 }
 
+/** A list under a title. Each entry has a name and a description. */
+type List = readonly [title: string, entries: readonly (readonly [name: string, says: string])[]];
+
 function detailsText(protocol: Protocol, spec: string, { columns, palette }: TextOptions): string {
-  const parts: readonly (readonly [string, readonly (readonly [string, string])[]])[] = [
-    [
-      'Parameters',
-      Object.entries(protocol.parameters).map(([name, parameter]) => {
-        const { says = '' } = parameter;
-        return [`${flagOf(name)} ${choicesOf(parameter)}`, says];
-      }),
-    ],
-    [
-      'Sizes',
-      Object.entries(protocol.sizes).map(([name, values]) => {
-        const says = protocol.sizeDescriptions?.[name];
-        return [name, says === undefined ? valuesText(values) : `${says}: ${valuesText(values)}`];
-      }),
-    ],
-    [
-      'Properties',
-      Object.entries(protocol.properties).map(([name, property]) => [name, propertyText(property)]),
-    ],
-    ['Mutations', Object.entries(protocol.mutations).map(([name, { says }]) => [name, says])],
+  const groups = groupsOf(protocol);
+  const core = coreIfValid(protocol);
+  const sizes = Object.entries(protocol.sizes).map(([name, values]) => {
+    const says = protocol.sizeDescriptions?.[name];
+    const settings = valuesText(values);
+    return [name, says === undefined ? settings : `${says}: ${settings}`] as const;
+  });
+  const properties = Object.entries(protocol.properties).map(
+    ([name, property]) => [name, propertyText(property)] as const,
+  );
+  const isCoreSize = (name: string) => core?.sizes.includes(name) ?? true;
+  const isCoreProperty = (name: string) => core?.properties.includes(name) ?? true;
+  const lists: readonly List[] = [
+    ['Parameters', parametersIn(protocol, undefined)],
+    ['Sizes', sizes.filter(([name]) => isCoreSize(name))],
+    ['Properties', properties.filter(([name]) => isCoreProperty(name))],
+    ['Mutations', mutationsIn(protocol, undefined)],
+    ...groups.map((group): List => {
+      const mutations = mutationsIn(protocol, group).map(
+        ([name, says]) => [`--mutation ${name}`, says] as const,
+      );
+      return [`Option: ${onOneLine(group)}`, [...parametersIn(protocol, group), ...mutations]];
+    }),
+    ['Sizes with options', sizes.filter(([name]) => !isCoreSize(name))],
+    ['Properties of options', properties.filter(([name]) => !isCoreProperty(name))],
   ];
   return [
     palette.strong(onOneLine(protocol.title)),
-    ...parts.flatMap(([title, entries]) => {
-      if (entries.length === 0) return [];
-      const width = Math.min(32, Math.max(...entries.map(([name]) => name.length))) + 4;
-      const lines = entries.flatMap(([name, says]) =>
-        hang(`  ${name}`.padEnd(width), onOneLine(says), columns),
-      );
-      return ['', title, ...lines];
-    }),
+    ...lists.flatMap((list) => listLines(list, columns)),
     '',
     `Check it: npx faultline ${checkingCommand(protocol)} ${spec}`,
     '',
   ].join('\n');
+}
+
+/** The list is useful even if a size is invalid, and `check` explains the error. */
+function coreIfValid(protocol: Protocol): Core | undefined {
+  try {
+    return coreOf(protocol);
+  } catch {
+    return undefined;
+  }
+}
+
+function parametersIn({ parameters }: Protocol, group: string | undefined): List[1] {
+  return Object.entries(parameters)
+    .filter(([, parameter]) => parameter.group === group)
+    .map(([name, parameter]) => [`${flagOf(name)} ${choicesOf(parameter)}`, parameter.says ?? '']);
+}
+
+function mutationsIn({ mutations }: Protocol, group: string | undefined): List[1] {
+  return Object.entries(mutations)
+    .filter(([, mutation]) => mutation.group === group)
+    .map(([name, { says }]) => [name, says]);
+}
+
+/** A name that is too long for its column gets a line of its own. */
+function listLines([title, entries]: List, columns: number): readonly string[] {
+  if (entries.length === 0) return [];
+  const width = Math.min(32, Math.max(...entries.map(([name]) => name.length))) + 4;
+  const lines = entries.flatMap(([name, says]) => {
+    const first = `  ${name}`;
+    if (first.length < width) return hang(first.padEnd(width), onOneLine(says), columns);
+    return says === '' ? [first] : [first, ...hang(' '.repeat(width), onOneLine(says), columns)];
+  });
+  return ['', title, ...lines];
 }
 
 /** Only random walks can run programs and connections. */

@@ -1,0 +1,38 @@
+import { modelForRuns } from './model.ts';
+import type { Protocol } from './protocol.ts';
+
+/** The names of the parts of a protocol that belong to its core. All other parts belong to its options. */
+export type Core = Readonly<
+  Record<'parameters' | 'mutations' | 'sizes' | 'properties', readonly string[]>
+>;
+
+/**
+ * Finds the core of a protocol: the parameters and mutations without a `group`, the sizes that set only such parameters,
+ * and the properties that one of these sizes asks. Without such a size, the default parameters decide.
+ */
+export function coreOf(protocol: Protocol): Core {
+  const parameters = namesIn(protocol.parameters, ({ group }) => group === undefined);
+  const mutations = namesIn(protocol.mutations, ({ group }) => group === undefined);
+  const sizes = namesIn(protocol.sizes, (values) =>
+    Object.keys(values).every((name) => parameters.includes(name)),
+  );
+  const all = Object.keys(protocol.properties);
+  if (groupsOf(protocol).length === 0) return { parameters, mutations, sizes, properties: all };
+  const asked = (sizes.length === 0 ? [undefined] : sizes).flatMap((size) =>
+    Object.keys(modelForRuns(protocol, { size }).properties),
+  );
+  return { parameters, mutations, sizes, properties: all.filter((name) => asked.includes(name)) };
+}
+
+/** The titles of a protocol's options, in the order in which its parameters and then its mutations name them. */
+export function groupsOf({ parameters, mutations }: Protocol): readonly string[] {
+  const parts = [...Object.values(parameters), ...Object.values(mutations)];
+  return [...new Set(parts.flatMap(({ group }) => group ?? []))];
+}
+
+function namesIn<Value>(
+  record: Readonly<Record<string, Value>>,
+  isWanted: (value: Value) => boolean,
+): readonly string[] {
+  return Object.entries(record).flatMap(([name, value]) => (isWanted(value) ? name : []));
+}
