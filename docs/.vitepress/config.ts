@@ -214,6 +214,7 @@ export default defineConfig({
             { text: 'Faults and time', link: '/reference/faults' },
             { text: 'Search modes', link: '/reference/search-modes' },
             { text: 'Verdicts', link: '/reference/verdicts' },
+            { text: 'What a check can miss', link: '/reference/assumptions' },
             { text: 'Library', link: '/reference/library' },
             { text: 'Programs', link: '/reference/programs' },
             { text: 'Ready-made servers', link: '/reference/servers' },

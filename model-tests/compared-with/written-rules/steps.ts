@@ -9,7 +9,7 @@ import type {
 } from './sketch.ts';
 
 /**
- * The states and steps of a protocol, as docs/reference/faults.md and docs/how-it-works/8-time.md describe them. This shares
+ * The states and steps of a protocol, as docs/reference/faults.md describes them. This shares
  * no code with the engine and takes no shortcuts: read it next to the guide. If `check` finds something else, one of the
  * two is wrong.
  */

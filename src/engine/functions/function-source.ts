@@ -12,7 +12,7 @@ import { isMachine, ownCodeFields } from '../xstate.ts';
 export type SyntaxNode = AnyNode;
 
 /**
- * Parses the source code of a function or a class. This module is the only one that reads the code of users' functions.
+ * Parses the source code of a function or a class. The engine reads the code of users' functions only through this module.
  *
  * @returns Undefined for any other value, for a native or bound function, and for syntax that the parser doesn't know.
  * Callers must then assume that the function may do anything.
