@@ -23,10 +23,13 @@ const rows = [
     imports: (importsOnly ?? ordered.slice(0, index).map((layer) => layer.name)).map(inSrc),
     packages,
   })),
-  { path: 'specs/', imports: ['src/index.ts'], packages: 'xstate' },
+  { path: 'specs/', imports: ['src/index.ts', 'src/exports/internal.ts'], packages: 'xstate' },
   {
     path: 'model-tests/',
-    imports: ['specs/', ...['index.ts', 'docgen/', 'testing/', 'runtime/'].map(inSrc)],
+    imports: [
+      'specs/',
+      ...['index.ts', 'exports/internal.ts', 'docgen/', 'testing/', 'runtime/'].map(inSrc),
+    ],
     packages: 'any',
   },
 ];

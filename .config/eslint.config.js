@@ -1,4 +1,6 @@
+import { readFileSync } from 'node:fs';
 import { builtinModules } from 'node:module';
+import { dirname, join } from 'node:path';
 import { defineConfig, globalIgnores } from 'eslint/config';
 import tseslint from 'typescript-eslint';
 
@@ -103,6 +105,26 @@ const noSwitches = {
       message: 'Every test runs.',
     })),
   ],
+};
+
+const mainFile = join(import.meta.dirname, '../src/index.ts');
+const mainEntry = readFileSync(mainFile, 'utf8');
+const deprecatedNames = new Set(mainEntry.match(/(?<=@deprecated.*\n\s*(?:type )?)\w+(?=,)/g));
+
+/** Reports an internal name that is imported from the main entry point, where it is deprecated. */
+const noDeprecatedImport = {
+  meta: { messages: { internal: "Import {{name}} from '#faultline/internal'." } },
+  create: (context) => ({
+    'ImportSpecifier, ExportNamedDeclaration[source] > ExportSpecifier': (node) => {
+      const { name } = node.imported ?? node.local;
+      const path = node.parent.source.value;
+      const file = join(dirname(context.filename), path);
+      const isMain = /^#?faultline$/.test(path) || file === mainFile;
+      if (isMain && deprecatedNames.has(name)) {
+        context.report({ node, messageId: 'internal', data: { name } });
+      }
+    },
+  }),
 };
 
 const cast = 'No spec needs a cast: its types follow from what it declares.';
@@ -236,6 +258,11 @@ export default defineConfig(
   ]),
   { linterOptions: { reportUnusedDisableDirectives: 'error' } },
   { files: ['**/*.{js,ts,tsx}'], rules: { ...correctness, ...shape } },
+  {
+    files: ['**/*.{js,ts,tsx}'],
+    plugins: { entry: { rules: { 'no-deprecated-import': noDeprecatedImport } } },
+    rules: { 'entry/no-deprecated-import': 'error' },
+  },
   { files: ['docs/**/*.ts'], languageOptions: { parser: tseslint.parser } },
   {
     files: code,

@@ -1,5 +1,6 @@
 // @module-tag slow
-import { checkSync, modelOf, type Protocol } from '#faultline';
+import { checkSync, type Protocol } from '#faultline';
+import { modelOf } from '#faultline/internal';
 import { expect, it } from 'vitest';
 import { databaseTransaction } from './database-transaction/spec.ts';
 import { leaderLease } from './leader-lease/spec.ts';

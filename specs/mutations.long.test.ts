@@ -1,4 +1,5 @@
-import { modelOf, walkSync } from '#faultline';
+import { walkSync } from '#faultline';
+import { modelOf } from '#faultline/internal';
 import { expect, it } from 'vitest';
 import { hasChanged } from '../model-tests/support/changed-specs.ts';
 import { slow, slowIf } from '../model-tests/support/slow.ts';

@@ -1,4 +1,5 @@
-import { checkSync, modelOf, type Protocol } from '#faultline';
+import { checkSync, type Protocol } from '#faultline';
+import { modelOf } from '#faultline/internal';
 import { describe, expect, it } from 'vitest';
 import { everySpec } from '../model-tests/support/every-spec.ts';
 

@@ -1,5 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 import { Worker } from 'node:worker_threads';
+// eslint-disable-next-line entry/no-deprecated-import -- This runs on the build, which exports `isLiveness` only here.
 import { check, isLiveness, searchWorkers } from 'faultline';
 
 // Explores one model in its own process and reports the cost, including start-up. It is plain

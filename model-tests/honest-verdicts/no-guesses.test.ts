@@ -5,7 +5,6 @@ import {
   checkSync,
   defineProtocol,
   linearizable,
-  linearization,
   monitor,
   observer,
   propertiesFor,
@@ -14,6 +13,7 @@ import {
   walkSync,
   type Protocol,
 } from '#faultline';
+import { linearization } from '#faultline/internal';
 import { expectConforms, expectHolds, expectNever, expectNoViolation } from 'faultline/testing';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { assign, createMachine, emit, fromPromise, type AnyStateMachine } from 'xstate';

@@ -8,7 +8,6 @@ import {
   checkSync,
   checkText,
   defineProtocol,
-  modelOf,
   mutate,
   mutateJson,
   plainPalette,
@@ -22,6 +21,7 @@ import {
   type CheckResult,
   type Protocol,
 } from '../../src/index.ts';
+import { modelOf } from '#faultline/internal';
 import {
   expectCaught,
   expectHolds,

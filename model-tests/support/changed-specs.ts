@@ -25,7 +25,7 @@ export function hashCode(file: string): string {
     write: false,
     format: 'esm',
     packages: 'external',
-    external: ['#faultline'],
+    external: ['#faultline', '#faultline/internal'],
     minifyWhitespace: true,
   });
   return createHash('sha256').update(outputFiles[0]!.contents).digest('hex').slice(0, 16);

@@ -1,4 +1,4 @@
-import type { FlowLayout } from '#faultline';
+import type { FlowLayout } from '#faultline/internal';
 
 type FlowText = FlowLayout['rows'][number]['label'];
 

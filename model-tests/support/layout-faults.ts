@@ -1,4 +1,4 @@
-import type { ChartLayout, PlacedArrow, PlacedState } from '#faultline';
+import type { ChartLayout, PlacedArrow, PlacedState } from '#faultline/internal';
 
 interface Point {
   readonly x: number;

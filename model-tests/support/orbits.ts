@@ -1,4 +1,5 @@
-import { type CheckRun, Exchanges, storedSlots } from '#faultline';
+import type { CheckRun } from '#faultline';
+import { Exchanges, storedSlots } from '#faultline/internal';
 
 /**
  * Counts the classes of states that differ only by a permutation of symmetric processes, by taking every image of every

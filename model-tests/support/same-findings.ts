@@ -1,4 +1,5 @@
-import { CheckRun, modelOf, replayTrace, traceToJson } from '#faultline';
+import { CheckRun, replayTrace, traceToJson } from '#faultline';
+import { modelOf } from '#faultline/internal';
 import type { CheckOptions, CheckResult, Protocol } from '#faultline';
 import { expect } from 'vitest';
 

@@ -1,6 +1,5 @@
 import fc from 'fast-check';
 import {
-  modelOf,
   Simulation,
   spacetimePages,
   type Network,
@@ -8,6 +7,7 @@ import {
   type Spacetime,
   type Trace,
 } from '#faultline';
+import { modelOf } from '#faultline/internal';
 
 interface Box {
   readonly x: number;

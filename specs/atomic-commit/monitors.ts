@@ -1,4 +1,5 @@
-import { monitor, observer, requireShape, shape } from '#faultline';
+import { monitor, observer } from '#faultline';
+import { requireShape, shape } from '#faultline/internal';
 import type { ProcessId, Received } from '#faultline';
 import { fieldChecker } from '../consensus/observations.ts';
 

@@ -1,4 +1,5 @@
-import { monitor, observer, shape, type Received } from '#faultline';
+import { monitor, observer, type Received } from '#faultline';
+import { shape } from '#faultline/internal';
 import { fieldChecker, isSameValue } from './observations.ts';
 
 type Proposed = Received<{ readonly type: 'proposed'; readonly value: unknown }>;

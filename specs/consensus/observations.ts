@@ -1,4 +1,5 @@
-import { requireShape, shape, type Received, type Shape } from '#faultline';
+import type { Received } from '#faultline';
+import { requireShape, shape, type Shape } from '#faultline/internal';
 
 /**
  * Makes a function that checks these fields of an observation. The observation may have other fields, too.

@@ -1,5 +1,6 @@
 import { defineProtocol, integer, linearizable, role, send, weak, withEvent } from '#faultline';
-import type { ProcessId, Received, Sent, SequentialObject, ValuesOf, ViewOf } from '#faultline';
+import type { ProcessId, Received, Sent, ValuesOf, ViewOf } from '#faultline';
+import type { SequentialObject } from '#faultline/internal';
 import { emit, setup } from 'xstate';
 import type * as api from '../etcd/messages.ts';
 import { serverOf, nextCall, reads, type Calling } from '../etcd/requests.ts';

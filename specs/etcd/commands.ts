@@ -1,4 +1,4 @@
-import { shape, type Shape } from '#faultline';
+import { shape, type Shape } from '#faultline/internal';
 import { pathIn } from './looks.ts';
 import type * as api from './messages.ts';
 import { compareTargets, storedText, type Store } from './store.ts';

@@ -1,5 +1,7 @@
-import { alterChart, asServer, reply, requireShape, role, shape, withEvent } from '#faultline';
-import type { Fixed, ProcessId, Received, Role, Sent, ServerChart } from '#faultline';
+import { alterChart, reply, role, withEvent } from '#faultline';
+import { asServer, requireShape, shape } from '#faultline/internal';
+import type { ProcessId, Received, Sent } from '#faultline';
+import type { Fixed, Role, ServerChart } from '#faultline/internal';
 import { assign, emit, enqueueActions, type EventObject } from 'xstate';
 import { etcdChangeTexts, etcdMessageText, etcdRequests, leaseTtlHint } from './commands.ts';
 import { serverSentences } from './looks.ts';

@@ -1,4 +1,5 @@
-import { linearizable, type History, type Received, type SequentialObject } from '#faultline';
+import { linearizable, type History, type Received } from '#faultline';
+import type { SequentialObject } from '#faultline/internal';
 
 /** The client of a process. */
 export interface Client {

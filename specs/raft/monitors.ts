@@ -1,4 +1,5 @@
-import { monitor, observer, shape, withEvent, type ProcessId, type Received } from '#faultline';
+import { monitor, observer, withEvent, type ProcessId, type Received } from '#faultline';
+import { shape } from '#faultline/internal';
 import { assign, setup } from 'xstate';
 import { fieldChecker, isSameValue } from '../consensus/observations.ts';
 import { clients } from '../multi-paxos/clients.ts';

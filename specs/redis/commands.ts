@@ -1,4 +1,5 @@
-import { FaultlineError, shape, type ProcessId, type Shape } from '#faultline';
+import { FaultlineError, type ProcessId } from '#faultline';
+import { shape, type Shape } from '#faultline/internal';
 
 /** A command as you would type it: `['SET', 'lock', id, 'NX', 'PX', 10_000]`. Redis stores numbers as strings. */
 export type RedisArgs = readonly (string | number)[];

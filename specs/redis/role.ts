@@ -1,5 +1,7 @@
-import { alterChart, asServer, requireShape, role, shape, withEvent } from '#faultline';
-import type { ProcessId, Received, Sent, ServerChart } from '#faultline';
+import { alterChart, role, withEvent } from '#faultline';
+import { asServer, requireShape, shape } from '#faultline/internal';
+import type { ProcessId, Received, Sent } from '#faultline';
+import type { ServerChart } from '#faultline/internal';
 import type { EmittedFrom } from 'xstate';
 import {
   blockedPop,

@@ -1,4 +1,5 @@
-import { FaultlineError, requireShape } from '#faultline';
+import { FaultlineError } from '#faultline';
+import { requireShape } from '#faultline/internal';
 import { dataCommand, type Keyspace, type RedisArgs, type RedisValue } from './commands.ts';
 
 /** Stands for a Lua script. `call` executes a command, `call.keys` is `KEYS`, and `args` is `ARGV`. It must be pure, like a guard. */

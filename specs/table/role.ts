@@ -1,5 +1,7 @@
-import { asServer, reply, requireShape, role, shape, withEvent } from '#faultline';
-import type { Received, Role, Sent, ServerChart, Shape } from '#faultline';
+import { reply, role, withEvent } from '#faultline';
+import { asServer, requireShape, shape } from '#faultline/internal';
+import type { Received, Sent } from '#faultline';
+import type { Role, ServerChart, Shape } from '#faultline/internal';
 import { assign, enqueueActions, setup } from 'xstate';
 import type {
   CallNumber,

@@ -1,5 +1,6 @@
 import { linearizable, monitor, observer } from '#faultline';
-import type { ProcessId, Received, SequentialObject } from '#faultline';
+import type { ProcessId, Received } from '#faultline';
+import type { SequentialObject } from '#faultline/internal';
 import type { Committed, Noticed, WriteBegan, WriteEnded } from './servers.ts';
 
 type Seen = Extract<Noticed, { type: 'seen' }>;

@@ -1,5 +1,7 @@
-import { asServer, requireShape, role, shape } from '#faultline';
-import type { Fixed, ProcessId, Role, Sent, ServerChart } from '#faultline';
+import { role } from '#faultline';
+import { asServer, requireShape, shape } from '#faultline/internal';
+import type { ProcessId, Sent } from '#faultline';
+import type { Fixed, Role, ServerChart } from '#faultline/internal';
 import { treeChangeTexts, zooKeeperCommand } from './commands.ts';
 import type * as api from './messages.ts';
 import { rememberingService, service, type ServiceInput } from './service.ts';

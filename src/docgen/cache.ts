@@ -142,7 +142,7 @@ export async function contentKey(path: string, versions: readonly string[]): Pro
     // Of a package the files that Node runs, not those that it has for bundlers.
     conditions: [],
     // Their versions identify these two. A user's package may change without a new version.
-    external: ['faultline', '#faultline', 'xstate'],
+    external: ['faultline', '#faultline', '#faultline/internal', 'xstate'],
     loader: { '.node': 'binary', '.wasm': 'binary' },
     plugins: [leaveOutMissing],
     minifyWhitespace: true,

@@ -1,11 +1,13 @@
 /**
- * What only the tests of Faultline itself and its documentation use. It stays importable from `faultline`, but can change.
+ * The internal names that our tests, page generators and bundled specs import as `#faultline/internal`. Any version can change
+ * them. A built spec gets only those that `for-specs.ts` exports, too. Users see only the deprecated names in `index.ts`.
  *
  * @module
  * @internal
  */
 
 export { modelOf, type ModelChoices } from '../protocol/model.ts';
+export { coreOf } from '../protocol/groups.ts';
 export { ltlText, parseLtl, type LtlFormula } from '../protocol/ltl.ts';
 export type { SequentialObject } from '../protocol/history.ts';
 export { linearization } from '../protocol/linearizable.ts';

@@ -220,10 +220,11 @@ const sharedPackages = (users: Set<string>): Plugin => ({
   name: 'shared packages',
   setup: (bundling) => {
     bundling.onResolve(
-      { filter: /^#?faultline$|^(?:faultline|xstate)(?:\/|$)/ },
+      { filter: /^#faultline(?:\/internal)?$|^(?:faultline|xstate)(?:\/|$)/ },
       ({ path, kind, importer }) => {
         if (path.startsWith('xstate')) users.add(importer);
-        const url = path.endsWith('faultline') ? index : import.meta.resolve(path);
+        const url =
+          path === 'faultline' || path.startsWith('#') ? index : import.meta.resolve(path);
         return kind === 'require-call'
           ? { path: url, namespace: 'shared' }
           : { path: url, external: true };

@@ -313,7 +313,7 @@ const mutationKeys: Keys<Mutation> = {
 /**
  * Declares a protocol: its charts, the number of processes, the network, the faults and the properties.
  *
- * @returns The protocol, ready for `modelOf` and `check`.
+ * @returns The protocol, ready for `check`.
  * @throws FaultlineError `FL101` for an invalid name, `FL102` for a size or mutation that sets a parameter
  * out of range, `FL103` for a size that sets an unknown parameter or a description of an unknown size, `FL105` for a mutation or expectation that
  * names an unknown property, `FL107` for a monitor without a violation or hot state, `FL108` for an unknown

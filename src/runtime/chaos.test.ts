@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { defineProtocol, modelOf, role } from '#faultline';
+import { defineProtocol, role } from '#faultline';
+import { modelOf } from '#faultline/internal';
 import { createMachine } from 'xstate';
 import { chaosCounts, planChaos } from './chaos.ts';
 

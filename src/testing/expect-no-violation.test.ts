@@ -3,14 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { assign, setup } from 'xstate';
-import {
-  defineProtocol,
-  modelOf,
-  replayTrace,
-  role,
-  traceFromJson,
-  type SpecError,
-} from '../index.ts';
+import { defineProtocol, replayTrace, role, traceFromJson, type SpecError } from '../index.ts';
+import { modelOf } from '#faultline/internal';
 import { shellWord } from '../report/text-layout.ts';
 import { needed } from './check-property.ts';
 import { ChosenRuns } from '../check/walk/chosen-runs.ts';

@@ -1,4 +1,5 @@
-import { checkSync, modelOf, Reference, type CheckResult, type Protocol } from '#faultline';
+import { checkSync, type CheckResult, type Protocol } from '#faultline';
+import { modelOf, Reference } from '#faultline/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { naiveSearch, type Findings } from './naive-search.ts';
 import { protocolFromSketch } from './protocol-from-sketch.ts';

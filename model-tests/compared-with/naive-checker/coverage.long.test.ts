@@ -1,4 +1,5 @@
-import { checkSync, modelOf, Reference, type Protocol, type ReferenceState } from '#faultline';
+import { checkSync, type Protocol } from '#faultline';
+import { modelOf, Reference, type ReferenceState } from '#faultline/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { depthWithin } from './comparison.ts';

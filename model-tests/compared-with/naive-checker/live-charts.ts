@@ -1,4 +1,5 @@
-import { CheckRun, defineProtocol, modelOf, role } from '#faultline';
+import { CheckRun, defineProtocol, role } from '#faultline';
+import { modelOf } from '#faultline/internal';
 import fc from 'fast-check';
 import {
   and,

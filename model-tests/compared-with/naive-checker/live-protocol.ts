@@ -1,4 +1,5 @@
-import { modelOf, type Protocol } from '#faultline';
+import type { Protocol } from '#faultline';
+import { modelOf } from '#faultline/internal';
 import { createActor, type AnyMachineSnapshot, type EventObject } from 'xstate';
 
 /** A message in flight, as text: sender, receiver and event. */

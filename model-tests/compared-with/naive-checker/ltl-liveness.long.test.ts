@@ -1,4 +1,5 @@
-import { checkSync, ltlText, type LtlFormula, type TemporalFormula, type Trace } from '#faultline';
+import { checkSync, type Trace } from '#faultline';
+import { ltlText, type LtlFormula, type TemporalFormula } from '#faultline/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formulas } from '../spin/formulas.ts';

@@ -1,4 +1,5 @@
-import { modelOf, Reference, type Fairness, type Protocol, type ReferenceState } from '#faultline';
+import type { Fairness, Protocol } from '#faultline';
+import { modelOf, Reference, type ReferenceState } from '#faultline/internal';
 import { naiveView } from './naive-view.ts';
 import type { SketchView } from './protocol-from-sketch.ts';
 

@@ -1,4 +1,5 @@
-import { Reference, modelOf, type Protocol, type ReferenceState, type Verdict } from '#faultline';
+import type { Protocol, Verdict } from '#faultline';
+import { Reference, modelOf, type ReferenceState } from '#faultline/internal';
 import { naiveView } from './naive-view.ts';
 
 /** The findings of a search, in a form that can be compared with those of another. */

@@ -1,4 +1,4 @@
-import type { ReferenceState } from '#faultline';
+import type { ReferenceState } from '#faultline/internal';
 import type { SketchView } from './protocol-from-sketch.ts';
 
 /** The view that properties get of a state of the naive interpreter, built from XState's snapshots. */

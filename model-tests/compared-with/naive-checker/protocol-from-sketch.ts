@@ -1,15 +1,5 @@
-import {
-  asServer,
-  defineProtocol,
-  modelOf,
-  monitor,
-  processIds,
-  Reference,
-  role,
-  shape,
-  type Protocol,
-  type ViewOf,
-} from '#faultline';
+import { defineProtocol, monitor, processIds, role, type Protocol, type ViewOf } from '#faultline';
+import { asServer, modelOf, Reference, shape } from '#faultline/internal';
 import { assign, createMachine, emit, enqueueActions, type AnyStateMachine } from 'xstate';
 import type {
   AtomSketch,

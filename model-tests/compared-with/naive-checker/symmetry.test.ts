@@ -1,4 +1,5 @@
-import { FaultlineError, modelOf, type Protocol, CheckRun } from '#faultline';
+import { FaultlineError, type Protocol, CheckRun } from '#faultline';
+import { modelOf } from '#faultline/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { orbitCount } from '../../support/orbits.ts';

@@ -1,4 +1,4 @@
-import { Reference, type ReferenceState } from '#faultline';
+import { Reference, type ReferenceState } from '#faultline/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isNoticed, type Wrong } from './comparison.ts';

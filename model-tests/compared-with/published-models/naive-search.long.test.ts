@@ -1,4 +1,5 @@
-import { checkSync, modelOf, stateGraph, type StateGraph } from '#faultline';
+import { checkSync, stateGraph, type StateGraph } from '#faultline';
+import { modelOf } from '#faultline/internal';
 import { describe, expect, it } from 'vitest';
 import { saga } from '../../../specs/saga/spec.ts';
 import { threePhaseCommit } from '../../../specs/three-phase-commit/spec.ts';

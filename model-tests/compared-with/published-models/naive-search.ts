@@ -1,4 +1,5 @@
-import { modelOf, Reference, type Protocol, type ReferenceState } from '#faultline';
+import type { Protocol } from '#faultline';
+import { modelOf, Reference, type ReferenceState } from '#faultline/internal';
 import { matchesState, type StateValue } from 'xstate';
 
 /** A state as plain data. */

@@ -1,12 +1,5 @@
-import {
-  linearizable,
-  role,
-  send,
-  type ProcessId,
-  type Received,
-  type Sent,
-  type SequentialObject,
-} from '#faultline';
+import { linearizable, role, send, type ProcessId, type Received, type Sent } from '#faultline';
+import type { SequentialObject } from '#faultline/internal';
 import { emit, setup } from 'xstate';
 
 /** Client to server: write this value. */

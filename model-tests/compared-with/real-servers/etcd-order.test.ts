@@ -1,4 +1,4 @@
-import type { EventData } from '#faultline';
+import type { EventData } from '#faultline/internal';
 import { etcd, unguarded } from 'faultline/specs/etcd';
 import type { Change, KeyValue, Operation, RangeFilters } from 'faultline/specs/etcd';
 import { describe, expect, it } from 'vitest';

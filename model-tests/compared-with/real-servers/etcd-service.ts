@@ -1,5 +1,5 @@
 import type * as etcd from '../../../specs/etcd/messages.ts';
-import type { EventData } from '#faultline';
+import type { EventData } from '#faultline/internal';
 import { EtcdServer, keyText } from './etcd-server.ts';
 import type { RealService, ServiceStep } from './lockstep.ts';
 

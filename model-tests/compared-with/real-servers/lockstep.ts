@@ -1,7 +1,7 @@
+import type { Protocol } from '#faultline';
 import {
   modelOf,
   Reference,
-  type Protocol,
   Random,
   type ModelChoices,
   labelOf,
@@ -10,7 +10,7 @@ import {
   startedStep,
   TimerNames,
   type ReferenceState,
-} from '#faultline';
+} from '#faultline/internal';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
 

@@ -1,16 +1,16 @@
 import {
   checkSync,
   defineProtocol,
-  modelOf,
   plainPalette,
   program,
   propertiesFor,
-  Reference,
   role,
   send,
   traceText,
 } from '#faultline';
-import type { EventData, Protocol, ReferenceState, ViewOf } from '#faultline';
+import { modelOf, Reference } from '#faultline/internal';
+import type { Protocol, ViewOf } from '#faultline';
+import type { EventData, ReferenceState } from '#faultline/internal';
 import { etcd } from 'faultline/specs/etcd';
 import { redis, type RedisContext } from 'faultline/specs/redis';
 import { table } from 'faultline/specs/table';

@@ -1,4 +1,4 @@
-import type { EventData } from '#faultline';
+import type { EventData } from '#faultline/internal';
 import fc from 'fast-check';
 import {
   redis,

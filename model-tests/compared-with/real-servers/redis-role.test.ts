@@ -1,4 +1,4 @@
-import type { EventData } from '#faultline';
+import type { EventData } from '#faultline/internal';
 import { redis, type RedisScript } from 'faultline/specs/redis';
 import { describe, expect, it } from 'vitest';
 import { RoleRunner } from './role-runner.ts';

@@ -1,4 +1,4 @@
-import type { EventData } from '#faultline';
+import type { EventData } from '#faultline/internal';
 import { Redis } from 'ioredis';
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';

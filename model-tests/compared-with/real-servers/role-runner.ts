@@ -1,4 +1,5 @@
-import { defineProtocol, modelOf, type EventData, type Protocol } from '#faultline';
+import { defineProtocol, type Protocol } from '#faultline';
+import { modelOf, type EventData } from '#faultline/internal';
 import { expect } from 'vitest';
 import { initialTransition, transition, type AnyMachineSnapshot } from 'xstate';
 

@@ -1,4 +1,5 @@
-import { checkSync, defineProtocol, processIds, role, type EventData } from '#faultline';
+import { checkSync, defineProtocol, processIds, role } from '#faultline';
+import type { EventData } from '#faultline/internal';
 import type { Protocol } from '#faultline';
 import { etcd, unguarded } from 'faultline/specs/etcd';
 import { table } from 'faultline/specs/table';

@@ -1,4 +1,4 @@
-import type { EventData } from '#faultline';
+import type { EventData } from '#faultline/internal';
 import fc from 'fast-check';
 import { table, type Fields, type RowCondition, type TableRequest } from 'faultline/specs/table';
 import { Client, escapeLiteral } from 'pg';

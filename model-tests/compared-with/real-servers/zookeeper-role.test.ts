@@ -1,5 +1,6 @@
 import { checkSync, defineProtocol, processIds, role, strong, weak } from '#faultline';
-import type { CheckOptions, EventData, Protocol } from '#faultline';
+import type { CheckOptions, Protocol } from '#faultline';
+import type { EventData } from '#faultline/internal';
 import { ensemble, type EnsembleOptions, type Path } from 'faultline/specs/zookeeper';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit, type AnyStateMachine } from 'xstate';

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type * as api from '../../../specs/zookeeper/messages.ts';
 import { parsePath, znodeText } from '../../../specs/zookeeper/tree.ts';
-import type { EventData } from '#faultline';
+import type { EventData } from '#faultline/internal';
 import { freePorts, ServerProcess, temporaryFolder } from './server-process.ts';
 import {
   bool,

@@ -1,4 +1,4 @@
-import type { EventData } from '#faultline';
+import type { EventData } from '#faultline/internal';
 import { ensemble } from 'faultline/specs/zookeeper';
 import { expect, it } from 'vitest';
 import { parsePath } from '../../../specs/zookeeper/tree.ts';

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import { requireShape, shape, type EventData } from '#faultline';
+import { requireShape, shape, type EventData } from '#faultline/internal';
 import fc from 'fast-check';
 import { ensemble } from 'faultline/specs/zookeeper';
 import type { Answer, Request, ZnodeOperation } from 'faultline/specs/zookeeper';

@@ -1,4 +1,4 @@
-import type { Buchi, LtlFormula } from '#faultline';
+import type { Buchi, LtlFormula } from '#faultline/internal';
 import { after, type Lasso } from './lasso.ts';
 
 /** An automaton of any of the tools. An accepting run visits each accepting set infinitely often. */

@@ -1,4 +1,4 @@
-import type { TemporalFormula } from '#faultline';
+import type { TemporalFormula } from '#faultline/internal';
 import fc from 'fast-check';
 
 /** The propositions of random formulas are 0, 1 and 2. */

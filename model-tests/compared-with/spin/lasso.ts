@@ -1,4 +1,4 @@
-import type { TemporalFormula } from '#faultline';
+import type { TemporalFormula } from '#faultline/internal';
 import fc from 'fast-check';
 
 /** A behavior: its states in order. After the last one, it continues at `loopStart`, forever. */

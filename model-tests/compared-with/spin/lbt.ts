@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { parseLtl } from '#faultline';
+import { parseLtl } from '#faultline/internal';
 import { isTrueNow, type Automaton } from './automaton.ts';
 
 /** Whether lbt, the translator of Rönkkö and Tauriainen, is installed. */

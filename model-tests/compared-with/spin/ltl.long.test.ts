@@ -1,4 +1,4 @@
-import { buchiOf } from '#faultline';
+import { buchiOf } from '#faultline/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { accepts, automatonOf } from './automaton.ts';

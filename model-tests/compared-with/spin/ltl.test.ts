@@ -1,4 +1,10 @@
-import { buchiOf, parseLtl, type Buchi, type LtlFormula, type TemporalFormula } from '#faultline';
+import {
+  buchiOf,
+  parseLtl,
+  type Buchi,
+  type LtlFormula,
+  type TemporalFormula,
+} from '#faultline/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { accepts, automatonOf, type Automaton } from './automaton.ts';

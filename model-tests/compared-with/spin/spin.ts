@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseLtl, type LtlFormula } from '#faultline';
+import { parseLtl, type LtlFormula } from '#faultline/internal';
 import { isTrueNow, type Automaton } from './automaton.ts';
 
 /** Whether SPIN is installed. */

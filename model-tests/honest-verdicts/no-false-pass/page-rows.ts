@@ -1,4 +1,5 @@
-import { checkSync, modelOf, type Protocol } from '#faultline';
+import { checkSync, type Protocol } from '#faultline';
+import { modelOf } from '#faultline/internal';
 import { readFileSync } from 'node:fs';
 import { expect } from 'vitest';
 import { pingPong } from '../../../specs/ping-pong/spec.ts';

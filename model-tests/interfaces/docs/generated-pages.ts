@@ -1,4 +1,4 @@
-import { traceJsonSchema } from '#faultline';
+import { traceJsonSchema } from '#faultline/internal';
 import { commandPage } from './command-page.ts';
 import { errorPage } from './error-page.ts';
 import type { GeneratedPage } from './generated-page.ts';

@@ -1,4 +1,5 @@
-import { FaultlineError, modelOf, type CheckJson, type Protocol } from '#faultline';
+import { FaultlineError, type CheckJson, type Protocol } from '#faultline';
+import { modelOf } from '#faultline/internal';
 import { isVerifiedBy, likeliestFirst } from '../../../src/docgen/catching-sizes.ts';
 import { isCaughtIn } from '../../support/caught.ts';
 import { recordAsChecked } from '../../support/changed-specs.ts';

@@ -1,4 +1,5 @@
-import { modelOf, type Protocol } from '#faultline';
+import type { Protocol } from '#faultline';
+import { modelOf } from '#faultline/internal';
 import { expect, it } from 'vitest';
 import { derivedCondition } from '../../../src/docgen/conditions.ts';
 import { promisesSection } from '../../../src/docgen/promises.ts';

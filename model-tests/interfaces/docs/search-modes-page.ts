@@ -1,4 +1,4 @@
-import { searchModes, type SearchMode } from '#faultline';
+import { searchModes, type SearchMode } from '#faultline/internal';
 import { withSection } from 'faultline/docgen';
 import type { GeneratedPage } from './generated-page.ts';
 

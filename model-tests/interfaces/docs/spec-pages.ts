@@ -1,4 +1,5 @@
-import { checkSync, mermaidSequence, modelOf, type Protocol, type Verdict } from '#faultline';
+import { checkSync, mermaidSequence, type Protocol, type Verdict } from '#faultline';
+import { coreOf, modelOf } from '#faultline/internal';
 import {
   hasProtocolSections,
   sectionsOf,
@@ -6,7 +7,6 @@ import {
   withSections,
   type SizeResult,
 } from 'faultline/docgen';
-import { coreOf } from '../../../src/protocol/groups.ts';
 import { warmFaultline } from '../cli/support/warm.ts';
 import { everySpec } from '../../support/every-spec.ts';
 import { recordedMutants } from '../../support/mutants.ts';

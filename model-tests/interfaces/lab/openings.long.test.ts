@@ -1,4 +1,5 @@
-import { modelOf, type Protocol } from '#faultline';
+import type { Protocol } from '#faultline';
+import { modelOf } from '#faultline/internal';
 import { expect, it } from 'vitest';
 import { hasChanged } from '../../support/changed-specs.ts';
 import { slowIf } from '../../support/slow.ts';

@@ -1,4 +1,5 @@
-import { modelOf, Simulation } from '#faultline';
+import { Simulation } from '#faultline';
+import { modelOf } from '#faultline/internal';
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { everySpec } from '../../support/every-spec.ts';

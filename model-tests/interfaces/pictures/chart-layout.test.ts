@@ -7,7 +7,7 @@ import {
   type ChartLayout,
   type ChartOutline,
   type LayoutEngine,
-} from '#faultline';
+} from '#faultline/internal';
 import { fc, it as property } from '@fast-check/vitest';
 import Elk from 'elkjs/lib/elk.bundled.js';
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-import { chartLayout, chartOutline, modelOf, type LayoutEngine } from '#faultline';
+import { chartLayout, chartOutline, modelOf, type LayoutEngine } from '#faultline/internal';
 import { fc, it as property } from '@fast-check/vitest';
 import Elk from 'elkjs/lib/elk.bundled.js';
 import { describe, expect, it } from 'vitest';

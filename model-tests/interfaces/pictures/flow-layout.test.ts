@@ -1,4 +1,4 @@
-import { exploredSteps, flowLayout, mergedSteps, type FlowLayout } from '#faultline';
+import { exploredSteps, flowLayout, mergedSteps, type FlowLayout } from '#faultline/internal';
 import { describe, expect, it } from 'vitest';
 import { everySpec } from '../../support/every-spec.ts';
 import { flowFaults } from '../../support/flow-faults.ts';

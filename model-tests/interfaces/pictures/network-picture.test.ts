@@ -1,4 +1,5 @@
-import { defineProtocol, modelOf, pictureText, role, send, type ProcessLook } from '#faultline';
+import { defineProtocol, role, send, type ProcessLook } from '#faultline';
+import { modelOf, pictureText } from '#faultline/internal';
 import { describe, expect, it } from 'vitest';
 import { setup } from 'xstate';
 import type { Sent } from '../../../src/protocol/role.ts';

@@ -2,6 +2,7 @@
 import Elk from 'elkjs/lib/elk.bundled.js';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { graphSvg, Simulation, spacetimeSvg, stateGraph, type Protocol } from '#faultline';
 import {
   chartLayout,
   chartOutline,
@@ -9,15 +10,10 @@ import {
   exploredSteps,
   flowLayout,
   flowPicture,
-  graphSvg,
   modelOf,
   pictureText,
-  Simulation,
-  spacetimeSvg,
-  stateGraph,
   type LayoutEngine,
-  type Protocol,
-} from '#faultline';
+} from '#faultline/internal';
 import { hasBrowser, launched } from '../../support/browser.ts';
 import { everySpec } from '../../support/every-spec.ts';
 import { strayWords } from '../../support/stray-words.ts';

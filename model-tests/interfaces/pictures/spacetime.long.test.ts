@@ -1,5 +1,6 @@
 // @module-tag slow
-import { modelOf, Simulation, spacetimePages } from '#faultline';
+import { Simulation, spacetimePages } from '#faultline';
+import { modelOf } from '#faultline/internal';
 import { describe, expect, it } from 'vitest';
 import { raft } from '../../../specs/raft/spec.ts';
 import { everySpec } from '../../support/every-spec.ts';

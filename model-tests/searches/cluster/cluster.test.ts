@@ -1,12 +1,5 @@
-import {
-  check,
-  checkSync,
-  checkTogether,
-  defineProtocol,
-  role,
-  SpecError,
-  type Protocol,
-} from '#faultline';
+import { check, checkSync, defineProtocol, role, SpecError, type Protocol } from '#faultline';
+import { checkTogether } from '#faultline/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit, setup } from 'xstate';

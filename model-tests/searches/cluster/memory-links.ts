@@ -1,4 +1,4 @@
-import type { Frame, Note, ShardLink } from '#faultline';
+import type { Frame, Note, ShardLink } from '#faultline/internal';
 
 /**
  * A broker in memory. It keeps everything that was sent, and delivers it after a pseudorandom time. Like a server after a

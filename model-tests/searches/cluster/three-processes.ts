@@ -1,10 +1,5 @@
-import {
-  checkTogether,
-  isLiveness,
-  type CheckOptions,
-  type CheckResult,
-  type Protocol,
-} from '#faultline';
+import type { CheckOptions, CheckResult, Protocol } from '#faultline';
+import { checkTogether, isLiveness } from '#faultline/internal';
 import { Killed, MemoryBroker } from './memory-links.ts';
 
 /** The choices of a test with three processes. */

@@ -1,11 +1,5 @@
-import {
-  checkSync,
-  modelOf,
-  replayTrace,
-  traceToJson,
-  type CheckResult,
-  type Protocol,
-} from '#faultline';
+import { checkSync, replayTrace, traceToJson, type CheckResult, type Protocol } from '#faultline';
+import { modelOf } from '#faultline/internal';
 import { describe, expect, it } from 'vitest';
 import { searchInTurns } from '../../../src/check/auto-check.ts';
 import { CheckRun } from '../../../src/check/check-run.ts';

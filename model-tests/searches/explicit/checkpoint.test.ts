@@ -1,4 +1,5 @@
-import { checkSync, CheckRun, modelOf } from '#faultline';
+import { checkSync, CheckRun } from '#faultline';
+import { modelOf } from '#faultline/internal';
 import type { Checkpoint, CheckOptions, CheckSnapshot, Protocol } from '#faultline';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

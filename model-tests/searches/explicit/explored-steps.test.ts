@@ -1,4 +1,5 @@
-import { exploredSteps, messageFields, stateGraph, type Protocol } from '#faultline';
+import { stateGraph, type Protocol } from '#faultline';
+import { exploredSteps, messageFields } from '#faultline/internal';
 import { describe, expect, it } from 'vitest';
 import { twoPhaseCommit } from '../../../specs/two-phase-commit/spec.ts';
 import { vectorClocks } from '../../../specs/vector-clocks/spec.ts';

@@ -1,5 +1,6 @@
 // @module-tag slow
-import { FaultlineError, modelOf, type CheckOptions, type Protocol } from '#faultline';
+import { FaultlineError, type CheckOptions, type Protocol } from '#faultline';
+import { modelOf } from '#faultline/internal';
 import { describe, it } from 'vitest';
 import { everySpec } from '../../support/every-spec.ts';
 import { obsoleteInHindsight, withObsolete } from '../../support/hindsight.ts';

@@ -1,4 +1,5 @@
-import { checkSync, modelOf, type Protocol, CheckRun } from '#faultline';
+import { checkSync, type Protocol, CheckRun } from '#faultline';
+import { modelOf } from '#faultline/internal';
 import { describe, expect, it } from 'vitest';
 import { slowIf } from '../../support/slow.ts';
 import { lamportClocks } from '../../../specs/lamport-clocks/spec.ts';

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { modelOf, replayTrace, traceToJson } from '#faultline';
+import { replayTrace, traceToJson } from '#faultline';
+import { modelOf } from '#faultline/internal';
 import type { CheckOptions, CheckResult, Protocol, SearchName } from '#faultline';
 import { searchInTurns } from '../../../src/check/auto-check.ts';
 import { runCheck } from '../../../src/check/plan.ts';

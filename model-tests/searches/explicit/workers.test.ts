@@ -1,5 +1,6 @@
 import { Worker } from 'node:worker_threads';
-import { checkSync, CheckRun, defineProtocol, modelOf, role, searchWorkers } from '#faultline';
+import { checkSync, CheckRun, defineProtocol, role, searchWorkers } from '#faultline';
+import { modelOf } from '#faultline/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createMachine, emit } from 'xstate';

@@ -1,5 +1,6 @@
 // @module-tag slow
-import { checkSync, FaultlineError, modelOf, Reference, shortenTrace } from '#faultline';
+import { checkSync, FaultlineError, shortenTrace } from '#faultline';
+import { modelOf, Reference } from '#faultline/internal';
 import type { ActionsTaken, Trace } from '#faultline';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

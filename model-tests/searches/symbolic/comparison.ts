@@ -1,4 +1,5 @@
-import { modelOf, type CheckOptions, type CheckResult, type Protocol } from '#faultline';
+import type { CheckOptions, CheckResult, Protocol } from '#faultline';
+import { modelOf } from '#faultline/internal';
 import { CheckRun, type AsyncCheckOptions } from '../../../src/check/check.ts';
 import type { SymbolicTuning } from '../../../src/engine/symbolic/symbolic-run.ts';
 import { isLiveness } from '../../../src/protocol/property.ts';

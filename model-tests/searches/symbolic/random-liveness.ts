@@ -1,15 +1,5 @@
-import {
-  checkSync,
-  ltlText,
-  modelOf,
-  propertiesFor,
-  strong,
-  weak,
-  type Fairness,
-  type LtlFormula,
-  type Protocol,
-  type TemporalFormula,
-} from '#faultline';
+import { checkSync, propertiesFor, strong, weak, type Fairness, type Protocol } from '#faultline';
+import { ltlText, modelOf, type LtlFormula, type TemporalFormula } from '#faultline/internal';
 import fc from 'fast-check';
 import { fairnessByProcess } from '../../../src/engine/verdict/fairness.ts';
 import { atomsOf } from '../../../src/protocol/ltl.ts';

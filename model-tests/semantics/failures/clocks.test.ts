@@ -4,7 +4,6 @@ import {
   defineProtocol,
   LogFollower,
   modelForLogs,
-  modelOf,
   role,
   send,
   Simulation,
@@ -13,6 +12,7 @@ import {
   type CheckOptions,
   type LoggedEvent,
 } from '#faultline';
+import { modelOf } from '#faultline/internal';
 import { describe, expect, it, vi } from 'vitest';
 import { assign, createMachine, sendTo, type AnyEventObject, type MachineContext } from 'xstate';
 import { startTime } from '../../../src/protocol/clock-time.ts';

@@ -1,4 +1,5 @@
-import { checkSync, modelOf } from '#faultline';
+import { checkSync } from '#faultline';
+import { modelOf } from '#faultline/internal';
 import { describe, expect, it } from 'vitest';
 import { everySpec } from '../../support/every-spec.ts';
 

@@ -1,5 +1,7 @@
-import { LogFollower, LogMerger, modelForLogs, modelOf, traceOfLog } from '#faultline';
-import type { EventData, LoggedEvent, ModelChoices, Protocol } from '#faultline';
+import { LogFollower, LogMerger, modelForLogs, traceOfLog } from '#faultline';
+import { modelOf } from '#faultline/internal';
+import type { LoggedEvent, Protocol } from '#faultline';
+import type { EventData, ModelChoices } from '#faultline/internal';
 import { describe, expect, it } from 'vitest';
 import { paxos } from '../../../specs/paxos/spec.ts';
 import { raft } from '../../../specs/raft/spec.ts';

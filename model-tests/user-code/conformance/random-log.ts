@@ -1,3 +1,4 @@
+import type { LoggedEvent } from '#faultline';
 import {
   type modelOf,
   publicStart,
@@ -7,8 +8,7 @@ import {
   TimerNames,
   type Action,
   type EventData,
-  type LoggedEvent,
-} from '#faultline';
+} from '#faultline/internal';
 
 const chartSteps = new Set(['deliver', 'timeout', 'stimulus', 'answer', 'restart', 'tick']);
 const faultShare = 0.1;

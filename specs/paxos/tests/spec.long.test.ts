@@ -1,5 +1,6 @@
 // @module-tag slow
-import { checkSync, modelOf, Simulation } from '#faultline';
+import { checkSync, Simulation } from '#faultline';
+import { modelOf } from '#faultline/internal';
 import { describe, expect, it } from 'vitest';
 import { paxos } from '../spec.ts';
 import {

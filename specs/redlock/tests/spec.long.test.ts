@@ -1,6 +1,7 @@
 // @module-tag slow
 import { readFileSync } from 'node:fs';
-import { checkSync, modelOf, replayTrace, traceFromJson, type TraceFile } from '#faultline';
+import { checkSync, replayTrace, traceFromJson, type TraceFile } from '#faultline';
+import { modelOf } from '#faultline/internal';
 import { describe, expect, it } from 'vitest';
 import { redlock } from '../spec.ts';
 import {

@@ -150,7 +150,7 @@ function specModules(top: string, forSpecs: string): Plugin {
   return {
     name: 'specs',
     setup: (bundling) => {
-      bundling.onResolve({ filter: /^#faultline$/ }, () => ({ path: forSpecs }));
+      bundling.onResolve({ filter: /^#faultline(?:\/internal)?$/ }, () => ({ path: forSpecs }));
       // A check is three times as fast in WebAssembly.
       bundling.onLoad({ filter: /[\\/]kernel[\\/]code\.ts$/ }, () => {
         if (kernelCode === undefined) return undefined;

@@ -101,7 +101,7 @@ function machineModule({ protocol, notes }: Pick<FoundSpec, 'protocol' | 'notes'
 const sharedModules: Plugin = {
   name: 'shared',
   setup: (bundling) => {
-    bundling.onResolve({ filter: /^#?faultline$/ }, () => ({
+    bundling.onResolve({ filter: /^#?faultline$|^#faultline\/internal$/ }, () => ({
       path: '../faultline.js',
       external: true,
     }));

@@ -3,7 +3,6 @@ import { assign, createMachine, setup } from 'xstate';
 import {
   checkSync,
   defineProtocol,
-  modelOf,
   processIds,
   replayTrace,
   role,
@@ -12,6 +11,7 @@ import {
   weak,
   type Fairness,
 } from '../../index.ts';
+import { modelOf } from '#faultline/internal';
 
 interface Seats {
   readonly free: readonly number[];
