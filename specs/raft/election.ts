@@ -1,10 +1,10 @@
 import { broadcast, reply, type Received, type Sent } from '#faultline';
 import { assertEvent, assign, emit, raise, setup } from 'xstate';
+import { isMajority } from '../consensus/majority.ts';
 import { restartTimer } from '../consensus/restart-timer.ts';
-import type { Served } from '../multi-paxos/clients.ts';
-import { isQuorum, peersOf } from './options/membership.ts';
-import { followerState, termAt } from './state.ts';
-import type { Log, Message, Observed, Request, Server, ServerInput } from './state.ts';
+import type { ClientRequest } from './replication.ts';
+import { followerState, othersOf, termAt } from './state.ts';
+import type { Applied, Elected, Log, Message, Server, ServerInput } from './state.ts';
 
 /** The end of a candidate's log. */
 export interface LogEnd {
@@ -12,13 +12,11 @@ export interface LogEnd {
   readonly lastLogTerm: number;
 }
 
-/** Candidate to server: vote for me. */
+/** RequestVote RPC. Candidate to server: vote for me. Every message also has its sender, `from`: here, the candidateId. */
 export interface RequestVote extends LogEnd {
   readonly type: 'requestVote';
   /** The candidate's term. */
   readonly term: number;
-  /** Present if the leader has asked for this election. */
-  readonly transfer?: true;
 }
 
 /** Server to candidate: the result of a `requestVote`. */
@@ -56,17 +54,16 @@ export const election = setup({
   types: {
     input: {} as ServerInput,
     context: {} as Server,
-    events: {} as Received<Message> | Request,
-    emitted: {} as Sent<Message> | Observed | Served,
+    events: {} as Received<Message> | ClientRequest,
+    emitted: {} as Sent<Message> | Elected | Applied,
   },
   guards: {
     // Rules for all servers.
     isNewer: ({ context, event }) => 'term' in event && event.term > context.currentTerm,
     isCurrent: ({ context, event }) => 'term' in event && event.term === context.currentTerm,
-    isStale: ({ context, event }) =>
-      context.answersStale && 'term' in event && event.term < context.currentTerm,
+    isStale: ({ context, event }) => 'term' in event && event.term < context.currentTerm,
 
-    // RequestVote RPC.
+    // RequestVote RPC, rule 2.
     mayVote: ({ context: { currentTerm, votedFor, log }, event }) => {
       assertEvent(event, 'requestVote');
       const isFree = votedFor === null || votedFor === event.from;
@@ -78,7 +75,7 @@ export const election = setup({
       assertEvent(event, 'vote');
       return event.term === context.currentTerm && event.voteGranted;
     },
-    isElected: ({ context }) => isQuorum(context, context.votesGranted),
+    isElected: ({ context }) => isMajority(context.votesGranted.length, context.servers.length),
   },
   actions: {
     // Rules for all servers.
@@ -86,6 +83,7 @@ export const election = setup({
       if (!('term' in event)) return {};
       return { currentTerm: Math.max(event.term, context.currentTerm), votedFor: null };
     }),
+    // In its new term, the server handles the same request again.
     reprocess: raise(({ event }) => event),
     stepDown: assign(followerState),
 
@@ -96,13 +94,13 @@ export const election = setup({
       votesGranted: ({ context }) => [context.id],
     }),
     requestVotes: broadcast(
-      ({ context }) => peersOf(context),
+      ({ context }) => othersOf(context),
       ({ context }) => ({ type: 'requestVote', ...asCandidate(context) }),
     ),
     restartRetry: restartTimer('retry', 'server.candidate'),
     recordVote: assign({
       votesGranted: ({ context: { servers, votesGranted }, event }) => {
-        assertEvent(event, ['vote', 'preVoted']);
+        assertEvent(event, 'vote');
         return servers.filter((id) => id === event.from || votesGranted.includes(id));
       },
     }),

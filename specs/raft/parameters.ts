@@ -47,6 +47,11 @@ export function hasNoop({ noop, leases }: Given): boolean {
   return noop || leases;
 }
 
+/** How many reads of a term need a confirmation. A lease begins with such a read. */
+export function readsMax({ reads, leases }: Given): number {
+  return Math.max(reads, leases ? 1 : 0);
+}
+
 /** The named models. Each mutation is caught in one of them. */
 export const sizes = {
   tiny: { candidates: 2, terms: 1 },

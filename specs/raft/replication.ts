@@ -1,11 +1,8 @@
 import { reply, type ProcessId } from '#faultline';
 import { assertEvent, assign, emit, enqueueActions } from 'xstate';
-import { answerFor, callOf } from '../multi-paxos/clients.ts';
+import { isMajority } from '../consensus/majority.ts';
 import { election } from './election.ts';
-import { isQuorum, peersOf } from './options/membership.ts';
-import type { InstallSnapshot } from './options/options.ts';
-import { commandsIn, ready, stored, termAt } from './state.ts';
-import type { Applied, Log, Persistent, Server } from './state.ts';
+import { othersOf, termAt, type Applied, type Log, type Server } from './state.ts';
 
 /** A client asks the leader to replicate a command. */
 export interface ClientRequest {
@@ -13,7 +10,7 @@ export interface ClientRequest {
   readonly command: string;
 }
 
-/** Leader to server: append this entry. Without an entry, it is a heartbeat. */
+/** AppendEntries RPC. Leader to server: append this entry. Without an entry, it is a heartbeat. */
 export interface AppendEntries {
   readonly type: 'appendEntries';
   /** The leader's term. */
@@ -27,7 +24,7 @@ export interface AppendEntries {
   readonly leaderCommit: number;
 }
 
-/** Server to leader: the result of an `appendEntries` or of an `installSnapshot`. */
+/** Server to leader: the result of an `appendEntries`. */
 export interface Appended {
   readonly type: 'appended';
   /** The server's term. */
@@ -37,80 +34,58 @@ export interface Appended {
   readonly index: number;
 }
 
-/** The next message for a server: the next entry, or the snapshot if that entry or the term before it was discarded. */
-export function nextEntryFor(context: Server, to: ProcessId): AppendEntries | InstallSnapshot {
-  const { currentTerm: term, log, snapshotIndex, commitIndex, nextIndex } = context;
+/** The request for a follower: the entry at its nextIndex, or a heartbeat if the log ends before that index. */
+export function requestFor(context: Server, to: ProcessId): AppendEntries {
+  const { currentTerm, log, commitIndex, nextIndex } = context;
   const prevLogIndex = (nextIndex[to] ?? 1) - 1;
-  if (prevLogIndex < snapshotIndex) {
-    return {
-      type: 'installSnapshot',
-      term,
-      lastIncludedIndex: snapshotIndex,
-      lastIncludedTerm: termAt(log, snapshotIndex),
-      data: log.slice(0, snapshotIndex),
-    };
-  }
   return {
     type: 'appendEntries',
-    term,
+    term: currentTerm,
     prevLogIndex,
     prevLogTerm: termAt(log, prevLogIndex),
-    entries: log.slice(prevLogIndex, Math.min(prevLogIndex + 1, ready(context, 'toSend'))),
+    entries: log.slice(prevLogIndex, prevLogIndex + 1),
     leaderCommit: commitIndex,
   };
 }
 
-/**
- * Appends new entries to a log. If one of them conflicts with an existing entry, this entry and all that follow it are
- * deleted. Otherwise, entries after the new ones stay. Entries in the snapshot never conflict.
- *
- * Source: Ongaro & Ousterhout 2014, figure 2, AppendEntries RPC, 3 and 4.
- */
-function appendTo({ log, snapshotIndex }: Server, { prevLogIndex, entries }: AppendEntries): Log {
-  const conflict = entries.findIndex(
-    ({ term }, offset) =>
-      prevLogIndex + 1 + offset > snapshotIndex && termAt(log, prevLogIndex + 1 + offset) !== term,
-  );
-  if (conflict < 0) return log;
-  return [...log.slice(0, prevLogIndex + conflict), ...entries.slice(conflict)];
-}
-
-/** Replaces the log. The part on disk stays there up to the first changed entry. */
-export function rewritten(context: Server, log: Log): Pick<Persistent, 'log' | 'fsyncIndex'> {
-  if (context.fsyncIndex === null) return { log, fsyncIndex: null };
-  const changed = log.findIndex(({ term }, at) => term !== termAt(context.log, at + 1));
-  return { log, fsyncIndex: Math.min(stored(context), changed < 0 ? log.length : changed) };
+/** AppendEntries RPC, rule 2: whether a log has the entry before the new ones, with the same term. */
+export function hasPrevious(log: Log, { prevLogIndex, prevLogTerm }: AppendEntries): boolean {
+  return prevLogIndex <= log.length && termAt(log, prevLogIndex) === prevLogTerm;
 }
 
 /**
- * The index up to which a leader can commit: the last entry of its own term that a majority has stored. All earlier
- * entries are committed with it, regardless of their terms.
- *
- * @param mayCount - Whether the replicas of the entry at an index can be counted.
- *
- * Source: Ongaro & Ousterhout 2014, §5.4.2.
+ * AppendEntries RPC, rules 3 and 4: appends the entries that the log lacks. If a new entry conflicts with an existing
+ * one, the existing entry and all that follow it are deleted. Without a conflict, nothing is deleted.
  */
-export function committable(
-  context: Server,
-  mayCount = (index: number) => termAt(context.log, index) === context.currentTerm,
-): number {
-  const { id, servers, commitIndex, matchIndex } = context;
-  const has = { ...matchIndex, [id]: ready(context, 'toCount') };
-  for (let index = ready(context, 'toSend'); index > commitIndex; index -= 1) {
-    const having = servers.filter((other) => (has[other] ?? 0) >= index);
-    if (mayCount(index) && isQuorum(context, having)) return index;
+export function appendTo(log: Log, prevLogIndex: number, entries: Log): Log {
+  const first = entries.findIndex(({ term }, at) => termAt(log, prevLogIndex + 1 + at) !== term);
+  if (first < 0) return log;
+  return [...log.slice(0, prevLogIndex + first), ...entries.slice(first)];
+}
+
+/**
+ * The last rule for leaders: the highest index N whose entry has the current term, and which a majority has stored.
+ * Earlier entries are committed with it, regardless of their terms.
+ *
+ * Source: Ongaro & Ousterhout 2014, §5.4.2. Figure 8 shows why the term matters.
+ */
+function committable({ id, servers, currentTerm, log, commitIndex, matchIndex }: Server): number {
+  for (let index = log.length; index > commitIndex; index -= 1) {
+    const having = servers.filter((other) => other === id || (matchIndex[other] ?? 0) >= index);
+    if (termAt(log, index) === currentTerm && isMajority(having.length, servers.length))
+      return index;
   }
   return commitIndex;
 }
 
-/** Observed: a server has applied its log up to its `commitIndex`. */
+/** The rule for all servers: apply the log up to commitIndex. The monitors stand in for the state machine. */
 function appliedOf({ currentTerm, log, commitIndex }: Server): Applied {
   return { type: 'applied', term: currentTerm, entries: log.slice(0, commitIndex) };
 }
 
 /** A record with the same number for each other server. */
-function forOthers({ id, servers }: Server, value: number) {
-  return Object.fromEntries(servers.filter((to) => to !== id).map((to) => [to, value]));
+function forOthers(context: Server, value: number) {
+  return Object.fromEntries(othersOf(context).map((to) => [to, value]));
 }
 
 /**
@@ -122,13 +97,10 @@ function forOthers({ id, servers }: Server, value: number) {
  */
 export const replication = election.extend({
   guards: {
-    // AppendEntries RPC. Entries in the snapshot are committed, so they always match.
-    matchesLog: ({ context: { currentTerm, log, snapshotIndex }, event }) => {
+    // AppendEntries RPC.
+    matchesLog: ({ context, event }) => {
       assertEvent(event, 'appendEntries');
-      const { term, prevLogIndex, prevLogTerm } = event;
-      if (term !== currentTerm) return false;
-      if (prevLogIndex < snapshotIndex) return true;
-      return prevLogIndex <= log.length && termAt(log, prevLogIndex) === prevLogTerm;
+      return event.term === context.currentTerm && hasPrevious(context.log, event);
     },
 
     // Leaders.
@@ -137,11 +109,11 @@ export const replication = election.extend({
       return event.term === context.currentTerm && event.success;
     },
     // A duplicated or late refusal must not decrement nextIndex again.
-    hasRefused: ({ context: { currentTerm, nextIndex, answersStale }, event }) => {
+    hasRefused: ({ context: { currentTerm, nextIndex }, event }) => {
       assertEvent(event, 'appended');
       const { term, success, index, from } = event;
-      // All logs match at index 0, so this answers a request from an earlier term of the same leader.
-      if (answersStale && index === 0) return false;
+      // All logs match at index 0, so this refusal answers a request from an earlier term of the same leader.
+      if (index === 0) return false;
       return term === currentTerm && !success && nextIndex[from] === index + 1;
     },
     canCommit: ({ context }) => committable(context) > context.commitIndex,
@@ -160,7 +132,7 @@ export const replication = election.extend({
       },
     }),
     replicate: enqueueActions(({ context, enqueue }) => {
-      for (const to of peersOf(context)) enqueue.emit({ to, ...nextEntryFor(context, to) });
+      for (const to of othersOf(context)) enqueue.emit({ to, ...requestFor(context, to) });
     }),
     recordMatch: assign(({ context: { nextIndex, matchIndex }, event }) => {
       assertEvent(event, 'appended');
@@ -176,11 +148,12 @@ export const replication = election.extend({
         return { ...nextIndex, [event.from]: event.index };
       },
     }),
+    // If the last log index is at least the follower's nextIndex, send that entry.
     replicateNext: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'appended');
       const to = event.from;
-      const isBehind = ready(context, 'toSend') >= (context.nextIndex[to] ?? 0);
-      if (isBehind) enqueue.emit({ to, ...nextEntryFor(context, to) });
+      const isBehind = context.log.length >= (context.nextIndex[to] ?? 0);
+      if (isBehind) enqueue.emit({ to, ...requestFor(context, to) });
     }),
     commit: assign({ commitIndex: ({ context }) => committable(context) }),
     observeApplied: emit(({ context }) => appliedOf(context)),
@@ -188,8 +161,9 @@ export const replication = election.extend({
     // AppendEntries RPC.
     append: assign(({ context, event }) => {
       assertEvent(event, 'appendEntries');
-      return rewritten(context, appendTo(context, event));
+      return { log: appendTo(context.log, event.prevLogIndex, event.entries) };
     }),
+    // Rule 5: commitIndex becomes the minimum of leaderCommit and the index of the last new entry.
     updateCommitIndex: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'appendEntries');
       const known = Math.min(event.leaderCommit, event.prevLogIndex + event.entries.length);
@@ -197,30 +171,20 @@ export const replication = election.extend({
       enqueue.assign({ commitIndex: known });
       enqueue.emit(appliedOf({ ...context, commitIndex: known }));
     }),
-    // An index of 0 is no news for the leader, unless it checks its quorum.
-    // If the entries are not on disk yet, the leader will send them again.
-    answerAppended: enqueueActions(({ context, event, enqueue }) => {
+    answerAppended: reply(({ context, event }) => {
       assertEvent(event, 'appendEntries');
       const index = event.prevLogIndex + event.entries.length;
-      if ((index === 0 && !context.repliedBy) || index > ready(context, 'toAnswer')) return;
-      const term = context.currentTerm;
-      enqueue.emit({ to: event.from, type: 'appended', term, success: true, index });
+      return { type: 'appended', term: context.currentTerm, success: true, index };
     }),
     refuseAppend: reply(({ context, event }) => {
-      assertEvent(event, ['appendEntries', 'installSnapshot']);
-      const isAppend = event.type === 'appendEntries';
-      const index = isAppend ? event.prevLogIndex : event.lastIncludedIndex;
+      assertEvent(event, 'appendEntries');
+      const index = event.prevLogIndex;
       return { type: 'appended', term: context.currentTerm, success: false, index };
     }),
 
-    // Clients.
-    observeCall: enqueueActions(({ context: { client }, enqueue }) => {
-      if (client) enqueue.emit({ type: 'called', call: callOf(client) });
-    }),
-    answerClient: enqueueActions(({ context: { client, log, commitIndex }, enqueue }) => {
-      const answer = client && answerFor(client, commandsIn(log.slice(0, commitIndex)));
-      if (answer !== undefined) enqueue.emit({ type: 'answered', answer });
-    }),
+    // Clients aren't modeled, so a request isn't recorded and a response has no receiver. An option adds both.
+    observeCall: assign({}),
+    answerClient: assign({}),
   },
   delays: { heartbeat: 100 },
 });

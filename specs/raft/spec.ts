@@ -1,153 +1,38 @@
-import { defineProtocol, processIds, role } from '#faultline';
-import type { ProcessId, ViewOf } from '#faultline';
-import {
-  allRules,
-  withCheckQuorum,
-  withLeaderStickiness,
-  withLeases,
-  withNoop,
-  withTransfer,
-} from './options/leadership.ts';
+import { defineProtocol, processIds, role, type ProcessId } from '#faultline';
 import { aliases, looks, sentences } from './lab/looks.ts';
-import { logs } from './logs.ts';
-import { membersAtFirst, membershipsOf } from './options/membership.ts';
-import { monitors } from './monitors.ts';
+import { situations } from './lab/situations.ts';
 import { mutations } from './mutations/mutations.ts';
-import { dropsObsolete, isObsolete } from './options/obsolete.ts';
-import {
-  withEarlierRetries,
-  withFsync,
-  withMembershipChanges,
-  withNonMembers,
-  withPreVote,
-  withReads,
-  withSnapshots,
-} from './options/options.ts';
-import { hasNoop, parameters, sizeDescriptions, sizes, type Given } from './parameters.ts';
-import { brokenByAmnesia, candidateCount, properties } from './properties.ts';
-import { noop, startOf, type Log } from './state.ts';
 import { survivors } from './mutations/survivors.ts';
-import { timeFor, withShortTimeouts, withTimeouts } from './options/timing.ts';
+import { isWithinBounds } from './options/bounds.ts';
+import { logs } from './options/logs.ts';
+import { membersAtFirst } from './options/membership.ts';
+import { monitors } from './options/monitors.ts';
+import { dropsObsolete, isObsolete } from './options/obsolete.ts';
+import { brokenByAmnesia, candidateCount, furtherProperties } from './options/properties.ts';
+import { chartWith } from './options/server.ts';
+import type { FullEntry } from './options/state.ts';
+import { timeFor } from './options/timing.ts';
+import {
+  hasNoop,
+  parameters,
+  readsMax,
+  sizeDescriptions,
+  sizes,
+  type Given,
+} from './parameters.ts';
+import { logProperties } from './properties.ts';
+import type * as core from './state.ts';
+
+// The protocol itself is in `chart.ts`. This file joins it with its options, and declares what a check needs.
 
 export { logMonitors } from './monitors.ts';
-export type { Applied, Elected } from './state.ts';
+export { fullServer as server } from './options/server.ts';
 
-/**
- * A Raft server: figures 2 and 4 of the paper, with the names of the paper. Read `state.ts` first, then `election.ts`
- * and `replication.ts`, which have the guards and actions.
- *
- * Everything beyond figure 2 is an option, which changes this chart: see `options.ts` and `leadership.ts`.
- *
- * Source: Ongaro & Ousterhout 2014, figures 2 and 4.
- * Differs: every newer term restarts the election timer, and a vote in a term that the server already knows doesn't.
- */
-export const server = allRules.createMachine({
-  id: 'server',
-  meta: { faultline: { mainPath: ['candidate', 'leader'] } },
-  context: ({ input }) => startOf(input),
-  initial: 'follower',
-  // Rules for all servers: on a newer term, become a follower in that term, then process the request.
-  on: {
-    requestVote: [
-      { guard: 'isNewer', target: '.follower', actions: ['adoptTerm', 'reprocess'] },
-      { guard: 'mayVote', actions: ['vote', { type: 'answerVote', params: true }] },
-      { guard: 'isStale', actions: { type: 'answerVote', params: false } },
-    ],
-    appendEntries: [
-      { guard: 'isNewer', target: '.follower', actions: ['adoptTerm', 'reprocess'] },
-      { guard: 'isStale', actions: 'refuseAppend' },
-      // A term has one leader, so a candidate that hears from it has lost the election.
-      {
-        guard: 'matchesLog',
-        target: '.follower',
-        actions: ['append', 'updateCommitIndex', 'answerAppended'],
-      },
-      { guard: 'isCurrent', target: '.follower', actions: 'refuseAppend' },
-    ],
-    vote: { guard: 'isNewer', target: '.follower', actions: 'adoptTerm' },
-    appended: { guard: 'isNewer', target: '.follower', actions: 'adoptTerm' },
-  },
-  states: {
-    follower: {
-      entry: 'stepDown',
-      after: {
-        electionTimeout: { target: 'candidate', actions: ['startElection', 'requestVotes'] },
-      },
-    },
-    candidate: {
-      on: { vote: { guard: 'isGranted', actions: 'recordVote' } },
-      always: {
-        guard: 'isElected',
-        target: 'leader',
-        actions: ['becomeLeader', 'observeElected', 'replicate'],
-      },
-      after: {
-        electionTimeout: {
-          target: 'candidate',
-          reenter: true,
-          actions: ['startElection', 'requestVotes'],
-        },
-        // Requests can be lost. Re-entering the state would also restart the election timer, which then might never fire.
-        retry: { actions: ['requestVotes', 'restartRetry'] },
-      },
-    },
-    leader: {
-      on: {
-        clientRequest: { actions: ['appendCommand', 'observeCall', 'replicate'] },
-        appended: [
-          { guard: 'hasAppended', actions: ['recordMatch', 'replicateNext'] },
-          { guard: 'hasRefused', actions: ['decrementNextIndex', 'replicateNext'] },
-        ],
-      },
-      always: [
-        { guard: 'canCommit', actions: ['commit', 'observeApplied', 'answerClient', 'replicate'] },
-      ],
-      after: { heartbeat: { target: 'leader', reenter: true, actions: ['replicate'] } },
-    },
-  },
-});
+/** Observed: a server has won the election of this term, with this log. */
+export type Elected<LogEntry = FullEntry> = core.Elected<LogEntry>;
 
-const charts = new Map<string, typeof server>();
-
-/** The chart of figure 2 with the chosen options. The same options always give the same chart. */
-function chartWith(given: Given): typeof server {
-  const { changes, joint, compacts, prevote, fsyncs, rules } = given;
-  const hasNonMembers = changes || joint || membersAtFirst(given) < given.servers;
-  const options = [
-    prevote && withPreVote,
-    (changes || joint) && withMembershipChanges,
-    hasNonMembers && rules === 'current' && withNonMembers,
-    prevote && rules === 'earlier' && withEarlierRetries,
-    compacts && withSnapshots,
-    readsMax(given) > 0 && withReads,
-    fsyncs !== 'at-once' && withFsync,
-    ...leadershipOptions(given),
-  ];
-  const key = options.map(Boolean).join();
-  const chart =
-    charts.get(key) ??
-    options.reduce((before, option) => (option === false ? before : option(before)), server);
-  charts.set(key, chart);
-  return chart;
-}
-
-function leadershipOptions(given: Given) {
-  const { checkQuorum, leases } = given;
-  return [
-    hasNoop(given) && withNoop,
-    checkQuorum && withCheckQuorum,
-    given.transfers && withTransfer,
-    leases && withLeases,
-    (checkQuorum || leases) && withLeaderStickiness,
-    leases && withShortTimeouts,
-    given.timed && withTimeouts,
-  ];
-}
-
-/** How many reads of a term need a confirmation. A lease begins with such a read. */
-function readsMax({ reads, leases }: Given): number {
-  return Math.max(reads, leases ? 1 : 0);
-}
+/** Observed: a server has applied these entries to its state machine, in its term. */
+export type Applied<LogEntry = FullEntry> = core.Applied<LogEntry>;
 
 /**
  * Two safe ways to write to disk. A leader that sends only entries on its disk can count its own copy immediately. A
@@ -209,75 +94,6 @@ function membershipsAmong(servers: readonly ProcessId[]): readonly (readonly Pro
   ]);
 }
 
-/**
- * The bounds of the exploration, because terms and logs can grow forever.
- *
- * A server that starts elections again and again without being heard skips terms. These terms are not explored, because
- * nothing happens in them.
- */
-function isWithinBounds(view: ViewOf<typeof roles>): boolean {
-  const { terms, entries, candidates, prevote, reads, timed } = view.parameters;
-  const servers = view.all('server');
-  const [newest = 0, second = newest] = servers
-    .map(({ context }) => context.currentTerm)
-    .sort((a, b) => b - a);
-  return (
-    newest <= terms &&
-    (timed || second >= newest - 1) &&
-    // A log exceeds the bound only when a leader appends an entry requested by a client.
-    servers.every(
-      (server) => !server.matches('leader') || requestsIn(server.context.log) <= entries,
-    ) &&
-    // The same bound applies to reads.
-    servers.every(({ context }) => context.round <= readsMax(view.parameters)) &&
-    (timed || servers.slice(candidates).every(({ id, context }) => context.votedFor !== id)) &&
-    // Only a leader of a later term can break a lease. With `reads`, the last leader reads, too.
-    servers.every(
-      ({ context }) =>
-        reads > 0 || context.lease !== 'running' || context.currentTerm < Math.max(terms, 2),
-    ) &&
-    // A transfer leads to the next term.
-    servers.every(({ context }) => !context.transfer || context.currentTerm < terms) &&
-    (!prevote || timed || arePreVotesNeeded(view, newest))
-  );
-}
-
-/** The number of entries that clients asked for: all except no-ops and those that complete a joint membership. */
-function requestsIn(log: Log): number {
-  const unasked = log.filter((entry, at) => {
-    const before = membershipsOf({ log: log.slice(0, at), members: [] });
-    return entry.command === noop || (before.length > 1 && entry.members !== undefined);
-  });
-  return log.length - unasked.length;
-}
-
-/**
- * A server needs no pre-votes for a term that isn't explored, and they matter only to servers that start elections.
- * Messages are checked only if there are pre-votes. Otherwise, the result can be reused for all states with the same
- * servers.
- */
-function arePreVotesNeeded(view: ViewOf<typeof roles>, newest: number): boolean {
-  const { terms, candidates } = view.parameters;
-  const servers = view.all('server');
-  // The option adds the state `preCandidate` to the three states of figure 2.
-  const isPreCandidate = (server: (typeof servers)[number]) =>
-    server.alive &&
-    !(['follower', 'candidate', 'leader'] as const).some((state) => server.matches(state));
-  return (
-    (newest < terms ||
-      servers.every((server) => server.context.currentTerm < terms || !isPreCandidate(server))) &&
-    view
-      .inFlight('preVoted')
-      .every(({ to }) => servers.slice(0, candidates).some(({ id }) => id === to))
-  );
-}
-
-const electServer1 = [
-  'timeout electionTimeout at server1',
-  'deliver requestVote* server1 → server2',
-  'deliver vote*voteGranted=true) server2 → server1',
-];
-
 /** Raft: a replicated log with a strong leader. */
 export const raft = defineProtocol({
   id: 'raft',
@@ -302,7 +118,7 @@ export const raft = defineProtocol({
   }),
   time: timeFor,
   constraint: isWithinBounds,
-  properties,
+  properties: { ...logProperties, ...furtherProperties },
   monitors,
   expectations: (given) => {
     const { once, stale, prevote, terms, crashes } = given;
@@ -356,19 +172,5 @@ export const raft = defineProtocol({
   aliases,
   looks,
   sentences,
-  situations: {
-    'Elect server1': electServer1,
-    'Isolate the leader': (view) => {
-      const leader = view.all('server').find((one) => one.matches('leader'));
-      const id = leader?.id ?? 'server1';
-      const isolate = [`partition ${id} |*`, `partition *| ${id}`];
-      return leader === undefined ? [...electServer1, isolate] : [isolate];
-    },
-    'Split the vote': ['timeout electionTimeout at server1', 'timeout electionTimeout at server2'],
-    'Delay a vote until the next term': [
-      'timeout electionTimeout at server1',
-      'deliver requestVote* server1 → server2',
-      'timeout electionTimeout at server1',
-    ],
-  },
+  situations,
 });

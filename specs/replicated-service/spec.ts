@@ -15,7 +15,7 @@ import {
 } from '#faultline';
 import { assign, emit, raise, setup } from 'xstate';
 import { isMajority } from '../consensus/majority.ts';
-import type { Log, Observed } from '../raft/state.ts';
+import type { FullLog, Observed } from '../raft/options/state.ts';
 import { logMonitors } from '../raft/monitors.ts';
 import { fencing, isFresh } from '../redis-lock/fencing.ts';
 import { looks, sentences } from './lab/looks.ts';
@@ -28,7 +28,7 @@ type BecomeLeader = { readonly type: 'becomeLeader'; readonly epoch: number };
 /** A replica's copy of the log, and the epoch of the leader that wrote it last. */
 export interface Copy {
   readonly epoch: number;
-  readonly log: Log;
+  readonly log: FullLog;
 }
 
 /** New leader to replica: ignore leaders of older epochs, and send me your copy. */
@@ -38,7 +38,7 @@ type Join = { readonly type: 'join'; readonly epoch: number };
 type Joined = { readonly type: 'joined'; readonly epoch: number; readonly copy: Copy };
 
 /** Leader to replica: store this log. */
-type Append = { readonly type: 'append'; readonly epoch: number; readonly log: Log };
+type Append = { readonly type: 'append'; readonly epoch: number; readonly log: FullLog };
 
 /** I have stored a log of this length from you, or a longer one. */
 type Appended = {
@@ -218,7 +218,7 @@ function othersOf({
 }
 
 /** Whether a copy comes from a newer leader, or is a longer one of the same leader. */
-function isNewer(copy: Copy, than: { readonly epoch: number; readonly log: Log }): boolean {
+function isNewer(copy: Copy, than: { readonly epoch: number; readonly log: FullLog }): boolean {
   return (
     copy.epoch > than.epoch || (copy.epoch === than.epoch && copy.log.length > than.log.length)
   );

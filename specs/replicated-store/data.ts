@@ -1,5 +1,5 @@
 import type { ProcessId } from '#faultline';
-import type { Entry, Log } from '../raft/state.ts';
+import type { FullEntry, FullLog } from '../raft/options/state.ts';
 
 /** What a client asks for: to write a key, or to read it if there is no value. */
 export interface Call {
@@ -93,7 +93,7 @@ function find<Value>(
  *
  * @param archive - What was moved out of the log's snapshot, oldest first.
  */
-export function executed(log: Log, archive: readonly Data[] = noArchive): Layers {
+export function executed(log: FullLog, archive: readonly Data[] = noArchive): Layers {
   return log.reduce(executedOn, layersOf(archive));
 }
 
@@ -101,7 +101,7 @@ const noArchive: readonly Data[] = [];
 
 // A leader needs the result of its log in every step, so both functions remember their answers.
 const archiveLayers = new WeakMap<readonly Data[], Layers>();
-const entryLayers = new WeakMap<Entry, Layers>();
+const entryLayers = new WeakMap<FullEntry, Layers>();
 
 function layersOf(archive: readonly Data[]): Layers {
   const layers =
@@ -112,7 +112,7 @@ function layersOf(archive: readonly Data[]): Layers {
 }
 
 /** Executes one more entry. */
-export function executedOn(below: Layers, entry: Entry): Layers {
+export function executedOn(below: Layers, entry: FullEntry): Layers {
   const known = entryLayers.get(entry);
   if (known?.below === below) return known;
   const value: unknown = JSON.parse(entry.command.replace(snapshotMark, ''));
@@ -138,13 +138,13 @@ function changeBy(command: Command, layers: Layers): Data {
 }
 
 /** The snapshot of a log together with what its commands change. It lacks what is only in the archive. */
-export function recentData(log: Log, archive: readonly Data[] = noArchive): Data {
+export function recentData(log: FullLog, archive: readonly Data[] = noArchive): Data {
   let layers = layersOf(archive);
   return merged(log.map((entry) => (layers = executedOn(layers, entry)).top));
 }
 
 /** All data after the entries of a log. Cost: the size of the data. */
-export function dataAfter(log: Log, archive: readonly Data[] = noArchive): Data {
+export function dataAfter(log: FullLog, archive: readonly Data[] = noArchive): Data {
   return merged([...archive, recentData(log, archive)]);
 }
 
@@ -157,24 +157,24 @@ export function merged(layers: readonly Data[]): Data {
 }
 
 /** The log entry of a command. */
-export function entryOf(term: number, { client, number, session, key, value }: Command): Entry {
+export function entryOf(term: number, { client, number, session, key, value }: Command): FullEntry {
   return { term, command: JSON.stringify({ client, number, session, key, value }) };
 }
 
 const snapshotMark = /^snapshot (\d+) /;
 
 /** An entry that replaces the first entries of a log by their result. */
-export function snapshotOf(term: number, count: number, data: Data): Entry {
+export function snapshotOf(term: number, count: number, data: Data): FullEntry {
   return { term, command: `snapshot ${count} ${JSON.stringify(data)}` };
 }
 
 /** How many entries the first entry of a log replaces; 1 if it is a command. */
-export function replacedBy([first]: Log): number {
+export function replacedBy([first]: FullLog): number {
   return Number(snapshotMark.exec(first?.command ?? '')?.[1] ?? 1);
 }
 
 /** The client whose command is in an entry; undefined for a snapshot. */
-export function clientOf({ command }: Entry): ProcessId | undefined {
+export function clientOf({ command }: FullEntry): ProcessId | undefined {
   return /^\{"client":"([^"]*)"/.exec(command)?.[1];
 }
 

@@ -3,9 +3,12 @@ import { and, assertEvent, assign, enqueueActions, raise, setup } from 'xstate';
 import type { EventFrom } from 'xstate';
 import { asCandidate, type RequestVote } from '../raft/election.ts';
 import { peersOf } from '../raft/options/membership.ts';
-import { nextEntryFor, type AppendEntries, type Appended } from '../raft/replication.ts';
+import { nextEntryFor } from '../raft/options/core-changes.ts';
+import type { FullAppendEntries } from '../raft/options/state.ts';
+import type { Appended } from '../raft/replication.ts';
 import { server as raftServer } from '../raft/spec.ts';
-import { startOf, termAt, type Log, type ServerInput } from '../raft/state.ts';
+import { fullStartOf, type FullLog, type FullInput } from '../raft/options/state.ts';
+import { termAt } from '../raft/state.ts';
 import type { Reply, Request } from './client.ts';
 import { clientOf, entryOf, executed, executedOn, lastCallIn, refusalOf } from './data.ts';
 import type { Command, Layers } from './data.ts';
@@ -18,7 +21,7 @@ import type { RequestPart, SendPart, Snapshot, Store } from './options/snapshots
  * A message with indexes of the log. Each server counts from the first entry that it has, and says how many it has
  * discarded before.
  */
-type Indexed = (RequestVote | AppendEntries | Snapshot | Appended) & {
+type Indexed = (RequestVote | FullAppendEntries | Snapshot | Appended) & {
   readonly discarded: number;
   /** In requests for votes and in refusals: that of the sender's log. */
   readonly incarnation?: string;
@@ -265,8 +268,8 @@ const { requestVote, appendEntries } = indexing.config.on ?? {};
  * Differs: a follower asks for the parts of a snapshot, one after another, and only for those that it has missed.
  */
 const batching = alterChart(indexing, {
-  context: ({ input }: { readonly input: ServerInput }): Store => {
-    return { ...startOf(input), archive: input.recovered?.archive ?? [], received: null };
+  context: ({ input }: { readonly input: FullInput }): Store => {
+    return { ...fullStartOf(input), archive: input.recovered?.archive ?? [], received: null };
   },
   on: {
     requestVote: [recount, requestVote].flat(),
@@ -371,7 +374,7 @@ function nextFor(context: Store, to: ProcessId): Indexed {
 }
 
 /** The first entry, and those after it while all together are no larger than a size. */
-function firstEntries(entries: Log, sizeMax: number): Log {
+function firstEntries(entries: FullLog, sizeMax: number): FullLog {
   let size = 0;
   return entries.filter(({ command }, at) => (size += command.length) <= sizeMax || at === 0);
 }

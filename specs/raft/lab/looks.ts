@@ -1,6 +1,6 @@
 import type { LooksOf, ProcessLook, RunSoFar, SentencesOf, ViewOf } from '#faultline';
 import { commandNames, numberLook, outdated, votesOf } from '../../consensus/lab/looks.ts';
-import type { Entry, Log, Server } from '../state.ts';
+import type { FullEntry, FullLog, FullServer } from '../options/state.ts';
 import type { roles } from '../spec.ts';
 
 type View = ViewOf<typeof roles>;
@@ -35,7 +35,7 @@ export const looks: LooksOf<typeof roles> = {
       'clientRequest',
       (view, id) => serverIn(view, id)?.context.log,
     );
-    const textOf = (entry: Entry, at: number) =>
+    const textOf = (entry: FullEntry, at: number) =>
       entry.members === undefined ? (nameOf(entry, at) ?? entry.command) : 'members';
     const texts = log.map(textOf);
     const overwritten = overwrittenAt(server.id, run);
@@ -58,8 +58,8 @@ export const looks: LooksOf<typeof roles> = {
 };
 
 /** The last entry that a server has overwritten at each place of its log. */
-function overwrittenAt(id: string, { steps }: RunSoFar<View>): Readonly<Record<number, Entry>> {
-  const overwritten: Record<number, Entry> = {};
+function overwrittenAt(id: string, { steps }: RunSoFar<View>): Readonly<Record<number, FullEntry>> {
+  const overwritten: Record<number, FullEntry> = {};
   for (const { process, event, before, after } of steps) {
     if (process !== id || event?.type !== 'appendEntries') continue;
     const [was = [], is = []] = [before, after].map((view) => serverIn(view, id)?.context.log);
@@ -74,7 +74,7 @@ function overwrittenAt(id: string, { steps }: RunSoFar<View>): Readonly<Record<n
 function wordsOfLeader(
   id: string,
   { steps }: RunSoFar<View>,
-  textOf: (entry: Entry, at: number) => string,
+  textOf: (entry: FullEntry, at: number) => string,
 ): Record<string, string> {
   const words: Record<string, string> = {};
   const commands = new Map<string, string>();
@@ -101,11 +101,11 @@ function wordsOfLeader(
 }
 
 /** Replacements that name the commands in the JSON of a log, from the first to the last. */
-function wordsOfLog(log: Log, textOf: (entry: Entry, at: number) => string) {
+function wordsOfLog(log: FullLog, textOf: (entry: FullEntry, at: number) => string) {
   const named = log.map((entry, at) =>
     entry.members === undefined ? { ...entry, command: textOf(entry, at) } : entry,
   );
-  const startWith = (at: number, last: Entry | undefined) =>
+  const startWith = (at: number, last: FullEntry | undefined) =>
     JSON.stringify([...named.slice(0, at), last]).slice(0, -1);
   return Object.fromEntries(
     log.map((entry, at) => [startWith(at, entry), startWith(at, named[at])]),
@@ -125,7 +125,7 @@ function serverIn(view: View, id: string) {
 interface LogsView {
   all(
     role: 'server',
-  ): readonly { readonly context: { readonly log: Log; readonly commitIndex: number } }[];
+  ): readonly { readonly context: { readonly log: FullLog; readonly commitIndex: number } }[];
 }
 
 /** The entries that any server has committed in a run, each as JSON with its place. A crash makes a server forget this. */
@@ -156,7 +156,7 @@ function commitsOf(step: RunSoFar<LogsView>['steps'][number]): readonly string[]
  * @param replaced - The same for the entries that these have overwritten.
  */
 export function serverLook(
-  server: { readonly context: Server; matches(state: 'leader' | 'candidate'): boolean },
+  server: { readonly context: FullServer; matches(state: 'leader' | 'candidate'): boolean },
   run: RunSoFar<LogsView>,
   texts: readonly string[],
   replaced: readonly (string | undefined)[] = [],

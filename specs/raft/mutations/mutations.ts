@@ -1,18 +1,18 @@
 import type { MutationsOf } from '#faultline';
 import { assertEvent, assign, enqueueActions } from 'xstate';
 import { isUpToDate } from '../election.ts';
-import { leadershipMutations } from './leadership-mutations.ts';
+import { fullCommittable, nextEntryFor } from '../options/core-changes.ts';
 import { peersOf } from '../options/membership.ts';
-import { committingUpTo, isFree, optionMutations, votingIf } from './option-mutations.ts';
-import { committable, nextEntryFor } from '../replication.ts';
+import { fullStartOf, type FullInput, type FullPersistent } from '../options/state.ts';
 import type { roles } from '../spec.ts';
-import { startOf, type Persistent, type ServerInput } from '../state.ts';
+import { leadershipMutations } from './leadership-mutations.ts';
+import { committingUpTo, isFree, optionMutations, votingIf } from './option-mutations.ts';
 
 /** A server that finds other data on stable storage than it has written. */
-const forgetting = (lost: Partial<Persistent>) => ({
-  context: ({ input }: { readonly input: ServerInput }) => {
+const forgetting = (lost: Partial<FullPersistent>) => ({
+  context: ({ input }: { readonly input: FullInput }) => {
     const { recovered } = input;
-    return startOf({ ...input, ...(recovered && { recovered: { ...recovered, ...lost } }) });
+    return fullStartOf({ ...input, ...(recovered && { recovered: { ...recovered, ...lost } }) });
   },
 });
 
@@ -81,7 +81,7 @@ export const mutations = {
     violates: 'leaderCompleteness',
     steps: 20,
     parameters: { terms: 4, candidates: 2 },
-    charts: { server: committingUpTo((context) => committable(context, () => true)) },
+    charts: { server: committingUpTo((context) => fullCommittable(context, () => true)) },
   },
   'minority-commit': {
     says: 'a leader commits an entry that is one server short of a majority',

@@ -2,15 +2,22 @@ import type { ChartChange, MutationsOf, ProcessId, Received } from '#faultline';
 import { assertEvent, assign, enqueueActions } from 'xstate';
 import { answerFor, callOf } from '../../multi-paxos/clients.ts';
 import { isUpToDate, type RequestVote } from '../election.ts';
+import { fullCommittable, nextEntryFor } from '../options/core-changes.ts';
 import { areMost, changedBy, isSettled, membershipsOf, peersOf } from '../options/membership.ts';
-import { committable, nextEntryFor } from '../replication.ts';
-import type { roles, server } from '../spec.ts';
-import { commandsIn, startOf, type Server, type ServerInput, type Waits } from '../state.ts';
+import type { FullChart } from '../options/server.ts';
+import {
+  commandsIn,
+  fullStartOf,
+  type FullInput,
+  type FullServer,
+  type Waits,
+} from '../options/state.ts';
+import type { roles } from '../spec.ts';
 
 /** A server that votes by another rule, in the term of the request. */
 export const votingIf = (
-  mayVote: (server: Server, request: Received<RequestVote>) => boolean,
-): ChartChange<typeof server> => ({
+  mayVote: (server: FullServer, request: Received<RequestVote>) => boolean,
+): ChartChange<FullChart> => ({
   guards: {
     mayVote: ({ context, event }) => {
       assertEvent(event, 'requestVote');
@@ -20,19 +27,19 @@ export const votingIf = (
 });
 
 /** Whether a server has not voted for another candidate in this term. */
-export const isFree = ({ votedFor }: Server, { from }: Received<RequestVote>) =>
+export const isFree = ({ votedFor }: FullServer, { from }: Received<RequestVote>) =>
   (votedFor ?? from) === from;
 
 /** A leader that commits up to another index. */
 export const committingUpTo = (
-  indexFor: (context: Server) => number,
-): ChartChange<typeof server> => ({
+  indexFor: (context: FullServer) => number,
+): ChartChange<FullChart> => ({
   guards: { canCommit: ({ context }) => indexFor(context) > context.commitIndex },
   actions: { commit: assign({ commitIndex: ({ context }) => indexFor(context) }) },
 });
 
 /** A leader that ignores the old members of a joint membership. */
-function byNewOnly(context: Server): Server {
+function byNewOnly(context: FullServer): FullServer {
   const log = context.log.map(({ term, command, members }) => ({
     term,
     command,
@@ -42,7 +49,7 @@ function byNewOnly(context: Server): Server {
 }
 
 /** The next message for a server, with term 0 for an entry in the snapshot. */
-function withoutTerm(context: Server, to: ProcessId) {
+function withoutTerm(context: FullServer, to: ProcessId) {
   const next = nextEntryFor(context, to);
   if (next.type === 'installSnapshot' || next.prevLogIndex > context.snapshotIndex) return next;
   return { ...next, prevLogTerm: 0 };
@@ -50,8 +57,8 @@ function withoutTerm(context: Server, to: ProcessId) {
 
 /** A server that doesn't wait for its disk in one case. */
 const hasty = (not: Partial<Waits>) => ({
-  context: ({ input }: { readonly input: ServerInput }) =>
-    startOf({ ...input, ...(input.waits && { waits: { ...input.waits, ...not } }) }),
+  context: ({ input }: { readonly input: FullInput }) =>
+    fullStartOf({ ...input, ...(input.waits && { waits: { ...input.waits, ...not } }) }),
 });
 
 /** Bugs in the options of Raft. */
@@ -178,7 +185,7 @@ export const optionMutations = {
     violates: 'leaderCompleteness',
     steps: 7,
     parameters: { candidates: 2, joint: true },
-    charts: { server: committingUpTo((context) => committable(byNewOnly(context))) },
+    charts: { server: committingUpTo((context) => fullCommittable(byNewOnly(context))) },
   },
   'joint-vote-by-former': {
     says: 'a candidate with a joint membership is elected by a majority of only the old members',
@@ -245,7 +252,7 @@ export const optionMutations = {
         // What is left if the snapshot is lost: the entries after it.
         context: ({ input: { recovered, ...input } }) => {
           const log = recovered?.log.slice(recovered.snapshotIndex) ?? [];
-          return startOf({
+          return fullStartOf({
             ...input,
             ...(recovered && { recovered: { ...recovered, log, snapshotIndex: 0 } }),
           });

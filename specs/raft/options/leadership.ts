@@ -3,8 +3,8 @@ import { and, assertEvent, assign, cancel, enqueueActions, not, raise } from 'xs
 import { asCandidate } from '../election.ts';
 import { isQuorum, peersOf } from './membership.ts';
 import { rules } from './options.ts';
-import type { server } from '../spec.ts';
-import { logWithNoop } from '../state.ts';
+import type { FullChart } from './server.ts';
+import { logWithNoop } from './state.ts';
 
 /** Leader to server: start an election now. */
 export interface TimeoutNow {
@@ -35,7 +35,7 @@ export interface LeadershipState {
 }
 
 /**
- * The rules of figure 2 and of `options.ts`, with those of this file. Its timers are started by `raise` and not by `after`,
+ * The guards and actions of `options.ts` and of this file. The timers here are started by `raise` and not by `after`,
  * because each heartbeat re-enters the state of a leader and of a follower.
  */
 export const allRules = rules.extend({
@@ -113,7 +113,7 @@ export const allRules = rules.extend({
  *
  * Source: Ongaro & Ousterhout 2014, §8; Ongaro 2014, §6.4.
  */
-export function withNoop(chart: typeof server): typeof server {
+export function withNoop(chart: FullChart): FullChart {
   const actions = ['becomeLeader', 'observeElected', 'appendNoop', 'replicate'];
   return alterChart(chart, { states: { candidate: { always: { actions } } } });
 }
@@ -124,7 +124,7 @@ export function withNoop(chart: typeof server): typeof server {
  * Source: Ongaro 2014, §6.2 and §4.2.3.
  * Differs: it checks once in each election timeout, so it can take almost two of them to step down.
  */
-export function withCheckQuorum(chart: typeof server): typeof server {
+export function withCheckQuorum(chart: FullChart): FullChart {
   const { follower, candidate, leader } = chart.config.states ?? {};
   return alterChart(chart, {
     states: {
@@ -153,7 +153,7 @@ export function withCheckQuorum(chart: typeof server): typeof server {
  *
  * Source: Ongaro 2014, §4.2.3.
  */
-export function withLeaderStickiness(chart: typeof server): typeof server {
+export function withLeaderStickiness(chart: FullChart): FullChart {
   const on = chart.config.on ?? {};
   const hear = ['hearLeader', 'stopSilenceTimer', 'startSilenceTimer'];
   const fromLeader = (['appendEntries', 'installSnapshot', 'confirm'] as const)
@@ -176,7 +176,7 @@ export function withLeaderStickiness(chart: typeof server): typeof server {
  * Source: Ongaro 2014, §3.10.
  * Differs: `timeoutNow` is sent once, and only the target's first requests for votes are marked as a transfer.
  */
-export function withTransfer(chart: typeof server): typeof server {
+export function withTransfer(chart: FullChart): FullChart {
   const { follower, leader } = chart.config.states ?? {};
   const requests = (['clientRequest', 'changeMember', 'changeMembers'] as const).flatMap((type) => {
     const accepted = leader?.on?.[type];
@@ -222,7 +222,7 @@ export function withTransfer(chart: typeof server): typeof server {
  * Source: Ongaro 2014, §6.4.1.
  * Differs: only the confirmations of a read renew the lease, not every heartbeat.
  */
-export function withLeases(chart: typeof server): typeof server {
+export function withLeases(chart: FullChart): FullChart {
   const { follower, leader } = chart.config.states ?? {};
   const renew = ['startLease', 'stopLeaseTimer', 'startLeaseTimer'];
   return alterChart(chart, {

@@ -1,9 +1,9 @@
 import type { ProcessId } from '#faultline';
 import { isMajority } from '../../consensus/majority.ts';
-import type { Server } from '../state.ts';
+import type { FullServer } from './state.ts';
 
 /** The part of a server's context that determines the members of the cluster. */
-type Known = Pick<Server, 'log' | 'members'>;
+type Known = Pick<FullServer, 'log' | 'members'>;
 
 /** The number of members at first. A single member elects itself. */
 export function membersAtFirst(given: { servers: number; members: number }): number {
@@ -28,7 +28,7 @@ export function membersOf(context: Known): readonly ProcessId[] {
 }
 
 /** All members except the server itself. */
-export function peersOf(context: Server): readonly ProcessId[] {
+export function peersOf(context: FullServer): readonly ProcessId[] {
   return membersOf(context).filter((id) => id !== context.id);
 }
 
@@ -43,22 +43,22 @@ export function areMost(members: readonly ProcessId[], ids: readonly ProcessId[]
 }
 
 /** The members after adding this server, or removing it if it is a member. */
-export function changedBy(context: Server, server: ProcessId): readonly ProcessId[] {
+export function changedBy(context: FullServer, server: ProcessId): readonly ProcessId[] {
   const members = membersOf(context);
   return context.servers.filter((id) => members.includes(id) !== (id === server));
 }
 
 /** The index of the latest membership change; 0 if there is none. */
-export function latestChange({ log }: Pick<Server, 'log'>): number {
+export function latestChange({ log }: Pick<FullServer, 'log'>): number {
   return log.findLastIndex((entry) => entry.members !== undefined) + 1;
 }
 
 /** Whether a server knows that the cluster doesn't need it: the latest membership is committed, and doesn't include it. */
-export function isOutside(context: Server): boolean {
+export function isOutside(context: FullServer): boolean {
   return latestChange(context) <= context.commitIndex && !membersOf(context).includes(context.id);
 }
 
 /** Whether the latest membership is committed, and is not a joint one. */
-export function isSettled(context: Server): boolean {
+export function isSettled(context: FullServer): boolean {
   return latestChange(context) <= context.commitIndex && membershipsOf(context).length === 1;
 }

@@ -1,6 +1,6 @@
 import type { Received } from '#faultline';
 import type { Given } from '../parameters.ts';
-import type { Message, Server } from '../state.ts';
+import type { FullMessage, FullServer } from './state.ts';
 
 /** Whether a search drops obsolete messages. Smaller models keep every message, as the TLA+ specification does. */
 export function dropsObsolete(given: Given): boolean {
@@ -13,7 +13,7 @@ export function dropsObsolete(given: Given): boolean {
  * Whether a message no longer matters to a server. Its term only grows, and within a term it votes once, and is a
  * candidate and a leader at most once. This is false with replies to old terms, with pre-votes, and after amnesia.
  */
-export function isObsolete(server: Server, message: Received<Message>): boolean {
+export function isObsolete(server: FullServer, message: Received<FullMessage>): boolean {
   const { currentTerm, votedFor, votesGranted, matchIndex } = server;
   if (message.term > currentTerm) return false;
   const isStale = message.term < currentTerm;

@@ -2,6 +2,8 @@ import { alterChart, broadcast, reply, type ProcessId } from '#faultline';
 import { and, assertEvent, assign, emit, enqueueActions, not } from 'xstate';
 import { restartTimer } from '../../consensus/restart-timer.ts';
 import { asCandidate, isUpToDate, type LogEnd } from '../election.ts';
+import { termAt } from '../state.ts';
+import { fullCommittable, rewritten } from './core-changes.ts';
 import {
   changedBy,
   isOutside,
@@ -12,9 +14,8 @@ import {
   membershipsOf,
   peersOf,
 } from './membership.ts';
-import { committable, replication, rewritten } from '../replication.ts';
-import type { server } from '../spec.ts';
-import { logWithNoop, stored, termAt, type Log, type Server } from '../state.ts';
+import type { FullChart } from './server.ts';
+import { fullTypes, logWithNoop, stored, type FullLog, type FullServer } from './state.ts';
 
 /** Server to server: would you vote for me in the next term? */
 interface PreVote extends LogEnd {
@@ -39,7 +40,7 @@ export interface InstallSnapshot {
   readonly lastIncludedIndex: number;
   readonly lastIncludedTerm: number;
   /** The state of the state machine. Here, it is the list of all applied entries. */
-  readonly data: Log;
+  readonly data: FullLog;
 }
 
 /** Leader to server: am I still the leader? The reply: I know of no newer term. */
@@ -78,11 +79,11 @@ export type OptionRequest =
  *
  * Source: Ongaro, "bug in single-server membership changes", raft-dev, 2015.
  */
-const hasCommittedOwn = ({ log, commitIndex, currentTerm }: Server) =>
+const hasCommittedOwn = ({ log, commitIndex, currentTerm }: FullServer) =>
   termAt(log, commitIndex) === currentTerm;
 
-/** The rules of figure 2, with those of the options in this file. */
-export const rules = replication.extend({
+/** The guards and actions of the options in this file. */
+export const rules = fullTypes.extend({
   guards: {
     // A server answers this only if it has not heard from a leader for a while itself.
     mayPreVote: ({ context: { currentTerm, log }, event }) => {
@@ -109,7 +110,7 @@ export const rules = replication.extend({
     isOutside: ({ context }) => isOutside(context),
     isRemoved: ({ context }) => {
       const latest = latestChange(context);
-      const isCommitted = latest > context.commitIndex && latest <= committable(context);
+      const isCommitted = latest > context.commitIndex && latest <= fullCommittable(context);
       return isCommitted && !membersOf(context).includes(context.id);
     },
 
@@ -221,7 +222,7 @@ export const rules = replication.extend({
  * Source: Ongaro 2014, §9.6.
  * Differs: the request has the current term, not the next one; a refusal gets no reply.
  */
-export function withPreVote(chart: typeof server): typeof server {
+export function withPreVote(chart: FullChart): FullChart {
   const preVote = { target: 'preCandidate', reenter: undefined, actions: undefined };
   return alterChart(chart, {
     on: { preVote: { guard: 'isNewer', target: '.follower', actions: 'adoptTerm' } },
@@ -251,7 +252,7 @@ export function withPreVote(chart: typeof server): typeof server {
  *
  * Source: Ongaro & Ousterhout 2014, §6; Ongaro 2014, §4.1 to §4.3.
  */
-export function withMembershipChanges(chart: typeof server): typeof server {
+export function withMembershipChanges(chart: FullChart): FullChart {
   const commit = ['commit', 'observeApplied', 'answerClient', 'replicate'];
   return alterChart(chart, {
     states: {
@@ -279,7 +280,7 @@ export function withMembershipChanges(chart: typeof server): typeof server {
  *
  * Source: Ongaro 2014, §4.2.2.
  */
-export function withNonMembers(chart: typeof server): typeof server {
+export function withNonMembers(chart: FullChart): FullChart {
   const { follower, preCandidate } = chart.config.states ?? {};
   const wait = { guard: 'isOutside', target: 'follower', reenter: true };
   const actions = ['becomeLeader', 'observeElected', 'appendNoopIfRemoved', 'replicate'];
@@ -292,7 +293,7 @@ export function withNonMembers(chart: typeof server): typeof server {
 }
 
 /** The retries of a server with `rules: 'earlier'`, which older traces and links need. */
-export function withEarlierRetries(chart: typeof server): typeof server {
+export function withEarlierRetries(chart: FullChart): FullChart {
   return chart.provide({ actions: { restartPreVoteRetry: assign({}) } });
 }
 
@@ -302,7 +303,7 @@ export function withEarlierRetries(chart: typeof server): typeof server {
  * Source: Ongaro & Ousterhout 2014, §7 and figure 13.
  * Differs: a snapshot is sent in one message, and gets the same reply as entries.
  */
-export function withSnapshots(chart: typeof server): typeof server {
+export function withSnapshots(chart: FullChart): FullChart {
   return alterChart(chart, {
     on: {
       takeSnapshot: { guard: 'mayCompact', actions: 'takeSnapshot' },
@@ -321,7 +322,7 @@ export function withSnapshots(chart: typeof server): typeof server {
  * Source: Ongaro 2014, §6.4.
  * Differs: the confirmation names the read, so not every heartbeat counts.
  */
-export function withReads(chart: typeof server): typeof server {
+export function withReads(chart: FullChart): FullChart {
   const { always = [] } = chart.config.states?.leader ?? {};
   return alterChart(chart, {
     on: {
@@ -351,7 +352,7 @@ export function withReads(chart: typeof server): typeof server {
  *
  * Source: Vanlightly, RaftFsync.tla; Ongaro 2014, §10.2.1.
  */
-export function withFsync(chart: typeof server): typeof server {
+export function withFsync(chart: FullChart): FullChart {
   return alterChart(chart, {
     on: { fsync: { guard: 'isUnwritten', actions: 'fsync' } },
     states: {

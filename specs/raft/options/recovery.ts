@@ -1,8 +1,8 @@
 import { propertiesFor, weak, type ViewOf } from '#faultline';
-import { isQuorum, membersAtFirst, membersOf } from './membership.ts';
 import { hasNoop } from '../parameters.ts';
 import type { roles } from '../spec.ts';
-import type { Server } from '../state.ts';
+import { isQuorum, membersAtFirst, membersOf } from './membership.ts';
+import type { FullServer } from './state.ts';
 
 type View = ViewOf<typeof roles>;
 
@@ -12,7 +12,7 @@ const leadersIn = (view: View) =>
   view.all('server').flatMap((server) => (server.matches('leader') ? [server.context] : []));
 
 /** The members that are up and can exchange messages with this server. */
-function connectedTo(view: View, server: Server): readonly Server[] {
+function connectedTo(view: View, server: FullServer): readonly FullServer[] {
   const typed = (id: string) => `server${server.servers.indexOf(id) + 1}` as const;
   const reaches = (from: string, to: string) => view.reaches(typed(from), typed(to));
   return view
@@ -22,7 +22,7 @@ function connectedTo(view: View, server: Server): readonly Server[] {
     .map(({ context }) => context);
 }
 
-function reachesMajority(view: View, server: Server): boolean {
+function reachesMajority(view: View, server: FullServer): boolean {
   return isQuorum(
     server,
     connectedTo(view, server).map(({ id }) => id),
@@ -30,7 +30,7 @@ function reachesMajority(view: View, server: Server): boolean {
 }
 
 /** Whether the connected majority follows this leader, and has applied all that the leader can commit. */
-function isServing(view: View, leader: Server): boolean {
+function isServing(view: View, leader: FullServer): boolean {
   const { log, commitIndex, currentTerm } = leader;
   // Without a no-op, entries of older terms wait for the next command.
   const mayWait = !hasNoop(view.parameters) && log.at(-1)?.term !== currentTerm;

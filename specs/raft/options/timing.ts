@@ -1,6 +1,6 @@
 import type { Time } from '#faultline';
 import type { Given } from '../parameters.ts';
-import type { server } from '../spec.ts';
+import type { FullChart } from './server.ts';
 
 /** What a model assumes about time. Progress needs timely messages. A lease needs only clocks that run at the same rate. */
 export function timeFor({ timed, leases, latency }: Given): Time {
@@ -17,7 +17,7 @@ export function timeFor({ timed, leases, latency }: Given): Time {
  *
  * Source: Ongaro & Ousterhout 2014, §5.2 and §5.6.
  */
-export function withTimeouts(chart: typeof server): typeof server {
+export function withTimeouts(chart: FullChart): FullChart {
   const [electionMin, gap] = [400, 200];
   return chart.provide({
     delays: {
@@ -35,7 +35,7 @@ export function withTimeouts(chart: typeof server): typeof server {
 }
 
 /** A server with the shortest timeouts that leave room for a lease. Each further tick of a timer multiplies the states. */
-export function withShortTimeouts(chart: typeof server): typeof server {
+export function withShortTimeouts(chart: FullChart): FullChart {
   return chart.provide({
     delays: { heartbeat: 100, retry: 100, lease: 100, electionMin: 200, electionTimeout: 200 },
   });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { transition } from 'xstate';
 import { lengthsIn } from '../../../model-tests/support/results.ts';
 import { server } from '../spec.ts';
-import { startOf } from '../state.ts';
+import { fullStartOf } from '../options/state.ts';
 
 describe('Raft', () => {
   it('has witnesses of the lengths worked out by hand', () => {
@@ -41,7 +41,7 @@ describe('Raft', () => {
       asksFirst: false,
     };
     const log = [{ term: 1, command: 'x' }];
-    const context = { ...startOf(given), currentTerm: 3, log, nextIndex: { server2: before } };
+    const context = { ...fullStartOf(given), currentTerm: 3, log, nextIndex: { server2: before } };
     const [next] = transition(server, server.resolveState({ value: 'leader', context }), {
       type: 'appended',
       from: 'server2',

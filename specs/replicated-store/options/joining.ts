@@ -4,7 +4,8 @@ import { and, assign, enqueueActions, not, setup, type StateMachine } from 'xsta
 import type { LogEnd, RequestVote, Vote } from '../../raft/election.ts';
 import { peersOf } from '../../raft/options/membership.ts';
 import type { server as raftServer } from '../../raft/spec.ts';
-import { termAt, type Server, type ServerInput } from '../../raft/state.ts';
+import { termAt } from '../../raft/state.ts';
+import type { FullServer, FullInput } from '../../raft/options/state.ts';
 import { discardedBy } from './snapshots.ts';
 
 /**
@@ -25,12 +26,12 @@ export interface Joined {
 /** The keys of {@link Joined}. */
 export const joinedKeys = ['incarnation', 'firstIncarnations', 'isJoining', 'catchUpTo'] as const;
 
-declare module '../../raft/state.ts' {
+declare module '../../raft/options/state.ts' {
   // eslint-disable-next-line @typescript-eslint/no-empty-object-type -- It adds the keys to the type of Raft's chart.
-  interface Persistent extends Joined {}
+  interface FullPersistent extends Joined {}
 }
 
-interface Joiner extends Server {
+interface Joiner extends FullServer {
   /** Only in a check: the nonce is a step of its own, and the server waits for it. */
   readonly awaitsNonce?: true;
   /** The servers that have answered its `join`, in the order of `servers`. */
@@ -325,14 +326,14 @@ const ignoresRaft = {
  */
 export function withJoining(chart: typeof raftServer): StoreServer {
   // eslint-disable-next-line no-restricted-syntax -- XState types it as a value or a function.
-  const startOf = chart.config.context as (args: { readonly input: ServerInput }) => Server;
+  const startOf = chart.config.context as (args: { readonly input: FullInput }) => FullServer;
   const votes = [chart.config.on?.requestVote].flat();
   const granting = votes.findIndex((one) => typeof one === 'object' && one.guard === 'mayVote');
   const onNonce = { guard: 'hasNewLog', target: 'joining', actions: 'takeNonce' };
   const implementations: object = { guards, actions, delays: { joinTimeout: 300 } };
   // eslint-disable-next-line no-restricted-syntax -- `alterChart` keeps the type, and this change adds events.
   return alterChart(chart.provide(implementations) as unknown as StoreServer, {
-    context: ({ input }: { readonly input: ServerInput }) => {
+    context: ({ input }: { readonly input: FullInput }) => {
       const stored = joinedKeys.filter((key) => input.recovered?.[key] !== undefined);
       const joined = Object.fromEntries(stored.map((key) => [key, input.recovered?.[key]]));
       return { ...startOf({ input }), ...joined, ...(stored.length > 0 && { answeredBy: [] }) };

@@ -1,19 +1,20 @@
 import type { ProcessId } from '#faultline';
 import type { InstallSnapshot } from '../../raft/options/options.ts';
-import { termAt, type Log, type Server } from '../../raft/state.ts';
+import { termAt } from '../../raft/state.ts';
+import type { FullLog, FullServer } from '../../raft/options/state.ts';
 import { partsOf, withParts, type Part } from './archive.ts';
 import { noData, recentData, replacedBy, snapshotOf } from '../data.ts';
 
 // The chart of the store has the type of Raft's, and one more durable key.
-declare module '../../raft/state.ts' {
-  interface Persistent {
+declare module '../../raft/options/state.ts' {
+  interface FullPersistent {
     /** Only in the replicated store: the data that the snapshot has no room for. */
     readonly archive?: readonly Part[];
   }
 }
 
 /** The context of a server. One that replicates `eagerly` has only that of Raft, and all its data in its snapshot. */
-export interface Store extends Server {
+export interface Store extends FullServer {
   /** The maximum size of a part, and of the entries in one message, in characters. */
   readonly partSize?: number;
   /** For a follower: the parts that the leader of a term has sent, until its snapshot is installed. */
@@ -41,12 +42,12 @@ export interface SendPart {
 }
 
 /** How many entries a server has discarded before the first one of its log. */
-export function discardedBy({ log }: Pick<Server, 'log'>): number {
+export function discardedBy({ log }: Pick<FullServer, 'log'>): number {
   return replacedBy(log) - 1;
 }
 
 /** How many entries a server has executed since the store began. */
-export function executedCount(context: Server): number {
+export function executedCount(context: FullServer): number {
   return context.commitIndex === 0 ? 0 : discardedBy(context) + context.commitIndex;
 }
 
@@ -128,7 +129,7 @@ export function installed(context: Store, snapshot: Snapshot): Partial<Store> {
   return { ...start, archive: withParts(archive, added, partSize), received: null };
 }
 
-function startingWith(snapshot: Log, rest: Log) {
+function startingWith(snapshot: FullLog, rest: FullLog) {
   return { log: [...snapshot, ...rest], snapshotIndex: 1, commitIndex: 1 };
 }
 

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { startOf, termAt, type Entry } from '../../raft/state.ts';
+import { fullStartOf, type FullEntry } from '../../raft/options/state.ts';
+import { termAt } from '../../raft/state.ts';
 import { dataAfter, entryOf, invoke, noData, snapshotOf, type Call } from '../data.ts';
 import {
   compacted,
@@ -19,10 +20,15 @@ const situation = {
   answersStale: false,
   asksFirst: false,
 };
-const empty: Store = { ...startOf(situation), currentTerm: 1, partSize: 400, archive: [] };
+const empty: Store = { ...fullStartOf(situation), currentTerm: 1, partSize: 400, archive: [] };
 
 /** A server after it has executed all entries up to a count. */
-function executing(server: Store, entries: readonly Entry[], count: number, kept: number): Store {
+function executing(
+  server: Store,
+  entries: readonly FullEntry[],
+  count: number,
+  kept: number,
+): Store {
   return entries.slice(executedCount(server), count).reduce((before, entry) => {
     const after = { ...before, log: [...before.log, entry], commitIndex: before.log.length + 1 };
     return shouldCompact(after, kept) ? { ...after, ...compacted(after) } : after;

@@ -7,13 +7,15 @@ import type {
   SendVerdict,
 } from '#faultline';
 import { assign, enqueueActions } from 'xstate';
-import { asCandidate, isUpToDate, type RequestVote } from './election.ts';
-import { peersOf } from './options/membership.ts';
-import type { AppendEntries } from './replication.ts';
-import type { roles, server } from './spec.ts';
-import { ready, startOf, termAt, type Entry, type Server, type ServerInput } from './state.ts';
+import { asCandidate, isUpToDate, type RequestVote } from '../election.ts';
+import type { AppendEntries } from '../replication.ts';
+import type { roles } from '../spec.ts';
+import { termAt } from '../state.ts';
+import { peersOf } from './membership.ts';
+import type { FullChart } from './server.ts';
+import { fullStartOf, ready, type FullEntry, type FullInput, type FullServer } from './state.ts';
 
-type Process = LoggedProcess<typeof server>;
+type Process = LoggedProcess<FullChart>;
 
 /**
  * What figure 2 allows a real server to send. The chart sends one entry at a time, to all servers at once, and leaves out
@@ -79,7 +81,7 @@ function judgeRequest(message: LoggedMessage, { context, matches }: Process): Se
 }
 
 /** A leader may send any part of its log: that covers heartbeats, batches, pipelining and every way to backtrack. */
-function judgeEntries(message: LoggedMessage, context: Server): SendVerdict {
+function judgeEntries(message: LoggedMessage, context: FullServer): SendVerdict {
   const { type, term, prevLogIndex, prevLogTerm, leaderCommit } = message;
   const { log } = context;
   if (!isIndexUpTo(prevLogIndex, log.length) || prevLogTerm !== termAt(log, prevLogIndex)) {
@@ -96,7 +98,7 @@ function judgeEntries(message: LoggedMessage, context: Server): SendVerdict {
 /** Every request has exactly one right reply. */
 function judgeReply(
   message: LoggedMessage,
-  { request, after }: LoggedReceipt<typeof server>,
+  { request, after }: LoggedReceipt<FullChart>,
   { context }: Process,
 ): SendVerdict {
   if (message.to !== request.from) return false;
@@ -109,7 +111,7 @@ function judgeReply(
   return judgeAppended(message, { term, prevLogIndex, prevLogTerm, entries: [] }, after, context);
 }
 
-function judgeVote(message: LoggedMessage, request: RequestVote, after: Server): SendVerdict {
+function judgeVote(message: LoggedMessage, request: RequestVote, after: FullServer): SendVerdict {
   const { currentTerm: term, votedFor, log } = after;
   const voteGranted = request.term === term && votedFor === message.to && isUpToDate(request, log);
   const reply = { term, voteGranted };
@@ -120,8 +122,8 @@ function judgeVote(message: LoggedMessage, request: RequestVote, after: Server):
 function judgeAppended(
   message: LoggedMessage,
   request: Pick<AppendEntries, 'term' | 'prevLogIndex' | 'prevLogTerm' | 'entries'>,
-  after: Server,
-  now: Server,
+  after: FullServer,
+  now: FullServer,
 ): SendVerdict {
   const { prevLogIndex, prevLogTerm, entries } = request;
   const { currentTerm: term, log, snapshotIndex } = after;
@@ -172,10 +174,10 @@ function impliedCommands(message: LoggedMessage, { context }: Process, areLogged
 }
 
 /** A server with the term of the last election that a leader has asked it to start. */
-type Transferred = Server & { readonly transferTerm?: number };
+type Transferred = FullServer & { readonly transferTerm?: number };
 
 /** The target of a transfer may mark all its requests of that election, not only the first ones. */
-function rememberingTransfers(chart: typeof server): typeof server {
+function rememberingTransfers(chart: FullChart): FullChart {
   return chart.provide({
     actions: {
       requestTransferVotes: enqueueActions(({ context, enqueue }) => {
@@ -188,7 +190,7 @@ function rememberingTransfers(chart: typeof server): typeof server {
 }
 
 /** The sources let a non-member start an election, and demand no entry of it. `leadersBelong` still judges the outcome. */
-function allowingAnyCandidate(chart: typeof server): typeof server {
+function allowingAnyCandidate(chart: FullChart): FullChart {
   return chart.provide({
     guards: { isOutside: () => false },
     actions: { appendNoopIfRemoved: assign({}) },
@@ -202,10 +204,10 @@ interface Commits {
 }
 
 /** A server may store its commitIndex, although it doesn't have to. */
-function rememberingCommits(chart: typeof server): typeof server {
+function rememberingCommits(chart: FullChart): FullChart {
   return alterChart(chart, {
-    context: ({ input }: { input: ServerInput & { recovered?: Commits } }) => ({
-      ...startOf(input),
+    context: ({ input }: { input: FullInput & { recovered?: Commits } }) => ({
+      ...fullStartOf(input),
       earlierCommitIndex: highestCommit(input.recovered ?? {}),
     }),
   });
@@ -222,13 +224,13 @@ const hasFields = (message: LoggedMessage, fields: object) =>
 const isIndexUpTo = (value: unknown, max: number): value is number =>
   typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= max;
 
-type LoggedEntry = Partial<Entry> | null;
+type LoggedEntry = Partial<FullEntry> | null;
 
 const isList = (logged: unknown): logged is readonly LoggedEntry[] => Array.isArray(logged);
 
 const entriesIn = ({ entries }: LoggedMessage) => (isList(entries) ? entries : []);
 
-function areEntries(logged: unknown, entries: readonly Entry[]): boolean {
+function areEntries(logged: unknown, entries: readonly FullEntry[]): boolean {
   const text = (one: LoggedEntry) =>
     JSON.stringify([one?.term, one?.command, one?.members, one?.former]);
   return isList(logged) && logged.map(text).join() === entries.map(text).join();

@@ -1,0 +1,91 @@
+import { replication } from './replication.ts';
+import { startOf } from './state.ts';
+
+/**
+ * A Raft server. The words in quotes are the headings of figure 2 of the paper.
+ *
+ * `state.ts` has the box "State". The guards and actions are in `election.ts` and `replication.ts`.
+ *
+ * Source: Ongaro & Ousterhout 2014, figures 2 and 4.
+ * Differs: every newer term restarts the election timer, and a vote in a term that the server already knows doesn't.
+ */
+export const server = replication.createMachine({
+  id: 'server',
+  meta: { faultline: { mainPath: ['candidate', 'leader'] } },
+  context: ({ input }) => startOf(input),
+  initial: 'follower',
+  // "All Servers": any request or reply with a newer term (`isNewer`) makes the server a follower in that term.
+  on: {
+    // "RequestVote RPC"
+    requestVote: [
+      { guard: 'isNewer', target: '.follower', actions: ['adoptTerm', 'reprocess'] },
+      // Rule 2: grant the vote if it is still free, and the candidate's log is up-to-date.
+      { guard: 'mayVote', actions: ['vote', { type: 'answerVote', params: true }] },
+      // Rule 1: refuse an old term.
+      { guard: 'isStale', actions: { type: 'answerVote', params: false } },
+    ],
+    // "AppendEntries RPC". Entering `follower` restarts the election timer, and ends a candidacy.
+    appendEntries: [
+      { guard: 'isNewer', target: '.follower', actions: ['adoptTerm', 'reprocess'] },
+      // Rule 1: refuse an old term.
+      { guard: 'isStale', actions: 'refuseAppend' },
+      // Rules 3 to 5: delete conflicting entries, append the new ones, and advance commitIndex.
+      {
+        guard: 'matchesLog',
+        target: '.follower',
+        actions: ['append', 'updateCommitIndex', 'answerAppended'],
+      },
+      // Rule 2: refuse if the log lacks the entry before the new ones.
+      { guard: 'isCurrent', target: '.follower', actions: 'refuseAppend' },
+    ],
+    vote: { guard: 'isNewer', target: '.follower', actions: 'adoptTerm' },
+    appended: { guard: 'isNewer', target: '.follower', actions: 'adoptTerm' },
+  },
+  states: {
+    // "Followers" answer the requests above, and become candidates when they hear from no leader.
+    follower: {
+      entry: 'stepDown',
+      after: {
+        electionTimeout: { target: 'candidate', actions: ['startElection', 'requestVotes'] },
+      },
+    },
+    // "Candidates"
+    candidate: {
+      on: { vote: { guard: 'isGranted', actions: 'recordVote' } },
+      // With the votes of a majority, become the leader and send the first heartbeats.
+      always: {
+        guard: 'isElected',
+        target: 'leader',
+        actions: ['becomeLeader', 'observeElected', 'replicate'],
+      },
+      after: {
+        // If no leader is elected in time, start a new election.
+        electionTimeout: {
+          target: 'candidate',
+          reenter: true,
+          actions: ['startElection', 'requestVotes'],
+        },
+        // Requests can be lost. Re-entering the state would also restart the election timer, which then might never fire.
+        retry: { actions: ['requestVotes', 'restartRetry'] },
+      },
+    },
+    // "Leaders"
+    leader: {
+      on: {
+        // Append a client's command to the log, and send each follower its next entry.
+        clientRequest: { actions: ['appendCommand', 'observeCall', 'replicate'] },
+        appended: [
+          // On success, update nextIndex and matchIndex. On a refusal, decrement nextIndex and retry.
+          { guard: 'hasAppended', actions: ['recordMatch', 'replicateNext'] },
+          { guard: 'hasRefused', actions: ['decrementNextIndex', 'replicateNext'] },
+        ],
+      },
+      always: [
+        // Commit an entry of the current term that a majority has stored, apply it, and respond to the client.
+        { guard: 'canCommit', actions: ['commit', 'observeApplied', 'answerClient', 'replicate'] },
+      ],
+      // Repeat the heartbeats, so that no follower times out.
+      after: { heartbeat: { target: 'leader', reenter: true, actions: ['replicate'] } },
+    },
+  },
+});
