@@ -3,39 +3,86 @@ import { boolean, choice, integer, type ValuesOf } from '#faultline';
 /** The options of Raft, its faults, and the bounds of a search. */
 export const parameters = {
   servers: integer({ min: 1, max: 5, default: 3, says: 'how many servers' }),
-  members: integer({ min: 0, max: 5, says: 'how many servers are members at first; 0 means all' }),
+  members: integer({
+    min: 0,
+    max: 5,
+    says: 'how many servers are members at first; 0 means all',
+    group: 'Membership changes',
+  }),
   candidates: integer({ min: 1, max: 5, default: 3, says: 'how many servers start elections' }),
   terms: integer({ min: 1, max: 6, default: 2, says: 'the highest term explored' }),
   entries: integer({ min: 0, max: 4, default: 1, says: 'the maximum length of a log' }),
   stale: boolean({ says: 'whether servers reply to requests of old terms' }),
-  prevote: boolean({ says: 'whether servers request pre-votes before an election' }),
+  prevote: boolean({
+    says: 'whether servers request pre-votes before an election',
+    group: 'Pre-votes',
+  }),
   once: boolean({ says: 'whether each message is received at most once and may be lost' }),
-  changes: boolean({ says: 'whether servers are added and removed, one at a time' }),
+  changes: boolean({
+    says: 'whether servers are added and removed, one at a time',
+    group: 'Membership changes',
+  }),
   joint: boolean({
     says: 'whether any number of members can be replaced at once, by joint consensus',
+    group: 'Membership changes',
   }),
-  compacts: boolean({ says: 'whether servers replace applied entries with a snapshot' }),
-  reads: integer({ min: 0, max: 3, says: 'how many reads a leader gets in a term' }),
-  clients: boolean({ says: 'whether clients get a reply when their command is committed' }),
+  compacts: boolean({
+    says: 'whether servers replace applied entries with a snapshot',
+    group: 'Snapshots',
+  }),
+  reads: integer({
+    min: 0,
+    max: 3,
+    says: 'how many reads a leader gets in a term',
+    group: 'Reads and clients',
+  }),
+  clients: boolean({
+    says: 'whether clients get a reply when their command is committed',
+    group: 'Reads and clients',
+  }),
   fsyncs: choice(['at-once', 'before-sending', 'while-sending'], {
     says: "when a leader's entries reach its disk",
+    group: 'Fsync',
   }),
   crashes: integer({ min: 0, max: 3, says: 'how many crashes in total' }),
   amnesias: integer({ min: 0, max: 2, says: 'how many restarts lose the data on stable storage' }),
-  noop: boolean({ says: 'whether a new leader appends an empty entry' }),
-  checkQuorum: boolean({ says: 'whether a leader steps down when no majority replies' }),
-  transfers: boolean({ says: 'whether a leader can hand over to another server' }),
-  leases: boolean({ says: 'whether a leader with a lease answers reads alone; includes noop' }),
-  timed: boolean({ says: 'whether timers fire when they are due, and messages arrive in time' }),
-  latency: integer({ min: 0, max: 1, says: 'with timed: how many ticks a message may take' }),
+  noop: boolean({ says: 'whether a new leader appends an empty entry', group: 'Leadership' }),
+  checkQuorum: boolean({
+    says: 'whether a leader steps down when no majority replies',
+    group: 'Leadership',
+  }),
+  transfers: boolean({
+    says: 'whether a leader can hand over to another server',
+    group: 'Leadership',
+  }),
+  leases: boolean({
+    says: 'whether a leader with a lease answers reads alone; includes noop',
+    group: 'Leases',
+  }),
+  timed: boolean({
+    says: 'whether timers fire when they are due, and messages arrive in time',
+    group: 'Timing',
+  }),
+  latency: integer({
+    min: 0,
+    max: 1,
+    says: 'with timed: how many ticks a message may take',
+    group: 'Timing',
+  }),
   restarts: boolean({ default: true, says: 'whether a crashed server can restart' }),
-  isolations: integer({ min: 0, max: 2, says: 'how often a server is cut off from the others' }),
+  isolations: integer({
+    min: 0,
+    max: 2,
+    says: 'how often a server is cut off from the others',
+    group: 'Timing',
+  }),
   prunes: boolean({
     says: 'whether the search drops obsolete messages, as it does with five servers',
   }),
   rules: choice(['current', 'earlier'], {
     says: 'earlier, for old traces: non-members start elections, and pre-votes are requested twice',
     legacy: 'earlier',
+    group: 'Earlier rules',
   }),
 };
 

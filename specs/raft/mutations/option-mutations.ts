@@ -66,6 +66,7 @@ export const optionMutations = {
   // Pre-votes: a server can depose a leader that the others still hear from.
   'pre-vote-of-a-listener': {
     says: 'a server grants a pre-vote although it still hears from a leader',
+    group: 'Pre-votes',
     violates: 'noDisruption',
     steps: 3,
     parameters: { terms: 1, candidates: 1, entries: 0, prevote: true },
@@ -79,6 +80,7 @@ export const optionMutations = {
   },
   'pre-vote-whatever-its-log': {
     says: 'a server grants a pre-vote to a server whose log is less up-to-date than its own',
+    group: 'Pre-votes',
     violates: 'preVotesForElectable',
     steps: 12,
     parameters: { servers: 2, terms: 2, candidates: 2, prevote: true, crashes: 1 },
@@ -86,6 +88,7 @@ export const optionMutations = {
   },
   'pre-vote-is-a-vote': {
     says: 'granting a pre-vote uses up the vote',
+    group: 'Pre-votes',
     violates: 'votesForCandidates',
     steps: 3,
     parameters: { terms: 1, candidates: 1, entries: 0, prevote: true },
@@ -103,6 +106,7 @@ export const optionMutations = {
   },
   'term-before-pre-votes': {
     says: 'a server increments its term before it requests pre-votes',
+    group: 'Pre-votes',
     violates: 'noDisruption',
     steps: 1,
     parameters: { terms: 1, candidates: 1, entries: 0, prevote: true },
@@ -124,6 +128,7 @@ export const optionMutations = {
   },
   'stands-again-unasked': {
     says: 'a candidate that is not elected starts another election without new pre-votes',
+    group: 'Pre-votes',
     violates: 'noDisruption',
     steps: 5,
     parameters: { terms: 2, candidates: 1, entries: 0, prevote: true },
@@ -147,6 +152,7 @@ export const optionMutations = {
   // Membership changes: two quorums can be disjoint.
   'single-server-2015': {
     says: 'a leader changes the membership before it has committed an entry of its own term',
+    group: 'Membership changes',
     violates: 'leaderCompleteness',
     steps: 18,
     parameters: { servers: 4, candidates: 2, terms: 3, changes: true },
@@ -163,6 +169,7 @@ export const optionMutations = {
   },
   'no-joint-membership': {
     says: 'a leader switches to a new membership directly, without a joint one, even if it replaces several servers',
+    group: 'Membership changes',
     violates: 'leaderCompleteness',
     steps: 7,
     parameters: { candidates: 2, joint: true },
@@ -182,6 +189,7 @@ export const optionMutations = {
   },
   'joint-commit-by-new': {
     says: 'a leader commits a joint membership with a majority of only the new members',
+    group: 'Membership changes',
     violates: 'leaderCompleteness',
     steps: 7,
     parameters: { candidates: 2, joint: true },
@@ -189,6 +197,7 @@ export const optionMutations = {
   },
   'joint-vote-by-former': {
     says: 'a candidate with a joint membership is elected by a majority of only the old members',
+    group: 'Membership changes',
     violates: 'leaderCompleteness',
     steps: 9,
     parameters: { candidates: 2, joint: true },
@@ -205,6 +214,7 @@ export const optionMutations = {
   },
   'leads-though-taken-out': {
     says: 'a leader continues to lead after it was removed',
+    group: 'Membership changes',
     violates: 'leadersBelong',
     steps: 6,
     parameters: { servers: 2, members: 1, terms: 1, candidates: 1, joint: true },
@@ -212,6 +222,7 @@ export const optionMutations = {
   },
   'removed-server-stands': {
     says: 'a server starts an election although it knows that its removal is committed',
+    group: 'Membership changes',
     violates: 'leadersBelong',
     steps: 11,
     parameters: { servers: 2, candidates: 1, joint: true },
@@ -221,6 +232,7 @@ export const optionMutations = {
   // Snapshots.
   'snapshot-discards-longer-log': {
     says: 'a follower that installs a snapshot discards its whole log, even if it has matching entries after the snapshot',
+    group: 'Snapshots',
     violates: 'committedIsStored',
     steps: 13,
     parameters: { terms: 1, candidates: 1, entries: 2, compacts: true },
@@ -244,6 +256,7 @@ export const optionMutations = {
   },
   'snapshot-not-persisted': {
     says: 'a server discards entries before the snapshot that replaces them is on stable storage',
+    group: 'Snapshots',
     violates: 'committedIsStored',
     steps: 10,
     parameters: { terms: 1, candidates: 1, compacts: true, crashes: 1 },
@@ -262,6 +275,7 @@ export const optionMutations = {
   },
   'snapshot-of-uncommitted': {
     says: 'a server includes uncommitted entries in its snapshot',
+    group: 'Snapshots',
     violates: 'leaderCompleteness',
     steps: 8,
     parameters: { terms: 2, candidates: 2, compacts: true },
@@ -279,6 +293,7 @@ export const optionMutations = {
   },
   'prev-term-zero-at-snapshot': {
     says: 'a leader sends 0 as prevLogTerm if that entry is in its snapshot',
+    group: 'Snapshots',
     violates: 'commits',
     steps: 18,
     parameters: { servers: 2, terms: 1, candidates: 1, entries: 2, once: true, compacts: true },
@@ -300,6 +315,7 @@ export const optionMutations = {
   },
   'snapshot-without-membership': {
     says: 'a snapshot contains the commands, but not the cluster membership',
+    group: 'Snapshots',
     violates: 'electionSafety',
     steps: 9,
     parameters: { servers: 2, members: 1, candidates: 2, joint: true, compacts: true },
@@ -319,6 +335,7 @@ export const optionMutations = {
   // Source: canonical/raft#250.
   'snapshot-of-latest-membership': {
     says: 'a snapshot contains the latest membership, even if it is uncommitted and can still be overwritten',
+    group: 'Snapshots',
     violates: 'membersAgree',
     steps: 8,
     parameters: { servers: 2, candidates: 1, terms: 1, entries: 2, changes: true, compacts: true },
@@ -340,6 +357,7 @@ export const optionMutations = {
   },
   'last-term-zero-at-snapshot': {
     says: 'a server votes as if its last log term were 0 when its log has no entries after the snapshot',
+    group: 'Snapshots',
     violates: 'leaderCompleteness',
     steps: 10,
     parameters: { terms: 2, candidates: 2, compacts: true },
@@ -354,6 +372,7 @@ export const optionMutations = {
   // Reads are stale, or commands are confirmed that can be lost.
   'reads-before-own-commit': {
     says: 'a leader answers reads before it has committed an entry of its own term',
+    group: 'Reads and clients',
     violates: 'freshReads',
     steps: 12,
     parameters: { terms: 2, candidates: 2, reads: 1 },
@@ -361,6 +380,7 @@ export const optionMutations = {
   },
   'confirmed-before-asked': {
     says: 'a leader counts earlier replies as confirmations of a read',
+    group: 'Reads and clients',
     violates: 'freshReads',
     steps: 14,
     parameters: { terms: 2, candidates: 2, entries: 2, reads: 1 },
@@ -377,6 +397,7 @@ export const optionMutations = {
   },
   'round-reused': {
     says: 'a leader uses the same number for all reads of its term',
+    group: 'Reads and clients',
     violates: 'freshReads',
     steps: 18,
     parameters: { terms: 2, candidates: 2, entries: 2, reads: 1 },
@@ -384,6 +405,7 @@ export const optionMutations = {
   },
   'answers-before-commit': {
     says: 'a leader replies to its client as soon as the command is in its own log',
+    group: 'Reads and clients',
     violates: 'linearizable',
     steps: 8,
     parameters: { terms: 2, candidates: 2, clients: true },
@@ -404,6 +426,7 @@ export const optionMutations = {
   // Entries that are not on disk yet are lost.
   'answers-before-fsync': {
     says: 'a follower acknowledges an entry before the entry is on its disk',
+    group: 'Fsync',
     violates: 'committedIsStored',
     steps: 9,
     parameters: { terms: 1, candidates: 1, fsyncs: 'while-sending', crashes: 1 },
@@ -411,6 +434,7 @@ export const optionMutations = {
   },
   'sends-before-fsync': {
     says: 'a leader that counts its own copy immediately sends an entry before it is on its disk',
+    group: 'Fsync',
     violates: 'committedIsStored',
     steps: 11,
     parameters: { terms: 1, candidates: 1, fsyncs: 'before-sending', crashes: 1 },
@@ -418,6 +442,7 @@ export const optionMutations = {
   },
   'counts-before-fsync': {
     says: 'a leader that sends entries immediately counts its own copy before it is on its disk',
+    group: 'Fsync',
     violates: 'committedIsStored',
     steps: 11,
     parameters: { terms: 1, candidates: 1, fsyncs: 'while-sending', crashes: 1 },
