@@ -1,386 +1,42 @@
-import {
-  broadcast,
-  defineProtocol,
-  processIds,
-  reply,
-  role,
-  send,
-  withEvent,
-  type ProcessId,
-  type Received,
-  type Sent,
-  type ValuesOf,
-} from '#faultline';
-import { assign, setup } from 'xstate';
-import type { Vote } from '../atomic-commit/spec.ts';
-import type { Abort, Ack, Commit, No, Yes } from '../two-phase-commit/spec.ts';
+import { boolean, choice, defineProtocol, integer, processIds, role } from '#faultline';
+import type { ValuesOf } from '#faultline';
 import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations/mutations.ts';
+import { survivors } from './mutations/survivors.ts';
+import { coordinator, participant } from './options/base.ts';
 import {
   coordinatorByQuorum,
-  parameters,
   participantByQuorum,
   recoveringCoordinator,
   recoveringParticipant,
 } from './options/options.ts';
-import { expectations, promises, properties } from './properties.ts';
 import { quorumCoordinator, quorumParticipant } from './options/quorum.ts';
-import { survivors } from './mutations/survivors.ts';
+import { expectations, promises, properties } from './properties.ts';
 
-/** Coordinator to participants: can you commit? */
-type CanCommit = { readonly type: 'canCommit' };
-/** From the current coordinator: all have voted yes, so only a commit is possible. The reply is an ack. */
-type PreCommit = { readonly type: 'preCommit' };
-/** Backup coordinator to the participants after it: which phase are you in? (STATE-REQ) */
-type StateRequest = { readonly type: 'stateRequest' };
-/** The reply to a stateRequest. */
-export type StateReport = { readonly type: 'stateReport'; readonly phase: Phase };
-/** All messages that a coordinator sends after the votes. */
-type Command = PreCommit | Commit | Abort | StateRequest;
-/** The phase of a process: q, w, p, c and a in the sources. Only the variant with quorums has `preAborted`. */
-export type Phase = 'initial' | 'waiting' | 'preCommitted' | 'preAborted' | 'committed' | 'aborted';
+export type { Phase, StateReport } from './options/base.ts';
+export { coordinator, participant };
 
-/**
- * The phase of a restarted process, according to its log. If it had not voted or requested votes yet, no other process
- * can rely on it, so it aborts.
- */
-function phaseAfterCrash(log: { readonly phase: Phase } | undefined): Phase {
-  if (log === undefined) return 'initial';
-  return log.phase === 'initial' ? 'aborted' : log.phase;
-}
-
-/**
- * The coordinator. It requests votes. If all are yes, it tells all participants so, and commits when they have
- * acknowledged this.
- *
- * Source: Skeen 1981; Bernstein, Hadzilacos & Goodman 1987, §7.5: the coordinator's algorithm.
- * Differs: it has no vote of its own, while the one in the book votes, too. A crash is permanent here.
- * `recoveringCoordinator` can restart.
- */
-export const coordinator = setup({
-  types: {
-    input: {} as {
-      readonly participants: readonly ProcessId[];
-      /** The log that a restarted coordinator finds. */
-      readonly recovered?: { readonly phase: Phase };
-    },
-    context: {} as {
-      readonly participants: readonly ProcessId[];
-      /** The participants without a reply, in the order of `participants`. */
-      readonly missing: readonly ProcessId[];
-      /** The log. */
-      readonly phase: Phase;
-    },
-    events: {} as { type: 'begin' } | Received<Yes | No | Ack>,
-    emitted: {} as Sent<CanCommit | PreCommit | Commit | Abort>,
-    tags: {} as 'decided' | 'recovering',
-  },
-  guards: {
-    allAnswered: ({ context }) => context.missing.length === 0,
-  },
-  actions: {
-    log: assign({ phase: (_, phase: Phase) => phase }),
-    expectAll: assign({ missing: ({ context }) => context.participants }),
-    recordReply: assign({
-      missing: ({ context }, { from }: Received<Yes | Ack>) =>
-        context.missing.filter((id) => id !== from),
-    }),
-    suspectFirst: assign({ missing: ({ context }) => context.missing.slice(1) }),
-    suspectAll: assign({ missing: [] }),
-    requestVotes: broadcast(({ context }) => context.participants, { type: 'canCommit' }),
-    sendPreCommit: broadcast(({ context }) => context.participants, { type: 'preCommit' }),
-    sendCommit: broadcast(({ context }) => context.participants, { type: 'commit' }),
-    sendAbort: broadcast(({ context }) => context.participants, { type: 'abort' }),
-  },
-  delays: { voteTimeout: 1000, ackTimeout: 1000 },
-}).createMachine({
-  id: 'coordinator',
-  meta: { faultline: { mainPath: ['initial', 'waiting', 'preCommitted', 'committed'] } },
-  context: ({ input: { participants, recovered } }) => ({
-    participants,
-    missing: [],
-    phase: phaseAfterCrash(recovered),
+/** The size of the model, its variant and its faults. */
+const parameters = {
+  participants: integer({ min: 1, max: 9, default: 3, says: 'how many participants' }),
+  crashes: integer({ min: 0, max: 9, default: 1, says: 'how many crashes in total' }),
+  partitions: integer({ min: 0, max: 1, says: 'whether the network can be partitioned' }),
+  variant: choice(['plain', 'recovering', 'quorum'], {
+    says: 'whether processes restart, or whether decisions need a majority',
+    group: 'Recovery and quorums',
   }),
-  initial: 'initial',
-  states: {
-    // The client requests the commit of a transaction.
-    initial: { on: { begin: { target: 'waiting', actions: 'requestVotes' } } },
-    // One no vote is enough to abort, or one missing vote.
-    waiting: {
-      entry: [{ type: 'log', params: 'waiting' }, 'expectAll'],
-      on: {
-        yes: { actions: withEvent('recordReply') },
-        no: 'aborted',
-      },
-      always: { guard: 'allAnswered', target: 'preCommitted' },
-      after: { voteTimeout: 'aborted' },
-    },
-    // All votes are yes, but no process commits before all participants that are up know this. The timer waits for the
-    // first participant whose reply is missing.
-    preCommitted: {
-      entry: [{ type: 'log', params: 'preCommitted' }, 'expectAll', 'sendPreCommit'],
-      initial: 'counting',
-      states: {
-        counting: {
-          on: { ack: { actions: withEvent('recordReply') } },
-          always: { guard: 'allAnswered', target: '#coordinator.committed' },
-          after: { ackTimeout: { target: 'counting', reenter: true, actions: 'suspectFirst' } },
-        },
-      },
-    },
-    // In these two states, the decision is logged before it is sent.
-    committed: { tags: 'decided', entry: [{ type: 'log', params: 'committed' }, 'sendCommit'] },
-    aborted: {
-      tags: 'decided',
-      entry: [{ type: 'log', params: 'aborted' }, 'suspectAll', 'sendAbort'],
-    },
-  },
-});
-
-const phases = ['initial', 'waiting', 'preCommitted', 'committed', 'aborted'] as const;
-
-const { createMachine, createStateConfig } = setup({
-  types: {
-    input: {} as {
-      readonly coordinator: ProcessId;
-      /** The participants that would coordinate before it. */
-      readonly before: readonly ProcessId[];
-      readonly after: readonly ProcessId[];
-      /** The log that a restarted participant finds. */
-      readonly recovered?: { readonly phase: Phase; readonly vote: Vote };
-    },
-    context: {} as {
-      readonly coordinator: ProcessId;
-      /** The participants that can still coordinate before it. It follows the first one. */
-      readonly leaders: readonly ProcessId[];
-      readonly after: readonly ProcessId[];
-      /** The backup coordinator that waits for its phase; `null` if there is none. */
-      readonly asker: ProcessId | null;
-      /** When it coordinates: the participants without a reply. */
-      readonly missing: readonly ProcessId[];
-      /**
-       * When it coordinates: the phases of itself and of those that have replied, in the order of `phases`. It is a
-       * set.
-       */
-      readonly seen: readonly Phase[];
-      /** The log. */
-      readonly phase: Phase;
-      readonly vote: Vote;
-    },
-    events: {} as
-      | Received<CanCommit | Command | StateReport | Ack>
-      | { type: 'chooseYes' }
-      | { type: 'chooseNo' },
-    emitted: {} as Sent<Yes | No | Ack | StateReport | Command>,
-    tags: {} as 'decided' | 'recovering',
-  },
-  guards: {
-    isAsked: ({ context }) => context.asker !== null,
-    isAskedByLeader: ({ context }) => context.asker === context.leaders[0],
-    isFirst: ({ context }) => context.leaders.length === 0,
-    isPreCommitted: ({ context }) => context.phase === 'preCommitted',
-    allAnswered: ({ context }) => context.missing.length === 0,
-    hasSeen: ({ context }, phase: Phase) => context.seen.includes(phase),
-  },
-  actions: {
-    log: assign({ phase: (_, phase: Phase) => phase }),
-    logYes: assign({ vote: 'yes', phase: 'waiting' }),
-    logNo: assign({ vote: 'no', phase: 'aborted' }),
-    voteYes: send(({ context }) => context.coordinator, { type: 'yes' }),
-    voteNo: send(({ context }) => context.coordinator, { type: 'no' }),
-    acknowledge: reply({ type: 'ack' }),
-    // If a second backup coordinator asks, the first one has crashed.
-    recordRequester: assign({
-      asker: ({ context }, { from }: Received<StateRequest>) =>
-        context.leaders.findLast((id) => id === from || id === context.asker) ?? from,
-    }),
-    reportState: send(
-      ({ context }) => context.asker ?? context.coordinator,
-      ({ context }) => ({ type: 'stateReport', phase: context.phase }),
-    ),
-    clearRequester: assign({ asker: null }),
-    suspectLeader: assign({ leaders: ({ context }) => context.leaders.slice(1) }),
-    expectAll: assign({ missing: ({ context }) => context.after }),
-    recordReply: assign({
-      missing: ({ context }, { from }: Received<StateReport | Ack>) =>
-        context.missing.filter((id) => id !== from),
-    }),
-    suspectFirst: assign({ missing: ({ context }) => context.missing.slice(1) }),
-    recordState: assign({
-      seen: ({ context }, seen: Phase) =>
-        phases.filter((phase) => phase === seen || context.seen.includes(phase)),
-    }),
-    requestStates: broadcast(({ context }) => context.after, { type: 'stateRequest' }),
-    sendPreCommit: broadcast(({ context }) => context.after, { type: 'preCommit' }),
-    sendCommit: broadcast(({ context }) => context.after, { type: 'commit' }),
-    sendAbort: broadcast(({ context }) => context.after, { type: 'abort' }),
-  },
-  delays: { canCommitTimeout: 1000, leaderTimeout: 1000, answerTimeout: 1000 },
-});
-
-/** Before its vote, a participant can abort on its own. It does so when a backup coordinator asks. */
-const initial = createStateConfig({
-  initial: 'idle',
-  on: {
-    abort: 'aborted',
-    stateRequest: { target: 'aborted', actions: withEvent('recordRequester') },
-  },
-  states: {
-    idle: {
-      on: { canCommit: 'voting' },
-      after: { canCommitTimeout: '#participant.aborted.leaderless' },
-    },
-    // It checks whether it can commit. The result is nondeterministic.
-    voting: {
-      on: {
-        chooseYes: { target: '#participant.following.waiting', actions: ['logYes', 'voteYes'] },
-        chooseNo: { target: '#participant.aborted', actions: ['logNo', 'voteNo'] },
-      },
-    },
-  },
-});
-
-/**
- * It follows the coordinator. It replies to a backup coordinator only after it has given up on all earlier ones,
- * because a message of theirs could still change its phase.
- */
-const following = createStateConfig({
-  initial: 'waiting',
-  on: {
-    commit: 'committed',
-    abort: 'aborted',
-    stateRequest: { actions: withEvent('recordRequester') },
-  },
-  always: { guard: 'isAskedByLeader', actions: ['reportState', 'clearRequester'] },
-  states: {
-    // It has voted yes, but doesn't know the other votes. Both commit and abort are possible.
-    waiting: {
-      on: {
-        preCommit: {
-          target: 'preCommitted',
-          actions: [{ type: 'log', params: 'preCommitted' }, 'acknowledge'],
-        },
-      },
-      after: { leaderTimeout: 'leaderless' },
-    },
-    // It knows that all votes are yes.
-    preCommitted: {
-      on: { preCommit: { actions: 'acknowledge' } },
-      after: { leaderTimeout: 'leaderless' },
-    },
-    leaderless: {
-      entry: 'suspectLeader',
-      always: [
-        { guard: 'isFirst', target: '#participant.leading' },
-        { guard: 'isPreCommitted', target: 'preCommitted' },
-        { target: 'waiting' },
-      ],
-    },
-  },
-});
-
-/** The backup coordinator. Its timers wait for the first participant whose reply is missing. */
-const leading = createStateConfig({
-  initial: 'asking',
-  states: {
-    asking: {
-      entry: [
-        'expectAll',
-        { type: 'recordState', params: ({ context }) => context.phase },
-        'requestStates',
-      ],
-      always: 'collecting',
-    },
-    collecting: {
-      on: {
-        stateReport: {
-          actions: [
-            withEvent('recordReply'),
-            { type: 'recordState', params: ({ event }) => event.phase },
-          ],
-        },
-      },
-      always: { guard: 'allAnswered', target: 'terminating' },
-      after: { answerTimeout: { target: 'collecting', reenter: true, actions: 'suspectFirst' } },
-    },
-    // The rules TR1, TR2, TR4 and TR3 of the termination protocol, in this order.
-    terminating: {
-      always: [
-        { guard: { type: 'hasSeen', params: 'aborted' }, target: '#participant.aborted.leading' },
-        {
-          guard: { type: 'hasSeen', params: 'committed' },
-          target: '#participant.committed.leading',
-        },
-        { guard: { type: 'hasSeen', params: 'preCommitted' }, target: 'preCommitting' },
-        { target: '#participant.aborted.leading' },
-      ],
-    },
-    preCommitting: {
-      entry: [{ type: 'log', params: 'preCommitted' }, 'expectAll', 'sendPreCommit'],
-      always: 'counting',
-    },
-    counting: {
-      on: { ack: { actions: withEvent('recordReply') } },
-      always: { guard: 'allAnswered', target: '#participant.committed.leading' },
-      after: { answerTimeout: { target: 'counting', reenter: true, actions: 'suspectFirst' } },
-    },
-  },
-});
-
-/**
- * The end. The decision is logged before it is sent. If another process waits for this participant to coordinate, it
- * sends the decision when its turn comes.
- */
-const decided = (phase: 'committed' | 'aborted', tell: 'sendCommit' | 'sendAbort') =>
-  createStateConfig({
-    tags: 'decided',
-    entry: { type: 'log', params: phase },
-    initial: 'following',
-    on: { stateRequest: { actions: withEvent('recordRequester') } },
-    always: { guard: 'isAsked', actions: ['reportState', 'clearRequester'] },
-    states: {
-      following: { after: { leaderTimeout: 'leaderless' } },
-      leaderless: {
-        entry: 'suspectLeader',
-        always: [{ guard: 'isFirst', target: 'leading' }, { target: 'following' }],
-      },
-      leading: { entry: tell },
-    },
-  });
-
-/**
- * A participant. It votes, and then follows the current coordinator. When all processes before it are down, it becomes
- * the coordinator: it collects the phases of the others, and ends the transaction with them.
- *
- * Source: Skeen 1981; Bernstein, Hadzilacos & Goodman 1987, §7.5: the participant's algorithm, and the termination
- * protocol with its rules TR1 to TR4.
- * Differs: the backup coordinator is the first participant that is up, while the sources leave the election open. A
- * crash is permanent here. `recoveringParticipant` can restart.
- */
-export const participant = createMachine({
-  id: 'participant',
-  meta: {
-    faultline: { mainPath: ['initial.voting', 'following.preCommitted', 'committed.following'] },
-  },
-  context: ({ input: { coordinator, before, after, recovered } }) => ({
-    coordinator,
-    leaders: [coordinator, ...before],
-    after,
-    asker: null,
-    missing: [],
-    seen: [],
-    phase: phaseAfterCrash(recovered),
-    vote: recovered?.vote ?? null,
+  aborts: choice(['prepared', 'at-once'], {
+    says: 'with quorums: whether a majority prepares to abort, as published, or a backup aborts at once',
+    group: 'Recovery and quorums',
+    legacy: 'at-once',
   }),
-  initial: 'initial',
-  states: {
-    initial,
-    following,
-    leading,
-    committed: decided('committed', 'sendCommit'),
-    aborted: decided('aborted', 'sendAbort'),
-  },
-});
+  freezes: integer({ min: 0, max: 9, says: 'how many pauses in total' }),
+  recovers: boolean({
+    says: 'with quorums: whether crashed processes restart',
+    group: 'Recovery and quorums',
+  }),
+  asynchronous: boolean({ says: 'whether timers can fire at any moment' }),
+};
 
 /**
  * The processes, and for each timer the processes it waits for: it fires if none of them can answer any more. When
@@ -440,7 +96,7 @@ export const threePhaseCommit = defineProtocol({
   id: 'three-phase-commit',
   title: 'Three-phase commit',
   about:
-    "Three-phase commit lets participants end a transaction even if the coordinator crashes. Two-phase commit blocks in that case: participants that have voted yes can neither commit nor abort, because they don't know the decision. Three-phase commit adds a phase. After all yes votes, the coordinator first announces the commit (preCommit), and commits when every process that is up has received this. So no process commits while another one that is up is uncertain, and the remaining processes can finish. This takes timeouts that are never wrong: after a partition or a pause, one process may commit and another abort. This model needs two pauses where a real system needs one, because its timers never give up on a process that is running.",
+    "Three-phase commit lets participants end a transaction even if the coordinator crashes. Two-phase commit blocks in that case: participants that have voted yes can neither commit nor abort, because they don't know the decision. Three-phase commit adds a phase. If all votes are yes, the coordinator first announces the commit with a preCommit message. It commits when every running participant has acknowledged that message. So no process commits while a running participant is still uncertain, and the survivors of a crash can finish on their own. The protocol assumes that timeouts are never wrong. After a partition or a pause, one process may commit while another aborts. In a real system, one pause is enough for that. This model needs two pauses, because its timers never give up on a running process.",
   source: 'Skeen 1981; Bernstein, Hadzilacos & Goodman 1987, §7.5',
   parameters,
   sizes: {

@@ -1,281 +1,15 @@
-import {
-  boolean,
-  broadcast,
-  choice,
-  defineProtocol,
-  integer,
-  processIds,
-  reply,
-  role,
-  send,
-  withEvent,
-} from '#faultline';
-import type { ProcessId, Received, Sent, ValuesOf } from '#faultline';
-import { assign, setup } from 'xstate';
-import type { Decision, Vote } from '../atomic-commit/spec.ts';
+import { boolean, choice, defineProtocol, integer, processIds, role } from '#faultline';
+import type { ValuesOf } from '#faultline';
 import { looks, sentences } from './lab/looks.ts';
 import { logs } from './logs.ts';
 import { mutations } from './mutations/mutations.ts';
-import {
-  expectedIfPatient,
-  nothingPresumed,
-  type Presumption,
-  withOptions,
-} from './options/options.ts';
-import { properties } from './properties.ts';
 import { survivors } from './mutations/survivors.ts';
+import { coordinator, participant } from './options/base.ts';
+import { expectedIfPatient, withOptions } from './options/options.ts';
+import { properties } from './properties.ts';
 
-/** Coordinator to participants: how do you vote? (VOTE-REQ) The reply is yes or no. */
-export type Prepare = { readonly type: 'prepare' };
-/** A vote for commit. It is a promise to commit if the coordinator decides so. */
-export type Yes = { readonly type: 'yes' };
-/** A vote against commit. */
-export type No = { readonly type: 'no' };
-/** The decision to commit, from any process that knows it. */
-export type Commit = { readonly type: 'commit' };
-/** The decision to abort, from any process that knows it. */
-export type Abort = { readonly type: 'abort' };
-/** A participant has received the decision and logged it. */
-export type Ack = { readonly type: 'ack' };
-/** Uncertain participant to all other processes: what was decided? (DECISION-REQ) */
-export type DecisionRequest = { readonly type: 'decisionRequest' };
-
-/**
- * The coordinator. It requests votes, commits if all are yes, and aborts otherwise.
- *
- * Source: Bernstein, Hadzilacos & Goodman 1987, §7.4: the coordinator's algorithm.
- * Differs: it has no vote of its own, aborts at the first no, and sends an abort to all participants. The acknowledgments
- * are those of Mohan, Lindsay & Obermarck 1986.
- */
-export const coordinator = setup({
-  types: {
-    input: {} as {
-      readonly participants: readonly ProcessId[];
-      /** The log that a restarted coordinator finds. */
-      readonly recovered?: { readonly begun: boolean; readonly decision: Decision };
-    },
-    context: {} as Presumption & {
-      readonly participants: readonly ProcessId[];
-      /** The participants that have voted yes, in the order of `participants`. It is a set, and empty after the decision. */
-      readonly yes: readonly ProcessId[];
-      /** The participants that have acknowledged the decision, in the order of `participants`. */
-      readonly acknowledged: readonly ProcessId[];
-      /** Logged: its decision. */
-      readonly decision: Decision;
-    },
-    events: {} as { type: 'begin' } | Received<Yes | No | DecisionRequest | Ack>,
-    emitted: {} as Sent<Prepare | Commit | Abort>,
-    tags: {} as 'decided',
-  },
-  guards: {
-    hasLoggedCommit: ({ context }) => context.decision === 'commit',
-    hasLoggedAbort: ({ context }) => context.decision === 'abort',
-    allVotedYes: ({ context }) => context.yes.length === context.participants.length,
-    isSettled: ({ context }) => context.acknowledged.length === context.participants.length,
-  },
-  actions: {
-    requestVotes: broadcast(({ context }) => context.participants, { type: 'prepare' }),
-    recordYes: assign({
-      yes: ({ context }, { from }: Received<Yes>) =>
-        context.participants.filter((id) => id === from || context.yes.includes(id)),
-    }),
-    recordAck: assign({
-      acknowledged: ({ context }, { from }: Received<Ack>) =>
-        context.participants.filter((id) => id === from || context.acknowledged.includes(id)),
-    }),
-    logCommit: assign({ decision: 'commit', yes: [] }),
-    logAbort: assign({ decision: 'abort', yes: [] }),
-    sendCommit: broadcast(({ context }) => context.participants, { type: 'commit' }),
-    sendAbort: broadcast(({ context }) => context.participants, { type: 'abort' }),
-    answerCommit: reply({ type: 'commit' }),
-    answerAbort: reply({ type: 'abort' }),
-  },
-  // Logging takes no time here. Specs that build on this one can change that. Only `resends` uses ackTimeout.
-  delays: { voteTimeout: 1000, ackTimeout: 1000, logging: 10 },
-}).createMachine({
-  id: 'coordinator',
-  meta: { faultline: { mainPath: ['init', 'waiting', 'committed', 'done'] } },
-  context: ({ input: { participants, recovered } }) => ({
-    participants,
-    yes: [],
-    acknowledged: [],
-    // A coordinator that restarts without a decision can't have sent one, so it aborts.
-    decision: recovered === undefined ? null : (recovered.decision ?? 'abort'),
-    ...nothingPresumed,
-  }),
-  initial: 'starting',
-  states: {
-    // A coordinator that restarts with a decision announces it again, since a participant may not have received it.
-    starting: {
-      always: [
-        { guard: 'hasLoggedCommit', target: 'committed' },
-        { guard: 'hasLoggedAbort', target: 'aborted' },
-        { target: 'init' },
-      ],
-    },
-    // The client requests the commit of a transaction.
-    init: { on: { begin: { target: 'waiting', actions: 'requestVotes' } } },
-    // One no vote is enough to abort, or one vote that is not in time.
-    waiting: {
-      on: { yes: { actions: withEvent('recordYes') }, no: 'aborted' },
-      always: { guard: 'allVotedYes', target: 'committed' },
-      after: { voteTimeout: 'aborted' },
-    },
-    // In these two states, the decision is logged before it is sent.
-    committed: {
-      tags: 'decided',
-      entry: ['logCommit', 'sendCommit'],
-      on: {
-        decisionRequest: { actions: 'answerCommit' },
-        ack: { actions: withEvent('recordAck') },
-      },
-      always: { guard: 'isSettled', target: 'done' },
-    },
-    aborted: {
-      tags: 'decided',
-      entry: ['logAbort', 'sendAbort'],
-      on: {
-        decisionRequest: { actions: 'answerAbort' },
-        ack: { actions: withEvent('recordAck') },
-      },
-      always: { guard: 'isSettled', target: 'done' },
-    },
-    // Every participant has logged the decision, so a late question needs no reply.
-    done: { tags: 'decided', on: { decisionRequest: {} } },
-  },
-});
-
-/** The log of a participant. It survives a crash. */
-export interface Log {
-  readonly vote: Vote;
-  readonly decision: Decision;
-}
-
-/**
- * A participant. It votes. After a yes, it waits for the decision, and asks for it after a timeout.
- *
- * Source: Bernstein, Hadzilacos & Goodman 1987, §7.4: the participant's algorithm and the cooperative termination
- * protocol.
- */
-export const participant = setup({
-  types: {
-    input: {} as {
-      readonly coordinator: ProcessId;
-      /** The participants that it asks for the decision, besides the coordinator. */
-      readonly peers: readonly ProcessId[];
-      /** The log that a restarted participant finds. */
-      readonly recovered?: Log;
-      readonly presumption?: Decision;
-    },
-    context: {} as Log &
-      Pick<Presumption, 'presumption'> & {
-        readonly coordinator: ProcessId;
-        readonly peers: readonly ProcessId[];
-      },
-    events: {} as
-      | Received<Prepare | Commit | Abort | DecisionRequest>
-      | { type: 'chooseYes' }
-      | { type: 'chooseNo' },
-    emitted: {} as Sent<Yes | No | Commit | Abort | DecisionRequest | Ack>,
-    tags: {} as 'decided' | 'uncertain',
-  },
-  guards: {
-    hasLoggedCommit: ({ context }) => context.decision === 'commit',
-    hasLoggedAbort: ({ context }) => context.decision === 'abort',
-    hasLoggedYes: ({ context }) => context.vote === 'yes',
-  },
-  actions: {
-    logYes: assign({ vote: 'yes' }),
-    logNo: assign({ vote: 'no' }),
-    logCommit: assign({ decision: 'commit' }),
-    logAbort: assign({ decision: 'abort' }),
-    voteYes: send(({ context }) => context.coordinator, { type: 'yes' }),
-    voteNo: send(({ context }) => context.coordinator, { type: 'no' }),
-    requestDecision: broadcast(({ context }) => [context.coordinator, ...context.peers], {
-      type: 'decisionRequest',
-    }),
-    answerCommit: reply({ type: 'commit' }),
-    answerAbort: reply({ type: 'abort' }),
-    acknowledge: send(({ context }) => context.coordinator, { type: 'ack' }),
-  },
-  delays: { prepareTimeout: 1000, decisionTimeout: 1000 },
-}).createMachine({
-  id: 'participant',
-  meta: { faultline: { mainPath: ['working.voting', 'prepared', 'committed'] } },
-  context: ({ input: { coordinator, peers, presumption = null, recovered } }) => ({
-    coordinator,
-    peers,
-    presumption,
-    vote: recovered?.vote ?? null,
-    decision: recovered === undefined ? null : decisionAfterCrash(recovered),
-  }),
-  initial: 'starting',
-  states: {
-    // A restarted participant continues where its log ends.
-    starting: {
-      always: [
-        { guard: 'hasLoggedCommit', target: 'committed' },
-        { guard: 'hasLoggedAbort', target: 'aborted' },
-        { guard: 'hasLoggedYes', target: 'prepared' },
-        { target: 'working' },
-      ],
-    },
-    // Before its vote, a participant can abort on its own. It does so when a peer asks for the decision.
-    working: {
-      initial: 'waiting',
-      on: {
-        abort: { target: 'aborted', actions: 'acknowledge' },
-        decisionRequest: { target: 'aborted', actions: 'answerAbort' },
-      },
-      states: {
-        waiting: {
-          on: { prepare: 'voting' },
-          after: { prepareTimeout: '#participant.aborted' },
-        },
-        // It checks whether it can commit. The result is nondeterministic.
-        voting: {
-          on: {
-            chooseYes: { target: '#participant.prepared', actions: ['logYes', 'voteYes'] },
-            chooseNo: { target: '#participant.aborted', actions: ['logNo', 'voteNo'] },
-          },
-        },
-      },
-    },
-    // The uncertainty period: after a yes vote, it can neither commit nor abort on its own. It can't help a peer
-    // either, so it ignores a decisionRequest.
-    prepared: {
-      tags: 'uncertain',
-      on: {
-        commit: { target: 'committed', actions: 'acknowledge' },
-        abort: { target: 'aborted', actions: 'acknowledge' },
-      },
-      // Reentering the state restarts the timer, so the participant repeats its request until it gets a reply.
-      after: { decisionTimeout: { target: 'prepared', reenter: true, actions: 'requestDecision' } },
-    },
-    // If the decision arrives again, the coordinator has not received the acknowledgment.
-    committed: {
-      tags: 'decided',
-      entry: 'logCommit',
-      on: {
-        commit: { actions: 'acknowledge' },
-        decisionRequest: { actions: 'answerCommit' },
-      },
-    },
-    aborted: {
-      tags: 'decided',
-      entry: 'logAbort',
-      on: {
-        abort: { actions: 'acknowledge' },
-        decisionRequest: { actions: 'answerAbort' },
-      },
-    },
-  },
-});
-
-/** Without a logged vote, no other process can rely on this participant, so it aborts. */
-function decisionAfterCrash({ vote, decision }: Log): Decision {
-  return decision ?? (vote === 'yes' ? null : 'abort');
-}
+export type { Abort, Ack, Commit, DecisionRequest, Log, No, Prepare, Yes } from './chart.ts';
+export { coordinator, participant };
 
 const parameters = {
   participants: integer({ min: 1, max: 9, default: 3, says: 'how many participants' }),
@@ -283,12 +17,15 @@ const parameters = {
   cooperative: boolean({ says: 'whether participants ask each other for the decision' }),
   presumes: choice(['nothing', 'abort', 'commit'], {
     says: 'the presumed outcome of a transaction without a log entry at the coordinator',
+    group: 'Presumed abort and presumed commit',
   }),
   patient: boolean({
     says: 'whether no process mistakes a slow reply for a failure before the decision',
+    group: 'Patient processes',
   }),
   resends: boolean({
     says: 'whether the coordinator repeats its decision until it is acknowledged',
+    group: 'Resending the decision',
   }),
   unreliable: boolean({ says: 'whether the network can lose one message and duplicate one' }),
 };
@@ -322,7 +59,7 @@ export const twoPhaseCommit = defineProtocol({
   id: 'two-phase-commit',
   title: 'Two-phase commit',
   about:
-    "Two-phase commit ends a transaction on several machines: either all participants commit, or all abort. The coordinator asks for their votes. If every vote is yes, it writes commit to its log and tells all participants. Otherwise, or if a vote doesn't arrive in time, it decides abort. A participant that has voted yes can no longer decide by itself. It waits for the coordinator, however long that takes. That is the price of the protocol.",
+    "Two-phase commit ends a transaction on several machines: either all participants commit, or all abort. The coordinator asks for their votes. If every vote is yes, it writes commit to its log and tells all participants. If a vote is no or doesn't arrive in time, it aborts. A participant that has voted yes can no longer decide by itself. It waits for the coordinator, however long that takes. That is the price of the protocol.",
   source: 'Bernstein, Hadzilacos & Goodman 1987, ch. 7; Gray 1978',
   parameters,
   sizes: {

@@ -42,6 +42,7 @@ export const mutations = {
   },
   'recovers-alone': {
     says: 'a restarted participant without a decision in its log aborts without asking others',
+    group: 'Recovery and quorums',
     violates: 'agreement',
     steps: 7,
     parameters: { participants: 1, crashes: 1, variant: 'recovering' },
@@ -51,6 +52,7 @@ export const mutations = {
   },
   'minority-decides': {
     says: 'a backup coordinator decides alone, although a decision needs a majority',
+    group: 'Recovery and quorums',
     violates: 'agreement',
     steps: 11,
     parameters: { participants: 2, crashes: 0, partitions: 1, variant: 'quorum' },
@@ -112,7 +114,8 @@ export const mutations = {
     },
   },
   'no-prepare-to-abort': {
-    says: 'a backup coordinator aborts as soon as a majority has reported that it has no preCommit',
+    says: 'a backup coordinator aborts as soon as a majority of the sites report that they have no preCommit',
+    group: 'Recovery and quorums',
     violates: 'agreement',
     steps: 15,
     parameters: { participants: 2, crashes: 0, freezes: 1, variant: 'quorum' },
@@ -126,6 +129,7 @@ export const mutations = {
   },
   'forgets-prepare-to-abort': {
     says: 'a restarted participant has forgotten that it prepared to abort, and can join the commit quorum',
+    group: 'Recovery and quorums',
     violates: 'agreement',
     steps: 17,
     parameters: {

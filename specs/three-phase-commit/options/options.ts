@@ -1,26 +1,9 @@
-import { alterChart, boolean, broadcast, choice, integer, reply, withEvent } from '#faultline';
+import { alterChart, broadcast, reply, withEvent } from '#faultline';
 import type { ProcessId, Received, Sent } from '#faultline';
 import { assign, setup, type ContextFrom } from 'xstate';
 import { isMajority } from '../../consensus/majority.ts';
-import type { Abort, Commit, DecisionRequest } from '../../two-phase-commit/spec.ts';
-import type { coordinator, participant, Phase, StateReport } from '../spec.ts';
-
-/** The size of the model, its variant and its faults. */
-export const parameters = {
-  participants: integer({ min: 1, max: 9, default: 3, says: 'how many participants' }),
-  crashes: integer({ min: 0, max: 9, default: 1, says: 'how many crashes in total' }),
-  partitions: integer({ min: 0, max: 1, says: 'whether the network can be partitioned' }),
-  variant: choice(['plain', 'recovering', 'quorum'], {
-    says: 'whether processes restart, or whether decisions need a majority',
-  }),
-  aborts: choice(['prepared', 'at-once'], {
-    says: 'with quorums: whether a majority prepares to abort, as published, or a backup aborts at once',
-    legacy: 'at-once',
-  }),
-  freezes: integer({ min: 0, max: 9, says: 'how many pauses in total' }),
-  recovers: boolean({ says: 'with quorums: whether crashed processes restart' }),
-  asynchronous: boolean({ says: 'whether timers can fire at any moment' }),
-};
+import type { Abort, Commit, DecisionRequest } from '../../two-phase-commit/chart.ts';
+import type { coordinator, participant, Phase, StateReport } from './base.ts';
 
 /**
  * A coordinator that commits as soon as a majority of the sites, including itself, knows that all votes are yes.

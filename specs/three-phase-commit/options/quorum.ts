@@ -2,8 +2,8 @@ import { alterChart, broadcast, reply, send, withEvent } from '#faultline';
 import type { ProcessId, Received, Sent } from '#faultline';
 import { and, assign, not, setup, type ContextFrom } from 'xstate';
 import { isMajority } from '../../consensus/majority.ts';
+import type { coordinator, participant, Phase, StateReport } from './base.ts';
 import { coordinatorByQuorum, decisionIn, isIn } from './options.ts';
-import type { coordinator, participant, Phase, StateReport } from '../spec.ts';
 
 /** A backup coordinator also has the latest known phase of each site that has replied. */
 type Site = ContextFrom<typeof participant> & {

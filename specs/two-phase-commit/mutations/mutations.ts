@@ -142,6 +142,7 @@ export const mutations = {
   },
   'never-commits': {
     says: 'the coordinator aborts when it has all votes, even if all are yes',
+    group: 'Patient processes',
     violates: 'commits',
     steps: 5,
     parameters: { participants: 1, crashes: 0, patient: true },
@@ -151,6 +152,7 @@ export const mutations = {
   },
   'forgets-too-soon': {
     says: 'with presumed abort, the coordinator forgets a commit before all participants have acknowledged it',
+    group: 'Presumed abort and presumed commit',
     violates: 'agreement',
     steps: 11,
     parameters: { participants: 2, crashes: 0, presumes: 'abort' },
@@ -158,6 +160,7 @@ export const mutations = {
   },
   'begin-not-logged': {
     says: 'with presumed commit, the coordinator requests votes without logging the start of the transaction',
+    group: 'Presumed abort and presumed commit',
     violates: 'commitValidity',
     steps: 8,
     parameters: { participants: 2, crashes: 1, presumes: 'commit' },
@@ -165,6 +168,7 @@ export const mutations = {
   },
   'decision-not-repeated': {
     says: 'the coordinator sends its decision only once, in a network that loses messages',
+    group: 'Resending the decision',
     violates: 'forgets',
     steps: 5,
     parameters: { participants: 1, crashes: 0, resends: true, unreliable: true },

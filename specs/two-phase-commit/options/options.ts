@@ -1,7 +1,6 @@
 import { alterChart, broadcast } from '#faultline';
-import { assign, type ContextFrom } from 'xstate';
-import type { Decision } from '../../atomic-commit/spec.ts';
-import type { coordinator, participant } from '../spec.ts';
+import { assign, type ContextFrom, type InputFrom } from 'xstate';
+import type { coordinator, participant } from './base.ts';
 
 interface Charts {
   readonly coordinator: typeof coordinator;
@@ -26,25 +25,6 @@ export function withOptions(
   return patient ? withoutSuspicion(resending) : resending;
 }
 
-/** What a coordinator knows about a presumed outcome. */
-export interface Presumption {
-  /** Its reply about a transaction that it doesn't know. */
-  readonly presumption: Decision;
-  /** Logged: it has requested votes. */
-  readonly begun: boolean;
-  /** Whether it has forgotten the transaction. */
-  readonly forgotten: boolean;
-}
-
-/** The context without a presumed outcome. */
-export const nothingPresumed: Presumption = { presumption: null, begun: false, forgotten: false };
-
-/** What a restarted coordinator with a presumption finds. */
-interface Recovered {
-  readonly participants: readonly string[];
-  readonly recovered?: { readonly begun: boolean; readonly decision: Decision };
-}
-
 /**
  * Presumed abort and presumed commit. A coordinator without a log entry replies with the presumed decision. So this
  * decision needs no acknowledgment, and the coordinator forgets the transaction as soon as every participant knows the
@@ -61,7 +41,11 @@ function withPresumption(charts: Charts, outcome: 'abort' | 'commit'): Charts {
   });
   return {
     coordinator: alterChart(settling, {
-      context: ({ input: { participants, recovered } }: { readonly input: Recovered }) => {
+      context: ({
+        input: { participants, recovered },
+      }: {
+        readonly input: InputFrom<typeof coordinator>;
+      }) => {
         const forgotten = recovered?.decision === null && !recovered.begun;
         return {
           participants,
