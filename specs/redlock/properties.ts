@@ -1,6 +1,6 @@
 import { propertiesFor, weak, withTag, type ProcessId, type ViewOf } from '#faultline';
 import { isMajority } from '../consensus/majority.ts';
-import { isSame } from '../redis-lock/spec.ts';
+import { isSame } from '../redis-lock/server.ts';
 import type { roles } from './spec.ts';
 
 type View = ViewOf<typeof roles>;
@@ -85,7 +85,7 @@ export const properties = {
   ),
 
   deadlockFreedom: leadsTo(
-    'a majority of keys that is set is eventually free again, whatever happens to the holder',
+    'the lock is eventually free again on a majority of the servers, whatever happens to its holder',
     { whenever: (view) => !isMajorityFree(view), eventually: isMajorityFree },
     {
       harm: 'the lock is never freed',
@@ -132,7 +132,7 @@ export const properties = {
 
   // One client is enough to show it. Without this property, servers that only let keys expire would be correct.
   releaseFrees: leadsTo(
-    "the owner's release deletes its key at a server, even if no time passes, unless the network fails",
+    "a server deletes a released key and doesn't wait for it to expire, unless the network fails",
     {
       whenever: (view) => isReleased(view, view.process('node1')),
       eventually: (view) =>

@@ -12,7 +12,7 @@ import type { roles } from '../spec.ts';
  */
 export const mutations = {
   minority: {
-    says: 'the lock of a single server is enough',
+    says: 'a client takes the lock if a single server has granted it',
     violates: 'mutualExclusion',
     steps: 14,
     charts: {
@@ -56,6 +56,7 @@ export const mutations = {
   },
   'extends-by-minority': {
     says: 'a client keeps the lock if a single server extends its key',
+    group: 'Extending the lock',
     violates: 'mutualExclusion',
     steps: 19,
     parameters: { extensions: 1, asks: 'majority' },
@@ -70,6 +71,7 @@ export const mutations = {
   },
   'extends-from-reply': {
     says: 'the new validity time of an extension starts with the reply that completes the majority',
+    group: 'Extending the lock',
     violates: 'mutualExclusion',
     steps: 26,
     parameters: { extensions: 1, crashes: 1 },
@@ -122,6 +124,7 @@ export const mutations = {
   },
   'random-fences': {
     says: 'a client uses its random value as fencing token, so the next holder may have a smaller one',
+    group: 'Fencing tokens',
     violates: 'fencingSafety',
     steps: 20,
     parameters: { fenced: true, writes: true },
@@ -139,6 +142,7 @@ export const mutations = {
   },
   'drift-no-margin': {
     says: 'the clock of a server drifts by as much as the margin, and the client has no key to spare',
+    group: 'Other ways to ask the servers',
     violates: 'mutualExclusion',
     steps: 15,
     parameters: { asks: 'majority' },

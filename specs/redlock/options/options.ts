@@ -1,7 +1,7 @@
 import { alterChart, broadcast, withEvent, type ProcessId } from '#faultline';
 import { assign, type ContextFrom } from 'xstate';
 import { server, type Stored, type Token } from '../../redis-lock/spec.ts';
-import type { client } from '../spec.ts';
+import type { client } from './base.ts';
 
 /** The context of a client that asks in parallel, with the instances whose replies are missing. */
 type Asking = ContextFrom<typeof client> & { readonly missing?: readonly ProcessId[] };
