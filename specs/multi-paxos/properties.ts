@@ -3,7 +3,8 @@ import type { ProcessId, Received, ViewOf } from '#faultline';
 import { assign, setup } from 'xstate';
 import { isMajority } from '../consensus/majority.ts';
 import { chosenLog, consensus, valueNames } from '../consensus/spec.ts';
-import { choices, isValueChosen, withVote, type Votes } from '../paxos/properties.ts';
+import { choices } from '../paxos/properties.ts';
+import { isValueChosen, withVote, type Votes } from '../paxos/votes.ts';
 import { clients, hasRead } from './clients.ts';
 import type { roles, Voted } from './spec.ts';
 

@@ -2,7 +2,8 @@ import { alterChart, propertiesFor } from '#faultline';
 import type { LoggedMessage, LoggedReceipt, LogRules, RoleLogRules, ViewOf } from '#faultline';
 import { assign, type AnyEventObject, type ContextFrom } from 'xstate';
 import { isMajority } from '../consensus/majority.ts';
-import { isValueChosen, properties, type Votes } from './properties.ts';
+import { properties } from './properties.ts';
+import { isValueChosen, type Votes } from './votes.ts';
 import type { Proposal, roles } from './spec.ts';
 
 type Chart<Name extends keyof ReturnType<typeof roles>> = ReturnType<typeof roles>[Name]['chart'];

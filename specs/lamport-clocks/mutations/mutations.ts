@@ -49,7 +49,7 @@ export const mutations = {
     },
   },
   'merge-without-increment': {
-    says: 'receiving a message sets the clock to its timestamp without incrementing it, and no other event advances it',
+    says: 'a process never increments its clock, and only raises it to the timestamps that it receives',
     violates: 'clockCondition',
     steps: 1,
     parameters: { processes: 2, rounds: 1 },

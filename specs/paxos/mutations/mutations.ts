@@ -1,7 +1,7 @@
 import type { MutationsOf } from '#faultline';
 import { assign } from 'xstate';
 import { isMajority } from '../../consensus/majority.ts';
-import { withVote } from '../properties.ts';
+import { withVote } from '../votes.ts';
 import type { roles } from '../spec.ts';
 
 /**
