@@ -65,7 +65,11 @@ export function endOnLostOutput(): void {
       if (code === 'EPIPE' || code === 'EOF') endAtOnce(exitCodes.closedPipe);
       if (stream === process.stdout) {
         const problem = `The output cannot be written: ${message}.`;
-        const error = new FaultlineError('FL604', problem, 'make room, or send it elsewhere.');
+        const error = new FaultlineError(
+          'FL604',
+          problem,
+          'free some disk space, or send the output elsewhere.',
+        );
         process.stderr.write(`${error.message}\n`);
       }
       endAtOnce(exitCodes.refused);

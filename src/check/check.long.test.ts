@@ -568,11 +568,11 @@ describe('A misspelled fairness', () => {
 
   it('is refused', () => {
     expect(asked({ kind: 'deliver', sender: 'once' })).toThrow(
-      '[FL108] A fairness of the kind "deliver" has the key "sender", which means nothing there.\n' +
+      '[FL108] A fairness assumption of the kind "deliver" has the key "sender", which means nothing there.\n' +
         '  Fix: use kind, process, from, message.',
     );
     expect(asked({ kind: 'deliver', from: 'one' })).toThrow(
-      '[FL303] A fairness is declared of the process "one"',
+      '[FL303] A fairness assumption names the process "one"',
     );
     expect(asked({ kind: 'deliver', message: 'aks' })).toThrow(
       '[FL303] A fairness is declared of the message "aks", which no chart has.\n' +

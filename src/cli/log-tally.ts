@@ -47,7 +47,7 @@ export class LogTally {
     const names = Object.keys(properties);
     if (this.#active.size === 0) {
       return {
-        lines: ['Nothing was checked: no process has done more than to start.'],
+        lines: ['Nothing was checked: no process has taken a step after its start.'],
         code: names.length === 0 ? exitCodes.holds : exitCodes.unknown,
       };
     }

@@ -126,7 +126,7 @@ async function saveExport(path: string, extension: string, content: Text): Promi
   manifest.hashes.set(basename(file), [textHash(text)]);
   manifest.save();
   if (free === path) return;
-  const note = `"${path}.${extension}" may be yours or edited, so the new one is "${file}".\n`;
+  const note = `"${path}.${extension}" may contain your own work, so the new trace is in "${file}".\n`;
   writeOut(note, process.stderr);
 }
 

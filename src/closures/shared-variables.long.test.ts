@@ -137,7 +137,7 @@ describe('a chart that depends on a variable of its module', () => {
     ],
   ])('is refused: one %s', async (_, moduleOf) => {
     await expect(required(moduleOf)).rejects.toThrow(
-      /^\[FL214\] The chart of node[12], in state "\{\}" on event "choose", depends on a variable of a module: in a fresh copy of "nodes.ts" it does something else\.\n {2}Fix: keep the value in the context; what another process knows has to arrive in a message\.$/,
+      /^\[FL214\] The chart of node[12], in state "\{\}" on event "choose", depends on a variable of a module: in a fresh copy of "nodes.ts" it gives a different result\.\n {2}Fix: keep the value in the context\. If another process needs the value, send it in a message\.$/,
     );
   });
 

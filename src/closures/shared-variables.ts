@@ -277,7 +277,7 @@ function dependsOn(changed: readonly string[], step: RetakenStep, when: string):
   const names = changed.map((name) => `"${name}"`).join(' or ');
   return new FaultlineError(
     'FL214',
-    `${subject} of ${owner}, ${place}, depends on ${names === '' ? 'a variable' : `the variable ${names}`} of a module: ${when} it does something else.`,
-    'keep the value in the context; what another process knows has to arrive in a message.',
+    `${subject} of ${owner}, ${place}, depends on ${names === '' ? 'a variable' : `the variable ${names}`} of a module: ${when} it gives a different result.`,
+    'keep the value in the context. If another process needs the value, send it in a message.',
   );
 }

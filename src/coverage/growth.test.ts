@@ -39,8 +39,8 @@ describe('The advice of a stopped search', () => {
     const client = role(createMachine({ on: { want: ask } }), { stimuli: [{ type: 'want' }] });
     expect(adviceFor(asking(client)).slice(1)).toEqual([
       "  network: { order: 'set' }",
-      'This gives up every bug that needs two equal messages in flight.',
-      expect.stringMatching(/^Or limit the stimulus want of client, and give up/),
+      'The check then misses every bug that needs two equal messages in flight.',
+      expect.stringMatching(/^Or limit the stimulus want of client, which hides/),
       '  guard: ({ context }) => context.count < 50',
     ]);
   });
@@ -55,7 +55,7 @@ describe('The advice of a stopped search', () => {
     expect(adviceFor(changing(0, (slot) => Math.min(slot + 1, 60_000)))).toEqual([
       'Grew during the search: data of node (50). If it grows forever, the check never ends. To limit data of node, add this to the protocol:',
       "  constraint: (view) => view.all('node').every(({ context }) => context.data <= 50)",
-      'This gives up every bug that needs more, and any livelock in which it keeps growing. If data of node has a limit of its own, let the search run longer instead.',
+      'The check then misses every bug beyond this limit, and any livelock with endless growth. If data of node has a limit of its own, let the search run longer instead.',
     ]);
   });
 

@@ -295,7 +295,8 @@ function savedFigure(
 /** Marks the picture as generated. */
 export function marked(svg: string): string {
   const at = svg.indexOf('>') + 1;
-  if (at === 0) throw new FaultlineError('FL901', 'A picture is no SVG.', 'please report this.');
+  if (at === 0)
+    throw new FaultlineError('FL901', 'A picture is not an SVG.', 'please report this.');
   return `${svg.slice(0, at)}${pictureMark}${svg.slice(at)}`;
 }
 

@@ -219,7 +219,7 @@ class Abstraction {
     return new FaultlineError(
       'FL307',
       `The description ${description} fits ${fitting.length} states of "${this.title}", such as ${one} and ${other}.`,
-      'let the mapping give what tells them apart: states, keys of contexts, or messages.',
+      'make the mapping return the states, context keys or messages in which these states differ.',
     );
   }
 }

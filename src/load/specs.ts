@@ -235,7 +235,7 @@ async function requireFile(path: string): Promise<void> {
   if (stats?.isFile() === true && extensions.includes(extensionOf(path))) return;
   if (stats === undefined) throw await missingFile(path);
   const [what, fix] = stats.isDirectory()
-    ? [`"${path}" is a folder.`, 'write the path of the file in it that exports the protocol.']
+    ? [`"${path}" is a folder.`, 'write the path of the file that exports the protocol.']
     : [`"${path}" is not a spec file.`, `use a file that ends in ${extensions.join(', ')}.`];
   throw new FaultlineError('FL602', what, fix);
 }

@@ -327,7 +327,7 @@ function hints(surroundings: FindingContext): readonly MachineFinding[] {
   const taken = new Set(coverage.items.flatMap(({ name, exercised }) => (exercised ? [name] : [])));
   const seen = { ...explored, isTaken: (name: string) => taken.has(name) };
   const writers = writersOf(system.stateSlots.model).filter((type) => !isOwnType(type));
-  const writes = `${listed(writers)} ${writers.length === 1 ? 'changes' : 'change'} the context in place, so pages that show it may not notice`;
+  const writes = `${listed(writers)} ${writers.length === 1 ? 'changes' : 'change'} the context in place, so a UI that shows the context may not update`;
   return [
     ...(writers.length === 0 ? [] : [{ state: null, names: writers, text: writes }]),
     ...hintsAbout(machine.chart, seen),

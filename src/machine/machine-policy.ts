@@ -69,7 +69,7 @@ export class MachinePolicy implements ProcessPolicy, TrialNotes {
     return new FaultlineError(
       'FL203',
       error.problem,
-      'correct what throws it; if it needs an input, write { "input": { … } } to a file, such as events.json, and add --events events.json.',
+      'correct the code that throws this error. If the machine needs an input, write { "input": { … } } to a file, such as events.json, and add --events events.json.',
       { cause: error.cause },
     );
   }

@@ -38,7 +38,7 @@ test('declared payloads replace the event without one', () => {
 test('an event that the machine never handles is refused', () => {
   const strict = createMachine({ id: 'strict', on: { go: {} } });
   expect(() => protocolOfMachine(strict, { events: [{ type: 'og' }] })).toThrow(
-    /handles no event of this type\.\s+Fix: use one of its own types: go\./,
+    /never handles that event\.\s+Fix: use one of its own types: go\./,
   );
 });
 

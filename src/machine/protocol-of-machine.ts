@@ -208,7 +208,7 @@ function requireHandled(machine: AnyStateMachine, type: string, named: readonly 
   if (isHandled) return;
   throw new FaultlineError(
     'FL106',
-    `The events name "${type}", but the machine "${machine.id}" handles no event of this type.`,
+    `Your list of events contains "${type}", but the machine "${machine.id}" never handles that event.`,
     named.length === 0 ? 'leave it out.' : `use one of its own types: ${named.join(', ')}.`,
   );
 }

@@ -264,7 +264,7 @@ class MutateRun {
     const original = yield* Original.check(model, this.#options);
     try {
       if (original.result.ending !== 'complete') {
-        retry.why = 'the search of the protocol itself was cut off';
+        retry.why = 'the search of the original protocol was cut off';
         return true;
       }
       if (original.holding.length === 0) {
@@ -392,7 +392,7 @@ function requireProperty({ protocol }: Model, properties: readonly string[]): vo
     throw new FaultlineError(
       'FL410',
       `"${protocol.title}" is a single machine, so it has no property that could catch a mutant.`,
-      'make it a role of a protocol with properties: defineProtocol({ id, roles: () => ({ name: role(machine, { stimuli }) }), properties }).',
+      'make the machine a role of a protocol with properties: defineProtocol({ id, roles: () => ({ name: role(machine, { stimuli }) }), properties }).',
     );
   }
   if (properties.length > 0) return;

@@ -113,7 +113,7 @@ function findLostObservation(_: LiveRun, steps: readonly LiveStep[]): BrokenAssu
   );
   if (at < 0) return undefined;
   return {
-    says: `In step ${at + 1}, the crash comes before an observation, which no monitor hears.`,
-    advice: 'If a monitor must hear it, call `observe` before the step writes.',
+    says: `In step ${at + 1}, the crash comes before an observation, so no monitor receives that observation.`,
+    advice: 'If a monitor needs the observation, call `observe` before the step writes.',
   };
 }

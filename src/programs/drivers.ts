@@ -148,7 +148,7 @@ const pathStep = /([a-p])(\d+)(?:\+([\d.]+))?(?:!(\d+))?/g;
 export function readPath(path: string) {
   const [, seed, mode, offsets, steps = ''] = /^(\d+)(i?)((?:\+\d+)*):(.*)$/.exec(path) ?? [];
   if (seed === undefined || steps.replaceAll(pathStep, '') !== '') {
-    const problem = `The path ${JSON.stringify(path)} is not that of a run with programs.`;
+    const problem = `The path ${JSON.stringify(path)} does not describe a run with programs.`;
     throw new FaultlineError('FL108', problem, 'copy it from the failure, or leave it out.');
   }
   const drive = async (run: LiveRun): Promise<void> => {

@@ -164,7 +164,8 @@ export class LiveMonitor {
   }
 
   #refuse(what: string): never {
-    const fix = 'let a monitor only change its own state: it is no part of the protocol.';
+    const fix =
+      'remove this from the monitor. A monitor only observes the protocol, so it may only change its own state.';
     throw new FaultlineError('FL107', `The monitor "${this.start.id}" ${what}.`, fix);
   }
 }

@@ -66,7 +66,7 @@ export class LiveNetwork {
     }
     const receiver = this.#run.processes[ids.indexOf(to)];
     if (receiver === undefined) {
-      const problem = `${sender.id} sends "${packet.type}" to "${to}", which is no process.`;
+      const problem = `${sender.id} sends "${packet.type}" to "${to}", which is not a process.`;
       throw new FaultlineError('FL201', problem, `use ${ids.join(', ')}.`);
     }
     if (serverTraits(this.#model, to) !== undefined) {

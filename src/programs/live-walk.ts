@@ -362,7 +362,7 @@ export class LiveWalk {
       const tried =
         count === 0
           ? ''
-          : ` Without that, the violation didn't occur in ${counted(count, 'run')}, but it may in more.`;
+          : ` Without that condition, the violation didn't occur in ${counted(count, 'run')}, although more runs might find it.`;
       return [`${says}${tried} ${advice}`];
     });
   }

@@ -232,7 +232,8 @@ export class ProgramInstance implements Instance {
     if (handlers === undefined || this.#thrown !== undefined) {
       return { context: this.log.at(-1)?.output.context, stimuli: [] };
     }
-    const fix = 'correct it: it must work after every step, as in state: () => ({ term, log }).';
+    const fix =
+      'correct the function so that it works after every step, as in state: () => ({ term, log }).';
     const context = this.#inGlue('its state() fails', fix, () => {
       const copy = handlers.state === undefined ? {} : copyData(handlers.state());
       if (isPlainObject(copy)) return copy;
@@ -345,7 +346,7 @@ export class ProgramInstance implements Instance {
   #send(to: string, packet: Packet): void {
     const { ids } = this.setup.live;
     if (ids.includes(to)) return this.addEffect({ kind: 'send', to, packet });
-    const problem = `it sends a message to ${JSON.stringify(to)}, which is no process`;
+    const problem = `it sends a message to ${JSON.stringify(to)}, which is not a process`;
     throw this.#fail('FL201', problem, `name the receiver first: ${ids.join(', ')}.`);
   }
 
@@ -417,7 +418,7 @@ export class ProgramInstance implements Instance {
   /** Makes the error for a step that never ends. */
   stall(why: string): FaultlineError {
     const fix =
-      'let it wait with a timer: during a step, the clock stands still and no message arrives.';
+      'make the code wait with a timer: during a step, the clock stands still and no message arrives.';
     return this.#fail('FL222', `the step never ends, because ${why}`, fix);
   }
 

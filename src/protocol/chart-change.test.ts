@@ -136,7 +136,7 @@ describe('alterChart', () => {
   it('refuses what XState refuses', () => {
     expect(() => alterChart(chart, { states: { start: { on: { go: 'nowhere' } } } })).toThrow(
       `[FL211] XState does not accept chart "chart" as altered: Invalid transition definition for state node 'chart.start': Child state 'nowhere' does not exist on 'chart'\n` +
-        '  Fix: mend the patch: a target is the name of a sibling state, ".child", or "#id".',
+        '  Fix: correct the patch: a target is the name of a sibling state, ".child", or "#id".',
     );
   });
 });

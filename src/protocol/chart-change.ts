@@ -98,7 +98,7 @@ export function alterChart<Chart extends AnyStateMachine>(chart: Chart, patch: C
     throw new FaultlineError(
       'FL211',
       `XState does not accept chart "${chart.id}" as altered: ${message.replace(/\s*\n\s*/g, ' ')}`,
-      'mend the patch: a target is the name of a sibling state, ".child", or "#id".',
+      'correct the patch: a target is the name of a sibling state, ".child", or "#id".',
       { cause: error },
     );
   }

@@ -25,13 +25,17 @@ describe('A property given as a formula', () => {
     [
       '<> p && q',
       { p: always },
-      '[FL306] The formula "<> p && q" names the predicate "q", which is not given.\n  Fix: use p.',
+      '[FL306] The formula "<> p && q" names the predicate "q", which is not defined in "where".\n  Fix: use p.',
     ],
-    ['<> p', {}, '[FL306] The formula "<> p" names the predicate "p", which is not given.'],
+    [
+      '<> p',
+      {},
+      '[FL306] The formula "<> p" names the predicate "p", which is not defined in "where".',
+    ],
     [
       '<> p',
       { p: always, q: always },
-      '[FL306] The formula "<> p" does not name the predicate "q", which is given.',
+      '[FL306] The formula "<> p" does not name the predicate "q", although "where" defines it.',
     ],
     // Properties that every object inherits aren't predicates.
     ['<> toString', {}, '[FL306] The formula "<> toString" names the predicate "toString"'],

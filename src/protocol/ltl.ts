@@ -176,7 +176,7 @@ export function formulaOver(text: string, predicates: object): LtlFormula {
   if (missing !== undefined) {
     throw new FaultlineError(
       'FL306',
-      `The formula "${text}" names the predicate "${missing}", which is not given.`,
+      `The formula "${text}" names the predicate "${missing}", which is not defined in "where".`,
       given.length === 0 ? `give "${missing}" in "where".` : `use ${given.join(', ')}.`,
     );
   }
@@ -184,7 +184,7 @@ export function formulaOver(text: string, predicates: object): LtlFormula {
   if (idle === undefined) return formula;
   throw new FaultlineError(
     'FL306',
-    `The formula "${text}" does not name the predicate "${idle}", which is given.`,
+    `The formula "${text}" does not name the predicate "${idle}", although "where" defines it.`,
     'use it in the formula, or take it out of "where".',
   );
 }
@@ -298,7 +298,7 @@ function ambiguous(input: Input): FaultlineError {
   return new FaultlineError(
     'FL304',
     `The formula "${input.text}" can be read in two ways at "${text}", character ${position}.`,
-    'put the operator that comes first, or this one, into parentheses with its operands.',
+    'add parentheses to show which of the two operators applies first.',
   );
 }
 

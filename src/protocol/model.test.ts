@@ -197,19 +197,19 @@ describe('modelOf', () => {
     ],
     [
       { network: { order: 'set', delivery: 'keeps', loss: { max: 1 } } },
-      '[FL104] The declaration has loss or duplication with delivery "keeps".\n  Fix: leave them out: it has both built in.',
+      '[FL104] The declaration has loss or duplication with delivery "keeps".\n  Fix: leave them out: "keeps" already includes loss and duplication.',
     ],
     [
       { network: { order: 'set', delivery: 'keeps', ignored: 'consumed' } },
-      '[FL104] The declaration has ignored "consumed" with delivery "keeps".\n  Fix: leave it out: no message is used up.',
+      '[FL104] The declaration has ignored "consumed" with delivery "keeps".\n  Fix: leave "ignored" out: with "keeps", a delivery never removes a message.',
     ],
     [
       { network: { order: 'fifo', ignored: 'deferred' } },
-      '[FL104] The declaration has ignored "deferred" with order "fifo".\n  Fix: use order "unordered" or "set": in a queue all that comes after would wait too.',
+      '[FL104] The declaration has ignored "deferred" with order "fifo".\n  Fix: use order "unordered" or "set": in a queue, a deferred message would block all messages behind it.',
     ],
     [
       { network: { ignored: 'deferred' }, time: { timeouts: 'timed', delayMax: 1 } },
-      '[FL104] The declaration has time.delayMax with ignored "deferred".\n  Fix: leave one of them out: a message that waits for its receiver has no last moment.',
+      '[FL104] The declaration has time.delayMax with ignored "deferred".\n  Fix: leave one of them out: a deferred message can wait forever, so it cannot have a maximum delay.',
     ],
   ])('refuses %j', (choices, problem) => {
     expect(() => modelOf(lamps, choices)).toThrow(problem);
@@ -330,7 +330,7 @@ describe('modelOf with invalid roles', () => {
     ]);
     expect(() => pair(() => false)).toThrow(
       '[FL106] "initially" leaves out every combination of inputs: there are 4.\n' +
-        '  Fix: let it return true for those with which behaviors may begin.',
+        '  Fix: make "initially" return true for each combination that a run may start with.',
     );
   });
 
@@ -341,7 +341,7 @@ describe('modelOf with invalid roles', () => {
       return modelOf(defineProtocol({ id: 'lamps', title: 'L', roles: () => ({ lamp }), faults }));
     };
     expect(() => withInput(['lamp'], {})).toThrow(
-      '[FL104] The declaration has a process "lamp" that restarts with durable data, and its input is no record',
+      '[FL104] The process "lamp" restarts with durable data, which it gets as input.recovered. But its input is not an object',
     );
     expect(withInput({ id: 'lamp' }, {}).processes).toHaveLength(1);
     for (const other of [{ restart: false }, { max: 0 }, { roles: [] }]) {

@@ -384,7 +384,7 @@ function startsOf(
   throw new FaultlineError(
     'FL106',
     `"initially" leaves out every combination of inputs: there are ${all.length}.`,
-    'let it return true for those with which behaviors may begin.',
+    'make "initially" return true for each combination that a run may start with.',
   );
 }
 

@@ -96,7 +96,7 @@ export function checkedChange<Change>({ type }: EventObject, change: Change): Ch
   throw new FaultlineError(
     'FL107',
     `The handler of an observer for "${type}" returns ${isFalsy ? JSON.stringify(change) : 'a promise'}.`,
-    'return what changes in the memory, {} if nothing does, or false for a violation.',
+    'return the changed fields of the memory, {} if nothing changes, or false for a violation.',
   );
 }
 

@@ -364,7 +364,7 @@ function lengthOf(array: readonly unknown[], cursor: Cursor): number {
   throw notPlain(
     `an array with the key ${JSON.stringify(String(other))}`,
     cursor,
-    'copy its items into a plain array, [...items], and keep what else you need in a field of its own.',
+    'copy its items into a plain array, [...items], and store any other data in a separate field.',
   );
 }
 
@@ -551,10 +551,10 @@ const typeReplacements: Readonly<Record<string, string>> = {
   bigint:
     'store its text instead, String(count), and make a bigint of it where you need one: BigInt(text).',
   function:
-    'keep it in a variable outside the chart, and use that: const log = …. The context can hold the name of a function.',
+    'keep it in a variable outside the chart: const log = …. The context can hold the name of a function.',
   number: 'store null instead.',
   object:
-    'store its data in a plain object: { ...value }. Keep what is no data in a variable outside the chart.',
+    'store its data in a plain object: { ...value }. Keep everything else in a variable outside the chart.',
   symbol: 'store a text instead.',
 };
 

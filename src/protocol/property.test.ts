@@ -23,7 +23,9 @@ describe('weak and strong', () => {
     'refuse fairness for the fault "%s"',
     (kind) => {
       const fault = { kind } as unknown as ActionClass;
-      expect(() => weak(fault)).toThrow(`[FL303] A fairness is declared of the kind "${kind}".`);
+      expect(() => weak(fault)).toThrow(
+        `[FL303] A fairness assumption has the unsupported kind "${kind}".`,
+      );
       expect(() => strong(fault)).toThrow('FL303');
     },
   );

@@ -549,24 +549,24 @@ function classOf(of: FairKind | ActionClass, extra?: unknown): ActionClass {
   if (typeof extra === 'object' && extra !== null) {
     throw new FaultlineError(
       'FL303',
-      `A fairness of the kind "${given.kind}" has a second argument.`,
+      `A fairness assumption of the kind "${given.kind}" has a second argument.`,
       `write one argument: ${JSON.stringify({ ...given, ...extra })}.`,
     );
   }
   if (!isFairKind(given.kind)) {
     throw new FaultlineError(
       'FL303',
-      `A fairness is declared of the kind "${String(given.kind)}".`,
-      `name one of ${Object.keys(classKeys).join(', ')}: a fault may always stay away.`,
+      `A fairness assumption has the unsupported kind "${String(given.kind)}".`,
+      `name one of ${Object.keys(classKeys).join(', ')}. Faults cannot be fair, because a protocol must not rely on a fault occurring.`,
     );
   }
-  requireKeys(`A fairness of the kind "${given.kind}"`, given, classKeys[given.kind]);
+  requireKeys(`A fairness assumption of the kind "${given.kind}"`, given, classKeys[given.kind]);
   const { each = false } = given as { readonly each?: unknown };
   const isFields = Array.isArray(each) && each.every((field) => typeof field === 'string');
   if (typeof each === 'boolean' || isFields) return given;
   throw new FaultlineError(
     'FL303',
-    'The "each" of a fairness is neither true nor a list of fields.',
+    'The option "each" of a fairness assumption must be true or a list of fields.',
     typeof each === 'string' ? `write each: ['${each}'].` : 'write each: true.',
   );
 }

@@ -82,7 +82,7 @@ describe('send, broadcast and reply', () => {
 
   it("can't reply to an event without a sender", () => {
     expect(() => sentBy(voter, { type: 'mixed' })).toThrow(
-      '[FL203] Chart "voter", in state "{}" on event "mixed", threw an error: reply() answers a message, and the event "mixed" comes from nobody.',
+      '[FL203] Chart "voter", in state "{}" on event "mixed", threw an error: reply() answers a message, and the event "mixed" has no sender.',
     );
   });
 

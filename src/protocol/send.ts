@@ -71,7 +71,7 @@ export function reply<
 
 function senderOf({ event }: { readonly event: EventObject }): ProcessId {
   if ('from' in event && typeof event.from === 'string') return event.from;
-  throw new Error(`reply() answers a message, and the event "${event.type}" comes from nobody.`);
+  throw new Error(`reply() answers a message, and the event "${event.type}" has no sender.`);
 }
 
 /**

@@ -195,7 +195,7 @@ export function requireLifetimes(
   if (odd === undefined) return;
   throw new FaultlineError(
     'FL213',
-    `${server} has a key, lease or session that lasts ${odd.delay} ms, which is no whole number of ticks of ${tick}.`,
+    `${server} has a key, lease or session that lasts ${odd.delay} ms, which is not a whole number of ticks of ${tick}.`,
     `choose a multiple of ${tick} as its lifetime, in the request or in the options of the role.`,
   );
 }

@@ -99,7 +99,11 @@ function nonFunctions({ protocol }: Model): readonly FaultlineError[] {
       .filter(([, sentence]) => sentence !== undefined && typeof sentence !== 'function')
       .map(
         ([name]) =>
-          new FaultlineError('FL108', `The sentence for "${name}" of ${role} is no function.`, fix),
+          new FaultlineError(
+            'FL108',
+            `The sentence for "${name}" of ${role} is not a function.`,
+            fix,
+          ),
       ),
   );
 }

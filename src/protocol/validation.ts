@@ -78,7 +78,7 @@ function checkNetwork(declared: DeclaredFailures): void {
   if (keeps && needing('consumes').some(isDeclared)) {
     refuse(
       `${needing('consumes').join(' or ')} with delivery "keeps"`,
-      'leave them out: it has both built in.',
+      'leave them out: "keeps" already includes loss and duplication.',
     );
   }
   if (keeps && faults.partition?.messages === 'dropped') {
@@ -92,7 +92,7 @@ function checkNetwork(declared: DeclaredFailures): void {
   if (ofQueues !== undefined && order !== 'fifo') {
     refuse(
       `${ofQueues} with order "${order}"`,
-      'use order "fifo": elsewhere messages have no order to lose.',
+      'use order "fifo": the other networks already deliver messages in any order.',
     );
   }
 }
@@ -100,19 +100,22 @@ function checkNetwork(declared: DeclaredFailures): void {
 function checkIgnored({ network: { order, delivery, ignored }, time }: DeclaredFailures): void {
   if (ignored === undefined) return;
   if (delivery === 'keeps') {
-    refuse(`ignored "${ignored}" with delivery "keeps"`, 'leave it out: no message is used up.');
+    refuse(
+      `ignored "${ignored}" with delivery "keeps"`,
+      'leave "ignored" out: with "keeps", a delivery never removes a message.',
+    );
   }
   if (ignored === 'consumed') return;
   if (order === 'fifo') {
     refuse(
       'ignored "deferred" with order "fifo"',
-      'use order "unordered" or "set": in a queue all that comes after would wait too.',
+      'use order "unordered" or "set": in a queue, a deferred message would block all messages behind it.',
     );
   }
   if (time.delayMax !== undefined) {
     refuse(
       'time.delayMax with ignored "deferred"',
-      'leave one of them out: a message that waits for its receiver has no last moment.',
+      'leave one of them out: a deferred message can wait forever, so it cannot have a maximum delay.',
     );
   }
 }
@@ -130,7 +133,7 @@ function checkTime({ time, processes }: DeclaredFailures): void {
   const someWaits = processes.some(({ awaits }) => Object.keys(awaits).length > 0);
   if (timeouts === 'accurate' && !someWaits) {
     refuse(
-      'accurate timeouts and no role that says whom its timers await',
+      'accurate timeouts, but no role with the option "awaits"',
       'add awaits: { timer: () => […] } to a role.',
     );
   }
@@ -410,8 +413,8 @@ export function validateProcesses(processes: readonly DeclaredProcess[], { crash
     if (restarts && durable.length > 0 && !inputs.every(canHoldRecovered)) {
       throw new FaultlineError(
         'FL104',
-        `The declaration has a process "${id}" that restarts with durable data, and its input is no record that could hold them as "recovered".`,
-        "let its input be a record, such as input: { others: ['one', 'two'] }.",
+        `The process "${id}" restarts with durable data, which it gets as input.recovered. But its input is not an object.`,
+        "use an object as the input, such as input: { others: ['one', 'two'] }.",
       );
     }
   }

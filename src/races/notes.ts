@@ -17,7 +17,7 @@ export const oneConnection: SearchNote = {
   topic: 'PGlite',
   kind: 'remark',
   scope: 'on the one connection of PGlite',
-  text: 'PGlite has one connection: transactions ran one after another, so races between them that PostgreSQL has were not tried.',
+  text: 'PGlite has one connection: transactions ran one after another. Races between concurrent transactions, which PostgreSQL allows, were not tried.',
 };
 
 /** Said if the requests of two tasks have waited on one connection. */
@@ -73,7 +73,7 @@ export function outsideTraffic(label: string): SearchNote {
     topic: 'outside',
     why: `code that no task started sends "${label}"`,
     kind: 'gap',
-    text: `"${label}" comes from code that no task started, such as a poller, so its moment was not scheduled. Start that code inside a task, and stop it before the task returns.`,
+    text: `"${label}" comes from code that no task started, such as a poller, so the search could not choose when it happens. Start that code inside a task, and stop it before the task returns.`,
   };
 }
 
@@ -81,9 +81,9 @@ export function outsideTraffic(label: string): SearchNote {
 export function longLoop(task: string): SearchNote {
   return {
     topic: 'loop',
-    why: `a long loop of ${task} was taken for polling`,
+    why: `a long loop of ${task} was treated as polling`,
     kind: 'gap',
-    text: `A loop of ${task} with hundreds of steps was taken for polling, so the schedules in which it ends before the other tasks go on were left out. Shorten it for the test, or let it sleep if it polls.`,
+    text: `A loop of ${task} with hundreds of steps was treated as polling. The search therefore left out the schedules in which the loop ends before the other tasks continue. Shorten the loop for the test, or add a sleep if it really polls.`,
   };
 }
 
@@ -91,7 +91,7 @@ export function longLoop(task: string): SearchNote {
 export function fewFreeRuns(count: number, fix: string): SearchNote {
   return {
     topic: 'free runs',
-    why: `the time was over before enough free runs. To try more, ${fix}`,
+    why: `time ran out before there were enough free runs. To try more, ${fix}`,
     kind: 'gap',
     text: `Races inside a server show only in free runs, and there was time for ${count}.`,
   };
@@ -250,7 +250,7 @@ export function poolTransaction(): Error {
 /** A task that is alive has got the error of a killed one. */
 export function killedTheWrongTask(task: string): Error {
   return new SetupError(
-    `${task} got the error that was meant for a killed task: they share a queue in memory, such as that of a full pool, and a kill stands for the death of a whole process.\n  Fix: give the pool a connection for each task, and create queues inside the tasks.`,
+    `${task} got the error that was meant for a killed task: the two tasks share a queue in memory, such as the queue of a full pool. A kill simulates the crash of a whole process, so tasks must not share such a queue.\n  Fix: give the pool a connection for each task, and create queues inside the tasks.`,
   );
 }
 

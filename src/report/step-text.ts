@@ -146,7 +146,7 @@ export function fairnessTexts({ fairBecause }: TraceCycle, isBrief = false): rea
   const possible = fairBecause.find((reason) => reason.startsWith(notAssumed));
   if (possible !== undefined) {
     const what = possible.slice(notAssumed.length);
-    return [`The property doesn't assume what was possible all along: ${what}`];
+    return [`This was possible all along, but no fairness assumption requires it: ${what}`];
   }
   return isBrief || fairBecause.length === 0 ? [] : [`fair: ${fairBecause.join('; ')}`];
 }

@@ -59,7 +59,7 @@ export class ProcessTimers {
       throw new FaultlineError(
         'FL212',
         `The timer "${name}" starts with the delay ${String(delayMs)}.`,
-        'let the delay be a number, 0 or more.',
+        'use a number of 0 or more as the delay.',
       );
     }
     this.stop(name);

@@ -250,7 +250,7 @@ describe('runProcess', () => {
     const user = await run({ process: 'client', transport, storage });
     const amount = 'x'.repeat(1000);
     await expect(user.send({ type: 'order', amount })).rejects.toThrow(
-      /FL706.*"client" would send "add" to counter with 11\d\d bytes, and its transport carries 1000/,
+      /FL706.*"client" would send "add" to counter with 11\d\d bytes, but its transport carries at most 1000/,
     );
     await expect(user.ended).rejects.toThrow('FL706');
     expect(JSON.stringify(await storage.read())).not.toContain('xxx');

@@ -361,8 +361,8 @@ class Running implements RunningProcess {
   #fullError(receiver: ProcessId): FaultlineError {
     return new FaultlineError(
       'FL708',
-      `The process "${this.id}" did not take the event: it would send a message to ${receiver}, which has not confirmed those that wait for it.`,
-      `start ${receiver} again, and send the event later; or let more wait, with "undeliveredMax" of runProcess.`,
+      `The process "${this.id}" did not take the event: it would send a message to ${receiver}, which has not confirmed its earlier messages.`,
+      `start ${receiver} again, and send the event later. To allow more unconfirmed messages, raise "undeliveredMax" of runProcess.`,
     );
   }
 
@@ -466,7 +466,7 @@ class Running implements RunningProcess {
     if (bytes + resentBytesMax <= frameBytesMax) return;
     throw new FaultlineError(
       'FL706',
-      `The process "${this.id}" would send "${String(message?.type)}" to ${to} with ${bytes} bytes, and its transport carries ${frameBytesMax}.`,
+      `The process "${this.id}" would send "${String(message?.type)}" to ${to} with ${bytes} bytes, but its transport carries at most ${frameBytesMax}.`,
       'send less at once, or raise the limit for all processes: `frameBytesMax` of tcpTransport, `max_payload` of a NATS server.',
     );
   }

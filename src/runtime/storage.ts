@@ -254,7 +254,7 @@ class FileStorage implements Storage {
   #damaged(count: number, start: number, line: Buffer): FaultlineError {
     // A power failure can leave sectors of the last record unwritten, but a failing disk can also clear written ones.
     const hasHole = line.includes(Buffer.alloc(holeBytesMin));
-    const ifTorn = ` Only if it is the last record and the power failed while it was written, cut the file to ${start} bytes instead.`;
+    const ifTorn = ` If the power failed while this record was being written, and it is the last record, cut the file to ${start} bytes instead. Never cut the file in any other case.`;
     return this.#unreadable(
       `record ${count} is damaged${hasHole ? ', with zeros in it' : ''}`,
       `${startAnew}${hasHole ? ifTorn : ''}`,

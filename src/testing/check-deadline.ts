@@ -57,7 +57,7 @@ export class CheckDeadline {
     if (this.#timeout === undefined || ending !== 'interrupted' || verdict !== 'unknown') return [];
     const { ms, fix } = this.#timeout;
     return [
-      `The check didn't finish within the timeout of this test, which is ${ms} ms.\n  Fix: limit what grows, if the report names something. Otherwise ${fix}.`,
+      `The check didn't finish within the timeout of this test, which is ${ms} ms.\n  Fix: if the report names data that keeps growing, limit that data. Otherwise ${fix}.`,
     ];
   }
 }

@@ -341,7 +341,7 @@ export class ConformanceRunner {
     const { protocol, processes } = this.#model;
     if (this.#counts.steps === 0) {
       throw new Error(
-        `There is nothing to test: in these runs, no ${this.#settings.role ?? 'process'} of "${protocol.id}" does more than to start.\n  Fix: give a role "stimuli", choose a size in which it acts, or raise "runs" and "stepsMax".`,
+        `There is nothing to test: in these runs, no ${this.#settings.role ?? 'process'} of "${protocol.id}" takes a step after its start.\n  Fix: give a role "stimuli", choose a size in which it acts, or raise "runs" and "stepsMax".`,
       );
     }
     const driven = [...this.#driven.values()];

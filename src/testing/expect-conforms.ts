@@ -198,7 +198,7 @@ async function plannedProcesses(
       ? 'raise "statesMax"'
       : 'give a role "stimuli", or choose a size in which it acts';
     throw new Error(
-      `There is nothing to test: no ${role ?? 'process'} of "${protocol.id}" does more than to start.\n  Fix: ${fix}.`,
+      `There is nothing to test: no ${role ?? 'process'} of "${protocol.id}" takes a step after its start.\n  Fix: ${fix}.`,
     );
   }
   if (isCut) console.warn(cutText(protocol, choices));

@@ -253,7 +253,7 @@ class InterleavingSearch {
     const isStuck = durationMs > Math.max((this.#endsAt - begunAt) / 2, 2 * timeMinMs);
     if (this.#runner.hasPassed && this.#repeated === undefined && !isStuck) return;
     throw new Error(
-      `The time was over when a schedule had run for ${(durationMs / 1000).toFixed(1)} s. ${progress}\n  Fix: if it is only slow, ${fix}.`,
+      `Time ran out after one schedule had run for ${(durationMs / 1000).toFixed(1)} s. ${progress}\n  Fix: if it is only slow, ${fix}.`,
     );
   }
 

@@ -138,7 +138,7 @@ async function runCharts(
   // Rethrow an error in a chart or a property with the trace that leads to it.
   const found = counterexample === null ? chosen.sideEffect : chosen.follow(counterexample[0]);
   if (found === undefined && counterexample !== null) {
-    throw new Error(`fast-check found a run and lost it again.`);
+    throw new Error(`fast-check found a failing run, but could not repeat it.`);
   }
   if (found === undefined) {
     // A path selects a single run.

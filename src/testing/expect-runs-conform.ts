@@ -92,7 +92,7 @@ const optionKeys: Keys<RunsConformanceOptions> = {
 };
 
 function describeUnsteady(run: number, seed: number): string {
-  return `fast-check found it in run ${run}, but the same steps didn't fail again: your code depends on chance, on time, or on what "start" leaves of earlier runs. To repeat all runs, add the option { seed: ${seed} }.`;
+  return `fast-check found it in run ${run}, but the same steps didn't fail again: your code depends on chance, on time, or on data from earlier runs that "start" does not reset. To repeat all runs, add the option { seed: ${seed} }.`;
 }
 
 /** Lets fast-check generate runs as lists of commands, until one fails. */

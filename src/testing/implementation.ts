@@ -194,7 +194,7 @@ export function warnOfTimers(processes: readonly DrivenProcess[]): void {
 export function warnOfAnswers(processes: readonly ProcessId[]): void {
   if (processes.length === 0) return;
   console.warn(
-    `Not tested: the steps in which an invoked actor answers ${processes.join(', ')}, and the states that only they lead to. To test them, make the actor a role.`,
+    `Not tested: the steps in which an invoked actor answers ${processes.join(', ')}, and the states that are reachable only through those steps. To test them, make the actor a role.`,
   );
 }
 

@@ -61,7 +61,7 @@ export async function runLive(model: Model, options: RunsOptions): Promise<WalkR
       ? 'raise the time limit that is configured for fast-check'
       : timeout!.fix;
     throw new Error(
-      `It is not known whether runs of "${model.protocol.id}" violate a property: the time was over after ${walks} of ${counted(runs ?? 1, 'run')}.\n  Fix: leave out "runs", or ${more}.`,
+      `It is not known whether runs of "${model.protocol.id}" violate a property: time ran out after ${walks} of ${counted(runs ?? 1, 'run')}.\n  Fix: leave out "runs", or ${more}.`,
     );
   });
 }

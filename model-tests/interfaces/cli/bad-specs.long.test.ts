@@ -210,10 +210,10 @@ export const protocol = defineProtocol({
     writeFileSync(join(folder, 'nodes.mjs'), text);
     const outcome = await faultline(['check', 'nodes.mjs'], { cwd: folder });
     const says = `[FL214] The chart of node2, in state "{}" on event "timeout", depends on the
-variable "leader" of a module: in a fresh copy of "nodes.mjs" it does something
-else.
-  Fix: keep the value in the context; what another process knows has to arrive
-  in a message.
+variable "leader" of a module: in a fresh copy of "nodes.mjs" it gives a different
+result.
+  Fix: keep the value in the context. If another process needs the value, send
+  it in a message.
 `;
     expect(outcome).toEqual({ code: 2, signal: null, stdout: '', stderr: says });
   });
@@ -251,8 +251,8 @@ for state node 'server.open': Child state 'shut' does not exist on 'server'
     {
       what: 'a chart with an unknown initial state',
       spec: 'unknown-initial.ts',
-      says: `[FL211] Chart "server" starts in "opened", which is none of its states: open.
-  Fix: let "initial" be the name of one of them.
+      says: `[FL211] Chart "server" starts in "opened", which is not one of its states: open.
+  Fix: set "initial" to one of these names.
 `,
     },
     {
@@ -325,7 +325,7 @@ ${firstStep}`,
       spec: 'broken-charts.ts#property-throws',
       says: `[FL302] The property "short" threw an error: no such field
 (model-tests/sample-specs/broken-charts.ts:90:59)
-  Fix: correct it: it must work in every reachable state.
+  Fix: correct the property so that it works in every reachable state.
 ${firstStep} 2        ● fail
       [failed]
 `,

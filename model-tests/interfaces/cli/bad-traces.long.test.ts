@@ -16,7 +16,7 @@ beforeAll(async () => {
   whole = readFileSync(join(folder, 'ping-pong.twoBalls.oneBall.json'), 'utf8');
 });
 
-const changed = `find the trace again with the present spec.`;
+const changed = `check the current spec again to get a new trace.`;
 const mangled = `give a file that was written by Faultline, whole and unchanged.`;
 
 describe.concurrent('a trace file', () => {
@@ -40,7 +40,7 @@ describe.concurrent('a trace file', () => {
     const at = whole.indexOf('"kind": "stimulus"');
     await expectRefusal(
       whole.slice(0, at + 3),
-      `[FL501] cut.json: The text is no trace. It ends in the middle, after ${at + 3}
+      `[FL501] cut.json: The text is not a trace. It ends in the middle, after ${at + 3}
 characters.
   Fix: ${mangled}
 `,
@@ -48,14 +48,14 @@ characters.
   });
 
   it('is rejected if it is empty', async () => {
-    const problem = 'The text is no trace. It is empty.';
+    const problem = 'The text is not a trace. It is empty.';
     await expectRefusal('', `[FL501] empty.json: ${problem}\n  Fix: ${mangled}\n`);
   });
 
   it('is rejected if it is not JSON', async () => {
     await expectRefusal(
       whole.replace('"version": 1', 'version: 1'),
-      `[FL501] not-json.json: The text is no trace. It is not JSON from line 3, column
+      `[FL501] not-json.json: The text is not a trace. It is not JSON from line 3, column
 3 on.
   Fix: ${mangled}
 `,
@@ -65,7 +65,7 @@ characters.
   it('is rejected if it has an unknown action', async () => {
     await expectRefusal(
       whole.replace('"kind": "stimulus"', '"kind": "wish"'),
-      `[FL501] wish.json: The text is no trace. At steps[0].action.kind "deliver",
+      `[FL501] wish.json: The text is not a trace. At steps[0].action.kind "deliver",
 "drop", "duplicate", "reorder", "timeout", "stimulus", "answer", "restart",
 "crash", "pause", "resume", "drift", "partition", "heal", "tick" was expected.
   Fix: ${mangled}
@@ -78,8 +78,8 @@ characters.
       whole.replace('"version": 1', '"version": 3'),
       `[FL502] version.json: The trace is of version 3 of the trace format; this
 Faultline reads versions 1 and 2.
-  Fix: find the trace again with this Faultline, or replay it with the one that
-  wrote it.
+  Fix: check the spec again to get a new trace, or replay the trace with the
+  version of Faultline that wrote it.
 `,
     );
   });
@@ -87,8 +87,8 @@ Faultline reads versions 1 and 2.
   it('is rejected if a recorded change was edited', async () => {
     await expectRefusal(
       whole.replace('"after": 0', '"after": 5'),
-      `[FL503] edited.json: Step 1 ("stimulus serve at server") does something else
-than the trace says: server state "idle" → "waiting", server context.left 1 → 0,
+      `[FL503] edited.json: Step 1 ("stimulus serve at server") has a different effect
+than in the trace: server state "idle" → "waiting", server context.left 1 → 0,
 ping server → returner sent, where the trace has server state "idle" →
 "waiting", server context.left 1 → 5, ping server → returner sent.
   Fix: ${changed}
@@ -101,7 +101,7 @@ ping server → returner sent, where the trace has server state "idle" →
     await expectRefusal(
       JSON.stringify({ ...trace, steps: trace.steps.slice(1) }),
       `[FL503] step-out.json: Step 1 ("deliver ping server → returner") cannot be
-taken; enabled there is: stimulus serve at server.
+taken. The enabled steps are: stimulus serve at server.
   Fix: ${changed}
 `,
     );

@@ -134,7 +134,7 @@ describe.concurrent('an ITF trace of Faultline', () => {
       expect(text).not.toBe(JSON.stringify(itf));
       const { code, stdout, stderr } = await replay(what.replace(' ', '-'), text);
       expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
-      expect(oneLine(stderr)).toContain(`The text is no trace. At ${place}`);
+      expect(oneLine(stderr)).toContain(`The text is not a trace. At ${place}`);
     },
   );
 
@@ -199,7 +199,7 @@ describe.concurrent('an ITF trace of another tool', () => {
     const { code, stdout, stderr } = await replay('lost', text, ...model);
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
     expect(oneLine(stderr)).toMatch(
-      /^\[FL504\] lost.itf.json: No 2 steps or fewer lead from state 1 of the trace to state 2\. What comes nearest is the state after .*: there /,
+      /^\[FL504\] lost.itf.json: No 2 steps or fewer lead from state 1 of the trace to state 2\. The closest match is the state after .*, where /,
     );
   });
 
@@ -216,7 +216,9 @@ describe.concurrent('an ITF trace of another tool', () => {
   it('is rejected if it is truncated', async () => {
     const { code, stderr } = await replay('cut', text.slice(0, 80), ...model);
     expect(code).toBe(2);
-    expect(oneLine(stderr)).toContain('[FL501] cut.itf.json: The text is no trace. It ends in the');
+    expect(oneLine(stderr)).toContain(
+      '[FL501] cut.itf.json: The text is not a trace. It ends in the',
+    );
   });
 });
 

@@ -152,7 +152,7 @@ describe('a file with a machine', () => {
 
   it.each([
     ['needy.ts', 'the function "make", which makes a machine only with certain arguments.'],
-    ['started.ts', 'starts in "b", which is none of its states'],
+    ['started.ts', 'starts in "b", which is not one of its states'],
     ['inside.ts', 'exports neither a machine nor a protocol. Fix'],
     ['old.ts', 'is written for XState 4: it uses "xstate/lib/model".'],
   ])('is refused with the reason: %s', async (file, reason) => {

@@ -44,7 +44,7 @@ const files: readonly Mistake[] = [
   },
   {
     code: 'FL211',
-    fix: 'let "initial" be the name of one of them',
+    fix: 'set "initial" to one of these names',
     broken: machine(go).replace("initial: 'a'", "initial: 'c'"),
     fixed: machine(go),
   },
@@ -122,7 +122,7 @@ const steps: readonly Mistake[] = [
   },
   {
     code: 'FL204',
-    fix: 'take what it needs from the input or from an event',
+    fix: 'pass the data to the chart in its input or in an event',
     broken: machine(
       "on: { go: { target: 'b', guard: ({ context }) => context.form.getSnapshot().context.isValid } }",
       'context: ({ input }) => ({ form: input.form }), ',
@@ -131,7 +131,7 @@ const steps: readonly Mistake[] = [
   },
   {
     code: 'FL208',
-    fix: 'depend on context and event only',
+    fix: 'depend only on the context and the event',
     broken: `let isOdd = false;\n${machine(going('assign({ isOdd: () => (isOdd = !isOdd) })'), 'context: { isOdd: false }, ')}`,
     fixed: machine(
       going('assign({ isOdd: ({ context }) => !context.isOdd })'),
@@ -159,7 +159,7 @@ const steps: readonly Mistake[] = [
   },
   {
     code: 'FL212',
-    fix: 'let the delay be a number, 0 or more',
+    fix: 'use a number of 0 or more as the delay',
     broken: machine(going("raise({ type: 'end' }, { delay: NaN })")),
     fixed: machine(going("raise({ type: 'end' }, { delay: 0 })")),
   },
@@ -179,7 +179,7 @@ const steps: readonly Mistake[] = [
   },
   {
     code: 'FL215',
-    fix: 'let the guard return true or false, and let what it waits for arrive as an event',
+    fix: 'make the guard return true or false. Do the asynchronous work elsewhere, and pass its result in an event',
     broken: machine("on: { go: { target: 'b', guard: async () => true } }"),
     fixed: machine("on: { go: { target: 'b', guard: ({ event }) => event.isAllowed } }"),
   },

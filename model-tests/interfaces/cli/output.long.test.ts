@@ -80,7 +80,7 @@ describe.concurrent('a full disk', () => {
 
   it('causes an error with exit code 2 if the output does not fit', async () => {
     const says = `[FL604] The output cannot be written: ${noSpace}.
-  Fix: make room, or send it elsewhere.
+  Fix: free some disk space, or send the output elsewhere.
 `;
     const { code, stderr } = await shell(`faultline check ${pingPong} --json > /dev/full`);
     expect({ code, stderr }).toEqual({ code: 2, stderr: says });

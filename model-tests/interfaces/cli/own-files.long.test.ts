@@ -59,7 +59,7 @@ it('--save replaces its own traces, but no file of the user and no edited pictur
   const edited = project.read('lock.dark.2.svg').replace('</svg>', '<g/></svg>');
   expect(project.read('lock.dark.2.svg')).not.toBe(dark);
   project.write('lock.dark.2.svg', edited);
-  expect((await save('dark')).stderr).toContain('the new one is "lock.dark.2.2.svg"');
+  expect((await save('dark')).stderr).toContain('the new trace is in "lock.dark.2.2.svg"');
   const names = ['lock.dark.json', 'lock.dark.2.svg', 'lock.dark.2.2.svg'];
   expect(names.map(project.read)).toEqual(['[1]', edited, dark]);
 });

@@ -333,7 +333,7 @@ it.each([
   ],
   [
     { sentences: { server: { vote: 'votes' } } },
-    'The sentence for "vote" of server is no function.',
+    'The sentence for "vote" of server is not a function.',
   ],
 ])('tells the author of a declaration that is never used: %j', (declared, problem) => {
   const [step] = walk({ ...raft, ...declared } as unknown as Protocol, 'tiny', 7);

@@ -218,7 +218,7 @@ describe.skipIf(!hasBrowser)('the lab in a browser', () => {
 
   it.each([
     ['#two-phase-commit/tiny?t=0.zz.1', 'only 0 of its 2 steps can be replayed'],
-    ['#two-phase-commit/tiny?t=-1.%00', 'The link begins in "-1", which is no initial state'],
+    ['#two-phase-commit/tiny?t=-1.%00', 'The link begins in "-1", which is not an initial state'],
     ['#no-such-protocol', 'There is no protocol "no-such-protocol" here.'],
     ['#two-phase-commit/huge', 'There is no size "huge"'],
     [`#two-phase-commit/tiny?t=${'0.'.repeat(5000)}`, 'steps can be replayed'],

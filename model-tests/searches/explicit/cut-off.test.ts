@@ -70,7 +70,7 @@ describe('A liveness property under a constraint', () => {
     expect(text).toMatch(/How the goal of served gets out of reach:\n[^]* 1 .*timeout 100/);
     expect(text.split('\n').slice(-3)).toEqual([
       "The bounds cut off behaviors that were still waiting for the goal of served, so a livelock isn't ruled out.",
-      "After 1 step, the goal of served can no longer be reached within the bounds. They are still 4 steps away. If larger bounds don't make this path longer, suspect a livelock.",
+      "After 1 step, the goal of served can no longer be reached within the bounds. The bounds are still 4 steps away. If larger bounds don't make this path longer, suspect a livelock.",
       expect.stringMatching(/^Holds in bounds\./),
     ]);
   });
@@ -83,7 +83,7 @@ describe('A liveness property under a constraint', () => {
 
   it('says that the bounds may be used up if only the last attempt fails', () => {
     expect(lastLines(retrying((attempt) => attempt !== 5))).toContain(
-      'After 4 steps, the goal of served can no longer be reached within the bounds. The next step can leave them',
+      'After 4 steps, the goal of served can no longer be reached within the bounds. The next step can exceed the bounds',
     );
   });
 

@@ -248,7 +248,10 @@ describe('properties', () => {
     });
 
   it.each([
-    [{}, 'Left out because the protocol itself violates them, which it should not: clean.'],
+    [
+      {},
+      'Left out because the original protocol already violates them, which is unexpected: clean.',
+    ],
     [{ clean: 'violated' }, 'Left out because they are expected to be violated: clean.'],
   ])("catch nothing if the original doesn't satisfy them: %j", async (expectations, sentence) => {
     const text = textOf(await mutate(protocolWith(expectations)));

@@ -257,7 +257,7 @@ describe('The horizon', () => {
 
   it('names a time between two ticks', () => {
     expect(doubtsOf(checkSync(waiting(() => false, 2500)))).toEqual([
-      'The time in "until" of p lies between two ticks of 1000 ms, where nothing is checked. Let time.tick divide all durations.',
+      'The time in "until" of p lies between two ticks of 1000 ms, where nothing is checked. Choose a time.tick that divides all durations.',
     ]);
   });
 

@@ -22,7 +22,7 @@ function announcement(count: number) {
 
 it('rejects a crash that could cut off too long a broadcast', () => {
   expect(() => checkSync(announcement(17), { statesMax: 10 })).toThrow(
-    '[FL109] A step sends 17 messages, of which a crash with "cutsBroadcast" may cut off any part',
+    '[FL109] A step sends 17 messages. With "cutsBroadcast", a crash can lose any subset of them',
   );
   expect(checkSync(announcement(3), { statesMax: 10 }).ending).toBe('statesMax');
 });

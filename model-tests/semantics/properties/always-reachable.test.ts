@@ -89,7 +89,7 @@ describe('alwaysReachable', () => {
     const [result] = checkSync(election({ isKeyNeeded: true })).properties;
     expect(result).toMatchObject({
       verdict: 'unknown',
-      why: 'from one state, the goal is neither within the bounds nor in 5000 states searched without them',
+      why: 'one state cannot reach the goal within the bounds, and a search of 5000 states beyond the bounds did not find the goal either',
       trace: undefined,
     });
     expect(result!.cutOff?.trace?.steps).toHaveLength(4);

@@ -80,7 +80,7 @@ describe('A loop of equal steps', () => {
     const long: Test = (world) =>
       twice(world, (name) => repeat(name === 'ada' ? 600 : 1, () => world.call('count', () => 0)));
     expect((await search(long, { preemptionsMax: 0 })).text).toMatch(
-      /not complete, because a long loop of ada was taken for polling\.$/,
+      /not complete, because a long loop of ada was treated as polling\.$/,
     );
     const counting = locking(['ada', 'eve'], Infinity, (tries) => `lock ${tries}`);
     expect((await search(counting, { ...systematic, schedulesMax: 12 })).text).toMatch(
@@ -264,7 +264,7 @@ describe('Code that no task started', () => {
 });
 
 describe('The end of the time', () => {
-  const over = /^The time was over[^]*Fix: if it is only slow, pass \{ timeMaxMs: 60_000 \}\.$/;
+  const over = /^Time ran out[^]*Fix: if it is only slow, pass \{ timeMaxMs: 60_000 \}\.$/;
 
   it('interrupts a test that waits forever', () =>
     expect(search(() => new Promise(() => undefined), { timeMaxMs: 1 })).rejects.toThrow(over));

@@ -189,8 +189,8 @@ function differenceIn(one: Inputs, other: Inputs): string | undefined {
 function differentJob(name: string): FaultlineError {
   return new FaultlineError(
     'FL407',
-    `The first process of this job checks something else: ${name} is different.`,
-    'use the same spec, options and version of Faultline as it does, or name another job.',
+    `This process and the first process of the job were started with different checks: ${name} is different.`,
+    'use the same spec, options and version of Faultline as the first process, or name another job.',
   );
 }
 
@@ -198,7 +198,7 @@ function replaced(shard: number): FaultlineError {
   return new FaultlineError(
     'FL407',
     `Another process has taken over shard ${shard + 1}, because this one had lost its connection.`,
-    'leave the work to it.',
+    'do not restart this process, because the other process continues its work.',
   );
 }
 

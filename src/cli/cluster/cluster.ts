@@ -142,7 +142,7 @@ export async function searchShard(
 function noShard({ shardCount, job }: Cluster): FaultlineError {
   return new FaultlineError(
     'FL408',
-    `Each of the ${shardCount} shards of the job "${job}" has a process.`,
+    `Each of the ${shardCount} shards of the job "${job}" already has a process.`,
     'wait for the result of the others, or name another job.',
   );
 }

@@ -173,7 +173,7 @@ export function urlOf(url: string): URL {
   const hasSecret = url.includes('@');
   throw new FaultlineError(
     'FL601',
-    `"${hasSecret ? `…${url.slice(url.lastIndexOf('@'))}` : url}" is no address of a NATS server.`,
+    `"${hasSecret ? `…${url.slice(url.lastIndexOf('@'))}` : url}" is not the address of a NATS server.`,
     `write ${url.includes(',') ? 'one server: ' : ''}nats://<host>:4222, or tls://<user>:<password>@<host>:4222.${hasSecret ? ' In a password, write "/" as %2F, "?" as %3F, "#" as %23 and "%" as %25.' : ''}`,
   );
 }

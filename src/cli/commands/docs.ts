@@ -226,7 +226,11 @@ async function fillSections(
     if (!charted.hasCharts) docgen.withSection(present, 'chart', '');
   } else if (!charted.hasCharts || docgen.hasProtocolSections(present)) {
     if (protocols.length > 1)
-      refuse('into', path, 'name one spec; a file has the sections of one.');
+      refuse(
+        'into',
+        path,
+        'name only one spec, because all sections of a file must be about the same spec.',
+      );
     const [{ protocol, spec, variables }] = protocols as [FoundSpec];
     // A file without sections is refused before the checks.
     docgen.withSections(present, protocol, []);

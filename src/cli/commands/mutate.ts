@@ -67,7 +67,7 @@ function hintLines(result: MutateResult, given: MutateInput, columns: number): r
   const flag = flagFor('mutant', result.model.protocol.parameters);
   const argv = [...given.argv, flag, survivor.name].map(shellWord);
   const advice =
-    'Add a property that such a run violates, or give the reason to allow it in "survivors". To check one mutant, and print it as an entry for "mutations":';
+    'Add a property that such a run violates, or explain in "survivors" why the run is acceptable. This command checks one mutant, and prints it as an entry for "mutations":';
   return ['', ...wrap(advice, columns), `  npx faultline ${argv.join(' ')}`];
 }
 

@@ -158,7 +158,7 @@ async function replayForeign(typed: ReplayInput, itf: ItfTrace): Promise<Replaye
   const notes = [
     `Matched ${counted(length, 'state')} of the trace${steps}.`,
     ...(ignored.length === 0 ? [] : [`Not compared: ${ignored.join(', ')}.`]),
-    ...(isEmpty ? ['Nothing was checked: no variable that is compared ever changes.'] : []),
+    ...(isEmpty ? ['Nothing was checked: none of the compared variables ever changes.'] : []),
   ];
   const matched = { states: length, notCompared };
   return { trace, about: { spec: found.spec, property }, notes, isEmpty, matched };

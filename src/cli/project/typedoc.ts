@@ -110,7 +110,7 @@ function addCharts(app: Application, project: ProjectReflection, found: readonly
         .toSorted((first, second) => first.line! - second.line!)[0] ??
       {};
     if (parts === undefined) {
-      const why = problems.join(' ') || 'its file does not make it while it loads.';
+      const why = problems.join(' ') || 'the machine is not created when its file loads.';
       app.logger.warn(`No chart for ${reflection.getFriendlyFullName()}: ${why}`);
       continue;
     }

@@ -140,6 +140,6 @@ export function nothingInside(): FaultlineError {
   return new FaultlineError(
     'FL405',
     'The constraint rejects every initial state: there is nothing to check.',
-    'let it accept at least one initial state.',
+    'change the constraint so that it accepts at least one initial state.',
   );
 }

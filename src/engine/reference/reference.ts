@@ -193,7 +193,7 @@ export class Reference {
     throw new FaultlineError(
       'FL402',
       `The action "${labelOf(action)}" is not enabled here.`,
-      'let guards and effects depend on context and event only; or, when the trace is from a file, find it again with the present spec.',
+      'make guards and actions depend only on the context and the event. If the trace is from a file, check the current spec again to get a new trace.',
     );
   }
 

@@ -142,8 +142,8 @@ function kindOf(logic: AnyActorLogic): ActorKind {
   if ('config' in logic && after(observable.next) === undefined) return 'callback';
   throw new FaultlineError(
     'FL204',
-    'A chart runs an actor with logic of its own, which the checker cannot continue from a state.',
-    'make it with fromPromise, fromObservable, fromCallback or fromTransition, or let it be a machine.',
+    'A chart runs an actor with custom logic. The checker cannot restore such an actor from a stored state.',
+    'create the actor with fromPromise, fromObservable, fromCallback, fromTransition or createMachine.',
   );
 }
 

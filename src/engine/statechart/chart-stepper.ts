@@ -199,7 +199,7 @@ class StepComputer {
     if (this.#runner.surroundings.policy.lent?.hasChanged(among) !== true) return;
     throw new FaultlineError(
       'FL207',
-      `${placeText({ chart: this.#runner.machine, from, event })} changes an object of a stimulus in place, or an earlier step has.`,
+      `${placeText({ chart: this.#runner.machine, from, event })} changes an object of a stimulus in place. The change may also come from an earlier step.`,
       'make a new object instead, as in { ...job, isDone: true }.',
     );
   }
@@ -383,13 +383,13 @@ function requireSame(place: Place, first: LocalStep, second: LocalStep): void {
   if (known.length === again.length && known.some((logic, index) => logic !== again[index])) {
     throw new FaultlineError(
       'FL208',
-      `${placeText(place)} makes new logic for each actor that it spawns.`,
-      'make it once, in a variable outside the chart, and spawn that: const worker = createMachine({ … }).',
+      `${placeText(place)} creates new actor logic each time that it spawns an actor.`,
+      'create the logic once, outside the chart, and pass that variable to spawn: const worker = createMachine({ … }).',
     );
   }
   throw new FaultlineError(
     'FL208',
     `Chart "${chart.id}" answered event "${event.type}" in two ways when the same step was computed twice.`,
-    'let guards and effects depend on context and event only: no counters or caches outside the chart, and no regular expression with the flag g.',
+    'make guards and actions depend only on the context and the event: no counters or caches outside the chart, and no regular expression with the flag g.',
   );
 }

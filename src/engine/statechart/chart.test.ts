@@ -190,7 +190,7 @@ describe('unsupported chart features', () => {
     [
       'an initial state that is not there',
       createMachine({ id: 'c', initial: 'a', states: { a: { initial: 'd', states: { b: {} } } } }),
-      '[FL211] State "a" of chart "c" starts in "d", which is none of its states: b.\n  Fix: let "initial" be the name of one of them.',
+      '[FL211] State "a" of chart "c" starts in "d", which is not one of its states: b.\n  Fix: set "initial" to one of these names.',
     ],
   ];
 

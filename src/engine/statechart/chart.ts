@@ -242,8 +242,8 @@ export function startOf(node: AnyStateNode): AnyStateNode['initial'] {
     const { initial } = node.config as { readonly initial?: unknown };
     throw new FaultlineError(
       'FL211',
-      `${placeOf(node)} starts in "${String(initial)}", which is none of its states: ${Object.keys(node.states).join(', ')}.`,
-      'let "initial" be the name of one of them.',
+      `${placeOf(node)} starts in "${String(initial)}", which is not one of its states: ${Object.keys(node.states).join(', ')}.`,
+      'set "initial" to one of these names.',
     );
   }
 }

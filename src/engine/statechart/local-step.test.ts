@@ -207,7 +207,7 @@ describe('the check that steps are deterministic', () => {
       ),
     ).toThrow(
       '[FL208] Chart "counting" answered event "count" in two ways when the same step was computed twice.\n' +
-        '  Fix: let guards and effects depend on context and event only: no counters or caches outside the chart, and no regular expression with the flag g.',
+        '  Fix: make guards and actions depend only on the context and the event: no counters or caches outside the chart, and no regular expression with the flag g.',
     );
   });
 
@@ -441,7 +441,7 @@ describe('timers', () => {
       const poll = raise({ type: 'poll' }, { delay: 30, ...(id !== undefined && { id }) });
       const chart = createMachine({ id: 'twice', on: { start: { actions: poll } } });
       expect(() => walk(chart, 'start', 'start')).toThrow(
-        '[FL212] Chart "twice", in state "{}" on event "start", raises "poll" after a delay while an earlier one waits, and XState would let both come.\n' +
+        '[FL212] Chart "twice", in state "{}" on event "start", raises "poll" with a delay while an earlier such event is still pending. XState would deliver both.\n' +
           `  Fix: give it an id, and cancel it first: [cancel('poll'), raise({ type: 'poll' }, { delay, id: 'poll' })].`,
       );
     },
@@ -460,7 +460,7 @@ describe('timers', () => {
       });
     expect(() => walk(chart(false), 'back')).toThrow(
       '[FL212] Chart "back", in state "on" on event "back", starts the timer "xstate.after.5.back.on" again without leaving its state, and XState would let both fire.\n' +
-        '  Fix: let the transition leave the state first, with "reenter: true".',
+        '  Fix: add "reenter: true" to the transition, so that it leaves the state first.',
     );
     expect(walk(chart(true), 'back').next.timers).toHaveLength(1);
   });
@@ -478,7 +478,7 @@ describe('timers', () => {
     );
     expect(() => walk(chart)).toThrow(
       `[FL212] Chart "odd", starting, starts a timer with the delay ${String(delay)}.\n` +
-        '  Fix: let the delay be a number, 0 or more.',
+        '  Fix: use a number of 0 or more as the delay.',
     );
   });
 

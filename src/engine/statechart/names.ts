@@ -67,8 +67,8 @@ function findTimers(chart: AnyStateMachine, name: string): readonly string[] {
   if (!isUnclear) return [...new Set([name, ...(meant as readonly string[])])];
   throw new FaultlineError(
     'FL104',
-    `The delay "${name}" doesn't say which timers of chart "${chart.id}" are meant: a function starts one, or one shares its id or event with a timer of another delay.`,
-    `give each of them an id of its own, { delay: '${name}', id: '…' }, and name that instead.`,
+    `The delay "${name}" does not identify the timers of chart "${chart.id}". Either a function starts a timer with this delay, or such a timer shares its id or event with a timer that has another delay.`,
+    `give each of these timers its own id, { delay: '${name}', id: '…' }, and use the id instead of the name of the delay.`,
   );
 }
 

@@ -57,7 +57,7 @@ describe('an action that is a plain function', () => {
   ])('is refused when it takes %s: %s', (taken, action) => {
     expect(() => go(withAction(action))).toThrow(
       `[FL205] Chart "server", in state "idle" on event "go", runs the action "save", a function that takes "${taken}": the checker cannot see what it sends.\n` +
-        `  Fix: let it be an action of XState: ${taken === 'self' ? 'raise(' : 'sendTo(({ '}`,
+        `  Fix: replace the function with an XState action: ${taken === 'self' ? 'raise(' : 'sendTo(({ '}`,
     );
   });
 

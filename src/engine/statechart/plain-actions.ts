@@ -63,7 +63,7 @@ export function assumeInert(place: Place & ChartRun, action: Called, owner = pla
   throw new FaultlineError(
     'FL205',
     `${placeText(place)} runs ${actionText(type)} that takes "${taken}": the checker cannot see what it sends.`,
-    `let it be an action of XState: ${replacements[taken] ?? `sendTo(${receiverText(taken)}, { type: '…' })`}.`,
+    `replace the function with an XState action: ${replacements[taken] ?? `sendTo(${receiverText(taken)}, { type: '…' })`}.`,
   );
 }
 

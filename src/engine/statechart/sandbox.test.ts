@@ -297,7 +297,7 @@ describe('attempt', () => {
       [
         'sends to an actor that does not run',
         onGo(sendTo('other', { type: 'x' })),
-        `[FL203] ${place} sends an event to "other", which is no actor of this machine.\n  Fix: to send a message to another process, use send('other', { type: … })`,
+        `[FL203] ${place} sends an event to "other", which is not an actor of this machine.\n  Fix: to send a message to another process, use send('other', { type: … })`,
       ],
       [
         'listens to an actor',
@@ -569,8 +569,8 @@ describe('an asynchronous guard', () => {
     ],
   ])('is refused: one %s', (_, name, chart) => {
     expect(() => refusePromisesGo(chart)).toThrow(
-      `[FL215] Chart "server", in state "{}" on event "go", asks ${name}, which is asynchronous: XState takes its promise for true.\n` +
-        '  Fix: let the guard return true or false, and let what it waits for arrive as an event.',
+      `[FL215] Chart "server", in state "{}" on event "go", asks ${name}, which is asynchronous: XState treats the returned promise as true.\n` +
+        '  Fix: make the guard return true or false. Do the asynchronous work elsewhere, and pass its result in an event.',
     );
   });
 

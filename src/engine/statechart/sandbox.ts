@@ -76,8 +76,9 @@ const refusals = {
   },
   promise: {
     code: 'FL215',
-    describe: (name) => `asks ${name}, which is asynchronous: XState takes its promise for true.`,
-    fix: 'let the guard return true or false, and let what it waits for arrive as an event.',
+    describe: (name) =>
+      `asks ${name}, which is asynchronous: XState treats the returned promise as true.`,
+    fix: 'make the guard return true or false. Do the asynchronous work elsewhere, and pass its result in an event.',
   },
   missing: {
     code: 'FL210',
@@ -140,8 +141,8 @@ export function explain(place: Place, error: unknown): FaultlineError {
   if (unreachable !== undefined) {
     return toError(
       'FL203',
-      `sends an event to "${unreachable}", which is no actor of this machine.`,
-      `to send a message to another process, use send('${unreachable}', { type: … }) from faultline instead of sendTo; to an actor, invoke or spawn it with this id first.`,
+      `sends an event to "${unreachable}", which is not an actor of this machine.`,
+      `to send a message to another process, use send('${unreachable}', { type: … }) from faultline instead of sendTo. To send an event to an actor, first invoke or spawn the actor with this id.`,
     );
   }
   const missing = errorTexts.missingActor.exec(message)?.[1];
@@ -156,7 +157,7 @@ export function explain(place: Place, error: unknown): FaultlineError {
     return toError(
       'FL204',
       'reads the snapshot of an actor outside the machine.',
-      'take what it needs from the input or from an event.',
+      'pass the data to the chart in its input or in an event.',
     );
   }
   if (message.includes('is out of reach')) {
@@ -175,7 +176,8 @@ export function explain(place: Place, error: unknown): FaultlineError {
 }
 
 function fixForThrowing({ from, stimuliOfRole }: Place, message: string): string {
-  if (stimuliOfRole !== undefined) return 'correct it; it must work in every state of the process.';
+  if (stimuliOfRole !== undefined)
+    return 'correct the function so that it works in every state of the process.';
   if (from === undefined) {
     return 'correct the context or the entry action; to give the chart an input, write role(chart, { input: { … } }).';
   }

@@ -29,7 +29,7 @@ export function withTimer(
     throw new FaultlineError(
       'FL212',
       `${placeText(place)} starts a timer with the delay ${String(delay)}.`,
-      'let the delay be a number, 0 or more.',
+      'use a number of 0 or more as the delay.',
     );
   }
   const id = timerId(raised);
@@ -48,12 +48,12 @@ function duplicateTimer(place: Place, type: string): FaultlineError {
     return new FaultlineError(
       'FL212',
       `${placeText(place)} starts the timer "${type}" again without leaving its state, and XState would let both fire.`,
-      'let the transition leave the state first, with "reenter: true".',
+      'add "reenter: true" to the transition, so that it leaves the state first.',
     );
   }
   return new FaultlineError(
     'FL212',
-    `${placeText(place)} raises "${type}" after a delay while an earlier one waits, and XState would let both come.`,
+    `${placeText(place)} raises "${type}" with a delay while an earlier such event is still pending. XState would deliver both.`,
     `give it an id, and cancel it first: [cancel('${type}'), raise({ type: '${type}' }, { delay, id: '${type}' })].`,
   );
 }

@@ -27,7 +27,8 @@ export interface SetTrapQuestion {
 /** Finding the path to a state takes about as long as this many expansions. */
 const pathCost = 100;
 
-const tooMany = 'the symbolic search has too many states with the goal only beyond the bounds';
+const tooMany =
+  'the symbolic search has too many states that can reach the goal only by leaving the bounds';
 
 /** Decides `AG EF goal` as `findGoalTrap` does. Within the constraint, one backward saturation is enough. */
 export function* findSetTrap(question: SetTrapQuestion): Pausable<TrapFinding> {

@@ -304,7 +304,7 @@ export class Exchanges {
     throw new FaultlineError(
       'FL404',
       'No two processes are declared interchangeable.',
-      'check without symmetry, or declare a role of several like processes with "symmetric: true".',
+      'check without symmetry, or declare a role of interchangeable processes with "symmetric: true".',
     );
   }
 

@@ -10,7 +10,7 @@ import type { Exchange, Exchanges } from './process-exchange.ts';
 /** The error for processes that are declared interchangeable and aren't. */
 export function notInterchangeable(
   because: string,
-  fix = 'let charts only compare the names of processes, never order them, and treat none differently',
+  fix = 'make the charts compare the names of processes only for equality, without sorting them or singling one out',
 ): FaultlineError {
   return new FaultlineError(
     'FL404',
@@ -64,7 +64,7 @@ export function differentStart(
       }
     }
   }
-  if (causes.size === 0) return notInterchangeable('the protocol does not begin with them alike');
+  if (causes.size === 0) return notInterchangeable('they start in different states');
   return notInterchangeable([...causes.keys()].join(', and '), [...causes.values()].join('; and '));
 }
 
@@ -89,7 +89,10 @@ function asymmetriesOf(
     if (inputs.every((one) => image.inputs.some((other) => isImage(one, other)))) return [];
     const because = `the option "input" of the role "${role}" tells ${all} apart`;
     return [
-      { because, fix: `let the "input" of "${role}" treat them alike, apart from their own names` },
+      {
+        because,
+        fix: `let the "input" of "${role}" be the same for all of them, apart from their own names`,
+      },
     ];
   }
   return Object.entries(server.options ?? inputs[0] ?? {}).flatMap(([option, value]) => {

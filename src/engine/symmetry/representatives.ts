@@ -273,8 +273,8 @@ class Representatives implements CanonicalForm {
       if (!isOutside(words, offset)) return true;
       throw new FaultlineError(
         'FL404',
-        'The constraint treats processes differently that are declared "symmetric".',
-        'let it ask about all of them, view.all("…"), instead of one by its name; or check without symmetry.',
+        'The constraint distinguishes between processes that are declared "symmetric".',
+        'read all processes of the role with view.all("…"), instead of naming one; or check without symmetry.',
       );
     };
   }

@@ -347,7 +347,7 @@ describe('Representatives', () => {
       });
     const named = protocol((view) => !view.process('client1').matches('waiting'));
     expect(() => checkSync(named, { symmetry: true })).toThrow(
-      '[FL404] The constraint treats processes differently that are declared "symmetric".',
+      '[FL404] The constraint distinguishes between processes that are declared "symmetric".',
     );
     const few = protocol(
       (view) => view.all('client').filter((one) => one.matches('waiting')).length < 2,

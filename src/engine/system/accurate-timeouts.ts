@@ -61,7 +61,7 @@ export function awaitedBy(
     throw new FaultlineError(
       'FL104',
       `The timer "${table.awaitsOf(timer)}" of ${table.declaration.id} awaits "${id}", which does not exist.`,
-      `let "awaits" give names among ${ids.join(', ')}.`,
+      `make "awaits" return only names from this list: ${ids.join(', ')}.`,
     );
   });
 }

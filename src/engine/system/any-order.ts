@@ -43,7 +43,7 @@ function tooManyOrders(count: number): FaultlineError {
   return new FaultlineError(
     'FL109',
     `The first steps of ${count} processes can be observed in too many orders.`,
-    'have fewer processes, or let them emit what monitors hear in a later step.',
+    'have fewer processes, or emit the observations for monitors in a later step.',
   );
 }
 
@@ -97,7 +97,7 @@ export function listOrders(sender: ProcessDeclaration, message: EventData): read
   if (!Array.isArray(items)) {
     throw new FaultlineError(
       'FL104',
-      `"anyOrder" of "${role}" names the field "${field}", which is no list in the message "${message.type}".`,
+      `"anyOrder" of "${role}" names the field "${field}", which is not a list in the message "${message.type}".`,
       'name a field that holds an array.',
     );
   }

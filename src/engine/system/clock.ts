@@ -164,8 +164,8 @@ export function ticksOf({ id, delay }: Timer, { tick = 1 }: Time): number {
   if (Number.isInteger(ticks)) return ticks;
   throw new FaultlineError(
     'FL213',
-    `The timer "${id.split(timerNameEnd, 1)[0]!}" has the delay ${delay}, which is no whole number of ticks of ${tick}.`,
-    'let time.tick divide the delays of all charts.',
+    `The timer "${id.split(timerNameEnd, 1)[0]!}" has the delay ${delay}, which is not a whole number of ticks of ${tick}.`,
+    'choose a time.tick that divides the delays of all charts.',
   );
 }
 

@@ -156,7 +156,7 @@ describe('The name of a timer', () => {
     ],
   ])('is refused as a delay if %s', (_, entry, more) => {
     expect(() => verdictOf(alarm(entry, more), 'patience')).toThrow(
-      'give each of them an id of its own',
+      'give each of these timers its own id',
     );
   });
 

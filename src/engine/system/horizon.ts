@@ -25,7 +25,7 @@ export class HorizonNeeded extends FaultlineError {
     super(
       'FL206',
       problem,
-      `say for how many ticks time passes: add horizon: ${horizon} to the protocol's time.`,
+      `limit the number of ticks: add horizon: ${horizon} to the protocol's time.`,
     );
     this.horizon = horizon;
   }

@@ -275,6 +275,6 @@ export function requireSilent(id: string, { next, emissions }: LocalStep): Local
     emission === undefined
       ? `The monitor "${id}" starts a timer.`
       : `The monitor "${id}" emits "${emission.event.type}".`,
-    'let a monitor only change its own state: it is no part of the protocol.',
+    'remove this from the monitor. A monitor only observes the protocol, so it may only change its own state.',
   );
 }

@@ -51,7 +51,7 @@ export function requireNoIdentity(
       continue;
     throw new FaultlineError(
       'FL107',
-      `The monitor "${id}" compares "${repeated}" of the observation "${event.type}" by identity, as ===, includes or a Set do. But it gets a copy of each object that isn't a constant.`,
+      `The monitor "${id}" compares "${repeated}" of the observation "${event.type}" by identity, as ===, includes or a Set do. But a monitor gets a copy of each object that isn't a constant.`,
       'compare a field of the object, such as its id. For a Set of records, use valueSet.',
     );
   }

@@ -76,8 +76,8 @@ function requireFunction(name: string, predicate: unknown): void {
   if (typeof predicate === 'function') return;
   throw new FaultlineError(
     'FL302',
-    `The property "${name}" has no function that can be asked about states.`,
-    'give it one, `(view) => …`; for leadsTo two, `{ whenever: (view) => …, eventually: (view) => … }`.',
+    `The property "${name}" has no predicate.`,
+    'pass a function, `(view) => …`. For leadsTo, pass two: `{ whenever: (view) => …, eventually: (view) => … }`.',
   );
 }
 
@@ -454,7 +454,7 @@ class AskedProperty implements Query {
     return new FaultlineError(
       'FL302',
       `The property "${this.name}" gives another answer when the keys of a record are in another order.`,
-      'compare the values of single keys, not texts such as JSON.stringify(record), and keep an order that matters in a list.',
+      'compare the values of single keys, not texts such as JSON.stringify(record). If the order matters, store the data in a list.',
     );
   }
 
@@ -462,7 +462,7 @@ class AskedProperty implements Query {
     return new FaultlineError(
       'FL302',
       `The property "${this.name}" gave two answers for the same state.`,
-      'let it depend on the state only: no counters or caches outside it, and no regular expression with the flag g. To compare a state with the one before it, use stepInvariant.',
+      'make the property depend only on the state: no outer counters or caches, and no regular expression with the flag g. To compare a state with the one before it, use stepInvariant.',
     );
   }
 }
@@ -477,14 +477,14 @@ function withoutDate<Result>(ask: () => Result): Result {
     throw new FaultlineError(
       'FL302',
       'A property reads Math.random().',
-      'let it depend on the view only.',
+      'make the property depend only on the view.',
     );
   }
   const name = [...names].find((one) => readsDate({ kind: 'clock', name: one }));
   if (name !== undefined) {
     throw new FaultlineError(
       'FL206',
-      `A property reads ${name}, but it runs in no process.`,
+      `A property reads ${name}, but only processes have clocks.`,
       "use view.now for the true time, or view.process('…').now for the clock of a process.",
     );
   }
@@ -509,7 +509,7 @@ export function askProperty<Result>(name: string, ask: () => Result): Result {
     throw new FaultlineError(
       'FL302',
       `The property "${name}" threw an error: ${error instanceof Error ? error.message : String(error)}`,
-      'correct it: it must work in every reachable state.',
+      'correct the property so that it works in every reachable state.',
       { cause: error },
     );
   }

@@ -344,7 +344,7 @@ function cutSteps(
 function sendsTooMuch(count: number): FaultlineError {
   return new FaultlineError(
     'FL109',
-    `A step sends ${count} messages, of which a crash with "cutsBroadcast" may cut off any part: at most ${messagesMax} can be checked.`,
+    `A step sends ${count} messages. With "cutsBroadcast", a crash can lose any subset of them, so at most ${messagesMax} can be checked.`,
     'have fewer processes, or leave cutsBroadcast out.',
   );
 }

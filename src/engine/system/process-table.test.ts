@@ -161,7 +161,7 @@ describe('ProcessTable', () => {
         expect.objectContaining({
           code: 'FL213',
           problem:
-            'The timer "xstate.after.nap.saver" has the delay 5, which is no whole number of ticks of 2.',
+            'The timer "xstate.after.nap.saver" has the delay 5, which is not a whole number of ticks of 2.',
         }),
       );
     });

@@ -91,7 +91,7 @@ export class StimulusTable {
       throw new FaultlineError(
         'FL208',
         `${placeText(placeOfStimuli(this.#process, snapshot))} gave two answers when it was called twice.`,
-        'let it depend on the local state only: no counters or caches outside it, and no regular expression with the flag g.',
+        'make the function depend only on the local state: no outer counters or caches, and no regular expression with the flag g.',
       );
     }
     this.#requireNoWrites(snapshot);

@@ -86,9 +86,9 @@ function* findBeyondBounds(
 
 /** Why a state may or may not be a trap, by the outcome of the search from it. */
 export const whyUndecided = {
-  'too many': 'too many states have the goal only beyond the bounds',
+  'too many': 'too many states can reach the goal only by leaving the bounds',
   failed: 'the spec throws an error beyond the bounds',
-  'not found': `from one state, the goal is neither within the bounds nor in ${goalStatesMax} states searched without them`,
+  'not found': `one state cannot reach the goal within the bounds, and a search of ${goalStatesMax} states beyond the bounds did not find the goal either`,
 };
 
 /** Follows stored states beyond the bounds. It has a system of its own, because coverage is read from the search's tables. */

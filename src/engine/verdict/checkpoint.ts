@@ -121,7 +121,7 @@ function anotherSearch(difference: string): FaultlineError {
   return new FaultlineError(
     'FL406',
     `The checkpoint belongs to another search: ${difference}.`,
-    'restore it, or start again with another folder.',
+    'undo that change, or start again with another folder.',
   );
 }
 

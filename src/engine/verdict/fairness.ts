@@ -83,7 +83,7 @@ function requireProcess(ids: readonly string[], process: string | undefined): vo
   if (process === undefined || ids.includes(process)) return;
   throw new FaultlineError(
     'FL303',
-    `A fairness is declared of the process "${process}", which the model does not have.`,
+    `A fairness assumption names the process "${process}", which the model does not have.`,
     `use ${ids.join(', ')}.`,
   );
 }
@@ -128,7 +128,7 @@ function requireFields(
   const fields = known.filter((field) => field !== 'type');
   throw new FaultlineError(
     'FL303',
-    `A fairness is declared for each "${unknown}", but no stimulus${event === undefined ? '' : ` "${event}"`} has this field.`,
+    `A fairness assumption is declared for each "${unknown}", but no stimulus${event === undefined ? '' : ` "${event}"`} has this field.`,
     didYouMean(
       unknown,
       fields,

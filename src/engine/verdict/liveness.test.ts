@@ -101,7 +101,7 @@ describe('A liveness check', () => {
   it('refuses fairness for an unknown process', () => {
     const fairness = [weak({ kind: 'deliver', process: 'runner' })];
     expect(() => checkSync(walk(fairness))).toThrow(
-      '[FL303] A fairness is declared of the process "runner"',
+      '[FL303] A fairness assumption names the process "runner"',
     );
   });
 });

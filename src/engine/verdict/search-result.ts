@@ -243,7 +243,7 @@ function propertyResult(
 }
 
 const beyondHorizon = {
-  why: 'it reads the time, and a behavior still waits for it at the horizon',
+  why: 'the property reads the time, which stops at the horizon while a behavior is still waiting',
 } as const;
 
 /** Whether a counterexample stays at the horizon forever, although its property would see the time go on. */

@@ -49,7 +49,7 @@ function errorAbout(system: System, obsolete: ObsoleteMessages, wrong: DroppedAt
   return new FaultlineError(
     'FL409',
     `The role "${role}" declares ${eventText(message)} from ${String(from)} obsolete when ${id} has the context ${context}. But ${when} its delivery ${effect}.`,
-    'let "obsolete" return false for it: an obsolete message must have no effect in this or any later state, also after a restart.',
+    'make "obsolete" return false for this message. An obsolete message must have no effect in this or any later state, even after a restart.',
   );
 }
 

@@ -400,7 +400,7 @@ class RedisSession implements Session {
     if (!/\n\S*[xA]\S*\r\n$/.test(await this.#ask('config', 'get', 'notify-keyspace-events')))
       return;
     const advice =
-      'No request has named this key, so no subscriber has heard it expire. Delete the key by name when the test begins.';
+      'No request has named this key, so the search did not make it expire, and no subscriber was notified. Delete the key by name when the test begins.';
     this.#link.note(readsServerClock(asUtf8(key).replace(/^\d+/, 'expired'), advice));
   }
 

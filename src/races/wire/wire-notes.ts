@@ -15,7 +15,7 @@ export function readsServerClock(
     topic: `clock ${withoutValues(label)}`,
     why: `the server's clock stayed behind for "${brief(label, 80)}"`,
     kind: 'gap',
-    text: `"${label}" may depend on the server's clock in a way that can't follow the sleeps and pauses of the tasks. ${advice}`,
+    text: `"${label}" may depend on the server's clock, which the search can't advance during the simulated sleeps and pauses of the tasks. ${advice}`,
   };
 }
 
@@ -42,7 +42,7 @@ export function timeoutOnServerClock(label: string): SearchNote {
     topic: 'timeout',
     why: "a server's timeout didn't follow the tasks' clock",
     kind: 'gap',
-    text: `"${label}" waits with a timeout that runs on the server's clock, so it didn't expire when it would have for the tasks.`,
+    text: `"${label}" waits with a timeout that runs on the server's clock, so the timeout didn't expire during the simulated time of the tasks.`,
   };
 }
 
@@ -52,7 +52,7 @@ export function idleTransaction(label: string, timeoutMs: number): SearchNote {
     topic: 'idle transaction',
     why: "a server's timeout didn't follow the tasks' clock",
     kind: 'gap',
-    text: `Before "${label}", a transaction was idle for longer than its timeout of ${timeoutMs} ms. That runs on the server's clock, so the session didn't end as it would have for the tasks.`,
+    text: `Before "${label}", a transaction was idle for longer than its timeout of ${timeoutMs} ms. This timeout runs on the server's clock, so the simulated time of the tasks didn't end the session.`,
   };
 }
 
@@ -62,7 +62,7 @@ export function timeoutOfDriver(label: string, delayMs: number): SearchNote {
     topic: 'driver timeout',
     why: "a driver's timeout didn't follow the tasks' clock",
     kind: 'gap',
-    text: `"${label}" was blocked for longer than a timeout of ${delayMs} ms that its driver has set. Only those of up to a second follow the tasks' clock: shorten it for the test.`,
+    text: `"${label}" was blocked for longer than a timeout of ${delayMs} ms that its driver has set. Only timeouts of up to a second follow the tasks' clock, so shorten this timeout for the test.`,
   };
 }
 
@@ -104,7 +104,7 @@ export function noticedAging(label: string): SearchNote {
     topic: 'aging',
     why: 'a client saw keys age',
     kind: 'gap',
-    text: `"${label}" may be the search's own doing: it shortens the lifetimes of keys during sleeps and pauses.`,
+    text: `"${label}" may have been caused by the search rather than by your code. To simulate sleeps and pauses, the search shortens the lifetimes of keys.`,
   };
 }
 
@@ -114,7 +114,7 @@ export function ambiguousRequest(names: readonly string[]): SearchNote {
     topic: 'ambiguous',
     why: 'a request was not scheduled',
     kind: 'gap',
-    text: `The first request on a connection could be ${names.join(' or ')}, so it passed unscheduled, and the server's answer decided. Use the connection once before the tasks start.`,
+    text: `The first request on a connection could be ${names.join(' or ')}, so it was sent without being scheduled, and the server's answer revealed the protocol. Use the connection once before the tasks start.`,
   };
 }
 

@@ -38,7 +38,7 @@ function absentText({ property, absent, extent }: Doubt<'absent name'>): string 
       return `${asks} the message type "${name}", which ${tense(extent, 'is never sent', 'was never sent')}.${hint}`;
     case 'observation':
       return isMessage === true
-        ? `${monitor} waits for "${name}", which is a message. A monitor hears only events that are emitted without "to".`
+        ? `${monitor} waits for "${name}", which is a message. A monitor receives only events that are emitted without "to".`
         : `${monitor} waits for "${name}", which no process ${tense(extent, 'ever emits', 'emitted')}.${hint}`;
     case 'answer':
       return `${monitor} ${tense(extent, 'never records an answer', 'recorded no answer')}, and every history without answers is linearizable.`;

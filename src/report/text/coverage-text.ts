@@ -102,7 +102,7 @@ function notesOn({ rows, localStates, complete, unknown }: CoverageOverview): re
       : ['The check was stopped before it had explored every state. Raise --states-max.']),
     ...(complete && isUnchecked
       ? [
-          `Some of this was visited, but not checked${beyond.length === 0 ? '' : ` (local states: ${beyond.join(', ')})`}. Check a larger size, or more faults.`,
+          `Your runs visited some parts that the check never reached${beyond.length === 0 ? '' : ` (local states: ${beyond.join(', ')})`}. Check a larger size, or more faults.`,
         ]
       : []),
     ...(unknown.length === 0

@@ -58,7 +58,7 @@ const wordings: {
   'between ticks': [
     'vacuous',
     ({ what, tickMs }) =>
-      `${subjectOf(what)} lies between two ticks of ${tickMs} ms, where nothing is checked. Let time.tick divide all durations.`,
+      `${subjectOf(what)} lies between two ticks of ${tickMs} ms, where nothing is checked. Choose a time.tick that divides all durations.`,
   ],
   'unchecked half tick': [
     'vacuous',
@@ -249,8 +249,8 @@ function outOfReachText({ property, steps, stepsToBounds }: DoubtOf<'out of reac
   // A correct protocol that has used up its bounds also ends in such a state.
   const distance =
     stepsToBounds === 1
-      ? 'The next step can leave them, so they may just be used up.'
-      : `They are still ${grouped(stepsToBounds)} steps away.`;
+      ? 'The next step can exceed the bounds, so they may simply be too small.'
+      : `The bounds are still ${grouped(stepsToBounds)} steps away.`;
   return `${text} ${distance} If larger bounds don't make this path longer, suspect a livelock.`;
 }
 

@@ -77,8 +77,8 @@ function withBound(
       ? 'add this to the protocol'
       : "combine this with the protocol's constraint";
   const cost = isSet
-    ? 'This gives up every bug that needs two equal messages in flight.'
-    : `This gives up every bug that needs more, and any livelock in which it keeps growing. If ${what} has a limit of its own, let the search run longer instead.`;
+    ? 'The check then misses every bug that needs two equal messages in flight.'
+    : `The check then misses every bug beyond this limit, and any livelock with endless growth. If ${what} has a limit of its own, let the search run longer instead.`;
   const lines = (paragraph: string) => wrap(onOneLine(paragraph), columns);
   return [
     ...lines(`${text} If it grows forever, the check never ends. To limit ${what}, ${how}:`),
@@ -88,7 +88,7 @@ function withBound(
       ? []
       : [
           ...lines(
-            `Or limit the stimulus ${stimulus}, and give up every bug that needs more of them: count it in the context, and give its transition a guard such as`,
+            `Or limit the stimulus ${stimulus}, which hides every bug that needs it more often. Count the stimulus in the context, and give its transition a guard such as`,
           ),
           `  guard: ({ context }) => context.count < ${most}`,
         ]),

@@ -433,7 +433,7 @@ function exploredText(result: ExplainedCheck, seconds: number): string {
   if (isExplored && constrainedStates > 0)
     return `Visited ${states}: all with lists of bounded length.`;
   const isOpen = result.machine?.findings.some(({ kind }) => kind === 'notExplored') === true;
-  if (isOpen) return `Visited ${states}: all that don't need what is not explored.`;
+  if (isOpen) return `Visited ${states}: all that are reachable without the unexplored steps.`;
   if (distinctStates === 0) return `No state was visited: the machine doesn't start.`;
   if (result.isUntried) {
     const why =
@@ -448,7 +448,9 @@ function exploredText(result: ExplainedCheck, seconds: number): string {
 function restoredTexts({ findings, isRestored }: MachineFindings): readonly string[] {
   const isWrong = findings.some(({ kind }) => kind === 'notRestored');
   if (isRestored !== true || isWrong) return [];
-  return ['If the page reloads in one of them and restores it, the machine goes on as before.'];
+  return [
+    'After a page reload, the restored machine continues correctly from each of these states.',
+  ];
 }
 
 /** What the check took for granted about the surroundings of the machine. */

@@ -120,7 +120,8 @@ function stallingLines(
     );
     left = left.filter((mutant) => !members.includes(mutant));
   }
-  const hint = 'Take `reachable` from the tools of `properties`. --verbose shows these mutants.';
+  const hint =
+    '`reachable` is in the argument of the function `properties`. --verbose shows these mutants.';
   return lines.length === 0 || isVerbose
     ? lines
     : [...lines, ...wrap(hint, columns).map(palette.dim)];
@@ -269,11 +270,12 @@ function monitorsOf(original: Trace, mutant: Trace): readonly string[] {
 
 /** What the check of the protocol itself means for the mutants. */
 function originalTexts({ original }: MutateResult): readonly string[] {
-  if (original === undefined) return ['The check of the protocol itself had not ended.'];
+  if (original === undefined)
+    return ['The check of the original protocol did not finish, so no mutant was checked.'];
   if (original.ending !== 'complete') {
     const states = counted(original.distinctStates, 'state');
     return [
-      `The search of the protocol itself was cut off at ${states}, so no mutant was checked. Choose a smaller size, or a higher limit.`,
+      `The search of the original protocol was cut off at ${states}, so no mutant was checked. Choose a smaller size, or a higher limit.`,
     ];
   }
   const leftOut = (why: string, isMeant: (property: PropertyResult) => boolean) => {
@@ -283,7 +285,7 @@ function originalTexts({ original }: MutateResult): readonly string[] {
   const isBounded = original.constrainedStates > 0;
   return [
     ...leftOut(
-      'the protocol itself violates them, which it should not',
+      'the original protocol already violates them, which is unexpected',
       ({ verdict, expected }) => expected === 'holds' && verdict === 'violated',
     ),
     ...leftOut('they are expected to be violated', ({ expected }) => expected === 'violated'),

@@ -135,8 +135,8 @@ function processesNamed(
     const value = unknown === undefined ? JSON.stringify(plainValue(says)) : `"${unknown[0]}"`;
     throw new FaultlineError(
       'FL504',
-      `The variable "${name}" has the name of a role, and ${value} is ${unknown === undefined ? 'no map from its processes' : 'none of its processes'}.`,
-      `let it be a map from ${ids.join(', ')}; or choose size and parameters as in the trace.`,
+      `The variable "${name}" has the name of a role, and ${value} is ${unknown === undefined ? 'not a map keyed by its processes' : 'not one of its processes'}.`,
+      `make the variable a map with the keys ${ids.join(', ')}; or choose size and parameters as in the trace.`,
     );
   }
   return entries.map(([process, own]) => ({

@@ -380,12 +380,12 @@ export function unreadStep(hash: string): string | undefined {
   const [beginning = '', ...steps] = text.split('.');
   if (!isStep(beginning)) {
     const rest = steps.length === 0 ? '' : `: none of its ${counted(steps.length)} can be taken`;
-    return `The link begins in ${quoted(beginning)}, which is no initial state${rest}.`;
+    return `The link begins in ${quoted(beginning)}, which is not an initial state${rest}.`;
   }
   const place = steps.findIndex((part) => !isStep(part));
   if (place < 0) return undefined;
   const what = `Step ${place + 1} of the ${counted(steps.length)} of the link`;
-  return `${what} is ${quoted(steps[place] as string)}, which is no step: this is as far as it can be read.`;
+  return `${what} is ${quoted(steps[place] as string)}, which is not a step. The rest of the link cannot be read.`;
 }
 
 /** Whether a text is the index of an action, in base 36. */

@@ -93,7 +93,7 @@ describe('replayItf', () => {
     const states = [{ guest1: 'outside' }, { guest1: 'inside.content' }];
     expect(labels(states, { hiddenSteps: 2 })).toEqual([sits, orders, served]);
     expect(problem(states)).toBe(
-      '[FL504] No 2 steps or fewer lead from state 0 of the trace to state 1. What comes nearest is the state initially: there guest1 is "outside", not "inside.content".',
+      '[FL504] No 2 steps or fewer lead from state 0 of the trace to state 1. The closest match is the state at the start, where guest1 is "outside", not "inside.content".',
     );
     expect(problem(states, { hiddenSteps: 0 })).toContain('No step leads from state 0');
   });
@@ -147,16 +147,16 @@ describe('replayItf', () => {
   it('shows how the nearest state differs', () => {
     const wanted = { guest1: { state: 'inside.waiting', mood: 'good' }, guest2: 'outside' };
     expect(problem([{ guest1: 'outside' }, wanted])).toBe(
-      `[FL504] No 2 steps or fewer lead from state 0 of the trace to state 1. What comes nearest is the state after ${sits}: there guest1.mood is null, not "good".`,
+      `[FL504] No 2 steps or fewer lead from state 0 of the trace to state 1. The closest match is the state after ${sits}, where guest1.mood is null, not "good".`,
     );
     expect(problem([{ guest1: { cups: 1 }, guest2: 'inside' }])).toBe(
-      '[FL504] No initial state is as state 0 of the trace. In the one that comes nearest, guest1.cups is 2, not 1; guest2 is "outside", not "inside".',
+      '[FL504] No initial state matches state 0 of the trace. In the closest one, guest1.cups is 2, not 1; guest2 is "outside", not "inside".',
     );
   });
 
   it("refuses a field the process doesn't have", () => {
     expect(problem([{ guest1: { nonsense: 1 } }])).toBe(
-      '[FL504] No initial state is as state 0 of the trace. In the one that comes nearest, guest1 has no field "nonsense".',
+      '[FL504] No initial state matches state 0 of the trace. In the closest one, guest1 has no field "nonsense".',
     );
     expect(problem([{ guest1: { state: 'outside', outside: 'x' } }])).toContain(
       'guest1 has no field "outside"',
@@ -173,23 +173,23 @@ describe('replayItf', () => {
 
   it("refuses a role that isn't a map keyed by process", () => {
     expect(problem([{ guest: { '#map': [['guest3', 'outside']] } }])).toBe(
-      '[FL504] The variable "guest" has the name of a role, and "guest3" is none of its processes.',
+      '[FL504] The variable "guest" has the name of a role, and "guest3" is not one of its processes.',
     );
     expect(problem([{ guest: 'outside' }])).toBe(
-      '[FL504] The variable "guest" has the name of a role, and "outside" is no map from its processes.',
+      '[FL504] The variable "guest" has the name of a role, and "outside" is not a map keyed by its processes.',
     );
   });
 
   it('refuses states with no recognizable values', () => {
     expect(problem([{ rmState: 'working', tmState: 'init' }])).toBe(
-      '[FL504] No variable of state 0 of the trace has the name of something in the model. It has rmState, tmState.',
+      '[FL504] No variable of state 0 of the trace matches a name in the model. The variables are: rmState, tmState.',
     );
     expect(problem([{ guest1: 'outside' }, {}])).toContain('of state 1 of the trace');
   });
 
   it('refuses a loop that starts at no state', () => {
     expect(() => replayItf(coffee, { vars: [], states: [{ waiter: {} }], loop: 1 })).toThrow(
-      'The trace begins again in state 1, and its last state is number 0.',
+      'The trace loops back to state 1, but its last state is number 0.',
     );
   });
 });

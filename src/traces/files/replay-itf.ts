@@ -71,8 +71,8 @@ export function replayItf(
   if (loop !== undefined && loop >= itf.states.length) {
     throw new FaultlineError(
       'FL504',
-      `The trace begins again in state ${loop}, and its last state is number ${itf.states.length - 1}.`,
-      'let "loop" be the index of a state.',
+      `The trace loops back to state ${loop}, but its last state is number ${itf.states.length - 1}.`,
+      'set "loop" to the index of a state.',
     );
   }
   const processes = knownProcesses(system);
@@ -117,8 +117,8 @@ function agreementsOf(
     const names = Object.keys(given).join(', ');
     throw new FaultlineError(
       'FL504',
-      `No variable of state ${index} of the trace has the name of something in the model. It has ${names === '' ? 'none' : names}.`,
-      `let a variable be called ${processes.map(({ id }) => id).join(', ')}, messages or faults.`,
+      `No variable of state ${index} of the trace matches a name in the model. The variables are: ${names === '' ? 'none' : names}.`,
+      `use one of these names for a variable: ${processes.map(({ id }) => id).join(', ')}, messages or faults.`,
     );
   });
 }
@@ -221,7 +221,7 @@ class Matcher {
       if (way !== undefined) return way;
     }
     throw unmatched(
-      `${this.#noWay()} from the last state of the trace back to state ${loop}, where it begins again.`,
+      `${this.#noWay()} from the last state of the trace back to state ${loop}, where its loop begins.`,
     );
   }
 
@@ -283,15 +283,15 @@ class Matcher {
   #notFound(index: number, { stop, differences }: Nearest): FaultlineError {
     if (index === 0) {
       return unmatched(
-        `No initial state is as state 0 of the trace. In the one that comes nearest, ${listOf(differences)}.`,
+        `No initial state matches state 0 of the trace. In the closest one, ${listOf(differences)}.`,
         differences,
       );
     }
     const { actions } = wayTo(stop, undefined);
     const labels = actions.slice(-1 - this.#wanted.hiddenSteps).map(labelOf);
-    const where = labels.length === 0 ? 'initially' : `after ${labels.join(', then ')}`;
+    const where = labels.length === 0 ? 'at the start' : `after ${labels.join(', then ')}`;
     return unmatched(
-      `${this.#noWay()} from state ${index - 1} of the trace to state ${index}. What comes nearest is the state ${where}: there ${listOf(differences)}.`,
+      `${this.#noWay()} from state ${index - 1} of the trace to state ${index}. The closest match is the state ${where}, where ${listOf(differences)}.`,
       differences,
     );
   }
@@ -329,8 +329,8 @@ function listOf(differences: readonly ItfDifference[]): string {
 function tooMany(index: number): FaultlineError {
   return new FaultlineError(
     'FL504',
-    `So many states are as state ${index} of the trace says that its steps cannot be found.`,
-    'let the trace say more of each state, or let fewer steps be hidden: --hidden-steps 0.',
+    `Too many states of the model match state ${index} of the trace, so its steps cannot be found.`,
+    'record more variables in each state of the trace, or allow fewer hidden steps: --hidden-steps 0.',
   );
 }
 
@@ -340,7 +340,7 @@ function unmatched(problem: string, differences: readonly ItfDifference[] = []):
     'FL504',
     problem,
     isUnknown
-      ? 'leave the field out, or call it as the spec calls it in the context of the process.'
-      : 'choose size, parameters, mutation and faults as in the trace, or let it leave out more steps: --hidden-steps <n>.',
+      ? 'leave the field out, or give it the name that it has in the context of the process.'
+      : 'choose size, parameters, mutation and faults as in the trace, or allow more steps between its states: --hidden-steps <n>.',
   );
 }

@@ -203,7 +203,7 @@ describe('A trace file', () => {
     // Sit down, lose patience, deliver the order, which is ignored.
     expect(replayTrace(coffee, file).steps).toHaveLength(3);
     expect(problemOf({ ...file, mutation: undefined })).toBe(
-      '[FL503] Step 3 ("deliver order(cups=1) guest → waiter") does something else than the trace says: waiter context.brought 0 → 1, order guest → waiter gone, served waiter → guest sent, where the trace has order guest → waiter gone.',
+      '[FL503] Step 3 ("deliver order(cups=1) guest → waiter") has a different effect than in the trace: waiter context.brought 0 → 1, order guest → waiter gone, served waiter → guest sent, where the trace has order guest → waiter gone.',
     );
   });
 
@@ -259,13 +259,13 @@ describe('A trace file', () => {
       how: 'its initial state is another one',
       name: 'once',
       edit: () => ({ initial: 1 }),
-      says: '[FL503] The initial state of the trace is not that of the protocol.',
+      says: '[FL503] The trace starts in a different initial state than the protocol.',
     },
     {
       how: 'its parameters were edited',
       name: 'once',
       edit: () => ({ parameters: { network: 'unordered', cups: 2 } }),
-      says: '[FL503] The initial state of the trace is not that of the protocol.',
+      says: '[FL503] The trace starts in a different initial state than the protocol.',
     },
     {
       how: 'its end was cut off',
@@ -289,19 +289,19 @@ describe('A trace file', () => {
       how: 'a step was taken out',
       name: 'once',
       edit: ({ steps }) => ({ steps: steps.slice(1) }),
-      says: '[FL503] Step 1 ("duplicate order(cups=1) guest → waiter") cannot be taken; enabled there is: stimulus sitDown at guest, crash waiter.',
+      says: '[FL503] Step 1 ("duplicate order(cups=1) guest → waiter") cannot be taken. The enabled steps are: stimulus sitDown at guest, crash waiter.',
     },
     {
       how: 'the budget for a step was taken out',
       name: 'once',
       edit: () => ({ network: { order: 'unordered' } }),
-      says: '[FL503] Step 2 ("duplicate order(cups=1) guest → waiter") cannot be taken; enabled there is: timeout patience at guest, deliver order(cups=1) guest → waiter, crash waiter.',
+      says: '[FL503] Step 2 ("duplicate order(cups=1) guest → waiter") cannot be taken. The enabled steps are: timeout patience at guest, deliver order(cups=1) guest → waiter, crash waiter.',
     },
     {
       how: 'an action was edited',
       name: 'once',
       edit: withStep(1, () => ({ action: { kind: 'restart', process: 'waiter' } })),
-      says: '[FL503] Step 2 ("duplicate order(cups=1) guest → waiter") cannot be taken; enabled there is: timeout patience at guest, deliver order(cups=1) guest → waiter, duplicate order(cups=1) guest → waiter, crash waiter.',
+      says: '[FL503] Step 2 ("duplicate order(cups=1) guest → waiter") cannot be taken. The enabled steps are: timeout patience at guest, deliver order(cups=1) guest → waiter, duplicate order(cups=1) guest → waiter, crash waiter.',
     },
     {
       how: 'a label was edited',
@@ -313,7 +313,7 @@ describe('A trace file', () => {
       how: 'the changes of a step were taken out',
       name: 'once',
       edit: withStep(1, () => ({ changes: [] })),
-      says: '[FL503] Step 2 ("duplicate order(cups=1) guest → waiter") does something else than the trace says: order guest → waiter sent, where the trace has no change.',
+      says: '[FL503] Step 2 ("duplicate order(cups=1) guest → waiter") has a different effect than in the trace: order guest → waiter sent, where the trace has no change.',
     },
     {
       how: 'a change was edited',
@@ -321,13 +321,13 @@ describe('A trace file', () => {
       edit: withStep(1, ({ changes: [change] }) => ({
         changes: [{ ...change, after: 'content' } as Change],
       })),
-      says: '[FL503] Step 2 ("timeout patience at guest") does something else than the trace says: guest state "waiting" → "angry", guest timers ["patience"] → [], where the trace has guest state "waiting" → "content".',
+      says: '[FL503] Step 2 ("timeout patience at guest") has a different effect than in the trace: guest state "waiting" → "angry", guest timers ["patience"] → [], where the trace has guest state "waiting" → "content".',
     },
     {
       how: 'it goes on where everything has ended',
       name: 'goesOn',
       edit: ({ steps }) => ({ steps: [...steps, steps[0] as TraceFileStep] }),
-      says: '[FL503] Step 4 ("stimulus sitDown at guest") cannot be taken; enabled there is: crash waiter.',
+      says: '[FL503] Step 4 ("stimulus sitDown at guest") cannot be taken. The enabled steps are: crash waiter.',
     },
   ])('is refused when $how', async ({ name, edit, says }) => {
     const file = await fileOf(name);

@@ -107,7 +107,7 @@ function propertyOf(protocol: Protocol, { property }: TraceFile): NamedProperty 
   if (known?.kind === kind) return { name, ...known };
   throw unfit(
     `The trace is about the property "${name}" of kind ${kind}, which "${protocol.id}" does not have${known === undefined ? '' : ` any more: it is of kind ${known.kind}`}.`,
-    'find the trace again with the present spec.',
+    'check the current spec again to get a new trace.',
   );
 }
 
@@ -130,14 +130,14 @@ function startOf(system: System, { initial, start }: TraceFile): Path {
   if (slots === undefined) {
     throw unfit(
       `The trace begins in the initial state number ${initial}, and there are ${starts.length}, counted from 0.`,
-      'find the trace again with the present spec.',
+      'check the current spec again to get a new trace.',
     );
   }
   const state = stateRecord(system, slots);
   if (jsonKey(state) === jsonKey(start)) return { slots: [slots], steps: [], start: state };
   throw unfit(
-    'The initial state of the trace is not that of the protocol.',
-    'find the trace again with the present spec.',
+    'The trace starts in a different initial state than the protocol.',
+    'check the current spec again to get a new trace.',
   );
 }
 
@@ -207,11 +207,11 @@ function otherwise(
 ): FaultlineError {
   const wrong =
     step.label === now.label
-      ? `does something else than the trace says: ${listOf(now.changes)}, where the trace has ${listOf(step.changes)}`
+      ? `has a different effect than in the trace: ${listOf(now.changes)}, where the trace has ${listOf(step.changes)}`
       : `takes an action whose label is "${now.label}"`;
   return unfit(
     `Step ${number} ("${step.label}") ${wrong}.`,
-    'find the trace again with the present spec.',
+    'check the current spec again to get a new trace.',
   );
 }
 
@@ -237,11 +237,11 @@ function notEnabled(system: System, { slots }: Path, step: TraceFileStep): Fault
   const more = shown.length > enabledMax ? `, and ${shown.length - enabledMax} more` : '';
   const instead =
     shown.length === 0
-      ? 'nothing is enabled there'
-      : `enabled there is: ${shown.slice(0, enabledMax).join(', ')}${more}`;
+      ? 'No step is enabled there'
+      : `The enabled steps are: ${shown.slice(0, enabledMax).join(', ')}${more}`;
   return unfit(
-    `Step ${slots.length} ("${step.label}") cannot be taken; ${instead}.`,
-    'find the trace again with the present spec.',
+    `Step ${slots.length} ("${step.label}") cannot be taken. ${instead}.`,
+    'check the current spec again to get a new trace.',
   );
 }
 

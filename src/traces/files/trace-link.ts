@@ -212,7 +212,7 @@ function changed(what: string): FaultlineError {
   return new FaultlineError(
     'FL503',
     `The link was made with another version of the protocol: ${what}.`,
-    'check the protocol again, as it is now.',
+    'check the current protocol again to get a new link.',
   );
 }
 

@@ -79,12 +79,12 @@ describe('traceFromJson', () => {
       'It does not say "format": "faultline-trace"',
     ],
   ])('refuses text that %s', async (_, given, says) => {
-    expect(await problemOf(given)).toBe(`[FL501] The text is no trace. ${says}.`);
+    expect(await problemOf(given)).toBe(`[FL501] The text is not a trace. ${says}.`);
   });
 
   it("refuses text that isn't JSON", async () => {
     expect(await problemOf('not a trace')).toMatch(
-      /^\[FL501\] The text is no trace\. It is not JSON/,
+      /^\[FL501\] The text is not a trace\. It is not JSON/,
     );
   });
 
@@ -132,7 +132,7 @@ describe('traceFromJson', () => {
     ],
   ])('refuses %j and says where it is', async (changes, says) => {
     expect(await problemOf(JSON.stringify({ ...good, ...changes }))).toBe(
-      `[FL501] The text is no trace. At ${says} was expected.`,
+      `[FL501] The text is not a trace. At ${says} was expected.`,
     );
   });
 });

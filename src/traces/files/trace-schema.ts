@@ -391,7 +391,7 @@ function requireVersion(json: unknown): void {
   throw new FaultlineError(
     'FL502',
     `The trace is of ${found} of the trace format; this Faultline reads versions ${traceFormatVersions.join(' and ')}.`,
-    'find the trace again with this Faultline, or replay it with the one that wrote it.',
+    'check the spec again to get a new trace, or replay the trace with the version of Faultline that wrote it.',
   );
 }
 
@@ -425,7 +425,7 @@ function expectedBy(issue: z.core.$ZodIssue): readonly string[] {
 function notTrace(problem: string): FaultlineError {
   return new FaultlineError(
     'FL501',
-    `The text is no trace. ${problem}.`,
+    `The text is not a trace. ${problem}.`,
     'give a file that was written by Faultline, whole and unchanged.',
   );
 }

@@ -461,7 +461,7 @@ export class EventExplainer {
     const process = processIn(state, id);
     const [owed] = isStep ? this.#unsettled(explanation, id) : [];
     if (owed !== undefined) {
-      return `${id} did not emit ${emissionText(owed)} before this, and its chart does.`;
+      return `${id} did not emit ${emissionText(owed)} before this, although its chart does.`;
     }
     switch (event.kind) {
       case 'sent':

@@ -105,7 +105,7 @@ describe('LogFollower', () => {
       name: 'a missing emission',
       log: [push, press, pressed, off],
       at: 3,
-      why: 'lamp did not emit "lit" to button before this, and its chart does.',
+      why: 'lamp did not emit "lit" to button before this, although its chart does.',
     },
     {
       name: 'a timer that does not run',

@@ -451,7 +451,7 @@ export class LogFollower {
       this.#steps.deliveryOf(this.#best.state, event.message, id) === undefined;
     const isForgotten = isEarly && this.#steps.forgottenFor.has(id);
     const limit = isForgotten
-      ? `the message is one of the oldest to ${id}, which were given up as lost`
+      ? `the message is one of the oldest to ${id}, which were assumed to be lost`
       : this.limit;
     return { event, why, allowed, isEarly, ...(limit !== undefined && { limit }) };
   }

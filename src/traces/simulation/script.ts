@@ -182,7 +182,7 @@ export function runOfScript(stepper: ModelStepper, script: Script<string>): Run 
     throw new FaultlineError(
       'FL505',
       `The lesson cannot go on with "${label}"${isPossible ? ', which fits several steps' : ''}.`,
-      `enabled there is: ${actions.map(fullLabelOf).join(', ')}.`,
+      `use one of the enabled steps: ${actions.map(fullLabelOf).join(', ')}.`,
     );
   }
   return session;

@@ -259,7 +259,7 @@ function tooLarge(): FaultlineError {
   return new FaultlineError(
     'FL305',
     'A temporal formula is too large to be translated into an automaton.',
-    'state its parts as properties of their own, and premises such as "[] <> p" as fairness.',
+    'split the formula into several properties, and declare premises such as "[] <> p" as fairness assumptions.',
   );
 }
 
