@@ -186,7 +186,7 @@ export const atomicCommit = defineProtocol({
   id: 'atomic-commit',
   title: 'Atomic commit',
   about:
-    'Atomic commit is the problem that two-phase and three-phase commit solve: several participants end a transaction together, and either all of them commit or all of them abort. This spec states the problem without messages, logs or failures. Its state is the outcome, chosen once for all, and the participants that have decided so far. A commit protocol is correct if each of its steps is a step of this spec, or changes nothing here.',
+    'Atomic commit is the problem that two-phase and three-phase commit solve: several participants end a transaction together, and either all of them commit or all of them abort. This spec states the problem without messages, logs or failures. Its state consists of the outcome, which is chosen only once, and the participants that have decided so far. A commit protocol is correct if each of its steps is a step of this spec, or changes nothing here.',
   source: 'Babaoglu & Toueg 1993, AC1 and AC4',
   parameters,
   sizes: {

@@ -273,7 +273,7 @@ export const causalBroadcast = defineProtocol({
   id: 'causal-broadcast',
   title: 'Causal broadcast',
   about:
-    'Causal broadcast delivers every message before the replies to it, at every process. The network may reorder messages, so a process buffers a message until it has delivered everything that the sender had delivered or broadcast before it. A vector clock on each message says what that is. It counts only broadcasts, so a process recognizes a message that is too early by comparing numbers.',
+    'Causal broadcast delivers every message before the replies to it, at every process. The network may reorder messages, so a process buffers a message until it has delivered everything that the sender had delivered or broadcast before it. Each message carries a vector clock, which counts these earlier broadcasts. A process compares that clock with its own to see whether the message has arrived too early.',
   source: 'Birman, Schiper & Stephenson 1991',
   parameters,
   sizes: {

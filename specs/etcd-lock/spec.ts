@@ -273,7 +273,7 @@ export const etcdLock = defineProtocol({
   id: 'etcd-lock',
   title: 'etcd lock',
   about:
-    'A lock lets only one client at a time change what several clients share. The client library of etcd has one. Clients queue by putting keys, each under the lease of its session. The client with the oldest key holds the lock. Every other client waits for the key just before its own to be deleted, then checks again whether it is first. Then it has to check that its own key still exists: its lease may have expired while it waited. etcd 3.4 lacked this check.',
+    'A lock lets only one client at a time change what several clients share. The client library of etcd has one. Each client joins a queue by writing a key, which is attached to the lease of its session. The client with the oldest key holds the lock. Every other client waits for the key just before its own to be deleted, then checks again whether it is first. Then it has to check that its own key still exists: its lease may have expired while it waited. etcd 3.4 lacked this check.',
   source: 'etcd 2024; Kingsbury 2020',
   parameters,
   sizes: {

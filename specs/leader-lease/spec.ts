@@ -304,7 +304,7 @@ export const leaderLease = defineProtocol({
   id: 'leader-lease',
   title: 'Leader lease',
   about:
-    'A leader lease lets at most one of several candidates lead at a time, as long as clocks run at the same rate and no leader is paused. The candidate that gets the lease from a store leads until the lease expires, and may renew it before. Until then the store grants the lease to no other candidate. If a leader crashes, another one follows after a while, and no failure detector is needed.',
+    'A leader lease lets at most one of several candidates lead at a time, as long as clocks run at the same rate and no leader is paused. The candidate that gets the lease from a store leads until the lease expires, and may renew the lease before then. While the lease lasts, the store grants the lease to no other candidate. If a leader crashes, another one follows after a while, and no failure detector is needed.',
   source: 'Gray & Cheriton 1989; Burrows 2006',
   parameters,
   sizes: {

@@ -277,7 +277,7 @@ export const microservices = defineProtocol({
   id: 'microservices',
   title: 'Microservices with a lock and a saga',
   about:
-    'This application books a trip at several services, even if the program that runs the booking crashes. There are several such programs, the workers, and any of them can take over: the one that holds the lock. The lock expires, and its former holder may not notice, so for a while two workers may run the same booking. The lock alone therefore protects nothing. It comes with a fencing token that grows each time. The log of the saga and all services reject older tokens. The log records how far the saga is, and a worker sends no request before the log has it.',
+    'This application books a trip at several services, even if the program that runs the booking crashes. There are several such programs, the workers, and any of them can take over: the one that holds the lock. The lock expires, and its former holder may not notice, so for a while two workers may run the same booking. The lock alone therefore protects nothing. So each new holder also gets a higher number, its fencing token. The log of the saga and all services reject older tokens. The log records the progress of the saga, and a worker logs each request before sending it.',
   source: 'Garcia-Molina & Salem 1987; Kleppmann 2016',
   parameters,
   sizes: {

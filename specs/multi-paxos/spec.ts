@@ -312,7 +312,7 @@ export const multiPaxos = defineProtocol({
   id: 'multi-paxos',
   title: 'Multi-Paxos',
   about:
-    'Multi-Paxos keeps the same log of commands on several replicas, even while some of them are down. It runs Paxos for each slot of the log, with one promise for all slots. A replica with the promises of a majority leads, and from then on a command takes one round of messages. It leads until another replica asks for promises in a higher ballot. A new leader proposes again every value that the promises report, since it may have been chosen, and fills all earlier gaps with commands that do nothing.',
+    'Multi-Paxos keeps the same log of commands on several replicas, even while some of them are down. It runs Paxos for each slot of the log, with one promise for all slots. A replica becomes the leader when a majority has sent it promises. The leader can then skip the first phase of Paxos, so each command needs only one round trip. It leads until another replica asks for promises in a higher ballot. Any value that the promises report may already be chosen, so a new leader proposes these values again. It fills the gaps before them with commands that do nothing.',
   source: 'Lamport 2001, §3',
   parameters,
   sizes: {

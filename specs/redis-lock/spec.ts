@@ -246,7 +246,7 @@ export const redisLock = defineProtocol({
   id: 'redis-lock',
   title: 'Redis lock',
   about:
-    "A key on a Redis server is a simple lock for several clients. The client that sets the key while it is absent (SET key value NX PX ttl) holds the lock. It releases the lock by deleting the key, if the value is still its own. The key expires, so that a crashed client can't keep the lock. A client therefore stops using the lock before that: it counts from its request, and keeps a margin.",
+    "A key on a Redis server is a simple lock for several clients. The client that sets the key while it is absent (SET key value NX PX ttl) holds the lock. It releases the lock by deleting the key, if the value is still its own. The key expires, so that a crashed client can't keep the lock. A client must therefore stop using the lock before the key expires. It measures the time from the moment it sent its request, and keeps a safety margin.",
   source: 'Redis 2024; Kleppmann 2016',
   parameters,
   sizes: {

@@ -293,7 +293,7 @@ export const replicatedService = defineProtocol({
   id: 'replicated-service',
   title: 'Replicated service with leader election',
   about:
-    'This service keeps a log on several machines, so that no confirmed request is lost when one of them fails. One machine leads: it takes requests from clients and has the others store them. The leader is elected elsewhere, by a lease, ZooKeeper or Raft. None of these can guarantee one leader at a time, since an old leader may be slow and not know that it was replaced. They can guarantee a number, the epoch, that no two leaders share. With it, replicas reject outdated leaders, and a new leader asks a majority for the log before it writes.',
+    'This service keeps a log on several machines, so that no confirmed request is lost when one of them fails. One machine leads: it takes requests from clients and has the others store them. The leader is elected elsewhere, by a lease, ZooKeeper or Raft. None of these can guarantee one leader at a time, since an old leader may be slow and not know that it was replaced. But they can give each leader a unique number, its epoch. With the epoch, replicas reject outdated leaders, and a new leader asks a majority for the log before it writes.',
   source: 'Kleppmann 2016; Lamport 2001; Ongaro & Ousterhout 2014',
   parameters,
   sizes: {

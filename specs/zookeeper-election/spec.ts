@@ -157,7 +157,7 @@ export const zookeeperElection = defineProtocol({
   id: 'zookeeper-election',
   title: 'ZooKeeper leader election',
   about:
-    "Several programs can do a job, but only one of them may do it at a time, and another one has to take over if it crashes. With ZooKeeper, the candidates queue as for a lock: the one whose node has the lowest number is elected, and each of the others watches the node just before its own. Being elected isn't enough, since no process may know of it yet, not even the candidate itself. So it reads the state that the previous leader has left, takes the next number (epoch), writes it where all can see it, and leads when this write is acknowledged.",
+    "Several programs can do a job, but only one of them may do it at a time, and another one has to take over if it crashes. With ZooKeeper, the candidates queue as for a lock: the one whose node has the lowest number is elected, and each of the others watches the node just before its own. Being elected isn't enough, since no process may know of it yet, not even the candidate itself. So the elected candidate reads the state that the previous leader has left, and writes the next leader number (its epoch) to a shared node. It starts to lead when this write is acknowledged.",
   source: 'Apache ZooKeeper 2022',
   parameters,
   sizes: {
