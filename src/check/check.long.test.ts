@@ -575,7 +575,7 @@ describe('A misspelled fairness', () => {
       '[FL303] A fairness assumption names the process "one"',
     );
     expect(asked({ kind: 'deliver', message: 'aks' })).toThrow(
-      '[FL303] A fairness is declared of the message "aks", which no chart has.\n' +
+      '[FL303] A fairness assumption names the message "aks", which no chart has.\n' +
         '  Fix: did you mean "ask"? Use ask, answer.',
     );
     expect(asked({ kind: 'stimulus', event: 'aks' })).toThrow('[FL303]');

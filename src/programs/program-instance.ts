@@ -157,13 +157,13 @@ export class ProgramInstance implements Instance {
   #setHandlers(made: unknown = {}): void {
     const fix = 'return { receive: (message, from) => …, stimuli: { name: (n) => … } }.';
     this.#inGlue('the result of its start is invalid', fix, () => {
-      if (!isPlainObject(made)) throw new TypeError('it is no object literal');
+      if (!isPlainObject(made)) throw new TypeError('it is not an object literal');
       requireKeys('it', made, handlerKeys);
       const { stimuli, ...others } = made;
-      if (!isPlainObject(stimuli ?? {})) throw new TypeError('"stimuli" is no object literal');
+      if (!isPlainObject(stimuli ?? {})) throw new TypeError('"stimuli" is not an object literal');
       const given = Object.entries(others).filter(([, handler]) => handler !== undefined);
       for (const [name, handler] of [...given, ...Object.entries(stimuli ?? {})]) {
-        if (typeof handler !== 'function') throw new TypeError(`"${name}" is no function`);
+        if (typeof handler !== 'function') throw new TypeError(`"${name}" is not a function`);
       }
     });
     this.#handlers = made as ProgramHandlers;
@@ -237,7 +237,7 @@ export class ProgramInstance implements Instance {
     const context = this.#inGlue('its state() fails', fix, () => {
       const copy = handlers.state === undefined ? {} : copyData(handlers.state());
       if (isPlainObject(copy)) return copy;
-      throw new TypeError('its result is no record');
+      throw new TypeError('its result is not a record');
     });
     const stimuli: EventData[] = [];
     this.#inGlue('its accepts() fails', 'correct it: it must work after every step.', () => {

@@ -86,7 +86,7 @@ function unknownRoles({ protocol, processes }: Model): readonly FaultlineError[]
       .filter(isUnknown)
       .map((key) => {
         const meant = processes.find(({ id }) => id === key)?.role ?? [...roles].join(', ');
-        const problem = `"${field}" has the key "${key}", which is no role.`;
+        const problem = `"${field}" has the key "${key}", which is not a role.`;
         return new FaultlineError('FL108', problem, `use ${meant}.`);
       }),
   );

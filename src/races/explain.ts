@@ -60,7 +60,7 @@ function boundsText({ preemptionsMax, failures, randomCount, notes }: SearchExte
 function whyText({ endedBy, randomCount, notes, timeFix }: SearchExtent): string {
   const random = randomCount > 0 ? ` (${randomCount} of them were random)` : '';
   const ends = {
-    time: [`the time was over${random}`],
+    time: [`time ran out${random}`],
     schedulesMax: [`schedulesMax was reached${random}`],
     'all schedules': [],
   };

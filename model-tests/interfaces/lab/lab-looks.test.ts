@@ -325,11 +325,11 @@ describe('the looks of a user', () => {
 it.each([
   [
     { looks: { server1: () => ({}) } },
-    '"looks" has the key "server1", which is no role. Fix: use server.',
+    '"looks" has the key "server1", which is not a role. Fix: use server.',
   ],
   [
     { sentences: { sever: {} } },
-    '"sentences" has the key "sever", which is no role. Fix: use server.',
+    '"sentences" has the key "sever", which is not a role. Fix: use server.',
   ],
   [
     { sentences: { server: { vote: 'votes' } } },

@@ -13,5 +13,5 @@ test('a search reads the timeout of its test, also after an await', { timeout: 6
     return Promise.all(['ada', 'eve', 'bob', 'joe', 'kim'].map((name) => run(name, job)));
   };
   const { text } = await resultOf(large, { timeMaxMs: undefined });
-  assert.match(text, /the time was over.*test\('…', \{ timeout: 60_000 \}/);
+  assert.match(text, /time ran out.*test\('…', \{ timeout: 60_000 \}/);
 });

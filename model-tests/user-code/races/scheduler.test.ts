@@ -266,7 +266,7 @@ describe('The search', () => {
       timeMaxMs: 0.000_001,
     });
     expect(endedBy).toBe('time');
-    expect(text).toMatch(/: not complete, because the time was over/);
+    expect(text).toMatch(/: not complete, because time ran out/);
   });
 
   it('says when a test does not repeat itself', async () => {

@@ -28,7 +28,7 @@ describe('The job of a command line', () => {
     [{ shards: 3 }, 'The option "--shards" is for', '--cluster nats://<host>:4222'],
     [{ cluster }, 'The job has no name', 'add --job <name>'],
     [{ cluster, job: 'a b' }, '"a b" can\'t be the name', 'letters, digits'],
-    [{ cluster: 'host:4222', job: 'a' }, '"host:4222" is no address', 'nats://<host>:4222'],
+    [{ cluster: 'host:4222', job: 'a' }, '"host:4222" is not the address', 'nats://<host>:4222'],
     [{ cluster, job: 'a', workers: 3 }, '"--workers" has the value 3', 'add --shards <n>'],
     [{ cluster, job: 'a', ignored: 'error' }, '"--ignored" has', 'leave out --cluster'],
   ])('is refused with a remedy: %o', (options, problem, fix) => {

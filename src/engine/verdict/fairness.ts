@@ -60,7 +60,7 @@ export function fairnessByProcess(
     if (of.kind === 'timeout' && of.timer !== undefined) {
       requireKnownName(model, {
         name: of.timer,
-        use: 'A fairness is declared of the timer',
+        use: 'A fairness assumption names the timer',
         code: 'FL303',
         namesIn: timerNamesIn,
         isMeant: isTimerCalled,
@@ -95,7 +95,7 @@ function requireReceived(model: Model, what: 'message' | 'event', type: string |
     return;
   requireKnownName(model, {
     name: type,
-    use: `A fairness is declared of the ${what}`,
+    use: `A fairness assumption names the ${what}`,
     code: 'FL303',
     namesIn: eventsIn,
     isMeant: matchesType,

@@ -12,7 +12,7 @@ it.each([
     '#two-phase-commit/tiny?m=x&t=0.1.%00.2',
     'Step 2 of the 3 steps of the link is "\\u0000", which is not a step. The rest of the link cannot be read.',
   ],
-  ['#spec/tiny?t=%E0%A4%A', expect.stringContaining('is no initial state') as string],
+  ['#spec/tiny?t=%E0%A4%A', expect.stringContaining('is not an initial state') as string],
   [`#spec/tiny?t=0${'.0'.repeat(100_000)}`, undefined],
   [
     '#spec/tiny?t=0.abcdefghijklmnopqrstuvwxyz',

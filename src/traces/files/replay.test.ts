@@ -616,7 +616,7 @@ describe('SpecError', () => {
     const wrong = (() => false) as never;
     const properties: Declared['properties'] = ({ leadsTo }) => ({ ends: leadsTo('says', wrong) });
     expect(() => checkSync(counting({ properties }))).toThrow(
-      'The property "ends" has no function',
+      'The property "ends" has no predicate',
     );
   });
 
