@@ -210,8 +210,8 @@ export const protocol = defineProtocol({
     writeFileSync(join(folder, 'nodes.mjs'), text);
     const outcome = await faultline(['check', 'nodes.mjs'], { cwd: folder });
     const says = `[FL214] The chart of node2, in state "{}" on event "timeout", depends on the
-variable "leader" of a module: in a fresh copy of "nodes.mjs" it gives a different
-result.
+variable "leader" of a module: in a fresh copy of "nodes.mjs" it gives a
+different result.
   Fix: keep the value in the context. If another process needs the value, send
   it in a message.
 `;

@@ -55,8 +55,8 @@ characters.
   it('is rejected if it is not JSON', async () => {
     await expectRefusal(
       whole.replace('"version": 1', 'version: 1'),
-      `[FL501] not-json.json: The text is not a trace. It is not JSON from line 3, column
-3 on.
+      `[FL501] not-json.json: The text is not a trace. It is not JSON from line 3,
+column 3 on.
   Fix: ${mangled}
 `,
     );
