@@ -7,7 +7,8 @@ import type {
   MachineContext,
   ParameterizedObject,
   StateMachine,
-  StateValue,
+  StateSchema,
+  ToStateValue,
 } from 'xstate';
 
 /**
@@ -44,7 +45,8 @@ interface ChartTypes {
   readonly actions?: ParameterizedObject;
   readonly guards?: ParameterizedObject;
   readonly delays?: string;
-  readonly states?: StateValue;
+  /** The new states, nested as in the configuration: `{ trying: { states: { written: object } } }`. */
+  readonly states?: States;
   readonly tags?: string;
 }
 
@@ -75,14 +77,18 @@ type Extended<Core, Types extends ChartTypes> =
           : Action,
         Types extends { guards: infer New extends ParameterizedObject } ? With<Guard, New> : Guard,
         Types extends { delays: infer New extends string } ? Delay | New : Delay,
-        Types extends { states: infer New extends StateValue } ? Value | New : Value,
+        Types extends { states: infer New extends States }
+          ? ToStateValue<Schema & { states: New }>
+          : Value,
         Types extends { tags: infer New extends string } ? Tag | New : Tag,
         Types extends { input: infer New } ? New : Input,
         Output,
         Types extends { emitted: infer New extends EventObject } ? New : Emitted,
         Meta,
-        Schema
+        Types extends { states: infer New extends States } ? Schema & { states: New } : Schema
       >
     : never;
 
 type With<Old, New extends ParameterizedObject> = Exclude<Old, { type: New['type'] }> | New;
+
+type States = Record<string, StateSchema>;

@@ -1,16 +1,12 @@
 import { defineProtocol, integer, processIds, role } from '#faultline';
 import type { AbstractState, ProcessId, ValuesOf, ViewOf } from '#faultline';
 import { and, or, setup, stateIn } from 'xstate';
+import type { Decision, Vote } from './decision.ts';
 import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 
+export type { Decision, Vote };
 export { commitMonitors } from './monitors.ts';
-
-/** The decision of a process; `null` before there is one. */
-export type Decision = 'commit' | 'abort' | null;
-
-/** The vote of a participant; `null` before it has voted. */
-export type Vote = 'yes' | 'no' | null;
 
 /** The outcome of a transaction. */
 type Outcome = 'commit' | 'abort';

@@ -1,7 +1,7 @@
 import { broadcast, reply, send, withEvent } from '#faultline';
 import type { ProcessId, Received, Sent } from '#faultline';
 import { assign, setup } from 'xstate';
-import type { Vote } from '../atomic-commit/spec.ts';
+import type { Vote } from '../atomic-commit/decision.ts';
 import type { Abort, Ack, Commit, No, Yes } from '../two-phase-commit/chart.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { broadcast, reply, send, withEvent } from '#faultline';
 import type { ProcessId, Received, Sent } from '#faultline';
 import { assign, setup } from 'xstate';
-import type { Decision, Vote } from '../atomic-commit/spec.ts';
+import type { Decision, Vote } from '../atomic-commit/decision.ts';
 
 /**
  * The coordinator. It requests votes, commits if all are yes, and aborts otherwise.

@@ -45,7 +45,7 @@ const withData = extendChart(
       | { type: 'recordCounter'; params: { readonly fence: number } }
       | { type: 'setFencingToken'; params: unknown }
       | { type: 'write'; params: unknown },
-    states: {} as 'extending' | { trying: 'written' },
+    states: {} as { extending: object; trying: { states: { written: object } } },
   },
   ({ nodes, attempts, token, ...round }, { extensions, fenced }) => ({
     nodes,

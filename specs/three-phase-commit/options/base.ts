@@ -1,6 +1,6 @@
 import type { Received, Sent } from '#faultline';
 import type { ContextFrom, InputFrom } from 'xstate';
-import type { Vote } from '../../atomic-commit/spec.ts';
+import type { Vote } from '../../atomic-commit/decision.ts';
 import { extendChart } from '../../extend-chart.ts';
 import type { Ack, No, Yes } from '../../two-phase-commit/chart.ts';
 import * as core from '../chart.ts';
@@ -43,7 +43,10 @@ export const participant = extendChart(
       | { type: 'chooseYes' }
       | { type: 'chooseNo' },
     emitted: {} as Sent<Yes | No | Ack | StateReport | core.Command>,
-    actions: {} as { type: 'log'; params: Phase } | { type: 'recordState'; params: Phase },
+    actions: {} as
+      | { type: 'log'; params: Phase }
+      | { type: 'recordState'; params: Phase }
+      | { type: 'recordReply'; params: Received<StateReport | Ack> },
     guards: {} as { type: 'hasSeen'; params: Phase },
     tags: {} as 'recovering',
   },

@@ -1,6 +1,6 @@
 import type { ProcessId } from '#faultline';
 import type { ContextFrom, InputFrom } from 'xstate';
-import type { Decision } from '../../atomic-commit/spec.ts';
+import type { Decision } from '../../atomic-commit/decision.ts';
 import { extendChart } from '../../extend-chart.ts';
 import * as core from '../chart.ts';
 

@@ -1,0 +1,36 @@
+import { readFileSync } from 'node:fs';
+import { posix } from 'node:path';
+import { expect, it } from 'vitest';
+
+/** For each protocol, the other files that a reader of its `chart.ts` needs. */
+const cores = {
+  'two-phase-commit': ['atomic-commit/decision.ts'],
+  'three-phase-commit': ['atomic-commit/decision.ts', 'two-phase-commit/chart.ts'],
+  redlock: ['consensus/majority.ts', 'redis-lock/server.ts'],
+  paxos: ['consensus/majority.ts', 'paxos/votes.ts'],
+  raft: [
+    'consensus/majority.ts',
+    'consensus/restart-timer.ts',
+    'raft/election.ts',
+    'raft/replication.ts',
+    'raft/state.ts',
+  ],
+  'lamport-clocks': [],
+  'vector-clocks': [],
+};
+
+it.each(Object.entries(cores))('The core of %s imports no option, even for a type', (id, files) => {
+  expect(importsOf(`${id}/chart.ts`)).toEqual(files);
+});
+
+/** The files in `specs/` that a file imports, directly or through other files. */
+function importsOf(first: string): readonly string[] {
+  const files = new Set([first]);
+  for (const file of files) {
+    const source = readFileSync(new URL(file, import.meta.url), 'utf8');
+    for (const [, path = ''] of source.matchAll(/ from '(\.[^']+)'/g)) {
+      files.add(posix.join(posix.dirname(file), path));
+    }
+  }
+  return [...files].slice(1).sort();
+}
