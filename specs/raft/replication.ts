@@ -183,8 +183,8 @@ export const replication = election.extend({
     }),
 
     // Clients aren't modeled, so a request isn't recorded and a response has no receiver. An option adds both.
-    observeCall: assign({}),
-    answerClient: assign({}),
+    observeCall: enqueueActions(() => undefined),
+    answerClient: enqueueActions(() => undefined),
   },
   delays: { heartbeat: 100 },
 });

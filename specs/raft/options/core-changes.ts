@@ -13,37 +13,26 @@ import type { FullAppendEntries, FullLog, FullPersistent, FullServer } from './s
 // These functions replace guards and actions of the core. They add no transition: see `options.ts` for those.
 
 /**
- * A server that leaves out replies without information, which would multiply the states: refusals of old terms, unless
- * it `answersStale`, and the acknowledgment of index 0, unless its leader checks its quorum.
+ * A server that sends fewer replies than figure 2.
+ *
+ * It acknowledges only entries that it has stored, which matters with delayed writes. The leader sends the others again.
+ * It also leaves out replies without information, which would multiply the states: refusals of old terms, unless it
+ * `answersStale`, and the acknowledgment of index 0, unless its leader checks its quorum.
  */
-export function withoutIdleReplies(chart: FullChart): FullChart {
-  return answeringOnlyIf(
-    chart,
-    ({ repliedBy }, index) => index > 0 || repliedBy !== undefined,
-  ).provide({
+export function withFewerReplies(chart: FullChart): FullChart {
+  // eslint-disable-next-line no-restricted-syntax -- XState doesn't keep the types of a chart's actions.
+  const acknowledge = chart.implementations.actions.answerAppended as never;
+  return chart.provide({
     guards: {
       isStale: ({ context, event }) =>
         context.answersStale && 'term' in event && event.term < context.currentTerm,
     },
-  });
-}
-
-/** A follower that acknowledges only entries on its disk. The leader sends the other entries again. */
-export function answeringAfterFsync(chart: FullChart): FullChart {
-  return answeringOnlyIf(chart, (context, index) => index <= ready(context, 'toAnswer'));
-}
-
-function answeringOnlyIf(
-  chart: FullChart,
-  mayAnswer: (context: FullServer, index: number) => boolean,
-): FullChart {
-  // eslint-disable-next-line no-restricted-syntax -- XState doesn't keep the types of a chart's actions.
-  const answerAppended = chart.implementations.actions.answerAppended as never;
-  return chart.provide({
     actions: {
       answerAppended: enqueueActions(({ context, event, enqueue }) => {
         assertEvent(event, 'appendEntries');
-        if (mayAnswer(context, event.prevLogIndex + event.entries.length)) enqueue(answerAppended);
+        const index = event.prevLogIndex + event.entries.length;
+        const isNews = index > 0 || context.repliedBy !== undefined;
+        if (isNews && index <= ready(context, 'toAnswer')) enqueue(acknowledge);
       }),
     },
   });

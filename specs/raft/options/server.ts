@@ -3,13 +3,12 @@ import type { AnyStateMachine, StateMachine } from 'xstate';
 import { server } from '../chart.ts';
 import { hasNoop, readsMax, type Given } from '../parameters.ts';
 import {
-  answeringAfterFsync,
   answeringClients,
   countingPreVotes,
   electingByMembers,
   forgettingReads,
   replicatingFullLog,
-  withoutIdleReplies,
+  withFewerReplies,
 } from './core-changes.ts';
 import {
   allRules,
@@ -47,8 +46,7 @@ const extensible = alterChart<AnyStateMachine>(server, {
  * options, which follow its input.
  */
 export const fullServer: FullChart = [
-  withoutIdleReplies,
-  answeringAfterFsync,
+  withFewerReplies,
   answeringClients,
   countingPreVotes,
   electingByMembers,
@@ -60,7 +58,7 @@ const charts = new Map<string, FullChart>();
 
 /** The chart of figure 2 with the chosen options. The same options always give the same chart. */
 export function chartWith(given: Given): FullChart {
-  const options = [withoutIdleReplies, ...logOptions(given), ...leadershipOptions(given)];
+  const options = [withFewerReplies, ...logOptions(given), ...leadershipOptions(given)];
   const key = options.map(Boolean).join();
   const chart =
     charts.get(key) ??
@@ -85,7 +83,6 @@ function logOptions(given: Given) {
     hasReads && withReads,
     hasReads && forgettingReads,
     writesLate && withFsync,
-    writesLate && answeringAfterFsync,
     (hasNonMembers || compacts || writesLate) && replicatingFullLog,
     given.clients && answeringClients,
   ];
