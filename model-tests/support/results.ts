@@ -1,7 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import type { CheckJson, Protocol } from '#faultline';
+import type { CheckJson, Protocol, Verdict } from '#faultline';
 import { format } from 'prettier';
 import type { CatchingSizes } from '../../src/docgen/catching-sizes.ts';
+import type { RecordedVerdicts } from '../../src/docgen/recorded.ts';
 
 /** What a check of one size found. */
 export interface SizeResult extends Partial<Findings> {
@@ -43,6 +44,8 @@ export function resultsOf(spec: string): Results {
 interface Recorded {
   readonly sizes: Results;
   readonly caughtIn?: CatchingSizes;
+  /** The verdicts and doubts of each size. The pages of the site show them. */
+  readonly verdicts?: Readonly<Record<string, RecordedVerdicts>>;
   /** The answer with which the protocol's page in the lab opens. `npm run docs:update -- --answer` writes only this. */
   readonly opening?: object;
 }
@@ -94,6 +97,18 @@ export function findingsOf({ properties, coverage }: CheckJson): Findings {
       ({ kind, role, name }) => `${role === null ? '' : `${role}: `}${kind} ${name}`,
     ),
   };
+}
+
+/** The verdicts and doubts of a check, as in `results.json`. */
+export function verdictsOf(
+  properties: readonly { readonly name: string; readonly verdict: Verdict }[],
+  doubts: NonNullable<RecordedVerdicts['doubts']>,
+): RecordedVerdicts {
+  const names: Partial<Record<Verdict, string>> = {};
+  for (const { name, verdict } of properties) {
+    names[verdict] = names[verdict] === undefined ? name : `${names[verdict]} ${name}`;
+  }
+  return doubts.length === 0 ? names : { ...names, doubts };
 }
 
 /** Replaces parts of `results.json` of a protocol. */

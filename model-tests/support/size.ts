@@ -1,8 +1,9 @@
 import { checkJson, checkSync, type Protocol } from '#faultline';
+import { doubtsAbout } from '#faultline/internal';
 import { expect } from 'vitest';
 import { isVerifiedBy } from '../../src/docgen/catching-sizes.ts';
 import { countsOf } from '../compared-with/published-models/counts.ts';
-import { findingsOf, recordOf, resultIn } from './results.ts';
+import { findingsOf, recordOf, resultIn, verdictsOf } from './results.ts';
 
 /** The protocols that `npm test` checks in size `tiny`. */
 export const mainSpecs = ['two-phase-commit', 'paxos', 'raft', 'redlock', 'lamport-clocks'];
@@ -17,7 +18,8 @@ export function expectSize(protocol: Protocol, size: string): void {
       verdict !== 'unknown' && verdict.startsWith('holds') !== (expected === 'holds'),
   );
   expect(unexpected.map(({ name, verdict }) => `${name} ${verdict}`)).toEqual([]);
-  const { caughtIn = {} } = recordOf(protocol.id);
+  const { caughtIn = {}, verdicts = {} } = recordOf(protocol.id);
+  if (size in verdicts) expect(verdictsOf(result.properties, doubtsAbout(result))).toEqual(verdicts[size]);
   for (const [name, { violates }] of Object.entries(protocol.mutations)) {
     if (caughtIn[name] === size) expect(isVerifiedBy(result, violates), violates).toBe(true);
   }

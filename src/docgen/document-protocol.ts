@@ -25,6 +25,7 @@ import { proseOf } from './markdown.ts';
 import { planFiles, writeFiles, type PlannedFile } from './output.ts';
 import { pagesAbout } from './page.ts';
 import { withFigures, type FigureSearch } from './readme-figures.ts';
+import { readRecorded } from './recorded.ts';
 import {
   gapTexts,
   inOrder,
@@ -43,6 +44,8 @@ export interface DocumentOptions extends Omit<StudyOptions, 'known'> {
   readonly file: string;
   /** Absolute path of a README, if any. Its introduction starts the page. */
   readonly readme: string;
+  /** Absolute path of the `results.json` of a bundled protocol. @internal */
+  readonly results?: string | undefined;
   /** The output folder. */
   readonly folder: string;
   /** The other dependencies of the checks, such as `faultline 0.1.0`. */
@@ -82,7 +85,8 @@ export async function documentProtocol(options: DocumentOptions): Promise<Docume
   if (before !== undefined) requireSameFile(folder, { id: protocol.id, file }, before);
   const same = before?.key === key ? before : undefined;
   const prose = protocol.machine === undefined ? proseIn(readme, folder) : undefined;
-  const pages = pagesKey([key, options.spec, prose ?? null, selection ?? null]);
+  const recorded = readRecorded(options.results);
+  const pages = pagesKey([key, options.spec, prose ?? null, selection ?? null, recorded ?? null]);
   const unchanged = onDisk(() => unchangedFiles(folder, pages, same?.pages));
   const known = foundIn(same);
   if (unchanged !== undefined) {
@@ -108,7 +112,7 @@ export async function documentProtocol(options: DocumentOptions): Promise<Docume
   // Keep the record of the previous files until the new ones are written.
   const hasNews = made > 0 || trials.some(([name]) => !known.trials.has(name));
   if (writes && hasNews) keep(before?.pages);
-  const whole = inOrder(protocol, found, selection);
+  const whole = { ...inOrder(protocol, found, selection), recorded };
   const gaps = gapsIn(found.checks, options);
   const counts = { checked: made, known: found.checks.size - made, gaps };
   const files = whole.isPartial ? undefined : await unlessInterrupted(whole, prose, options);

@@ -1,3 +1,4 @@
+import type { Doubt } from '../check/doubts.ts';
 import type { ExplainedCheck } from '../check/explain.ts';
 import { groupedBy } from '../maps.ts';
 import type { CheckJson } from '../report/formats/check-json.ts';
@@ -19,15 +20,22 @@ export type SizeDoubts = Pick<PageCheck, 'size' | 'doubts'>;
 
 /** Adds to each doubt of a check the properties that it qualifies. */
 export function withQualified(json: CheckJson, { doubts }: ExplainedCheck): PageCheck {
-  const qualified = json.doubts?.map((worded) => ({
-    ...worded,
+  return json.doubts === undefined ? json : { ...json, doubts: qualifiedDoubts(json.doubts, doubts) };
+}
+
+/** Adds to each worded doubt the properties that its records name. */
+export function qualifiedDoubts(
+  worded: readonly WordedDoubt[],
+  doubts: readonly Doubt[],
+): readonly PageDoubt[] {
+  return worded.map((one) => ({
+    ...one,
     properties: doubts
-      .filter((doubt) => doubtText(doubt) === worded.text)
+      .filter((doubt) => doubtText(doubt) === one.text)
       .flatMap((doubt) =>
         'property' in doubt ? doubt.property : 'properties' in doubt ? doubt.properties : [],
       ),
   }));
-  return qualified === undefined ? json : { ...json, doubts: qualified };
 }
 
 /** Whether a doubt says that a property may have been unable to fail. */

@@ -1,3 +1,4 @@
+import type { Verdict } from '../engine/verdict/verdict.ts';
 import { modelOf } from '../protocol/model.ts';
 import { showsWitness } from '../protocol/property-scopes.ts';
 import type { Protocol } from '../protocol/protocol.ts';
@@ -9,6 +10,7 @@ import { counted, shellWord } from '../report/text-layout.ts';
 import { mergedSteps } from '../coverage/explored-steps.ts';
 import { messageFields } from '../coverage/message-fields.ts';
 import type { CoverageItem } from '../coverage/coverage.ts';
+import { sizesCatching } from './catching-sizes.ts';
 import type { Figures } from './figures.ts';
 import {
   checkCommandLine,
@@ -27,6 +29,8 @@ import {
 } from './markdown.ts';
 import { dividedProse, introductionPage } from './introduction.ts';
 import { pageMark } from './output.ts';
+import { knownCatchingSizes, knownSizes } from './recorded.ts';
+import { doubtList, doubtTexts } from './doubts.ts';
 import { monitorsSection, rolesSection, statesSection } from './roles.ts';
 import { propertiesTable, sizesTable } from './sections.ts';
 import { allItems, type Study } from './study.ts';
@@ -76,6 +80,7 @@ function reportPage(protocol: Protocol, { study, figures, prose }: PageParts): s
     prose ?? figures.goodRun(),
     sizesSection(protocol, study),
     propertiesSection(protocol, study),
+    catchingSection(protocol, study),
     rolesSection(study, figures),
     messagesSection(study, figures),
     monitorsSection(study, figures),
@@ -89,7 +94,8 @@ function reportPage(protocol: Protocol, { study, figures, prose }: PageParts): s
 }
 
 /** The parameters and the state count of each size. */
-function sizesSection(protocol: Protocol, { sizes, leftOut }: Study): Part {
+function sizesSection(protocol: Protocol, study: Study): Part {
+  const { sizes, leftOut } = study;
   return joined(
     '## What was checked',
     sizesTable(protocol, sizes),
@@ -103,7 +109,26 @@ function sizesSection(protocol: Protocol, { sizes, leftOut }: Study): Part {
     ].join(' '),
     codeBlock('sh', sizes.map(checkCommandLine)),
     notAsked(protocol, sizes, leftOut),
+    recordedSection(study),
     assumptions(protocol, sizes),
+  );
+}
+
+/** The recorded results that stand in for unfinished checks. */
+function recordedSection(study: Study): Part {
+  const sizes = knownSizes(study).filter(({ isRecorded }) => isRecorded);
+  if (sizes.length === 0) return undefined;
+  const rows = sizes.map(({ size, distinctStates, properties }) => {
+    const having = (verdict: Verdict) =>
+      codes(properties.filter((one) => one.verdict === verdict).map(({ name }) => name));
+    const verdicts = ['holds', 'holds in bounds', 'violated', 'unknown'] as const;
+    return [code(size ?? ''), groupedDigits(distinctStates), ...verdicts.map(having)];
+  });
+  const head = ['size', 'distinct states', 'holds', 'holds in bounds', 'violated, as expected', 'unknown'];
+  return joined(
+    '### Recorded results',
+    `Complete checks of ${counted(sizes.length, 'size')} take too long to repeat for this page. Their results are recorded with the spec, and Faultline's tests repeat those checks.`,
+    folded('The recorded verdicts', joined(table(head, rows), doubtList(doubtTexts(sizes)))),
   );
 }
 
@@ -158,6 +183,34 @@ function assumptions(protocol: Protocol, sizes: readonly CheckJson[]): Part {
 export function propertiesSection(protocol: Protocol, { sizes }: Study): Part {
   const properties = propertiesTable(protocol, sizes);
   return properties && joined('## Properties', properties);
+}
+
+/** Shows which checks of a property could have failed. Undefined for a protocol without mutations. */
+export function catchingSection(protocol: Protocol, study: Study): Part {
+  if (Object.keys(protocol.mutations).length === 0) return undefined;
+  const caughtIn = knownCatchingSizes(study);
+  const rows = Object.entries(protocol.properties).flatMap(([name, { kind }]) => {
+    const { sizes, uncaught, untried } = sizesCatching(protocol, name, caughtIn);
+    const hasMutations = sizes.length + uncaught.length + untried.length > 0;
+    if (!hasMutations && showsWitness(kind)) return [];
+    const caught = hasMutations ? codes(sizes) || 'none' : 'it has no mutation';
+    return [[code(name), caught, codes(uncaught), codes(untried)]];
+  });
+  const head = [
+    'property',
+    'sizes that catch its mutations',
+    'mutations that no size catches',
+    'mutations not tried',
+  ];
+  return joined(
+    '### Could the checks have failed?',
+    [
+      'A property can hold just because a model is too small for any bug to show.',
+      'A size *catches* a mutation if the property holds in that size, and the mutation violates it there.',
+      ...(study.recorded === undefined ? [] : ['This table includes recorded results.']),
+    ].join(' '),
+    table(head, rows),
+  );
 }
 
 /** The unexercised parts, which no verdict covers. */

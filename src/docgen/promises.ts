@@ -1,75 +1,112 @@
+import { groupedBy } from '../maps.ts';
 import { allFaultKinds, budgetOf, faultKinds } from '../protocol/faults.ts';
+import { coreOf, type Core } from '../protocol/groups.ts';
 import { modelOf, type Model } from '../protocol/model.ts';
 import { showsWitness } from '../protocol/property-scopes.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { counted } from '../report/text-layout.ts';
-import { sizesCatching } from './catching-sizes.ts';
 import { derivedCondition, expectsViolation, inWords, type Condition } from './conditions.ts';
 import { doubtList, doubtTexts, isVacuity } from './doubts.ts';
-import { code, codes, joined, plain, type Part } from './markdown.ts';
+import {
+  code,
+  codes,
+  folded,
+  joined,
+  plain,
+  sentence,
+  table,
+  type Part,
+} from './markdown.ts';
+import { knownSizes, type KnownSize } from './recorded.ts';
 import type { Study } from './study.ts';
 
-/** A property in the list that its title begins. */
-interface ListedProperty {
-  readonly title: string;
+/** A property that a check has confirmed, and that could have failed. */
+interface Guarantee {
+  readonly kind: 'guarantee';
   readonly says: string;
-  /** What was checked: `verified for up to 3 servers, without faults`. Undefined for what is not guaranteed. */
-  readonly scope?: string;
-  /** Which sizes catch its mutations, as Markdown. */
-  readonly catching?: Part;
   /** The doubts that qualify it, as Markdown. */
-  readonly doubts?: readonly string[];
-  readonly assumesFairness?: boolean;
+  readonly doubts: readonly string[];
+  /** `As long as no client is paused`. Empty if there is no condition. */
+  readonly condition: string;
+  readonly assumesFairness: boolean;
+  readonly largest: VerifiedModel;
 }
 
-const titles = {
-  holds: 'These properties hold in every check',
-  bounded:
-    'These properties hold within the bounds of the model. Nothing is guaranteed beyond them',
+/** A model in which a property holds. */
+interface VerifiedModel {
+  readonly model: Model;
+  readonly result: KnownSize;
+  readonly isBounded: boolean;
+}
+
+/** A property that is not guaranteed. */
+interface Disclaimer extends Pick<Guarantee, 'says' | 'doubts'> {
+  readonly kind: keyof typeof disclaimerTitles;
+}
+
+const disclaimerTitles = {
   broken: 'It does not guarantee',
   open: 'It does not guarantee these properties, which the checks for this page could not decide',
   vacuous: 'It does not guarantee these properties, whose checks may have been unable to fail',
 } as const;
 
 /**
- * Lists what a protocol guarantees, each with its condition and what was checked, and then what it doesn't guarantee. Only a
- * check that has confirmed a property, and could have failed, makes a guarantee. A violation that the spec expects, even in a model that this page
+ * Shows a table of what a protocol guarantees, and then lists what it doesn't guarantee. Only a check that has confirmed a
+ * property, and could have failed, makes a guarantee. A violation that the spec expects, even in a model that this page
  * doesn't cover, gives the guarantee a condition. Any other violation takes it back.
+ *
+ * The properties that only options have are folded away.
  */
 export function promisesSection(protocol: Protocol, study: Study): Part {
-  const listed = [...listProperties(protocol, study).values()];
+  const evidence = evidenceOf(protocol, study);
+  const listed = [...listProperties(evidence)];
   if (listed.length === 0) return undefined;
-  const guaranteed = listed.filter(({ scope }) => scope !== undefined);
-  const order = new Set([
-    ...guaranteed.map(({ title }) => title),
-    titles.broken,
-    titles.open,
-    titles.vacuous,
-  ]);
+  const part = (isCore: boolean) =>
+    listed.flatMap(([name, one]) => (evidence.core.properties.includes(name) === isCore ? one : []));
+  const ofOptions = part(false);
   return joined(
     '## What it guarantees',
-    ...[...order].map((title) => listText(listed.filter((item) => item.title === title))),
-    doubtList(doubtTexts(study.sizes, ({ properties = [] }) => properties.length === 0)),
-    remarks(guaranteed, study),
+    ...tableAndLists(part(true)),
+    ofOptions.length === 0
+      ? undefined
+      : folded('What its options guarantee', joined(...tableAndLists(ofOptions))),
+    doubtList(doubtTexts(evidence.sizes, ({ properties = [] }) => properties.length === 0)),
+    remarks(
+      listed.flatMap(([, one]) => (one.kind === 'guarantee' ? one : [])),
+      study,
+    ),
   );
 }
 
 /** The properties that the page lists as not guaranteed because they are violated even without a mutation. */
 export function disclaimedProperties(protocol: Protocol, study: Study): readonly string[] {
-  const listed = [...listProperties(protocol, study)];
-  return listed.flatMap(([name, { title }]) => (title === titles.broken ? name : []));
+  const listed = [...listProperties(evidenceOf(protocol, study))];
+  return listed.flatMap(([name, { kind }]) => (kind === 'broken' ? name : []));
 }
 
-function listProperties(protocol: Protocol, study: Study): ReadonlyMap<string, ListedProperty> {
-  const sizes = Object.keys(protocol.sizes);
-  const models = (sizes.length === 0 ? [undefined] : sizes).map((size) =>
+interface Evidence {
+  readonly protocol: Protocol;
+  readonly core: Core;
+  /** One for each size, checked or not. */
+  readonly models: readonly Model[];
+  readonly sizes: readonly KnownSize[];
+}
+
+function evidenceOf(protocol: Protocol, study: Study): Evidence {
+  const names = Object.keys(protocol.sizes);
+  const models = (names.length === 0 ? [undefined] : names).map((size) =>
     modelOf(protocol, { size }),
   );
+  return { protocol, core: coreOf(protocol), models, sizes: knownSizes(study) };
+}
+
+function listProperties(evidence: Evidence): ReadonlyMap<string, Guarantee | Disclaimer> {
+  const { protocol, models } = evidence;
   return new Map(
     mainFirst(protocol)
       .filter((name) => !showsWitness(protocol.properties[name]!.kind))
       .filter((name) => models.some(({ properties }) => Object.hasOwn(properties, name)))
-      .map((name) => [name, listProperty(name, { protocol, models, study })]),
+      .map((name) => [name, listProperty(name, evidence)]),
   );
 }
 
@@ -80,68 +117,44 @@ function mainFirst({ promises = [], properties }: Protocol): readonly string[] {
   ];
 }
 
-interface Evidence {
-  readonly protocol: Protocol;
-  /** One for each size, checked or not. */
-  readonly models: readonly Model[];
-  readonly study: Study;
-}
-
-function listProperty(name: string, evidence: Evidence): ListedProperty {
-  const { protocol, models, study } = evidence;
+function listProperty(name: string, evidence: Evidence): Guarantee | Disclaimer {
+  const { protocol, core, models, sizes } = evidence;
   const property = protocol.properties[name]!;
   const { says } = property;
-  const checkOf = (model: Model) => study.sizes.find(({ size }) => size === (model.size ?? null));
-  const verdictIn = (model: Model) =>
-    checkOf(model)?.properties.find((result) => result.name === name)?.verdict;
-  const isRefuted = models.some(
-    (model) => verdictIn(model) === 'violated' && !expectsViolation(name, model),
+  const checked = models.flatMap((model) => {
+    const result = sizes.find(({ size }) => size === (model.size ?? null));
+    const verdict = result?.properties.find((one) => one.name === name)?.verdict;
+    if (result === undefined || verdict === undefined) return [];
+    return { model, result, verdict, isBounded: verdict === 'holds in bounds' };
+  });
+  const isRefuted = checked.some(
+    ({ model, verdict }) => verdict === 'violated' && !expectsViolation(name, model),
   );
   const condition = isRefuted ? undefined : conditionOn(name, evidence);
-  if (condition === undefined) return { title: titles.broken, says };
-  const held = models.filter(
-    (model) => verdictIn(model)?.startsWith('holds') === true && condition.isMetBy(model),
+  if (condition === undefined) return { kind: 'broken', says, doubts: [] };
+  const held = checked.filter(
+    ({ model, verdict }) => verdict.startsWith('holds') && condition.isMetBy(model),
   );
-  const verified = held.filter(
-    (model) => !checkOf(model)?.doubts?.some((doubt) => isVacuity(doubt, name)),
-  );
-  const doubts = doubtTexts(study.sizes, ({ properties = [] }) => properties.includes(name));
-  if (verified.length === 0) {
+  const [largest] = held
+    .filter(({ result }) => !result.doubts?.some((doubt) => isVacuity(doubt, name)))
+    .sort((one, other) => compareModels(other, one, core));
+  const doubts = doubtTexts(sizes, ({ properties = [] }) => properties.includes(name));
+  if (largest === undefined) {
     const proviso = condition.text === '' ? '' : ` (${uncapitalized(condition.text)})`;
-    const title = held.length === 0 ? titles.open : titles.vacuous;
-    return { title, says: `${says}${proviso}`, doubts };
+    return { kind: held.length === 0 ? 'open' : 'vacuous', says: `${says}${proviso}`, doubts };
   }
-  const isBounded = verified.some((model) => verdictIn(model) === 'holds in bounds');
-  const bounds = isBounded && condition.text !== '' ? ', within the bounds of the model' : '';
-  return {
-    title: plain(condition.text) || (isBounded ? titles.bounded : titles.holds),
-    says,
-    scope: `${scopeText(verified)}${bounds}`,
-    catching: catchingText(name, evidence),
-    doubts,
-    assumesFairness: 'fairness' in property && property.fairness.length > 0,
-  };
+  const assumesFairness = 'fairness' in property && property.fairness.length > 0;
+  return { kind: 'guarantee', says, doubts, condition: condition.text, assumesFairness, largest };
 }
 
-/** Says which checks of a property could have failed. Undefined for a protocol without mutations. */
-function catchingText(name: string, { protocol, study }: Evidence): Part {
-  if (Object.keys(protocol.mutations).length === 0) return undefined;
-  const { sizes, uncaught, untried } = sizesCatching(protocol, name, study.caughtIn ?? {});
-  const listed = (noun: string, names: readonly string[]) =>
-    `the ${noun}${names.length === 1 ? '' : 's'} ${inWords(names.map((one) => code(one)))}`;
-  const where =
-    Object.keys(protocol.sizes).length === 0
-      ? 'with the default parameters'
-      : `in ${listed('size', sizes)}`;
-  const other = uncaught.length + untried.length > 0 ? 'other ' : '';
-  const sentences = [
-    uncaught.length > 0 &&
-      `No size that verifies it on this page has caught ${listed('mutation', uncaught)}.`,
-    untried.length > 0 &&
-      `This page has not checked whether a size catches ${listed('mutation', untried)}.`,
-    sizes.length > 0 && `Its ${other}mutations are caught ${where}.`,
-  ];
-  return sentences.filter((text) => text !== false).join(' ') || 'It has no mutation.';
+/** Orders models by their processes, and then by their states. A model with options is a variant, so it counts as smaller. */
+function compareModels(one: VerifiedModel, other: VerifiedModel, core: Core): number {
+  const isCore = ({ model }: VerifiedModel) => Number(core.sizes.includes(model.size ?? ''));
+  return (
+    isCore(one) - isCore(other) ||
+    one.model.processes.length - other.model.processes.length ||
+    one.result.distinctStates - other.result.distinctStates
+  );
 }
 
 function uncapitalized(text: string): string {
@@ -165,57 +178,65 @@ function conditionOn(name: string, { protocol, models }: Evidence): Condition | 
   return isLeftOut && derived?.text !== '' ? undefined : derived;
 }
 
-/** The most processes and faults in some models: `verified for up to 3 servers, with up to 1 crash`. */
-function scopeText(models: readonly Model[]): string {
-  const roles = new Set(models.flatMap(({ processes }) => processes.map(({ role }) => role)));
-  const counts = [...roles].flatMap((role) => {
-    const most = Math.max(
-      ...models.map(({ processes }) => processes.filter((process) => process.role === role).length),
-    );
-    return most < 2 ? [] : counted(most, role.replace(/(?<=[a-z])[A-Z]/g, ' $&').toLowerCase());
+function tableAndLists(listed: readonly (Guarantee | Disclaimer)[]): readonly Part[] {
+  const rows = listed.flatMap((one) => (one.kind === 'guarantee' ? [rowOf(one)] : []));
+  const lists = Object.entries(disclaimerTitles).map(([kind, title]) => {
+    const lines = listed
+      .filter((one) => one.kind === kind)
+      .map(({ says, doubts }) => `- ${[plain(says), ...doubts].join('<br />')}`);
+    return lines.length === 0 ? undefined : joined(`${title}:`, lines.join('\n'));
   });
-  const budgets = allFaultKinds.map((kind) => {
-    const limits = models.map((model) => budgetOf(model, kind)?.max ?? 0);
-    const most = Math.max(...limits.map((max) => (max === 'unbounded' ? Infinity : max)));
-    return { most, noun: faultKinds[kind].noun };
-  });
-  const limited = budgets
-    .filter(({ most }) => most > 0 && most < Infinity)
-    .map(({ most, noun }) => counted(most, noun[0], noun[1]));
-  const faults = [
-    ...limited.map((text, index) => (index === 0 ? `up to ${text}` : text)),
-    ...budgets.filter(({ most }) => most === Infinity).map(({ noun }) => noun[1]),
-    ...(models.some(({ network }) => network.delivery === 'keeps')
-      ? ['lost or repeated messages']
-      : []),
-  ];
-  const size = counts.length === 0 ? '' : ` for up to ${inWords(counts)},`;
-  return `verified${size} ${faults.length === 0 ? 'without faults' : `with ${inWords(faults)}`}`;
+  return [table(['guarantee', 'condition', 'largest model verified'], rows), ...lists];
 }
 
-/** A list below its title. What was checked for all of its items stands in the title. */
-function listText(items: readonly ListedProperty[]): Part {
-  const [first] = items;
-  if (first === undefined) return undefined;
-  const isShared = items.every(({ scope }) => scope === first.scope);
-  const scoped = (text: string, scope: Part) => (scope ? `${text} (${plain(scope)})` : text);
-  const lines = items.map(({ says, scope, catching, doubts = [] }) => {
-    const line = `- ${scoped(plain(says), isShared ? '' : scope)}`;
-    return [line, ...doubts, ...(catching === undefined ? [] : [catching])].join('<br />');
-  });
-  return joined(`${scoped(first.title, isShared ? first.scope : '')}:`, lines.join('\n'));
+function rowOf({ says, doubts, condition, assumesFairness, largest }: Guarantee): string[] {
+  const conditions = [uncapitalized(condition), assumesFairness ? 'assuming fairness' : ''];
+  const { model, result, isBounded } = largest;
+  const facts = [
+    ...(model.size === undefined ? [] : [`size ${code(model.size)}`]),
+    ...(isBounded ? ['within bounds'] : []),
+    ...(result.isRecorded === true ? ['recorded'] : []),
+  ];
+  return [
+    [sentence(says), ...doubts.map((doubt) => `**Doubt.** ${doubt}`)].join('<br />'),
+    plain(conditions.filter((text) => text !== '').join(', ') || 'none'),
+    `${plain(scopeText(model))}${facts.length === 0 ? '' : ` (${facts.join(', ')})`}`,
+  ];
+}
+
+/** The processes and faults of a model: `3 servers, with up to 1 crash`. */
+function scopeText(model: Model): string {
+  const roles = [...groupedBy(model.processes, ({ role }) => role)];
+  const numerous = roles.filter(([, { length }]) => length > 1);
+  const counts = (numerous.length === 0 ? roles : numerous).map(([role, { length }]) =>
+    counted(length, role.replace(/(?<=[a-z])[A-Z]/g, ' $&').toLowerCase()),
+  );
+  const budgets = allFaultKinds.map((kind) => ({
+    max: budgetOf(model, kind)?.max ?? 0,
+    noun: faultKinds[kind].noun,
+  }));
+  const limited = budgets.flatMap(({ max, noun }) =>
+    max === 0 || max === 'unbounded' ? [] : counted(max, noun[0], noun[1]),
+  );
+  const faults = [
+    ...limited.map((text, index) => (index === 0 ? `up to ${text}` : text)),
+    ...budgets.filter(({ max }) => max === 'unbounded').map(({ noun }) => noun[1]),
+    ...(model.network.delivery === 'keeps' ? ['lost or repeated messages'] : []),
+  ];
+  return `${inWords(counts)}, ${faults.length === 0 ? 'without faults' : `with ${inWords(faults)}`}`;
 }
 
 /** What a reader must know to take the guarantees for no more than they are. */
-function remarks(guaranteed: readonly ListedProperty[], { sizes, leftOut }: Study): Part {
+function remarks(guarantees: readonly Guarantee[], { sizes, leftOut }: Study): Part {
   const names = codes(sizes.map(({ size }) => size ?? 'defaults'));
   const sentences = [
     leftOut.sizes.length > 0 && `Of its sizes, this page covers only ${names}.`,
-    guaranteed.length > 0 &&
-      sizes.length > 1 &&
-      'Each number is the highest in any model that was checked completely; no single model needs to have them all.',
-    guaranteed.some(({ assumesFairness }) => assumesFairness) &&
-      'A guarantee that something happens eventually also assumes the fairness that its property declares.',
+    guarantees.some(({ largest }) => largest.isBounded) &&
+      '*Within bounds* means that the model limits how far a run can go. Nothing is guaranteed beyond these bounds.',
+    guarantees.some(({ largest }) => largest.result.isRecorded) &&
+      "A *recorded* result comes from a complete check that Faultline's tests repeat, and that takes too long to run for this page.",
+    guarantees.some(({ assumesFairness }) => assumesFairness) &&
+      '*Fairness* means that the steps that the property relies on, such as deliveries, are not postponed forever.',
   ];
   return sentences.filter((text) => text !== false).join(' ') || undefined;
 }

@@ -1,10 +1,9 @@
 import { FaultlineError } from '../errors.ts';
-import { showsWitness } from '../protocol/property-scopes.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import type { CheckJson, CheckJsonProperty } from '../report/formats/check-json.ts';
 import { propertyText } from '../report/text/check-text.ts';
 import { counted } from '../report/text-layout.ts';
-import { sizesCatching, type CatchingSizes } from './catching-sizes.ts';
+import type { CatchingSizes } from './catching-sizes.ts';
 import { doubtList, doubtTexts, isVacuity, type SizeDoubts } from './doubts.ts';
 import { code, codes, groupedDigits, joined, plain, table, type Part } from './markdown.ts';
 
@@ -37,7 +36,7 @@ type Section = (
 /** The sections that a hand-written page can ask for, by their names. */
 const sections = new Map<string, Section>([
   ['about', ({ about = '' }) => plain(about)],
-  ['properties', (protocol, sizes) => propertiesTable(protocol, sizes)],
+  ['properties', propertiesTable],
   ['sizes', sizesTable],
   ['mutations', (protocol, _, mutated) => mutationsTable(protocol, mutated)],
 ]);
@@ -150,7 +149,6 @@ function secondsText(seconds: number | undefined): string {
 export function propertiesTable(
   protocol: Protocol,
   sizes: readonly SizeResult[],
-  mutated?: MutationResults,
 ): Part {
   const judged = sizes.filter((size) => size.properties !== undefined);
   const rows = Object.entries(protocol.properties).map(([name, { says, kind, source }]) => [
@@ -160,22 +158,8 @@ export function propertiesTable(
     [verdictsOn(name, judged), ...doubtTexts(judged, (doubt) => isVacuity(doubt, name))].join(
       '<br />',
     ),
-    mutated === undefined ? '' : catchingCell(protocol, name, mutated),
   ]);
-  return table(
-    ['property', 'says', 'source', 'verdict', 'sizes that verify it and catch its mutations'],
-    rows,
-  );
-}
-
-function catchingCell(protocol: Protocol, property: string, mutated: MutationResults): string {
-  const { sizes, uncaught, untried } = sizesCatching(protocol, property, mutated.caughtIn);
-  const lines = [
-    ...(sizes.length === 0 ? [] : [codes(sizes)]),
-    ...[...uncaught, ...untried].map((name) => `${code(name)}: ${sizeCell(name, mutated)}`),
-  ];
-  if (lines.length > 0) return lines.join('<br />');
-  return showsWitness(protocol.properties[property]!.kind) ? '' : 'it has no mutation';
+  return table(['property', 'says', 'source', 'verdict'], rows);
 }
 
 function sizeCell(mutation: string, { caughtIn, byRandomRuns = [] }: MutationResults): string {

@@ -12,6 +12,7 @@ import { runCheck, type Abilities } from '../check/plan.ts';
 import type { Search } from '../check/search.ts';
 import type { SearchRun } from '../engine/verdict/search-run.ts';
 import { withQualified, type PageCheck } from './doubts.ts';
+import type { RecordedResults } from './recorded.ts';
 import { exploredStepsOf, type ExploredSteps } from '../coverage/explored-steps.ts';
 import type { CoverageItem, CoverageKind } from '../coverage/coverage.ts';
 import {
@@ -63,6 +64,8 @@ export interface Study {
   readonly mutations: readonly CheckJson[];
   /** For each of these mutations, one of the sizes that catches it. `defaults` stands for a protocol without sizes. */
   readonly caughtIn?: CatchingSizes;
+  /** The recorded results of a bundled protocol. @internal */
+  readonly recorded?: RecordedResults | undefined;
   /** The names of the omitted sizes and mutations. */
   readonly leftOut: { readonly sizes: readonly string[]; readonly mutations: readonly string[] };
   /** Whether it was interrupted before every check was done. */

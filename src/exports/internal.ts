@@ -29,6 +29,7 @@ export { labelOf, type Action, type EventData } from '../engine/system/action.ts
 export { isLiveness } from '../protocol/property.ts';
 export type { Frame, Note, ShardLink } from '../check/cluster/shard-notes.ts';
 export { checkTogether, type ClusterOptions } from '../check/cluster/cluster-check.ts';
+export { doubtsAbout } from '../check/doubts.ts';
 export { searchModes, type SearchMode } from '../check/search-modes.ts';
 export { Random } from '../random.ts';
 export { buchiOf, type TemporalFormula, type Buchi } from '../engine/explore/liveness/buchi.ts';

@@ -33,6 +33,8 @@ export interface FoundSpec {
   readonly file: string;
   /** Absolute path of the spec's README, if any. */
   readonly readme: string;
+  /** Absolute path of the recorded results of a bundled spec. Only the repository has this file. */
+  readonly results?: string;
   /** What to assume about the surroundings of a machine. */
   readonly notes?: MachineNotes;
   /** The lessons that the user's file exports. */
@@ -202,7 +204,10 @@ async function bundled(name: string): Promise<FoundSpec> {
   if (names.includes(name)) {
     const exports = await importBundled(name);
     const protocol = chosenProtocol(exports, { path: name, id: undefined, notes: {} });
-    return { spec: name, protocol, file: bundledFile(name), readme: bundledReadme(name) };
+    const folder = join(packageFolder, 'specs', name);
+    const readme = join(folder, 'README.md');
+    const results = join(folder, 'results', 'results.json');
+    return { spec: name, protocol, file: bundledFile(name), readme, results };
   }
   const { didYouMean } = await import('../protocol/nearest.ts');
   throw new FaultlineError(
@@ -328,9 +333,4 @@ async function importBundled(name: string): Promise<Exports> {
 /** Absolute path of the file of a bundled spec. */
 function bundledFile(name: string): string {
   return join(specsFolder, name, `spec${ownExtension}`);
-}
-
-/** Absolute path of the README of a bundled spec. */
-function bundledReadme(name: string): string {
-  return join(packageFolder, 'specs', name, 'README.md');
 }

@@ -1,6 +1,7 @@
-import { FaultlineError, type CheckJson, type Protocol } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import { checkSync, FaultlineError, type CheckJson, type Protocol } from '#faultline';
+import { doubtsAbout, modelOf } from '#faultline/internal';
 import { isVerifiedBy, likeliestFirst } from '../../../src/docgen/catching-sizes.ts';
+import type { RecordedVerdicts } from '../../../src/docgen/recorded.ts';
 import { isCaughtIn } from '../../support/caught.ts';
 import { recordAsChecked } from '../../support/changed-specs.ts';
 import { program, run } from '../cli/support/faultline.ts';
@@ -9,6 +10,7 @@ import {
   findingsOf,
   recordOf,
   resultIn,
+  verdictsOf,
   writeResults,
   type SizeResult,
 } from '../../support/results.ts';
@@ -30,11 +32,15 @@ export async function measureSpec(protocol: Protocol, only?: readonly string[]):
     return checks.get(size)!;
   };
   const sizes: Record<string, SizeResult> = {};
+  const verdicts: Record<string, RecordedVerdicts> = {};
   for (const size of names) {
     const old = before.sizes[size];
-    sizes[size] = kept.includes(size) ? old! : summarize(await checkOnce(size), old);
+    const isKept = kept.includes(size);
+    sizes[size] = isKept ? old! : summarize(await checkOnce(size), old);
+    const found = isKept ? before.verdicts?.[size] : withDoubts(protocol, await checkOnce(size));
+    if (found !== undefined) verdicts[size] = found;
   }
-  await writeResults(id, { sizes });
+  await writeResults(id, { sizes, verdicts });
   const caughtIn: Record<string, string | null> = {};
   for (const mutation of Object.keys(protocol.mutations)) {
     const old = before.caughtIn?.[mutation] ?? '';
@@ -68,6 +74,12 @@ function summarize(check: TimedCheck, old: SizeResult | undefined): SizeResult {
     cpuSeconds: check.cpuSeconds,
     ...((check.size === 'tiny' || old?.properties !== undefined) && findingsOf(check)),
   };
+}
+
+/** The command prints doubts only in words, so a size that has any is checked again for their records. */
+function withDoubts(protocol: Protocol, { size, properties, doubts = [] }: CheckJson) {
+  if (doubts.length === 0) return verdictsOf(properties, []);
+  return verdictsOf(properties, doubtsAbout(checkSync(protocol, { size: size ?? undefined })));
 }
 
 /** A size with less than a mutation's parameters rarely catches it, so it is tried only if it is this small, or named. */

@@ -7,6 +7,7 @@ import {
   withSections,
   type SizeResult,
 } from 'faultline/docgen';
+import { verdictsIn } from '../../../src/docgen/recorded.ts';
 import { warmFaultline } from '../cli/support/warm.ts';
 import { everySpec } from '../../support/every-spec.ts';
 import { recordedMutants } from '../../support/mutants.ts';

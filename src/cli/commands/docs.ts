@@ -190,7 +190,8 @@ interface Wanted {
   readonly writes: boolean;
 }
 
-async function documented({ protocol, spec, file, readme, variables }: FoundSpec, wanted: Wanted) {
+async function documented(found: FoundSpec, wanted: Wanted) {
+  const { protocol, spec, file, readme, results, variables } = found;
   // Entry points of src do not import each other, so this uses the public name.
   const { documentProtocol } = await import('faultline/docgen');
   const versions = [versionText().trim()];
@@ -201,6 +202,7 @@ async function documented({ protocol, spec, file, readme, variables }: FoundSpec
       protocol,
       file,
       readme,
+      results,
       versions,
       variables,
       onDisk: unguarded,

@@ -1,0 +1,75 @@
+import { existsSync, readFileSync } from 'node:fs';
+import type { Doubt } from '../check/doubts.ts';
+import type { Verdict } from '../engine/verdict/verdict.ts';
+import { wordDoubts } from '../report/text/doubts.ts';
+import type { CatchingSizes } from './catching-sizes.ts';
+import { qualifiedDoubts, type SizeDoubts } from './doubts.ts';
+import type { Study } from './study.ts';
+
+/** The part of a bundled spec's `results.json` that its pages use. The tests repeat each of these checks. */
+export interface RecordedResults {
+  readonly sizes: Readonly<Record<string, { readonly distinct: number }>>;
+  readonly verdicts?: Readonly<Record<string, RecordedVerdicts>>;
+  readonly caughtIn?: CatchingSizes;
+}
+
+/** For each verdict of a complete check, the names of its properties, separated by spaces. */
+export type RecordedVerdicts = { readonly [Name in Verdict]?: string } & {
+  readonly doubts?: readonly Doubt[];
+};
+
+/** The best that is known about a size: the result of the page's own check, or the recorded one. */
+export interface KnownSize extends SizeDoubts {
+  readonly distinctStates: number;
+  readonly properties: readonly { readonly name: string; readonly verdict: Verdict }[];
+  readonly isRecorded?: true;
+}
+
+/** Reads a `results.json`. Undefined if there is none: only the repository has these files. */
+export function readRecorded(path: string | undefined): RecordedResults | undefined {
+  if (path === undefined || !existsSync(path)) return undefined;
+  const { sizes, verdicts, caughtIn } = JSON.parse(
+    readFileSync(path, 'utf8'),
+  ) as Required<RecordedResults>;
+  const counts = Object.entries(sizes).map(([size, { distinct }]) => [size, { distinct }] as const);
+  return { sizes: Object.fromEntries(counts), verdicts, caughtIn };
+}
+
+/** The verdict on each property of a recorded check. */
+export function verdictsIn({ doubts: _, ...names }: RecordedVerdicts): KnownSize['properties'] {
+  return Object.entries(names).flatMap(([verdict, list]) =>
+    list.split(' ').map((name) => ({ name, verdict: verdict as Verdict })),
+  );
+}
+
+/**
+ * The results of the sizes of a study. A recorded result replaces a check that the plain search couldn't finish, but never
+ * hides a violation that this check found.
+ */
+export function knownSizes({ sizes, recorded }: Study): readonly KnownSize[] {
+  return sizes.map((own) => {
+    const { size, ending, searches } = own;
+    const verdicts = recorded?.verdicts?.[size ?? ''];
+    const counts = recorded?.sizes[size ?? ''];
+    const isFinished = ending === 'complete' && searches === undefined;
+    if (isFinished || verdicts === undefined || counts === undefined) return own;
+    const violated = own.properties.filter(({ verdict }) => verdict === 'violated');
+    const others = verdictsIn(verdicts).filter(
+      ({ name }) => !violated.some((one) => one.name === name),
+    );
+    const { doubts = [] } = verdicts;
+    return {
+      size,
+      distinctStates: counts.distinct,
+      properties: [...violated, ...others],
+      doubts: qualifiedDoubts(wordDoubts({ verdict: 'holds', doubts }), doubts),
+      isRecorded: true,
+    };
+  });
+}
+
+/** The size that catches each mutation: the one that the page's own checks found, or else the recorded one. */
+export function knownCatchingSizes({ caughtIn = {}, recorded }: Study): CatchingSizes {
+  const caught = Object.entries(caughtIn).filter(([, size]) => size !== null);
+  return { ...caughtIn, ...recorded?.caughtIn, ...Object.fromEntries(caught) };
+}
