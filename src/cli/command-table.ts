@@ -20,32 +20,45 @@ export interface Command extends CommandDeclaration {
   readonly load: () => Promise<CommandRun<CommandInput>>;
 }
 
+/** The commands by what they are for, in the order of the help. */
+export const commandGroups: Readonly<Record<string, readonly Command[]>> = {
+  Check: [
+    withCode(checkDeclaration, async () => (await import('./commands/check.ts')).checkCommand),
+    withCode(walkDeclaration, async () => (await import('./commands/walk.ts')).walkCommand),
+    withCode(mutateDeclaration, async () => (await import('./commands/mutate.ts')).mutateCommand),
+  ],
+  Explore: [
+    withCode(listDeclaration, async () => (await import('./commands/list.ts')).listCommand),
+    withCode(
+      simulateDeclaration,
+      async () => (await import('./commands/simulate.ts')).simulateCommand,
+    ),
+    withCode(replayDeclaration, async () => (await import('./commands/replay.ts')).replayCommand),
+    withCode(graphDeclaration, async () => (await import('./commands/graph.ts')).graphCommand),
+  ],
+  Document: [
+    withCode(drawDeclaration, async () => (await import('./commands/draw.ts')).drawCommand),
+    withCode(docsDeclaration, async () => (await import('./commands/docs.ts')).docsCommand),
+  ],
+  'Compare with real systems': [
+    withCode(runDeclaration, async () => (await import('./commands/run.ts')).runCommand),
+    withCode(
+      validateCommandDeclaration,
+      async () => (await import('./commands/validate.ts')).validateCommand,
+    ),
+    withCode(
+      coverageDeclaration,
+      async () => (await import('./commands/coverage.ts')).coverageCommand,
+    ),
+  ],
+  Teach: [
+    withCode(labDeclaration, async () => (await import('./commands/lab.ts')).labCommand),
+    withCode(gradeDeclaration, async () => (await import('./commands/grade.ts')).gradeCommand),
+  ],
+};
+
 /** Every command, in the order of the help. */
-export const commands: readonly Command[] = [
-  withCode(listDeclaration, async () => (await import('./commands/list.ts')).listCommand),
-  withCode(checkDeclaration, async () => (await import('./commands/check.ts')).checkCommand),
-  withCode(walkDeclaration, async () => (await import('./commands/walk.ts')).walkCommand),
-  withCode(mutateDeclaration, async () => (await import('./commands/mutate.ts')).mutateCommand),
-  withCode(runDeclaration, async () => (await import('./commands/run.ts')).runCommand),
-  withCode(
-    validateCommandDeclaration,
-    async () => (await import('./commands/validate.ts')).validateCommand,
-  ),
-  withCode(
-    coverageDeclaration,
-    async () => (await import('./commands/coverage.ts')).coverageCommand,
-  ),
-  withCode(
-    simulateDeclaration,
-    async () => (await import('./commands/simulate.ts')).simulateCommand,
-  ),
-  withCode(replayDeclaration, async () => (await import('./commands/replay.ts')).replayCommand),
-  withCode(graphDeclaration, async () => (await import('./commands/graph.ts')).graphCommand),
-  withCode(drawDeclaration, async () => (await import('./commands/draw.ts')).drawCommand),
-  withCode(docsDeclaration, async () => (await import('./commands/docs.ts')).docsCommand),
-  withCode(labDeclaration, async () => (await import('./commands/lab.ts')).labCommand),
-  withCode(gradeDeclaration, async () => (await import('./commands/grade.ts')).gradeCommand),
-];
+export const commands: readonly Command[] = Object.values(commandGroups).flat();
 
 /** The compiler checks here that the code reads only options that its command declares. */
 function withCode<Declaration extends CommandDeclaration>(

@@ -1,7 +1,7 @@
 import { wrap } from '../report/text-layout.ts';
 import { rangeOf } from '../protocol/parameters.ts';
 import type { Protocol } from '../protocol/protocol.ts';
-import { commands } from './command-table.ts';
+import { commandGroups, commands } from './command-table.ts';
 import type { CommandDeclaration, OptionDeclaration } from './options/declaration.ts';
 import { flagFor, flagOf } from './options/options.ts';
 import { exitCodes } from '../exit.ts';
@@ -22,6 +22,9 @@ export function helpText(
 }
 
 function generalHelp(): readonly string[] {
+  // The first argument is enough here.
+  const shortUsage = (command: CommandDeclaration) => usageOf(command).replace(/> .*/, '>');
+  const width = Math.max(...commands.map((command) => shortUsage(command).length));
   return [
     'Faultline checks distributed protocols written as XState statecharts.',
     'It also checks single XState machines for errors and dead ends. To find races in',
@@ -29,10 +32,11 @@ function generalHelp(): readonly string[] {
     '',
     'Usage',
     '  faultline <command> [options]',
-    '',
-    'Commands',
-    // The first argument is enough here.
-    ...columns(commands.map((command) => [usageOf(command).replace(/> .*/, '>'), command.says])),
+    ...Object.entries(commandGroups).flatMap(([title, group]) => [
+      '',
+      title,
+      ...columns(group.map((command) => [shortUsage(command).padEnd(width), command.says])),
+    ]),
     '',
     'Options',
     ...columns([

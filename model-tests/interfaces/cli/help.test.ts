@@ -26,19 +26,27 @@ async code, call expectEveryInterleaving from faultline/testing in a test.
 Usage
   faultline <command> [options]
 
-Commands
-  list [<spec>]    Lists the bundled specs, or what a spec declares.
+Check
   check <spec>     Explores every reachable state and checks all properties.
   walk <spec>      Tests random runs of a large protocol or of your code.
   mutate <spec>    Plants bugs, and lists the bugs that no property catches.
-  run <spec>       Runs the protocol with real processes, and checks each step.
-  validate <log>   Compares the log of a real system with a protocol.
-  coverage <file>  Shows what tests, runs and production have visited.
+
+Explore
+  list [<spec>]    Lists the bundled specs, or what a spec declares.
   simulate <spec>  Runs the protocol step by step; you choose each step.
   replay <trace>   Replays a saved trace, or a link to the lab.
   graph <spec>     Writes the graph of all states and transitions.
+
+Document
   draw <spec>      Draws the statechart of a role, or the message flow.
   docs <spec…>     Writes a page for each machine and protocol, and an index.
+
+Compare with real systems
+  run <spec>       Runs the protocol with real processes, and checks each step.
+  validate <log>   Compares the log of a real system with a protocol.
+  coverage <file>  Shows what tests, runs and production have visited.
+
+Teach
   lab [<spec>]     Opens the lab, where you control the network and the faults.
   grade <lesson>   Grades the answers that students have saved in the lab.
 

@@ -1,3 +1,4 @@
+import { commandGroups, commands } from '../../../src/cli/command-table.ts';
 import { precedenceNote, specNote } from '../../../src/cli/options/shared-options.ts';
 import { hang } from '../../../src/report/text-layout.ts';
 import { warmFaultline } from '../cli/support/warm.ts';
@@ -7,9 +8,7 @@ import type { GeneratedPage } from './generated-page.ts';
 export const commandPage: GeneratedPage = {
   path: 'docs/reference/cli.md',
   render: async () => {
-    const { stdout: general } = await warmFaultline(['--help']);
-    const [, list = ''] = /\nCommands\n([^]*?)\n\n/.exec(general) ?? [];
-    const names = [...list.matchAll(/^ {2}([a-z]+)/gm)].map(([, name = '']) => name);
+    const names = commands.map(({ name }) => name);
     const helps = await Promise.all(
       names.map(async (name) => ({ name, ...(await warmFaultline([name, '--help', '--all'])) })),
     );
@@ -48,6 +47,7 @@ export const commandPage: GeneratedPage = {
     const page = [
       '# Command line',
       'Add `--help` to a command to see its main options, or `--help --all` to see every option. `npx faultline --version` prints the version.',
+      overview(),
       asProse(specNote),
       ...sections,
       '## Shared options',
@@ -59,6 +59,14 @@ export const commandPage: GeneratedPage = {
     return `${page.join('\n\n')}\n`;
   },
 };
+
+function overview(): string {
+  const rows = Object.entries(commandGroups).map(([title, group]) => {
+    const links = group.map(({ name }) => `[\`${name}\`](#${name})`);
+    return `| ${title.toLowerCase()} | ${links.join(', ')} |`;
+  });
+  return ['| to | use |', '| --- | --- |', ...rows].join('\n');
+}
 
 const sharedTitles = ['Model', 'Faults', 'Time'];
 const sharedFlags = ['--memory-max', '--theme', '--ascii', '--no-color'];
