@@ -13,9 +13,10 @@ export function stayInside(md: MarkdownRenderer): void {
   md.renderer.rules.link_open = (tokens, index, ...more) => {
     const token = tokens[index];
     const path = token?.attrGet('href') ?? '';
-    // The page of a protocol has other headings than its README.
-    const [, spec] = /^(?:\.\.\/)+specs\/([\w-]+)\/(?:README\.md(?:#.*)?)?$/.exec(path) ?? [];
-    if (spec !== undefined) token?.attrSet('href', `/protocols/${spec}`);
+    // The page of a protocol has other headings than its README. Its report has the charts and the options.
+    const [, spec, file = ''] = /^(?:\.\.\/)+specs\/([\w-]+)\/([^#]*)/.exec(path) ?? [];
+    const report = file === '' || file === 'README.md' ? '' : '/report';
+    if (spec !== undefined) token?.attrSet('href', `/protocols/${spec}${report}`);
     else if (/^(?:\.\.\/)+README\.md/.test(path)) token?.attrSet('href', '/');
     else if (/^(?:\.\.\/)+src\/api\.ts$/.test(path)) token?.attrSet('href', '/reference/api/');
     const [options, , renderer] = more;

@@ -19,7 +19,8 @@ export function expectSize(protocol: Protocol, size: string): void {
   );
   expect(unexpected.map(({ name, verdict }) => `${name} ${verdict}`)).toEqual([]);
   const { caughtIn = {}, verdicts = {} } = recordOf(protocol.id);
-  if (size in verdicts) expect(verdictsOf(result.properties, doubtsAbout(result))).toEqual(verdicts[size]);
+  if (size in verdicts)
+    expect(verdictsOf(result.properties, doubtsAbout(result))).toEqual(verdicts[size]);
   for (const [name, { violates }] of Object.entries(protocol.mutations)) {
     if (caughtIn[name] === size) expect(isVerifiedBy(result, violates), violates).toBe(true);
   }

@@ -2,7 +2,7 @@ import { boolean, defineProtocol, integer, role, type Protocol } from '#faultlin
 import { expect, it } from 'vitest';
 import { assign, setup } from 'xstate';
 import { mutatedSize } from './catching-sizes.ts';
-import { promisesSection } from './promises.ts';
+import { catchingSection } from './page.ts';
 import { withSections } from './sections.ts';
 import { inOrder, study, type StudyOptions } from './study.ts';
 
@@ -59,15 +59,15 @@ const hallWith = (
 const limits = { spec: 'hall', statesMax: 100, mutationStatesMax: 100 };
 const hall: Protocol = hallWith({ one: {}, three: { guests: 3 } });
 
-async function promisesOf(protocol: Protocol, options: Partial<StudyOptions> = {}) {
+async function evidenceOf(protocol: Protocol, options: Partial<StudyOptions> = {}) {
   const found = await study(protocol, { ...limits, ...options });
-  return promisesSection(protocol, inOrder(protocol, found, options.selection));
+  return catchingSection(protocol, inOrder(protocol, found, options.selection));
 }
 
-it('cites the size that catches the mutations of a promise', async () => {
-  const text = await promisesOf(hall);
-  expect(text).toContain('- all are seated<br />Its mutations are caught in the size `three`.');
-  expect(text).toContain('- all is fine<br />It has no mutation.');
+it('cites the size that catches the mutations of a property', async () => {
+  const text = await evidenceOf(hall);
+  expect(text).toContain('| `fits` | `three` |');
+  expect(text).toContain('| `fine` | it has no mutation |');
 });
 
 it.each([
@@ -81,14 +81,14 @@ it.each([
   ['does not exist', hallWith({}), {}],
   ['is not on the page', hall, { selection: { sizes: ['one'], mutations: ['open'] } }],
 ])('cites no size that %s', async (_, protocol, options) => {
-  const text = await promisesOf(protocol, options);
-  expect(text).toContain('No size that verifies it on this page has caught the mutation `open`.');
-  expect(text).not.toContain('are caught');
+  const text = await evidenceOf(protocol, options);
+  expect(text).toContain('| mutations that no size catches |\n');
+  expect(text).toContain('| `fits` | none | `open` |');
 });
 
 it('says so if the page leaves out a mutation', async () => {
-  expect(await promisesOf(hall, { selection: { sizes: ['three'] } })).toContain(
-    'This page has not checked whether a size catches the mutation `open`.',
+  expect(await evidenceOf(hall, { selection: { sizes: ['three'] } })).toContain(
+    '| mutations not tried |\n| --- | --- | --- |\n| `fits` | none | `open` |',
   );
 });
 

@@ -20,7 +20,9 @@ export type SizeDoubts = Pick<PageCheck, 'size' | 'doubts'>;
 
 /** Adds to each doubt of a check the properties that it qualifies. */
 export function withQualified(json: CheckJson, { doubts }: ExplainedCheck): PageCheck {
-  return json.doubts === undefined ? json : { ...json, doubts: qualifiedDoubts(json.doubts, doubts) };
+  return json.doubts === undefined
+    ? json
+    : { ...json, doubts: qualifiedDoubts(json.doubts, doubts) };
 }
 
 /** Adds to each worded doubt the properties that its records name. */

@@ -72,17 +72,18 @@ it('begins with a run that goes well, in the words of the looks, and then has it
   const found = await study(hall, { spec: 'hall', statesMax: 100, mutationStatesMax: 1 });
   const prose = 'Lamps shine.\n\n## Why?\n\nFor light.';
   const files = await documentation({ protocol: hall, study: inOrder(hall, found), prose });
-  const scope = '(verified for up to 2 lamps, without faults):';
   expect(files.get('hall.md')).toContain(
     [
       'Lamps shine.',
       'A run without faults. At its end, both are on:',
       '![A trace: lit](hall/good-run.svg)',
       '## What it guarantees',
-      `As long as the power is steady ${scope}`,
-      '- no fuse blows',
-      `These properties hold in every check ${scope}`,
-      '- all is fine',
+      [
+        '| guarantee | condition | largest model verified |',
+        '| --- | --- | --- |',
+        '| No fuse blows. | as long as the power is steady | 2 lamps, without faults |',
+        '| All is fine. | none | 2 lamps, without faults |',
+      ].join('\n'),
       '## Why?',
     ].join('\n\n'),
   );

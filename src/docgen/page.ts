@@ -124,7 +124,14 @@ function recordedSection(study: Study): Part {
     const verdicts = ['holds', 'holds in bounds', 'violated', 'unknown'] as const;
     return [code(size ?? ''), groupedDigits(distinctStates), ...verdicts.map(having)];
   });
-  const head = ['size', 'distinct states', 'holds', 'holds in bounds', 'violated, as expected', 'unknown'];
+  const head = [
+    'size',
+    'distinct states',
+    'holds',
+    'holds in bounds',
+    'violated, as expected',
+    'unknown',
+  ];
   return joined(
     '### Recorded results',
     `Complete checks of ${counted(sizes.length, 'size')} take too long to repeat for this page. Their results are recorded with the spec, and Faultline's tests repeat those checks.`,

@@ -7,16 +7,7 @@ import type { Protocol } from '../protocol/protocol.ts';
 import { counted } from '../report/text-layout.ts';
 import { derivedCondition, expectsViolation, inWords, type Condition } from './conditions.ts';
 import { doubtList, doubtTexts, isVacuity } from './doubts.ts';
-import {
-  code,
-  codes,
-  folded,
-  joined,
-  plain,
-  sentence,
-  table,
-  type Part,
-} from './markdown.ts';
+import { code, codes, folded, joined, plain, sentence, table, type Part } from './markdown.ts';
 import { knownSizes, type KnownSize } from './recorded.ts';
 import type { Study } from './study.ts';
 
@@ -62,7 +53,9 @@ export function promisesSection(protocol: Protocol, study: Study): Part {
   const listed = [...listProperties(evidence)];
   if (listed.length === 0) return undefined;
   const part = (isCore: boolean) =>
-    listed.flatMap(([name, one]) => (evidence.core.properties.includes(name) === isCore ? one : []));
+    listed.flatMap(([name, one]) =>
+      evidence.core.properties.includes(name) === isCore ? one : [],
+    );
   const ofOptions = part(false);
   return joined(
     '## What it guarantees',

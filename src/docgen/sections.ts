@@ -146,10 +146,7 @@ function secondsText(seconds: number | undefined): string {
 }
 
 /** The properties with their sources and verdicts. Undefined without properties. */
-export function propertiesTable(
-  protocol: Protocol,
-  sizes: readonly SizeResult[],
-): Part {
+export function propertiesTable(protocol: Protocol, sizes: readonly SizeResult[]): Part {
   const judged = sizes.filter((size) => size.properties !== undefined);
   const rows = Object.entries(protocol.properties).map(([name, { says, kind, source }]) => [
     code(name),
@@ -185,10 +182,12 @@ function verdictsOn(name: string, sizes: readonly SizeResult[]): string {
   }
   const sorted = [...groups].sort(([, one], [, other]) => other.sizes.length - one.sizes.length);
   return sorted
-    .map(([text, group]) => {
+    .flatMap(([text, group]) => {
       const length =
         group.steps.length === 0 ? '' : `, ${counted(Math.min(...group.steps), 'step')}`;
       const isUsual = group.sizes.length * 2 > sizes.length;
+      // The other groups name their sizes.
+      if (isUsual && text === 'not asked' && sorted.length > 1) return [];
       return isUsual ? `${text}${length}` : `${codes(group.sizes)}: ${text}${length}`;
     })
     .join('<br />');

@@ -67,8 +67,8 @@ export const pageRows: Rows = {
     'a check is cut off, or finds an unexpected violation': async () => {
       await says(docs('violated', staysDark), 'Violated: defaults.');
       await says(docs('bounded', `${staysUp}, constraint: isOff`));
-      expect(pageOf('bounded')).toContain(
-        '## What it guarantees\n\nThese properties hold within the bounds of the model. Nothing is guaranteed beyond',
+      expect(pageOf('bounded')).toMatch(
+        /\| It is up\. .* \(within bounds\) \|\n\n.* Nothing is guaranteed beyond these bounds\./,
       );
       const code = await says(`${docs('cut', twoRules)} --states-max 1`, 'Not decided: defaults.');
       expect(pageOf('cut')).toContain(

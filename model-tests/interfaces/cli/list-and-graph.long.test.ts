@@ -53,6 +53,21 @@ Sizes
     expect(linesTooLong(stdout)).toEqual([]);
   });
 
+  it('shows the core first, and then each option with its parameters and mutations', async () => {
+    const { stdout } = await warmFaultline(['list', 'raft']);
+    const lists = stdout.split('\n\n').slice(1, -1);
+    const titles = lists.map((list) => list.split(/[:\n]/, 1)[0]);
+    expect([...new Set(titles)]).toEqual([
+      ...['Parameters', 'Sizes', 'Properties', 'Mutations'],
+      ...['Option', 'Sizes with options', 'Properties of options'],
+    ]);
+    const [ofPrevote, ...others] = lists.filter((list) => list.includes('  --prevote '));
+    expect(others).toEqual([]);
+    expect(ofPrevote).toMatch(/^Option: [^]*\n {2}--mutation /);
+    expect(stdout).toMatch(/\(at-once\)\n +when a leader's/);
+    expect(linesTooLong(stdout)).toEqual([]);
+  });
+
   it('prints an array with --json, and nothing else', async () => {
     const { code, stdout, stderr } = await warmFaultline(['list', '--json']);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });

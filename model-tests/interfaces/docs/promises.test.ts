@@ -3,50 +3,62 @@ import { modelOf } from '#faultline/internal';
 import { expect, it } from 'vitest';
 import { derivedCondition } from '../../../src/docgen/conditions.ts';
 import { promisesSection } from '../../../src/docgen/promises.ts';
+import { readRecorded } from '../../../src/docgen/recorded.ts';
 import { inOrder, study } from '../../../src/docgen/study.ts';
 import { everySpec } from '../../support/every-spec.ts';
+import { repositoryRoot } from '../../support/read-tree.ts';
 
 const specNamed = (id: string) => everySpec.find((protocol) => protocol.id === id)!;
 
-/** The lists of the section about the smallest size, by the sentence above each. */
-async function listsOf(protocol: Protocol): Promise<ReadonlyMap<string, string>> {
+/** The section about the smallest size. */
+async function sectionOf(protocol: Protocol): Promise<string> {
   const selection = { sizes: ['tiny'] };
   const limits = { spec: protocol.id, statesMax: 20_000, mutationStatesMax: 1, selection };
-  const text = promisesSection(
-    protocol,
-    inOrder(protocol, await study(protocol, limits), selection),
-  );
-  const lists = [...(text ?? '').matchAll(/^(.+):\n\n((?:- .+\n?)+)/gm)];
-  return new Map(lists.map(([, title = '', list = '']) => [title, list]));
+  return promisesSection(protocol, inOrder(protocol, await study(protocol, limits), selection))!;
 }
 
-function titlesOf(lists: ReadonlyMap<string, string>, promise: string): readonly string[] {
-  return [...lists].flatMap(([title, list]) => (list.includes(promise) ? title : []));
+function rowsIn(section: string): readonly string[] {
+  return section.match(/^\| (?!guarantee|---).*/gm) ?? [];
 }
 
-it("begins Raft's promises with its main one, its condition and what was checked", async () => {
-  const [[title, list] = []] = await listsOf(specNamed('raft'));
-  expect(title).toBe(
-    'As long as servers keep their disks (verified for up to 3 servers, with lost or repeated messages, within the bounds of the model)',
+/** The titles of the lists that have a property, and its rows in the table. */
+function placesOf(section: string, property: string): readonly string[] {
+  const lists = [...section.matchAll(/^(.+):\n\n((?:- .+\n?)+)/gm)];
+  return [
+    ...lists.flatMap(([, title = '', list = '']) => (list.includes(property) ? title : [])),
+    ...rowsIn(section).filter((row) => row.includes(property)),
+  ];
+}
+
+it("begins Raft's guarantees with its main one, its condition and what was checked", async () => {
+  expect(rowsIn(await sectionOf(specNamed('raft')))[0]).toBe(
+    '| At most one leader is elected in a term. | as long as servers keep their disks | 3 servers, with lost or repeated messages (size `tiny`, within bounds) |',
   );
-  expect(list).toMatch(
-    /^- at most one leader is elected in a term<br \/>This page has not checked/,
+});
+
+it("names Raft's largest recorded model if the page's own checks are cut off", async () => {
+  const raft = specNamed('raft');
+  const selection = { sizes: ['tiny', 'amnesic', 'five'] };
+  const found = await study(raft, { spec: 'raft', statesMax: 5, mutationStatesMax: 1, selection });
+  const recorded = readRecorded(`${repositoryRoot}/specs/raft/results/results.json`);
+  expect(rowsIn(promisesSection(raft, { ...inOrder(raft, found, selection), recorded })!)[0]).toBe(
+    '| At most one leader is elected in a term. | as long as servers keep their disks | 5 servers, with lost or repeated messages (size `five`, within bounds, recorded) |',
   );
 });
 
 it('promises only what Redlock keeps, with its conditions', async () => {
-  const lists = await listsOf(specNamed('redlock'));
-  expect(titlesOf(lists, 'has validity time left')).toEqual([
-    expect.stringMatching(/^As long as .* no server loses a key that is still valid \(verified/),
+  const section = await sectionOf(specNamed('redlock'));
+  expect(placesOf(section, 'has validity time left')).toEqual([
+    expect.stringMatching(/\| as long as .* no server loses a key that is still valid \|/),
   ]);
-  expect(titlesOf(lists, 'a greater fencing token')).toEqual(['It does not guarantee']);
+  expect(placesOf(section, 'a greater fencing token')).toEqual(['It does not guarantee']);
   // No size breaks this one, but the spec expects three clients that write to do so.
-  expect(titlesOf(lists, 'no write of another client')).toEqual(['It does not guarantee']);
+  expect(placesOf(section, 'no write of another client')).toEqual(['It does not guarantee']);
 });
 
 it('does not promise that two-phase commit never blocks', async () => {
-  const lists = await listsOf(specNamed('two-phase-commit'));
-  expect(titlesOf(lists, 'even if others stay down')).toEqual(['It does not guarantee']);
+  const section = await sectionOf(specNamed('two-phase-commit'));
+  expect(placesOf(section, 'even if others stay down')).toEqual(['It does not guarantee']);
 });
 
 it.each([

@@ -103,15 +103,23 @@ function mermaid(text: string): string {
   return `\`\`\`mermaid\n${text}\`\`\``;
 }
 
-/** What `results.json` says about each size, with the verdicts of one size of the core. Its tests accept only expected violations. */
+/**
+ * What `results.json` says about each size. A README has the verdicts of one size, and the page of the options has those of all
+ * its sizes. The tests of that file accept only expected violations.
+ */
 function recordedSizes({ id, sizes }: Protocol, scope: Scope): readonly SizeResult[] {
-  const shown = scope === 'options' ? undefined : (shownSizes[id] ?? 'tiny');
+  const { verdicts = {} } = recordOf(id);
+  const expected = 'violated' as const;
   return Object.keys(sizes).map((size) => {
     const { distinct, generated, depth, properties = {} } = resultIn(id, size);
-    const outcomes = Object.entries(properties).map(([name, { verdict, steps = null }]) => {
-      return { name, verdict: verdict as Verdict, steps, expected: 'violated' as const };
-    });
     const counts = { size, distinctStates: distinct, generatedStates: generated, depth };
-    return size === shown ? { ...counts, properties: outcomes } : counts;
+    if (scope === 'options') {
+      const outcomes = verdicts[size] && verdictsIn(verdicts[size]);
+      return { ...counts, properties: outcomes?.map((one) => ({ ...one, steps: null, expected })) };
+    }
+    const outcomes = Object.entries(properties).map(([name, { verdict, steps = null }]) => {
+      return { name, verdict: verdict as Verdict, steps, expected };
+    });
+    return size === (shownSizes[id] ?? 'tiny') ? { ...counts, properties: outcomes } : counts;
   });
 }

@@ -1,0 +1,81 @@
+import { expect, it } from 'vitest';
+import { createMachine } from 'xstate';
+import { boolean, integer } from '../protocol/parameters.ts';
+import { defineProtocol } from '../protocol/protocol.ts';
+import { role } from '../protocol/role.ts';
+import { catchingSection } from './page.ts';
+import { promisesSection } from './promises.ts';
+import type { RecordedResults, RecordedVerdicts } from './recorded.ts';
+import { inOrder, study } from './study.ts';
+
+const lamp = createMachine({
+  initial: 'off',
+  states: { off: { on: { press: 'on' } }, on: { on: { press: 'off' } } },
+});
+
+/** `dark` is violated after one step, and the spec doesn't expect that. */
+const protocol = defineProtocol({
+  id: 'lamps',
+  parameters: {
+    lamps: integer({ min: 1, max: 9, default: 1 }),
+    dims: boolean({ group: 'Dimmers' }),
+  },
+  sizes: { one: {}, five: { lamps: 5 }, dimmed: { lamps: 6, dims: true } },
+  roles: ({ lamps }) => ({ lamp: role(lamp, { count: lamps, stimuli: ['press'] }) }),
+  properties: ({ invariant }) => ({
+    fine: invariant('all is fine', () => true),
+    soft: invariant('the light is soft', () => true, { asked: ({ dims }) => dims }),
+    dark: invariant('all are off', (view) => view.all('lamp').every((one) => one.matches('off')), {
+      asked: ({ lamps }) => lamps > 1,
+    }),
+  }),
+  mutations: { worse: { says: 'it gets worse', violates: 'fine' } },
+});
+
+/** Only the size `one` has fewer states than the limit. */
+async function studyWith(five: RecordedVerdicts | undefined) {
+  const found = await study(protocol, { spec: 'lamps', statesMax: 10, mutationStatesMax: 10 });
+  const recorded: RecordedResults = {
+    sizes: { one: { distinct: 2 }, five: { distinct: 32 }, dimmed: { distinct: 64 } },
+    verdicts: { one: { holds: 'fine' }, dimmed: { holds: 'fine soft' }, ...(five && { five }) },
+    caughtIn: { worse: 'five' },
+  };
+  return { ...inOrder(protocol, found), recorded };
+}
+
+const sectionWith = async (five?: RecordedVerdicts) =>
+  promisesSection(protocol, await studyWith(five));
+
+it.each<[RecordedVerdicts | undefined, string]>([
+  [{ holds: 'fine' }, '5 lamps, without faults (size `five`, recorded)'],
+  [{ 'holds in bounds': 'fine' }, '5 lamps, without faults (size `five`, within bounds, recorded)'],
+  [{ unknown: 'fine' }, '1 lamp, without faults (size `one`)'],
+  [{ holds: 'dark' }, '1 lamp, without faults (size `one`)'],
+  [undefined, '1 lamp, without faults (size `one`)'],
+])('claims no more than is recorded: %j', async (five, model) => {
+  expect(await sectionWith(five)).toContain(`| All is fine. | none | ${model} |`);
+});
+
+it('takes a recorded check that could not have failed for a doubt, not for evidence', async () => {
+  const constants = [{ of: 'lamp1', key: 'watts', value: 0 }];
+  const doubts = [{ kind: 'constant data', property: 'fine', constants }] as const;
+  expect(await sectionWith({ holds: 'fine', doubts })).toMatch(
+    /\| All is fine\.<br \/>\*\*Doubt\.\*\* In `five`: .+ \| none \| 1 lamp, /,
+  );
+});
+
+it("lets no record hide a violation that the page's own check has found", async () => {
+  expect(await sectionWith({ holds: 'fine dark' })).toContain(
+    'It does not guarantee:\n\n- all are off\n',
+  );
+});
+
+it('folds away the guarantees of options', async () => {
+  const [core, options] = (await sectionWith())!.split('<details>');
+  expect(core).not.toContain('soft');
+  expect(options).toContain('| The light is soft. | none | 6 lamps, without faults (size `dimmed`');
+});
+
+it('reports the recorded size that catches a mutation', async () => {
+  expect(catchingSection(protocol, await studyWith(undefined))).toContain('| `fine` | `five` |');
+});
