@@ -6,7 +6,7 @@ import { showsWitness } from '../protocol/property-scopes.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { counted } from '../report/text-layout.ts';
 import { derivedCondition, expectsViolation, inWords, type Condition } from './conditions.ts';
-import { doubtList, doubtTexts, isVacuity } from './doubts.ts';
+import { doubtList, doubtTexts, isVacuity, type PageDoubt } from './doubts.ts';
 import { code, codes, folded, joined, plain, sentence, table, type Part } from './markdown.ts';
 import { knownSizes, type KnownSize } from './recorded.ts';
 import type { Study } from './study.ts';
@@ -20,6 +20,7 @@ interface Guarantee {
   /** `As long as no client is paused`. Empty if there is no condition. */
   readonly condition: string;
   readonly assumesFairness: boolean;
+  readonly isCore: boolean;
   readonly largest: VerifiedModel;
 }
 
@@ -46,28 +47,21 @@ const disclaimerTitles = {
  * property, and could have failed, makes a guarantee. A violation that the spec expects, even in a model that this page
  * doesn't cover, gives the guarantee a condition. Any other violation takes it back.
  *
- * The properties that only options have are folded away.
+ * The guarantees that only options have are folded away.
  */
 export function promisesSection(protocol: Protocol, study: Study): Part {
   const evidence = evidenceOf(protocol, study);
-  const listed = [...listProperties(evidence)];
+  const listed = [...listProperties(evidence).values()];
   if (listed.length === 0) return undefined;
-  const part = (isCore: boolean) =>
-    listed.flatMap(([name, one]) =>
-      evidence.core.properties.includes(name) === isCore ? one : [],
-    );
-  const ofOptions = part(false);
+  const guarantees = listed.filter((one) => one.kind === 'guarantee');
+  const ofOptions = tableOf(guarantees.filter(({ isCore }) => !isCore));
   return joined(
     '## What it guarantees',
-    ...tableAndLists(part(true)),
-    ofOptions.length === 0
-      ? undefined
-      : folded('What its options guarantee', joined(...tableAndLists(ofOptions))),
+    tableOf(guarantees.filter(({ isCore }) => isCore)),
+    ofOptions && folded('What its options guarantee', ofOptions),
+    ...disclaimerLists(listed),
     doubtList(doubtTexts(evidence.sizes, ({ properties = [] }) => properties.length === 0)),
-    remarks(
-      listed.flatMap(([, one]) => (one.kind === 'guarantee' ? one : [])),
-      study,
-    ),
+    remarks(guarantees, study),
   );
 }
 
@@ -131,13 +125,28 @@ function listProperty(name: string, evidence: Evidence): Guarantee | Disclaimer 
   const [largest] = held
     .filter(({ result }) => !result.doubts?.some((doubt) => isVacuity(doubt, name)))
     .sort((one, other) => compareModels(other, one, core));
-  const doubts = doubtTexts(sizes, ({ properties = [] }) => properties.includes(name));
+  const isAbout = ({ properties = [] }: PageDoubt) => properties.includes(name);
   if (largest === undefined) {
     const proviso = condition.text === '' ? '' : ` (${uncapitalized(condition.text)})`;
+    const doubts = doubtTexts(sizes, isAbout);
     return { kind: held.length === 0 ? 'open' : 'vacuous', says: `${says}${proviso}`, doubts };
   }
-  const assumesFairness = 'fairness' in property && property.fairness.length > 0;
-  return { kind: 'guarantee', says, doubts, condition: condition.text, assumesFairness, largest };
+  // A smaller model in which the property could not have failed says nothing against the largest one.
+  const smaller = checked.filter((one) => compareModels(one, largest, core) < 0);
+  const doubted = sizes.map((size) =>
+    smaller.some(({ result }) => result === size)
+      ? { ...size, doubts: size.doubts?.filter(({ kind }) => kind !== 'vacuous') ?? [] }
+      : size,
+  );
+  return {
+    kind: 'guarantee',
+    says,
+    doubts: doubtTexts(doubted, isAbout),
+    condition: condition.text,
+    assumesFairness: 'fairness' in property && property.fairness.length > 0,
+    isCore: core.properties.includes(name),
+    largest,
+  };
 }
 
 /** Orders models by their processes, and then by their states. A model with options is a variant, so it counts as smaller. */
@@ -171,15 +180,17 @@ function conditionOn(name: string, { protocol, models }: Evidence): Condition | 
   return isLeftOut && derived?.text !== '' ? undefined : derived;
 }
 
-function tableAndLists(listed: readonly (Guarantee | Disclaimer)[]): readonly Part[] {
-  const rows = listed.flatMap((one) => (one.kind === 'guarantee' ? [rowOf(one)] : []));
-  const lists = Object.entries(disclaimerTitles).map(([kind, title]) => {
+function tableOf(guarantees: readonly Guarantee[]): Part {
+  return table(['guarantee', 'condition', 'largest model verified'], guarantees.map(rowOf));
+}
+
+function disclaimerLists(listed: readonly (Guarantee | Disclaimer)[]): readonly Part[] {
+  return Object.entries(disclaimerTitles).map(([kind, title]) => {
     const lines = listed
       .filter((one) => one.kind === kind)
       .map(({ says, doubts }) => `- ${[plain(says), ...doubts].join('<br />')}`);
     return lines.length === 0 ? undefined : joined(`${title}:`, lines.join('\n'));
   });
-  return [table(['guarantee', 'condition', 'largest model verified'], rows), ...lists];
 }
 
 function rowOf({ says, doubts, condition, assumesFairness, largest }: Guarantee): string[] {

@@ -64,6 +64,15 @@ it('takes a recorded check that could not have failed for a doubt, not for evide
   );
 });
 
+it('leaves the same doubt about a smaller model to the report', async () => {
+  const constants = [{ of: 'lamp1', key: 'watts', value: 0 }];
+  const doubts = [{ kind: 'constant data', property: 'fine', constants }] as const;
+  const whole = await studyWith(undefined);
+  const verdicts = { five: { holds: 'fine' }, dimmed: { holds: 'fine', doubts } };
+  const doubted = { ...whole, recorded: { ...whole.recorded, verdicts } };
+  expect(promisesSection(protocol, doubted)).toContain('| All is fine. | none | 5 lamps, ');
+});
+
 it("lets no record hide a violation that the page's own check has found", async () => {
   expect(await sectionWith({ holds: 'fine dark' })).toContain(
     'It does not guarantee:\n\n- all are off\n',

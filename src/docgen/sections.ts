@@ -182,12 +182,10 @@ function verdictsOn(name: string, sizes: readonly SizeResult[]): string {
   }
   const sorted = [...groups].sort(([, one], [, other]) => other.sizes.length - one.sizes.length);
   return sorted
-    .flatMap(([text, group]) => {
+    .map(([text, group]) => {
       const length =
         group.steps.length === 0 ? '' : `, ${counted(Math.min(...group.steps), 'step')}`;
       const isUsual = group.sizes.length * 2 > sizes.length;
-      // The other groups name their sizes.
-      if (isUsual && text === 'not asked' && sorted.length > 1) return [];
       return isUsual ? `${text}${length}` : `${codes(group.sizes)}: ${text}${length}`;
     })
     .join('<br />');

@@ -60,10 +60,12 @@ async function sectionText(name: string, protocol: Protocol, scope: Scope) {
 
 function withTables(page: string, protocol: Protocol, scope: Scope): string {
   const part = partOf(protocol, scope);
-  return withSections(page, part, recordedSizes(part, scope), {
+  const filled = withSections(page, part, recordedSizes(part, scope), {
     caughtIn: recordOf(protocol.id).caughtIn ?? {},
     byRandomRuns: Object.keys(randomRuns[protocol.id] ?? {}),
   });
+  // Most sizes don't ask the property of an option, and the rest of the cell names those that do.
+  return filled.replaceAll('| not asked<br />', '| ');
 }
 
 /** The protocol with only what a page lists. The sizes of the options also set parameters of the core, so they keep all parameters. */
