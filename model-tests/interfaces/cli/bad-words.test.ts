@@ -6,8 +6,8 @@ const refused = [
   {
     words: 'chek two-phase-commit',
     says: `[FL601] There is no command "chek".
-  Fix: did you mean "check"? Use list, check, walk, mutate, run, validate,
-  coverage, simulate, replay, graph, draw, docs, lab, grade; see \`npx faultline
+  Fix: did you mean "check"? Use check, walk, mutate, list, simulate, replay,
+  graph, draw, docs, run, validate, coverage, lab, grade; see \`npx faultline
   --help\`.
 `,
   },
