@@ -136,11 +136,6 @@ export default {
       to: { path: '^src/', dependencyTypesNot: ['aliased-subpath-import'] },
     },
     {
-      name: 'the core of a spec imports no option, not even its types',
-      from: { path: '^specs/[^/]+/chart\\.ts$' },
-      to: { path: '^specs/[^/]+/((options|mutations|lab)/|spec\\.ts$)', reachable: true },
-    },
-    {
       // A list of mutations takes its types from the spec that contains it.
       name: 'no cycles, except of types',
       from: {},

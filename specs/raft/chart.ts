@@ -4,10 +4,11 @@ import { startOf } from './state.ts';
 /**
  * A Raft server. The words in quotes are the headings of figure 2 of the paper.
  *
+ * XState tries the transitions of an event from top to bottom, so they aren't in the order of the paper's rules.
  * `state.ts` has the box "State". The guards and actions are in `election.ts` and `replication.ts`.
  *
  * Source: Ongaro & Ousterhout 2014, figures 2 and 4.
- * Differs: every newer term restarts the election timer, and a vote in a term that the server already knows doesn't.
+ * Differs: every newer term restarts the election timer, but granting a vote in the current term doesn't.
  */
 export const server = replication.createMachine({
   id: 'server',
@@ -29,13 +30,13 @@ export const server = replication.createMachine({
       { guard: 'isNewer', target: '.follower', actions: ['adoptTerm', 'reprocess'] },
       // Rule 1: refuse an old term.
       { guard: 'isStale', actions: 'refuseAppend' },
-      // Rules 3 to 5: delete conflicting entries, append the new ones, and advance commitIndex.
+      // Rules 3 to 5, if the log matches: delete conflicting entries, append the new ones, and advance commitIndex.
       {
         guard: 'matchesLog',
         target: '.follower',
         actions: ['append', 'updateCommitIndex', 'answerAppended'],
       },
-      // Rule 2: refuse if the log lacks the entry before the new ones.
+      // Rule 2: the term is current, but the log didn't match. It lacks the entry before the new ones.
       { guard: 'isCurrent', target: '.follower', actions: 'refuseAppend' },
     ],
     vote: { guard: 'isNewer', target: '.follower', actions: 'adoptTerm' },
@@ -49,7 +50,7 @@ export const server = replication.createMachine({
         electionTimeout: { target: 'candidate', actions: ['startElection', 'requestVotes'] },
       },
     },
-    // "Candidates"
+    // "Candidates". An appendEntries from a new leader makes a candidate a follower: see above.
     candidate: {
       on: { vote: { guard: 'isGranted', actions: 'recordVote' } },
       // With the votes of a majority, become the leader and send the first heartbeats.
@@ -65,7 +66,7 @@ export const server = replication.createMachine({
           reenter: true,
           actions: ['startElection', 'requestVotes'],
         },
-        // Requests can be lost. Re-entering the state would also restart the election timer, which then might never fire.
+        // §5.1: repeat requests that got no reply. Re-entering the state would restart the election timer, too.
         retry: { actions: ['requestVotes', 'restartRetry'] },
       },
     },

@@ -119,5 +119,6 @@ export const election = setup({
       return { type: 'vote', term: context.currentTerm, voteGranted };
     }),
   },
+  // A check lets any timer fire at any moment, whatever its length. That covers every randomized timeout.
   delays: { electionTimeout: 300, retry: 400 },
 });

@@ -108,7 +108,7 @@ export const replication = election.extend({
       assertEvent(event, 'appended');
       return event.term === context.currentTerm && event.success;
     },
-    // A duplicated or late refusal must not decrement nextIndex again.
+    // Only a refusal of the entry at nextIndex counts, because refusals of other entries can arrive late.
     hasRefused: ({ context: { currentTerm, nextIndex }, event }) => {
       assertEvent(event, 'appended');
       const { term, success, index, from } = event;
@@ -142,6 +142,7 @@ export const replication = election.extend({
         matchIndex: { ...matchIndex, [event.from]: match },
       };
     }),
+    // The refusal names the prevLogIndex of the request, which is nextIndex - 1.
     decrementNextIndex: assign({
       nextIndex: ({ context: { nextIndex }, event }) => {
         assertEvent(event, 'appended');
@@ -163,7 +164,7 @@ export const replication = election.extend({
       assertEvent(event, 'appendEntries');
       return { log: appendTo(context.log, event.prevLogIndex, event.entries) };
     }),
-    // Rule 5: commitIndex becomes the minimum of leaderCommit and the index of the last new entry.
+    // Rule 5: commitIndex rises to the minimum of leaderCommit and the index of the last new entry.
     updateCommitIndex: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'appendEntries');
       const known = Math.min(event.leaderCommit, event.prevLogIndex + event.entries.length);

@@ -4,7 +4,7 @@ import { situations } from './lab/situations.ts';
 import { mutations } from './mutations/mutations.ts';
 import { survivors } from './mutations/survivors.ts';
 import { isWithinBounds } from './options/bounds.ts';
-import { logs } from './options/logs.ts';
+import { logs } from './logs.ts';
 import { membersAtFirst } from './options/membership.ts';
 import { monitors } from './options/monitors.ts';
 import { dropsObsolete, isObsolete } from './options/obsolete.ts';

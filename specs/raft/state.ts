@@ -26,7 +26,7 @@ export interface Server extends Persistent {
   readonly matchIndex: Readonly<Record<ProcessId, number>>;
 }
 
-/** Persistent state on all servers. A server writes it to stable storage before it replies, so it survives a crash. */
+/** Persistent state on all servers. A server writes it to stable storage before it replies, so it survives a crash: see `durable` in `spec.ts`. */
 export interface Persistent {
   /** The latest term that the server has seen. */
   readonly currentTerm: number;
@@ -47,7 +47,7 @@ export interface Entry {
 /** The input of a server. After a restart, `recovered` is what it finds on stable storage. */
 export type ServerInput = Pick<Server, 'id' | 'servers'> & { readonly recovered?: Persistent };
 
-/** The state of candidates and leaders, as a follower has it. */
+/** A follower has no votes, no nextIndex and no matchIndex. */
 export const followerState = { votesGranted: [], nextIndex: {}, matchIndex: {} };
 
 /** The initial context, also after a restart. */

@@ -73,7 +73,7 @@ interface Situation {
 /** The input of a server, with the stable storage that it finds after a restart. */
 export type FullInput = Situation & { readonly recovered?: FullPersistent };
 
-/** The state of candidates and leaders, as a follower has it. */
+/** A follower has no open reads either. */
 export const fullFollowerState = { ...followerState, round: 0, confirmedBy: null };
 
 /** The initial context, also after a restart. */

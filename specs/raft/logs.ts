@@ -7,13 +7,19 @@ import type {
   SendVerdict,
 } from '#faultline';
 import { assign, enqueueActions } from 'xstate';
-import { asCandidate, isUpToDate, type RequestVote } from '../election.ts';
-import type { AppendEntries } from '../replication.ts';
-import type { roles } from '../spec.ts';
-import { termAt } from '../state.ts';
-import { peersOf } from './membership.ts';
-import type { FullChart } from './server.ts';
-import { fullStartOf, ready, type FullEntry, type FullInput, type FullServer } from './state.ts';
+import { asCandidate, isUpToDate, type RequestVote } from './election.ts';
+import type { AppendEntries } from './replication.ts';
+import type { roles } from './spec.ts';
+import { termAt } from './state.ts';
+import { peersOf } from './options/membership.ts';
+import type { FullChart } from './options/server.ts';
+import {
+  fullStartOf,
+  ready,
+  type FullEntry,
+  type FullInput,
+  type FullServer,
+} from './options/state.ts';
 
 type Process = LoggedProcess<FullChart>;
 
