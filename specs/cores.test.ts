@@ -4,13 +4,6 @@ import { expect, it } from 'vitest';
 
 /** For each protocol, the other files that a reader of its `chart.ts` needs. */
 const cores = {
-  raft: [
-    'consensus/majority.ts',
-    'consensus/restart-timer.ts',
-    'raft/election.ts',
-    'raft/replication.ts',
-    'raft/state.ts',
-  ],
   'two-phase-commit': ['atomic-commit/decision.ts'],
   'three-phase-commit': ['atomic-commit/decision.ts', 'two-phase-commit/chart.ts'],
   redlock: ['consensus/majority.ts', 'redis-lock/server.ts'],

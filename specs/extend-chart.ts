@@ -50,7 +50,8 @@ interface ChartTypes {
   readonly tags?: string;
 }
 
-type Extended<Core, Types extends ChartTypes> =
+/** The type of a chart after {@link extendChart}. */
+export type Extended<Core, Types extends ChartTypes> =
   Core extends StateMachine<
     infer Context,
     infer Event,

@@ -1,5 +1,4 @@
-import { alterChart } from '#faultline';
-import type { AnyStateMachine, StateMachine } from 'xstate';
+import { extendChart } from '../../extend-chart.ts';
 import { server } from '../chart.ts';
 import { hasNoop, readsMax, type Given } from '../parameters.ts';
 import {
@@ -32,14 +31,30 @@ import { fullStartOf } from './state.ts';
 import type { FullEmitted, FullEvent, FullInput, FullServer } from './state.ts';
 import { withShortTimeouts, withTimeouts } from './timing.ts';
 
-/** The context, guards, actions and delays that options add. */
+/** The guards, actions and delays that options add. */
 const additions = allRules.createMachine({ context: ({ input }) => fullStartOf(input) });
+const implementations: object = additions.implementations;
 
-/** The chart of figure 2 with these additions. No transition uses them yet. */
-// eslint-disable-next-line no-restricted-syntax -- `alterChart` keeps the type, and this change widens it.
-const extensible = alterChart<AnyStateMachine>(server, {
-  context: additions.config.context,
-}).provide(additions.implementations) as FullChart;
+type Added = Required<Parameters<typeof additions.provide>[0]>;
+type Named<Name> = Name extends string ? { type: Name; params: unknown } : never;
+
+/** The chart of figure 2 with these additions, and with the fields of all options. No transition uses them yet. */
+const extensible = extendChart(
+  server,
+  {
+    input: {} as FullInput,
+    context: {} as FullServer,
+    events: {} as FullEvent,
+    emitted: {} as FullEmitted,
+    actions: {} as Named<keyof Added['actions']>,
+    guards: {} as Named<keyof Added['guards']>,
+    delays: {} as keyof Added['delays'],
+  },
+  (_, input) => fullStartOf(input),
+).provide(implementations);
+
+/** The type of a server with options. */
+export type FullChart = typeof extensible;
 
 /**
  * A Raft server, for protocols that build on Raft. It has the transitions of figure 2, and the guards and actions of all
@@ -100,59 +115,3 @@ function leadershipOptions(given: Given) {
     given.timed && withTimeouts,
   ];
 }
-
-/** The type of a server with options: the states of the core, with the guards, actions and delays of both. */
-export type FullChart = StateMachine<
-  FullServer,
-  FullEvent,
-  Core['children'],
-  Core['actor'],
-  Core['action'] | Added['action'],
-  Core['guard'] | Added['guard'],
-  Core['delay'] | Added['delay'],
-  Core['value'],
-  Core['tag'],
-  FullInput,
-  Core['output'],
-  FullEmitted,
-  Core['meta'],
-  Core['schema']
->;
-
-type Core = TypesOf<typeof server>;
-type Added = TypesOf<typeof additions>;
-
-type TypesOf<Chart> =
-  Chart extends StateMachine<
-    infer Context,
-    infer Event,
-    infer Children,
-    infer Actor,
-    infer Action,
-    infer Guard,
-    infer Delay,
-    infer Value,
-    infer Tag,
-    infer Input,
-    infer Output,
-    infer Emitted,
-    infer Meta,
-    infer Schema
-  >
-    ? {
-        context: Context;
-        event: Event;
-        children: Children;
-        actor: Actor;
-        action: Action;
-        guard: Guard;
-        delay: Delay;
-        value: Value;
-        tag: Tag;
-        input: Input;
-        output: Output;
-        emitted: Emitted;
-        meta: Meta;
-        schema: Schema;
-      }
-    : never;

@@ -1,6 +1,7 @@
 import { alterChart, broadcast, nonceType, reply } from '#faultline';
 import type { NonceEvent, ProcessId, Received, Sent } from '#faultline';
-import { and, assign, enqueueActions, not, setup, type StateMachine } from 'xstate';
+import { and, assign, enqueueActions, not, setup, type EmittedFrom, type EventFrom } from 'xstate';
+import type { Extended } from '../../extend-chart.ts';
 import type { LogEnd, RequestVote, Vote } from '../../raft/election.ts';
 import { peersOf } from '../../raft/options/membership.ts';
 import type { server as raftServer } from '../../raft/spec.ts';
@@ -70,40 +71,14 @@ type Progress =
   | { readonly type: 'joined' };
 
 /** The chart of Raft's server, with the events of joining. */
-export type StoreServer =
-  typeof raftServer extends StateMachine<
-    infer Context,
-    infer Event,
-    infer Children,
-    infer Actor,
-    infer Action,
-    infer Guard,
-    infer Delay,
-    infer Value,
-    infer Tag,
-    infer Input,
-    infer Output,
-    infer Emitted,
-    infer Meta,
-    infer Schema
-  >
-    ? StateMachine<
-        Context,
-        Event | NonceEvent | Received<Join | Welcome | Status>,
-        Children,
-        Actor,
-        Action,
-        Guard,
-        Delay | 'joinTimeout',
-        Value,
-        Tag,
-        Input,
-        Output,
-        Emitted | Sent<Join | Welcome | Status>,
-        Meta,
-        Schema
-      >
-    : never;
+export type StoreServer = Extended<
+  typeof raftServer,
+  {
+    events: EventFrom<typeof raftServer> | NonceEvent | Received<Join | Welcome | Status>;
+    emitted: EmittedFrom<typeof raftServer> | Sent<Join | Welcome | Status>;
+    delays: 'joinTimeout';
+  }
+>;
 
 /** A vote and its request name the incarnation of the candidate. */
 type Named<Message> = Received<Message & { readonly type: string; readonly incarnation?: string }>;
