@@ -93,7 +93,7 @@ describe('A key that nobody reads', () => {
   ];
 
   it.each(misspelt)('is refused: %s', (where, declare) => {
-    const problem = expect.stringMatching(`^${where} has the key "\\w+", which means nothing`);
+    const problem = expect.stringMatching(`^${where} has the unknown key "\\w+"`);
     expect(declare).toThrow(expect.objectContaining({ code: 'FL108', problem }));
   });
 });

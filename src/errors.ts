@@ -188,7 +188,7 @@ export function requireKeys(where: string, declared: object, known: object): voi
   if (stranger === undefined) return;
   throw new FaultlineError(
     'FL108',
-    `${where} has the key "${stranger}", which means nothing there.`,
+    `${where} has the unknown key "${stranger}".`,
     `use ${Object.keys(known).join(', ')}.`,
   );
 }
@@ -209,11 +209,12 @@ export function requireKind(
   isRight = typeof declared === 'object' && declared !== null && !Array.isArray(declared),
 ): void {
   if (isRight) return;
-  throw new FaultlineError('FL108', `${where} is ${kindText(declared)}.`, `write ${example}.`);
+  const found =
+    declared === undefined ? 'missing' : `${kindText(declared)}, which is not valid here`;
+  throw new FaultlineError('FL108', `${where} is ${found}.`, `write ${example}.`);
 }
 
 function kindText(value: unknown): string {
-  if (value === undefined) return 'missing';
   if (Array.isArray(value)) return 'a list';
   if (typeof value === 'function') return 'a function';
   return typeof value === 'object' && value !== null ? 'a record' : JSON.stringify(value);

@@ -149,7 +149,7 @@ describe('A trace with a cycle', () => {
   it('is rejected if its last state does not lead back to the cycle', () => {
     const { vars, states } = traceItf(trace, about);
     expect(() => replayItf(starves, { vars, states: withoutMeta(states), loop: 0 })).toThrow(
-      'No 2 steps or fewer lead from the last state of the trace back to state 0',
+      'No sequence of at most 2 steps leads from the last state of the trace back to state 0',
     );
   });
 });

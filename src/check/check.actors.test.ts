@@ -88,7 +88,7 @@ describe('a chart that invokes a promise', () => {
 
   it('is refused when it reads an undeclared answer, and accepted with the suggested line', () => {
     const problem =
-      '[FL216] Chart "client", in state "loading" on event "fetchUser is done", reads the output of fetchUser, which is not declared.';
+      '[FL216] Chart "client", in state "loading" on event "fetchUser is done", reads the output of fetchUser, but that value is not declared.';
     const line = "actors: { fetchUser: { done: [{ name: 'name' }] } }";
     expect(() => checkSync(login())).toThrow(
       `${problem}\n  Fix: add it to the options of the role, with all values that matter: ${line}.`,
@@ -252,7 +252,7 @@ describe('an answer that a chart reads from a snapshot of the actor', () => {
     ['the value of helper', reading(prices, 'context'), { next: ['yes'] }],
   ])('has to be declared: %s', (what, chart, answers) => {
     expect(() => checkSync(single(chart, { stimuli }))).toThrow(
-      `[FL216] Chart "one", in state "waiting" on event "look", reads ${what}, which is not declared.`,
+      `[FL216] Chart "one", in state "waiting" on event "look", reads ${what}, but that value is not declared.`,
     );
     const result = checkSync(single(chart, { stimuli, actors: { helper: answers } }));
     expect(result.properties[0]?.verdict).toBe('holds');
@@ -275,7 +275,7 @@ describe('an answer that a chart reads from a snapshot of the actor', () => {
     });
     const actors = { helper: { next: ['yes'] } };
     expect(() => checkSync(single(chart, { stimuli, actors }))).toThrow(
-      '[FL204] Chart "one", in state "waiting" on event "look", reads the context of the actor "helper" through self or system.',
+      '[FL204] Chart "one", in state "waiting" on event "look", reads the context of the actor "helper" through "self" or "system", which the checker does not support.',
     );
   });
 });
@@ -352,7 +352,7 @@ describe('the id that XState makes up for an actor', () => {
       },
     });
     expect(() => checkSync(single(chart, { stimuli: [{ type: 'open' }] }))).toThrow(
-      '[FL214] Chart "one", in state "closed" on event "open", emits "x:1", which XState generates anew',
+      '[FL214] Chart "one", in state "closed" on event "open", emits the generated actor id "x:1". XState generates a new id each time',
     );
   });
 });

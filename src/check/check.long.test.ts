@@ -568,7 +568,7 @@ describe('A misspelled fairness', () => {
 
   it('is refused', () => {
     expect(asked({ kind: 'deliver', sender: 'once' })).toThrow(
-      '[FL108] A fairness assumption of the kind "deliver" has the key "sender", which means nothing there.\n' +
+      '[FL108] A fairness assumption of the kind "deliver" has the unknown key "sender".\n' +
         '  Fix: use kind, process, from, message.',
     );
     expect(asked({ kind: 'deliver', from: 'one' })).toThrow(

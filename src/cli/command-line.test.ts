@@ -24,13 +24,13 @@ const refused = [
   },
   {
     line: 'check two-phase-commit 4',
-    says: `[FL601] "check" takes one <spec>, but there is also "4".
+    says: `[FL601] "check" takes one <spec>, but got the extra argument "4".
   Fix: remove it; if it is the value of an option, write --option=4.
 `,
   },
   {
     line: 'list raft paxos',
-    says: `[FL601] "list" takes one <spec>, but there is also "paxos".
+    says: `[FL601] "list" takes one <spec>, but got the extra argument "paxos".
   Fix: remove it; if it is the value of an option, write --option=paxos.
 `,
   },

@@ -309,7 +309,7 @@ function requireArguments(
   if (tooMany !== undefined) {
     throw new FaultlineError(
       'FL601',
-      `"${name}" takes ${wanted === undefined ? 'no argument' : `one ${wanted.replace(/[[\]]/g, '')}`}, but there is also "${tooMany}".`,
+      `"${name}" takes ${wanted === undefined ? 'no argument' : `one ${wanted.replace(/[[\]]/g, '')}`}, but got the extra argument "${tooMany}".`,
       `remove it; if it is the value of an option, write --option=${tooMany}.`,
     );
   }

@@ -45,7 +45,7 @@ export function readCoverage(path: string): readonly CoverageRecord[] {
   } catch (error) {
     throw new FaultlineError(
       'FL604',
-      `The coverage "${path}" cannot be read: ${(error as Error).message}.`,
+      `The coverage file "${path}" cannot be read: ${(error as Error).message}.`,
       'check the path; `npx faultline run <spec> --coverage <file>` writes one.',
       { cause: error },
     );
@@ -54,7 +54,7 @@ export function readCoverage(path: string): readonly CoverageRecord[] {
   if (records.length > 0) return records;
   throw new FaultlineError(
     'FL501',
-    `The coverage "${path}" has no records.`,
+    `The coverage file "${path}" has no records.`,
     `add some: npx faultline run <spec> --coverage ${shellWord(path)}.`,
   );
 }

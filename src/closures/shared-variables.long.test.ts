@@ -270,7 +270,7 @@ describe('a variable that nodes share', () => {
       on: { '*': { actions: assign({}) } },
     }));
     await expect(new SharedVariables(spec).requireNone()).rejects.toThrow(
-      '[FL214] The chart of node2, starting, depends on the variable "leader" of a module',
+      '[FL214] The chart of node2, while starting, depends on the variable "leader" of a module',
     );
   });
 

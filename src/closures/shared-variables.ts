@@ -272,7 +272,7 @@ function dependsOn(changed: readonly string[], step: RetakenStep, when: string):
   const { owner, from, trigger } = step;
   const state = from && JSON.stringify(from.snapshot.value).replaceAll('"', '');
   const onEvent = trigger === undefined ? '' : ` on event "${eventTypeOf(step)}"`;
-  const place = from === undefined ? 'starting' : `in state "${state}"${onEvent}`;
+  const place = from === undefined ? 'while starting' : `in state "${state}"${onEvent}`;
   const subject = trigger === undefined ? 'The function "stimuli"' : 'The chart';
   const names = changed.map((name) => `"${name}"`).join(' or ');
   return new FaultlineError(

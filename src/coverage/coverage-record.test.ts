@@ -119,7 +119,7 @@ describe('A record of coverage', () => {
   });
 
   it.each([
-    { line: '{"kind":"started"}', error: '[FL501] c.ndjson:2 is not a record of coverage.' },
+    { line: '{"kind":"started"}', error: '[FL501] c.ndjson:2 is not a coverage record.' },
     { line: '{', error: '[FL501] c.ndjson:2' },
     {
       line: '{"format":"faultline-coverage","version":1,"source":"tests","roles":{"a":{}}}',

@@ -201,7 +201,7 @@ export function coverageRecordsIn(text: string, path: string): readonly Coverage
     if (record === undefined) {
       throw new FaultlineError(
         'FL501',
-        `${place} is not a record of coverage.`,
+        `${place} is not a coverage record.`,
         'remove the line, or name a file that was written with --coverage.',
       );
     }

@@ -66,7 +66,7 @@ export function requireSameFile(
   if (!existsSync(resolve(folder, other))) return;
   throw new FaultlineError(
     'FL605',
-    `"${join(folder, `${id}.md`)}" is the page about "${relative('.', resolve(folder, other))}", which has the same id.`,
+    `The page "${join(folder, `${id}.md`)}" already documents "${relative('.', resolve(folder, other))}", whose protocol has the same id as this protocol.`,
     'give one of them another id, or write the pages into different folders with --out.',
   );
 }

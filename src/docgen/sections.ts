@@ -84,7 +84,7 @@ export function withSection(page: string, name: string, content: string): string
   if (isClosed && more.length === 0) return `${before}${begin}\n${content}\n${rest.slice(at)}`;
   throw new FaultlineError(
     'FL601',
-    `The page needs the section "${name}" once.`,
+    `The page must have exactly one section "${name}", with an end marker.`,
     `write a line ${begin} and, below it, a line ${end}.`,
   );
 }

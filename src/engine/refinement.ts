@@ -218,7 +218,7 @@ class Abstraction {
     const [one, other] = fitting.map((state) => JSON.stringify(this.record(state)));
     return new FaultlineError(
       'FL307',
-      `The description ${description} fits ${fitting.length} states of "${this.title}", such as ${one} and ${other}.`,
+      `The refinement mapping is ambiguous: its result ${description} fits ${fitting.length} states of "${this.title}", such as ${one} and ${other}.`,
       'make the mapping return the states, context keys or messages in which these states differ.',
     );
   }

@@ -23,7 +23,7 @@ describe('what Faultline uses of XState, but XState does not document', () => {
     expect(missing).toContain('a clock that can be replaced');
     expect(missing).not.toContain('the mark of a machine');
     expect(lacking(['a clock that can be replaced'], '5.99.0').message).toBe(
-      "[FL608] XState 5.99.0 doesn't work with Faultline, which doesn't find a clock that can be replaced in it. It needs 5.32.4 or newer, but not XState 6.\n  Fix: run npm install xstate@5.32.4.",
+      "[FL608] XState 5.99.0 doesn't work with Faultline, because it lacks a clock that can be replaced. Faultline needs 5.32.4 or newer, but not XState 6.\n  Fix: run npm install xstate@5.32.4.",
     );
     expect(lacking(missing).message).toMatch(/XState \d+\.\d+\.\d+ doesn't/);
   });

@@ -451,7 +451,7 @@ export function requireXStateInside(version: XState): void {
 export function lacking(missing: readonly string[], version = installedVersion()): FaultlineError {
   return new FaultlineError(
     'FL608',
-    `XState ${version} doesn't work with Faultline, which doesn't find ${missing.join(', ')} in it. It needs ${oldestXState.join('.')} or newer, but not XState 6.`,
+    `XState ${version} doesn't work with Faultline, because it lacks ${missing.join(', ')}. Faultline needs ${oldestXState.join('.')} or newer, but not XState 6.`,
     `run npm install xstate@${oldestXState.join('.')}.`,
   );
 }

@@ -107,8 +107,8 @@ describe('a file of homework', () => {
   });
 
   it.each([
-    ['', 'is not a file of homework'],
-    ['[]', 'is not a file of homework'],
+    ['', 'is not a homework file'],
+    ['[]', 'is not a homework file'],
     [saved.replace('"version": 1', '"version": 2'), 'has version 2'],
     [saved.replace('"Ada"', '"Eve"'), 'was edited after it was saved'],
     [saved.replace('"hints": 0', '"hints": -1'), 'is incomplete'],

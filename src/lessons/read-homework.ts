@@ -40,7 +40,7 @@ export type LessonWork = Homework['lessons'];
 export function homeworkFromJson(text: string): Homework {
   const file = parsed(text);
   if (file.format !== 'faultline-homework') {
-    throw refusal('is not a file of homework', 'use a file saved with "Save answers" in the lab.');
+    throw refusal('is not a homework file', 'use a file saved with "Save answers" in the lab.');
   }
   if (file.version !== 1) {
     throw refusal(

@@ -59,7 +59,7 @@ function missingEsbuild(message: string, cause: unknown): FaultlineError | undef
   if (!withoutProgram.test(message)) return undefined;
   return new FaultlineError(
     'FL603',
-    `Faultline loads files with esbuild, whose program for ${process.platform}-${process.arch} is missing or can't be started.`,
+    `Faultline needs esbuild to load files, but the esbuild binary for ${process.platform}-${process.arch} is missing or can't be started.`,
     'delete node_modules, and install again on this system: npm install --include=optional.',
     { cause },
   );

@@ -63,7 +63,7 @@ describe('a file without an exported machine', () => {
       "import { setup } from 'xstate';\nexport const name = 'x';\nconst lampMachine = setup({}).createMachine({});\n",
     );
     expect(() => choose({ name: 'x' }, undefined, path)).toThrow(
-      `exports neither a machine nor a protocol, but creates the machine "lampMachine".\n  Fix: write "export" in front of it: export const lampMachine = …`,
+      `exports neither a machine nor a protocol. It creates the machine "lampMachine" without exporting it.\n  Fix: write "export" in front of it: export const lampMachine = …`,
     );
   });
 
@@ -74,7 +74,7 @@ describe('a file without an exported machine', () => {
       'const server = setup({}).createMachine({});\nconst lock = defineProtocol({ roles });\n',
     );
     expect(() => choose({}, undefined, path)).toThrow(
-      'creates the protocol "lock".\n  Fix: write "export" in front of it: export const lock = …',
+      'creates the protocol "lock" without exporting it.\n  Fix: write "export" in front of it: export const lock = …',
     );
   });
 

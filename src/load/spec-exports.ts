@@ -178,7 +178,7 @@ function machinesMade(exports: Exports, path: string, notes: MachineNotes): Expo
   const [name, what] = needy === 'default' ? ['make', 'make'] : [needy, `{ ${needy} }`];
   throw new FaultlineError(
     'FL603',
-    `The file "${path}" exports the function "${needy}", which makes a machine only with certain arguments.`,
+    `The file "${path}" exports the function "${needy}", but Faultline doesn't know which arguments it needs to make a machine.`,
     `check another file, with these two lines: import ${what} from '${file}'; export const machine = ${name}(…);`,
   );
 }
@@ -232,7 +232,7 @@ function nothingFound(path: string, exports: Exports): FaultlineError {
     if (hidden === undefined) continue;
     return new FaultlineError(
       'FL603',
-      `${what}, but creates the ${kind} "${hidden}".`,
+      `${what}. It creates the ${kind} "${hidden}" without exporting it.`,
       `write "export" in front of it: export const ${hidden} = …`,
     );
   }

@@ -151,7 +151,7 @@ function loadsOnlyOnce(path: string, cause: unknown): FaultlineError {
   const message = cause instanceof Error ? cause.message : String(cause);
   return new FaultlineError(
     'FL603',
-    `Faultline loads "${path}" again to see whether its charts depend on module variables, and then it throws: ${message}`,
+    `The spec "${path}" threw an error when Faultline loaded it a second time, to see whether its charts depend on module variables: ${message}`,
     "move the code that can run only once to a file that the spec doesn't import.",
     { cause },
   );

@@ -318,7 +318,7 @@ export class LiveWalk {
       await requireRepeatable(run.programs);
       throw new FaultlineError(
         'FL220',
-        `A run violates "${failed.judge.violated!}", but the same steps don't violate it again.`,
+        `A run violates "${failed.judge.violated!}", but a replay of the same steps doesn't.`,
         'let the property read only its view, and pass data to it with `state` or `observe`.',
       );
     }

@@ -72,7 +72,7 @@ function requireRealTimers(): void {
   if ('_idleTimeout' in Object(timer)) return;
   throw new FaultlineError(
     'FL221',
-    'The timers were already fake when Faultline was loaded.',
+    'Fake timers were already turned on when Faultline was loaded.',
     'turn off fake timers for this test file: each program has virtual timers of its own.',
   );
 }

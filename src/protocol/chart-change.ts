@@ -143,7 +143,7 @@ function mergeItems(items: readonly unknown[], patch: ChartPatch): readonly unkn
   if (missing !== undefined) {
     throw new FaultlineError(
       'FL211',
-      `A change of a chart names the item ${missing} of a list of ${items.length}.`,
+      `A patch of a chart changes item ${missing} of a list, but the length of the list is ${items.length}.`,
       'count the items from 0, or give the whole list.',
     );
   }

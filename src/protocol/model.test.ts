@@ -176,16 +176,19 @@ describe('modelOf', () => {
     [{ parameters: { lamp: 1 } }, '[FL102] There is no parameter "lamp".'],
     [
       { network: { loss: { max: 256 } } },
-      '[FL104] The declaration has 256 as "network.loss.max".\n  Fix: write a whole number from 0 to 255, or "unbounded".',
+      '[FL104] The protocol is invalid: it has 256 as "network.loss.max".\n  Fix: write a whole number from 0 to 255, or "unbounded".',
     ],
     [
       { network: { duplication: { max: -1 } } },
-      '[FL104] The declaration has -1 as "network.duplication.max".',
+      '[FL104] The protocol is invalid: it has -1 as "network.duplication.max".',
     ],
-    [{ faults: { crash: { max: 0.5 } } }, '[FL104] The declaration has 0.5 as "faults.crash.max".'],
+    [
+      { faults: { crash: { max: 0.5 } } },
+      '[FL104] The protocol is invalid: it has 0.5 as "faults.crash.max".',
+    ],
     [
       { faults: { crash: { atOnce: 0 } } },
-      '[FL104] The declaration has 0 as "faults.crash.atOnce".\n  Fix: write a whole number from 1.',
+      '[FL104] The protocol is invalid: it has 0 as "faults.crash.atOnce".\n  Fix: write a whole number from 1.',
     ],
     [
       { faults: { crash: { roles: ['lump'] } } },
@@ -193,23 +196,23 @@ describe('modelOf', () => {
     ],
     [
       { network: { delivery: 'keeps' } },
-      '[FL104] The declaration has delivery "keeps" with order "unordered".\n  Fix: use order "set" with it.',
+      '[FL104] The protocol is invalid: it has delivery "keeps" with order "unordered".\n  Fix: use order "set" with it.',
     ],
     [
       { network: { order: 'set', delivery: 'keeps', loss: { max: 1 } } },
-      '[FL104] The declaration has loss or duplication with delivery "keeps".\n  Fix: leave them out: "keeps" already includes loss and duplication.',
+      '[FL104] The protocol is invalid: it has loss or duplication with delivery "keeps".\n  Fix: leave them out: "keeps" already includes loss and duplication.',
     ],
     [
       { network: { order: 'set', delivery: 'keeps', ignored: 'consumed' } },
-      '[FL104] The declaration has ignored "consumed" with delivery "keeps".\n  Fix: leave "ignored" out: with "keeps", a delivery never removes a message.',
+      '[FL104] The protocol is invalid: it has ignored "consumed" with delivery "keeps".\n  Fix: leave "ignored" out: with "keeps", a delivery never removes a message.',
     ],
     [
       { network: { order: 'fifo', ignored: 'deferred' } },
-      '[FL104] The declaration has ignored "deferred" with order "fifo".\n  Fix: use order "unordered" or "set": in a queue, a deferred message would block all messages behind it.',
+      '[FL104] The protocol is invalid: it has ignored "deferred" with order "fifo".\n  Fix: use order "unordered" or "set": in a queue, a deferred message would block all messages behind it.',
     ],
     [
       { network: { ignored: 'deferred' }, time: { timeouts: 'timed', delayMax: 1 } },
-      '[FL104] The declaration has time.delayMax with ignored "deferred".\n  Fix: leave one of them out: a deferred message can wait forever, so it cannot have a maximum delay.',
+      '[FL104] The protocol is invalid: it has time.delayMax with ignored "deferred".\n  Fix: leave one of them out: a deferred message can wait forever, so it cannot have a maximum delay.',
     ],
   ])('refuses %j', (choices, problem) => {
     expect(() => modelOf(lamps, choices)).toThrow(problem);
@@ -236,7 +239,7 @@ describe('modelOf with an input that differs each time', () => {
     ['Date.now()', () => Date.now()],
   ])('refuses it: %s', (name, read) => {
     expect(() => make({ input: () => ({ patience: read() }) })).toThrow(
-      `[FL206] The input of role "node" reads ${name}.\n  Fix: list all inputs that matter instead: role(chart, { inputs: [{ … }, { … }] }).`,
+      `[FL206] The input of role "node" reads ${name}, so its value is not repeatable.\n  Fix: list all inputs that matter instead: role(chart, { inputs: [{ … }, { … }] }).`,
     );
     expect(make({ inputs: [{ patience: 1 }, { patience: 2 }] }).starts).toHaveLength(2);
   });
@@ -248,7 +251,7 @@ describe('modelOf with invalid roles', () => {
 
   it.each([-1, 1.5, NaN])('refuses the count %d', (count) => {
     expect(() => withRoles(() => ({ lamp: role(chart, { count }) }))).toThrow(
-      `[FL106] The role "lamp" has the count ${count}.\n` +
+      `[FL106] The role "lamp" has the invalid count ${count}.\n` +
         '  Fix: give a whole number of processes, 0 or more, or leave it out for a single process.',
     );
   });
@@ -290,7 +293,7 @@ describe('modelOf with invalid roles', () => {
     ],
   ])('refuses the network %j', (network, what, known) => {
     expect(() => withRoles(() => ({}), { network })).toThrow(
-      `[FL104] The declaration has ${what}.\n  Fix: write ${known}.`,
+      `[FL104] The protocol is invalid: it has ${what}.\n  Fix: write ${known}.`,
     );
   });
 
@@ -329,7 +332,7 @@ describe('modelOf with invalid roles', () => {
       [1, 1],
     ]);
     expect(() => pair(() => false)).toThrow(
-      '[FL106] "initially" leaves out every combination of inputs: there are 4.\n' +
+      '[FL106] There is no initial state: "initially" rejects every combination of inputs (4 in all).\n' +
         '  Fix: make "initially" return true for each combination that a run may start with.',
     );
   });
@@ -341,7 +344,7 @@ describe('modelOf with invalid roles', () => {
       return modelOf(defineProtocol({ id: 'lamps', title: 'L', roles: () => ({ lamp }), faults }));
     };
     expect(() => withInput(['lamp'], {})).toThrow(
-      '[FL104] The process "lamp" restarts with durable data, which it gets as input.recovered. But its input is not an object',
+      '[FL104] The input of the process "lamp" must be an object, because the process gets its durable data as input.recovered',
     );
     expect(withInput({ id: 'lamp' }, {}).processes).toHaveLength(1);
     for (const other of [{ restart: false }, { max: 0 }, { roles: [] }]) {

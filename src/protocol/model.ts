@@ -383,7 +383,7 @@ function startsOf(
   if (starts.length > 0) return starts;
   throw new FaultlineError(
     'FL106',
-    `"initially" leaves out every combination of inputs: there are ${all.length}.`,
+    `There is no initial state: "initially" rejects every combination of inputs (${all.length} in all).`,
     'make "initially" return true for each combination that a run may start with.',
   );
 }
@@ -465,7 +465,7 @@ function declaredStimuli(
   if (used?.name.startsWith('Math.random') === true) {
     throw new FaultlineError(
       'FL206',
-      `The function "stimuli" of role "${name}" reads ${used.name}.`,
+      `The function "stimuli" of role "${name}" reads ${used.name}, so its result is not repeatable.`,
       'return all events that are possible: a check tries each of them.',
     );
   }
@@ -492,7 +492,7 @@ function inputsOf(role: Role, name: string, info: ProcessInfo): readonly unknown
 export function unsteady(what: string, source: string): FaultlineError {
   return new FaultlineError(
     'FL206',
-    `${what} reads ${source}.`,
+    `${what} reads ${source}, so its value is not repeatable.`,
     'list all inputs that matter instead: role(chart, { inputs: [{ … }, { … }] }).',
   );
 }

@@ -95,7 +95,7 @@ export function checkedChange<Change>({ type }: EventObject, change: Change): Ch
   if (!isFalsy && !(change instanceof Promise)) return change;
   throw new FaultlineError(
     'FL107',
-    `The handler of an observer for "${type}" returns ${isFalsy ? JSON.stringify(change) : 'a promise'}.`,
+    `The handler of an observer for "${type}" returns ${isFalsy ? JSON.stringify(change) : 'a promise'}, which is not a valid result.`,
     'return the changed fields of the memory, {} if nothing changes, or false for a violation.',
   );
 }

@@ -82,7 +82,7 @@ export function boolean(options: Partial<Omit<BooleanParameter, 'kind'>> = {}): 
   if (given === true || given === false) {
     throw new FaultlineError(
       'FL102',
-      `A parameter is declared with boolean(${String(given)}), which takes options.`,
+      `boolean() takes an object of options, but got ${String(given)}.`,
       `write boolean({ default: ${String(given)} }).`,
     );
   }

@@ -71,22 +71,22 @@ describe('Fairness in the wrong place', () => {
     [
       'among the tests of leadsTo',
       () => leadsTo('q', { whenever: yes, eventually: yes, fairness } as never),
-      '[FL108] The second argument of "q" has the key "fairness"',
+      '[FL108] The second argument of "q" has the unknown key "fairness"',
     ],
     [
       'beside a formula',
       () => ltl('q', { formula: '[] p', where: { p: yes }, fairness } as never),
-      '[FL108] The second argument of "q" has the key "fairness"',
+      '[FL108] The second argument of "q" has the unknown key "fairness"',
     ],
     [
       'instead of notes',
       () => eventually('q', yes, weak('deliver') as never),
-      '[FL108] The last argument of "q" has the key "kind"',
+      '[FL108] The last argument of "q" has the unknown key "kind"',
     ],
     [
       'a list instead of notes',
       () => eventually('q', yes, fairness as never),
-      '[FL108] The last argument of "q" has the key "0"',
+      '[FL108] The last argument of "q" has the unknown key "0"',
     ],
     [
       'a word',
@@ -102,7 +102,7 @@ describe('Fairness in the wrong place', () => {
           roles: () => ({}),
           properties: { safe: invariant('q', yes, { fairness } as never) },
         }),
-      '[FL108] The property "safe" has the key "fairness"',
+      '[FL108] The property "safe" has the unknown key "fairness"',
     ],
   ])('is refused: %s', (_, declare, problem) => {
     expect(declare).toThrow(problem);

@@ -549,7 +549,7 @@ function classOf(of: FairKind | ActionClass, extra?: unknown): ActionClass {
   if (typeof extra === 'object' && extra !== null) {
     throw new FaultlineError(
       'FL303',
-      `A fairness assumption of the kind "${given.kind}" has a second argument.`,
+      `A fairness assumption of the kind "${given.kind}" has a second argument, but takes only one.`,
       `write one argument: ${JSON.stringify({ ...given, ...extra })}.`,
     );
   }

@@ -123,22 +123,22 @@ describe('defineProtocol', () => {
   it.each<[object, string, object]>([
     [
       { roles: { lamp: role(lamp) } },
-      '"roles" is a record.\n  Fix: write roles: () => ({ … }).',
+      '"roles" is a record, which is not valid here.\n  Fix: write roles: () => ({ … }).',
       { roles: () => ({ lamp: role(lamp) }) },
     ],
     [
       { roles: () => ({ lamp }) },
-      'The role "lamp" is a record.\n  Fix: write lamp: role(chart).',
+      'The role "lamp" is a record, which is not valid here.\n  Fix: write lamp: role(chart).',
       { roles: () => ({ lamp: role(lamp) }) },
     ],
     [
       { roles: lamps({ stimuli: press }) },
-      'The list of stimuli of "lamp" is a record.\n  Fix: write a list of events, stimuli: [\'start\'].',
+      'The list of stimuli of "lamp" is a record, which is not valid here.\n  Fix: write a list of events, stimuli: [\'start\'].',
       { roles: lamps({ stimuli: [press] }) },
     ],
     [
       { roles: lamps({ stimuli: [3] }) },
-      'The list of stimuli of "lamp" is a list.',
+      'The list of stimuli of "lamp" is a list, which is not valid here.',
       { roles: lamps({ stimuli: [press] }) },
     ],
     [
@@ -151,32 +151,32 @@ describe('defineProtocol', () => {
     ],
     [
       { properties: { lit: () => true } },
-      'The property "lit" is a function.\n  Fix: write lit: invariant(\'…\', (view) => …).',
+      'The property "lit" is a function, which is not valid here.\n  Fix: write lit: invariant(\'…\', (view) => …).',
       { properties: { lit: { kind: 'invariant', says: '', holds: () => true } } },
     ],
     [
       { properties: { lit: { kind: 'invariant', says: () => true } } },
-      'The sentence of the property "lit" is a function.\n  Fix: write it first: invariant(',
+      'The sentence of the property "lit" is a function, which is not valid here.\n  Fix: write it first: invariant(',
       { properties: { lit: { kind: 'invariant', says: '', holds: () => true } } },
     ],
     [
       { parameters: { lamps: 3 }, sizes: {} },
-      'The parameter "lamps" is 3.\n  Fix: write lamps: integer({ min: 1, max: 5, default: 2 }).',
+      'The parameter "lamps" is 3, which is not valid here.\n  Fix: write lamps: integer({ min: 1, max: 5, default: 2 }).',
       { parameters: { lamps: integer({ min: 1, max: 5, default: 2 }) }, sizes: {} },
     ],
     [
       { network: { loss: 1 } },
-      'network.loss is 1.\n  Fix: write loss: { max: 1 }.',
+      'network.loss is 1, which is not valid here.\n  Fix: write loss: { max: 1 }.',
       { network: { loss: { max: 1 } } },
     ],
     [
       { faults: { crash: true } },
-      'faults.crash is true.\n  Fix: write crash: { max: 1 }.',
+      'faults.crash is true, which is not valid here.\n  Fix: write crash: { max: 1 }.',
       { faults: { crash: { max: 1 } } },
     ],
     [
       { faults: { crash: { max: 1, roles: 'lamp' } } },
-      'The role in faults.crash is "lamp".\n  Fix: write a list, ["lamp"].',
+      'The role in faults.crash is "lamp", which is not valid here.\n  Fix: write a list, ["lamp"].',
       { faults: { crash: { max: 1, roles: ['lamp'] } } },
     ],
     [
@@ -191,7 +191,7 @@ describe('defineProtocol', () => {
 
   it('refuses a fault that could never occur because its maximum is missing', () => {
     expect(() => modelOf(lampsWith({ faults: { crash: { roles: ['lamp'] } } }))).toThrow(
-      '[FL104] The declaration has no "faults.crash.max".\n  Fix: set "faults.crash.max" to a whole number from 0 to 255, or "unbounded".',
+      '[FL104] The protocol is invalid: it has no "faults.crash.max".\n  Fix: set "faults.crash.max" to a whole number from 0 to 255, or "unbounded".',
     );
   });
 
@@ -460,12 +460,12 @@ describe('A monitor', () => {
     [
       'starts a timer',
       createMachine({ id: 'w', tags: 'hot', after: { 10: {} } }),
-      'The monitor "glare" starts a timer.',
+      'The monitor "glare" starts a timer, but monitors may not use timers.',
     ],
     [
       'emits something',
       createMachine({ id: 'w', tags: 'hot', on: { lit: { actions: emit({ type: 'oh' }) } } }),
-      'The monitor "glare" emits "oh".',
+      'The monitor "glare" emits "oh", but monitors may not emit events.',
     ],
   ])('is refused when it %s', (_, chart, problem) => {
     expect(() => checkSync(lights(1, chart as never))).toThrow(

@@ -234,7 +234,7 @@ function checkSettings(path: string, settings: object, shapes: Record<string, Sh
 }
 
 function refuse(what: string, fix: string): never {
-  throw new FaultlineError('FL104', `The declaration has ${what}.`, fix);
+  throw new FaultlineError('FL104', `The protocol is invalid: it has ${what}.`, fix);
 }
 
 /** The parts of a declaration that refer to each other by name. */
@@ -359,7 +359,7 @@ export function validateRoles(roles: RoleRecord): void {
     if (count !== undefined && !(Number.isInteger(count) && count >= 0)) {
       throw new FaultlineError(
         'FL106',
-        `The role "${name}" has the count ${String(count)}.`,
+        `The role "${name}" has the invalid count ${String(count)}.`,
         'give a whole number of processes, 0 or more, or leave it out for a single process.',
       );
     }
@@ -413,7 +413,7 @@ export function validateProcesses(processes: readonly DeclaredProcess[], { crash
     if (restarts && durable.length > 0 && !inputs.every(canHoldRecovered)) {
       throw new FaultlineError(
         'FL104',
-        `The process "${id}" restarts with durable data, which it gets as input.recovered. But its input is not an object.`,
+        `The input of the process "${id}" must be an object, because the process gets its durable data as input.recovered when it restarts.`,
         "use an object as the input, such as input: { others: ['one', 'two'] }.",
       );
     }

@@ -40,7 +40,7 @@ export function chaosCounts(
     if (!Object.hasOwn(chaosKinds, kind)) {
       throw new FaultlineError(
         'FL601',
-        `The option "--chaos" has the value ${JSON.stringify(text)}.`,
+        `The option "--chaos" has the value ${JSON.stringify(text)}, which is not a list of faults.`,
         `give kinds of faults with their numbers, such as "crash 1, partition 2". Kinds: ${Object.keys(chaosKinds).join(', ')}.`,
       );
     }

@@ -58,7 +58,7 @@ export class ProcessTimers {
     if (typeof delayMs !== 'number' || Number.isNaN(delayMs)) {
       throw new FaultlineError(
         'FL212',
-        `The timer "${name}" starts with the delay ${String(delayMs)}.`,
+        `The timer "${name}" starts with the invalid delay ${String(delayMs)}.`,
         'use a number of 0 or more as the delay.',
       );
     }

@@ -579,7 +579,7 @@ describe('runProcess', () => {
       /no process "server".\s+Fix: use one of: counter, client./,
     );
     await expect(run({ process: 'counter', transport })).rejects.toThrow(
-      /FL701.*has durable data \(total\) and no storage/,
+      /FL701.*has durable data \(total\), but no storage/,
     );
   });
 

@@ -126,14 +126,14 @@ export async function startProcess(
   if (declaration.durable.length > 0 && options.storage === undefined) {
     throw new FaultlineError(
       'FL701',
-      `The process "${options.process}" has durable data (${declaration.durable.join(', ')}) and no storage.`,
+      `The process "${options.process}" has durable data (${declaration.durable.join(', ')}), but no storage to keep it in.`,
       `add "storage: fileStorage('${options.process}.log')".`,
     );
   }
   if (model.network.ignored === 'deferred') {
     throw new FaultlineError(
       'FL701',
-      `The protocol "${options.protocol.id}" defers messages that a process ignores, and real processes can't.`,
+      `The protocol "${options.protocol.id}" defers messages that a process ignores, but real processes can't defer messages.`,
       'remove "ignored: \'deferred\'" from its network, and let the charts keep such messages in their context.',
     );
   }

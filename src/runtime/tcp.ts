@@ -80,7 +80,7 @@ class TcpTransport implements Transport {
     ) {
       throw new FaultlineError(
         'FL703',
-        `The process "${process}" would listen on ${host}, where other machines can send it messages.`,
+        `The process "${process}" would listen on ${host}, where other machines can send it messages without authentication.`,
         'add "secret" or "tls" to tcpTransport, or listen on 127.0.0.1.',
       );
     }

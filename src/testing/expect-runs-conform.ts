@@ -109,7 +109,7 @@ async function checkRuns(
   if (path !== undefined && seed === undefined) {
     throw new FaultlineError(
       'FL108',
-      'expectRunsConform is given a "path" without its "seed", so it would take other runs.',
+      'expectRunsConform is given a "path" without its "seed", so it cannot repeat the run that failed.',
       'add the option "seed" of the failure, or remove "path".',
     );
   }

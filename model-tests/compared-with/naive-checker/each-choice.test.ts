@@ -148,7 +148,7 @@ describe('A cache that flushes its pages', () => {
 
   it('refuses a field that no stimulus has, or that is not in a list', () => {
     expect(() => checkSync(pages(weak({ kind: 'stimulus', each: ['pgae'] })))).toThrow(
-      /FL303.*for each "pgae", but no stimulus has this field.*page/s,
+      /FL303.*the field "pgae" in "each", but no stimulus has this field.*page/s,
     );
     expect(() => weak({ kind: 'stimulus', each: 'page' as never })).toThrow(
       "write each: ['page'].",

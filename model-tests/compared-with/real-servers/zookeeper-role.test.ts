@@ -334,7 +334,9 @@ describe('The children of a ZooKeeper node', () => {
 
   it('can be too many to try in every order', () => {
     const many = processIds('q/n', 9).map((text) => ({ path: parsePath(text) }));
-    expect(() => runScript({ nodes: many }, list)).toThrow(/FL109.*9 paths.*shuffled: false/s);
+    expect(() => runScript({ nodes: many }, list)).toThrow(
+      /FL109.*9 items in "paths".*shuffled: false/s,
+    );
     expect(runScript({ nodes: many, shuffled: false }, list).replies).toHaveLength(1);
   });
 });

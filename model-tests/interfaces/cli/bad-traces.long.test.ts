@@ -76,7 +76,7 @@ column 3 on.
   it('is rejected if it has another version', async () => {
     await expectRefusal(
       whole.replace('"version": 1', '"version": 3'),
-      `[FL502] version.json: The trace is of version 3 of the trace format; this
+      `[FL502] version.json: The trace has version 3 of the trace format, but this
 Faultline reads versions 1 and 2.
   Fix: check the spec again to get a new trace, or replay the trace with the
   version of Faultline that wrote it.

@@ -122,7 +122,7 @@ describe.concurrent('faultline draw', () => {
       warmFaultline(['draw', 'two-phase-commit', '--chart', 'particpant']),
     ]);
     expect(none).toMatchObject({ code: 2, stdout: '' });
-    expect(none.stderr).toBe(`[FL601] There are several charts.
+    expect(none.stderr).toBe(`[FL601] There are several charts, and none was chosen.
   Fix: use --chart with one of coordinator, participant.
 `);
     expect(wrong.code).toBe(2);

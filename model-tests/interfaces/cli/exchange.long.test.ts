@@ -146,7 +146,9 @@ describe.concurrent('an ITF trace of Faultline', () => {
         '[FL601] "replay" has no option "--rounds".\n  Fix: see `npx faultline replay --help`.\n',
     });
     const other = await replay('other', JSON.stringify(itf), '--size', 'tiny');
-    expect(oneLine(other.stderr)).toContain('The trace already defines its model; "--size"');
+    expect(oneLine(other.stderr)).toContain(
+      'The option "--size" is only for traces from other tools. This trace already defines its model.',
+    );
   });
 });
 
@@ -199,7 +201,7 @@ describe.concurrent('an ITF trace of another tool', () => {
     const { code, stdout, stderr } = await replay('lost', text, ...model);
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
     expect(oneLine(stderr)).toMatch(
-      /^\[FL504\] lost.itf.json: No 2 steps or fewer lead from state 1 of the trace to state 2\. The closest match is the state after .*, where /,
+      /^\[FL504\] lost.itf.json: No sequence of at most 2 steps leads from state 1 of the trace to state 2\. The closest match is the state after .*, where /,
     );
   });
 

@@ -39,5 +39,5 @@ it('does not blame the file if the program of esbuild cannot be started', async 
   writeFileSync(join(cwd, 'esbuild'), '');
   const env = { ESBUILD_BINARY_PATH: join(cwd, 'esbuild') };
   const { code, stderr } = await faultline(['check', 'upload.mjs'], { cwd, env });
-  expect([code, stderr]).toEqual([2, expect.stringContaining('loads files with esbuild')]);
+  expect([code, stderr]).toEqual([2, expect.stringContaining('needs esbuild to load files')]);
 });

@@ -151,7 +151,10 @@ describe('a file with a machine', () => {
   });
 
   it.each([
-    ['needy.ts', 'the function "make", which makes a machine only with certain arguments.'],
+    [
+      'needy.ts',
+      `the function "make", but Faultline doesn't know which arguments it needs to make a machine.`,
+    ],
     ['started.ts', 'starts in "b", which is not one of its states'],
     ['inside.ts', 'exports neither a machine nor a protocol. Fix'],
     ['old.ts', 'is written for XState 4: it uses "xstate/lib/model".'],

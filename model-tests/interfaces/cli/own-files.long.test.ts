@@ -96,7 +96,7 @@ it('explains a protocol that loads only once', async () => {
   const { code, stderr } = await project.run('docs', 'src');
   expect([code, oneLine(stderr)]).toEqual([
     2,
-    expect.stringMatching(/\[FL603\] Faultline loads "src\/lock\.ts" again .* throws: EEXIST/),
+    expect.stringMatching(/\[FL603\] The spec "src\/lock\.ts" threw .* a second time.*: EEXIST/),
   ]);
 });
 

@@ -51,7 +51,9 @@ describe('withSection', () => {
   it.each(['', page + page, '<!-- generated: sizes -->\nno end\n'])(
     'refuses a page unless it has the section exactly once',
     (text) => {
-      expect(() => withSection(text, 'sizes', 'new')).toThrow('needs the section "sizes" once');
+      expect(() => withSection(text, 'sizes', 'new')).toThrow(
+        'must have exactly one section "sizes"',
+      );
     },
   );
 });

@@ -141,7 +141,9 @@ describe('Three processes', () => {
     const broker = new MemoryBroker(2, 1);
     const start = (shard: number) =>
       checkTogether(specOf('ping-pong'), { link: broker.connect(shard), digest: String });
-    await expect(Promise.all([start(0), start(0)])).rejects.toThrow('has taken over shard 1');
+    await expect(Promise.all([start(0), start(0)])).rejects.toThrow(
+      'has taken over its part of the search (shard 1)',
+    );
   });
 });
 

@@ -400,7 +400,7 @@ describe('States are merged only if nothing distinguishes them', () => {
   it('but a property that distinguishes them is refused', () => {
     const isGood: Test = ({ record }) => JSON.stringify(record) !== '{"b":1,"a":1}';
     expect(() => outcomeOf(orders, 'ab ba', isGood)).toThrow(
-      '[FL302] The property "good" gives another answer when the keys of a record are in another order.',
+      '[FL302] The property "good" gives a different answer when the keys of an object are in another order.',
     );
     expect(outcomeOf(orders, 'ab ba', () => true)).toEqual(['holds', 2]);
   });
@@ -412,7 +412,9 @@ describe('States are merged only if nothing distinguishes them', () => {
       roles: () => ({ one: role(orders, { stimuli: [{ type: 'ab' }, { type: 'ba' }] as never }) }),
       constraint: (view) => !JSON.stringify(view.process('one').context).includes('"b":1,"a":1'),
     });
-    expect(() => checkSync(protocol)).toThrow('[FL302] The property "constraint" gives another');
+    expect(() => checkSync(protocol)).toThrow(
+      '[FL302] The property "constraint" gives a different answer',
+    );
   });
 
   it('not if a monitor distinguishes them', () => {

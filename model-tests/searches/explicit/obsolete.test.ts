@@ -287,7 +287,7 @@ describe('A wrong declaration of obsolete messages', () => {
     const error = errorOf(withObsolete(versions(), { store: () => true }));
     expect(error.code).toBe('FL409');
     expect(error.problem).toBe(
-      'The role "store" declares write(version=1) from writer obsolete when store has the context {"version":0}. But there its delivery changes context.version.',
+      'The role "store" declares write(version=1) from writer obsolete when store has the context {"version":0}. But in that state, delivering the message changes context.version.',
     );
     expect(labelsOf(error as SpecError)).toEqual([
       'stimulus next at writer',
@@ -322,7 +322,7 @@ describe('A wrong declaration of obsolete messages', () => {
       roles: () => ({ ...roles(), store: inOrder }),
     });
     expect(errorOf(protocol).problem).toContain(
-      'But after "deliver write(version=1) writer → store", its delivery changes context.version.',
+      'But after "deliver write(version=1) writer → store", delivering the message changes context.version.',
     );
   });
 
@@ -333,7 +333,7 @@ describe('A wrong declaration of obsolete messages', () => {
       }),
     });
     expect(errorOf(reading).problem).toBe(
-      'The property "few" reads the messages "write" in flight, but the role "store" declares some "write" obsolete.',
+      'The property "few" reads "write" messages in flight, but the search drops some "write" messages, because the role "store" declares them obsolete.',
     );
     const constraint = versions({ constraint: (view) => view.messages.length <= 3 });
     expect(errorOf(constraint).problem).toContain('The constraint reads all messages');

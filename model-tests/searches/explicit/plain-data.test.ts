@@ -98,7 +98,7 @@ describe('Properties see data', () => {
   it('and must not compare texts that depend on the order of keys', () => {
     const text = '{"type":"fill","by":"me"}';
     const isOther = (_: Cart, { context }: Cart) => JSON.stringify(context.last) !== text;
-    expect(() => lengthOf(isOther)).toThrow('when the keys of a record are in another order');
+    expect(() => lengthOf(isOther)).toThrow('when the keys of an object are in another order');
   });
 
   it('and must not keep a memory', () => {

@@ -73,7 +73,7 @@ describe('A check with symmetry', () => {
     expect(() => checkSync(twoPhaseCommitAbstract, { parameters, symmetry: true })).toThrow(
       expect.objectContaining({
         code: 'FL404',
-        message: expect.stringContaining('No two processes are declared interchangeable') as string,
+        message: expect.stringContaining('no two processes are declared interchangeable') as string,
       }),
     );
   });

@@ -56,7 +56,9 @@ describe('the mutants of a chart', () => {
       on: { go: { 1: { guard: 'y' } } },
     });
     expect(config).toEqual({ entry: ['a', 'c'], on: { go: [{ guard: 'x' }, { guard: 'y' }] } });
-    expect(() => alterChart(chart, { entry: { 3: undefined } })).toThrow(/FL211.*item 3 .* of 3/);
+    expect(() => alterChart(chart, { entry: { 3: undefined } })).toThrow(
+      /FL211.*item 3 .* list is 3/,
+    );
   });
 });
 

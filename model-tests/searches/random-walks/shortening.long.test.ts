@@ -104,7 +104,7 @@ describe('shortenTrace', () => {
   it('rejects a trace that does not violate the property, and an unknown property', () => {
     const trace = caughtBy(twoPhaseCommit, 'restart-aborts')?.trace as Trace;
     expect(() => shortenTrace(trace, 'agreement')).toThrow(
-      '[FL503] The trace, 5 steps long, does not show the property "agreement".',
+      '[FL503] The trace of 5 steps neither violates nor witnesses the property "agreement".',
     );
     expect(() => shortenTrace(trace, 'toString')).toThrow('the property "toString"');
   });

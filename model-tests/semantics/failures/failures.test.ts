@@ -187,7 +187,7 @@ describe('An accurate timeout', () => {
 
   it('requires a role that declares which processes its timers await', () => {
     expect(() => checkSync(writerAndReader({ time: { timeouts: 'accurate' } }))).toThrow(
-      '[FL104] The declaration has accurate timeouts, but no role with the option "awaits".',
+      '[FL104] The protocol is invalid: it has accurate timeouts, but no role with the option "awaits".',
     );
   });
 });

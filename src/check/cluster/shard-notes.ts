@@ -189,7 +189,7 @@ function differenceIn(one: Inputs, other: Inputs): string | undefined {
 function differentJob(name: string): FaultlineError {
   return new FaultlineError(
     'FL407',
-    `This process and the first process of the job were started with different checks: ${name} is different.`,
+    `This process was started with a different check than the first process of the job: ${name} is different.`,
     'use the same spec, options and version of Faultline as the first process, or name another job.',
   );
 }
@@ -197,7 +197,7 @@ function differentJob(name: string): FaultlineError {
 function replaced(shard: number): FaultlineError {
   return new FaultlineError(
     'FL407',
-    `Another process has taken over shard ${shard + 1}, because this one had lost its connection.`,
+    `This process lost its connection, so another process has taken over its part of the search (shard ${shard + 1}).`,
     'do not restart this process, because the other process continues its work.',
   );
 }

@@ -267,7 +267,7 @@ function goingFrom(system: System, start: Int32Array, work: Work): Go {
 function notShown({ steps }: ActionsTaken, property: string): FaultlineError {
   return new FaultlineError(
     'FL503',
-    `The trace, ${steps.length} steps long, does not show the property "${property}".`,
+    `The trace of ${steps.length} steps neither violates nor witnesses the property "${property}".`,
     'name the property that it violates or witnesses.',
   );
 }

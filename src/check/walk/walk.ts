@@ -320,7 +320,7 @@ export function requireLimits(
     if (isWeight ? Number.isFinite(value) && value >= 0 : isCount && value >= least) continue;
     throw new FaultlineError(
       'FL108',
-      `The option "${name}" of ${caller} is ${value}.`,
+      `The option "${name}" of ${caller} is ${value}, which is not valid.`,
       isWeight ? 'give a number, 0 or more.' : `give a whole number, ${least} or more.`,
     );
   }
@@ -440,7 +440,7 @@ export class WalkedModel {
     if (cycle !== undefined) return { ...trace, cycle };
     throw new FaultlineError(
       'FL901',
-      `The walk found against "${name}" does not violate it.`,
+      `A random walk seemed to violate "${name}", but a second check found no violation.`,
       'please report this.',
     );
   }

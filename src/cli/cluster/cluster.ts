@@ -142,7 +142,7 @@ export async function searchShard(
 function noShard({ shardCount, job }: Cluster): FaultlineError {
   return new FaultlineError(
     'FL408',
-    `Each of the ${shardCount} shards of the job "${job}" already has a process.`,
+    `The job "${job}" needs no more processes: each of its ${shardCount} shards (parts of the search) already has one.`,
     'wait for the result of the others, or name another job.',
   );
 }

@@ -246,7 +246,7 @@ async function fillSections(
     gaps = docgen.gapTexts(whole.sizes);
   }
   if (writes && storedText(path) !== stored) {
-    const problem = `"${path}" has changed while its sections were made, so it was not written.`;
+    const problem = `"${path}" changed while its sections were being generated, so it was not written.`;
     throw new FaultlineError('FL605', problem, 'run the command again.');
   }
   const pictures = unguarded(() =>

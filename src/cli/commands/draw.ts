@@ -191,7 +191,8 @@ async function chartOf(model: Model, { found, given }: Drawing): Promise<Drawn> 
   const role = name ?? (more.length === 0 ? only : '');
   if (charts.has(role)) return { role, charts };
   const use = `use --chart with one of ${names.join(', ')}.`;
-  if (name === undefined) throw new FaultlineError('FL601', 'There are several charts.', use);
+  if (name === undefined)
+    throw new FaultlineError('FL601', 'There are several charts, and none was chosen.', use);
   const { didYouMean } = await import('../../protocol/nearest.ts');
   throw new FaultlineError('FL601', `There is no chart "${name}".`, didYouMean(name, names, use));
 }

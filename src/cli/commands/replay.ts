@@ -181,7 +181,7 @@ async function refuseChoices(given: ReplayInput): Promise<void> {
   if (chosen === undefined) return;
   throw new FaultlineError(
     'FL601',
-    `The trace already defines its model; "${writtenOption(argv, chosen.name)}" is only for traces from other tools.`,
+    `The option "${writtenOption(argv, chosen.name)}" is only for traces from other tools. This trace already defines its model.`,
     'remove it, or run `faultline check` with it.',
   );
 }

@@ -23,8 +23,8 @@ it.each([
   ['dance', 'There is no command "dance".'],
   ['constructor', 'There is no command "constructor".'],
   ['1 2', 'There is no command "1 2".'],
-  ['undo 0', '"undo" has the argument "0".'],
-  ['start x', '"start" has the argument "x".'],
+  ['undo 0', '"undo" has the invalid argument "0".'],
+  ['start x', '"start" has the invalid argument "x".'],
   ['save', '"save" needs the name of a file.'],
   ['quit now', '"quit" takes no argument, but has "now".'],
 ])('rejects %j', (line, problem) => {

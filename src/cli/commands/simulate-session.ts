@@ -222,7 +222,7 @@ function counted(
 ): SessionCommand {
   if (argument === '') return make(1);
   if (/^[1-9]\d*$/.test(argument)) return make(Number(argument));
-  const problem = `"${name}" has the argument "${argument}".`;
+  const problem = `"${name}" has the invalid argument "${argument}".`;
   return unknown(problem, 'give a whole number, 1 or more, or none.');
 }
 

@@ -176,7 +176,7 @@ function withoutAnswers(
 function notStored(place: Place, { id }: RestingActor, key: string): FaultlineError {
   return new FaultlineError(
     'FL204',
-    `${placeText(place)} reads the ${key} of the actor "${id}" through self or system.`,
+    `${placeText(place)} reads the ${key} of the actor "${id}" through "self" or "system", which the checker does not support.`,
     'take it from the event in onDone, onError or onSnapshot, and store it with assign().',
   );
 }

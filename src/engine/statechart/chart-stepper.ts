@@ -199,7 +199,7 @@ class StepComputer {
     if (this.#runner.surroundings.policy.lent?.hasChanged(among) !== true) return;
     throw new FaultlineError(
       'FL207',
-      `${placeText({ chart: this.#runner.machine, from, event })} changes an object of a stimulus in place. The change may also come from an earlier step.`,
+      `An object in a stimulus was changed in place. ${placeText({ chart: this.#runner.machine, from, event })} made the change, or an earlier step did.`,
       'make a new object instead, as in { ...job, isDone: true }.',
     );
   }
@@ -389,7 +389,7 @@ function requireSame(place: Place, first: LocalStep, second: LocalStep): void {
   }
   throw new FaultlineError(
     'FL208',
-    `Chart "${chart.id}" answered event "${event.type}" in two ways when the same step was computed twice.`,
+    `Chart "${chart.id}" is not deterministic: it answered event "${event.type}" in two ways when the same step was computed twice.`,
     'make guards and actions depend only on the context and the event: no counters or caches outside the chart, and no regular expression with the flag g.',
   );
 }

@@ -75,7 +75,7 @@ describe('the states and tags of a chart', () => {
     expect(() => {
       vocabularyOf(doors).requireState(value);
     }).toThrow(
-      `[FL301] A property asks whether chart "doors" is in state "${shown}", which it does not have.\n  Fix: ${fix}`,
+      `[FL301] A property asks whether chart "doors" is in state "${shown}", but the chart has no such state.\n  Fix: ${fix}`,
     );
   });
 });
@@ -441,7 +441,7 @@ describe('code outside strict mode', () => {
     ],
   ])("can't mutate %s at startup", (_, path, chart) => {
     expect(() => go(chart)).toThrow(
-      `[FL207] Chart "server", starting, changes its context, its input or an event in place: Cannot assign to read only property '${path}'.`,
+      `[FL207] Chart "server", while starting, changes its context, its input or an event in place: Cannot assign to read only property '${path}'.`,
     );
   });
 

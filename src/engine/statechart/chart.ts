@@ -114,7 +114,7 @@ function requirePath(
       const names = children.map((candidate) => candidate.key).join(', ');
       throw new FaultlineError(
         'FL301',
-        `${asker} asks whether chart "${name}" is in state "${path.join('.')}", which it does not have.`,
+        `${asker} asks whether chart "${name}" is in state "${path.join('.')}", but the chart has no such state.`,
         `use ${names || `"${node.key}", which has no states inside`}.`,
       );
     }
@@ -223,7 +223,7 @@ function childrenOf(node: AnyStateNode): readonly AnyStateNode[] {
   if (Object.hasOwn((node.config.states ?? {}) as object, '__proto__')) {
     throw new FaultlineError(
       'FL211',
-      `${placeOf(node)} has a state called "__proto__", which XState loses.`,
+      `${placeOf(node)} has a state called "__proto__", a name that XState cannot store.`,
       'give it another name.',
     );
   }

@@ -206,7 +206,7 @@ describe('the check that steps are deterministic', () => {
         'count',
       ),
     ).toThrow(
-      '[FL208] Chart "counting" answered event "count" in two ways when the same step was computed twice.\n' +
+      '[FL208] Chart "counting" is not deterministic: it answered event "count" in two ways when the same step was computed twice.\n' +
         '  Fix: make guards and actions depend only on the context and the event: no counters or caches outside the chart, and no regular expression with the flag g.',
     );
   });
@@ -477,7 +477,7 @@ describe('timers', () => {
       { delays: { pause: () => delay as number } },
     );
     expect(() => walk(chart)).toThrow(
-      `[FL212] Chart "odd", starting, starts a timer with the delay ${String(delay)}.\n` +
+      `[FL212] Chart "odd", while starting, starts a timer with the invalid delay ${String(delay)}.\n` +
         '  Fix: use a number of 0 or more as the delay.',
     );
   });
@@ -504,7 +504,7 @@ describe('emitted events', () => {
   ])("can't be sent to %j", (to, shown) => {
     const chart = createMachine({ id: 'lost', entry: emit({ type: 'a', to }) });
     expect(() => walk(chart)).toThrow(
-      `[FL201] Chart "lost", starting, sends "a" to ${shown}, which is not a process.\n` +
+      `[FL201] Chart "lost", while starting, sends "a" to ${shown}, which is not a process.\n` +
         '  Fix: give the name of a process, such as "participant1".',
     );
   });

@@ -177,7 +177,7 @@ function requireLastingIds(place: StepPlace, event: string): void {
   if (id === undefined) return;
   throw new FaultlineError(
     'FL214',
-    `${placeText(place)} emits "${id}", which XState generates anew for each actor without an id.`,
+    `${placeText(place)} emits the generated actor id "${id}". XState generates a new id each time, so the step is not repeatable.`,
     "give the actor an id where it starts: spawn(…, { id: '…' }).",
   );
 }

@@ -101,7 +101,7 @@ describe('attempt', () => {
 
     it('is detected in the first step', () => {
       const chart = createMachine({ id: 'server', context: () => ({ born: Date.now() }) });
-      const problem = '[FL206] Chart "server", starting, reads Date.now().';
+      const problem = '[FL206] Chart "server", while starting, reads Date.now().';
       expect(() => stepperOf(chart).step(undefined, { kind: 'start' })).toThrow(problem);
       expect(() => publicStart(chart, undefined)).toThrow(problem);
     });
@@ -155,7 +155,9 @@ describe('attempt', () => {
       }).createMachine({ id: 'c', context: ({ input: { peers } }) => ({ peers: peers.sort() }) });
       expect(() =>
         stepperOf(input).step(undefined, { kind: 'start', input: { peers: ['b', 'a'] } }),
-      ).toThrow('[FL207] Chart "c", starting, changes its context, its input or an event in place');
+      ).toThrow(
+        '[FL207] Chart "c", while starting, changes its context, its input or an event in place',
+      );
       const shared = () =>
         createMachine({
           id: 'c',
@@ -189,10 +191,10 @@ describe('attempt', () => {
         on: { tick: { actions: raise({ type: 'tick' }) } },
       });
       expect(() => stepperOf(chart).step(undefined, { kind: 'start' })).toThrow(
-        `[FL209] Chart "server", starting, ${problem}`,
+        `[FL209] Chart "server", while starting, ${problem}`,
       );
       expect(() => publicStart(chart, undefined)).toThrow(
-        `[FL209] Chart "server", starting, ${problem}`,
+        `[FL209] Chart "server", while starting, ${problem}`,
       );
     });
   });
@@ -265,7 +267,7 @@ describe('attempt', () => {
         [inContext, 'no input'],
         [onEntry, 'no entry'],
       ] as const) {
-        const problem = `[FL203] Chart "server", starting, threw an error: ${message}\n  Fix: correct the context or`;
+        const problem = `[FL203] Chart "server", while starting, threw an error: ${message}\n  Fix: correct the context or`;
         expect(() => stepperOf(chart).step(undefined, { kind: 'start' })).toThrow(problem);
         expect(() => publicStart(chart, undefined)).toThrow(problem);
       }
@@ -634,7 +636,7 @@ describe('self', () => {
       context: ({ self }) => ({ value: self.getSnapshot().status }),
     });
     expect(() => stepperOf(chart).step(undefined, { kind: 'start' })).toThrow(
-      '[FL203] Chart "early", starting, threw an error: Snapshot can\'t be read while the actor initializes itself',
+      '[FL203] Chart "early", while starting, threw an error: Snapshot can\'t be read while the actor initializes itself',
     );
   });
 
@@ -651,7 +653,7 @@ describe('self', () => {
       context: ({ self }) => ({ session: sessionOf(self) }),
     });
     const message =
-      '[FL214] Chart "session", starting, reads self.sessionId, which XState generates anew for each actor that runs.\n' +
+      '[FL214] Chart "session", while starting, reads self.sessionId, which XState generates anew for each actor that runs.\n' +
       '  Fix: use self.id: it is the id of the process.';
     expect(() => stepperOf(chart).step(undefined, { kind: 'start' })).toThrow(message);
     expect(() => publicStart(chart, undefined)).toThrow(message);

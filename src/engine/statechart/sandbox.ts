@@ -218,7 +218,7 @@ export interface Place {
 
 /** The start of an error message: `Chart "server", in state "idle" on event "request",`. */
 export function placeText({ chart, from, event, stimuliOfRole }: Place): string {
-  if (from === undefined) return `Chart "${chart.id}", starting,`;
+  if (from === undefined) return `Chart "${chart.id}", while starting,`;
   const state = JSON.stringify(from.snapshot.value).replaceAll('"', '');
   if (stimuliOfRole !== undefined) {
     return `The function "stimuli" of role "${stimuliOfRole}", in state "${state}",`;

@@ -170,7 +170,7 @@ function notEvents(place: Place, given: unknown, expected: string): FaultlineErr
   const kind = Array.isArray(given) ? 'a list' : isObject(given) ? named : String(given);
   return new FaultlineError(
     'FL108',
-    `${placeText(place)} gives ${kind} in place of ${expected}.`,
+    `${placeText(place)} returns ${kind} in place of ${expected}.`,
     "return a flat list of events, such as [{ type: 'vote', term: 1 }], and [] if none is possible.",
   );
 }

@@ -28,7 +28,7 @@ export function withTimer(
   if (typeof delay !== 'number' || !Number.isFinite(delay) || delay < 0) {
     throw new FaultlineError(
       'FL212',
-      `${placeText(place)} starts a timer with the delay ${String(delay)}.`,
+      `${placeText(place)} starts a timer with the invalid delay ${String(delay)}.`,
       'use a number of 0 or more as the delay.',
     );
   }

@@ -23,7 +23,7 @@ export class UndeclaredError extends FaultlineError {
     const line = `actors: { ${keyText(source)}: { ${outcome}: [${exampleText(example)}] } }`;
     super(
       'FL216',
-      `${where} reads ${whatGiven[outcome] ?? 'a value'} of ${source}, which is not declared.`,
+      `${where} reads ${whatGiven[outcome] ?? 'a value'} of ${source}, but that value is not declared.`,
       `add it to the options of the role, with all values that matter: ${line}.`,
     );
     this.undeclared = undeclared;

@@ -53,7 +53,7 @@ const levelsMax = 1000;
 export function tooManyVariables(processCount: number, pairCount: number): FaultlineError {
   return new FaultlineError(
     'FL403',
-    `The call stack limits a symbolic search to at most ${levelsMax} variables. It needs one for each of ${processCount} processes, and one for each of ${pairCount} pairs that send messages.`,
+    `The model is too large for a symbolic search, which the call stack limits to at most ${levelsMax} variables. The search needs one for each of ${processCount} processes, and one for each of ${pairCount} pairs that send messages.`,
     'use fewer processes, or leave out symbolic.',
   );
 }

@@ -256,7 +256,7 @@ export class ImageSearch {
     if (count <= permutationsMax) return;
     throw new FaultlineError(
       'FL404',
-      `The property "${this.#name}" reads names or messages of interchangeable processes, which have ${count} permutations, more than the maximum of ${permutationsMax}.`,
+      `The property "${this.#name}" reads names or messages of interchangeable processes. These processes have ${count} permutations, more than the maximum of ${permutationsMax}.`,
       'check with fewer processes, or without symmetry.',
     );
   }

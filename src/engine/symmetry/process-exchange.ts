@@ -303,7 +303,7 @@ export class Exchanges {
     if (this.groups.length > 0) return;
     throw new FaultlineError(
       'FL404',
-      'No two processes are declared interchangeable.',
+      'Symmetry cannot be used: no two processes are declared interchangeable.',
       'check without symmetry, or declare a role of interchangeable processes with "symmetric: true".',
     );
   }

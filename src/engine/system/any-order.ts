@@ -42,7 +42,7 @@ export function resultsInAnyOrder<State>(
 function tooManyOrders(count: number): FaultlineError {
   return new FaultlineError(
     'FL109',
-    `The first steps of ${count} processes can be observed in too many orders.`,
+    `Monitors can observe the first steps of ${count} processes in too many orders to check.`,
     'have fewer processes, or emit the observations for monitors in a later step.',
   );
 }
@@ -71,7 +71,7 @@ export function choicesFrom<Item>(
     if (choices.length > situationsMax) {
       throw new FaultlineError(
         'FL109',
-        `A crash can interrupt the first steps of ${lists.length} processes in too many ways.`,
+        `A crash can interrupt the first steps of ${lists.length} processes in too many ways to check.`,
         'let fewer processes crash, or leave cutsBroadcast out.',
       );
     }
@@ -104,7 +104,7 @@ export function listOrders(sender: ProcessDeclaration, message: EventData): read
   if (items.length > itemsMax) {
     throw new FaultlineError(
       'FL109',
-      `${id} sends "${message.type}" with ${items.length} ${field} in any order: at most ${itemsMax} can be checked.`,
+      `${id} sends "${message.type}" with ${items.length} items in "${field}", but a list in "anyOrder" may have at most ${itemsMax}.`,
       `make the list shorter. If every receiver sorts it, leave out the role's "anyOrder", give ensemble() the option shuffled: false, or give a table's select an orderBy.`,
     );
   }

@@ -69,7 +69,7 @@ export function allStartOffsets(model: Model): readonly (readonly number[])[] {
   if (lists.reduce((count, { length }) => count * length, 1) > startOffsetsMax) {
     throw new FaultlineError(
       'FL109',
-      `The clocks can be off in more than ${startOffsetsMax} ways at the start.`,
+      `Clock drift allows more than ${startOffsetsMax} combinations of clocks at the start, which is too many to check.`,
       'name fewer processes in faults.drift.processes, or lower faults.drift.ticks.',
     );
   }

@@ -56,7 +56,10 @@ export function requireHorizon(
   const chain = [...timers.values()].reduce((sum, ticks) => sum + ticks, 0);
   const needed = Math.min(Math.ceil(horizonFor(model, Math.max(wait, chain / 2))), horizonMax);
   if (needed > model.time.horizon!) {
-    throw new HorizonNeeded(`A process waits for ${wait} ticks.`, needed);
+    throw new HorizonNeeded(
+      `A process waits for ${wait} ticks, so the check needs a longer horizon.`,
+      needed,
+    );
   }
 }
 

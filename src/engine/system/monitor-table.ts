@@ -273,8 +273,8 @@ export function requireSilent(id: string, { next, emissions }: LocalStep): Local
   throw new FaultlineError(
     'FL107',
     emission === undefined
-      ? `The monitor "${id}" starts a timer.`
-      : `The monitor "${id}" emits "${emission.event.type}".`,
+      ? `The monitor "${id}" starts a timer, but monitors may not use timers.`
+      : `The monitor "${id}" emits "${emission.event.type}", but monitors may not emit events.`,
     'remove this from the monitor. A monitor only observes the protocol, so it may only change its own state.',
   );
 }

@@ -453,7 +453,7 @@ class AskedProperty implements Query {
   #dependsOnOrder(): FaultlineError {
     return new FaultlineError(
       'FL302',
-      `The property "${this.name}" gives another answer when the keys of a record are in another order.`,
+      `The property "${this.name}" gives a different answer when the keys of an object are in another order.`,
       'compare the values of single keys, not texts such as JSON.stringify(record). If the order matters, store the data in a list.',
     );
   }
@@ -476,7 +476,7 @@ function withoutDate<Result>(ask: () => Result): Result {
   if (names.has('Math.random()')) {
     throw new FaultlineError(
       'FL302',
-      'A property reads Math.random().',
+      'A property reads Math.random(), so its result is not repeatable.',
       'make the property depend only on the view.',
     );
   }

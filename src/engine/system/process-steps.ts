@@ -344,7 +344,7 @@ function cutSteps(
 function sendsTooMuch(count: number): FaultlineError {
   return new FaultlineError(
     'FL109',
-    `A step sends ${count} messages. With "cutsBroadcast", a crash can lose any subset of them, so at most ${messagesMax} can be checked.`,
+    `A step sends ${count} messages. With "cutsBroadcast", a crash can lose any subset of them, so a step may send at most ${messagesMax}.`,
     'have fewer processes, or leave cutsBroadcast out.',
   );
 }

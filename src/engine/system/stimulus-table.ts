@@ -90,7 +90,7 @@ export class StimulusTable {
     if (this.#listOf(from) !== offered) {
       throw new FaultlineError(
         'FL208',
-        `${placeText(placeOfStimuli(this.#process, snapshot))} gave two answers when it was called twice.`,
+        `${placeText(placeOfStimuli(this.#process, snapshot))} gave two answers when it was called twice for the same state.`,
         'make the function depend only on the local state: no outer counters or caches, and no regular expression with the flag g.',
       );
     }

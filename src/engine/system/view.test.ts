@@ -209,7 +209,7 @@ describe('A view', () => {
     [
       'a state',
       (view) => server1(view).matches('up.lazy'),
-      'A property asks whether chart "server" is in state "up.lazy", which it does not have.',
+      'A property asks whether chart "server" is in state "up.lazy", but the chart has no such state.',
     ],
   ])('refuses %s that does not exist', (_, ask, problem) => {
     expect(() => ask(after(fifo).view)).toThrow(

@@ -128,7 +128,7 @@ function requireFields(
   const fields = known.filter((field) => field !== 'type');
   throw new FaultlineError(
     'FL303',
-    `A fairness assumption is declared for each "${unknown}", but no stimulus${event === undefined ? '' : ` "${event}"`} has this field.`,
+    `A fairness assumption names the field "${unknown}" in "each", but no stimulus${event === undefined ? '' : ` "${event}"`} has this field.`,
     didYouMean(
       unknown,
       fields,

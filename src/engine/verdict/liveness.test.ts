@@ -84,7 +84,7 @@ describe('A liveness check', () => {
     const moved = { ...(round?.trace as Trace), cycle: { start: 1, fairBecause: [] } };
     expect(() => {
       verifyTrace(moved);
-    }).toThrow('[FL402] The cycle leads to another state');
+    }).toThrow('[FL402] The cycle leads to a different state');
   });
 
   it('shows a trace to a state in which the property throws', () => {

@@ -294,7 +294,7 @@ export function counterexampleAlong(
   }
   throw new FaultlineError(
     'FL901',
-    `The behavior found against "${name}" does not violate it.`,
+    `A behavior seemed to violate "${name}", but a second check found no violation.`,
     'please report this.',
   );
 }

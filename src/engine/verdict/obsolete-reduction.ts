@@ -222,11 +222,11 @@ function readsDropped(system: System): FaultlineError | undefined {
   const found = droppedAndRead(system);
   if (found === undefined) return undefined;
   const { reader, type, role, isByType } = found;
-  const read = isByType ? `the messages "${type}"` : 'all messages';
+  const read = isByType ? `"${type}" messages` : 'all messages';
   const other = isByType ? '' : 'read other types with view.inFlight(type), or ';
   return new FaultlineError(
     'FL409',
-    `${readerText(reader)} reads ${read} in flight, but the role "${role}" declares some "${type}" obsolete.`,
+    `${readerText(reader)} reads ${read} in flight, but the search drops some "${type}" messages, because the role "${role}" declares them obsolete.`,
     `${other}let "obsolete" return false for the messages that it reads.`,
   );
 }

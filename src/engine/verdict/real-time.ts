@@ -69,7 +69,7 @@ function realTrace(aged: TimelessRuns, way: TimelessWay, { cycle, endTest }: Tra
   if (whole === undefined) {
     throw new FaultlineError(
       'FL901',
-      'A trace with aged times is not possible in real time.',
+      'The search found a trace that cannot be replayed with real clock times.',
       'please report this.',
     );
   }

@@ -176,7 +176,7 @@ describe('verifyTrace', () => {
     {
       what: 'another place',
       tampered: withStep(1, { action: dropOf() }),
-      says: 'Action 2 ("drop a sender → receiver") leads to another state when it is taken again.',
+      says: 'Action 2 ("drop a sender → receiver") leads to a different state when the trace is replayed.',
     },
     {
       what: 'another initial state',
@@ -184,17 +184,17 @@ describe('verifyTrace', () => {
         ...trace,
         start: { ...trace.start, messages: [{ type: 'a', from: 'sender', to: 'receiver' }] },
       },
-      says: 'The initial state leads to another state when it is taken again.',
+      says: 'The initial state leads to a different state when the trace is replayed.',
     },
     {
       what: 'a state with another context',
       tampered: withStep(0, { state: edited((process) => ({ ...process, context: { lost: 1 } })) }),
-      says: 'Action 1 ("stimulus go at sender") leads to another state when it is taken again.',
+      says: 'Action 1 ("stimulus go at sender") leads to a different state when the trace is replayed.',
     },
     {
       what: 'a state in which a process is down',
       tampered: withStep(0, { state: edited((process) => ({ ...process, alive: false })) }),
-      says: 'Action 1 ("stimulus go at sender") leads to another state when it is taken again.',
+      says: 'Action 1 ("stimulus go at sender") leads to a different state when the trace is replayed.',
     },
   ])('refuses $what', ({ tampered, says }) => {
     expect(() => {
@@ -215,7 +215,7 @@ describe('verifyTrace', () => {
     expect(() => {
       verifyTrace(reversed(trace));
     }).toThrow(
-      'Action 2 ("drop a sender → receiver, number 3 in the queue") leads to another state',
+      'Action 2 ("drop a sender → receiver, number 3 in the queue") leads to a different state',
     );
   });
 

@@ -429,7 +429,7 @@ function recordKey(record: StateRecord, model: Model): string {
 function otherState(what: string): FaultlineError {
   return new FaultlineError(
     'FL402',
-    `${what} leads to another state when it is taken again.`,
+    `${what} leads to a different state when the trace is replayed.`,
     'the usual cause is a guard or an effect that reads outside state: pass the value in through the message or the context.',
   );
 }

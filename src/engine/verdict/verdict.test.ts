@@ -91,7 +91,7 @@ describe('An unknown option', () => {
     ['What a check is given', () => checkSync(nothing, { mutaton: 'dark' } as object)],
     ['What a walk is given', () => walkSync(nothing, { sise: 'tiny' } as object)],
   ])('is refused: %s', (where, ask) => {
-    const problem = expect.stringMatching(`^${where} has the key "\\w+", which means nothing`);
+    const problem = expect.stringMatching(`^${where} has the unknown key "\\w+"`);
     expect(ask).toThrow(expect.objectContaining({ code: 'FL108', problem }));
   });
 });

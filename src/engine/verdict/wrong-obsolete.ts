@@ -41,14 +41,14 @@ function errorAbout(system: System, obsolete: ObsoleteMessages, wrong: DroppedAt
   const { id, role } = table.declaration;
   const { from, ...message } = messageTable.message(first.message).event;
   const context = JSON.stringify(jsonData(table.local(first.local).state.snapshot.context));
-  const when = steps.length === 0 ? 'there' : `after ${steps.join(', ')},`;
+  const when = steps.length === 0 ? 'in that state,' : `after ${steps.join(', ')},`;
   const effect = effectText(
     obsolete.delivery(wrong),
     processes[wrong.process]!.local(wrong.local).state,
   );
   return new FaultlineError(
     'FL409',
-    `The role "${role}" declares ${eventText(message)} from ${String(from)} obsolete when ${id} has the context ${context}. But ${when} its delivery ${effect}.`,
+    `The role "${role}" declares ${eventText(message)} from ${String(from)} obsolete when ${id} has the context ${context}. But ${when} delivering the message ${effect}.`,
     'make "obsolete" return false for this message. An obsolete message must have no effect in this or any later state, even after a restart.',
   );
 }

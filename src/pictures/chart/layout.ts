@@ -351,7 +351,11 @@ function boxOf({ id, x, y, width, height }: Partial<Box> & { readonly id: string
 }
 
 function missing(what: string): never {
-  throw new FaultlineError('FL901', `The layout has no "${what}".`, 'please report this.');
+  throw new FaultlineError(
+    'FL901',
+    `The layout of the picture has no position for "${what}".`,
+    'please report this.',
+  );
 }
 
 const clearance = 4;

@@ -135,7 +135,7 @@ function processesNamed(
     const value = unknown === undefined ? JSON.stringify(plainValue(says)) : `"${unknown[0]}"`;
     throw new FaultlineError(
       'FL504',
-      `The variable "${name}" has the name of a role, and ${value} is ${unknown === undefined ? 'not a map keyed by its processes' : 'not one of its processes'}.`,
+      `The variable "${name}" is named after a role, but ${value} is ${unknown === undefined ? "not a map keyed by the role's processes" : "not one of the role's processes"}.`,
       `make the variable a map with the keys ${ids.join(', ')}; or choose size and parameters as in the trace.`,
     );
   }

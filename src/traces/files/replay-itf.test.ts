@@ -93,7 +93,7 @@ describe('replayItf', () => {
     const states = [{ guest1: 'outside' }, { guest1: 'inside.content' }];
     expect(labels(states, { hiddenSteps: 2 })).toEqual([sits, orders, served]);
     expect(problem(states)).toBe(
-      '[FL504] No 2 steps or fewer lead from state 0 of the trace to state 1. The closest match is the state at the start, where guest1 is "outside", not "inside.content".',
+      '[FL504] No sequence of at most 2 steps leads from state 0 of the trace to state 1. The closest match is the state at the start, where guest1 is "outside", not "inside.content".',
     );
     expect(problem(states, { hiddenSteps: 0 })).toContain('No step leads from state 0');
   });
@@ -147,7 +147,7 @@ describe('replayItf', () => {
   it('shows how the nearest state differs', () => {
     const wanted = { guest1: { state: 'inside.waiting', mood: 'good' }, guest2: 'outside' };
     expect(problem([{ guest1: 'outside' }, wanted])).toBe(
-      `[FL504] No 2 steps or fewer lead from state 0 of the trace to state 1. The closest match is the state after ${sits}, where guest1.mood is null, not "good".`,
+      `[FL504] No sequence of at most 2 steps leads from state 0 of the trace to state 1. The closest match is the state after ${sits}, where guest1.mood is null, not "good".`,
     );
     expect(problem([{ guest1: { cups: 1 }, guest2: 'inside' }])).toBe(
       '[FL504] No initial state matches state 0 of the trace. In the closest one, guest1.cups is 2, not 1; guest2 is "outside", not "inside".',
@@ -173,10 +173,10 @@ describe('replayItf', () => {
 
   it("refuses a role that isn't a map keyed by process", () => {
     expect(problem([{ guest: { '#map': [['guest3', 'outside']] } }])).toBe(
-      '[FL504] The variable "guest" has the name of a role, and "guest3" is not one of its processes.',
+      '[FL504] The variable "guest" is named after a role, but "guest3" is not one of the role\'s processes.',
     );
     expect(problem([{ guest: 'outside' }])).toBe(
-      '[FL504] The variable "guest" has the name of a role, and "outside" is not a map keyed by its processes.',
+      '[FL504] The variable "guest" is named after a role, but "outside" is not a map keyed by the role\'s processes.',
     );
   });
 

@@ -298,7 +298,7 @@ class Matcher {
 
   #noWay(): string {
     const count = this.#wanted.hiddenSteps + 1;
-    return count === 1 ? 'No step leads' : `No ${count} steps or fewer lead`;
+    return count === 1 ? 'No step leads' : `No sequence of at most ${count} steps leads`;
   }
 }
 
@@ -329,7 +329,7 @@ function listOf(differences: readonly ItfDifference[]): string {
 function tooMany(index: number): FaultlineError {
   return new FaultlineError(
     'FL504',
-    `Too many states of the model match state ${index} of the trace, so its steps cannot be found.`,
+    `Too many states of the model match state ${index} of the trace, so Faultline cannot work out which steps the trace took.`,
     'record more variables in each state of the trace, or allow fewer hidden steps: --hidden-steps 0.',
   );
 }

@@ -217,7 +217,7 @@ describe('A trace file', () => {
       how: 'it is of another protocol',
       name: 'once',
       edit: () => ({ protocol: 'tea' }),
-      says: '[FL503] The trace is of the protocol "tea", not of "coffee".',
+      says: '[FL503] The trace belongs to the protocol "tea", not to "coffee".',
     },
     {
       how: 'its property is gone',
@@ -247,13 +247,13 @@ describe('A trace file', () => {
       how: 'its network has no meaning',
       name: 'once',
       edit: () => ({ network: { order: 'fifo', delivery: 'keeps' } }),
-      says: '[FL104] The declaration has delivery "keeps" with order "fifo".',
+      says: '[FL104] The protocol is invalid: it has delivery "keeps" with order "fifo".',
     },
     {
       how: 'its initial state is out of range',
       name: 'once',
       edit: () => ({ initial: 7 }),
-      says: '[FL503] The trace begins in the initial state number 7, and there are 2, counted from 0.',
+      says: '[FL503] The trace begins in initial state 7, but the model has only 2, counted from 0.',
     },
     {
       how: 'its initial state is another one',

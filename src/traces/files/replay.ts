@@ -60,7 +60,7 @@ export function replayTrace(protocol: Protocol, given: TraceFile): Trace {
   const file = given.version === 1 ? given : { ...given, ...withLostValues(given) };
   if (file.protocol !== protocol.id) {
     throw unfit(
-      `The trace is of the protocol "${file.protocol}", not of "${protocol.id}".`,
+      `The trace belongs to the protocol "${file.protocol}", not to "${protocol.id}".`,
       'replay it with the spec that it was found in.',
     );
   }
@@ -129,7 +129,7 @@ function startOf(system: System, { initial, start }: TraceFile): Path {
   const slots = starts[initial];
   if (slots === undefined) {
     throw unfit(
-      `The trace begins in the initial state number ${initial}, and there are ${starts.length}, counted from 0.`,
+      `The trace begins in initial state ${initial}, but the model has only ${starts.length}, counted from 0.`,
       'check the current spec again to get a new trace.',
     );
   }

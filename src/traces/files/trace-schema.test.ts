@@ -95,7 +95,7 @@ describe('traceFromJson', () => {
     ['no version', { version: undefined }, 'no version'],
   ])('refuses %s, whatever else is present', async (_, changes, found) => {
     expect(await problemOf(JSON.stringify({ format: good.format, ...changes }))).toBe(
-      `[FL502] The trace is of ${found} of the trace format; this Faultline reads versions 1 and 2.`,
+      `[FL502] The trace has ${found} of the trace format, but this Faultline reads versions 1 and 2.`,
     );
   });
 

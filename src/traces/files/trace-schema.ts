@@ -390,7 +390,7 @@ function requireVersion(json: unknown): void {
   const found = version === undefined ? 'no version' : `version ${JSON.stringify(version)}`;
   throw new FaultlineError(
     'FL502',
-    `The trace is of ${found} of the trace format; this Faultline reads versions ${traceFormatVersions.join(' and ')}.`,
+    `The trace has ${found} of the trace format, but this Faultline reads versions ${traceFormatVersions.join(' and ')}.`,
     'check the spec again to get a new trace, or replay the trace with the version of Faultline that wrote it.',
   );
 }

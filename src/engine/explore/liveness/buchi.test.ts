@@ -95,7 +95,9 @@ describe('A proposition', () => {
     const last = buchiOf({ kind: 'atom', atom: 29 });
     expect(last.edges[0]).toEqual([{ to: 1, requires: 2 ** 29, forbids: 0 }]);
     for (const atom of [30, -1]) {
-      expect(() => buchiOf({ kind: 'atom', atom })).toThrow(/^\[FL305\].*proposition of number/);
+      expect(() => buchiOf({ kind: 'atom', atom })).toThrow(
+        /^\[FL305\].*too many predicates: it uses number/,
+      );
     }
   });
 });

@@ -366,7 +366,7 @@ function literal(proposition: number, negated: boolean): NormalFormula {
   if (!(proposition >= 0 && proposition < propositionsMax)) {
     throw new FaultlineError(
       'FL305',
-      `A temporal formula has a proposition of number ${proposition}, and ${propositionsMax - 1} is the last.`,
+      `A temporal formula has too many predicates: it uses number ${proposition}, but only 0 to ${propositionsMax - 1} are available.`,
       `use at most ${propositionsMax} predicates in one formula.`,
     );
   }

@@ -331,7 +331,11 @@ class Walk {
         }
       }
     }
-    throw new FaultlineError('FL901', 'A fair component is not connected.', 'please report this.');
+    throw new FaultlineError(
+      'FL901',
+      'The liveness check could not build a cycle from states that should form one.',
+      'please report this.',
+    );
   }
 
   #wayTo(end: number, start: number): readonly CycleStep[] {
