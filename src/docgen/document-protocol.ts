@@ -86,7 +86,7 @@ export async function documentProtocol(options: DocumentOptions): Promise<Docume
   const same = before?.key === key ? before : undefined;
   const prose = protocol.machine === undefined ? proseIn(readme, folder) : undefined;
   const recorded = readRecorded(options.results);
-  const pages = pagesKey([key, options.spec, prose ?? null, selection ?? null, recorded ?? null]);
+  const pages = pagesKey([key, options.spec, prose ?? null, selection ?? null, recorded]);
   const unchanged = onDisk(() => unchangedFiles(folder, pages, same?.pages));
   const known = foundIn(same);
   if (unchanged !== undefined) {
