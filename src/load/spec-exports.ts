@@ -178,8 +178,8 @@ function machinesMade(exports: Exports, path: string, notes: MachineNotes): Expo
   const [name, what] = needy === 'default' ? ['make', 'make'] : [needy, `{ ${needy} }`];
   throw new FaultlineError(
     'FL603',
-    `The file "${path}" exports the function "${needy}", but Faultline doesn't know which arguments it needs to make a machine.`,
-    `check another file, with these two lines: import ${what} from '${file}'; export const machine = ${name}(…);`,
+    `The file "${path}" exports the function "${needy}", but Faultline doesn't know which arguments to pass to it to get a machine.`,
+    `create a file with these two lines, and check that file: import ${what} from '${file}'; export const machine = ${name}(…);`,
   );
 }
 

@@ -153,7 +153,7 @@ describe('a file with a machine', () => {
   it.each([
     [
       'needy.ts',
-      `the function "make", but Faultline doesn't know which arguments it needs to make a machine.`,
+      `the function "make", but Faultline doesn't know which arguments to pass to it to get a machine.`,
     ],
     ['started.ts', 'starts in "b", which is not one of its states'],
     ['inside.ts', 'exports neither a machine nor a protocol. Fix'],

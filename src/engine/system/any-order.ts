@@ -71,7 +71,7 @@ export function choicesFrom<Item>(
     if (choices.length > situationsMax) {
       throw new FaultlineError(
         'FL109',
-        `A crash can interrupt the first steps of ${lists.length} processes in too many ways to check.`,
+        `There are too many cases to check: each of ${lists.length} processes can crash while it sends its first messages.`,
         'let fewer processes crash, or leave cutsBroadcast out.',
       );
     }
