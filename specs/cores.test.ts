@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
+import { chartTexts } from '../src/cli/lab/chart-source.ts';
 
 /** For each protocol, the other files that a reader of its `chart.ts` needs. */
 const cores = {
@@ -21,6 +23,15 @@ const cores = {
 
 it.each(Object.entries(cores))('The core of %s imports no option, even for a type', (id, files) => {
   expect(importsOf(`${id}/chart.ts`)).toEqual(files);
+});
+
+it.each([
+  ['three-phase-commit', ['coordinator', 'participant']],
+  ['redlock', ['client']],
+])('The lab shows the core of %s, not a chart that it imports from another spec', (id, charts) => {
+  const top = fileURLToPath(new URL('.', import.meta.url));
+  const found = chartTexts(`${top}${id}/spec.ts`, top, new Set(charts));
+  expect(found.map(({ file }) => file)).toEqual(charts.map(() => `${id}/chart.ts`));
 });
 
 /** The files in `specs/` that a file imports, directly or through other files. */

@@ -147,6 +147,7 @@ export const raft = defineProtocol({
         'committedIsStored',
         'votesForCandidates',
         'refinesConsensus',
+        'membersAgree',
       ],
     },
     {

@@ -119,3 +119,22 @@ it.each([
   expect(page).not.toContain('It is bright');
   expect(page).toContain('The report has [1 more]');
 });
+
+it('names a model that stops for a property of final states, even if a larger one never stops', async () => {
+  const candle = createMachine({ initial: 'on', states: { on: { on: { blow: 'off' } }, off: {} } });
+  const hall = defineProtocol({
+    id: 'hall',
+    parameters: { lamps: integer({ min: 0, max: 2 }) },
+    sizes: { dim: {}, bright: { lamps: 2 } },
+    roles: ({ lamps }) => ({
+      candle: role(candle, { stimuli: ['blow'] }),
+      lamp: role(lamp, { count: lamps, stimuli: ['press'] }),
+    }),
+    properties: ({ deadlockFree }) => ({
+      out: deadlockFree('it ends dark', { ends: (view) => view.process('candle').matches('off') }),
+    }),
+  });
+  const found = await study(hall, { spec: 'hall', statesMax: 100, mutationStatesMax: 1 });
+  const page = introductionPage(hall, { study: inOrder(hall, found), prose: '', report: '' });
+  expect(page).toMatch(/In `bright`: The protocol never stops.*\(size `dim`\)/);
+});

@@ -122,10 +122,13 @@ function listProperty(name: string, evidence: Evidence): Guarantee | Disclaimer 
   const held = checked.filter(
     ({ model, verdict }) => verdict.startsWith('holds') && condition.isMetBy(model),
   );
+  const isAbout = ({ properties = [] }: PageDoubt) => properties.includes(name);
+  // A model that never stops says nothing about a property of final states.
+  const isEmpty = ({ result: { doubts = [] } }: VerifiedModel) =>
+    Number(doubts.some((doubt) => doubt.kind === 'empty' && isAbout(doubt)));
   const [largest] = held
     .filter(({ result }) => !result.doubts?.some((doubt) => isVacuity(doubt, name)))
-    .sort((one, other) => compareModels(other, one, core));
-  const isAbout = ({ properties = [] }: PageDoubt) => properties.includes(name);
+    .sort((one, other) => isEmpty(one) - isEmpty(other) || compareModels(other, one, core));
   if (largest === undefined) {
     const proviso = condition.text === '' ? '' : ` (${uncapitalized(condition.text)})`;
     const doubts = doubtTexts(sizes, isAbout);

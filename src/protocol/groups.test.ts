@@ -15,10 +15,12 @@ const lampsWith = (group: string | undefined) =>
     },
     sizes: { two: { lamps: 2 }, dimmed: { lamps: 2, dims: true } },
     roles: ({ lamps }) => ({ lamp: role(createMachine({}), { count: lamps }) }),
-    properties: ({ invariant }) => ({
+    properties: ({ invariant, reachable }) => ({
       soft: invariant('it is soft', () => true, { asked: ({ dims }) => dims }),
       fine: invariant('it is fine', () => true, { asked: ({ lamps }) => lamps > 1 }),
+      dim: reachable('it is dim', (view) => view.parameters.dims),
     }),
+    expectations: ({ dims }) => (dims ? {} : { dim: 'violated' }),
     mutations: {
       harsh: { says: 'it is harsh', violates: 'soft', ...(group && { group }) },
       worse: { says: 'it is worse', violates: 'fine' },
@@ -39,7 +41,7 @@ it('finds the core of a protocol with options', () => {
 it('takes all of a protocol without groups for its core', () => {
   expect(coreOf(lampsWith(undefined))).toMatchObject({
     sizes: ['two', 'dimmed'],
-    properties: ['soft', 'fine'],
+    properties: ['soft', 'fine', 'dim'],
   });
 });
 

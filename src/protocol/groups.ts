@@ -8,7 +8,8 @@ export type Core = Readonly<
 
 /**
  * Finds the core of a protocol: the parameters and mutations without a `group`, the sizes that set only such parameters,
- * and the properties that one of these sizes asks. Without such a size, the default parameters decide.
+ * and the properties that one of these sizes asks. Without such a size, the default parameters decide. A situation that
+ * only an option can reach belongs to the options, even if the core asks it and expects it to be unreachable.
  */
 export function coreOf(protocol: Protocol): Core {
   const parameters = namesIn(protocol.parameters, ({ group }) => group === undefined);
@@ -18,9 +19,13 @@ export function coreOf(protocol: Protocol): Core {
   );
   const all = Object.keys(protocol.properties);
   if (groupsOf(protocol).length === 0) return { parameters, mutations, sizes, properties: all };
-  const asked = (sizes.length === 0 ? [undefined] : sizes).flatMap((size) =>
-    Object.keys(modelForRuns(protocol, { size }).properties),
-  );
+  const asked = (sizes.length === 0 ? [undefined] : sizes).flatMap((size) => {
+    const model = modelForRuns(protocol, { size });
+    const expected = protocol.expectationsFor(model.parameters);
+    return Object.entries(model.properties)
+      .filter(([name, { kind }]) => kind !== 'reachable' || expected[name] !== 'violated')
+      .map(([name]) => name);
+  });
   return { parameters, mutations, sizes, properties: all.filter((name) => asked.includes(name)) };
 }
 

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -18,6 +18,21 @@ describe('spec texts', () => {
     const found = chartTexts(join(folder, 'spec.ts'), folder, new Set(['a', 'b']));
     expect(found.map(({ file }) => file)).toEqual(['a.ts', 'b.ts']);
     expect(found[0]?.lines.join()).toContain('A&lt;B>');
+  });
+
+  it("prefers a chart in the spec's folder to a nearer one of another spec", () => {
+    const files = {
+      'own/spec.ts': `import a from '../own-too/chart.ts'; import b from './options/base.ts';`,
+      'own/options/base.ts': `import c from '../chart.ts';`,
+      'own/chart.ts': `createMachine({ id: 'client' });`,
+      'own-too/chart.ts': `createMachine({ id: 'client' }); createMachine({ id: 'server' });`,
+    };
+    for (const [path, text] of Object.entries(files)) {
+      mkdirSync(join(folder, path, '..'), { recursive: true });
+      writeFileSync(join(folder, path), text);
+    }
+    const found = chartTexts(join(folder, 'own/spec.ts'), folder, new Set(['client', 'server']));
+    expect(found.map(({ file }) => file)).toEqual(['own/chart.ts', 'own-too/chart.ts']);
   });
 });
 

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, sep } from 'node:path';
 import { highlightCode, tagHighlighter, tags } from '@lezer/highlight';
 import { pathFrom } from '../../portable.ts';
 import { syntaxOf, writtenMachines } from '../../load/project/chart-reader.ts';
@@ -13,8 +13,8 @@ export interface ChartText extends ChartLines {
 }
 
 /**
- * Finds the source code of the charts that a spec file creates or imports. If two charts have the same id, the one with
- * fewer imports in between is used.
+ * Finds the source code of the charts that a spec file creates or imports. If two charts have the same id, one in the
+ * spec's folder wins over one from elsewhere. Otherwise, the chart with fewer imports in between wins.
  *
  * @param file - The path of the spec file.
  * @param top - The folder to which the file paths are relative.
@@ -25,21 +25,30 @@ export function chartTexts(
   top: string,
   ids: ReadonlySet<string>,
 ): readonly ChartText[] {
+  const sources = [...sourcesFrom(file)];
+  const isForeign = (path: string) => Number(!path.startsWith(dirname(file) + sep));
   const found = new Map<string, ChartText>();
-  // Search the imported files in turn.
-  const files = new Set([file]);
-  for (const path of files) {
-    const source = readFileSync(path, 'utf8');
+  for (const [path, source] of sources.sort(
+    ([one], [other]) => isForeign(one) - isForeign(other),
+  )) {
     for (const chart of chartsIn(source)) {
       if (!ids.has(chart.id) || found.has(chart.id)) continue;
       found.set(chart.id, { ...chart, file: pathFrom(top, path), lines: linesOf(source) });
     }
-    for (const [, imported] of source.matchAll(/ from ['"](\.[^'"]+)['"]/g)) {
-      const next = sourceOf(join(dirname(path), imported as string));
-      if (next !== undefined) files.add(next);
-    }
   }
   return [...found.values()];
+}
+
+/** The texts of a file and of all files that it imports, breadth first. */
+function sourcesFrom(file: string): ReadonlyMap<string, string> {
+  const sources = new Map([[file, readFileSync(file, 'utf8')]]);
+  for (const [path, source] of sources) {
+    for (const [, imported] of source.matchAll(/ from ['"](\.[^'"]+)['"]/g)) {
+      const next = sourceOf(join(dirname(path), imported as string));
+      if (next !== undefined && !sources.has(next)) sources.set(next, readFileSync(next, 'utf8'));
+    }
+  }
+  return sources;
 }
 
 /** A whole spec file, with its name as the id. */
