@@ -114,7 +114,7 @@ export function causeOf({ code, cause, problem }: FaultlineError): {
 } {
   if (code !== 'FL203' || !(cause instanceof Error)) {
     const message = problem
-      .replace(/^Chart ".*?", (?:starting|in state ".*?" on event ".*?"), /, '')
+      .replace(/^Chart ".*?", (?:while starting|in state ".*?" on event ".*?"), /, '')
       .replace(/^(?:takes|stops:) |\.$/g, '');
     return { detail: typeof cause === 'string' ? cause : message };
   }

@@ -62,12 +62,12 @@ describe('A name that a declaration uses', () => {
     [{ durable: 'totl' }, 'names the context key "totl"', 'did you mean "total"?'],
     [
       { fairness: [weak({ kind: 'timeout', timer: 'patince' })] },
-      'of the timer "patince", which no chart has',
+      'names the timer "patince", which no chart has',
       'did you mean "patience"?',
     ],
     [
       { fairness: [weak({ kind: 'stimulus', event: 'cuont' })] },
-      'of the event "cuont", which no chart has',
+      'names the event "cuont", which no chart has',
       'did you mean "count"?',
     ],
   ] as const)('is refused if no chart has it: %o', (names, problem, fix) => {
