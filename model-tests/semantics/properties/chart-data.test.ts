@@ -92,7 +92,7 @@ describe('A chart with actors', () => {
 
   it('must not send a made-up id', () => {
     const chart = sending(({ ref }) => `job-${ref.id}`);
-    expect(() => checkSync(neverBad(chart))).toThrow(/FL214.*emits "x:1"/);
+    expect(() => checkSync(neverBad(chart))).toThrow(/FL214.*emits the generated actor id "x:1"/);
   });
 });
 
