@@ -1,7 +1,5 @@
-import { walkSync } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import { modelOf, walkSync } from '#faultline';
 import { expect, it } from 'vitest';
-import { hasChanged } from '../model-tests/support/changed-specs.ts';
 import { slow, slowIf } from '../model-tests/support/slow.ts';
 import {
   caughtBy,
@@ -12,7 +10,7 @@ import {
 } from '../model-tests/support/caught.ts';
 import { everySpec } from '../model-tests/support/every-spec.ts';
 import { randomRuns } from '../model-tests/support/random-runs.ts';
-import { recordOf, resultIn } from '../model-tests/support/results.ts';
+import { hasChanged, recordOf, resultIn } from '../model-tests/support/results.ts';
 
 /** Searches of up to half a minute, whose counterexamples raft/spec.long.test.ts examines step by step. */
 const examinedElsewhere = [

@@ -1,7 +1,6 @@
 import { it } from 'vitest';
-import { hasChanged } from '../model-tests/support/changed-specs.ts';
 import { everySpec } from '../model-tests/support/every-spec.ts';
-import { resultIn } from '../model-tests/support/results.ts';
+import { hasChanged, resultIn } from '../model-tests/support/results.ts';
 import { expectSize, mainSpecs } from '../model-tests/support/size.ts';
 import { slowIf } from '../model-tests/support/slow.ts';
 

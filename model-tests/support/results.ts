@@ -1,8 +1,9 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import type { CheckJson, Protocol, Verdict } from '#faultline';
 import { format } from 'prettier';
 import type { CatchingSizes } from '../../src/docgen/catching-sizes.ts';
-import type { RecordedVerdicts } from '../../src/docgen/recorded.ts';
+import { hashCode, type RecordedVerdicts } from '../../src/docgen/recorded.ts';
 
 /** What a check of one size found. */
 export interface SizeResult extends Partial<Findings> {
@@ -42,6 +43,8 @@ export function resultsOf(spec: string): Results {
 
 /** The content of a `results.json`. */
 interface Recorded {
+  /** The hash of the code that has these results. */
+  readonly codeHash?: string;
   readonly sizes: Results;
   readonly caughtIn?: CatchingSizes;
   /** The verdicts and doubts of each size. The pages of the site show them. */
@@ -54,6 +57,16 @@ interface Recorded {
 export function recordOf(spec: string): Recorded {
   if (!existsSync(fileOf(spec))) return { sizes: {} };
   return JSON.parse(readFileSync(fileOf(spec), 'utf8')) as Recorded;
+}
+
+/** Whether the code of a spec has changed since `npm run docs:update -- --check` wrote its `results.json`. */
+export function hasChanged(spec: string): boolean {
+  return recordOf(spec).codeHash !== hashSpec(spec);
+}
+
+/** The hash of a spec's present code. */
+export function hashSpec(spec: string): string {
+  return hashCode(fileURLToPath(new URL(`../../specs/${spec}/spec.ts`, import.meta.url)));
 }
 
 /** What was found in one size. */

@@ -22,14 +22,11 @@ export const properties = {
   // The converse, which Lamport clocks don't satisfy.
   strongClockCondition: invariant(
     'if the clock of one event is smaller than that of another, it happened before it',
-    (view) => {
-      const isSmaller = view.parameters.smaller === 'strictly' ? isLess : isAtMost;
-      return ofAnyTwo(
+    (view) =>
+      ofAnyTwo(
         view,
-        (logs, a, b) =>
-          !isSmaller(clockOf(logs, a), clockOf(logs, b)) || happenedBefore(logs, a, b),
-      );
-    },
+        (logs, a, b) => !isLess(clockOf(logs, a), clockOf(logs, b)) || happenedBefore(logs, a, b),
+      ),
     {
       harm: 'clocks order unrelated events',
       source: 'Mattern 1989; Fidge 1988: V(a) < V(b) implies a → b',

@@ -43,6 +43,14 @@ export const roles = ({ processes, rounds, addressed }: ValuesOf<typeof paramete
   };
 };
 
+/** With `smaller: 'or-equal'`, two equal clocks also violate the strong clock condition. Older traces need that rule. */
+const strongClockCondition: typeof properties.strongClockCondition = {
+  ...properties.strongClockCondition,
+  holds: (view) =>
+    properties.strongClockCondition.holds(view) &&
+    (view.parameters.smaller === 'strictly' || properties.distinctClocks.holds(view)),
+};
+
 /** The numbers of a vector clock, in the order of the processes: `[2, 0]`. */
 export function clockText(clock: VectorClock): string {
   return `[${Object.values(clock).join(', ')}]`;
@@ -65,7 +73,7 @@ export const vectorClocks = defineProtocol({
   roles,
   network: { order: 'unordered' },
   faults: ({ crashes }) => ({ crash: { max: crashes, restart: true } }),
-  properties,
+  properties: { ...properties, strongClockCondition },
   expectations: ({ processes, rounds, crashes }) => ({
     // This needs a third process that relays a message.
     ...(processes === 2 && { canRelay: 'violated' }),

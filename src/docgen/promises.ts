@@ -1,6 +1,6 @@
 import { groupedBy } from '../maps.ts';
 import { allFaultKinds, budgetOf, faultKinds } from '../protocol/faults.ts';
-import { coreOf, type Core } from '../protocol/groups.ts';
+import { coreOf, optionsIn, type Core } from '../protocol/groups.ts';
 import { modelOf, type Model } from '../protocol/model.ts';
 import { showsWitness } from '../protocol/property-scopes.ts';
 import type { Protocol } from '../protocol/protocol.ts';
@@ -21,6 +21,8 @@ interface Guarantee {
   readonly condition: string;
   readonly assumesFairness: boolean;
   readonly isCore: boolean;
+  /** The options of the largest model, if the core promises the property, but only options have verified it. */
+  readonly options: readonly string[];
   readonly largest: VerifiedModel;
 }
 
@@ -134,20 +136,22 @@ function listProperty(name: string, evidence: Evidence): Guarantee | Disclaimer 
     const doubts = doubtTexts(sizes, isAbout);
     return { kind: held.length === 0 ? 'open' : 'vacuous', says: `${says}${proviso}`, doubts };
   }
-  // A smaller model in which the property could not have failed says nothing against the largest one.
+  // A smaller model or a variant in which the property could not have failed says nothing against the largest one.
   const smaller = checked.filter((one) => compareModels(one, largest, core) < 0);
   const doubted = sizes.map((size) =>
     smaller.some(({ result }) => result === size)
       ? { ...size, doubts: size.doubts?.filter(({ kind }) => kind !== 'vacuous') ?? [] }
       : size,
   );
+  const isCore = core.properties.includes(name);
   return {
     kind: 'guarantee',
     says,
     doubts: doubtTexts(doubted, isAbout),
     condition: condition.text,
     assumesFairness: 'fairness' in property && property.fairness.length > 0,
-    isCore: core.properties.includes(name),
+    isCore,
+    options: isCore ? optionsIn(protocol, largest.model.parameters) : [],
     largest,
   };
 }
@@ -196,13 +200,31 @@ function disclaimerLists(listed: readonly (Guarantee | Disclaimer)[]): readonly 
   });
 }
 
-function rowOf({ says, doubts, condition, assumesFairness, largest }: Guarantee): string[] {
-  const conditions = [uncapitalized(condition), assumesFairness ? 'assuming fairness' : ''];
+function rowOf({
+  says,
+  doubts,
+  condition,
+  assumesFairness,
+  options,
+  largest,
+}: Guarantee): string[] {
+  const titles = inWords(options.map((title) => `"${title}"`));
+  const conditions = [
+    uncapitalized(condition),
+    assumesFairness ? 'assuming fairness' : '',
+    options.length === 0
+      ? ''
+      : `verified only with the ${options.length === 1 ? 'option' : 'options'} ${titles}`,
+  ];
   const { model, result, isBounded } = largest;
+  const isModelDoubted = result.doubts?.some(
+    ({ kind, properties = [] }) => kind === 'vacuous' && properties.length === 0,
+  );
   const facts = [
     ...(model.size === undefined ? [] : [`size ${code(model.size)}`]),
     ...(isBounded ? ['within bounds'] : []),
     ...(result.isRecorded === true ? ['recorded'] : []),
+    ...(isModelDoubted === true ? ['see the doubts below'] : []),
   ];
   return [
     [sentence(says), ...doubts.map((doubt) => `**Doubt.** ${doubt}`)].join('<br />'),

@@ -1,11 +1,14 @@
-import { expect, it } from 'vitest';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
 import { createMachine } from 'xstate';
 import { boolean, integer } from '../protocol/parameters.ts';
 import { defineProtocol } from '../protocol/protocol.ts';
 import { role } from '../protocol/role.ts';
 import { catchingSection } from './page.ts';
 import { promisesSection } from './promises.ts';
-import type { RecordedResults, RecordedVerdicts } from './recorded.ts';
+import { hashCode, readRecorded, type RecordedResults, type RecordedVerdicts } from './recorded.ts';
 import { inOrder, study } from './study.ts';
 
 const lamp = createMachine({
@@ -37,7 +40,11 @@ async function studyWith(five: RecordedVerdicts | undefined) {
   const found = await study(protocol, { spec: 'lamps', statesMax: 10, mutationStatesMax: 10 });
   const recorded: RecordedResults = {
     sizes: { one: { distinct: 2 }, five: { distinct: 32 }, dimmed: { distinct: 64 } },
-    verdicts: { one: { holds: 'fine' }, dimmed: { holds: 'fine soft' }, ...(five && { five }) },
+    verdicts: {
+      one: { holds: 'fine' },
+      dimmed: { holds: 'fine soft', violated: 'dark' },
+      ...(five && { five }),
+    },
     caughtIn: { worse: 'five' },
   };
   return { ...inOrder(protocol, found), recorded };
@@ -47,10 +54,16 @@ const sectionWith = async (five?: RecordedVerdicts) =>
   promisesSection(protocol, await studyWith(five));
 
 it.each<[RecordedVerdicts | undefined, string]>([
-  [{ holds: 'fine' }, '5 lamps, without faults (size `five`, recorded)'],
-  [{ 'holds in bounds': 'fine' }, '5 lamps, without faults (size `five`, within bounds, recorded)'],
-  [{ unknown: 'fine' }, '1 lamp, without faults (size `one`)'],
-  [{ holds: 'dark' }, '1 lamp, without faults (size `one`)'],
+  [{ holds: 'fine', violated: 'dark' }, '5 lamps, without faults (size `five`, recorded)'],
+  [
+    { 'holds in bounds': 'fine', violated: 'dark' },
+    '5 lamps, without faults (size `five`, within bounds, recorded)',
+  ],
+  [{ unknown: 'fine', violated: 'dark' }, '1 lamp, without faults (size `one`)'],
+  [{ violated: 'dark' }, '1 lamp, without faults (size `one`)'],
+  // The page's own check contradicts these two records.
+  [{ holds: 'fine dark' }, '1 lamp, without faults (size `one`)'],
+  [{ holds: 'fine' }, '1 lamp, without faults (size `one`)'],
   [undefined, '1 lamp, without faults (size `one`)'],
 ])('claims no more than is recorded: %j', async (five, model) => {
   expect(await sectionWith(five)).toContain(`| All is fine. | none | ${model} |`);
@@ -59,7 +72,7 @@ it.each<[RecordedVerdicts | undefined, string]>([
 it('takes a recorded check that could not have failed for a doubt, not for evidence', async () => {
   const constants = [{ of: 'lamp1', key: 'watts', value: 0 }];
   const doubts = [{ kind: 'constant data', property: 'fine', constants }] as const;
-  expect(await sectionWith({ holds: 'fine', doubts })).toMatch(
+  expect(await sectionWith({ holds: 'fine', violated: 'dark', doubts })).toMatch(
     /\| All is fine\.<br \/>\*\*Doubt\.\*\* In `five`: .+ \| none \| 1 lamp, /,
   );
 });
@@ -68,7 +81,10 @@ it('leaves the same doubt about a smaller model to the report', async () => {
   const constants = [{ of: 'lamp1', key: 'watts', value: 0 }];
   const doubts = [{ kind: 'constant data', property: 'fine', constants }] as const;
   const whole = await studyWith(undefined);
-  const verdicts = { five: { holds: 'fine' }, dimmed: { holds: 'fine', doubts } };
+  const verdicts = {
+    five: { holds: 'fine', violated: 'dark' },
+    dimmed: { holds: 'fine', violated: 'dark', doubts },
+  };
   const doubted = { ...whole, recorded: { ...whole.recorded, verdicts } };
   expect(promisesSection(protocol, doubted)).toContain('| All is fine. | none | 5 lamps, ');
 });
@@ -87,4 +103,72 @@ it('folds away the guarantees of options', async () => {
 
 it('reports the recorded size that catches a mutation', async () => {
   expect(catchingSection(protocol, await studyWith(undefined))).toContain('| `fine` | `five` |');
+});
+
+it('names the option if no size of the core has verified a guarantee of the core', async () => {
+  const selection = { sizes: ['five', 'dimmed'] };
+  const found = await study(protocol, {
+    spec: 'lamps',
+    statesMax: 10,
+    mutationStatesMax: 10,
+    selection,
+  });
+  const { recorded } = await studyWith(undefined);
+  expect(promisesSection(protocol, { ...inOrder(protocol, found, selection), recorded })).toContain(
+    '| All is fine. | verified only with the option "Dimmers" | 6 lamps, ',
+  );
+});
+
+it('points from a guarantee to a doubt about its whole model', async () => {
+  const fuse = createMachine({
+    initial: 'burning',
+    states: { burning: { after: { 5000: 'blown' } }, blown: {} },
+  });
+  const timed = defineProtocol({
+    id: 'fuse',
+    time: { timeouts: 'timed', tick: 1000, horizon: 2 },
+    roles: () => ({ fuse: role(fuse, {}) }),
+    properties: ({ invariant }) => ({
+      safe: invariant('The fuse never blows.', (view) => !view.process('fuse').matches('blown')),
+    }),
+  });
+  const found = await study(timed, { spec: 'fuse', statesMax: 10, mutationStatesMax: 10 });
+  expect(promisesSection(timed, inOrder(timed, found))).toContain(
+    '| The fuse never blows. | none | 1 fuse, without faults (within bounds, see the doubts below) |',
+  );
+});
+
+const spec =
+  "import { role } from '#faultline';\nimport { count } from './sizes.ts';\nrole(count);";
+const sizes = 'export const count = 3;';
+
+it.each([
+  [
+    'ignores a record after a change of the spec',
+    spec.replace('(count)', '(count + 1)'),
+    sizes,
+    false,
+  ],
+  ['ignores a record after a change of an imported file', spec, sizes.replace('3', '4'), false],
+  [
+    'uses a record after a new comment or type',
+    `// A spec.\n${spec}`,
+    'export const count: number =\n  3;',
+    true,
+  ],
+])('%s', (_, changedSpec, changedSizes, isUsed) => {
+  const folder = mkdtempSync(join(tmpdir(), 'faultline-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const write = (name: string, text: string) => writeFileSync(join(folder, name), text);
+  write('spec.ts', spec);
+  write('sizes.ts', sizes);
+  const record = { sizes: { one: { distinct: 2 } } };
+  mkdirSync(join(folder, 'results'));
+  write(
+    'results/results.json',
+    JSON.stringify({ codeHash: hashCode(join(folder, 'spec.ts')), ...record }),
+  );
+  write('spec.ts', changedSpec);
+  write('sizes.ts', changedSizes);
+  expect(readRecorded(join(folder, 'results/results.json'))).toEqual(isUsed ? record : undefined);
 });

@@ -1,4 +1,7 @@
+import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { buildSync } from 'esbuild';
 import type { Doubt } from '../check/doubts.ts';
 import type { Verdict } from '../engine/verdict/verdict.ts';
 import { wordDoubts } from '../report/text/doubts.ts';
@@ -25,14 +28,32 @@ export interface KnownSize extends SizeDoubts {
   readonly isRecorded?: true;
 }
 
-/** Reads a `results.json`. Undefined if there is none: only the repository has these files. */
+/**
+ * Reads the `results/results.json` of a spec. Undefined if the spec's code has changed since the results were recorded, or
+ * if there is no such file: only the repository has these files.
+ */
 export function readRecorded(path: string | undefined): RecordedResults | undefined {
   if (path === undefined || !existsSync(path)) return undefined;
-  const { sizes, verdicts, caughtIn } = JSON.parse(
+  const { codeHash, sizes, verdicts, caughtIn } = JSON.parse(
     readFileSync(path, 'utf8'),
-  ) as Required<RecordedResults>;
+  ) as Required<RecordedResults> & { readonly codeHash?: string };
+  if (codeHash !== hashCode(join(path, '../../spec.ts'))) return undefined;
   const counts = Object.entries(sizes).map(([size, { distinct }]) => [size, { distinct }] as const);
   return { sizes: Object.fromEntries(counts), verdicts, caughtIn };
+}
+
+/** A hash of a module and of all files that it imports, without packages and Faultline. Comments and layout don't count. */
+export function hashCode(file: string): string {
+  const { outputFiles } = buildSync({
+    entryPoints: [file],
+    bundle: true,
+    write: false,
+    format: 'esm',
+    packages: 'external',
+    external: ['#faultline', '#faultline/internal'],
+    minifyWhitespace: true,
+  });
+  return createHash('sha256').update(outputFiles[0]!.contents).digest('hex').slice(0, 16);
 }
 
 /** The verdict on each property of a recorded check. */
@@ -43,8 +64,8 @@ export function verdictsIn({ doubts: _, ...names }: RecordedVerdicts): KnownSize
 }
 
 /**
- * The results of the sizes of a study. A recorded result replaces a check that the plain search couldn't finish, but never
- * hides a violation that this check found.
+ * The results of the sizes of a study. A recorded result replaces a check that the plain search couldn't finish, unless
+ * that check found a violation that the record lacks. Such a record is wrong, so none of its verdicts count.
  */
 export function knownSizes({ sizes, recorded }: Study): readonly KnownSize[] {
   return sizes.map((own) => {
@@ -53,15 +74,16 @@ export function knownSizes({ sizes, recorded }: Study): readonly KnownSize[] {
     const counts = recorded?.sizes[size ?? ''];
     const isFinished = ending === 'complete' && searches === undefined;
     if (isFinished || verdicts === undefined || counts === undefined) return own;
-    const violated = own.properties.filter(({ verdict }) => verdict === 'violated');
-    const others = verdictsIn(verdicts).filter(
-      ({ name }) => !violated.some((one) => one.name === name),
+    const violated = verdicts.violated?.split(' ') ?? [];
+    const isContradicted = own.properties.some(
+      ({ name, verdict }) => verdict === 'violated' && !violated.includes(name),
     );
+    if (isContradicted) return own;
     const { doubts = [] } = verdicts;
     return {
       size,
       distinctStates: counts.distinct,
-      properties: [...violated, ...others],
+      properties: verdictsIn(verdicts),
       doubts: qualifiedDoubts(wordDoubts({ verdict: 'holds', doubts }), doubts),
       isRecorded: true,
     };

@@ -13,7 +13,7 @@ const lampsWith = (group: string | undefined) =>
       dims: boolean(group === undefined ? {} : { group }),
       color: choice(['white', 'red'], group === undefined ? {} : { group: 'Colors' }),
     },
-    sizes: { two: { lamps: 2 }, dimmed: { lamps: 2, dims: true } },
+    sizes: { two: { lamps: 2 }, bright: { dims: false }, dimmed: { lamps: 2, dims: true } },
     roles: ({ lamps }) => ({ lamp: role(createMachine({}), { count: lamps }) }),
     properties: ({ invariant, reachable }) => ({
       soft: invariant('it is soft', () => true, { asked: ({ dims }) => dims }),
@@ -33,14 +33,14 @@ it('finds the core of a protocol with options', () => {
   expect(coreOf(protocol)).toEqual({
     parameters: ['lamps'],
     mutations: ['worse'],
-    sizes: ['two'],
+    sizes: ['two', 'bright'],
     properties: ['fine'],
   });
 });
 
 it('takes all of a protocol without groups for its core', () => {
   expect(coreOf(lampsWith(undefined))).toMatchObject({
-    sizes: ['two', 'dimmed'],
+    sizes: ['two', 'bright', 'dimmed'],
     properties: ['soft', 'fine', 'dim'],
   });
 });

@@ -7,16 +7,14 @@ export type Core = Readonly<
 >;
 
 /**
- * Finds the core of a protocol: the parameters and mutations without a `group`, the sizes that set only such parameters,
+ * Finds the core of a protocol: the parameters and mutations without a `group`, the sizes that use no option,
  * and the properties that one of these sizes asks. Without such a size, the default parameters decide. A situation that
  * only an option can reach belongs to the options, even if the core asks it and expects it to be unreachable.
  */
 export function coreOf(protocol: Protocol): Core {
   const parameters = namesIn(protocol.parameters, ({ group }) => group === undefined);
   const mutations = namesIn(protocol.mutations, ({ group }) => group === undefined);
-  const sizes = namesIn(protocol.sizes, (values) =>
-    Object.keys(values).every((name) => parameters.includes(name)),
-  );
+  const sizes = namesIn(protocol.sizes, (values) => optionsIn(protocol, values).length === 0);
   const all = Object.keys(protocol.properties);
   if (groupsOf(protocol).length === 0) return { parameters, mutations, sizes, properties: all };
   const asked = (sizes.length === 0 ? [undefined] : sizes).flatMap((size) => {
@@ -33,6 +31,17 @@ export function coreOf(protocol: Protocol): Core {
 export function groupsOf({ parameters, mutations }: Protocol): readonly string[] {
   const parts = [...Object.values(parameters), ...Object.values(mutations)];
   return [...new Set(parts.flatMap(({ group }) => group ?? []))];
+}
+
+/** The titles of the options that these values use. A parameter with its default value uses none. */
+export function optionsIn(
+  { parameters }: Protocol,
+  values: Readonly<Record<string, unknown>>,
+): readonly string[] {
+  const changed = Object.entries(parameters).filter(
+    ([name, parameter]) => (values[name] ?? parameter.default) !== parameter.default,
+  );
+  return [...new Set(changed.flatMap(([, { group }]) => group ?? []))];
 }
 
 function namesIn<Value>(

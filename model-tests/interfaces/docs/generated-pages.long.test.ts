@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { hasChanged } from '../../support/changed-specs.ts';
+import { hasChanged } from '../../support/results.ts';
 import { slowIf } from '../../support/slow.ts';
 import { pagesWithCommands } from './generated-pages.ts';
 import { howItWorksPage } from './how-it-works-page.ts';

@@ -1,13 +1,13 @@
-import { checkSync, FaultlineError, type CheckJson, type Protocol } from '#faultline';
-import { doubtsAbout, modelOf } from '#faultline/internal';
+import { checkSync, FaultlineError, modelOf, type CheckJson, type Protocol } from '#faultline';
+import { doubtsAbout } from '#faultline/internal';
 import { isVerifiedBy, likeliestFirst } from '../../../src/docgen/catching-sizes.ts';
 import type { RecordedVerdicts } from '../../../src/docgen/recorded.ts';
 import { isCaughtIn } from '../../support/caught.ts';
-import { recordAsChecked } from '../../support/changed-specs.ts';
 import { program, run } from '../cli/support/faultline.ts';
 import { randomRuns } from '../../support/random-runs.ts';
 import {
   findingsOf,
+  hashSpec,
   recordOf,
   resultIn,
   verdictsOf,
@@ -49,7 +49,7 @@ export async function measureSpec(protocol: Protocol, only?: readonly string[]):
     else caughtIn[mutation] = await findSize(protocol, mutation, { old, named, checkOnce });
   }
   await writeResults(id, { caughtIn });
-  if (kept.length === 0) recordAsChecked(id);
+  if (kept.length === 0) await writeResults(id, { codeHash: hashSpec(id) });
 }
 
 type TimedCheck = CheckJson & Pick<SizeResult, 'cpuSeconds'>;

@@ -1,7 +1,6 @@
 import type { Protocol } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import { modelOf } from '#faultline';
 import { expect, it } from 'vitest';
-import { hasChanged } from '../../support/changed-specs.ts';
 import { slowIf } from '../../support/slow.ts';
 import { redlock } from '../../../specs/redlock/spec.ts';
 import { findAnswer } from '../../../src/lab/answer.ts';
@@ -11,7 +10,7 @@ import { judgedOnCycle } from '../../../src/lab/session/violations.ts';
 import { tipOf } from '../../../src/traces/simulation/run.ts';
 import { everySpec } from '../../support/every-spec.ts';
 import { openingOf } from '../../support/openings.ts';
-import { recordOf } from '../../support/results.ts';
+import { hasChanged, recordOf } from '../../support/results.ts';
 
 for (const protocol of everySpec) {
   const { id } = protocol;
