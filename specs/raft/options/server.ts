@@ -36,7 +36,10 @@ const additions = allRules.createMachine({ context: ({ input }) => fullStartOf(i
 const implementations: object = additions.implementations;
 
 type Added = Required<Parameters<typeof additions.provide>[0]>;
-type Named<Name> = Name extends string ? { type: Name; params: unknown } : never;
+type ParamsOf<Rule> = Rule extends (args: never, params: infer Params) => unknown ? Params : never;
+type Named<Rules, Name = keyof Rules> = Name extends keyof Rules & string
+  ? { type: Name; params: ParamsOf<Rules[Name]> }
+  : never;
 
 /** The chart of figure 2 with these additions, and with the fields of all options. No transition uses them yet. */
 const extensible = extendChart(
@@ -46,8 +49,8 @@ const extensible = extendChart(
     context: {} as FullServer,
     events: {} as FullEvent,
     emitted: {} as FullEmitted,
-    actions: {} as Named<keyof Added['actions']>,
-    guards: {} as Named<keyof Added['guards']>,
+    actions: {} as Named<Added['actions']>,
+    guards: {} as Named<Added['guards']>,
     delays: {} as keyof Added['delays'],
   },
   (_, input) => fullStartOf(input),
