@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { interleaving } from '../../../specs/ping-pong/lab/lessons/02-interleaving.ts';
 import { homeworkToJson } from '../../../src/lessons/homework.ts';
+import { repositoryRoot } from '../../support/read-tree.ts';
 import { warmFaultline } from './support/warm.ts';
 
 let folder: string;
@@ -44,6 +45,13 @@ it('prints JSON', async () => {
     ],
     rejected: [],
   });
+  expect(code).toBe(0);
+});
+
+it('finds the protocol of a lesson in the folder lab/lessons of its spec', async () => {
+  const lesson = join(repositoryRoot, 'specs/ping-pong/lab/lessons/02-interleaving.ts');
+  const { code, stdout } = await warmFaultline(['grade', lesson, join(folder, 'ada.json')]);
+  expect(stdout).toMatch(/^Ada .* 1 of 5 /m);
   expect(code).toBe(0);
 });
 
