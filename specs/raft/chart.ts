@@ -5,6 +5,7 @@ import { startOf } from './state.ts';
  * A Raft server. The words in quotes are the headings of figure 2 of the paper.
  *
  * XState tries the transitions of an event from top to bottom, so they aren't in the order of the paper's rules.
+ * `after` is a timer that restarts whenever its state is entered. `always` happens as soon as its guard is true.
  * `state.ts` has the box "State". The guards and actions are in `election.ts` and `replication.ts`.
  *
  * Source: Ongaro & Ousterhout 2014, figures 2 and 4.
@@ -16,6 +17,7 @@ export const server = replication.createMachine({
   context: ({ input }) => startOf(input),
   initial: 'follower',
   // "All Servers": any request or reply with a newer term (`isNewer`) makes the server a follower in that term.
+  // `reprocess` then handles the request again. Committed entries are applied in `updateCommitIndex` and `observeApplied`.
   on: {
     // "RequestVote RPC"
     requestVote: [
@@ -77,6 +79,7 @@ export const server = replication.createMachine({
         clientRequest: { actions: ['appendCommand', 'observeCall', 'replicate'] },
         appended: [
           // On success, update nextIndex and matchIndex. On a refusal, decrement nextIndex and retry.
+          // `replicateNext` sends the entry at nextIndex, if the log is that long.
           { guard: 'hasAppended', actions: ['recordMatch', 'replicateNext'] },
           { guard: 'hasRefused', actions: ['decrementNextIndex', 'replicateNext'] },
         ],

@@ -59,8 +59,8 @@ export function logFilesAt(path: string): LogFiles {
   }
   throw new FaultlineError(
     'FL604',
-    `The folder "${path}" has no logs.`,
-    'name them *.ndjson, *.jsonl, *.log or *.json.',
+    `The folder "${path}" has no files named *.ndjson, *.jsonl, *.log or *.json.`,
+    'give your log files one of these extensions.',
   );
 }
 

@@ -210,7 +210,7 @@ describe('The number of faults', () => {
   it('is refused if there is no limit', () => {
     const crashes: Condition = (view) => view.faults.crashes < 3;
     expect(() => verdictOf(roles, { faults }, { always: crashes })).toThrow(
-      /FL301.*faults\.crash has no limit/,
+      /FL301.*only if they have a limit, and faults\.crash has none/,
     );
   });
 });

@@ -67,7 +67,7 @@ function findTimers(chart: AnyStateMachine, name: string): readonly string[] {
   if (!isUnclear) return [...new Set([name, ...(meant as readonly string[])])];
   throw new FaultlineError(
     'FL104',
-    `The delay "${name}" is ambiguous as the name of a timer in chart "${chart.id}". Either a function starts a timer with this delay, or a timer with this delay shares its id or event with a timer that has another delay.`,
+    `In chart "${chart.id}", the delay "${name}" doesn't identify a timer. Either a function starts a timer with this delay, or two timers have the same id or event, and only one of them uses this delay.`,
     `give each of these timers its own id, { delay: '${name}', id: '…' }, and use the id instead of the name of the delay.`,
   );
 }

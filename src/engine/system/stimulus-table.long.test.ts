@@ -11,7 +11,7 @@ import {
   weak,
   type Fairness,
 } from '../../index.ts';
-import { modelOf } from '#faultline/internal';
+import { modelOf } from '#faultline';
 
 interface Seats {
   readonly free: readonly number[];

@@ -290,7 +290,7 @@ function countedFaults(model: Model, counts: FaultCounts): FaultCounts {
     const refuse = (): never => {
       throw new FaultlineError(
         'FL301',
-        `A property asks for "view.faults.${counter}", but ${path} has no limit, so these faults aren't counted.`,
+        `A property asks for "view.faults.${counter}", but faults are counted only if they have a limit, and ${path} has none.`,
         `set "max" of ${path} to a number, or "total" in faults.`,
       );
     };

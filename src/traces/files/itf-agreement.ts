@@ -132,10 +132,13 @@ function processesNamed(
   const entries = fieldsOf(says);
   const unknown = entries?.find(([process]) => !ids.includes(process));
   if (entries === undefined || unknown !== undefined) {
-    const value = unknown === undefined ? JSON.stringify(plainValue(says)) : `"${unknown[0]}"`;
+    const found =
+      unknown === undefined
+        ? `its value is ${JSON.stringify(plainValue(says))}`
+        : `its key "${unknown[0]}" is not one of them`;
     throw new FaultlineError(
       'FL504',
-      `The variable "${name}" is named after a role, but ${value} is ${unknown === undefined ? "not a map keyed by the role's processes" : "not one of the role's processes"}.`,
+      `The variable "${name}" has the name of a role, so it must map that role's processes to values. But ${found}.`,
       `make the variable a map with the keys ${ids.join(', ')}; or choose size and parameters as in the trace.`,
     );
   }

@@ -173,10 +173,10 @@ describe('replayItf', () => {
 
   it("refuses a role that isn't a map keyed by process", () => {
     expect(problem([{ guest: { '#map': [['guest3', 'outside']] } }])).toBe(
-      '[FL504] The variable "guest" is named after a role, but "guest3" is not one of the role\'s processes.',
+      '[FL504] The variable "guest" has the name of a role, so it must map that role\'s processes to values. But its key "guest3" is not one of them.',
     );
     expect(problem([{ guest: 'outside' }])).toBe(
-      '[FL504] The variable "guest" is named after a role, but "outside" is not a map keyed by the role\'s processes.',
+      '[FL504] The variable "guest" has the name of a role, so it must map that role\'s processes to values. But its value is "outside".',
     );
   });
 

@@ -403,7 +403,7 @@ function positionOf(step: Step): Position {
   if (found !== undefined) return { stepper, slots: found.slots, choice: enabled.indexOf(found) };
   throw new FaultlineError(
     'FL505',
-    `There is no such action "${step.taken.label}" here.`,
+    `The trace takes the action "${step.taken.label}", which isn't possible in the state before it.`,
     'use a trace that was found or replayed with this protocol.',
   );
 }
