@@ -1,6 +1,5 @@
 // @module-tag slow
-import { checkSync, type Protocol } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import { checkSync, modelOf, type Protocol } from '#faultline';
 import { expect, it } from 'vitest';
 import { databaseTransaction } from './database-transaction/spec.ts';
 import { leaderLease } from './leader-lease/spec.ts';

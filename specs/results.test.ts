@@ -1,4 +1,4 @@
-import { modelOf } from '#faultline/internal';
+import { modelOf } from '#faultline';
 import { expect, it } from 'vitest';
 import { everySpec } from '../model-tests/support/every-spec.ts';
 import { recordedMutants } from '../model-tests/support/mutants.ts';

@@ -1,5 +1,4 @@
-import { checkSync, type Protocol } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import { checkSync, modelOf, type Protocol } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { everySpec } from '../model-tests/support/every-spec.ts';
 

@@ -15,10 +15,6 @@ export * from './exports/api.ts';
 // These names stay importable for existing programs. An editor strikes a name out only if it has a tag of its own.
 export {
   /** @deprecated Internal to Faultline. */
-  modelOf,
-  /** @deprecated Internal to Faultline. */
-  type ModelChoices,
-  /** @deprecated Internal to Faultline. */
   ltlText,
   /** @deprecated Internal to Faultline. */
   parseLtl,

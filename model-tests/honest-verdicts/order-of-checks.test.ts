@@ -21,7 +21,7 @@ import {
   type CheckResult,
   type Protocol,
 } from '../../src/index.ts';
-import { modelOf } from '#faultline/internal';
+import { modelOf } from '#faultline';
 import {
   expectCaught,
   expectHolds,

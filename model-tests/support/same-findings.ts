@@ -1,5 +1,4 @@
-import { CheckRun, replayTrace, traceToJson } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import { CheckRun, modelOf, replayTrace, traceToJson } from '#faultline';
 import type { CheckOptions, CheckResult, Protocol } from '#faultline';
 import { expect } from 'vitest';
 

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import {
+  modelOf,
   Simulation,
   spacetimePages,
   type Network,
@@ -7,7 +8,6 @@ import {
   type Spacetime,
   type Trace,
 } from '#faultline';
-import { modelOf } from '#faultline/internal';
 
 interface Box {
   readonly x: number;

@@ -2,7 +2,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { assign, createMachine, emit, fromPromise, sendTo, spawnChild } from 'xstate';
 import { noticeAllWrites } from '../engine/statechart/chart.ts';
 import { checkSync, defineProtocol, monitor, role, type Protocol } from '../index.ts';
-import { modelOf } from '#faultline/internal';
+import { modelOf } from '#faultline';
 import { runWalks } from '../check/walk/walk.ts';
 import { SharedVariables } from './shared-variables.ts';
 

@@ -130,6 +130,7 @@ export {
 } from '../mutate/mutate.ts';
 export type { MutantOutcome } from '../mutate/original.ts';
 export { mutationEntry } from '../mutate/mutation-entry.ts';
+export { modelOf, type ModelChoices } from '../protocol/model.ts';
 export { Simulation } from '../traces/simulation/simulation.ts';
 export type { Choice, Judgement } from '../traces/simulation/stepper.ts';
 export {

@@ -6,7 +6,6 @@
  * @internal
  */
 
-export { modelOf, type ModelChoices } from '../protocol/model.ts';
 export { coreOf } from '../protocol/groups.ts';
 export { ltlText, parseLtl, type LtlFormula } from '../protocol/ltl.ts';
 export type { SequentialObject } from '../protocol/history.ts';

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { defineProtocol, role } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import { defineProtocol, modelOf, role } from '#faultline';
 import { createMachine } from 'xstate';
 import { chaosCounts, planChaos } from './chaos.ts';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { assign, setup } from 'xstate';
 import { defineProtocol, replayTrace, role, traceFromJson, type SpecError } from '../index.ts';
-import { modelOf } from '#faultline/internal';
+import { modelOf } from '#faultline';
 import { shellWord } from '../report/text-layout.ts';
 import { needed } from './check-property.ts';
 import { ChosenRuns } from '../check/walk/chosen-runs.ts';

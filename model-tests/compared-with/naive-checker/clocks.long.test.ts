@@ -1,5 +1,13 @@
-import { broadcast, checkSync, defineProtocol, processIds, role, type Protocol } from '#faultline';
-import { modelOf, Reference, type ReferenceState } from '#faultline/internal';
+import {
+  broadcast,
+  checkSync,
+  defineProtocol,
+  modelOf,
+  processIds,
+  role,
+  type Protocol,
+} from '#faultline';
+import { Reference, type ReferenceState } from '#faultline/internal';
 import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { assign, createMachine, type AnyEventObject, type MachineContext } from 'xstate';

@@ -1,5 +1,5 @@
-import { checkSync, type CheckResult, type Protocol } from '#faultline';
-import { modelOf, Reference } from '#faultline/internal';
+import { checkSync, modelOf, type CheckResult, type Protocol } from '#faultline';
+import { Reference } from '#faultline/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { naiveSearch, type Findings } from './naive-search.ts';
 import { protocolFromSketch } from './protocol-from-sketch.ts';

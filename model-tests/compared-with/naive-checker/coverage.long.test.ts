@@ -1,5 +1,5 @@
-import { checkSync, type Protocol } from '#faultline';
-import { modelOf, Reference, type ReferenceState } from '#faultline/internal';
+import { checkSync, modelOf, type Protocol } from '#faultline';
+import { Reference, type ReferenceState } from '#faultline/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { depthWithin } from './comparison.ts';

@@ -1,5 +1,4 @@
-import { CheckRun, defineProtocol, role } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import { CheckRun, defineProtocol, modelOf, role } from '#faultline';
 import fc from 'fast-check';
 import {
   and,

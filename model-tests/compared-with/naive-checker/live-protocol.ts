@@ -1,5 +1,5 @@
 import type { Protocol } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import { modelOf } from '#faultline';
 import { createActor, type AnyMachineSnapshot, type EventObject } from 'xstate';
 
 /** A message in flight, as text: sender, receiver and event. */

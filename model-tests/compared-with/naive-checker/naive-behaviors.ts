@@ -1,5 +1,6 @@
 import type { Fairness, Protocol } from '#faultline';
-import { modelOf, Reference, type ReferenceState } from '#faultline/internal';
+import { modelOf } from '#faultline';
+import { Reference, type ReferenceState } from '#faultline/internal';
 import { naiveView } from './naive-view.ts';
 import type { SketchView } from './protocol-from-sketch.ts';
 

@@ -1,5 +1,6 @@
 import type { Protocol, Verdict } from '#faultline';
-import { Reference, modelOf, type ReferenceState } from '#faultline/internal';
+import { modelOf } from '#faultline';
+import { Reference, type ReferenceState } from '#faultline/internal';
 import { naiveView } from './naive-view.ts';
 
 /** The findings of a search, in a form that can be compared with those of another. */

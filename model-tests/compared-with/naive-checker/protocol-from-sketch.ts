@@ -1,5 +1,13 @@
-import { defineProtocol, monitor, processIds, role, type Protocol, type ViewOf } from '#faultline';
-import { asServer, modelOf, Reference, shape } from '#faultline/internal';
+import {
+  defineProtocol,
+  modelOf,
+  monitor,
+  processIds,
+  role,
+  type Protocol,
+  type ViewOf,
+} from '#faultline';
+import { asServer, Reference, shape } from '#faultline/internal';
 import { assign, createMachine, emit, enqueueActions, type AnyStateMachine } from 'xstate';
 import type {
   AtomSketch,

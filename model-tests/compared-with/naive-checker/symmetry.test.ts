@@ -1,5 +1,4 @@
-import { FaultlineError, type Protocol, CheckRun } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import { CheckRun, FaultlineError, modelOf, type Protocol } from '#faultline';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { orbitCount } from '../../support/orbits.ts';

@@ -1,5 +1,4 @@
-import { checkSync, stateGraph, type StateGraph } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import { checkSync, modelOf, stateGraph, type StateGraph } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { saga } from '../../../specs/saga/spec.ts';
 import { threePhaseCommit } from '../../../specs/three-phase-commit/spec.ts';

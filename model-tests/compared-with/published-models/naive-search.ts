@@ -1,5 +1,6 @@
 import type { Protocol } from '#faultline';
-import { modelOf, Reference, type ReferenceState } from '#faultline/internal';
+import { modelOf } from '#faultline';
+import { Reference, type ReferenceState } from '#faultline/internal';
 import { matchesState, type StateValue } from 'xstate';
 
 /** A state as plain data. */

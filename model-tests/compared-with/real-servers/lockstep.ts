@@ -1,9 +1,8 @@
 import type { Protocol } from '#faultline';
+import { modelOf, type ModelChoices } from '#faultline';
 import {
-  modelOf,
   Reference,
   Random,
-  type ModelChoices,
   labelOf,
   type Action,
   type EventData,

@@ -1,6 +1,7 @@
 import {
   checkSync,
   defineProtocol,
+  modelOf,
   plainPalette,
   program,
   propertiesFor,
@@ -8,7 +9,7 @@ import {
   send,
   traceText,
 } from '#faultline';
-import { modelOf, Reference } from '#faultline/internal';
+import { Reference } from '#faultline/internal';
 import type { Protocol, ViewOf } from '#faultline';
 import type { EventData, ReferenceState } from '#faultline/internal';
 import { etcd } from 'faultline/specs/etcd';

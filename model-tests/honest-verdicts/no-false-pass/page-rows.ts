@@ -1,5 +1,4 @@
-import { checkSync, type Protocol } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import { checkSync, modelOf, type Protocol } from '#faultline';
 import { readFileSync } from 'node:fs';
 import { expect } from 'vitest';
 import { pingPong } from '../../../specs/ping-pong/spec.ts';

@@ -1,5 +1,5 @@
 import type { Protocol } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import { modelOf } from '#faultline';
 import { expect, it } from 'vitest';
 import { derivedCondition } from '../../../src/docgen/conditions.ts';
 import { promisesSection } from '../../../src/docgen/promises.ts';

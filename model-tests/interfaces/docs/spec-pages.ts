@@ -1,5 +1,5 @@
-import { checkSync, mermaidSequence, type Protocol, type Verdict } from '#faultline';
-import { coreOf, modelOf } from '#faultline/internal';
+import { checkSync, mermaidSequence, modelOf, type Protocol, type Verdict } from '#faultline';
+import { coreOf } from '#faultline/internal';
 import {
   hasProtocolSections,
   sectionsOf,

@@ -1,5 +1,4 @@
-import { Simulation } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import { modelOf, Simulation } from '#faultline';
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { everySpec } from '../../support/every-spec.ts';

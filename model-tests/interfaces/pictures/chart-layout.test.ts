@@ -1,8 +1,8 @@
+import { modelOf } from '#faultline';
 import {
   chartLayout,
   chartOutline,
   chartPicture,
-  modelOf,
   pictureText,
   type ChartLayout,
   type ChartOutline,

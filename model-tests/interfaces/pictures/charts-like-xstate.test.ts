@@ -1,4 +1,5 @@
-import { chartLayout, chartOutline, modelOf, type LayoutEngine } from '#faultline/internal';
+import { modelOf } from '#faultline';
+import { chartLayout, chartOutline, type LayoutEngine } from '#faultline/internal';
 import { fc, it as property } from '@fast-check/vitest';
 import Elk from 'elkjs/lib/elk.bundled.js';
 import { describe, expect, it } from 'vitest';

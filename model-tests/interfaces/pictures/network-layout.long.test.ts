@@ -1,6 +1,6 @@
 // @module-tag slow
 import type { Protocol } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import { modelOf } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { spentMessages } from '../../../src/lab/session/stage.ts';
 import { stageStart, stepsOfStage } from '../../../src/lessons/follow-lesson.ts';

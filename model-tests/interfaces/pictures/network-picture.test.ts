@@ -1,5 +1,5 @@
-import { defineProtocol, role, send, type ProcessLook } from '#faultline';
-import { modelOf, pictureText } from '#faultline/internal';
+import { defineProtocol, modelOf, role, send, type ProcessLook } from '#faultline';
+import { pictureText } from '#faultline/internal';
 import { describe, expect, it } from 'vitest';
 import { setup } from 'xstate';
 import type { Sent } from '../../../src/protocol/role.ts';

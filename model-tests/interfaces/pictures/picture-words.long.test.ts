@@ -2,7 +2,7 @@
 import Elk from 'elkjs/lib/elk.bundled.js';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { graphSvg, Simulation, spacetimeSvg, stateGraph, type Protocol } from '#faultline';
+import { graphSvg, modelOf, Simulation, spacetimeSvg, stateGraph, type Protocol } from '#faultline';
 import {
   chartLayout,
   chartOutline,
@@ -10,7 +10,6 @@ import {
   exploredSteps,
   flowLayout,
   flowPicture,
-  modelOf,
   pictureText,
   type LayoutEngine,
 } from '#faultline/internal';

@@ -1,6 +1,5 @@
 // @module-tag slow
-import { Simulation, spacetimePages } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import { modelOf, Simulation, spacetimePages } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { raft } from '../../../specs/raft/spec.ts';
 import { everySpec } from '../../support/every-spec.ts';

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Simulation, spacetimePages, type Spacetime } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import { modelOf, Simulation, spacetimePages, type Spacetime } from '#faultline';
 import { twoPhaseCommit } from '../../../specs/two-phase-commit/spec.ts';
 import { everySpec } from '../../support/every-spec.ts';
 import { flawsOf, flawsOfPage } from '../../support/spacetime-flaws.ts';

@@ -1,5 +1,11 @@
-import { checkSync, replayTrace, traceToJson, type CheckResult, type Protocol } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import {
+  checkSync,
+  modelOf,
+  replayTrace,
+  traceToJson,
+  type CheckResult,
+  type Protocol,
+} from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { searchInTurns } from '../../../src/check/auto-check.ts';
 import { CheckRun } from '../../../src/check/check-run.ts';

@@ -1,5 +1,4 @@
-import { checkSync, CheckRun } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import { CheckRun, checkSync, modelOf } from '#faultline';
 import type { Checkpoint, CheckOptions, CheckSnapshot, Protocol } from '#faultline';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

@@ -2,13 +2,13 @@ import {
   checkSync,
   defineProtocol,
   FaultlineError,
+  modelOf,
   role,
   send,
-  type SpecError,
   strong,
   weak,
+  type SpecError,
 } from '#faultline';
-import { modelOf } from '#faultline/internal';
 import type { CheckOptions, Protocol, Received, Sent } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, setup } from 'xstate';

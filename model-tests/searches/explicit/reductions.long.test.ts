@@ -1,6 +1,5 @@
 // @module-tag slow
-import { FaultlineError, type CheckOptions, type Protocol } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import { FaultlineError, modelOf, type CheckOptions, type Protocol } from '#faultline';
 import { describe, it } from 'vitest';
 import { everySpec } from '../../support/every-spec.ts';
 import { obsoleteInHindsight, withObsolete } from '../../support/hindsight.ts';

@@ -1,5 +1,4 @@
-import { checkSync, type Protocol, CheckRun } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import { CheckRun, checkSync, modelOf, type Protocol } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { slowIf } from '../../support/slow.ts';
 import { lamportClocks } from '../../../specs/lamport-clocks/spec.ts';

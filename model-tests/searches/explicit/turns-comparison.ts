@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { replayTrace, traceToJson } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import { modelOf, replayTrace, traceToJson } from '#faultline';
 import type { CheckOptions, CheckResult, Protocol, SearchName } from '#faultline';
 import { searchInTurns } from '../../../src/check/auto-check.ts';
 import { runCheck } from '../../../src/check/plan.ts';

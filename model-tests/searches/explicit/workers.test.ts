@@ -1,6 +1,5 @@
 import { Worker } from 'node:worker_threads';
-import { checkSync, CheckRun, defineProtocol, role, searchWorkers } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import { CheckRun, checkSync, defineProtocol, modelOf, role, searchWorkers } from '#faultline';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createMachine, emit } from 'xstate';

@@ -1,6 +1,6 @@
 // @module-tag slow
-import { checkSync, FaultlineError, shortenTrace } from '#faultline';
-import { modelOf, Reference } from '#faultline/internal';
+import { checkSync, FaultlineError, modelOf, shortenTrace } from '#faultline';
+import { Reference } from '#faultline/internal';
 import type { ActionsTaken, Trace } from '#faultline';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

@@ -1,5 +1,5 @@
 import type { CheckOptions, CheckResult, Protocol } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import { modelOf } from '#faultline';
 import { CheckRun, type AsyncCheckOptions } from '../../../src/check/check.ts';
 import type { SymbolicTuning } from '../../../src/engine/symbolic/symbolic-run.ts';
 import { isLiveness } from '../../../src/protocol/property.ts';

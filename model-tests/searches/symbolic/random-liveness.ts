@@ -1,5 +1,13 @@
-import { checkSync, propertiesFor, strong, weak, type Fairness, type Protocol } from '#faultline';
-import { ltlText, modelOf, type LtlFormula, type TemporalFormula } from '#faultline/internal';
+import {
+  checkSync,
+  modelOf,
+  propertiesFor,
+  strong,
+  weak,
+  type Fairness,
+  type Protocol,
+} from '#faultline';
+import { ltlText, type LtlFormula, type TemporalFormula } from '#faultline/internal';
 import fc from 'fast-check';
 import { fairnessByProcess } from '../../../src/engine/verdict/fairness.ts';
 import { atomsOf } from '../../../src/protocol/ltl.ts';

@@ -4,6 +4,7 @@ import {
   defineProtocol,
   LogFollower,
   modelForLogs,
+  modelOf,
   role,
   send,
   Simulation,
@@ -12,7 +13,6 @@ import {
   type CheckOptions,
   type LoggedEvent,
 } from '#faultline';
-import { modelOf } from '#faultline/internal';
 import { describe, expect, it, vi } from 'vitest';
 import { assign, createMachine, sendTo, type AnyEventObject, type MachineContext } from 'xstate';
 import { startTime } from '../../../src/protocol/clock-time.ts';

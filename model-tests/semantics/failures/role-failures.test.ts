@@ -5,11 +5,11 @@ import {
   isExplained,
   LogFollower,
   modelForLogs,
+  modelOf,
   processIds,
   role,
   weak,
 } from '#faultline';
-import { modelOf } from '#faultline/internal';
 import type { Fairness, Protocol } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';

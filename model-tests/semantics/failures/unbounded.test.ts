@@ -1,5 +1,4 @@
-import { checkSync } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import { checkSync, modelOf } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { everySpec } from '../../support/every-spec.ts';
 

@@ -1,6 +1,5 @@
 // @module-tag slow
-import { checkSync, defineProtocol, role, type ViewOf } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import { checkSync, defineProtocol, modelOf, role, type ViewOf } from '#faultline';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { assign, setup } from 'xstate';

@@ -1,7 +1,6 @@
-import { LogFollower, LogMerger, modelForLogs, traceOfLog } from '#faultline';
-import { modelOf } from '#faultline/internal';
-import type { LoggedEvent, Protocol } from '#faultline';
-import type { EventData, ModelChoices } from '#faultline/internal';
+import { LogFollower, LogMerger, modelForLogs, modelOf, traceOfLog } from '#faultline';
+import type { LoggedEvent, ModelChoices, Protocol } from '#faultline';
+import type { EventData } from '#faultline/internal';
 import { describe, expect, it } from 'vitest';
 import { paxos } from '../../../specs/paxos/spec.ts';
 import { raft } from '../../../specs/raft/spec.ts';

@@ -1,5 +1,4 @@
-import { isExplained, LogFollower, modelForLogs, type OptionalKind } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import { isExplained, LogFollower, modelForLogs, modelOf, type OptionalKind } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { falseAlarms, specsWithCrashes } from './merged-logs.ts';
 import { randomLog } from './random-log.ts';

@@ -1,5 +1,12 @@
-import { LogFollower, LogMerger, modelForLogs, type Protocol, type Unexplained } from '#faultline';
-import { modelOf, type ModelChoices } from '#faultline/internal';
+import {
+  LogFollower,
+  LogMerger,
+  modelForLogs,
+  modelOf,
+  type ModelChoices,
+  type Protocol,
+  type Unexplained,
+} from '#faultline';
 import { everySpec } from '../../support/every-spec.ts';
 import { inAnyOrder, randomLog } from './random-log.ts';
 

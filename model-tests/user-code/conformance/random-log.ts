@@ -1,6 +1,5 @@
-import type { LoggedEvent } from '#faultline';
+import type { LoggedEvent, modelOf } from '#faultline';
 import {
-  type modelOf,
   publicStart,
   Random,
   Reference,

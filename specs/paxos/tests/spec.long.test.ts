@@ -1,6 +1,5 @@
 // @module-tag slow
-import { checkSync, Simulation } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import { checkSync, modelOf, Simulation } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { paxos } from '../spec.ts';
 import {

@@ -1,7 +1,6 @@
 // @module-tag slow
 import { readFileSync } from 'node:fs';
-import { checkSync, replayTrace, traceFromJson, type TraceFile } from '#faultline';
-import { modelOf } from '#faultline/internal';
+import { checkSync, modelOf, replayTrace, traceFromJson, type TraceFile } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { redlock } from '../spec.ts';
 import {
