@@ -1,5 +1,5 @@
 import { defineProtocol, modelOf, type Protocol } from '#faultline';
-import { type EventData } from '#faultline/internal';
+import type { EventData } from '#faultline/internal';
 import { expect } from 'vitest';
 import { initialTransition, transition, type AnyMachineSnapshot } from 'xstate';
 
