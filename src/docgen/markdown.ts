@@ -101,7 +101,7 @@ export function image(alt: string, path: string): string {
 /** Formats an author's note as a sentence. */
 export function sentence(says: string): string {
   const text = plain(says);
-  return `${text.charAt(0).toUpperCase()}${text.slice(1)}${/[.!?]$/.test(says) ? '' : '.'}`;
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}${/[.!?]"?$/.test(says) ? '' : '.'}`;
 }
 
 /** Formats a code block. */

@@ -21,7 +21,7 @@ interface Guarantee {
   readonly condition: string;
   readonly assumesFairness: boolean;
   readonly isCore: boolean;
-  /** The options of the largest model, if the core promises the property, but only options have verified it. */
+  /** The parameters of options that the largest model sets, if no size of the core has verified this property of the core. */
   readonly options: readonly string[];
   readonly largest: VerifiedModel;
 }
@@ -208,15 +208,13 @@ function rowOf({
   options,
   largest,
 }: Guarantee): string[] {
-  const titles = inWords(options.map((title) => `"${title}"`));
-  const conditions = [
-    uncapitalized(condition),
-    assumesFairness ? 'assuming fairness' : '',
-    options.length === 0
-      ? ''
-      : `verified only with the ${options.length === 1 ? 'option' : 'options'} ${titles}`,
-  ];
   const { model, result, isBounded } = largest;
+  const settings = options.map((name) => code(`${name}=${String(model.parameters[name])}`));
+  const conditions = [
+    plain(uncapitalized(condition)),
+    assumesFairness ? 'assuming fairness' : '',
+    settings.length === 0 ? '' : `with ${inWords(settings)}`,
+  ];
   const isModelDoubted = result.doubts?.some(
     ({ kind, properties = [] }) => kind === 'vacuous' && properties.length === 0,
   );
@@ -228,7 +226,7 @@ function rowOf({
   ];
   return [
     [sentence(says), ...doubts.map((doubt) => `**Doubt.** ${doubt}`)].join('<br />'),
-    plain(conditions.filter((text) => text !== '').join(', ') || 'none'),
+    conditions.filter((text) => text !== '').join(', ') || 'none',
     `${plain(scopeText(model))}${facts.length === 0 ? '' : ` (${facts.join(', ')})`}`,
   ];
 }

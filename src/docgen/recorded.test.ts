@@ -115,7 +115,7 @@ it('names the option if no size of the core has verified a guarantee of the core
   });
   const { recorded } = await studyWith(undefined);
   expect(promisesSection(protocol, { ...inOrder(protocol, found, selection), recorded })).toContain(
-    '| All is fine. | verified only with the option "Dimmers" | 6 lamps, ',
+    '| All is fine. | with `dims=true` | 6 lamps, ',
   );
 });
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { buildSync } from 'esbuild';
+import { buildSync } from '#esbuild';
 import type { Doubt } from '../check/doubts.ts';
 import type { Verdict } from '../engine/verdict/verdict.ts';
 import { wordDoubts } from '../report/text/doubts.ts';

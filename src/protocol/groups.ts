@@ -33,20 +33,21 @@ export function groupsOf({ parameters, mutations }: Protocol): readonly string[]
   return [...new Set(parts.flatMap(({ group }) => group ?? []))];
 }
 
-/** The titles of the options that these values use. A parameter with its default value uses none. */
+/** The parameters of options that these values change from their defaults. */
 export function optionsIn(
   { parameters }: Protocol,
   values: Readonly<Record<string, unknown>>,
 ): readonly string[] {
-  const changed = Object.entries(parameters).filter(
-    ([name, parameter]) => (values[name] ?? parameter.default) !== parameter.default,
+  return namesIn(
+    parameters,
+    (parameter, name) =>
+      parameter.group !== undefined && (values[name] ?? parameter.default) !== parameter.default,
   );
-  return [...new Set(changed.flatMap(([, { group }]) => group ?? []))];
 }
 
 function namesIn<Value>(
   record: Readonly<Record<string, Value>>,
-  isWanted: (value: Value) => boolean,
+  isWanted: (value: Value, name: string) => boolean,
 ): readonly string[] {
-  return Object.entries(record).flatMap(([name, value]) => (isWanted(value) ? name : []));
+  return Object.entries(record).flatMap(([name, value]) => (isWanted(value, name) ? name : []));
 }
