@@ -104,9 +104,7 @@ describe('A simulation', () => {
     const [knock] = first.trace().steps;
     expect(() => {
       second.follow({ initial: 0, steps: [knock!] });
-    }).toThrow(
-      '[FL505] The trace takes the action "stimulus knock at door", which isn\'t possible in the state before it.',
-    );
+    }).toThrow('[FL505] There is no such action "stimulus knock at door" here.');
   });
 
   it('takes only steps that XState takes, and can undo them', () => {
