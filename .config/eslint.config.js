@@ -233,7 +233,7 @@ const clockInReach = {
 
 /** Where code is made of text, for one layout of the state: the inner loops. Other threads receive its text. One test runs a proposed line. */
 const codeGenerators = [
-  'src/coverage/growth.test.ts',
+  'src/coverage/growth.long.test.ts',
   'src/engine/system/decision-tree.ts',
   'src/engine/system/decision-tree.test.ts',
   'src/engine/threads/round-worker.ts',
