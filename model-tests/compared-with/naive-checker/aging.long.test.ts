@@ -257,3 +257,115 @@ describe('On random protocols that store, send, compare and subtract times', () 
     expect(count).toBeGreaterThan(numRuns / 4);
   });
 });
+
+const ids = ['p', 'q', 'r'] as const;
+const id = fc.constantFrom(...ids);
+const threshold = fc.record({
+  kind: fc.constant('gap' as const),
+  /** Null for the present. */
+  later: fc.option(id, { freq: 2 }),
+  earlier: id,
+  ticks: fc.integer({ min: 2, max: 3 }),
+});
+const operand = fc.oneof(
+  threshold,
+  fc.record({ kind: fc.constant('done' as const), id }),
+  fc.record({ kind: fc.constant('count' as const), count: fc.nat(2) }),
+  fc.record({ kind: fc.constant('in flight' as const) }),
+);
+const conditionSketch = fc.record({
+  operands: fc.tuple(threshold, operand, operand),
+  order: fc.constantFrom('unordered', 'fifo'),
+  /** The process that forgets its time after a tick, so that some conditions are never true. */
+  forgetful: fc.option(id, { freq: 2 }),
+});
+
+type Operand = typeof operand extends fc.Arbitrary<infer One> ? One : never;
+type ConditionSketch = typeof conditionSketch extends fc.Arbitrary<infer One> ? One : never;
+type Fields = Partial<Parameters<typeof defineProtocol>[0]>;
+
+function isTrue(one: Operand, view: View): boolean {
+  const timeOf = (process: string) => view.process(process).context.at as number;
+  switch (one.kind) {
+    case 'gap': {
+      const later = one.later === null ? view.now : timeOf(one.later);
+      return timeOf(one.earlier) > 0 && later - timeOf(one.earlier) >= one.ticks * tick;
+    }
+    case 'done':
+      return view.process(one.id).matches('done');
+    case 'count':
+      return view.processes.filter((process) => process.matches('done')).length === one.count;
+    case 'in flight':
+      return view.inFlight('news').length > 0;
+  }
+}
+
+/** Three processes store a time each. No step reads a time, so only the property can ask for exact ages. */
+function stampsWith({ order, forgetful }: ConditionSketch, fields: Fields): Protocol {
+  const roleOf = (own: string) => {
+    const entry = own === 'q' ? send('p', { type: 'news' } as never) : [];
+    const states = {
+      idle: { on: { go: { target: 'busy', actions: assign({ at: () => Date.now() }) } } },
+      busy:
+        own === forgetful
+          ? { after: { [tick]: { target: 'done', actions: assign({ at: 0 }) } } }
+          : { on: { go: 'done' } },
+      done: { entry },
+    };
+    const machine = createMachine({ context: { at: 0 }, initial: 'idle', states } as never);
+    return role(machine, { stimuli: ['go'] } as never);
+  };
+  return defineProtocol({
+    id: 'stamps',
+    roles: () => Object.fromEntries(ids.map((own) => [own, roleOf(own)])),
+    network: { order },
+    time: { timeouts: 'timed', tick },
+    ...fields,
+  } as never);
+}
+
+/** The places where a spec can test a condition. Each has a trace if, and only if, the condition can become true. */
+const uses: Record<string, (isMet: (view: View) => boolean) => Fields> = {
+  'an invariant': (isMet) => ({
+    properties: ({ invariant }) => ({ tested: invariant('never', (view) => !isMet(view)) }),
+  }),
+  'a goal': (isMet) => ({ properties: ({ reachable }) => ({ tested: reachable('once', isMet) }) }),
+  'a step invariant': (isMet) => ({
+    properties: ({ stepInvariant }) => ({
+      tested: stepInvariant('never', (_, after) => !isMet(after)),
+    }),
+  }),
+  'a premise': (isMet) => ({
+    properties: ({ leadsTo }) => ({
+      tested: leadsTo('never', { whenever: isMet, eventually: () => false }),
+    }),
+  }),
+};
+
+describe('On random conditions with thresholds on the times of several processes', () => {
+  const conditions = fc.sample(conditionSketch, { seed, numRuns: Math.ceil(numRuns / 2) });
+  const orders = ['012', '021', '102', '120', '201', '210'];
+
+  it('aging agrees with a long horizon in every order of the operands', () => {
+    const seen = new Set<boolean>();
+    for (const [index, sketch] of conditions.entries()) {
+      const inOrder = (order: string) => (view: View) =>
+        [...order].every((at) => isTrue(sketch.operands[Number(at)]!, view));
+      const goal = stampsWith(sketch, uses['a goal']!(inOrder('012')));
+      // Three thresholds of up to three ticks fit into the horizon.
+      const isReached = checkSync(goal, { time: { horizon: 9 } }).verdict !== 'unknown';
+      seen.add(isReached);
+      for (const [at, order] of orders.entries()) {
+        const [name, use] = Object.entries(uses)[(index + at) % 4]!;
+        const aged = withAges(stampsWith(sketch, use(inOrder(order))));
+        expect
+          .soft(
+            [hasAged(aged), aged.properties[0]!.trace !== undefined],
+            `${name}, ${order}, ${JSON.stringify(sketch)}`,
+          )
+          .toEqual([true, isReached]);
+      }
+    }
+    expect(seen.size).toBe(2);
+  });
+});

@@ -1,4 +1,5 @@
 import { FaultlineError } from '../../errors.ts';
+import { getOrMake } from '../../maps.ts';
 import type { MonitorDeclaration, ProcessDeclaration } from '../../protocol/model.ts';
 import { durablePart, emptyDisk, restartInput } from '../../protocol/role.ts';
 import { retiming, splitTimes, type Retime } from '../../protocol/stored-times.ts';
@@ -8,9 +9,13 @@ import type { LocalStep } from '../statechart/local-step.ts';
 import { stimuliIn } from '../statechart/stimuli.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { AgeTests, type RepeatableCall, type CallResult } from './age-tests.ts';
+import type { Asked } from './decision-tree.ts';
 import type { HeardStep, MonitorTable } from './monitor-table.ts';
 import { amnesia, type ProcessTable, type TabledStep } from './process-table.ts';
-import type { StateSlots } from './state-slots.ts';
+import type { Query, StateSlots } from './state-slots.ts';
+
+/** Runs a predicate, and reports each question that it asks. */
+type PredicateRun = (ask: (asked: Asked) => void) => boolean | number;
 
 /**
  * Passes each new call of the user's code to {@link AgeTests}: steps, restarts, stimuli, monitors and properties. The calls
@@ -24,6 +29,8 @@ export class AgeProbes {
   /** The calls so far. Local states that differ only in their timers or faults have the same ones. */
   readonly #known = new Set<string>();
   readonly #triggers = new Map<Trigger, number>();
+  /** For each predicate, the questions that a probe has asked although the real call didn't. */
+  readonly #further = new Map<Query, Map<string, Asked>>();
 
   constructor(stateSlots: StateSlots) {
     this.#stateSlots = stateSlots;
@@ -52,14 +59,15 @@ export class AgeProbes {
     const now = table.nowIn(from)!;
     if (!this.#triggers.has(trigger)) this.#triggers.set(trigger, this.#triggers.size);
     const number = table.locals.chartStateOf(local);
-    if (!this.#isNew(declaration.id, number, this.#triggers.get(trigger), readsClock && now))
-      return;
+    // With older times, a step may read a clock that it doesn't read now.
+    const clock = (readsClock || this.#stateSlots.aging !== undefined) && now;
+    if (!this.#isNew(declaration.id, number, this.#triggers.get(trigger), clock)) return;
     const { state } = from;
     if (table.stepper.isIdle(state, trigger)) return;
     this.tests.verify({
       what: `the step of ${declaration.role} on ${triggerText(table, trigger)}`,
       input: [state.snapshot.value, dataOfState(state), trigger],
-      owner: declaration.id,
+      owner: `${declaration.id} ${clock}`,
       now: readsClock ? now : undefined,
       // A kept step lacks the context at each emission.
       result: this.#mayBeCut ? undefined : this.#resultOf(declaration, outcome.step),
@@ -98,16 +106,8 @@ export class AgeProbes {
     const { declaration } = table;
     const from = table.local(local);
     const now = table.nowIn(from)!;
-    if (
-      !this.#isNew(
-        declaration.id,
-        recovered === emptyDisk,
-        JSON.stringify(recovered),
-        from.input,
-        now,
-      )
-    )
-      return;
+    const disk = JSON.stringify(recovered);
+    if (!this.#isNew(declaration.id, recovered === emptyDisk, disk, from.input, now)) return;
     this.tests.verify({
       what: `the restart of ${declaration.role}`,
       input: recovered,
@@ -143,45 +143,69 @@ export class AgeProbes {
   }
 
   /**
-   * Verifies a run of a property or a constraint.
+   * Verifies a run of a property's predicate or of a constraint.
    *
-   * @returns Whether it reads any time.
+   * With other times, a predicate may read more: `isOverdue && isOpen` reads `isOpen` only if the time is old. So the tests are
+   * repeated until their input includes everything that they read.
+   *
+   * @returns The questions on which the tests depend. Their result stands only for states with the same answers. Empty if the
+   * predicate reads no time.
    */
-  property(name: string, ask: () => boolean | number): boolean {
-    if (!this.isOn) return false;
+  property(query: Query, states: readonly Int32Array[], run: PredicateRun): readonly Asked[] {
+    if (!this.isOn) return [];
+    const { queries, tables } = this.#stateSlots;
+    const read = new Map<string, Asked>();
+    let answer: boolean | number;
+    try {
+      answer = run((asked) => read.set(nameOf(asked), asked));
+    } catch (error) {
+      // The run that counts will report it.
+      if (error instanceof FaultlineError) return [];
+      throw error;
+    }
+    if (splitTimes(this.#answersTo(read, states)).times.length === 0) return [];
+    const further = getOrMake(this.#further, query, () => new Map<string, Asked>());
+    const note = (asked: Asked) => read.has(nameOf(asked)) || further.set(nameOf(asked), asked);
+    for (let count = -1; count < further.size;) {
+      count = further.size;
+      for (const [name, asked] of further) read.set(name, asked);
+      this.tests.verify({
+        what: query.name === 'constraint' ? 'the constraint' : `the property ${query.name}`,
+        // A new channel adds a question about messages.
+        input: [tables.slotCount, this.#answersTo(read, states)],
+        owner: query.name,
+        predicate: { index: queries.indexOf(query), readsFurther: count > 0 },
+        result: { data: answer, branch: String(answer) },
+        run: this.#withOtherTimes(() => run(note)),
+      });
+    }
+    return [...read.values()];
+  }
+
+  /** The data that some questions ask for, by their names. */
+  #answersTo(questions: ReadonlyMap<string, Asked>, states: readonly Int32Array[]): unknown {
+    const { propertyValues, messageTable } = this.#stateSlots;
+    const answers = [...questions].map(([name, { side, question }]) => {
+      const answer = question.answerFor(states[side]![question.slot] ?? 0);
+      if (typeof answer === 'number') return [name, propertyValues.show(answer, name)];
+      const messages = answer === '' ? [] : answer.split(',');
+      return [name, messages.map((message) => messageTable.envelope(Number(message)))];
+    });
+    return Object.fromEntries(answers);
+  }
+
+  #withOtherTimes(predicate: () => boolean | number): RepeatableCall['run'] {
     const { propertyValues } = this.#stateSlots;
-    const askThrough = (lens: typeof propertyValues.lens) => {
-      propertyValues.lens = lens;
+    const isClock = (source: string | number) => /^\d+ (own|true) time/.test(String(source));
+    return (stored, fresh) => {
+      propertyValues.lens = (value, source) => retiming(isClock(source) ? fresh : stored)(value);
       try {
-        return ask();
+        const data = predicate();
+        return { data, branch: String(data) };
       } finally {
         propertyValues.lens = undefined;
       }
     };
-    const input: unknown[] = [];
-    let answer: boolean | number;
-    try {
-      answer = askThrough((value) => (input.push(value), value));
-    } catch (error) {
-      // The run that counts will report it.
-      if (error instanceof FaultlineError) return false;
-      throw error;
-    }
-    if (splitTimes(input).times.length === 0) return false;
-    const run: RepeatableCall['run'] = (stored, fresh) => {
-      const isClock = (source: string | number) => /^\d+ (own|true) time/.test(String(source));
-      const data = askThrough((value, source) => retiming(isClock(source) ? fresh : stored)(value));
-      return { data, branch: String(data) };
-    };
-    const what = name === 'constraint' ? 'the constraint' : `the property ${name}`;
-    this.tests.verify({
-      what,
-      input,
-      owner: name,
-      result: { data: answer, branch: String(answer) },
-      run,
-    });
-    return true;
   }
 
   /** All that a step does. */
@@ -196,6 +220,10 @@ export class AgeProbes {
       data: [dataOfState(next), emitted, timersBefore, timersStarted],
     };
   }
+}
+
+function nameOf({ key, side }: Asked): string {
+  return `${side} ${key}`;
 }
 
 function triggerText(

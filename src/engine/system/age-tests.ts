@@ -19,6 +19,12 @@ export interface RepeatableCall {
   readonly input: unknown;
   /** The process, monitor or property whose code it runs. */
   readonly owner: string;
+  /** Present for a predicate. A property can have several, and each needs its own tests. */
+  readonly predicate?: {
+    readonly index: number;
+    /** Whether it reads more data with other times. A window of ages may then matter only for some of that data. */
+    readonly readsFurther: boolean;
+  };
   /** What the clock shows, if it reads one. */
   readonly now?: number | undefined;
   /** Its result in the search, if the caller has it. */
@@ -116,14 +122,14 @@ export class AgeTests {
     const known = withSums(ages, times);
     const made = withSums(ages, tested.split.times);
     const gaps = openGaps(ages, known);
-    const kind = `${call.what} ${branch}`;
+    const kind = `${call.what} ${call.predicate?.index} ${branch}`;
     const inexact = made.findIndex(
       (time) => startTime - time > ages.exactAgeMs - ages.exactGapMs && !known.includes(time),
     );
     if (gaps.length > 0 && inexact < 0) {
       const parts = [
         call.owner,
-        call.what,
+        kind,
         call.now,
         shape,
         tested.split.shape,
@@ -143,7 +149,8 @@ export class AgeTests {
     for (const gap of gaps) {
       const isNewFor = (start: string) =>
         pairsAcross(times, gap).filter((pair) => this.#isFirst(`${start} ${pair}`)).length > 0;
-      const [isNew, isDataNew] = [isNewFor(kind), isNewFor(context)];
+      const isDataNew = isNewFor(context);
+      const isNew = isNewFor(kind) || (isDataNew && call.predicate?.readsFurther === true);
       this.#testGap(
         ages,
         tested,
@@ -414,7 +421,8 @@ function pairsAcross(times: readonly FieldTime[], { older }: OpenGap): readonly 
 }
 
 function asText(_: string, part: unknown): unknown {
-  return typeof part === 'bigint' || typeof part === 'function' || part === undefined
+  const isLost = part === undefined || part === Infinity || part === -Infinity;
+  return isLost || typeof part === 'bigint' || typeof part === 'function'
     ? `=${String(part)}`
     : part;
 }

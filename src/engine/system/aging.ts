@@ -292,6 +292,8 @@ export class Aging {
       suspects,
       silence,
     });
+    // The normal form stands for all longer gaps, and may occur in no successor.
+    this.#setOfLocal(process, image);
     return this.#keep(images, local, times, image);
   }
 

@@ -217,11 +217,11 @@ class AskedProperty implements Query {
 
   /** Asks the property about new states for the first time. */
   #first(states: Answered['states'], hooks: Hooks): Answered {
-    const readsTimes = this.#stateSlots.probes?.property(this.name, () =>
-      this.#result(states, 'written'),
+    const probed = this.#stateSlots.probes?.property(this, states, (ask) =>
+      this.#result(states, 'written', { ask }),
     );
-    // The probes vouch for this combination of times only.
-    if (readsTimes === true) hooks.tally?.giveUp();
+    // The probes vouch only for this combination of answers.
+    if (probed !== undefined && probed.length > 0) hooks.tally?.giveUp();
     this.#stateSlots.propertyValues.hasOrder = false;
     if (this.#withEntries.size > 0) this.#withEntries.clear();
     const { propertyValues } = this.#stateSlots;
@@ -231,6 +231,7 @@ class AskedProperty implements Query {
     this.#count += 1;
     if (propertyValues.objectsRead > objects)
       this.#keepExample(states, this.asked.size > questions);
+    if (probed !== undefined) for (const asked of probed) hooks.ask?.(asked);
     return { states, result };
   }
 
