@@ -44,6 +44,8 @@ export function agingOf(stateSlots: StateSlots): Pick<StateSlots, 'probes' | 'ag
 export class Aging {
   /** The number of images that were computed: of the data of charts and messages, and of anything. */
   readonly imageCounts = { data: 0, all: 0 };
+  /** While it is set, it gets each step in real time, before the new state gets its normal form. */
+  onStep: ((action: number, after: Int32Array) => void) | undefined;
   readonly #stateSlots: StateSlots;
   readonly #ages: Ages;
   /** Numbers the sets of times. The empty one is 0. */
@@ -112,6 +114,7 @@ export class Aging {
       const action = sink.actions[item]!;
       const real = slotsAt(layout, sink.words, item * layout.wordCount);
       if (this.#stepChecks.length > 0) this.#checkStep(state, real);
+      this.onStep?.(action, real);
       const aged = this.normalize(real);
       // A tick that changes nothing is not a move.
       if (!isTick(action) || !sameSlots(aged, state)) steps.push([action, aged]);
@@ -141,9 +144,7 @@ export class Aging {
 
   /** Replaces a state by its normal form, and returns it. */
   normalize(slots: Int32Array): Int32Array {
-    let set = 0;
-    for (let slot = 0; slot < slots.length; slot += 1)
-      set = this.#union(set, this.#setAt(slot, slots[slot]!));
+    const set = this.#setOfState(slots);
     const ticks = (this.#ticks[slots[0]!] ??= this.#trueTicks(slots[0]!));
     const known = (this.#rebasings[ticks] ??= []);
     const rebasing =
@@ -160,6 +161,18 @@ export class Aging {
           : known;
     }
     return slots;
+  }
+
+  /** The different times in a state, the oldest first. */
+  timesIn(slots: Int32Array): readonly number[] {
+    return this.#sets.valueOf(this.#setOfState(slots));
+  }
+
+  #setOfState(slots: Int32Array): number {
+    let set = 0;
+    for (let slot = 0; slot < slots.length; slot += 1)
+      set = this.#union(set, this.#setAt(slot, slots[slot]!));
+    return set;
   }
 
   #trueTicks(value: number): number {

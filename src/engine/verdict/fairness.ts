@@ -228,7 +228,7 @@ export class ActionClasses implements FairClasses {
   }
 
   of(id: number): readonly number[] {
-    return (this.#classes[id] ??= this.#classesOf(id));
+    return (this.#classes[id] ??= this.ofVariant(id, this.#system.timelessAction(id)));
   }
 
   served(id: number): readonly number[] {
@@ -241,8 +241,9 @@ export class ActionClasses implements FairClasses {
     ]);
   }
 
-  #classesOf(id: number): readonly number[] {
-    const [action, timer] = [this.#system.timelessAction(id), this.#system.timerOf(id)];
+  /** The classes that the action with a number has if its content is that of `action`. */
+  ofVariant(id: number, action: Action): readonly number[] {
+    const timer = this.#system.timerOf(id);
     const classes = this.#fairness.flatMap((one, at) =>
       isAssumedFair(this.#system, id, one)
         ? [this.#numberOf(one, at, classKey(action, one, timer))]
@@ -296,7 +297,7 @@ function classText(of: ProcessFairness['of']): string {
 /**
  * Describes an action in the same way: `deliveries of vote(ballot=1) from participant1 to coordinator`.
  */
-function actionText(action: Action): string {
+export function actionText(action: Action): string {
   switch (action.kind) {
     case 'deliver': {
       const { kind, process, from, message } = action;

@@ -17,7 +17,6 @@ import {
   type Prefix,
 } from '../explore/liveness/find-lasso.ts';
 import type { Labels, LassoQuestion } from '../explore/liveness/product.ts';
-import type { FairClasses } from '../explore/liveness/fairness.ts';
 import { StoredGraph } from '../explore/liveness/stored-graph.ts';
 import { besides, type Bytes, type Pausable } from '../explore/pausable.ts';
 import { sameSlots } from '../explore/transition-system.ts';
@@ -27,11 +26,13 @@ import type { System } from '../system/system.ts';
 import { findGoalTrap } from './always-reachable.ts';
 import {
   ActionClasses,
+  actionText,
   requireFoundFields,
   judgeCycle,
   type FairnessJudgement,
   type ProcessFairness,
 } from './fairness.ts';
+import { searchWithoutStarvation, starvedIn } from './starvation.ts';
 import { lassoInTime } from './time.ts';
 import { packedState, stepsFrom, stepWith } from '../system/steps.ts';
 import { storedSlots, traceAlong, type Trace } from './trace.ts';
@@ -150,7 +151,7 @@ export class LivenessCheck {
   }
 
   /** Decides a property that no behavior within the bounds violates, and finds out what the bounds hide. */
-  *#decideInBounds(name: string, question: LassoQuestion): Pausable<void, Bytes> {
+  *#decideInBounds(name: string, question: Question): Pausable<void, Bytes> {
     const isMeaningful = yield* this.#isMeaningful(question);
     const waits = yield* findCutOffWaits(this.#search.explored, question);
     if (waits !== undefined) {
@@ -170,7 +171,7 @@ export class LivenessCheck {
    * Finds a fair behavior that violates the property. In a bounded search, also a path that violates it
    * however it continues.
    */
-  *#violation(question: LassoQuestion): Pausable<Lasso | Prefix | undefined, Bytes> {
+  *#violation(question: Question): Pausable<Lasso | Prefix | undefined, Bytes> {
     const lasso = yield* this.#lasso(question);
     if (lasso !== undefined) return lasso;
     if (!this.#isBounded) return undefined;
@@ -181,13 +182,15 @@ export class LivenessCheck {
    * Whether "no violation found" is meaningful in a bounded search: a fair behavior stays within the bounds,
    * or behaviors that leave them can't violate the property anymore.
    */
-  *#isMeaningful(question: LassoQuestion): Pausable<boolean, Bytes> {
+  *#isMeaningful(question: Question): Pausable<boolean, Bytes> {
     if (!(yield* isLeftOpen(question))) return true;
     return (yield* this.#lasso({ ...question, automaton: anyBehavior })) !== undefined;
   }
 
-  #lasso(question: LassoQuestion): Pausable<Lasso | undefined, Bytes> {
-    return lassoInTime(this.#system, question, (state) => storedSlots(this.#search.store, state));
+  #lasso(question: Question): Pausable<Lasso | undefined, Bytes> {
+    const slotsOf = (state: number) => storedSlots(this.#search.store, state);
+    const search = searchWithoutStarvation(this.#system, question.fair, slotsOf);
+    return lassoInTime(this.#system, question, slotsOf, search);
   }
 
   /** Prepares what the properties share. */
@@ -199,7 +202,7 @@ export class LivenessCheck {
     }
     for (;;) {
       const { computed } = system;
-      const classes = new Map<string, FairClasses>();
+      const classes = new Map<string, ActionClasses>();
       const fairness = open.map(({ property }) => {
         const key = JSON.stringify(property.fairness);
         const known = classes.get(key) ?? new ActionClasses(system, property.fairness);
@@ -299,6 +302,11 @@ export function counterexampleAlong(
   );
 }
 
+/** The search for a behavior of a system. */
+interface Question extends LassoQuestion {
+  readonly fair: ActionClasses;
+}
+
 /** A property that isn't decided by the states alone. */
 interface OpenProperty {
   readonly name: string;
@@ -312,7 +320,7 @@ interface OpenProperty {
 interface Structure {
   readonly graph: StoredGraph;
   readonly cycles: CycleGraph;
-  readonly fairness: readonly FairClasses[];
+  readonly fairness: readonly ActionClasses[];
 }
 
 /** A liveness property, compiled for a system. */
@@ -389,14 +397,19 @@ export function judgeLasso(
   if (!acceptsLasso(violations, labels, cycleStart)) return { kind: 'kept' };
   const states = passed.slice(cycleStart);
   const steps = states.map((slots) => stepsFrom(system, slots));
-  return judgeCycle(system, fairness, {
+  const taken = actions
+    .slice(cycleStart)
+    .flatMap((action, at) => stepWith(steps[at]!, action)?.id ?? []);
+  const judged = judgeCycle(system, fairness, {
     enabled: steps.map((there) => there.map(({ id }) => id)),
     changing: steps.flatMap((there, at) =>
       there.flatMap(({ id, slots }) => (sameSlots(slots, states[at]!) ? [] : id)),
     ),
     hasIdleState: states.some(idleTest(system.stateSlots)),
-    taken: actions
-      .slice(cycleStart)
-      .flatMap((action, at) => stepWith(steps[at]!, action)?.id ?? []),
+    taken,
   });
+  if (judged.kind === 'unfair') return judged;
+  const starved = starvedIn(system, new ActionClasses(system, fairness), states, taken);
+  const to = new Set(starved.map((id) => actionText(system.timelessAction(id))));
+  return to.size === 0 ? judged : { kind: 'unfair', to: [...to] };
 }

@@ -81,30 +81,35 @@ export function* lassoInTime(
   system: System,
   untimed: LassoQuestion,
   slotsOf: (state: number) => Int32Array,
+  search: LassoSearch = shortLasso,
 ): Pausable<Lasso | undefined, Bytes> {
   const { fair, cycles } = untimed;
   const ticks = tickClasses(system, fair);
-  if (ticks.length === 0) return yield* shortLasso(untimed);
+  if (ticks.length === 0) return yield* search(untimed);
   const isIdle = idleTest(system.stateSlots);
   const servedIn = (state: number) => (isIdle(slotsOf(state)) ? ticks : []);
   const question = { ...untimed, servedIn };
-  const lasso = yield* shortLasso(question);
+  const lasso = yield* search(question);
   if (lasso === undefined) return undefined;
   const cycle = lasso.actions.slice(lasso.cycleStart).map((action) => system.action(action));
   const hasIdleState = lasso.states.slice(lasso.cycleStart).map(slotsOf).some(isIdle);
   if (!stopsTime(cycle, hasIdleState)) return lasso;
 
-  const inTime = yield* shortLasso({ ...question, required: ticks });
+  const inTime = yield* search({ ...question, required: ticks });
   if (inTime !== undefined) return inTime;
   const numbers = [...new Set(cycles.actions)];
   const excluded = new Set(numbers.filter((action) => needsTime(system.action(action))));
   const targets = cycles.targets.map((target, edge) =>
     excluded.has(cycles.actions[edge]!) ? -1 : target,
   );
-  return yield* shortLasso({ ...question, excluded, cycles: { ...cycles, targets } });
+  return yield* search({ ...question, excluded, cycles: { ...cycles, targets } });
 }
 
-function* shortLasso(question: LassoQuestion): Pausable<Lasso | undefined, Bytes> {
+/** A way to find a fair behavior that an automaton accepts. */
+export type LassoSearch = (question: LassoQuestion) => Pausable<Lasso | undefined, Bytes>;
+
+/** Finds a fair behavior as `findLasso` does, and removes its unnecessary loops. */
+export function* shortLasso(question: LassoQuestion): Pausable<Lasso | undefined, Bytes> {
   const lasso = yield* findLasso(question);
   return lasso && withoutLoops(question, lasso);
 }

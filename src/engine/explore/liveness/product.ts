@@ -20,7 +20,7 @@ export interface LassoQuestion {
   /** The classes that a behavior takes without a transition whenever it is in a state. None by default. */
   readonly servedIn?: (state: number) => readonly number[];
   /** The numbers of the actions that no cycle takes. None by default. */
-  readonly excluded?: ReadonlySet<number>;
+  readonly excluded?: Pick<ReadonlySet<number>, 'has'>;
 }
 
 /** After so many pairs, a search can pause. */
