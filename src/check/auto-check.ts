@@ -287,7 +287,7 @@ export class AutoCheck implements SlicedSearch {
     if (name === 'covering') return new CoveringContender(model, options, this.#decisions, scale);
     const inferring = { ...options, inference: this.#inference };
     if (name !== 'bounded') return new ExplicitContender(name, model, inferring);
-    const covered = this.#best?.covering && this.#best.knownSteps[0]?.tables;
+    const covered = this.#best?.covering && this.#best;
     return new BoundedContender(
       askingOnly(model, this.#openFor('every state')),
       { ...inferring, covered },
@@ -554,10 +554,11 @@ export class AutoCheck implements SlicedSearch {
   }
 
   outcome(): SearchOutcome {
-    // A check that ends early keeps the verdicts of the highest bound so far.
+    // A check that ends early keeps the counterexamples of the bounds so far.
     const bounded = this.#runners.find(({ contender }) => contender.name === 'bounded')?.contender;
     if (bounded?.name === 'bounded') this.#finishWithCopies(bounded);
-    const ending = (bounded && this.#endingByVerdicts) ?? this.#ending ?? 'interrupted';
+    const isRefuted = bounded !== undefined && this.#endingByVerdicts === 'stopped';
+    const ending = isRefuted ? 'stopped' : (this.#ending ?? 'interrupted');
     const main = this.#mainOutcome(ending);
     if (this.#isFirstTurn && main.covering === undefined) return main;
     const reached = new Map(this.#left);

@@ -33,8 +33,8 @@ const trapWork = 5_000_000;
 
 interface BoundedOptions extends AsyncCheckOptions {
   readonly inference: Inference;
-  /** The tables of a complete covering search, if there is one. */
-  readonly covered?: StateSlots | undefined;
+  /** The outcome of a complete covering search, if there is one. */
+  readonly covered?: SearchOutcome | undefined;
 }
 
 /**
@@ -58,8 +58,9 @@ export class BoundedContender {
   #search: ExplicitContender | undefined;
   /** The work at which it gives up a search. */
   #workEnd = Infinity;
-  /** Whether it has a reason to try the next bound before it passes a property. */
-  #isInDoubt = false;
+  /** Whether it has tried all the bounds that its own work allows. Until then, a higher bound may find a violation. */
+  #isDone = false;
+  #isOutOfMemory = false;
   /** The outcome of the last complete search that has cut off states, or else of any. */
   #outcome: SearchOutcome | undefined;
 
@@ -79,9 +80,8 @@ export class BoundedContender {
   }
 
   advance(): boolean {
-    const { done = false } = this.#steps.next();
-    if (done) this.#isInDoubt = false;
-    return !done;
+    this.#isDone = this.#steps.next().done === true;
+    return !this.#isDone;
   }
 
   *#raiseBound(): Pausable<void> {
@@ -106,21 +106,15 @@ export class BoundedContender {
       );
       names = names.filter((name) => verdictOf(name) !== 'violated' && verdictOf(name) !== 'holds');
       if (names.length === 0 || (isRefuted && this.#options.keepGoing !== true)) return;
-      this.#isInDoubt =
+      const isInDoubt =
         names.some((name) => verdictOf(name) === 'unknown') || this.#lacksLocalStates;
       firstEnd ??= this.work;
-      this.#workEnd =
-        firstEnd + this.#scale * higherBoundsWork[this.#isInDoubt ? 'inDoubt' : 'usual'];
+      this.#workEnd = firstEnd + this.#scale * higherBoundsWork[isInDoubt ? 'inDoubt' : 'usual'];
     }
   }
 
-  /** Whether it has its verdicts, and the caller's time is better left for the report. */
-  get #isLate(): boolean {
-    return this.#workEnd < Infinity && !this.#isInDoubt && (this.#options.timeUsed?.() ?? 0) > 0.5;
-  }
-
   get #lacksLocalStates(): boolean {
-    const { covered } = this.#options;
+    const covered = this.#options.covered?.knownSteps[0]?.tables;
     const { tables } = this.#outcome!.knownSteps[0]!;
     const countIn = (some: StateSlots, process: number) => partsIn(some, process, 'locals').length;
     return covered?.processes.some((_, at) => countIn(tables, at) < countIn(covered, at)) === true;
@@ -179,11 +173,12 @@ export class BoundedContender {
       // The slices of the search for cycles count nothing.
       slices += 1;
       this.work = workBefore + search.work + 500 * slices;
-      if (this.work > this.#workEnd || this.#isLate) return undefined;
+      if (this.work > this.#workEnd) return undefined;
       yield;
     }
     const outcome = search.outcome();
-    if (outcome.ending !== 'complete') return undefined;
+    this.#isOutOfMemory = outcome.ending !== 'complete';
+    if (this.#isOutOfMemory) return undefined;
     if (copies.beyond === 'cut off' || this.#outcome === undefined)
       this.#outcome = {
         ...outcome,
@@ -227,12 +222,25 @@ export class BoundedContender {
     return this.#search?.progress() ?? none;
   }
 
+  /** Why its highest bound is too low for a pass, if it is. */
+  get #shortfall(): string | undefined {
+    if (!this.#isDone) return 'the check ended before it had tried more';
+    if (this.#isOutOfMemory) return 'more copies need more memory';
+    // A proof that keeps messages has local states that the protocol may never reach.
+    const isExact = this.#options.covered?.covering?.keepsMessages === false;
+    return isExact && this.#lacksLocalStates ? 'some states of the charts need more' : undefined;
+  }
+
   /** What it has decided. Undefined if it hasn't finished the lowest bound. */
   outcome(): SearchOutcome | undefined {
-    const properties = [...this.#results.values()].filter(
-      ({ trace }) => trace !== undefined || !this.#isInDoubt,
-    );
-    if (properties.length === 0) return undefined;
+    if (this.#results.size === 0) return undefined;
+    const shortfall = this.#shortfall;
+    const properties = [...this.#results.values()].map((result): PropertyResult => {
+      if (shortfall === undefined || result.copiesMax === undefined) return result;
+      const copies = result.copiesMax === 1 ? '1 copy' : `${result.copiesMax} copies`;
+      const why = `no violation was found with at most ${copies} of each message, but ${shortfall}`;
+      return { ...result, verdict: 'unknown', why };
+    });
     const isShortest = properties.every(
       ({ trace }) => trace === undefined || trace.cycle !== undefined,
     );

@@ -20,13 +20,26 @@ export function conclude(
   audited: AuditedOutcome,
   options: FindingOptions,
 ): CheckResult {
-  const { knownSteps, measureCoverage, run, doubts, isBounded, machine: _, ...found } = outcome;
+  const {
+    knownSteps,
+    measureCoverage,
+    run,
+    doubts,
+    isBounded,
+    isTooShort,
+    machine: _,
+    ...found
+  } = outcome;
   const { assumed, machine } = audited;
   const judged = audited.properties.map((one) => unlessSkipping(outcome.model, one));
-  const properties = hasMoreFaults(outcome) ? judged.map(inBounds) : judged;
+  const bounded = hasMoreFaults(outcome) ? judged.map(inBounds) : judged;
+  const properties = isTooShort === true ? bounded.map(withoutPass) : bounded;
+  const verdict = verdictOf({ ...outcome, properties, machine }, options);
+  // The rest of the check could still find an error in a chart, or states that must not be merged.
+  const isUnfinished = isTooShort === true || outcome.ending === 'interrupted';
   const fields = {
     ...found,
-    verdict: verdictOf({ ...outcome, properties, machine }, options),
+    verdict: isUnfinished && verdict !== 'violated' ? 'unknown' : verdict,
     properties,
     assumed,
     ...(audited.doubts.length > 0 && { audited: audited.doubts }),
@@ -57,6 +70,12 @@ function inBounds(property: PropertyResult): PropertyResult {
   const { kind, verdict, trace } = property;
   if (showsWitness(kind)) return trace ? property : { ...property, verdict: 'unknown' };
   return verdict === 'holds' ? { ...property, verdict: 'holds in bounds' } : property;
+}
+
+/** A counterexample or a witness is real within any bound. */
+function withoutPass(property: PropertyResult): PropertyResult {
+  const isPassed = property.trace === undefined && property.verdict !== 'violated';
+  return isPassed ? { ...property, verdict: 'unknown' } : property;
 }
 
 function verdictOf(outcome: SearchOutcome, { ignored }: FindingOptions): Verdict {

@@ -1,10 +1,11 @@
 import type { AuditDoubt } from '../audit/audit.ts';
+import type { StartedWait } from '../engine/system/clock-reads.ts';
 import { horizonFor } from '../engine/system/horizon.ts';
 import { premisesOf } from '../engine/verdict/property-kinds.ts';
 import type { PropertyResult } from '../engine/verdict/verdict.ts';
 import { fixedSourcesOf } from '../machine/machine-policy.ts';
 import { allFaultKinds, budgetOf } from '../protocol/faults.ts';
-import { notAskedIn } from '../protocol/model.ts';
+import { notAskedIn, type Model } from '../protocol/model.ts';
 import { hasTrait, showsWitness } from '../protocol/property-scopes.ts';
 import type { CheckResult } from './check.ts';
 import type { WalkResult } from './walk/walk.ts';
@@ -29,6 +30,8 @@ export type Doubt =
       readonly kind: 'endless wait';
       readonly what: string;
       readonly ticks: number;
+      /** The tick at which the wait begins, if it would end in time from the start. Otherwise 0. */
+      readonly from: number;
       readonly tickMs: number;
       /** A horizon within which the wait ends. */
       readonly horizon: number;
@@ -70,6 +73,7 @@ export type Doubt =
 export function doubtsAbout(result: CheckResult): readonly Doubt[] {
   const { made, needed } = result.merging;
   return [
+    ...ofHorizon(result),
     ...(result.audited ?? []),
     ...falsePremises(result),
     ...(result.model.protocol.machine === undefined ? emptiness(result) : ofMachine(result)),
@@ -216,28 +220,33 @@ export function ofTime({
   waits,
   verdict,
   aging,
-  ending,
-}: Pick<CheckResult, 'model' | 'verdict'> &
-  Partial<Pick<CheckResult, 'aging' | 'ending'>> & {
-    readonly waits?: CheckResult['waits'];
-  }): readonly Doubt[] {
-  const { tick: tickMs = 1 } = model.time;
-  const horizon = (aging ?? model.time).horizon ?? Infinity;
+}: Pick<CheckResult, 'model' | 'verdict' | 'aging'> & {
+  readonly waits?: CheckResult['waits'];
+}): readonly Doubt[] {
+  const { tick: tickMs = 1, horizon = Infinity } = model.time;
   const { longest, between, realDate } = waits ?? {};
   const ofDate: Doubt[] =
     realDate === undefined ? [] : [{ kind: 'real date', what: realDate.what }];
   // A real date may have caused the violation.
   if (verdict === 'violated') return ofDate;
   const doubts = [...ofDate];
-  if (longest !== undefined && longest.ticks >= horizon) {
-    const ticks = Math.ceil(longest.ticks);
-    const enough = horizonFor(model, ticks);
-    doubts.unshift({ kind: 'endless wait', what: longest.what, ticks, tickMs, horizon: enough });
-  }
-  if (aging?.why !== undefined && (verdict !== 'unknown' || ending === 'complete'))
-    doubts.unshift({ kind: 'horizon', horizon, why: aging.why });
+  // Where times age or fail to, the searches know more waits, and report their own doubt.
+  if (aging === undefined && longest !== undefined && longest.ticks >= horizon)
+    doubts.unshift(endlessWait(model, { ...longest, from: 0 }));
   if (between !== undefined) doubts.push({ kind: 'between ticks', what: between.what, tickMs });
   return doubts;
+}
+
+/** The doubt about a wait that doesn't end within the horizon. */
+export function endlessWait(model: Model, { what, ticks: exact, from }: StartedWait): Doubt {
+  const ticks = Math.ceil(exact);
+  const horizon = from + horizonFor(model, ticks);
+  return { kind: 'endless wait', what, ticks, from, tickMs: model.time.tick ?? 1, horizon };
+}
+
+function ofHorizon({ aging, verdict, isExplored }: CheckResult): readonly Doubt[] {
+  if (aging?.why === undefined || verdict === 'violated' || !isExplored) return [];
+  return [{ kind: 'horizon', horizon: aging.horizon!, why: aging.why }];
 }
 
 function cutOff(properties: readonly PropertyResult[]): readonly Doubt[] {

@@ -1,5 +1,6 @@
 /** Decides how time passes in a model that reads the clock and declares no horizon. See ADR 26. */
 import { firstAges } from '../engine/system/ages.ts';
+import type { StartedWait } from '../engine/system/clock-reads.ts';
 import { horizonAskedBy, withDefaultHorizon } from '../engine/system/horizon.ts';
 import { countsSteps } from '../engine/verdict/obsolete-reduction.ts';
 import type { AgingResult, PropertyResult } from '../engine/verdict/verdict.ts';
@@ -7,7 +8,7 @@ import type { Model } from '../protocol/model.ts';
 import { hasTrait, showsWitness } from '../protocol/property-scopes.ts';
 import type { AsyncCheckOptions } from './check.ts';
 import { verdictOnProperties } from './conclude.ts';
-import type { Doubt } from './doubts.ts';
+import { endlessWait, type Doubt } from './doubts.ts';
 import { slicesOf, type SearchOutcome, type SlicedSearch } from './search.ts';
 import { SideSearch } from './side-search.ts';
 import { perform, wait, type Waiting } from './waiting.ts';
@@ -79,27 +80,25 @@ export function* searchForAllTime(
 ): Waiting<SearchOutcome> {
   const aging = new SideSearch(model, options, firstAges(model));
   yield* aging.searchUntil(workFor.firstAging, firstTimeShare);
-  const interrupted = options.signal?.aborted === true ? aging.outcome() : undefined;
+  const interrupted = aging.cutBy === 'interrupted' ? aging.outcome() : undefined;
   if (interrupted !== undefined) return interrupted;
-  if (aging.decided !== undefined && options.agesFirst === true)
-    return yield* ofAging(model, options, aging);
+  const early = aging.decided && (yield* ofAging(model, options, aging));
+  if (early !== undefined && options.agesFirst === true) return early;
   const mayGiveUp =
     aging.decided !== undefined &&
     (options.checkpoint ?? options.workers ?? options.statesMax) === undefined;
   // The search with a horizon reports an error with real times.
   const errorHorizon =
     aging.errorTicks === undefined ? undefined : Math.max(8, aging.errorTicks + 1);
-  const bounded = yield* wait(
-    searchToHorizon(mayGiveUp ? workFor.counting : Infinity, errorHorizon),
-  );
+  let bounded = yield* wait(searchToHorizon(mayGiveUp ? workFor.counting : Infinity, errorHorizon));
   if (aging.isOpen && bounded.ending === 'stopped') return bounded;
   const isUnlimited = options.agesFirst === true && options.search === 'breadth-first';
   yield* aging.searchUntil(isUnlimited ? Infinity : workFor.aging);
   if (aging.errorTicks !== undefined && errorHorizon === undefined)
-    yield* wait(searchToHorizon(Infinity, Math.max(8, aging.errorTicks + 1)));
+    bounded = yield* wait(searchToHorizon(Infinity, Math.max(8, aging.errorTicks + 1)));
   if (aging.decided === undefined) return yield* withLongerHorizons(options, bounded, aging);
-  if (refutes(bounded, aging.decided)) return bounded;
-  const aged = yield* ofAging(model, options, aging);
+  if (refutes(bounded, aging.decided)) return unlessTooShort(bounded, [aging]);
+  const aged = early ?? (yield* ofAging(model, options, aging));
   return options.agesFirst === true ? aged : corrected(bounded, aged);
 }
 
@@ -110,7 +109,8 @@ function* ofAging(
   aging: SideSearch,
 ): Waiting<SearchOutcome> {
   const outcome = yield* withHalfTick(model, options, aging.decided!, aging);
-  return { ...outcome, aging: { ...reportOf(aging), verdict: verdictOnProperties(outcome) } };
+  const verdict = outcome.isTooShort === true ? 'unknown' : verdictOnProperties(outcome);
+  return { ...outcome, aging: { ...reportOf(aging), verdict } };
 }
 
 function reportOf({ states, ages }: SideSearch): Omit<AgingResult, 'verdict'> {
@@ -126,6 +126,9 @@ function* withLongerHorizons(
   const partial = aging.outcome();
   let [longest, workLeft] = [first, workFor.doubling];
   let probed: SideSearch | undefined;
+  const searches = [aging];
+  // These searches end within seconds anyway. A limit on their states would only keep the check from passing.
+  const unlimited = { ...options, statesMax: undefined };
   while (
     longest.ending === 'complete' &&
     verdictOnProperties(longest) !== 'violated' &&
@@ -134,21 +137,25 @@ function* withLongerHorizons(
     const { model } = longest;
     const horizon = 2 * model.time.horizon!;
     if (horizon > horizonMax) break;
-    const search = new SideSearch({ ...model, time: { ...model.time, horizon } }, options);
+    const search = new SideSearch({ ...model, time: { ...model.time, horizon } }, unlimited);
+    searches.push(search);
     yield* search.searchUntil(workLeft);
     probed = search.betweenTicks === undefined ? probed : (probed ?? search);
     // The next search takes at least twice as long.
     workLeft = workLeft > 3 * search.work ? workLeft - search.work : 0;
-    if (search.decided === undefined) break;
+    if (search.decided === undefined) {
+      if (options.keepGoing === true) longest = withViolationsOf(search.outcome(), longest);
+      break;
+    }
     longest = search.decided;
   }
   const halved =
-    probed === undefined ? longest : yield* withHalfTick(first.model, options, longest, probed);
-  const best = withViolationsOf(partial, halved);
-  const isCut = aging.work < workFor.aging;
+    probed === undefined ? longest : yield* withHalfTick(first.model, unlimited, longest, probed);
+  const best = unlessTooShort(withViolationsOf(partial, halved), searches);
+  const cut = aging.cutBy === 'interrupted' ? 'was interrupted' : 'was stopped by a limit';
   const why =
     aging.why ??
-    `the search for all time ${isCut ? 'was stopped by a limit' : 'has too many states'}`;
+    `the search for all time ${aging.cutBy === undefined ? 'has too many states' : cut}`;
   const report = {
     ...reportOf(aging),
     verdict: 'unknown',
@@ -157,6 +164,35 @@ function* withLongerHorizons(
   } as const;
   const outcome = { ...best, aging: report };
   return options.agesFirst === true ? outcome : corrected(first, outcome);
+}
+
+/** Keeps a search up to a default horizon from passing if a wait outlasts it, or if a limit has ended a longer search. */
+function unlessTooShort(outcome: SearchOutcome, others: readonly SideSearch[]): SearchOutcome {
+  if (verdictOnProperties(outcome) === 'violated') return outcome;
+  const { model, waits, knownSteps, doubts = [] } = outcome;
+  const fromStart = [waits?.longest, ...others.map(({ longestWait }) => longestWait)].flatMap(
+    (one) => (one === undefined ? [] : { ...one, from: 0 }),
+  );
+  const processes = knownSteps.flatMap(({ tables, isExplored }) =>
+    isExplored ? tables.processes : [],
+  );
+  const started = processes.flatMap(({ clockReads }) => [...clockReads.firstWaits.values()]);
+  const lastOf = (some: readonly StartedWait[], endMin: number) =>
+    some
+      .filter(({ from, ticks }) => from + ticks >= endMin)
+      .sort((one, other) => other.from + other.ticks - one.from - one.ticks)[0];
+  const endless =
+    lastOf(fromStart, model.time.horizon!) ?? lastOf(started, model.time.horizon! + 1);
+  const cut = others.reduce(unlessCut, outcome);
+  if (endless === undefined) return cut;
+  return { ...cut, isTooShort: true, doubts: [...doubts, endlessWait(model, endless)] };
+}
+
+/** Keeps an outcome from passing if a limit has ended a search that might have found a violation. */
+function unlessCut(outcome: SearchOutcome, { cutBy }: SideSearch): SearchOutcome {
+  if (cutBy === undefined || verdictOnProperties(outcome) === 'violated') return outcome;
+  const isFirst = outcome.ending === 'complete' || cutBy === 'interrupted';
+  return { ...outcome, isTooShort: true, ending: isFirst ? cutBy : outcome.ending };
 }
 
 /** Searches with half the tick if a step or property can tell the moments between two ticks from the ticks themselves. */
@@ -184,7 +220,8 @@ function* withHalfTick(
     what,
     tickMs: model.time.tick!,
   };
-  return { ...outcome, doubts: [...(found.doubts ?? []), doubt] };
+  const doubted = { ...outcome, doubts: [...(found.doubts ?? []), doubt] };
+  return search === undefined ? doubted : unlessCut(doubted, search);
 }
 
 /** Whether a property counts ticks or steps, so that it would mean something else with shorter ticks. */
@@ -251,6 +288,7 @@ function refutes(bounded: SearchOutcome, aged: SearchOutcome): boolean {
 function corrected(bounded: SearchOutcome, better: SearchOutcome): SearchOutcome {
   const sideOf = (verdict: string) => verdict.replace(' in bounds', '');
   const isCut = bounded.ending !== 'complete' && bounded.ending !== 'stopped';
+  if (better.isTooShort === true) return better;
   if (isCut || sideOf(verdictOnProperties(bounded)) !== sideOf(verdictOnProperties(better)))
     return better;
   const properties = bounded.properties.map((own, at): PropertyResult => {

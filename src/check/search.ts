@@ -32,6 +32,8 @@ export interface SearchOutcome
   readonly run?: CheckRun | undefined;
   /** What this kind of search has left out. */
   readonly doubts?: readonly Doubt[];
+  /** Whether the check may not pass, because its bound is one that Faultline chose and knows to be too short. */
+  readonly isTooShort?: boolean;
 }
 
 /** The steps that a search has computed, and the properties that it has decided with them. */

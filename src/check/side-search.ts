@@ -1,8 +1,10 @@
-import { growthUntil } from '../coverage/growth.ts';
+import { confirmedGrowth } from '../coverage/growth.ts';
 import { judges } from '../engine/refinement.ts';
 import { AgesTooCoarse, CannotAge } from '../engine/system/ages.ts';
+import type { Wait } from '../engine/system/clock-reads.ts';
 import { premisesOf } from '../engine/verdict/property-kinds.ts';
 import { inRealTime } from '../engine/verdict/real-time.ts';
+import { waitsIn } from '../engine/verdict/search-result.ts';
 import { SpecError } from '../engine/verdict/trace.ts';
 import { FaultlineError } from '../errors.ts';
 import type { Ages, Model } from '../protocol/model.ts';
@@ -14,8 +16,6 @@ import { wait, type Waiting } from './waiting.ts';
 import { workOfRun } from './work.ts';
 
 const statesPerSlice = 100;
-/** A side search leaves the rest of the caller's time to the search that was asked for, and to the report. */
-const timeShareMax = 0.6;
 
 /**
  * A plain search of a model that reads the clock, beside the search that the options choose. It ends after a given amount of
@@ -30,6 +30,10 @@ export class SideSearch {
   errorTicks: number | undefined;
   /** The first step or property that gives another result half a tick later. */
   betweenTicks: string | undefined;
+  /** The limit of the caller that has ended it, if one has. */
+  cutBy: Exclude<SearchOutcome['ending'], 'complete' | 'stopped'> | undefined;
+  /** The longest wait that it has met, also before a restart. */
+  longestWait: Wait | undefined;
   readonly #model: Model;
   readonly #options: AsyncCheckOptions;
   #run: CheckRun | undefined;
@@ -58,7 +62,7 @@ export class SideSearch {
 
   /** Whether more work may decide it. */
   get isOpen(): boolean {
-    return this.#outcome === undefined && this.why === undefined;
+    return this.#outcome === undefined && this.why === undefined && this.cutBy === undefined;
   }
 
   /** The number of states so far. */
@@ -66,34 +70,33 @@ export class SideSearch {
     return this.#outcome?.distinctStates ?? this.#run?.search.store.count ?? 0;
   }
 
-  /** Searches until its work reaches a limit. Returns whether the caller has time for more. */
-  *searchUntil(workMax: number, timeShare = timeShareMax): Waiting<boolean> {
+  /** Searches until its work reaches a limit, or the caller has used a share of its time. */
+  *searchUntil(workMax: number, timeShare = Infinity): Waiting<void> {
     const { signal, timeUsed, isOutOfTime, isShortOfMemory, onProgress, pause } = this.#options;
-    while (this.isOpen && this.work < workMax) {
-      if (signal?.aborted === true || isOutOfTime?.() === true || (timeUsed?.() ?? 0) > timeShare)
-        return false;
-      if (this.ages !== undefined && this.work > this.#growthWork) this.#lookForGrowth();
+    while (this.isOpen && this.work < workMax && (timeUsed?.() ?? 0) <= timeShare) {
+      if (signal?.aborted === true) this.cutBy = 'interrupted';
+      else if (isOutOfTime?.() === true) this.cutBy = 'statesMax';
+      else if (this.ages !== undefined && this.work > this.#growthWork) this.#lookForGrowth();
       if (!this.isOpen) break;
       this.#guarded(() => {
         const run = (this.#run ??= this.#newRun());
         if (isShortOfMemory?.() === true) run.stop('bytesMax');
         else if (run.advance(statesPerSlice)) return onProgress?.(run.progress());
-        this.#outcome = this.#outcomeOf(run);
+        const { ending } = (this.#outcome = this.#outcomeOf(run));
+        if (ending !== 'complete' && ending !== 'stopped') this.cutBy = ending;
       });
       yield* wait(pause?.());
     }
-    return true;
   }
 
   /** Gives up if some data keeps growing, so that the search would never end. */
   #lookForGrowth(): void {
     this.#growthWork = 3 * this.work;
     this.#guarded(() => {
-      const [growth] =
-        this.#run === undefined ? [] : growthUntil('interrupted', this.#run.system.stateSlots);
+      const growth = this.#run && confirmedGrowth(this.#run.system.stateSlots);
       if (growth === undefined) return;
       this.#outcome = this.#outcomeOf(this.#run!);
-      this.why = `the search for all time has no end (${growth.what} reached ${growth.most})`;
+      this.why = `the search for all time has no end in sight (${growth.what} reached ${growth.most})`;
     });
   }
 
@@ -140,11 +143,21 @@ export class SideSearch {
     return { ...outcome, model: this.#model, properties };
   }
 
+  #noteWaits(): void {
+    if (this.#run === undefined) return;
+    const { system } = this.#run;
+    for (const wait of [waitsIn(system).longest, system.stateSlots.probes!.tests.longest])
+      if (wait !== undefined && wait.ticks > (this.longestWait?.ticks ?? 0))
+        this.longestWait = wait;
+  }
+
   /** Runs a part of the search. Starts again if it needs more exact ages, and gives up if none would do. */
   #guarded(part: () => unknown): void {
     try {
       part();
+      this.#noteWaits();
     } catch (error) {
+      this.#noteWaits();
       this.#earlierWork = this.work;
       this.#run = undefined;
       if (error instanceof AgesTooCoarse) this.ages = error.ages;

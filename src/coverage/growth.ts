@@ -50,6 +50,33 @@ export function growthUntil(
   stateSlots: StateSlots,
 ): readonly Growth[] {
   if (ending === 'complete' || ending === 'stopped') return [];
+  const sets = setsWithEqualItems(stateSlots);
+  const others = risingIn(stateSlots)
+    .filter(([what]) => !sets.some((set) => set.what === what))
+    .filter(([what, { field }]) => field === undefined || isConfirmed(stateSlots, what, field))
+    .map(([what, { most, boundOf }]) => ({
+      what,
+      most,
+      bound: boundOf(),
+      ...causeOf(what, stateSlots),
+      ...(isCoverable(what, stateSlots) && { isCoverable: true as const }),
+    }));
+  return [...sets, ...others];
+}
+
+/**
+ * The largest value that keeps growing in a search, and also in a long run. Unlike the hints of {@link growthUntil}, this is a
+ * reason to give up the search. So messages need that run, too: twenty retries look endless at first.
+ */
+export function confirmedGrowth(stateSlots: StateSlots): Pick<Growth, 'what' | 'most'> | undefined {
+  const found = risingIn(stateSlots).find(([what, { field }]) =>
+    isConfirmed(stateSlots, field === undefined ? 'messages' : what, field),
+  );
+  return found && { what: found[0], most: found[1].most };
+}
+
+/** The values that have reached a new maximum often and recently, by name, the largest first. */
+function risingIn(stateSlots: StateSlots): readonly (readonly [what: string, sizes: Sizes])[] {
   // A list of processes, or a message from each, grows up to their number and then no more.
   const usual = stateSlots.processes.length;
   const sizes = new Map<string, Sizes>();
@@ -69,39 +96,34 @@ export function growthUntil(
     known.lastRecord = known.seen;
     known.most = size;
   }
-  const { model } = stateSlots;
-  const confirmed = getOrMake(unboundedIn, model, () => new Map<string, boolean>());
-  const sets = setsWithEqualItems(stateSlots);
-  const others = [...sizes]
-    .filter(([what]) => !sets.some((set) => set.what === what))
+  return [...sizes]
     .filter(
       ([, { seen, records, lastRecord, most }]) =>
         records >= recordsMin && lastRecord > seen / 4 && most > usual,
     )
-    .filter(
-      ([what, { field }]) =>
-        field === undefined || getOrMake(confirmed, what, () => isUnbounded(model, field)),
-    )
-    .map(([what, { most, boundOf }]) => ({
-      what,
-      most,
-      bound: boundOf(),
-      ...causeOf(what, stateSlots),
-      ...(isCoverable(what, stateSlots) && { isCoverable: true as const }),
-    }))
-    .sort((one, other) => other.most - one.most);
-  return [...sets, ...others];
+    .sort(([, one], [, other]) => other.most - one.most);
 }
 
-/** The answers of `isUnbounded`, by the name of the value. A running check asks again and again. */
+/** @param field - Undefined for the number of messages in flight. */
+function isConfirmed({ model }: StateSlots, what: string, field: Field | undefined): boolean {
+  const confirmed = getOrMake(unboundedIn, model, () => new Map<string, boolean>());
+  return getOrMake(confirmed, what, () => {
+    // A single run needs no ages.
+    const system = new System(model.clocks?.ages === undefined ? model : { ...model, clocks: {} });
+    if (field !== undefined) return isUnbounded(system, field);
+    const countIn = (slots: Int32Array) =>
+      slots.reduce((sum, value, slot) => sum + system.stateSlots.itemsAt(slot, value).length, 0);
+    return keepsRising(system, countIn, true);
+  });
+}
+
+/** The answers of `isConfirmed`, by the name of the value. A running check asks again and again. */
 const unboundedIn = new WeakMap<Model, Map<string, boolean>>();
 
 /** A list that doubles in each step would fill the memory before it has risen often. */
 const itemsMax = 50_000;
 
-function isUnbounded(model: Model, { slot: example, key }: Field): boolean {
-  // A single run needs no ages.
-  const system = new System(model.clocks?.ages === undefined ? model : { ...model, clocks: {} });
+function isUnbounded(system: System, { slot: example, key }: Field): boolean {
   const { stateSlots } = system;
   const { owner } = stateSlots.chartAt(example)!;
   const sizes = new Map<string, number>();

@@ -26,11 +26,16 @@ interface SizedState {
  * actions, because a single one, such as the expiry of a lease, can end all progress. The answer is the same each time.
  *
  * @param system - One that no search uses, as the runs add to its tables.
+ * @param avoidsFalls - Whether to avoid the steps that lower the value. Messages pile up only while they aren't delivered.
  *
  * Cost: at most a few hundred expansions for each rise, and for each run.
  * Source: Groce et al., "Swarm Testing", 2012.
  */
-export function keepsRising(system: System, sizeIn: (slots: Int32Array) => number): boolean {
+export function keepsRising(
+  system: System,
+  sizeIn: (slots: Int32Array) => number,
+  avoidsFalls = false,
+): boolean {
   const constraint = constraintOf(system.stateSlots.model);
   const isInside = constraint && compileStatePredicate(system, 'constraint', constraint);
   const [sink, random] = [new Successors(), new Random(0)];
@@ -46,7 +51,9 @@ export function keepsRising(system: System, sizeIn: (slots: Int32Array) => numbe
       const slots = slotsAt(layout, sink.words, at * layout.wordCount);
       const size = sizeIn(slots);
       const isRare = from !== undefined && isAvoided(system, sink.actions[at]!, run);
-      const weight = (isRare ? 1e-6 : 1) * (size > (from?.size ?? size) ? 100 : 1);
+      const change = size - (from?.size ?? size);
+      const weight =
+        (isRare ? 1e-6 : 1) * (change > 0 ? 100 : avoidsFalls && change < 0 ? 1e-9 : 1);
       const wait = drawWait(at, random.next(), weight);
       if (wait < (first?.wait ?? Infinity)) first = { slots, size, wait };
     }

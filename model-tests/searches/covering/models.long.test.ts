@@ -1,12 +1,7 @@
-import {
-  check,
-  type CheckOptions,
-  type CheckResult,
-  type Protocol,
-  type Verdict,
-} from '#faultline';
+import { check, type CheckResult, type Verdict } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { slowIf } from '../../support/slow.ts';
+import { bugs, type Case } from './bugs.ts';
 import { etcdReadIndex } from './models/etcd-read-index.ts';
 import { kafkaEndTxn } from './models/kafka-end-txn.ts';
 import { kafkaTruncation } from './models/kafka-truncation.ts';
@@ -17,23 +12,11 @@ import { raftTwoTerms } from './models/raft-two-terms.ts';
 import { slotMigration } from './models/slots.ts';
 import { tokenAndHeartbeats } from './models/token-and-heartbeats.ts';
 
-interface Case {
-  readonly title: string;
-  readonly protocol: Protocol;
-  readonly options?: CheckOptions;
-}
-
 interface Fix extends Case {
   readonly verdicts: Readonly<Record<string, Verdict>>;
   readonly distinctStates: number;
   readonly covering: CheckResult['covering'];
   readonly isSlow?: boolean;
-}
-
-interface Bug extends Case {
-  readonly property: string;
-  /** The length of a shortest counterexample. */
-  readonly steps: number;
 }
 
 const fixed = { parameters: { fixed: true } };
@@ -112,61 +95,6 @@ const fixes: readonly Fix[] = [
     distinctStates: 47,
     covering: { controls: 47, keepsMessages: false },
     isSlow: true,
-  },
-];
-
-const bugs: readonly Bug[] = [
-  {
-    title: 'a duplicated token',
-    protocol: tokenAndHeartbeats,
-    options: { network: { duplication: { max: 1 } } },
-    property: 'alone',
-    steps: 6,
-  },
-  {
-    title: 'a slot that no Redis node serves',
-    protocol: slotMigration,
-    property: 'owned',
-    steps: 10,
-  },
-  {
-    title: "Percolator's collapsed rollback record",
-    protocol: percolator,
-    property: 'atomic',
-    steps: 13,
-  },
-  {
-    title: "Kafka's truncation to the high watermark",
-    protocol: kafkaTruncation,
-    options: { parameters: { truncate: 'watermark' } },
-    property: 'committedEverywhere',
-    steps: 11,
-  },
-  {
-    title: "Kafka's truncation after a single request",
-    protocol: kafkaTruncation,
-    options: { parameters: { truncate: 'epoch' } },
-    property: 'committedEverywhere',
-    steps: 12,
-  },
-  {
-    title: 'a Raft follower that commits an unmatched entry',
-    protocol: raftTwoTerms,
-    property: 'sameCommits',
-    steps: 11,
-  },
-  { title: "etcd's stale read", protocol: etcdReadIndex, property: 'freshReads', steps: 13 },
-  {
-    title: "Kafka's late end of a transaction",
-    protocol: kafkaEndTxn,
-    property: 'noAbortedRead',
-    steps: 7,
-  },
-  {
-    title: 'a Raft follower that appends a compacted entry again',
-    protocol: raftCompactedAppend,
-    property: 'logMatching',
-    steps: 6,
   },
 ];
 

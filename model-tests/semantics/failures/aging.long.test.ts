@@ -194,7 +194,7 @@ describe('A bug that needs an old time', () => {
     expect(ticksIn(checked(byMonitor))).toBe(25);
   });
 
-  it('is found in a restart that reads a durable time', () => {
+  it.each([2, 120])('is found in a restart that reads a durable time of %i ticks', (ticks) => {
     const machine = chart({
       context: ({ input }: { input?: { recovered?: object } }) => ({
         since: Date.now(),
@@ -202,7 +202,7 @@ describe('A bug that needs an old time', () => {
       }),
       initial: 'a',
       states: {
-        a: { always: { guard: (given: Given) => ageOf(given) >= 120_000, target: 'z' } },
+        a: { always: { guard: (given: Given) => ageOf(given) >= 1000 * ticks, target: 'z' } },
         z: {},
       },
     });
@@ -210,7 +210,114 @@ describe('A bug that needs an old time', () => {
       roles: () => ({ p: role(machine, { durable: ['since'] } as never) }),
       faults: { crash: { max: 1, restart: true } },
     });
-    expect(ticksIn(checked(protocol))).toBe(120);
+    expect(ticksIn(checked(protocol))).toBe(ticks);
+  });
+});
+
+describe('A call that reads more with an older time', () => {
+  const age = (view: View) => view.now - (view.process('p').context.since as number);
+  const isOpen = isIn('open', 'gate');
+  /** `p` has a time from the start, and another process can open a gate. */
+  const gated = (fields: Fields) =>
+    protocolWith({
+      roles: () => ({
+        p: role(chart({ context: () => ({ since: Date.now() }) })),
+        gate: role(
+          chart({
+            initial: 'shut',
+            states: { shut: { after: { 2000: 'open' } }, open: {}, broken: {} },
+          }),
+        ),
+      }),
+      ...fields,
+    });
+  const never = (isBad: (view: View) => boolean): Fields => ({
+    properties: ({ invariant }) => ({ fine: invariant('fine', (view) => !isBad(view)) }),
+  });
+
+  it.each<[string, (view: View) => boolean, number]>([
+    ['a threshold', (view) => age(view) >= 6000 && isOpen(view), 6],
+    ['a window', (view) => age(view) === 41_000 && isOpen(view), 41],
+    [
+      'a count',
+      (view) => age(view) >= 6000 && view.count('gate', (one) => one.matches('open')) > 0,
+      6,
+    ],
+  ])('finds the bug behind %s', (_, isBad, ticks) => {
+    expect(ticksIn(checked(gated(never(isBad))))).toBe(ticks);
+  });
+
+  it('needs no exact ages if the rest is never true', () => {
+    const protocol = gated(
+      never((view) => age(view) >= 86_400_000 && isIn('broken', 'gate')(view)),
+    );
+    expect(checked(protocol)).toMatchObject({ verdict: 'holds', aging: { exactAgeMs: 0 } });
+  });
+
+  it('cuts off states if it is a constraint', () => {
+    const constraint = (view: View) => !(age(view) >= 6000 && isOpen(view));
+    const protocol = gated({ ...never(isIn('broken', 'gate')), constraint });
+    expect(checked(protocol).verdict).toBe('holds in bounds');
+  });
+
+  it('is tested although another predicate of its property reads the same data', () => {
+    const protocol = gated({
+      properties: ({ leadsTo }) => ({
+        late: leadsTo('it is answered', {
+          whenever: (view) => age(view) >= 0,
+          eventually: (view) => age(view) < 6000,
+        }),
+      }),
+    });
+    expect(checked(protocol).verdict).toBe('violated');
+  });
+});
+
+describe('A message with a time', () => {
+  const isFirst = ({ context, event }: Given) => event.at === context.first;
+  const ping = send('server', (() => ({ type: 'ping', at: Date.now() })) as never);
+  /** After its first ping, `p` has one more ping in flight at a time. Only the answer to the first ping ends that. */
+  function pinging(answered: string, fields: Fields = {}, fairness?: readonly object[]) {
+    const p = chart({
+      context: () => ({ first: Date.now() }),
+      entry: ping,
+      initial: 'resting',
+      states: {
+        resting: { after: { 1000: 'waiting' }, on: { pong: answered } },
+        waiting: { entry: ping, on: { pong: [{ guard: isFirst, target: answered }, 'resting'] } },
+        stuck: { after: { 1000: { target: 'stuck', reenter: true } } },
+        done: {},
+      },
+    });
+    const pong = reply((({ event }: Given) => ({ type: 'pong', at: event.at })) as never);
+    return protocolWith({
+      roles: () => ({ p: role(p), server: role(chart({ on: { ping: { actions: pong } } })) }),
+      properties: ({ eventually }) => ({
+        done: eventually('p is done', isIn('done'), (fairness && { fairness }) as never),
+      }),
+      ...fields,
+    });
+  }
+
+  it('does not starve while later ones are delivered', () => {
+    expect(checked(pinging('done')).verdict).toBe('holds');
+  });
+
+  it('starves at a process that keeps pausing, unless fairness is strong', () => {
+    const fields = { faults: { pause: { max: 'unbounded', roles: ['server'] } } } as const;
+    const verdicts = [weak, strong].map((fair) => {
+      const fairness = [fair('deliver'), weak('timeout'), weak('resume'), strong('tick')];
+      return checked(pinging('done', fields, fairness)).verdict;
+    });
+    expect(verdicts).toEqual(['violated', 'holds']);
+  });
+
+  it.each([
+    ['a loss', pinging('done', { network: { loss: { max: 1 } } })],
+    ['a livelock behind its answer', pinging('stuck')],
+  ])('is not left in flight by the counterexample for %s', (_, protocol) => {
+    const { steps } = traceOf(checked(protocol));
+    expect(JSON.stringify(steps.at(-1)!.state.messages)).not.toContain(String(startTime));
   });
 });
 

@@ -256,7 +256,9 @@ function sayWhatElseMayFinish(
 }
 
 /** How to continue a check from its checkpoint. Undefined if it is decided. */
-function continuation({ ending, frontier }: ExplainedCheck): string | undefined {
+function continuation({ ending, frontier, aging, isExplored }: ExplainedCheck): string | undefined {
+  // Only the search up to the default horizon has a checkpoint.
+  if (aging !== undefined && isExplored && frontier === 0) return undefined;
   const repeat = 'run the same command with --resume';
   if (ending === 'statesMax') return `${repeat} and a higher --states-max`;
   if (ending === 'complete' && frontier > 0) return `${repeat} and a higher --depth-max`;

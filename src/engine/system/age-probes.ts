@@ -152,8 +152,10 @@ export class AgeProbes {
    * predicate reads no time.
    */
   property(query: Query, states: readonly Int32Array[], run: PredicateRun): readonly Asked[] {
-    if (!this.isOn) return [];
-    const { queries, tables } = this.#stateSlots;
+    const { queries, tables, model } = this.#stateSlots;
+    const isConstraint = query.name === 'constraint' && model.properties.constraint === undefined;
+    // A horizon is a constraint, too, but not the user's code.
+    if (!this.isOn || (isConstraint && model.protocol.constraint === undefined)) return [];
     const read = new Map<string, Asked>();
     let answer: boolean | number;
     try {
@@ -170,11 +172,11 @@ export class AgeProbes {
       count = further.size;
       for (const [name, asked] of further) read.set(name, asked);
       this.tests.verify({
-        what: query.name === 'constraint' ? 'the constraint' : `the property ${query.name}`,
+        what: isConstraint ? 'the constraint' : `the property ${query.name}`,
         // A new channel adds a question about messages.
         input: [tables.slotCount, this.#answersTo(read, states)],
         owner: query.name,
-        predicate: { index: queries.indexOf(query), readsFurther: count > 0 },
+        predicate: { index: queries.indexOf(query), readsFurther: count > 0, isConstraint },
         result: { data: answer, branch: String(answer) },
         run: this.#withOtherTimes(() => run(note)),
       });

@@ -10,6 +10,7 @@ import {
   type SplitData,
 } from '../../protocol/stored-times.ts';
 import { AgesTooCoarse, CannotAge, cappedTimes, openGaps, withSums, type OpenGap } from './ages.ts';
+import { endOfWait, type Wait } from './clock-reads.ts';
 
 /** A call of the user's code that can be repeated with other times. */
 export interface RepeatableCall {
@@ -24,6 +25,8 @@ export interface RepeatableCall {
     readonly index: number;
     /** Whether it reads more data with other times. A window of ages may then matter only for some of that data. */
     readonly readsFurther: boolean;
+    /** A constraint only cuts off states, so a search needn't last until its result changes. */
+    readonly isConstraint: boolean;
   };
   /** What the clock shows, if it reads one. */
   readonly now?: number | undefined;
@@ -94,6 +97,8 @@ const sumsMax = 12;
 export class AgeTests {
   /** The number of calls that were repeated. One with many times counts as several. */
   count = 0;
+  /** The longest time after which a call takes another way. A search that ends earlier can't see that way. */
+  longest: Wait | undefined;
   readonly #model: Model;
   readonly #tick: number;
   readonly #ids: ReadonlySet<unknown>;
@@ -118,11 +123,17 @@ export class AgeTests {
     const tested = { ...call, times, split: splitTimes([branch, data]) };
     if (call.now === undefined && times.length + tested.split.times.length === 0) return;
     const { ages } = this.#model.clocks!;
+    const kind = `${call.what} ${call.predicate?.index} ${branch}`;
+    const context = `${kind} ${JSON.stringify(
+      shape.map((part) => (this.#ids.has(part) ? 'id' : part)),
+      asText,
+    )}`;
+    const mayWait = branch !== undefined && call.predicate?.isConstraint !== true;
+    if (mayWait && this.#isFirst(context)) this.#noteWait(tested);
     if (ages === undefined) return this.#testHalfTick(tested);
     const known = withSums(ages, times);
     const made = withSums(ages, tested.split.times);
     const gaps = openGaps(ages, known);
-    const kind = `${call.what} ${call.predicate?.index} ${branch}`;
     const inexact = made.findIndex(
       (time) => startTime - time > ages.exactAgeMs - ages.exactGapMs && !known.includes(time),
     );
@@ -142,10 +153,6 @@ export class AgeTests {
     this.#testHalfTick(tested);
     this.#testDates(ages, tested, `${kind} ${call.now !== undefined && gaps.length > 0}`);
     if (inexact >= 0) throw this.#forMadeTime(ages, tested, inexact);
-    const context = `${kind} ${JSON.stringify(
-      shape.map((part) => (this.#ids.has(part) ? 'id' : part)),
-      asText,
-    )}`;
     for (const gap of gaps) {
       const isNewFor = (start: string) =>
         pairsAcross(times, gap).filter((pair) => this.#isFirst(`${start} ${pair}`)).length > 0;
@@ -160,6 +167,17 @@ export class AgeTests {
       if (isNew) this.#testHalfTicksOf(tested, gap);
     }
     if (gaps.length > 1) this.#testGapsTogether(ages, tested, gaps, kind);
+  }
+
+  /** Repeats a call later, with the same stored times. */
+  #noteWait(call: Tested): void {
+    const branchAfter = (ticks: number) => {
+      const ms = ticks * this.#tick;
+      const [, branch] = this.#resultOf(call, ms, unchanged, (time) => time + ms).shape;
+      return branch ?? 'error';
+    };
+    const ticks = endOfWait(branchAfter, this.longest?.ticks ?? 0);
+    if (ticks !== undefined) this.longest = { what: call.what, ticks };
   }
 
   /** Makes each gap longer while others are long, too. */

@@ -21,6 +21,11 @@ export interface Wait {
   readonly ticks: number;
 }
 
+/** A wait, and the earliest tick at which it is known to begin. */
+export interface StartedWait extends Wait {
+  readonly from: number;
+}
+
 /** The step that reads the clock when it shows so many ticks. */
 export type StepAt = (ticks: number) => LocalStep;
 
@@ -31,6 +36,8 @@ const futureBits = 24;
 export class ClockReads {
   /** The longest wait so far. */
   longest: Wait | undefined;
+  /** For each timer and each deadline, its wait that ends first. */
+  readonly firstWaits = new Map<string, StartedWait>();
   /** A stored or sent time that lies between two ticks, in ticks since the start. */
   between: Wait | undefined;
   /** A date of the real clock in a context, a message or a stimulus, as from `Date.now()` when the file is loaded. */
@@ -100,10 +107,8 @@ export class ClockReads {
     const { tick = 1 } = time;
     for (const { id, delay } of step.next.timers) {
       requireHorizon(this.#model, delay / tick, `${role} ${id}`);
-      this.#noteWait({
-        what: `the timer "${names.timerName({ id })}" of ${role}`,
-        ticks: delay / tick,
-      });
+      const what = `the timer "${names.timerName({ id })}" of ${role}`;
+      this.#noteStart({ what, ticks: delay / tick }, reading.time, id);
     }
     for (const data of [step.next.snapshot.context, ...step.emissions.map(({ event }) => event)]) {
       this.#noteRealDate(data);
@@ -115,7 +120,7 @@ export class ClockReads {
       // A millisecond or two only make a time unique, or turn `>` into `>=`.
       const offMs = Math.abs(exact - Math.round(exact)) * tick;
       if (offMs > 2.5) this.between ??= { what, ticks: exact };
-      this.#noteWait({ what, ticks: ticks - shown });
+      this.#noteStart({ what, ticks: ticks - shown }, reading.time);
     }
     this.#notedAt.set(step, shown);
   }
@@ -126,24 +131,13 @@ export class ClockReads {
    *
    * @throws HorizonNeeded if the default horizon is too short for that.
    *
-   * Cost: two steps, and 24 more if the wait is the longest so far.
+   * Cost: two steps, and up to 72 more if the wait is the longest so far.
    */
   noteGuard(stepAt: StepAt, shown: number, label: string): void {
     if (this.#model.time.horizon === undefined) return;
-    const future = 2 ** futureBits;
-    const wayAt = (ticks: number) => wayOf(stepAt, ticks);
-    const last = wayAt(future);
-    let [early, late] = [shown + (this.longest?.ticks ?? 0), future];
-    if (last === undefined || wayAt(early) === last) return;
-    while (late - early > 1) {
-      const middle = Math.floor((early + late) / 2);
-      if (wayAt(middle) === last) late = middle;
-      else early = middle;
-    }
-    // A guard such as `Date.now() % period < limit` changes all the time, and waits for nothing.
-    if (wayAt(late + 1) !== last || late > future / 2) return;
-    const what = `the comparison in the step "${label}"`;
-    this.#noteWait({ what, ticks: late - shown });
+    const end = endOfWait((ticks) => wayOf(stepAt, ticks), shown + (this.longest?.ticks ?? 0));
+    if (end !== undefined)
+      this.#noteWait({ what: `the comparison in the step "${label}"`, ticks: end - shown });
   }
 
   #noteRealDate(data: unknown): void {
@@ -156,11 +150,41 @@ export class ClockReads {
     };
   }
 
+  #noteStart(wait: Wait, from: number, key = wait.what): void {
+    const first = this.firstWaits.get(key);
+    if (wait.ticks > 0 && (first === undefined || from + wait.ticks < first.from + first.ticks))
+      this.firstWaits.set(key, { ...wait, from });
+    this.#noteWait(wait);
+  }
+
   #noteWait(wait: Wait): void {
     if (wait.ticks <= (this.longest?.ticks ?? 0)) return;
     requireHorizon(this.#model, wait.ticks);
     this.longest = wait;
   }
+}
+
+/**
+ * The tick from which some code does what it does in the far future. Undefined if it already does so at the tick `first`, or if
+ * it never stops changing.
+ *
+ * @param wayAt - What the code does at a tick. Undefined for an error.
+ */
+export function endOfWait(wayAt: (ticks: number) => unknown, first: number): number | undefined {
+  const future = 2 ** futureBits;
+  const last = wayAt(future);
+  let [early, late] = [first, future];
+  if (last === undefined || wayAt(early) === last) return undefined;
+  while (late - early > 1) {
+    const middle = Math.floor((early + late) / 2);
+    if (wayAt(middle) === last) late = middle;
+    else early = middle;
+  }
+  // A guard such as `Date.now() % period < limit` changes all the time, and waits for nothing.
+  if (wayAt(late + 1) !== last || late > future / 2) return undefined;
+  for (let ticks = 2; ticks < late - first; ticks *= 2)
+    if (wayAt(late + ticks) !== last || wayAt(late - ticks) === last) return undefined;
+  return late;
 }
 
 /** The transitions of a step and its data without the numbers, as text. Undefined if it throws an error: the search reports that if it gets there. */

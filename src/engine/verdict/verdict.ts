@@ -46,7 +46,7 @@ export interface PropertyResult {
   readonly trace: Trace | undefined;
   /** Why the verdict is `unknown` although the search is complete. */
   readonly why?: string;
-  /** Present if it holds in bounds because only behaviors with at most this many copies of each message in flight were checked. */
+  /** Present if only behaviors with at most this many copies of each message in flight were checked. */
   readonly copiesMax?: number;
   /** Present if the bounds of the search cut off behaviors that were waiting for the goal of a liveness property. */
   readonly cutOff?: CutOff;

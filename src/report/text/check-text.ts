@@ -413,12 +413,13 @@ function endingText(result: ExplainedCheck): string {
 function undecidedText(result: ExplainedCheck): string {
   if (result.ending === 'stopped')
     return `${completeText(result)} The check stopped at a violation.`;
-  const limit = `The limit on ${result.ending === 'bytesMax' ? 'memory' : 'time'} was reached`;
+  // A limit on states can't end a search that has all its states, but it can end the next search in time.
+  const limited = result.aging === undefined ? 'time' : 'the number of states';
+  const limit = `The limit on ${result.ending === 'bytesMax' ? 'memory' : limited} was reached`;
   const what = result.ending === 'interrupted' ? 'The check was interrupted' : limit;
-  const rest =
-    result.verdict === 'unknown'
-      ? `${result.covering === undefined ? 'liveness ' : ''}properties were decided`
-      : 'merged states were compared';
+  const rest = result.properties.some(({ verdict }) => verdict === 'unknown')
+    ? `${(result.covering ?? result.aging) === undefined ? 'liveness ' : ''}properties were decided`
+    : 'merged states were compared';
   return `${completeText(result)} ${what} before all ${rest}.`;
 }
 

@@ -234,12 +234,13 @@ function subjectOf(what: string): string {
 /** With a longer wait, longer ticks are the likely fix. */
 const manyTicks = 500;
 
-function endlessWaitText({ what, ticks, tickMs, horizon }: DoubtOf<'endless wait'>): string {
+function endlessWaitText({ what, ticks, from, tickMs, horizon }: DoubtOf<'endless wait'>): string {
   const fix =
     ticks > manyTicks
       ? `If that duration is right, make the ticks longer than ${tickMs} ms, with time.tick`
       : `Set time.horizon or --horizon to ${horizon}`;
-  return `${subjectOf(what)} waits for ${counted(ticks, 'tick')}, and the check ends before that. ${fix}.`;
+  const start = from === 0 ? '' : ` from tick ${from} on`;
+  return `${subjectOf(what)} waits for ${counted(ticks, 'tick')}${start}, and the check ends before that. ${fix}.`;
 }
 
 function outOfReachText({ property, steps, stepsToBounds }: DoubtOf<'out of reach'>): string {

@@ -1,0 +1,110 @@
+import { check, checkText, plainPalette, type CheckResult, type Protocol } from '#faultline';
+import { describe, expect, it } from 'vitest';
+import type { AsyncCheckOptions } from '../../src/check/check.ts';
+import { exitCodeOf } from '../../src/cli/options/options.ts';
+import type { View } from '../../src/protocol/view.ts';
+import { bugs } from '../searches/covering/bugs.ts';
+import { everySpec } from '../support/every-spec.ts';
+import { slow } from '../support/slow.ts';
+import { breakingIf, lateBugs, lateRetry, namedByTime, stamped, timed } from './late-bugs.ts';
+
+const command = { search: 'auto', agesFirst: true } as const;
+
+/** A test that is false for its first calls, and then stays true. */
+function after(calls: number): () => boolean {
+  return () => (calls -= 1) < 0;
+}
+
+function signalOf(isAborted: () => boolean) {
+  return Object.defineProperty({ aborted: false }, 'aborted', { get: isAborted });
+}
+
+/** Each way to cut a check short. With a higher number, the check gets further. */
+const limits: Record<string, (far: number) => AsyncCheckOptions> = {
+  interruption: (far) => ({ signal: signalOf(after(far)) }),
+  timeout: (far) => ({ signal: signalOf(after(far)), timeUsed: () => 0.9 }),
+  time: (far) => ({ isOutOfTime: after(far) }),
+  heap: (far) => ({ isShortOfMemory: after(far) }),
+  states: (far) => ({ statesMax: 10 * far }),
+  memory: (far) => ({ bytesMax: 2 ** 18 * far }),
+};
+
+/** Raises each limit until the check finds the violation. Before that, it must never pass. */
+async function expectNoPass(protocol: Protocol, options: AsyncCheckOptions, fars: number[]) {
+  for (const [name, limit] of Object.entries(limits)) {
+    for (const far of fars) {
+      const result = await check(protocol, { ...options, ...limit(far) });
+      const isInterrupted = name === 'interruption' || name === 'timeout';
+      const expected = result.verdict === 'violated' ? [1, 130] : [isInterrupted ? 130 : 3];
+      expect.soft(result.verdict, `${name} ${far}`).toMatch(/violated|unknown/);
+      expect.soft(expected, `${name} ${far}`).toContain(exitCodeOf(result));
+      if (result.verdict === 'violated') break;
+    }
+  }
+}
+
+describe('No limit turns a violation into a pass', () => {
+  for (const [needs, protocol] of Object.entries(lateBugs)) {
+    it(`if it needs ${needs}`, async () => {
+      expect((await check(protocol, command)).verdict).toBe('violated');
+      await expectNoPass(protocol, command, [2, 8, 32]);
+    });
+
+    it(`if it needs ${needs}, in the library`, slow, async () => {
+      expect((await check(protocol)).verdict).toBe('violated');
+      await expectNoPass(protocol, {}, [1, 2, 4, 8, 16, 32, 64, 128]);
+    });
+  }
+
+  it.each(bugs)('in $title', slow, ({ protocol, options }) =>
+    expectNoPass(protocol, { ...options, ...command }, [2, 20]),
+  );
+
+  for (const protocol of everySpec) {
+    it.each(Object.keys(protocol.mutations))(`in ${protocol.id}, %s`, slow, (mutation) =>
+      expectNoPass(protocol, { mutation, ...command }, [2]),
+    );
+  }
+});
+
+describe('A default horizon', () => {
+  const textOf = (result: CheckResult) =>
+    checkText(result, { columns: 1000, unicode: true, palette: plainPalette, seconds: 0 });
+  const isOverdue = (view: View) => view.now - Number(view.process('p').context.since) >= 300_000;
+  const waiting = (target: string) => ({ after: { 60_000: target } });
+  const other = namedByTime;
+
+  it.each([
+    [
+      'The comparison in the step "stimulus look at p" waits for 300 ticks',
+      timed({ p: breakingIf((ms) => ms >= 300_000), other }),
+    ],
+    [
+      'The property fine waits for 300 ticks',
+      timed({ p: stamped({ first: {} }), other }, isOverdue),
+    ],
+    [
+      'of p waits for 60 ticks from tick 60 on',
+      timed({ p: stamped({ first: waiting('second'), second: waiting('broken') }), other }),
+    ],
+  ])('passes nothing if a wait outlasts it: %s', async (says, protocol) => {
+    const result = await check(protocol);
+    expect([result.verdict, result.properties[0]!.verdict]).toEqual(['unknown', 'unknown']);
+    expect(textOf(result)).toContain(says);
+    const advised = Number(/--horizon to (\d+)/.exec(textOf(result))![1]);
+    const verdictAt = async (horizon: number) =>
+      (await check(protocol, { time: { horizon } })).verdict;
+    expect([await verdictAt(8), await verdictAt(advised)]).toEqual(['holds in bounds', 'violated']);
+  });
+
+  it.each([2, 7, 60, 3600])('does not take a period of %i ticks for a wait', async (ticks) => {
+    const isOn = () => (Date.now() / 1000) % ticks < ticks / 2;
+    const protocol = timed({ p: breakingIf(isOn) }, () => false);
+    expect((await check(protocol, { statesMax: 1000 })).verdict).toBe('holds in bounds');
+  });
+
+  it.each([12, 20])('is not needed for %i retries', async (tries) => {
+    const { verdict, aging } = await check(lateRetry(tries, 110), command);
+    expect([verdict, aging?.why]).toEqual(['violated', undefined]);
+  });
+});
