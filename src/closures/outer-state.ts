@@ -1,11 +1,22 @@
 import { types } from 'node:util';
 import { getOrMake } from '../maps.ts';
 import { isNative, keyOf, parseFunction } from '../engine/functions/function-source.ts';
-import { declaredCode, outerUses, runFunctionsIn } from '../engine/functions/outer-variables.ts';
+import {
+  declaredCode,
+  onlyCountsIn,
+  outerUses,
+  runFunctionsIn,
+} from '../engine/functions/outer-variables.ts';
 import { isMachine } from '../engine/xstate.ts';
 import type { Model } from '../protocol/model.ts';
 import { isPlain } from '../protocol/plain-data.ts';
-import { boundParts, moduleScope, privateFields, variablesAround } from './function-internals.ts';
+import {
+  boundParts,
+  closureVariable,
+  moduleScope,
+  privateFields,
+  variablesAround,
+} from './function-internals.ts';
 
 /** The variables outside a model's states that its functions can reach, at one moment. */
 export interface OuterState {
@@ -132,6 +143,7 @@ class OuterReader implements OuterState {
     const found = used.length === 0 ? [] : variablesAround(code, used);
     for (const name of used) {
       const variable = found.find((one) => one.name === name);
+      if (isCoverageCounter(code, name, variable?.value)) continue;
       const isWritten = written.includes(name);
       const value: unknown = variable === undefined ? fieldOf(globalThis, name) : variable.value;
       // Globals such as `console` and `Math` belong to the runtime.
@@ -200,6 +212,22 @@ class OuterReader implements OuterState {
     const others = this.#classesOf(prototype);
     return others && [constructor, ...others];
   }
+}
+
+/**
+ * Whether a variable gives Istanbul's counters, and a function only increments them. A name proves nothing, because the user
+ * can choose the same one. So the counters must be in the global table from which coverage is reported.
+ */
+function isCoverageCounter(code: object, name: string, value: unknown): boolean {
+  if (typeof value !== 'function' || !onlyCountsIn(code, name)) return false;
+  const getter = parseFunction(value);
+  const result = getter?.results[0];
+  // The nodes of `function () { return actualCoverage; }`, which can't do anything else.
+  if (getter?.nodes.length !== 4 || result?.type !== 'Identifier') return false;
+  const counters = closureVariable(value, result.name);
+  return ['__coverage__', '__VITEST_COVERAGE__'].some((table) =>
+    Object.values(fieldOf(globalThis, table) ?? {}).includes(counters),
+  );
 }
 
 function isData(value: unknown): boolean {

@@ -97,6 +97,19 @@ export const outerUses = memoize((code: object): OuterUses => {
   return uses;
 });
 
+/** Whether a function uses an outer variable only as in `name().counts[0]++`, and ignores the result. */
+export function onlyCountsIn(code: object, name: string): boolean {
+  const parsed = parseFunction(code);
+  if (parsed === undefined) return false;
+  const uses = parsed.variables.filter((one) => one.name === name && parsed.isFree(one));
+  return uses.every((variable) => {
+    const call = parsed.parentOf(variable)!;
+    if (call.type !== 'CallExpression' || call.callee !== variable) return false;
+    const write = writeTo(parsed, call);
+    return write?.type === 'UpdateExpression' && isDiscarded(parsed, write);
+  });
+}
+
 const listWriters = ['push', 'pop', 'shift', 'unshift', 'splice'];
 /** Pure functions have these names too, but their result is used. */
 const collectionWriters = ['add', 'set', 'delete', 'clear'];
