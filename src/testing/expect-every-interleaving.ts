@@ -110,7 +110,7 @@ export async function expectEveryInterleaving(
     return await withinTimeout(
       () => own.progress,
       () => own.run(),
-      timeout,
+      timeout && { ...timeout, leftMs: timeout.leftMs - (realTime() - begunAt) },
     );
   } finally {
     search?.close();

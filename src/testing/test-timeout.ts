@@ -1,5 +1,5 @@
 // No runner tells a library the timeout of a test, so this reads their internals. Without them, a test has no timeout.
-import { createHook } from 'node:async_hooks';
+import { AsyncLocalStorage, createHook, executionAsyncResource } from 'node:async_hooks';
 import { clearTimeout, setTimeout } from 'node:timers';
 import { parseArgs } from 'node:util';
 
@@ -54,7 +54,7 @@ export async function withinTimeout<Value>(
   }
 }
 
-/** The timeout of the running test of Vitest, Jest or `node:test`. Undefined if it has none. */
+/** The timeout of the calling test of Vitest, Jest or `node:test`. Undefined if it has none. */
 export function currentTimeout(): TestTimeout | undefined {
   const timeouts = [vitestTimeout(), jestTimeout(), ...nodeTimeouts(), nodeFileTimeout()];
   return timeouts
@@ -85,40 +85,142 @@ function timeLeft(test: object, attempt: unknown, ms: number): number {
   return ms;
 }
 
-interface VitestWorker {
-  readonly config?: { readonly testTimeout?: number };
-  readonly current?: {
-    readonly type: string;
-    readonly timeout?: number;
-    readonly result?: { readonly retryCount?: number; readonly repeatCount?: number };
+/** If the caller could be any of several tests, the longest timeout applies: a shorter one could cut its search short. */
+function findLongest<Test>(
+  tests: readonly Test[],
+  msOf: (test: Test) => number | undefined,
+): Test | undefined {
+  const limitOf = (test: Test) => (msOf(test) === 0 ? Infinity : (msOf(test) ?? 0));
+  return tests.toSorted((one, other) => limitOf(other) - limitOf(one))[0];
+}
+
+/** A test, a suite or a file. */
+interface VitestTask {
+  readonly type: string;
+  readonly timeout?: number;
+  readonly concurrent?: boolean;
+  readonly suite?: VitestTask;
+  readonly file?: VitestTask;
+  readonly tasks?: readonly VitestTask[];
+  readonly result?: {
+    readonly retryCount?: number;
+    readonly repeatCount?: number;
+    /** Set after the last attempt and its hooks. */
+    readonly duration?: number;
   };
 }
 
-// Importing Vitest would fail in the CommonJS module, which a project without XState gets.
-function vitestTimeout(): TestTimeout | undefined {
+/** With this key, all copies of this module share one storage, as after `vi.resetModules()`. */
+const storageKey = Symbol.for('faultline.concurrentTask');
+
+interface VitestWorker {
+  readonly config?: { readonly testTimeout?: number };
+  /** The task that has started last, or the suite of the one that has ended last. */
+  readonly current?: VitestTask;
+  [storageKey]?: AsyncLocalStorage<VitestTask | undefined>;
+}
+
+const concurrentTask = new AsyncLocalStorage<VitestTask | undefined>();
+
+/** Vitest sets `current` in the asynchronous context in which it then runs the task. So a setter can label that context. */
+function followVitest(): VitestWorker | undefined {
+  // Importing Vitest would fail in the CommonJS module, which a project without XState gets.
   const worker = Reflect.get(globalThis, '__vitest_worker__') as VitestWorker | undefined;
-  const test = worker?.current;
+  if (worker === undefined || worker[storageKey] !== undefined) return worker;
+  worker[storageKey] = concurrentTask;
+  let { current } = worker;
+  return Object.defineProperty(worker, 'current', {
+    configurable: true,
+    enumerable: true,
+    get: () => current,
+    set: (task: VitestTask | undefined) => {
+      current = task;
+      if (isConcurrent(task)) concurrentTask.enterWith(task);
+      // Before Node 24, an enabled storage slows down every promise.
+      else if (task?.type === 'test') concurrentTask.disable();
+    },
+  });
+}
+
+followVitest();
+
+function isConcurrent(task: VitestTask | undefined): boolean {
+  return task !== undefined && (task.concurrent === true || isConcurrent(task.suite));
+}
+
+function listRunningTests(task: VitestTask): readonly VitestTask[] {
+  const { tasks, result } = task;
+  if (tasks !== undefined) return tasks.flatMap(listRunningTests);
+  return result !== undefined && result.duration === undefined ? [task] : [];
+}
+
+/** The tests that the running code may belong to. There are several only if they started before this module was loaded. */
+function listVitestCallers({
+  current,
+  [storageKey]: storage,
+}: VitestWorker): readonly VitestTask[] {
+  if (current === undefined) return [];
+  if (current.type === 'test' && !isConcurrent(current)) return [current];
+  const running = listRunningTests(current.file ?? current);
+  const own = storage?.getStore();
+  if (own?.type === 'suite') return [];
+  return own !== undefined && running.includes(own) ? [own] : running;
+}
+
+function vitestTimeout(): TestTimeout | undefined {
+  const worker = followVitest();
+  const callers = worker === undefined ? [] : listVitestCallers(worker);
+  const test = findLongest(callers, ({ timeout }) => timeout);
   const ms = test?.timeout ?? worker?.config?.testTimeout;
-  if (test?.type !== 'test' || ms === undefined) return undefined;
+  if (test === undefined || ms === undefined) return undefined;
   const attempt = `${test.result?.retryCount} ${test.result?.repeatCount}`;
   // The versions that don't tell the timeout of a test don't enforce it after a synchronous test either.
   const isStrict = test.timeout !== undefined;
   return {
     ms,
     leftMs: timeLeft(test, attempt, ms),
-    isCertain: true,
+    isCertain: callers.length === 1,
     isStrict,
     fix: lastArgumentFix(ms),
   };
 }
 
+/** A test or a `describe` block. */
+interface JestTest {
+  readonly name: string;
+  readonly children?: readonly JestTest[];
+  readonly timeout?: number;
+  readonly invocations?: number;
+  readonly concurrent?: boolean;
+}
+
 interface JestState {
   readonly testTimeout: number;
-  readonly currentlyRunningTest?: {
-    readonly timeout?: number;
-    readonly invocations?: number;
-    readonly concurrent?: boolean;
-  } | null;
+  readonly rootDescribeBlock: JestTest;
+  /** The test that has started last, unless any test has ended since. */
+  readonly currentlyRunningTest?: JestTest | null;
+}
+
+/** These functions follow the asynchronous context. Older versions tell only the name. */
+interface JestMatchers {
+  readonly state?: {
+    readonly currentTestIdentity?: () => JestTest | undefined;
+    readonly currentConcurrentTestName?: () => string | undefined;
+  };
+}
+
+/** The tests that the running code may belong to. */
+function listJestCallers(state: JestState, matchers?: JestMatchers): readonly JestTest[] {
+  const own = matchers?.state?.currentTestIdentity?.();
+  if (own !== undefined) return [own];
+  const name = matchers?.state?.currentConcurrentTestName?.();
+  const listNamed = ({ children = [] }: JestTest, prefix: string): readonly JestTest[] =>
+    children.flatMap((child) => {
+      if (child.children !== undefined) return listNamed(child, `${prefix}${child.name} `);
+      return child.concurrent === true && prefix + child.name === name ? [child] : [];
+    });
+  const named = listNamed(state.rootDescribeBlock, '');
+  return named.length === 0 && state.currentlyRunningTest ? [state.currentlyRunningTest] : named;
 }
 
 function jestTimeout(): TestTimeout | undefined {
@@ -128,14 +230,17 @@ function jestTimeout(): TestTimeout | undefined {
   };
   const state = globalNamed('JEST_STATE_SYMBOL') as JestState | undefined;
   if (state === undefined) return undefined;
-  const test = state.currentlyRunningTest;
+  const matchers = globalNamed('$$jest-matchers-object') as JestMatchers | undefined;
   const ofFile = globalNamed('TEST_TIMEOUT_SYMBOL') as number | undefined;
-  const ms = test?.timeout ?? ofFile ?? state.testTimeout;
+  const msOf = (test?: JestTest) => test?.timeout ?? ofFile ?? state.testTimeout;
+  const test = findLongest(listJestCallers(state, matchers), msOf);
+  const ms = msOf(test);
   const leftMs = test ? timeLeft(test, test.invocations, ms) : ms;
   return { ms, leftMs, isCertain: test?.concurrent === false, fix: lastArgumentFix(ms) };
 }
 
 interface NodeTest {
+  readonly parent?: NodeTest | null;
   readonly timeout?: number | null;
   /** In nanoseconds. */
   readonly startTime?: bigint | null;
@@ -144,18 +249,27 @@ interface NodeTest {
 
 /** The tests and suites of `node:test`, which are asynchronous resources. */
 const nodeTests = new Set<NodeTest>();
+/** The test that has created each promise, timer or other resource. */
+const nodeOwners = new WeakMap<object, NodeTest>();
 const loadedModules = Reflect.get(process, 'moduleLoadList') as readonly string[] | undefined;
 if (process.env.NODE_TEST_CONTEXT ?? loadedModules?.includes('NativeModule test')) {
-  // That runner has such a hook already, so promises get no slower.
+  // That runner has such a hook already, so promises get little slower.
   createHook({
     init: (_id, type, _trigger, resource: object) => {
       if (type === 'Test') nodeTests.add(resource);
+      const owner = type === 'Test' ? resource : nodeOwners.get(executionAsyncResource());
+      if (owner !== undefined) nodeOwners.set(resource, owner);
     },
   }).enable();
 }
 
 function nodeTimeouts(): readonly TestTimeout[] {
-  return [...nodeTests].flatMap(({ timeout: ms, startTime, endTime }) => {
+  const withParents = (test?: NodeTest | null): NodeTest[] =>
+    test ? [test, ...withParents(test.parent)] : [];
+  const own = nodeOwners.get(executionAsyncResource());
+  // A callback may belong to a server that an earlier test has started.
+  const tests = own === undefined || own.endTime ? [...nodeTests] : withParents(own);
+  return tests.flatMap(({ timeout: ms, startTime, endTime }) => {
     if (typeof ms !== 'number' || typeof startTime !== 'bigint' || endTime) return [];
     const leftMs = ms - Number(process.hrtime.bigint() - startTime) / 1e6;
     const fix = `give the test, and any suite around it, more time: test('…', { timeout: ${longerTime(ms)} }, async () => { … })`;

@@ -1,0 +1,45 @@
+import { spawnSync } from 'node:child_process';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { currentTimeout } from './test-timeout.ts';
+
+/** Reads the timeout at the start, in a callback, and after other tests have started or ended. */
+const expectOwn = (ms: number, sleepMs: number) => async () => {
+  const seen = [currentTimeout()];
+  seen.push(await new Promise((resolve) => setImmediate(() => resolve(currentTimeout()))));
+  await sleep(sleepMs);
+  seen.push(currentTimeout());
+  const own = ms === 0 ? undefined : { ms, isCertain: true };
+  expect(seen).toMatchObject([own, own, own]);
+};
+
+describe('concurrent tests', () => {
+  it.concurrent('a long one before a short one', expectOwn(900_000, 30), 900_000);
+  it.concurrent('the short one', expectOwn(100_000, 1), 100_000);
+  it.concurrent('a long one after it', expectOwn(800_000, 10), 800_000);
+  it.concurrent('one without a timeout', expectOwn(0, 5), 0);
+  it('a sequential test after them', expectOwn(700_000, 1), 700_000);
+});
+
+describe.concurrent.each([200_000, 300_000])('a concurrent suite around %i ms', (ms) => {
+  beforeAll(() => expect(currentTimeout()).toBeUndefined());
+  // More than Vitest starts at once.
+  for (let index = 1; index <= 7; index += 1)
+    it(`test ${index}`, expectOwn(ms + index, 8 - index), ms + index);
+  it('a sequential test in it', { concurrent: false, timeout: ms }, expectOwn(ms, 5));
+});
+
+it('tells the concurrent tests of node:test apart', () => {
+  const script = `
+    import assert from 'node:assert';
+    import { describe, it } from 'node:test';
+    import { setTimeout as sleep } from 'node:timers/promises';
+    import { currentTimeout } from '${new URL('test-timeout.ts', import.meta.url).href}';
+    describe('suite', { concurrency: true }, () => {
+      for (const timeout of [900_000, 100_000, 800_000]) {
+        it('test', { timeout }, () => sleep(5).then(() => assert.equal(currentTimeout().ms, timeout)));
+      }
+    });`;
+  const argv = ['--import', 'tsx', '--input-type=module', '--eval', script];
+  expect(spawnSync(process.execPath, argv, { encoding: 'utf8' }).stdout).toContain('pass 3');
+});
