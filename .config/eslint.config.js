@@ -14,7 +14,7 @@ const configs = ['**/*.config.{js,ts}', 'docs/.vitepress/**'];
 
 /** The core files that name `Date` or `Math.random`: in order to forbid them, or to convert a given time. */
 const clockGuards = [
-  'src/date-control.ts',
+  'src/global-wrappers.ts',
   'src/protocol/{without-clock,clock-time,stored-times}.ts',
   'src/engine/xstate.ts',
 ];

@@ -16,7 +16,7 @@ export const layers: readonly Layer[] = [
   { name: 'errors.ts', job: 'every error code', packages: 'none' },
   { name: 'maps.ts', job: 'fills a map on demand', packages: 'none' },
   { name: 'random.ts', job: 'seeded random numbers and integer hashes', packages: 'none' },
-  { name: 'date-control.ts', job: 'makes Date follow another clock', packages: 'none' },
+  { name: 'global-wrappers.ts', job: 'wraps Date and other global functions', packages: 'none' },
   {
     name: 'embedded-scripts.ts',
     job: 'the scripts of threads and pages, as text',
@@ -55,7 +55,7 @@ export const layers: readonly Layer[] = [
     name: 'races/',
     job: 'runs your async code in many orders',
     packages: 'any but tests',
-    importsOnly: ['errors.ts', 'random.ts', 'date-control.ts', 'report/', 'pictures/'],
+    importsOnly: ['errors.ts', 'random.ts', 'global-wrappers.ts', 'report/', 'pictures/'],
   },
   {
     name: 'programs/',

@@ -1,12 +1,13 @@
-// Loads before the user's libraries, and without XState. It must import nothing of Faultline that has imports itself.
+// Loads before the user's libraries, and without XState. It must import nothing that imports a package.
 import { executionAsyncResource } from 'node:async_hooks';
 import crypto from 'node:crypto';
 import dgram from 'node:dgram';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { performance as nodePerformance } from 'node:perf_hooks';
+import { types } from 'node:util';
 import zlib from 'node:zlib';
-import { controlDateForGood, type DateClock } from '../date-control.ts';
+import { controlDate, wrapInvisibly, type DateClock } from '../global-wrappers.ts';
 import type { ProgramInstance } from './program-instance.ts';
 
 /** The key under which a promise or another asynchronous resource keeps the program that has made it. */
@@ -78,13 +79,12 @@ export function wrapFunction([holder, name, virtual]: Override): (() => void) | 
   if (typeof present !== 'function' || wrappers.has(present)) return undefined;
   const isOwn = Object.hasOwn(holder, name);
   const original = (Reflect.get(present, originalKey) ?? present) as () => unknown;
-  const wrapper: typeof original = new Proxy(original, {
-    get: (target, key, receiver): unknown =>
-      key === originalKey && receiver === wrapper ? target : Reflect.get(target, key),
-    apply: (target, self, given: unknown[]): unknown => {
+  const wrapper: typeof original = wrapInvisibly(original, {
+    get: (key, receiver) => (key === originalKey && receiver === wrapper ? original : undefined),
+    apply: (_, self, given): unknown => {
       const program = runningProgram();
-      if (program === undefined) return Reflect.apply(target, self, given);
-      return virtual(program, given, (...own) => Reflect.apply(target, self, own), self);
+      if (program === undefined) return Reflect.apply(original, self, given);
+      return virtual(program, given, (...own) => Reflect.apply(original, self, own), self);
     },
   });
   wrappers.add(wrapper);
@@ -103,7 +103,44 @@ export function wrapFunction([holder, name, virtual]: Override): (() => void) | 
 export function wrapBeforeLibraries(): void {
   wrapSources();
   // Decorators may have recorded the real `Date` as the type of a field, which an ORM later compares with the global one.
-  if (!('getMetadata' in Reflect)) controlDateForGood(programClock);
+  if ('getMetadata' in Reflect) return;
+  const original = Date;
+  const { constructor } = original.prototype;
+  const property = Object.getOwnPropertyDescriptor(globalThis, 'Date');
+  controlDate(programClock, original);
+  // In a context of `node:vm`, as under Jest, the first assignment makes a global enumerable.
+  if (property?.writable === true)
+    Object.defineProperty(globalThis, 'Date', { ...property, value: Date });
+  // A fake `Date` may share the prototype of the real one, which outlives it.
+  if (constructor !== original) original.prototype.constructor = constructor;
+  else if (Date !== original) adaptFakeTimers(original, Date);
+}
+
+interface RunnerGlobals {
+  readonly __vitest_index__?: RunnerGlobals & { readonly vi: { useRealTimers: () => unknown } };
+  readonly expect?: { readonly addEqualityTesters?: (testers: readonly unknown[]) => void };
+}
+
+/** The fake timers of Vitest and Jest have saved the original `Date` before any test could import Faultline. */
+function adaptFakeTimers(original: DateConstructor, standIn: DateConstructor): void {
+  const { __vitest_index__: vitest, expect = vitest?.expect } = globalThis as RunnerGlobals;
+  if (vitest !== undefined) {
+    // After `setSystemTime`, Vitest puts the original back, which isn't the `constructor` of dates anymore.
+    const { useRealTimers } = vitest.vi;
+    vitest.vi.useRealTimers = () => {
+      const result = useRealTimers();
+      if (Date === original) globalThis.Date = standIn;
+      return result;
+    };
+  }
+  // Fake dates may have the original as their `constructor`, which `toStrictEqual` compares.
+  const compareDates = (one: unknown, other: unknown) => {
+    if (!types.isDate(one) || !types.isDate(other)) return undefined;
+    const classes = [one.constructor, other.constructor];
+    const isMixed = classes.includes(original) && classes.includes(standIn);
+    return isMixed ? one.getTime() === other.getTime() : undefined;
+  };
+  expect?.addEqualityTesters?.([compareDates]);
 }
 
 /** Gives each program its own date. */

@@ -7,7 +7,7 @@ import timers from 'node:timers';
 import { setFlagsFromString } from 'node:v8';
 import { runInThisContext } from 'node:vm';
 import { FaultlineError } from '../errors.ts';
-import { controlDate } from '../date-control.ts';
+import { controlDate } from '../global-wrappers.ts';
 import { socketSide } from '../races/node-internals.ts';
 import {
   ownerKey,

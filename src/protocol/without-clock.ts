@@ -1,4 +1,5 @@
-import { controlDate, type DateClock } from '../date-control.ts';
+import { controlDate, wrapInvisibly, type DateClock } from '../global-wrappers.ts';
+import { memoize } from '../maps.ts';
 
 /**
  * Runs a function without access to the clock, randomness and everything else outside the model.
@@ -12,7 +13,7 @@ import { controlDate, type DateClock } from '../date-control.ts';
  * @returns The value that `run` returned or the error that it threw, and the first forbidden use,
  * if any.
  *
- * Cost: about 0.5 µs, compared with 5-15 µs for a step of XState.
+ * Cost: about 1 µs, compared with 5-15 µs for a step of XState.
  */
 export function withoutClock<Value>(run: () => Value, stopped?: Set<string>): Outcome<Value> {
   if (!areRareClocksWrapped) wrapRareClocks();
@@ -67,13 +68,38 @@ function replaceClocks(): () => void {
   const values = holderOf(crypto, 'getRandomValues') ?? { getRandomValues: undefined };
   const { getRandomValues } = values;
   values.getRandomValues = refuseValues;
+  const restoreTimers = replaceTimers();
   return () => {
+    restoreTimers();
     values.getRandomValues = getRandomValues;
     uuids.randomUUID = randomUUID;
     clock.now = now;
     Math.random = random;
     restoreDate();
   };
+}
+
+/** The same for timers. A test may fake them between two checks, or compare them with those of `node:timers`. */
+function replaceTimers(): () => void {
+  const runtime = globalThis as unknown as Runtime;
+  const { setTimeout, setInterval, setImmediate } = runtime;
+  if (setTimeout) runtime.setTimeout = guardTimeout(setTimeout);
+  if (setInterval) runtime.setInterval = guardInterval(setInterval);
+  if (setImmediate) runtime.setImmediate = guardImmediate(setImmediate);
+  return () => {
+    if (setTimeout) runtime.setTimeout = setTimeout;
+    if (setInterval) runtime.setInterval = setInterval;
+    if (setImmediate) runtime.setImmediate = setImmediate;
+  };
+}
+
+const guardTimeout = makeTimerGuard('setTimeout()');
+const guardInterval = makeTimerGuard('setInterval()');
+const guardImmediate = makeTimerGuard('setImmediate()');
+
+function makeTimerGuard(name: string): (original: () => unknown) => () => unknown {
+  const refuse = refusal(name, 'clock', () => 0);
+  return memoize((original) => guard(original, refuse));
 }
 
 /** What {@link refuseTakenClocks} has put in place. Until a program replaces these, no step has to. */
@@ -242,20 +268,27 @@ export function refuseInSteps<Key extends PropertyKey>(
   owner: Partial<Record<Key, unknown>> | undefined,
   key: Key,
   refuse: () => unknown,
-  isRefused: (given: readonly unknown[]) => boolean = () => true,
+  isRefused?: (given: readonly unknown[]) => boolean,
 ): void {
   const original = owner?.[key];
   if (owner === undefined || typeof original !== 'function') return;
-  // A proxy keeps the function's properties, such as `process.hrtime.bigint`.
-  const wrapper = new Proxy(original, {
-    apply: (target, self, given: unknown[]) =>
-      depth > 0 && isRefused(given)
-        ? (Reflect.apply(refuse, undefined, given) as unknown)
-        : (Reflect.apply(target, self, given) as unknown),
-  });
+  const wrapper = guard(original as () => unknown, refuse, isRefused);
   owner[key] = wrapper;
   if (!areRareClocksWrapped)
     unwrapRareClocks.push(() => owner[key] === wrapper && (owner[key] = original));
+}
+
+function guard(
+  original: () => unknown,
+  refuse: () => unknown,
+  isRefused: (given: readonly unknown[]) => boolean = () => true,
+): () => unknown {
+  return wrapInvisibly(original, {
+    apply: (_, self, given): unknown =>
+      depth > 0 && isRefused(given)
+        ? Reflect.apply(refuse, undefined, given)
+        : Reflect.apply(original, self, given),
+  });
 }
 
 /**
@@ -270,6 +303,7 @@ export function refuseTakenClocks(): void {
   refuseInSteps(holderOf(performance, 'now'), 'now', refuseNow);
   refuseInSteps(holderOf(crypto, 'randomUUID'), 'randomUUID', refuseUuid);
   refuseInSteps(holderOf(crypto, 'getRandomValues'), 'getRandomValues', refuseValues);
+  if (areRareClocksWrapped) replaceTimers();
   taken = { random: Math.random, Date };
 }
 
@@ -338,9 +372,9 @@ export async function keepingGlobals(work: () => Promise<void>): Promise<void> {
 interface Runtime {
   readonly process?: Partial<Record<'hrtime' | 'uptime', unknown>>;
   readonly Temporal?: { readonly Now?: Partial<Record<string, unknown>> };
-  setTimeout?: unknown;
-  setInterval?: unknown;
-  setImmediate?: unknown;
+  setTimeout?: () => unknown;
+  setInterval?: () => unknown;
+  setImmediate?: () => unknown;
   fetch?: unknown;
 }
 
@@ -356,13 +390,8 @@ function wrapRareClocks(): void {
   const formats = Intl.DateTimeFormat.prototype;
   refuseInSteps(formats, 'formatToParts', refusal(`${formatter}.formatToParts()`), isWithoutDate);
   wrapFormatGetter(formats);
-  for (const name of ['setTimeout', 'setInterval', 'setImmediate'] as const) {
-    refuseInSteps(
-      runtime,
-      name,
-      refusal(`${name}()`, 'clock', () => 0),
-    );
-  }
+  // Steps replace nothing after `refuseTakenClocks`.
+  if (taken !== undefined) replaceTimers();
   // An answer that never arrives.
   refuseInSteps(
     runtime,

@@ -122,7 +122,7 @@ const [ownFrame = ''] = new Error().stack?.split('\n').slice(1) ?? [];
 const ownFolder = dirname(positionIn(ownFrame)?.path ?? '');
 const ownFolders = [ownFolder, join(ownFolder, 'wire'), join(dirname(ownFolder), 'testing')];
 /** As source, these modules lie between the user's code and the functions of Node that they wrap. */
-const wrappers = ['date-control.ts', 'programs/globals.ts'].map((file) =>
+const wrappers = ['global-wrappers.ts', 'programs/globals.ts'].map((file) =>
   join(dirname(ownFolder), file),
 );
 

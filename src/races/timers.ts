@@ -1,5 +1,5 @@
 import { createHook } from 'node:async_hooks';
-import { controlDate } from '../date-control.ts';
+import { controlDate } from '../global-wrappers.ts';
 import { realTime } from './activity.ts';
 import { isSignalModule, isTimerModule, NodeTimer } from './node-internals.ts';
 import { callers, currentCallSite, isLibrary, type CallSite } from './call-sites.ts';
