@@ -12,7 +12,7 @@ import { showsWitness } from '../protocol/property-scopes.ts';
 import type { AuditedOutcome } from './audited.ts';
 import type { CheckResult } from './check.ts';
 import { unlessSkipping } from './hard-histories.ts';
-import type { SearchOutcome } from './search.ts';
+import { isCutShort, type SearchOutcome } from './search.ts';
 
 /** Turns the outcome of any search into the result of the check. No other function makes one or sets its verdict. */
 export function conclude(
@@ -36,7 +36,7 @@ export function conclude(
   const properties = isTooShort === true ? bounded.map(withoutPass) : bounded;
   const verdict = verdictOf({ ...outcome, properties, machine }, options);
   // The rest of the check could still find an error in a chart, or states that must not be merged.
-  const isUnfinished = isTooShort === true || outcome.ending === 'interrupted';
+  const isUnfinished = isTooShort === true || (machine === undefined && isCutShort(outcome.ending));
   const fields = {
     ...found,
     verdict: isUnfinished && verdict !== 'violated' ? 'unknown' : verdict,

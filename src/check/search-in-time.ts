@@ -9,7 +9,7 @@ import { hasTrait, showsWitness } from '../protocol/property-scopes.ts';
 import type { AsyncCheckOptions } from './check.ts';
 import { verdictOnProperties } from './conclude.ts';
 import { endlessWait, type Doubt } from './doubts.ts';
-import { slicesOf, type SearchOutcome, type SlicedSearch } from './search.ts';
+import { isCutShort, slicesOf, type SearchOutcome, type SlicedSearch } from './search.ts';
 import { SideSearch } from './side-search.ts';
 import { perform, wait, type Waiting } from './waiting.ts';
 import { workOfRun } from './work.ts';
@@ -183,7 +183,10 @@ function unlessTooShort(outcome: SearchOutcome, others: readonly SideSearch[]): 
       .sort((one, other) => other.from + other.ticks - one.from - one.ticks)[0];
   const endless =
     lastOf(fromStart, model.time.horizon!) ?? lastOf(started, model.time.horizon! + 1);
-  const cut = others.reduce(unlessCut, outcome);
+  const cut = others.reduce(unlessCut, {
+    ...outcome,
+    isTooShort: outcome.isTooShort ?? isCutShort(outcome.ending),
+  });
   if (endless === undefined) return cut;
   return { ...cut, isTooShort: true, doubts: [...doubts, endlessWait(model, endless)] };
 }
@@ -287,10 +290,8 @@ function refutes(bounded: SearchOutcome, aged: SearchOutcome): boolean {
 /** The outcome up to the default horizon, on whose counts programs rely, wherever a better search agrees with it. */
 function corrected(bounded: SearchOutcome, better: SearchOutcome): SearchOutcome {
   const sideOf = (verdict: string) => verdict.replace(' in bounds', '');
-  const isCut = bounded.ending !== 'complete' && bounded.ending !== 'stopped';
-  if (better.isTooShort === true) return better;
-  if (isCut || sideOf(verdictOnProperties(bounded)) !== sideOf(verdictOnProperties(better)))
-    return better;
+  if (isCutShort(bounded.ending) || better.isTooShort === true) return better;
+  if (sideOf(verdictOnProperties(bounded)) !== sideOf(verdictOnProperties(better))) return better;
   const properties = bounded.properties.map((own, at): PropertyResult => {
     const other = better.properties[at]!;
     if (other.verdict === 'unknown' || (own.verdict === 'unknown' && bounded.ending === 'stopped'))

@@ -43,6 +43,14 @@ export interface KnownSteps {
   readonly properties: readonly string[];
 }
 
+/** How a limit or the caller has ended a search. */
+export type EarlyEnding = Exclude<SearchResult['ending'], 'complete' | 'stopped'>;
+
+/** Whether a search has ended before it was complete or had found a violation. */
+export function isCutShort(ending: SearchResult['ending']): ending is EarlyEnding {
+  return ending !== 'complete' && ending !== 'stopped';
+}
+
 /** The known steps of a single search. */
 export function knownStepsOf(found: SearchResult, tables: StateSlots): readonly KnownSteps[] {
   const properties = found.properties.map(({ name }) => name);

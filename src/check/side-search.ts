@@ -11,7 +11,7 @@ import type { Ages, Model } from '../protocol/model.ts';
 import { hasTrait } from '../protocol/property-scopes.ts';
 import { CheckRun } from './check-run.ts';
 import type { AsyncCheckOptions } from './check.ts';
-import type { SearchOutcome } from './search.ts';
+import { isCutShort, type EarlyEnding, type SearchOutcome } from './search.ts';
 import { wait, type Waiting } from './waiting.ts';
 import { workOfRun } from './work.ts';
 
@@ -31,7 +31,7 @@ export class SideSearch {
   /** The first step or property that gives another result half a tick later. */
   betweenTicks: string | undefined;
   /** The limit of the caller that has ended it, if one has. */
-  cutBy: Exclude<SearchOutcome['ending'], 'complete' | 'stopped'> | undefined;
+  cutBy: EarlyEnding | undefined;
   /** The longest wait that it has met, also before a restart. */
   longestWait: Wait | undefined;
   readonly #model: Model;
@@ -83,7 +83,7 @@ export class SideSearch {
         if (isShortOfMemory?.() === true) run.stop('bytesMax');
         else if (run.advance(statesPerSlice)) return onProgress?.(run.progress());
         const { ending } = (this.#outcome = this.#outcomeOf(run));
-        if (ending !== 'complete' && ending !== 'stopped') this.cutBy = ending;
+        if (isCutShort(ending)) this.cutBy = ending;
       });
       yield* wait(pause?.());
     }
