@@ -1,4 +1,11 @@
-import { check, checkText, plainPalette, type CheckResult, type Protocol } from '#faultline';
+import {
+  check,
+  checkText,
+  plainPalette,
+  propertiesFor,
+  type CheckResult,
+  type Protocol,
+} from '#faultline';
 import { describe, expect, it } from 'vitest';
 import type { AsyncCheckOptions } from '../../src/check/check.ts';
 import { exitCodeOf } from '../../src/cli/options/options.ts';
@@ -95,6 +102,19 @@ describe('A default horizon', () => {
     const verdictAt = async (horizon: number) =>
       (await check(protocol, { time: { horizon } })).verdict;
     expect([await verdictAt(8), await verdictAt(advised)]).toEqual(['holds in bounds', 'violated']);
+  });
+
+  it('passes if a bound of the user ends every run before it', async () => {
+    const protocol = timed({ p: breakingIf((ms) => ms >= 86_400_000), other });
+    expect((await check(protocol, { depthMax: 5 })).verdict).toBe('holds in bounds');
+  });
+
+  it('passes no property beside a violated one', async () => {
+    const late = timed({ p: breakingIf((ms) => ms >= 300_000), other });
+    const early = propertiesFor().invariant('never', () => false);
+    const protocol = { ...late, properties: { ...late.properties, early } } as Protocol;
+    const { properties } = await check(protocol, { keepGoing: true });
+    expect(properties.map(({ verdict }) => verdict)).toEqual(['unknown', 'violated']);
   });
 
   it.each([2, 7, 60, 3600])('does not take a period of %i ticks for a wait', async (ticks) => {

@@ -2,6 +2,7 @@
 import { firstAges } from '../engine/system/ages.ts';
 import type { StartedWait } from '../engine/system/clock-reads.ts';
 import { horizonAskedBy, withDefaultHorizon } from '../engine/system/horizon.ts';
+import type { ProcessTable } from '../engine/system/process-table.ts';
 import { countsSteps } from '../engine/verdict/obsolete-reduction.ts';
 import type { AgingResult, PropertyResult } from '../engine/verdict/verdict.ts';
 import type { Model } from '../protocol/model.ts';
@@ -109,7 +110,7 @@ function* ofAging(
   aging: SideSearch,
 ): Waiting<SearchOutcome> {
   const outcome = yield* withHalfTick(model, options, aging.decided!, aging);
-  const verdict = outcome.isTooShort === true ? 'unknown' : verdictOnProperties(outcome);
+  const verdict = isCutShort(outcome.ending) ? 'unknown' : verdictOnProperties(outcome);
   return { ...outcome, aging: { ...reportOf(aging), verdict } };
 }
 
@@ -168,7 +169,6 @@ function* withLongerHorizons(
 
 /** Keeps a search up to a default horizon from passing if a wait outlasts it, or if a limit has ended a longer search. */
 function unlessTooShort(outcome: SearchOutcome, others: readonly SideSearch[]): SearchOutcome {
-  if (verdictOnProperties(outcome) === 'violated') return outcome;
   const { model, waits, knownSteps, doubts = [] } = outcome;
   const fromStart = [waits?.longest, ...others.map(({ longestWait }) => longestWait)].flatMap(
     (one) => (one === undefined ? [] : { ...one, from: 0 }),
@@ -176,6 +176,8 @@ function unlessTooShort(outcome: SearchOutcome, others: readonly SideSearch[]): 
   const processes = knownSteps.flatMap(({ tables, isExplored }) =>
     isExplored ? tables.processes : [],
   );
+  // A bound of the user may end all runs earlier.
+  if (processes.length > 0 && !processes.some(reachesHorizon)) return outcome;
   const started = processes.flatMap(({ clockReads }) => [...clockReads.firstWaits.values()]);
   const lastOf = (some: readonly StartedWait[], endMin: number) =>
     some
@@ -188,14 +190,21 @@ function unlessTooShort(outcome: SearchOutcome, others: readonly SideSearch[]): 
     isTooShort: outcome.isTooShort ?? isCutShort(outcome.ending),
   });
   if (endless === undefined) return cut;
-  return { ...cut, isTooShort: true, doubts: [...doubts, endlessWait(model, endless)] };
+  const told = verdictOnProperties(outcome) === 'violated' ? [] : [endlessWait(model, endless)];
+  return { ...cut, isTooShort: true, doubts: [...doubts, ...told] };
+}
+
+function reachesHorizon(table: ProcessTable): boolean {
+  return Array.from({ length: table.localCount }).some((_, local) => table.isAtHorizon(local));
 }
 
 /** Keeps an outcome from passing if a limit has ended a search that might have found a violation. */
 function unlessCut(outcome: SearchOutcome, { cutBy }: SideSearch): SearchOutcome {
-  if (cutBy === undefined || verdictOnProperties(outcome) === 'violated') return outcome;
-  const isFirst = outcome.ending === 'complete' || cutBy === 'interrupted';
-  return { ...outcome, isTooShort: true, ending: isFirst ? cutBy : outcome.ending };
+  if (cutBy === undefined) return outcome;
+  const isCause =
+    verdictOnProperties(outcome) !== 'violated' &&
+    (outcome.ending === 'complete' || cutBy === 'interrupted');
+  return { ...outcome, isTooShort: true, ending: isCause ? cutBy : outcome.ending };
 }
 
 /** Searches with half the tick if a step or property can tell the moments between two ticks from the ticks themselves. */

@@ -273,6 +273,57 @@ describe('A call that reads more with an older time', () => {
   });
 });
 
+describe('A window of one tick between the thresholds of two times', () => {
+  const isExpired = (view: View, id: string, ms = 90_000) =>
+    view.process(id).now - (view.process(id).context.since as number) >= ms;
+  /** The server counts a lease from its start, and the holder from the time that `since` returns. */
+  const granted = (since: (given: Given) => number, fields: Fields = {}, trustedMs = 90_000) =>
+    protocolWith({
+      roles: () => ({
+        server: role(
+          chart({
+            context: () => ({ since: Date.now() }),
+            entry: send('holder', (() => ({ type: 'grant', at: Date.now() })) as never),
+          }),
+        ),
+        holder: role(
+          chart({ context: { since: 0 }, on: { grant: { actions: assign({ since }) } } }),
+        ),
+      }),
+      time: { ...time, delayMax: 3 },
+      properties: ({ invariant }) => ({
+        safe: invariant(
+          'the holder gives up first',
+          (view) => !isExpired(view, 'server') || isExpired(view, 'holder', trustedMs),
+        ),
+      }),
+      ...fields,
+    });
+  const sent = ({ event }: Given) => event.at!;
+  const crossing: Fields = {
+    properties: ({ stepInvariant }) => ({
+      lasts: stepInvariant(
+        'the lease never expires',
+        (before, after) => isExpired(before, 'server') || !isExpired(after, 'server'),
+      ),
+    }),
+  };
+
+  it.each([
+    ['a late grant', granted(() => Date.now())],
+    ['a margin that is too small', granted(() => Date.now(), {}, 88_000)],
+    ['an older time with a longer limit', granted((given) => sent(given) - 1000, {}, 92_000)],
+    ['drift', granted(sent, { faults: { drift: { ticks: 1, roles: ['holder'] } } })],
+    ['the two states of a tick', granted(sent, crossing)],
+  ])('is found for %s', (_, protocol) => {
+    expect(ticksIn(checked(protocol))).toBe(90);
+  });
+
+  it('is closed by a margin', () => {
+    expect(checked(granted(() => Date.now(), {}, 87_000)).verdict).toBe('holds');
+  });
+});
+
 describe('A message with a time', () => {
   const isFirst = ({ context, event }: Given) => event.at === context.first;
   const ping = send('server', (() => ({ type: 'ping', at: Date.now() })) as never);

@@ -1,4 +1,5 @@
 import { FaultlineError } from '../../errors.ts';
+import { getOrMake } from '../../maps.ts';
 import { startTime } from '../../protocol/clock-time.ts';
 import type { Ages, Model } from '../../protocol/model.ts';
 import { areSameItems } from '../../protocol/plain-data.ts';
@@ -92,7 +93,7 @@ const sumsMax = 12;
  * 2. With open gaps made longer, the result is the same, with its times moved alike.
  * 3. Each time that the call makes is recent, so that its place among the other times is exact.
  *
- * Test 2 finds thresholds, also on several gaps at once. It misses a result that differs only in a short and distant window of ages.
+ * Test 2 finds thresholds, also on several gaps at once. It misses a result that differs only in a short and distant window of one time's ages.
  */
 export class AgeTests {
   /** The number of calls that were repeated. One with many times counts as several. */
@@ -106,6 +107,8 @@ export class AgeTests {
   readonly #swept = new Set<string>();
   /** For each pattern of a call, the lengths of the open gaps with which it was last tested. */
   readonly #shortest = new Map<string, readonly number[]>();
+  /** For each kind of call and order of its times, the indices of the moves that cross a threshold: see `#testThresholds`. */
+  readonly #crossing = new Map<string, readonly number[]>();
   #isBetweenFound = false;
   /** Later calls of a kind take turns at the first two dates. */
   #turn = 0;
@@ -129,7 +132,9 @@ export class AgeTests {
       asText,
     )}`;
     const mayWait = branch !== undefined && call.predicate?.isConstraint !== true;
-    if (mayWait && this.#isFirst(context)) this.#noteWait(tested);
+    const sorted = sortedTimes(tested);
+    const order = `${context} ${times.map(({ time }) => sorted.indexOf(time)).join()} ${sorted.indexOf(call.now ?? 0)}`;
+    if (mayWait && this.#isFirst(`${context} ${sorted.length}`)) this.#noteWaits(tested);
     if (ages === undefined) return this.#testHalfTick(tested);
     const known = withSums(ages, times);
     const made = withSums(ages, tested.split.times);
@@ -167,17 +172,56 @@ export class AgeTests {
       if (isNew) this.#testHalfTicksOf(tested, gap);
     }
     if (gaps.length > 1) this.#testGapsTogether(ages, tested, gaps, kind);
+    if (gaps.length > 0 && sorted.length > 2) this.#testThresholds(ages, tested, gaps, order);
   }
 
-  /** Repeats a call later, with the same stored times. */
-  #noteWait(call: Tested): void {
-    const branchAfter = (ticks: number) => {
-      const ms = ticks * this.#tick;
-      const [, branch] = this.#resultOf(call, ms, unchanged, (time) => time + ms).shape;
-      return branch ?? 'error';
+  /** Repeats a call later with the same stored times, and with each gap between them made longer. */
+  #noteWaits(call: Tested): void {
+    const stretches = sortedTimes(call)
+      .slice(0, -1)
+      .map((older) => (ms: number) => this.#resultOf(call, -ms, stretching(older, ms)));
+    const later = (ms: number) => this.#resultOf(call, ms, unchanged, (time) => time + ms);
+    for (const resultAfter of [later, ...stretches]) {
+      const shapes = new Map([[0, call.split.shape]]);
+      const shapeAt = (ticks: number) =>
+        getOrMake(shapes, ticks, () => resultAfter(ticks * this.#tick).shape);
+      const first = this.longest?.ticks ?? 0;
+      // Data such as a duration never stops changing. Then only the branch counts, which comes first in a shape.
+      const ticks =
+        endOfWait((at) => JSON.stringify(shapeAt(at), asText), first) ??
+        endOfWait((at) => shapeAt(at)[1], first);
+      if (ticks !== undefined) this.longest = { what: call.what, ticks };
+    }
+  }
+
+  /**
+   * Looks for a window between the thresholds of two times, as when a lease has expired for its server and is still valid for
+   * its holder. An open gap moves both times together, so the window may be one tick among hundreds. Moving only some of the
+   * times shows where the first threshold is.
+   */
+  #testThresholds(ages: Ages, call: Tested, gaps: readonly OpenGap[], order: string): void {
+    const { unitMs } = ages;
+    const sorted = sortedTimes(call);
+    const moves = partialMoves(sorted, gaps);
+    const crosses = (index: number) => {
+      const shapeAt = (units: number, gap?: OpenGap) => {
+        const { sign, isMoved } = moves[index]!;
+        const ms = sign * units * unitMs;
+        const stretch = gap === undefined ? unchanged : stretching(gap.older, unitMs);
+        return this.#resultOf(call, ms, (time) => stretch(time) + (isMoved(time) ? ms : 0)).shape;
+      };
+      const far = Math.ceil(farMs / unitMs);
+      const last = shapeAt(far);
+      if (areSameItems(last, call.split.shape) || !areSameItems(last, shapeAt(far + 1)))
+        return false;
+      const units = leastUpTo(far, (count) => areSameItems(shapeAt(count), last));
+      // The threshold concerns a gap if it comes sooner when that gap is longer.
+      const concerned = gaps.filter((gap) => areSameItems(shapeAt(units - 1, gap), last));
+      for (const gap of concerned) this.#testGap(ages, call, gap, [units]);
+      return concerned.length > 0;
     };
-    const ticks = endOfWait(branchAfter, this.longest?.ticks ?? 0);
-    if (ticks !== undefined) this.longest = { what: call.what, ticks };
+    const key = `${order} ${gaps.map(({ older }) => sorted.indexOf(older)).join()} ${moves.length}`;
+    this.#crossing.set(key, (this.#crossing.get(key) ?? [...moves.keys()]).filter(crosses));
   }
 
   /** Makes each gap longer while others are long, too. */
@@ -393,6 +437,42 @@ function isMoved(before: SplitData, after: SplitData, retime: Retime): boolean {
     areSameItems(before.shape, after.shape) &&
     before.times.every(({ time }, at) => after.times[at]?.time === retime(time))
   );
+}
+
+/** The different times that a call gets, with that of its clock, the oldest first. */
+function sortedTimes({ times, now }: Tested): readonly number[] {
+  const all = [...times.map(({ time }) => time), ...(now === undefined ? [] : [now])];
+  return [...new Set(all)].sort((one, other) => one - other);
+}
+
+/** A way to move some times into the past (-1) or the future (1). */
+interface PartialMove {
+  readonly sign: -1 | 1;
+  readonly isMoved: (time: number) => boolean;
+}
+
+/** The moves that make each exact gap longer, and those that take a single time away from the open gaps. */
+function partialMoves(sorted: readonly number[], gaps: readonly OpenGap[]): readonly PartialMove[] {
+  const inner = sorted.slice(1, -1);
+  const exact = sorted.slice(0, -1).filter((one) => !gaps.some(({ older }) => older === one));
+  return [
+    ...exact.map((one): PartialMove => ({ sign: -1, isMoved: (time) => time <= one })),
+    ...inner.map((one): PartialMove => ({
+      sign: one <= gaps[0]!.older ? -1 : 1,
+      isMoved: (time) => time === one,
+    })),
+  ];
+}
+
+/** The least positive integer that passes a test, if all higher ones pass, too. Small results take few calls. */
+function leastUpTo(max: number, passes: (count: number) => boolean): number {
+  let [low, high] = [0, max];
+  while (high - low > 1) {
+    const next = Math.min(2 * low + 1, Math.floor((low + high) / 2));
+    if (passes(next)) high = next;
+    else low = next;
+  }
+  return high;
 }
 
 /** The lists of two or more gaps, the short ones first. Of many gaps, only the pairs, all but one, and all. */

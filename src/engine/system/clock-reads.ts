@@ -174,7 +174,7 @@ export function endOfWait(wayAt: (ticks: number) => unknown, first: number): num
   const future = 2 ** futureBits;
   const last = wayAt(future);
   let [early, late] = [first, future];
-  if (last === undefined || wayAt(early) === last) return undefined;
+  if (last === undefined || wayAt(early) === last || wayAt(future / 2) !== last) return undefined;
   while (late - early > 1) {
     const middle = Math.floor((early + late) / 2);
     if (wayAt(middle) === last) late = middle;

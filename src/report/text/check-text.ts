@@ -417,9 +417,12 @@ function undecidedText(result: ExplainedCheck): string {
   const limited = result.aging === undefined ? 'time' : 'the number of states';
   const limit = `The limit on ${result.ending === 'bytesMax' ? 'memory' : limited} was reached`;
   const what = result.ending === 'interrupted' ? 'The check was interrupted' : limit;
-  const rest = result.properties.some(({ verdict }) => verdict === 'unknown')
-    ? `${(result.covering ?? result.aging) === undefined ? 'liveness ' : ''}properties were decided`
-    : 'merged states were compared';
+  if (result.aging !== undefined) return `${completeText(result)} ${what} in a further search.`;
+  const isDecided = result.properties.every(({ verdict }) => verdict !== 'unknown');
+  const rest =
+    isDecided && result.merging.made < result.merging.needed
+      ? 'merged states were compared'
+      : `${result.covering === undefined ? 'liveness ' : ''}properties were decided`;
   return `${completeText(result)} ${what} before all ${rest}.`;
 }
 
