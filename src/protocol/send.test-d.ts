@@ -1,4 +1,4 @@
-import { assign, emit, setup } from 'xstate';
+import { assign, createMachine, emit, enqueueActions, setup } from 'xstate';
 import type { ProcessId, Received, Sent } from './role.ts';
 import { broadcast, reply, send, withEvent } from './send.ts';
 
@@ -157,4 +157,64 @@ setup({
     range: send('boss', { type: 'range', from: 3 }),
     greet: send('boss', { type: 'hi', from: 'clerk' }),
   },
+});
+
+// A chart that doesn't declare `emitted` can send any message.
+createMachine({
+  context: { boss: 'boss', peers: ['p1'] },
+  entry: [send('boss', { type: 'ask', ballot: 1 }), broadcast(['p1'], { type: 'note' })],
+  exit: enqueueActions(({ context, enqueue }) => {
+    enqueue(send(context.boss, { type: 'ask', ballot: 1 }));
+    enqueue(reply(({ context: { boss } }) => ({ type: 'vote', boss })));
+  }),
+  on: {
+    ask: { actions: reply(({ event }) => ({ type: 'vote', about: event.type })) },
+    go: {
+      actions: broadcast(
+        ({ context }) => context.peers,
+        ({ context }) => ({ type: 'note', boss: context.boss }),
+      ),
+    },
+    // @ts-expect-error A message has a type.
+    typeless: { actions: send('boss', { ballot: 1 }) },
+    // @ts-expect-error A computed message has a type, too.
+    computed: { actions: reply(() => ({ ballot: 1 })) },
+  },
+});
+
+createMachine({ entry: 'ask' }, { actions: { ask: send('boss', { type: 'ask', ballot: 1 }) } });
+
+setup({}).createMachine({ entry: send('boss', { type: 'ask', ballot: 1 }) });
+
+setup({
+  actions: {
+    ask: send('boss', { type: 'ask', ballot: 1 }),
+    vote: reply((_, { ballot }: { ballot: number }) => ({ type: 'vote', ballot })),
+    tell: enqueueActions(({ enqueue }) => {
+      enqueue(broadcast(['p1'], { type: 'note' }));
+    }),
+  },
+})
+  .createMachine({ entry: ['ask', { type: 'vote', params: { ballot: 1 } }] })
+  .provide({ actions: { ask: send('boss', { type: 'note' }) } });
+
+setup({
+  types: { context: types.context, events: types.events },
+  actions: { tell: send(({ context }) => context.boss, { type: 'note' }) },
+}).createMachine({
+  context: { boss: 'boss', peers: [], ballot: 0 },
+  on: { ask: { actions: reply(({ event }) => ({ type: 'vote', ballot: event.ballot })) } },
+});
+
+const askBoss = send('boss', { type: 'ask', ballot: 1 });
+createMachine({ entry: askBoss });
+
+setup({ types: { emitted: types.emitted } }).createMachine({
+  entry: enqueueActions(({ enqueue }) => {
+    enqueue(send('boss', { type: 'note' }));
+    // @ts-expect-error No message is called "vot".
+    enqueue(send('boss', { type: 'vot' }));
+  }),
+  // @ts-expect-error An action that can send any message doesn't fit a chart that declares its messages.
+  exit: askBoss,
 });

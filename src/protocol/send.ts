@@ -1,5 +1,11 @@
 import * as xstate from 'xstate';
-import type { ActionFunction, EventObject, MachineContext, ParameterizedObject } from 'xstate';
+import type {
+  ActionFunction,
+  AnyEventObject,
+  EventObject,
+  MachineContext,
+  ParameterizedObject,
+} from 'xstate';
 import { FaultlineError } from '../errors.ts';
 import type { Fixed } from './records.ts';
 import type { ProcessId, Sent } from './role.ts';
@@ -15,8 +21,25 @@ interface SendArguments<Context, Event> {
 type Expression<Context, Event, P, Value> =
   Value | ((args: SendArguments<Context, Event>, params: P) => Value);
 
-/** The message without its receiver. */
-type Body<Emitted> = Emitted extends { readonly to: ProcessId } ? Omit<Emitted, 'to'> : never;
+/** The message without its receiver. A chart that doesn't declare `emitted` can send any message. */
+type Body<Emitted> =
+  | (Emitted extends { readonly to: ProcessId }
+      ? Omit<Emitted, 'to'> | WithUndefined<Omit<Emitted, 'to'>>
+      : never)
+  // As a branch of the test above, this would make TypeScript 5.0 widen the `type` of a computed message.
+  | (EventObject extends Emitted ? AnyEventObject : never);
+
+/**
+ * Allows `undefined` in an optional field whose type lacks it, such as `set` in a table's `Update`. If a function returns
+ * one of two objects, TypeScript gives each object the keys of the other, as `undefined`.
+ */
+type WithUndefined<Message, Key extends keyof Message = keyof Message> = Key extends unknown
+  ? undefined extends Message[Key]
+    ? never
+    : object extends Pick<Message, Key>
+      ? Omit<Message, Key> & Partial<Pick<Message, Key>>
+      : never
+  : never;
 
 /**
  * Sends a message to one process. Short for XState's `emit({ ...message, to })`.
@@ -41,7 +64,7 @@ export function send<
   message: Expression<Fixed<Context>, Fixed<Event>, P, Fixed<Body<Emitted>>>,
 ): ActionFunction<Context, Event, AllEvents, P, never, never, never, never, Emitted> {
   const eventOf = (args: SendArguments<Context, Event>, params: P) =>
-    withReceiver(valueOf(message, args, params), valueOf(to, args, params));
+    withReceiver(valueOf(message, args, params) as EventObject, valueOf(to, args, params));
   expressions.set(eventOf, to === senderOf ? [message] : [to, message]);
   return xstate.emit(eventOf) as never;
 }
