@@ -16,7 +16,13 @@ export type TableRequest<Columns extends object = Fields> =
   | Update<Columns, RowId>
   | UpdateRows<Columns>
   | DeleteRow<Columns, RowId>
-  | DeleteRows<Columns>;
+  | DeleteRows<Columns>
+  | (string extends keyof Columns
+      ? WithAnySet<Update<Columns, RowId>> | WithAnySet<UpdateRows<Columns>>
+      : never);
+
+/** An update whose `set` can also be `undefined`, as it can in a `TableRequest<Job>`. */
+type WithAnySet<Statement> = Omit<Statement, 'set'> & { readonly set?: UntypedFields[string] };
 
 /**
  * Every reply of a table.
@@ -45,15 +51,27 @@ export interface ColumnTest<Value = Cell> {
 
 type Bound<Value> = Value extends number ? number : Value extends string ? string : never;
 
+/** What a row has to contain: `{ owner: null, until: { lt: 5 } }`. `null` means `is null`. */
+export type RowCondition<Columns extends object = Fields> = string extends keyof Columns
+  ? Readonly<Record<string, Wanted<Columns[keyof Columns]>>>
+  : WantedColumns<Columns>;
+
 // In a list that a function returns, TypeScript gives each object the keys of the others, as `undefined`. A check
 // refuses a message that really contains `undefined`.
-/** What a row has to contain: `{ owner: null, until: { lt: 5 } }`. `null` means `is null`. */
-export type RowCondition<Columns extends object = Fields> = {
+type WantedColumns<Columns> = {
   readonly [Name in (keyof Columns & string) | 'id']?:
     Wanted<Name extends keyof Columns ? Columns[Name] : RowId> | undefined;
 };
 
 type Wanted<Value> = Value | null | ColumnTest<Value>;
+
+/** A condition in a statement. If the columns have no types, you can read its values without a test for `undefined`. */
+type Where<Columns extends object> =
+  | RowCondition<Columns>
+  | (WantedColumns<Columns> & (string extends keyof Columns ? UntypedFields : unknown));
+
+// eslint-disable-next-line @typescript-eslint/no-explicit-any -- Only `any` accepts `undefined` and can be read as a cell.
+type UntypedFields = Readonly<Record<string, any>>;
 
 /** A statement can have a number, which its answer repeats. */
 export interface CallNumber {
@@ -63,7 +81,7 @@ export interface CallNumber {
 /** A statement with a `where` clause. */
 export interface Conditional<Columns extends object = Fields> extends CallNumber {
   /** What the row has to contain. One of several is enough. Left out: the statement is unconditional. */
-  readonly where?: RowCondition<Columns> | readonly RowCondition<Columns>[];
+  readonly where?: Where<Columns> | readonly Where<Columns>[];
 }
 
 /** `select * … where id = row` */
@@ -111,20 +129,23 @@ export interface Insert<
 }
 
 /** `update … set … where id = row and …`. It needs `set`, `add` or both. */
-export interface Update<
-  Columns extends object = Fields,
-  Id extends RowId = string,
-> extends Conditional<Columns> {
+export interface Update<Columns extends object = Fields, Id extends RowId = string>
+  extends Conditional<Columns>, SetClause<Columns> {
   readonly type: 'update';
   readonly row: Id;
-  // Only `any` lets a statement leave the field out, and lets programs read it without a test for `undefined`.
-  // eslint-disable-next-line @typescript-eslint/no-explicit-any
-  readonly set?: string extends keyof Columns ? any : Written<Columns>;
   /** `set column = column + amount`. A column that is null stays null. */
   readonly add?: string extends keyof Columns ? Readonly<Record<string, number>> : Amounts<Columns>;
   /** Whether the answer contains the changed row: `returning *`. */
   readonly returning?: boolean;
 }
+
+// A statement can leave `set` out, but older programs read it without a test for `undefined`. Both compile, because a
+// mapped type that inherits `?` doesn't add `undefined` to a type that mentions `void`.
+type SetClause<Columns> = {
+  readonly [_ in keyof { set?: unknown }]: string extends keyof Columns
+    ? UntypedFields | (UntypedFields & void)
+    : Written<Columns>;
+};
 
 type Written<Columns> = { readonly [Name in keyof Columns]?: Columns[Name] | undefined };
 

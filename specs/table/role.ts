@@ -73,6 +73,8 @@ export function table<
   Given extends Readonly<Record<string, object>> = Readonly<Record<string, Partial<Columns>>>,
   const Name extends string = keyof Columns & string,
 >(rows?: Given, options?: TableOptions<Name>): TableRole<RowOf<Columns, Given[keyof Given], Name>>;
+/** A table whose columns have no types. `ReturnType<typeof table>` takes this last signature. */
+export function table(rows?: RowsById, options?: TableOptions): TableRole<Fields>;
 export function table(rows: RowsById = {}, options: TableOptions = {}): Role {
   const known = { columns: optional(shape.list(shape.text)), ordered: optional(shape.flag) };
   requireShape('table() is called', options, record(known));
@@ -100,17 +102,14 @@ type TableRole<Columns> = Role<
   undefined
 >;
 
-/** The type of a row. `ReturnType<typeof table>` gives `object` as the columns. */
+/** The type of a row. */
 type RowOf<Columns, Initial, Name extends string> = [Columns] extends [never]
   ? RowLike<Initial, Name>
-  : [keyof Columns] extends [never]
-    ? Fields
-    : Columns;
+  : Columns;
 
-/** The type of a row, from the initial rows. Unless the columns are listed, a statement can add others. */
-type RowLike<Initial, Name extends string> = string extends Name
-  ? ColumnsLike<Initial, KeysOf<Initial>> & Fields
-  : ColumnsLike<Initial, Name>;
+/** The type of a row, from the initial rows and the listed columns. Any string can index it, as in a loop over names. */
+type RowLike<Initial, Name extends string> = Fields &
+  ColumnsLike<Initial, string extends Name ? KeysOf<Initial> : Name>;
 
 type ColumnsLike<Initial, Name extends string> = {
   readonly [Column in Name]: ColumnLike<CellsOf<Initial, Column>>;

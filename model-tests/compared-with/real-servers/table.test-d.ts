@@ -11,6 +11,7 @@ import {
 import { caller } from 'faultline/specs/caller';
 import { table } from 'faultline/specs/table';
 import type { Fields, Row, TableRequest, TableResponse, Update } from 'faultline/specs/table';
+import type { ColumnTest, RowCondition, UpdateRows } from 'faultline/specs/table';
 import { assign, setup } from 'xstate';
 
 interface Job {
@@ -69,8 +70,32 @@ setup({ types: { events: {} as Received<Row<Job>>, emitted: {} as Sent<Update> }
       where: [{ x: null }, { y: { lt: 5 } }],
     })),
     send('db', { type: 'update', row: 'a', add: { x: 1 } }),
+    send('db', ({ event: { row } }) =>
+      row === 'a' ? { type: 'update', row, add: { x: 1 } } : { type: 'update', row, set: { x: 1 } },
+    ),
+    // @ts-expect-error -- A bound is a number or text.
+    send('db', { type: 'update', row: 'a', set: {}, where: { x: { lt: true } } }),
   ],
 });
+
+// Programs read statements without tests for `undefined`, as an adapter to a real database does.
+type Cell = Fields[string];
+interface Audited extends Update {
+  readonly user: string;
+}
+export const written = ({ set }: Audited | UpdateRows): Fields => set;
+export const pairs = ({ set }: Update): (readonly [string, Cell])[] =>
+  Object.entries(set).map(([name, cell]) => [name, cell]);
+export const conditions = ({ where = [] }: Update): RowCondition[] => [where].flat();
+export const tests = (condition: RowCondition): (Cell | ColumnTest)[] => Object.values(condition);
+export const seed = (rows: Parameters<typeof table>[0] = {}): Fields[] => Object.values(rows);
+export const optional = (set?: Fields): TableRequest => ({
+  type: 'update',
+  row: 1,
+  set,
+  add: { n: 1 },
+});
+export const increment: Update = { type: 'update', row: 'a', add: { n: 1 } };
 
 export const cellOf = (view: ViewOf<{ db: ReturnType<typeof table> }>) =>
   view.process('db').context.rows.a?.n;
@@ -119,8 +144,9 @@ defineProtocol({
           open.until < 3 && open.status !== 'taken' && open.owner === 'a' && open.done === true,
           open.addedLater === 1,
           listed.until < 3 && listed.note === 'x',
+          names.every((name) => listed[name] !== null),
           // @ts-expect-error -- There is no such column.
-          listed.untl === 1,
+          typed.untl === 1,
           typed.owner?.startsWith('a'),
           // @ts-expect-error -- There is no such status.
           typed.status === 'fre',
