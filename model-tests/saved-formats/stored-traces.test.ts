@@ -1,9 +1,14 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { replayTrace, traceFromJson } from '#faultline';
 import { describe, expect, it } from 'vitest';
+import { earlierServerNotes } from '../../src/traces/files/earlier-servers.ts';
+import { linkIn } from '../../src/traces/files/link.ts';
+import { traceOfLink } from '../../src/traces/files/trace-link.ts';
 import { everySpec } from '../support/every-spec.ts';
+import { inserts, rewatch } from './server-protocols.ts';
 
 const folder = new URL('.', import.meta.url);
+const read = (name: string) => traceFromJson(readFileSync(new URL(name, folder), 'utf8'));
 
 describe('Traces stored by earlier versions', () => {
   it.each([
@@ -12,17 +17,60 @@ describe('Traces stored by earlier versions', () => {
     // In this trace, a clock drifts in a step of its own. Now it drifts during a tick.
     ['leader-lease-drift.json', 4],
   ])('can still be replayed: %s', async (name, steps) => {
-    const file = await traceFromJson(readFileSync(new URL(name, folder), 'utf8'));
+    const file = await read(name);
     const protocol = everySpec.find(({ id }) => id === file.protocol);
     expect(protocol && replayTrace(protocol, file).steps).toHaveLength(steps);
+  });
+
+  it.each([
+    [
+      'rewatch-remembered.json',
+      '#rewatch/-?t=0.1.1.1.1&k=734a14',
+      rewatch(),
+      { steps: 4, notes: 0 },
+    ],
+    [
+      'rewatch-forgotten.json',
+      '#rewatch/-?t=0.1.1.1.1.1.1&k=f7b422',
+      rewatch(),
+      { steps: 6, notes: 1 },
+    ],
+    ['inserts-unordered.json', '#inserts/-?t=0.1&k=d1c182', inserts(), { steps: 1, notes: 1 }],
+  ])(
+    'replay with their version of a server: %s and %s',
+    async (name, link, protocol, { steps, notes }) => {
+      const linked = traceOfLink(protocol, linkIn(link)!);
+      for (const trace of [replayTrace(protocol, await read(name)), linked.trace]) {
+        expect(trace.steps).toHaveLength(steps);
+        expect(earlierServerNotes(trace.model)).toHaveLength(notes);
+      }
+    },
+  );
+
+  it.each([
+    ['rewatch-forgotten.json', rewatch({ remembersWatches: true })],
+    ['inserts-unordered.json', inserts({ ordered: true })],
+  ])('are rejected if the spec asks for the current behavior: %s', async (name, protocol) => {
+    const file = await read(name);
+    expect(() => replayTrace(protocol, file)).toThrow('FL503');
+  });
+
+  it('are rejected if they fit no version of a server', async () => {
+    const file = await read('rewatch-forgotten.json');
+    expect(() => replayTrace(rewatch(), { ...file, steps: file.steps.slice(0, -1) })).toThrow(
+      'FL503',
+    );
   });
 
   it('are all listed here', () => {
     const stored = readdirSync(folder).filter((name) => name.endsWith('.json'));
     expect(stored.sort()).toEqual([
+      'inserts-unordered.json',
       'leader-lease-drift.json',
       'redlock.json',
       'replicated-store.json',
+      'rewatch-forgotten.json',
+      'rewatch-remembered.json',
     ]);
   });
 });

@@ -108,6 +108,9 @@ export function etcd(given: EtcdOptions = {}): Role {
   });
   return asServer(declared, {
     isOrdered: given.ordered ?? true,
+    ...(given.ordered === undefined && {
+      earlier: { beforeConnections: { chart: server, durable: [] } },
+    }),
     // These are gRPC streams of their own, so a reply can overtake an earlier watch event or the news of an expiry.
     streams: [
       ['watchResponse', 'watchCanceled', 'watchProgress'],

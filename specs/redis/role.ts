@@ -156,6 +156,7 @@ export function redis<const Count extends number | undefined = undefined>(
   });
   return asServer(declared, {
     isOrdered: ordered,
+    ...(given.ordered === undefined && { earlier: { beforeConnections: {} } }),
     requests: requestsFor(scripts),
     asymmetricRequests: {
       eval: {

@@ -91,6 +91,7 @@ export function table(rows: RowsById = {}, options: TableOptions = {}): Role {
   };
   return asServer(role(chartFor(nulls, input.rows), { input, durable: ['rows'], anyOrder }), {
     isOrdered: ordered,
+    ...(Object.keys(options).length === 0 && { earlier: { beforeConnections: {} } }),
     requests: statementsFor(columns),
     messageText: statementText,
     changeTexts: rowChangeTexts,

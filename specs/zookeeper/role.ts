@@ -4,7 +4,7 @@ import type { ProcessId, Sent } from '#faultline';
 import type { Fixed, Role, ServerChart } from '#faultline/internal';
 import { treeChangeTexts, zooKeeperCommand } from './commands.ts';
 import type * as api from './messages.ts';
-import { rememberingService, service, type ServiceInput } from './service.ts';
+import { earlierService, rememberingService, service, type ServiceInput } from './service.ts';
 import { directoryText, isSame, parsePath, type Tree, type Znode } from './tree.ts';
 
 /** What a ZooKeeper ensemble contains in a model. */
@@ -55,12 +55,8 @@ export function ensemble(options: EnsembleOptions): Role<EnsembleChart<string>, 
 export function ensemble(options: EnsembleOptions): Role {
   requireShape('ensemble() is called', options, optionsShape);
   const { sessionsMax, versions = false, shuffled = true, ordered = true } = options;
-  const unlimited = options.remembersWatches === false ? service : rememberingService;
-  const chart =
-    sessionsMax === undefined
-      ? unlimited
-      : unlimited.provide({ guards: { mayOpen: ({ context }) => context.opened < sessionsMax } });
-  const declared = role(chart, {
+  const chart = options.remembersWatches === false ? service : rememberingService;
+  const declared = role(withSessionsMax(chart, sessionsMax), {
     input: inputFor(options),
     // The servers log nodes and sessions, and client libraries set their watches again.
     durable: ['zxid', 'nodes', 'creates', 'sessions', 'opened', 'watches'],
@@ -78,7 +74,23 @@ export function ensemble(options: EnsembleOptions): Role {
     sentences: { 'session *': ({ event }: { event: { type: string } }) => `${event.type} expires` },
     options,
     asymmetricOptions,
+    ...(options.remembersWatches === undefined && { earlier: earlierEnsembles(options) }),
   });
+}
+
+function withSessionsMax(chart: typeof service, sessionsMax: number | undefined): typeof service {
+  if (sessionsMax === undefined) return chart;
+  return chart.provide({ guards: { mayOpen: ({ context }) => context.opened < sessionsMax } });
+}
+
+/** The earlier versions of the role. The oldest one lost its data in a crash, and counted from 0 despite initial nodes. */
+function earlierEnsembles(options: EnsembleOptions) {
+  const chart = withSessionsMax(earlierService, options.sessionsMax);
+  const inputsOf = () => [{ ...inputFor(options), zxid: 0, creates: {} }];
+  return {
+    beforeRestoredWatches: { chart },
+    ...(options.ordered === undefined && { beforeConnections: { chart, inputsOf, durable: [] } }),
+  };
 }
 
 type EnsembleChart<Value> = ServerChart<

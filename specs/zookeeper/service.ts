@@ -362,3 +362,17 @@ export const rememberingService = service.provide({
     })),
   },
 });
+
+/** The service of older traces, whose `setWatch` assumes that the node existed. */
+export const earlierService = service.provide({
+  guards: {
+    hasChanged: ({ context }, asked) =>
+      isOpen(context, asked) && missedEvent(context, { existed: true, ...asked }) !== undefined,
+  },
+  actions: {
+    notifyChanged: reply(({ context }, { path }) => ({
+      type: nodeAt(context, path) === undefined ? 'nodeDeleted' : 'nodeDataChanged',
+      path,
+    })),
+  },
+});

@@ -38,7 +38,17 @@ export interface ServerTraits {
   readonly asymmetricOptions?: Readonly<Record<string, Asymmetry>>;
   /** The reason why a request can rule out symmetry, by its type. */
   readonly asymmetricRequests?: Readonly<Record<string, Asymmetry>>;
+  /**
+   * How the role differed in earlier versions of Faultline, so that their traces and links still replay. Leave a version
+   * out if the user's options choose a behavior that it didn't offer.
+   */
+  readonly earlier?: Readonly<Partial<Record<ServerVersion, Partial<Role>>>>;
+  /** Whether this is such an earlier version. */
+  readonly isEarlier?: boolean;
 }
+
+/** An earlier version of the ready-made servers: before the option `remembersWatches`, or before `ordered`. */
+export type ServerVersion = 'beforeRestoredWatches' | 'beforeConnections';
 
 /** Why symmetric processes are not interchangeable, and what to write instead. Both are parts of an error, without a period. */
 export interface Asymmetry {

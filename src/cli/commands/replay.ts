@@ -3,6 +3,7 @@ import { FaultlineError } from '../../errors.ts';
 import { nearest } from '../../protocol/nearest.ts';
 import { counted, jsonText, onOneLine, wrap } from '../../report/text-layout.ts';
 import { traceFormats, type TraceFormat } from '../../pictures/trace-formats.ts';
+import { earlierServerNotes } from '../../traces/files/earlier-servers.ts';
 import { linkIn, unreadStep, type Link } from '../../traces/files/link.ts';
 import { replayItf } from '../../traces/files/replay-itf.ts';
 import { anyTraceFromJson, replayTrace } from '../../traces/files/replay.ts';
@@ -43,7 +44,8 @@ export const replayCommand: CommandRun<ReplayInput> = async (given) => {
   requireFits(format, link?.choices.length ?? 0);
   const replayed =
     link === undefined ? await replayFile(given, format) : await replayLink(given, link);
-  const { trace, about, notes, isEmpty = false, matched } = replayed;
+  const { trace, about, isEmpty = false, matched } = replayed;
+  const notes = [...replayed.notes, ...earlierServerNotes(trace.model)];
   const text = textOptions(given);
   if (format === 'json' && matched !== undefined) {
     await printText(jsonText({ ...traceToJson(trace, about), matched }));

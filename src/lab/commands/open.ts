@@ -1,4 +1,5 @@
 import { inReadingOrder } from '../../report/text-layout.ts';
+import { earlierServerNotes } from '../../traces/files/earlier-servers.ts';
 import { linkIn, linkText, settingsOf, unreadStep, type Link } from '../../traces/files/link.ts';
 import type { TraceFile } from '../../traces/files/trace-file.ts';
 import { linkToRun, openLink } from '../../traces/files/trace-link.ts';
@@ -62,6 +63,7 @@ export async function openAddress(hash: string): Promise<void> {
       ...(unread === undefined ? [] : [unread]),
       ...lessonNotice(link, lesson),
       ...problems.map(({ problem }) => problem),
+      ...earlierServerNotes(selectedNode(session).stepper.model),
     ];
     openPanes(link, place);
     pageState.value = { kind: 'lab' };
@@ -113,10 +115,10 @@ async function openTrace(file: TraceFile): Promise<void> {
   const steps = trace.steps.map(({ action }) => action);
   const { session } = follow(begin(stepper, trace.initial), { steps });
   const cycled = trace.cycle === undefined ? session : withCycle(session, trace.cycle);
-  showPlay(
-    playOf(settings, cycled),
-    isExact ? [] : ['The network or fault settings of this file cannot be stored in a link.'],
-  );
+  showPlay(playOf(settings, cycled), [
+    ...(isExact ? [] : ['The network or fault settings of this file cannot be stored in a link.']),
+    ...earlierServerNotes(trace.model),
+  ]);
 }
 
 /** Replaces the session and keeps the model. */

@@ -29,6 +29,7 @@ import {
   type Trace,
   type TraceStep,
 } from '../../engine/verdict/trace.ts';
+import { withEarlierServers } from './earlier-servers.ts';
 import { withLostValues, type ItfTrace, type TraceFile, type TraceFileStep } from './trace-file.ts';
 
 /** A property with its name. */
@@ -48,7 +49,7 @@ interface Path {
 /**
  * Replays a trace file with the current version of the protocol. It uses the file's parameters, mutation,
  * network and faults, and takes each step first in the compiled system and then with XState's public
- * `transition`.
+ * `transition`. If the trace doesn't fit a ready-made server, it tries the server's earlier versions.
  *
  * @param given - Read by `traceFromJson`.
  * @returns The trace. It still violates or witnesses the property of the file. If the file has no property,
@@ -66,6 +67,27 @@ export function replayTrace(protocol: Protocol, given: TraceFile): Trace {
   }
   const property = propertyOf(protocol, file);
   const model = modelFor(protocol, file);
+  try {
+    return verifiedTrace(model, file, property);
+  } catch (error) {
+    if (!isUnfit(error)) throw error;
+    for (const earlier of withEarlierServers(model)) {
+      try {
+        return verifiedTrace(modelFor(earlier, file), file, property);
+      } catch (other) {
+        // A file without a property is meant to lead to an error.
+        if (property === undefined && !isUnfit(other)) throw other;
+      }
+    }
+    throw error;
+  }
+}
+
+function isUnfit(error: unknown): boolean {
+  return error instanceof FaultlineError && error.code === 'FL503';
+}
+
+function verifiedTrace(model: Model, file: TraceFile, property: NamedProperty | undefined): Trace {
   const trace =
     replayed(new System(model), file, property) ??
     // As in a check, a cycle may return to equal data with keys in another order.

@@ -17,6 +17,7 @@ import type { Role } from '../../protocol/role.ts';
 import { ModelStepper } from '../simulation/stepper.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { checkDigits } from './check-digits.ts';
+import { withChangedRoles, withEarlierServers, withoutOrder } from './earlier-servers.ts';
 import {
   legacySettings,
   linkLengthMax,
@@ -121,6 +122,7 @@ export function openLink(protocol: Protocol, link: Link): OpenedLink {
     withEarlierRoles(protocol, link, opened, withoutSuspicion) ??
     withEarlierRoles(protocol, link, opened, withoutOrder) ??
     withEarlierRoles(protocol, link, opened, (role) => withoutOrder(withoutSuspicion(role))) ??
+    onEarlierServers(link, opened) ??
     opened
   );
 }
@@ -136,16 +138,12 @@ function withoutSuspicion(role: Role): Role {
   return role.suspectsPaused === true ? { ...role, suspectsPaused: false } : role;
 }
 
-/** A ready-made server with no rules about the order of its messages, of their lists, or of its timers. */
-function withoutOrder(role: Role): Role {
-  const { server } = role;
-  if (server === undefined) return role;
-  return {
-    ...role,
-    failures: undefined,
-    anyOrder: undefined,
-    server: { ...server, isOrdered: false },
-  };
+/** Opens a link whose steps only an earlier version of a ready-made server takes. */
+function onEarlierServers(link: Link, opened: OpenedLink): OpenedLink | undefined {
+  return withEarlierServers(selectedNode(opened.session).stepper.model)
+    .flatMap((protocol) => [protocol, withChangedRoles(protocol, withoutSuspicion)])
+    .map((protocol) => runOfLink(protocol, link))
+    .find(({ problems }) => problems.length === 0);
 }
 
 /**
@@ -161,14 +159,7 @@ function withEarlierRoles(
   const { stepper } = selectedNode(opened.session);
   const roles = Object.values(protocol.rolesFor(stepper.model.parameters));
   if (roles.every((role) => earlierRole(role) === role)) return undefined;
-  const rolesFor: Protocol['rolesFor'] = (parameters) =>
-    Object.fromEntries(
-      Object.entries(protocol.rolesFor(parameters)).map(([name, role]) => [
-        name,
-        earlierRole(role),
-      ]),
-    );
-  const earlier = runOfLink({ ...protocol, rolesFor }, link);
+  const earlier = runOfLink(withChangedRoles(protocol, earlierRole), link);
   if (earlier.problems.length > 0) return undefined;
   const steps = branchOf(earlier.session).flatMap(({ taken }) => taken?.action ?? []);
   const { session } = follow(begin(stepper, link.initial), { steps, cycleStart: link.cycleStart });
