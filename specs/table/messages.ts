@@ -53,7 +53,7 @@ type Bound<Value> = Value extends number ? number : Value extends string ? strin
 
 /** What a row has to contain: `{ owner: null, until: { lt: 5 } }`. `null` means `is null`. */
 export type RowCondition<Columns extends object = Fields> = string extends keyof Columns
-  ? Readonly<Record<string, Wanted<Columns[keyof Columns]>>>
+  ? UntypedFields
   : WantedColumns<Columns>;
 
 // In a list that a function returns, TypeScript gives each object the keys of the others, as `undefined`. A check
@@ -66,9 +66,10 @@ type WantedColumns<Columns> = {
 type Wanted<Value> = Value | null | ColumnTest<Value>;
 
 /** A condition in a statement. If the columns have no types, you can read its values without a test for `undefined`. */
-type Where<Columns extends object> =
-  | RowCondition<Columns>
-  | (WantedColumns<Columns> & (string extends keyof Columns ? UntypedFields : unknown));
+type Where<Columns extends object> = string extends keyof Columns
+  ? | Readonly<Record<string, Wanted<Columns[keyof Columns]>>>
+    | (WantedColumns<Columns> & UntypedFields)
+  : WantedColumns<Columns>;
 
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- Only `any` accepts `undefined` and can be read as a cell.
 type UntypedFields = Readonly<Record<string, any>>;

@@ -88,6 +88,8 @@ export const pairs = ({ set }: Update): (readonly [string, Cell])[] =>
   Object.entries(set).map(([name, cell]) => [name, cell]);
 export const conditions = ({ where = [] }: Update): RowCondition[] => [where].flat();
 export const tests = (condition: RowCondition): (Cell | ColumnTest)[] => Object.values(condition);
+const alternatives = [{ owner: null }, { until: { lt: 5 } }];
+export const either: RowCondition[] = alternatives;
 export const seed = (rows: Parameters<typeof table>[0] = {}): Fields[] => Object.values(rows);
 export const optional = (set?: Fields): TableRequest => ({
   type: 'update',
