@@ -28,18 +28,34 @@ export async function findDataLockWaiters(ask: AskRows): Promise<readonly number
   return hasDeadlock(blockers) ? [] : rows?.map(([id]) => Number(id));
 }
 
-/** The connections that wait for a table or a named lock. */
-export async function findOtherWaiters(ask: AskRows): Promise<readonly number[]> {
+/**
+ * The connections that wait for a table or a named lock.
+ *
+ * @param running - The last statement of each connection. MariaDB lists a prepared statement without its values.
+ */
+export async function findOtherWaiters(
+  ask: AskRows,
+  running: ReadonlyMap<number, SqlStatement | undefined>,
+): Promise<readonly number[]> {
   const waiting: number[] = [];
   const threads = (await ask('show full processlist')) ?? [];
   for (const [id, , , , , , state = '', statement = ''] of threads) {
     if (!/^(?:User lock|Waiting for .* lock)$/.test(state)) continue;
     // A thread that has been granted its lock shows this state until it wakes up.
-    const name = /get_lock\(\s*('[^'\\]*')/i.exec(statement)?.[1];
+    const name =
+      /get_lock\(\s*('[^'\\]*')/i.exec(statement)?.[1] ?? boundLockName(running.get(Number(id)));
     const holder = name && (await ask(`select is_used_lock(${name})`))?.[0]?.[0];
     if (holder !== id && holder !== 'null') waiting.push(Number(id));
   }
   return waiting;
+}
+
+/** The quoted name of a statement's only named lock, if the name is a parameter that needs no escaping. */
+function boundLockName(sql: SqlStatement | undefined): string | undefined {
+  const [before = '', ...calls] = sql?.parts.join(';').split(/\bget_lock ?\( ?/i) ?? [];
+  if (calls.length !== 1 || !/^\? ?,/.test(calls[0]!)) return undefined;
+  const name = sql?.values[before.split('?').length - 1] ?? '';
+  return /^[\w .:/-]+$/.test(name) ? `'${name}'` : undefined;
 }
 
 /** The timeout of a blocked statement. `usualMs` is the session's timeout for its kind of lock. */

@@ -44,6 +44,8 @@ interface ServerState {
   readsDiagnostics: boolean;
   /** The connections that waited for a row when the server was last asked. */
   rowWaiters: readonly number[];
+  /** The last statement of each connection, by its id. */
+  readonly running: Map<number, SqlStatement | undefined>;
   schema?: MysqlSchema | undefined;
 }
 
@@ -95,7 +97,11 @@ class MysqlSession implements Session {
   }
 
   get #server(): ServerState {
-    return this.#link.shared<ServerState>(() => ({ readsDiagnostics: false, rowWaiters: [] }));
+    return this.#link.shared<ServerState>(() => ({
+      readsDiagnostics: false,
+      rowWaiters: [],
+      running: new Map(),
+    }));
   }
 
   get isLendable(): boolean {
@@ -244,6 +250,7 @@ class MysqlSession implements Session {
     const { wire, bytes } = exchange;
     const { sql } = wire;
     this.#undo.follow(exchange);
+    if (this.id !== undefined) this.#server.running.set(this.id, sql);
     if (sql !== undefined) await this.#readSchema();
     if (sql !== undefined && wire.kind !== 'upkeep' && wire.kind !== 'begin') {
       await this.#recordUndo(sql, exchange);
@@ -440,7 +447,8 @@ class MysqlSession implements Session {
     if (rowWaiters === undefined) return undefined;
     this.#server.rowWaiters = rowWaiters;
     const rest = ids.filter((id) => !rowWaiters.includes(id));
-    const others = rest.length === 0 ? [] : await findOtherWaiters(this.#askRows);
+    const others =
+      rest.length === 0 ? [] : await findOtherWaiters(this.#askRows, this.#server.running);
     if (rest.every((id) => others.includes(id))) return true;
     return this.#isMariadb || listed !== undefined ? false : undefined;
   }

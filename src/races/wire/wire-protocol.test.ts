@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { anyData } from '../task.ts';
+import { findOtherWaiters } from './mysql-locks.ts';
 import { mysqlPacket } from './mysql-packets.ts';
 import { mysqlProtocol } from './mysql.ts';
 import { asksForCompression } from './mysql-requests.ts';
@@ -95,5 +96,22 @@ describe('SQL', () => {
   it('keeps its condition in the label, however long its strings are', () => {
     const { label } = describeSql(`update t set a = '${"x''".repeat(3e6)}' where id = 1`, 'mysql');
     expect(label).toMatch(/^update t set a = '.{39}…' where id = 1$/);
+  });
+});
+
+describe('A prepared statement that MariaDB still lists as waiting', () => {
+  it.each([
+    ['select get_lock(?, ?)', ['job', '60']],
+    ["select ?, '?', GET_LOCK( ? , 60)", ['other', 'job']],
+  ])('waits only while another connection has its lock: %s', async (text, values) => {
+    const running = new Map([[7, describeSql(text, 'mysql', values).sql]]);
+    const waitersIf = (holder: string) => {
+      const answers: Record<string, string[][]> = {
+        'show full processlist': [['7', '', '', '', '', '', 'User lock', text]],
+        "select is_used_lock('job')": [[holder]],
+      };
+      return findOtherWaiters((question) => Promise.resolve(answers[question]), running);
+    };
+    expect(await Promise.all(['8', '7', 'null'].map(waitersIf))).toEqual([[7], [], []]);
   });
 });
