@@ -38,6 +38,9 @@ const isIn =
   (state: string, id = 'p') =>
   (view: View) =>
     view.process(id).matches(state);
+const never = (isBad: (view: View) => boolean): Fields => ({
+  properties: ({ invariant }) => ({ fine: invariant('fine', (view) => !isBad(view)) }),
+});
 
 /** The result as the command has it. */
 const checked = (protocol: Protocol, options: CheckOptions = {}) =>
@@ -231,9 +234,6 @@ describe('A call that reads more with an older time', () => {
       }),
       ...fields,
     });
-  const never = (isBad: (view: View) => boolean): Fields => ({
-    properties: ({ invariant }) => ({ fine: invariant('fine', (view) => !isBad(view)) }),
-  });
 
   it.each<[string, (view: View) => boolean, number]>([
     ['a threshold', (view) => age(view) >= 6000 && isOpen(view), 6],
@@ -245,6 +245,27 @@ describe('A call that reads more with an older time', () => {
     ],
   ])('finds the bug behind %s', (_, isBad, ticks) => {
     expect(ticksIn(checked(gated(never(isBad))))).toBe(ticks);
+  });
+
+  it.each(['one', 'other'])('finds a window that is open only to the sender "%s"', (sender) => {
+    const guard = (given: Given & { event: { from?: unknown } }) =>
+      String(given.event.from) === sender && ageOf(given) >= 5000 && ageOf(given) < 10_000;
+    const p = chart({
+      context: () => ({ since: Date.now() }),
+      initial: 'a',
+      states: { a: { on: { take: { guard, target: 'z' } } }, z: {} },
+    });
+    const taking = chart({
+      initial: 'idle',
+      states: { idle: { on: { go: 'asked' } }, asked: { entry: send('p', { type: 'take' }) } },
+    });
+    const node = role(taking, { stimuli: ['go'] } as never);
+    const protocol = protocolWith({
+      roles: () => ({ p: role(p), one: node, other: node }),
+      ...never(isIn('z')),
+      time: { ...time, delayMax: 1 },
+    });
+    expect(ticksIn(checked(protocol))).toBe(5);
   });
 
   it('needs no exact ages if the rest is never true', () => {
@@ -317,6 +338,36 @@ describe('A window of one tick between the thresholds of two times', () => {
     ['the two states of a tick', granted(sent, crossing)],
   ])('is found for %s', (_, protocol) => {
     expect(ticksIn(checked(protocol))).toBe(90);
+  });
+
+  type Lease = { readonly context: { readonly sent: number; readonly since: number } };
+  const overdueMs = ({ context }: Lease) => Date.now() - context.sent - 30_000;
+  it.each([
+    ['stores a duration', Infinity, { overdueMs }],
+    ['has an upper limit, too', 30_000, {}],
+  ])('is found in a step that %s', (_, overdueMaxMs, stored) => {
+    const guard = (given: Lease) =>
+      overdueMs(given) >= 0 &&
+      overdueMs(given) < overdueMaxMs &&
+      Date.now() - given.context.since < 30_000;
+    const p = chart({
+      initial: 'a',
+      states: {
+        a: { on: { grant: { target: 'b', actions: assign({ sent, since: () => Date.now() }) } } },
+        b: { on: { use: { guard, target: 'z', actions: assign(stored as never) } } },
+        z: {},
+      },
+    });
+    const grant = send('p', (() => ({ type: 'grant', at: Date.now() })) as never);
+    const protocol = protocolWith({
+      roles: () => ({
+        server: role(chart({ entry: grant })),
+        p: role(p, { stimuli: ['use'] } as never),
+      }),
+      time: { ...time, delayMax: 2 },
+      ...never(isIn('z')),
+    });
+    expect(ticksIn(checked(protocol))).toBe(30);
   });
 
   it('is closed by a margin', () => {

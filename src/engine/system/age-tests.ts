@@ -62,6 +62,8 @@ const nearTicks = 16;
 const ticksForNewData = growing(multiples(1, nearTicks), 1.5, 1000);
 /** The first gap between two fields gets each length up to 64 ticks. Then lengths grow by a tenth, and later they double. */
 const ticksForNewFields = growing(growing(multiples(1, 64), 1.1, 1000), 2, 2 ** 22);
+/** If moving only some times by years changes nothing, they are moved by each of these numbers of ticks. */
+const ticksForWindows = growing([nearTicks], 2, 256);
 /** Up to this many open gaps are made longer in every combination. */
 const combinedGapsMax = 4;
 /** A call that gets more different times probably keeps a list that grows forever. */
@@ -102,7 +104,6 @@ export class AgeTests {
   longest: Wait | undefined;
   readonly #model: Model;
   readonly #tick: number;
-  readonly #ids: ReadonlySet<unknown>;
   /** The kinds of calls that were tested thoroughly. */
   readonly #swept = new Set<string>();
   /** For each pattern of a call, the lengths of the open gaps with which it was last tested. */
@@ -115,7 +116,6 @@ export class AgeTests {
 
   constructor(model: Model) {
     this.#model = model;
-    this.#ids = new Set(model.processes.map(({ id }) => id));
     this.#tick = model.time.tick ?? 1;
   }
 
@@ -127,15 +127,20 @@ export class AgeTests {
     if (call.now === undefined && times.length + tested.split.times.length === 0) return;
     const { ages } = this.#model.clocks!;
     const kind = `${call.what} ${call.predicate?.index} ${branch}`;
-    const context = `${kind} ${JSON.stringify(
-      shape.map((part) => (this.#ids.has(part) ? 'id' : part)),
-      asText,
-    )}`;
+    const context = `${kind} ${JSON.stringify(shape, asText)}`;
     const mayWait = branch !== undefined && call.predicate?.isConstraint !== true;
-    const sorted = sortedTimes(tested);
-    const order = `${context} ${times.map(({ time }) => sorted.indexOf(time)).join()} ${sorted.indexOf(call.now ?? 0)}`;
-    if (mayWait && this.#isFirst(`${context} ${sorted.length}`)) this.#noteWaits(tested);
-    if (ages === undefined) return this.#testHalfTick(tested);
+    if (mayWait && this.#isFirst(`${context} ${sortedTimes(tested).length}`))
+      this.#noteWaits(tested);
+    if (ages === undefined) this.#testHalfTick(tested);
+    else this.#testAges(ages, tested, kind, context);
+  }
+
+  /**
+   * @param kind - The same for calls that run the same code and take the same branch.
+   * @param context - The same for calls of one kind that differ only in their times.
+   */
+  #testAges(ages: Ages, tested: Tested, kind: string, context: string): void {
+    const { times, now, what, owner, predicate } = tested;
     const known = withSums(ages, times);
     const made = withSums(ages, tested.split.times);
     const gaps = openGaps(ages, known);
@@ -144,25 +149,24 @@ export class AgeTests {
     );
     if (gaps.length > 0 && inexact < 0) {
       const parts = [
-        call.owner,
-        kind,
-        call.now,
-        shape,
+        owner,
+        context,
+        now,
         tested.split.shape,
         cappedTimes(ages, [...known, ...made]),
       ];
       if (!this.#isShortest(JSON.stringify(parts, asText), gaps)) return;
     }
     if (new Set(known).size > timesMax)
-      throw new CannotAge(`${call.what} gets more than ${timesMax} different times`);
+      throw new CannotAge(`${what} gets more than ${timesMax} different times`);
     this.#testHalfTick(tested);
-    this.#testDates(ages, tested, `${kind} ${call.now !== undefined && gaps.length > 0}`);
+    this.#testDates(ages, tested, `${kind} ${now !== undefined && gaps.length > 0}`);
     if (inexact >= 0) throw this.#forMadeTime(ages, tested, inexact);
     for (const gap of gaps) {
       const isNewFor = (start: string) =>
         pairsAcross(times, gap).filter((pair) => this.#isFirst(`${start} ${pair}`)).length > 0;
       const isDataNew = isNewFor(context);
-      const isNew = isNewFor(kind) || (isDataNew && call.predicate?.readsFurther === true);
+      const isNew = isNewFor(kind) || (isDataNew && predicate?.readsFurther === true);
       this.#testGap(
         ages,
         tested,
@@ -172,7 +176,7 @@ export class AgeTests {
       if (isNew) this.#testHalfTicksOf(tested, gap);
     }
     if (gaps.length > 1) this.#testGapsTogether(ages, tested, gaps, kind);
-    if (gaps.length > 0 && sorted.length > 2) this.#testThresholds(ages, tested, gaps, order);
+    if (gaps.length > 0) this.#testThresholds(ages, tested, gaps, context);
   }
 
   /** Repeats a call later with the same stored times, and with each gap between them made longer. */
@@ -199,9 +203,10 @@ export class AgeTests {
    * its holder. An open gap moves both times together, so the window may be one tick among hundreds. Moving only some of the
    * times shows where the first threshold is.
    */
-  #testThresholds(ages: Ages, call: Tested, gaps: readonly OpenGap[], order: string): void {
+  #testThresholds(ages: Ages, call: Tested, gaps: readonly OpenGap[], context: string): void {
     const { unitMs } = ages;
     const sorted = sortedTimes(call);
+    if (sorted.length < 3) return;
     const moves = partialMoves(sorted, gaps);
     const crosses = (index: number) => {
       const shapeAt = (units: number, gap?: OpenGap) => {
@@ -210,17 +215,28 @@ export class AgeTests {
         const stretch = gap === undefined ? unchanged : stretching(gap.older, unitMs);
         return this.#resultOf(call, ms, (time) => stretch(time) + (isMoved(time) ? ms : 0)).shape;
       };
-      const far = Math.ceil(farMs / unitMs);
-      const last = shapeAt(far);
-      if (areSameItems(last, call.split.shape) || !areSameItems(last, shapeAt(far + 1)))
-        return false;
-      const units = leastUpTo(far, (count) => areSameItems(shapeAt(count), last));
+      const beyond = [Math.ceil(farMs / unitMs), ...ticksForWindows].find(
+        (count) => !areSameItems(shapeAt(count), call.split.shape),
+      );
+      if (beyond === undefined) return false;
+      const last = shapeAt(beyond);
+      // With data such as a duration, only the branch counts.
+      const isSteady = areSameItems(last, shapeAt(beyond + 1));
+      const isCrossed = (shape: SplitData['shape']) =>
+        isSteady ? areSameItems(shape, last) : shape[1] === last[1];
+      if (isCrossed(call.split.shape)) return false;
+      const units = leastUpTo(beyond, (count) => isCrossed(shapeAt(count)));
       // The threshold concerns a gap if it comes sooner when that gap is longer.
-      const concerned = gaps.filter((gap) => areSameItems(shapeAt(units - 1, gap), last));
+      const concerned = gaps.filter((gap) => isCrossed(shapeAt(units - 1, gap)));
       for (const gap of concerned) this.#testGap(ages, call, gap, [units]);
       return concerned.length > 0;
     };
-    const key = `${order} ${gaps.map(({ older }) => sorted.indexOf(older)).join()} ${moves.length}`;
+    const order = [
+      ...call.times.map(({ time }) => time),
+      call.now ?? 0,
+      ...gaps.map(({ older }) => older),
+    ];
+    const key = `${context} ${order.map((time) => sorted.indexOf(time)).join()} ${moves.length}`;
     this.#crossing.set(key, (this.#crossing.get(key) ?? [...moves.keys()]).filter(crosses));
   }
 
