@@ -117,7 +117,9 @@ export function wrapBeforeLibraries(): void {
 }
 
 interface RunnerGlobals {
-  readonly __vitest_index__?: RunnerGlobals & { readonly vi: { useRealTimers: () => unknown } };
+  readonly __vitest_index__?: RunnerGlobals & {
+    readonly vi: Record<'useRealTimers' | 'useFakeTimers', (...given: unknown[]) => unknown>;
+  };
   readonly expect?: { readonly addEqualityTesters?: (testers: readonly unknown[]) => void };
 }
 
@@ -126,12 +128,14 @@ function adaptFakeTimers(original: DateConstructor, standIn: DateConstructor): v
   const { __vitest_index__: vitest, expect = vitest?.expect } = globalThis as RunnerGlobals;
   if (vitest !== undefined) {
     // After `setSystemTime`, Vitest puts the original back, which isn't the `constructor` of dates anymore.
-    const { useRealTimers } = vitest.vi;
-    vitest.vi.useRealTimers = () => {
-      const result = useRealTimers();
-      if (Date === original) globalThis.Date = standIn;
-      return result;
-    };
+    for (const name of ['useRealTimers', 'useFakeTimers'] as const) {
+      const switchTimers = vitest.vi[name];
+      vitest.vi[name] = (...given) => {
+        const result = switchTimers(...given);
+        if (Date === original) globalThis.Date = standIn;
+        return result;
+      };
+    }
   }
   // Fake dates may have the original as their `constructor`, which `toStrictEqual` compares.
   const compareDates = (one: unknown, other: unknown) => {

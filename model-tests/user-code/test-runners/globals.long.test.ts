@@ -13,7 +13,12 @@ function observeSystemTime(): unknown {
   vi.setSystemTime(0);
   const during = observeGlobals();
   vi.useRealTimers();
-  return [during, observeGlobals()];
+  const after = observeGlobals();
+  vi.setSystemTime(0);
+  vi.useFakeTimers({ toFake: ['setTimeout'] });
+  const isConstructor = new Date().constructor === Date;
+  vi.useRealTimers();
+  return [during, after, isConstructor];
 }
 
 // Only a long test has a process of its own, in which Faultline isn't loaded yet.
