@@ -450,7 +450,7 @@ describe('States are merged only if nothing distinguishes them', () => {
     expect(checkSync(protocol).verdict).toBe('violated');
   });
 
-  it('and the comparison can be interrupted without losing the verdict', async () => {
+  it('so a check that is interrupted during the comparison does not pass', async () => {
     const names = ['a', 'b', 'c', 'd', 'e', 'f'];
     const chart = chartWith<{ votes: object }>().createMachine({
       context: { votes: {} },
@@ -475,7 +475,7 @@ describe('States are merged only if nothing distinguishes them', () => {
         signal.aborted = comparing !== undefined && comparing.made > 0;
       },
     });
-    expect(result).toMatchObject({ verdict: 'holds', ending: 'interrupted', distinctStates: 64 });
+    expect(result).toMatchObject({ verdict: 'unknown', ending: 'interrupted', distinctStates: 64 });
     // Some votes are repeated, so there are more steps than orders.
     expect(result.merging.made).toBeGreaterThan(1957);
   });
