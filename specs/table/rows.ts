@@ -141,7 +141,7 @@ function resultsOf(
   found: Found[number],
   condition: RowCondition,
 ): readonly boolean[] {
-  return Object.entries(condition).flatMap(([column, wanted = null]) => {
+  return Object.entries<Cell | ColumnTest>(condition).flatMap(([column, wanted = null]) => {
     const cell = cellAt(relation, found, column);
     if (wanted === null) return cell === null;
     const tests = typeof wanted === 'object' ? testsIn(wanted) : [['eq', wanted] as const];

@@ -1,4 +1,11 @@
-import type { Conditional, Fields, RowCondition, TableRequest, TableResponse } from './messages.ts';
+import type {
+  Cell,
+  ColumnTest,
+  Conditional,
+  Fields,
+  TableRequest,
+  TableResponse,
+} from './messages.ts';
 import { testsIn, type Assignments, type RowsById } from './rows.ts';
 
 type Message = TableRequest | TableResponse;
@@ -42,7 +49,7 @@ function whereText({ where = {} }: Conditional): string {
   return alternatives.includes('') ? '' : ` where ${alternatives.join(' or ') || 'false'}`;
 }
 
-function testTexts([column, wanted]: readonly [string, RowCondition[string]]): readonly string[] {
+function testTexts([column, wanted]: readonly [string, Cell | ColumnTest]): readonly string[] {
   if (typeof wanted !== 'object' || wanted === null) return [`${column}=${wanted}`];
   return testsIn(wanted).map(([name, operand]) => `${column}${signs[name]}${operand}`);
 }

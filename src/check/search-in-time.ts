@@ -85,9 +85,7 @@ export function* searchForAllTime(
   if (interrupted !== undefined) return interrupted;
   const early = aging.decided && (yield* ofAging(model, options, aging));
   if (early !== undefined && options.agesFirst === true) return early;
-  const mayGiveUp =
-    aging.decided !== undefined &&
-    (options.checkpoint ?? options.workers ?? options.statesMax) === undefined;
+  const mayGiveUp = aging.decided !== undefined && !asksForFullSearch(options);
   // The search with a horizon reports an error with real times.
   const errorHorizon =
     aging.errorTicks === undefined ? undefined : Math.max(8, aging.errorTicks + 1);
@@ -101,6 +99,11 @@ export function* searchForAllTime(
   if (refutes(bounded, aging.decided)) return unlessTooShort(bounded, [aging]);
   const aged = early ?? (yield* ofAging(model, options, aging));
   return options.agesFirst === true ? aged : corrected(bounded, aged);
+}
+
+/** Whether the caller has set an option that only matters if the search up to the horizon goes on. */
+function asksForFullSearch({ checkpoint, workers, statesMax }: AsyncCheckOptions): boolean {
+  return (checkpoint ?? workers ?? statesMax) !== undefined;
 }
 
 /** The outcome of a search with ages that has ended, after a look between its ticks. */

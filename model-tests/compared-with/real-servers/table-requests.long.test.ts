@@ -118,7 +118,7 @@ const signs: Readonly<Record<string, string>> = {
 };
 
 function conditionSql(given: RowCondition): string {
-  const tests = Object.entries(given).flatMap(([column, wanted]) =>
+  const tests = Object.entries<unknown>(given).flatMap(([column, wanted]) =>
     Object.entries(typeof wanted === 'object' && wanted !== null ? wanted : { eq: wanted }).map(
       ([name, operand]) =>
         operand === null

@@ -297,7 +297,7 @@ function classText(of: ProcessFairness['of']): string {
 /**
  * Describes an action in the same way: `deliveries of vote(ballot=1) from participant1 to coordinator`.
  */
-export function actionText(action: Action): string {
+export function fairActionText(action: Action): string {
   switch (action.kind) {
     case 'deliver': {
       const { kind, process, from, message } = action;
@@ -412,7 +412,7 @@ function reasonsFor(
   const actions = new Map(enabled.flat().flatMap((id) => classes.of(id).map((each) => [each, id])));
   const told = [...actions].map(([each, id]) => ({
     reason: reasonOf(each),
-    text: actionText(system.timelessAction(id)),
+    text: fairActionText(system.timelessAction(id)),
   }));
   const [first] = told;
   if (first === undefined) return [whole('never')];
@@ -443,7 +443,7 @@ function notAssumed(
   const unfair = always.flatMap(({ id, action }) =>
     isFairKind(action.kind) && !isAssumed(id) ? action : [],
   );
-  const texts = [...choices, ...unfair].map(actionText);
+  const texts = [...choices, ...unfair].map(fairActionText);
   if (texts.length === 0) return [];
   const more = texts.length - listedMax;
   const listed = [...texts.slice(0, listedMax), ...(more > 0 ? [`${more} more`] : [])].join(', ');

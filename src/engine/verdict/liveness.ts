@@ -26,7 +26,7 @@ import type { System } from '../system/system.ts';
 import { findGoalTrap } from './always-reachable.ts';
 import {
   ActionClasses,
-  actionText,
+  fairActionText,
   requireFoundFields,
   judgeCycle,
   type FairnessJudgement,
@@ -410,6 +410,6 @@ export function judgeLasso(
   });
   if (judged.kind === 'unfair') return judged;
   const starved = starvedIn(system, new ActionClasses(system, fairness), states, taken);
-  const to = new Set(starved.map((id) => actionText(system.timelessAction(id))));
+  const to = new Set(starved.map((id) => fairActionText(system.timelessAction(id))));
   return to.size === 0 ? judged : { kind: 'unfair', to: [...to] };
 }
