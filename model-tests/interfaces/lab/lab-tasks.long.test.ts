@@ -14,6 +14,8 @@ describe.skipIf(!hasBrowser)('tasks and questions in a browser', () => {
     const page = await opened('#ping-pong?n=you-are-the-network.0');
     await clickMove(page, 'stimulus play at pinger');
     for (const type of ['ping', 'pong']) {
+      // The end of a beat draws the message anew, which must not happen between press and release.
+      await page.locator('#network .stage-picture:not([data-beat])').waitFor();
       await page.locator(`#network [data-messages][aria-label^=${type}]`).click({ delay: 50 });
     }
     await page.locator('.place', { hasText: 'step 3 of 3' }).waitFor();
