@@ -1,9 +1,10 @@
 /** Faulty protocols whose violations lie beyond the first bound that a check chooses. */
-import { defineProtocol, reply, role, send, type Protocol } from '#faultline';
+import { defineProtocol, reply, role, send, type Protocol, type ViewOf } from '#faultline';
+import type { Role } from '#faultline/internal';
 import { assign, createMachine } from 'xstate';
-import type { View } from '../../src/protocol/view.ts';
 import { hoarder, lateServer, protocolOf } from '../searches/covering/protocols.ts';
 
+type View = ViewOf<Record<string, Role>>;
 type Given = { context: Record<string, number>; event: Record<string, number> };
 
 const isBroken = (view: View) => view.process('p').matches('broken');
