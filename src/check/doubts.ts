@@ -1,6 +1,6 @@
 import type { AuditDoubt } from '../audit/audit.ts';
-import type { StartedWait } from '../engine/system/clock-reads.ts';
-import { horizonFor } from '../engine/system/horizon.ts';
+import type { StartedWait } from '../engine/system/time/clock-reads.ts';
+import { horizonFor } from '../engine/system/time/horizon.ts';
 import { premisesOf } from '../engine/verdict/property-kinds.ts';
 import type { PropertyResult } from '../engine/verdict/verdict.ts';
 import { fixedSourcesOf } from '../machine/machine-policy.ts';

@@ -1,7 +1,7 @@
 /** Decides how time passes in a model that reads the clock and declares no horizon. See ADR 26. */
-import { firstAges } from '../engine/system/ages.ts';
-import type { StartedWait } from '../engine/system/clock-reads.ts';
-import { horizonAskedBy, withDefaultHorizon } from '../engine/system/horizon.ts';
+import { firstAges } from '../engine/system/time/ages.ts';
+import type { StartedWait } from '../engine/system/time/clock-reads.ts';
+import { horizonAskedBy, withDefaultHorizon } from '../engine/system/time/horizon.ts';
 import type { ProcessTable } from '../engine/system/process-table.ts';
 import { countsSteps } from '../engine/verdict/obsolete-reduction.ts';
 import type { AgingResult, PropertyResult } from '../engine/verdict/verdict.ts';

@@ -1,7 +1,7 @@
 import { confirmedGrowth } from '../coverage/growth.ts';
 import { judges } from '../engine/refinement.ts';
-import { AgesTooCoarse, CannotAge } from '../engine/system/ages.ts';
-import type { Wait } from '../engine/system/clock-reads.ts';
+import { AgesTooCoarse, CannotAge } from '../engine/system/time/ages.ts';
+import type { Wait } from '../engine/system/time/clock-reads.ts';
 import { premisesOf } from '../engine/verdict/property-kinds.ts';
 import { inRealTime } from '../engine/verdict/real-time.ts';
 import { waitsIn } from '../engine/verdict/search-result.ts';

@@ -2,7 +2,7 @@ import { FaultlineError } from '../errors.ts';
 import { partKey, type CoverageItem } from '../coverage/coverage.ts';
 import { neighborsOf, type Model } from '../protocol/model.ts';
 import { CheckRun } from './check-run.ts';
-import { withDefaultHorizon } from '../engine/system/horizon.ts';
+import { withDefaultHorizon } from '../engine/system/time/horizon.ts';
 
 /** Unexercised parts that the chosen parameters don't explain. */
 export interface UnexplainedParts {

@@ -20,7 +20,7 @@ import { sourceText } from '../engine/functions/function-source.ts';
 import { writesText } from '../engine/functions/outer-variables.ts';
 import { moduleHidesWrites } from '../engine/functions/side-effects.ts';
 import { noticeAllWrites, noticesAllWrites } from '../engine/statechart/chart.ts';
-import { withDefaultHorizon } from '../engine/system/horizon.ts';
+import { withDefaultHorizon } from '../engine/system/time/horizon.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
 import { FaultlineError } from '../errors.ts';
 import { machineStatesMax } from '../machine/findings.ts';

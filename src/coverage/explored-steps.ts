@@ -14,7 +14,7 @@ import type { SearchRun } from '../engine/verdict/search-run.ts';
 import { CoverageLog, declareParts, partKey, partMarks } from './coverage.ts';
 import { searchedRun } from '../traces/simulation/state-graph.ts';
 import { retraceActions, type Trace } from '../engine/verdict/trace.ts';
-import { withProbedHorizon } from '../engine/system/clock-probe.ts';
+import { withProbedHorizon } from '../engine/system/time/clock-probe.ts';
 
 /**
  * How often each part of the charts was exercised, and which messages were sent between which roles.

@@ -1,5 +1,5 @@
 import { expandSlots, slotsAt, Successors } from '../engine/explore/transition-system.ts';
-import { constraintOf } from '../engine/system/horizon.ts';
+import { constraintOf } from '../engine/system/time/horizon.ts';
 import { compileStatePredicate } from '../engine/system/predicate.ts';
 import type { System } from '../engine/system/system.ts';
 import { FaultlineError } from '../errors.ts';

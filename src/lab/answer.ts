@@ -4,7 +4,7 @@ import type { AsyncCheckOptions } from '../check/check.ts';
 import type { ExplainedCheck } from '../check/explain.ts';
 import { runPlan } from '../check/plan.ts';
 import type { Search } from '../check/search.ts';
-import { withProbedClocks } from '../engine/system/clock-probe.ts';
+import { withProbedClocks } from '../engine/system/time/clock-probe.ts';
 import type { SliceOptions } from '../engine/verdict/slices.ts';
 import type { CheckProgress } from '../engine/verdict/verdict.ts';
 import { FaultlineError } from '../errors.ts';

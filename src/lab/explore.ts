@@ -11,7 +11,7 @@ import type {
   Sample,
   Statistics,
 } from './state/worker-messages.ts';
-import { withProbedHorizon } from '../engine/system/clock-probe.ts';
+import { withProbedHorizon } from '../engine/system/time/clock-probe.ts';
 
 const statesPerSlice = 500;
 

@@ -1,4 +1,4 @@
-import { withProbedClocks } from '../engine/system/clock-probe.ts';
+import { withProbedClocks } from '../engine/system/time/clock-probe.ts';
 import { SpecError } from '../engine/verdict/trace.ts';
 import type { CheckProgress } from '../engine/verdict/verdict.ts';
 import { adviseOnTask, type Advice, type TutoredTask } from '../lessons/tutor.ts';

@@ -8,7 +8,7 @@ import { stageStart } from './follow-lesson.ts';
 import type { DoStage, Goal, Lesson, Moment } from './lesson.ts';
 import { pathTo } from '../engine/explore/graph-search.ts';
 import { slotKey } from '../engine/system/steps.ts';
-import { constraintOf } from '../engine/system/horizon.ts';
+import { constraintOf } from '../engine/system/time/horizon.ts';
 
 /** What the checker knows about a task after some moves. */
 export interface Advice {

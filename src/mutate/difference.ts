@@ -19,7 +19,7 @@ import type { Model } from '../protocol/model.ts';
 import { canonical } from '../protocol/plain-data.ts';
 import { chartStateAt } from './budget.ts';
 import { pathTo, searchGraph } from '../engine/explore/graph-search.ts';
-import { constraintOf } from '../engine/system/horizon.ts';
+import { constraintOf } from '../engine/system/time/horizon.ts';
 
 /**
  * A shortest run in which a mutant differs from the original. Both take the same steps, and only the last one has another

@@ -15,7 +15,7 @@ import {
   type SearchLimits,
   type StatesFound,
 } from './original.ts';
-import { withProbedHorizon } from '../engine/system/clock-probe.ts';
+import { withProbedHorizon } from '../engine/system/time/clock-probe.ts';
 
 /**
  * Tests the properties of a protocol: changes its charts in one place at a time, and checks each of these mutants until

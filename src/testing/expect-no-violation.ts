@@ -28,7 +28,7 @@ import { skippingHardHistories } from '../check/hard-histories.ts';
 import { livePassText } from '../report/text/walk-text.ts';
 import { fileOf, saveRecordedPage } from './shared-page.ts';
 import { ChosenRuns } from '../check/walk/chosen-runs.ts';
-import { withProbedHorizon } from '../engine/system/clock-probe.ts';
+import { withProbedHorizon } from '../engine/system/time/clock-probe.ts';
 
 /** The maximum number of steps for which a run keeps one order of actions. */
 const timesMax = 30;

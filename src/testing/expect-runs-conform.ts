@@ -17,7 +17,7 @@ import {
   type OpenRun,
   type RunsConformance,
 } from './compared-runs.ts';
-import { withProbedHorizon } from '../engine/system/clock-probe.ts';
+import { withProbedHorizon } from '../engine/system/time/clock-probe.ts';
 
 /** The implementation to test, and the options for random runs. */
 export interface RunsConformanceOptions<Chart extends AnyChart = never> extends RunsOptions {

@@ -25,7 +25,7 @@ import type { VisitedParts } from '../coverage/coverage-record.ts';
 import { jsonKey } from '../engine/system/steps.ts';
 import { storedSlots } from '../engine/verdict/trace.ts';
 import { listIgnored } from '../check/walk/step-enumerator.ts';
-import { withProbedHorizon } from '../engine/system/clock-probe.ts';
+import { withProbedHorizon } from '../engine/system/time/clock-probe.ts';
 
 /** An XState chart. */
 export type Chart = ProcessDeclaration['chart'];

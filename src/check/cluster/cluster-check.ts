@@ -30,7 +30,7 @@ import { featuresFor } from '../check-run.ts';
 import { growthUntil } from '../../coverage/growth.ts';
 import { betweenSlices } from '../../engine/verdict/slices.ts';
 import { SpecError, traceAlong, verifyTrace, type Trace } from '../../engine/verdict/trace.ts';
-import { withProbedHorizon } from '../../engine/system/clock-probe.ts';
+import { withProbedHorizon } from '../../engine/system/time/clock-probe.ts';
 
 /** The options of {@link checkTogether}. */
 export interface ClusterOptions extends Omit<AsyncCheckOptions, 'symbolic'> {

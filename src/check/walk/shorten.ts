@@ -22,7 +22,7 @@ import {
 } from '../../engine/verdict/trace.ts';
 import { groupedBy } from '../../maps.ts';
 import { clocksAdvance } from '../../engine/verdict/timeless-runs.ts';
-import { constraintOf } from '../../engine/system/horizon.ts';
+import { constraintOf } from '../../engine/system/time/horizon.ts';
 
 /** A trace, or the part of it that is needed to repeat it. */
 export interface ActionsTaken extends Pick<Trace, 'model' | 'initial'> {

@@ -23,7 +23,7 @@ import { handledEvent } from '../../engine/verdict/trace.ts';
 import type { Trigger } from '../../engine/statechart/trigger.ts';
 import { searchGraph } from '../../engine/explore/graph-search.ts';
 import { finish } from '../../engine/explore/pausable.ts';
-import { constraintOf } from '../../engine/system/horizon.ts';
+import { constraintOf } from '../../engine/system/time/horizon.ts';
 
 /** A step that a run can take. */
 export interface RunStep {

@@ -32,7 +32,7 @@ import {
   type PropertyResult,
   type Verdict,
 } from '../../engine/verdict/verdict.ts';
-import { constraintOf, withDefaultHorizon } from '../../engine/system/horizon.ts';
+import { constraintOf, withDefaultHorizon } from '../../engine/system/time/horizon.ts';
 import { auditKnownSteps } from '../audited.ts';
 import { assumptions, ofTime, type Doubt } from '../doubts.ts';
 import { skippingHardHistories, unlessSkipping, whySkipping } from '../hard-histories.ts';

@@ -11,7 +11,7 @@ import { exitCodes } from '../../exit.ts';
 import { textOptions } from '../../terminal.ts';
 import { printText } from '../trace-files.ts';
 import type { CoverageInput } from './coverage-options.ts';
-import { withProbedHorizon } from '../../engine/system/clock-probe.ts';
+import { withProbedHorizon } from '../../engine/system/time/clock-probe.ts';
 
 const statesMaxDefault = 1_000_000;
 

@@ -5,7 +5,7 @@ import { isLiveness, type Property } from '../../protocol/property.ts';
 import { Checker, type StateTest } from '../explore/checks.ts';
 import type { Pausable } from '../explore/pausable.ts';
 import { judges } from '../refinement.ts';
-import { constraintOf } from '../system/horizon.ts';
+import { constraintOf } from '../system/time/horizon.ts';
 import { newInference } from '../system/live-messages.ts';
 import { MergedForms } from '../system/merged-forms.ts';
 import { Merging } from '../system/merging.ts';

@@ -26,7 +26,7 @@ import type { LocalState } from '../statechart/local-state.ts';
 import { stimuliIn } from '../statechart/stimuli.ts';
 import { cutText, labelOf, partitionText, type Action, type CutStep } from '../system/action.ts';
 import { choicesFrom, resultsInAnyOrder } from '../system/any-order.ts';
-import { allStartOffsets } from '../system/clock.ts';
+import { allStartOffsets } from '../system/time/clock.ts';
 import { monitorStart } from '../system/monitor-table.ts';
 import {
   afterStep,

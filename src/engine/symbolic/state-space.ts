@@ -14,7 +14,7 @@ import { SetPredicate } from './set-predicate.ts';
 import type { Universe } from './universe.ts';
 import { movesOnCycles } from './value-graph.ts';
 import type { Variable } from './variables.ts';
-import { constraintOf } from '../system/horizon.ts';
+import { constraintOf } from '../system/time/horizon.ts';
 
 /** Measured in the heap of Node 20, for models with small and with large contexts. */
 const bytesPer = { move: 350, relation: 500, message: 6 };

@@ -1,9 +1,9 @@
 import { canFail, faultKinds, faultKindsOn, type FaultKindOn } from '../../protocol/faults.ts';
 import { isConnection } from '../../protocol/server.ts';
-import { suspicionsAtCut } from './accurate-timeouts.ts';
+import { suspicionsAtCut } from './time/accurate-timeouts.ts';
 import { sameSlots } from '../explore/transition-system.ts';
 import type { ActionTable } from './action-table.ts';
-import type { ClockMove } from './clock.ts';
+import type { ClockMove } from './time/clock.ts';
 import type { Channel } from './network.ts';
 import type { ProcessSteps } from './process-steps.ts';
 import { disabled, onlyLocal, type Effect, type EffectParts, type Move } from './slot-tables.ts';

@@ -5,7 +5,7 @@ import type { Timer } from '../statechart/local-state.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
 import { timersCalled } from '../statechart/names.ts';
 import { isTimerCalled } from './action.ts';
-import { ticksOf, type Clock } from './clock.ts';
+import { ticksOf, type Clock } from './time/clock.ts';
 
 /**
  * Whose heartbeats a process misses. A timer among the `failures` of its role, such as that of a session, is a failure as

@@ -17,7 +17,7 @@ import type { Query, StateSlots } from './state-slots.ts';
 import type { System } from './system.ts';
 import { viewOf } from './view.ts';
 import type { Seen } from './questions.ts';
-import { HorizonNeeded, missingClocks } from './horizon.ts';
+import { HorizonNeeded, missingClocks } from './time/horizon.ts';
 
 /** What a compiled function has learned. */
 export interface Learned {

@@ -2,7 +2,7 @@ import { IntList } from '../explore/int-list.ts';
 import type { LocalState } from '../statechart/local-state.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
 import type { ChartPlaces, ChartStates } from './chart-states.ts';
-import { clockText, freeClock, type Clock } from './clock.ts';
+import { clockText, freeClock, type Clock } from './time/clock.ts';
 import { noSilence, silenceText, type Silence } from './failures.ts';
 import { Interner } from './slot-tables.ts';
 

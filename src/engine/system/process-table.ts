@@ -42,10 +42,10 @@ import {
   withoutTimers,
   type Clock,
   type ClockMove,
-} from './clock.ts';
-import { ClockReads, isTakenLater, type StepAt, type TimedModel } from './clock-reads.ts';
+} from './time/clock.ts';
+import { ClockReads, isTakenLater, type StepAt, type TimedModel } from './time/clock-reads.ts';
 import { awaitingName } from './declared-names.ts';
-import { timeAfter } from './horizon.ts';
+import { timeAfter } from './time/horizon.ts';
 import {
   areSilent,
   failureTicks,

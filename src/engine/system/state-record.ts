@@ -2,7 +2,7 @@ import { hasClocks } from '../../protocol/model.ts';
 import { jsonData } from '../../protocol/plain-data.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import { partitionText } from './action.ts';
-import { aheadOf } from './clock.ts';
+import { aheadOf } from './time/clock.ts';
 import { ticksUntil } from './process-table.ts';
 import type { Seen } from './questions.ts';
 import type { StateSlots } from './state-slots.ts';

@@ -27,7 +27,7 @@ import type { LocalStep } from '../statechart/local-step.ts';
 import { ActionTable } from './action-table.ts';
 import { choicesFrom, resultsInAnyOrder } from './any-order.ts';
 import type { Action } from './action.ts';
-import { allStartOffsets } from './clock.ts';
+import { allStartOffsets } from './time/clock.ts';
 import type { NumberedStep } from './process-table.ts';
 import { ChannelMoves, environmentMoves } from './environment-moves.ts';
 import { requireRoleNames } from './declared-names.ts';

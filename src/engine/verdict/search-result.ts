@@ -4,7 +4,7 @@ import type { TransitionSystem } from '../explore/transition-system.ts';
 import { hasClocks, type Model } from '../../protocol/model.ts';
 import type { Property } from '../../protocol/property.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
-import { constraintOf, timeAfter } from '../system/horizon.ts';
+import { constraintOf, timeAfter } from '../system/time/horizon.ts';
 import type { MergedForms } from '../system/merged-forms.ts';
 import { mostCopies } from '../system/pile-up.ts';
 import { compileStatePredicate } from '../system/predicate.ts';

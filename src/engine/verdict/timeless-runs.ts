@@ -5,7 +5,7 @@
 import { compareTimes } from '../../protocol/stored-times.ts';
 import { sameSlots, Successors } from '../explore/transition-system.ts';
 import type { Action } from '../system/action.ts';
-import { withAges } from '../system/ages.ts';
+import { withAges } from '../system/time/ages.ts';
 import { idleTest } from '../system/environment-moves.ts';
 import { stateRecord } from '../system/state-record.ts';
 import {

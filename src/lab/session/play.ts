@@ -1,4 +1,4 @@
-import { withProbedClocks } from '../../engine/system/clock-probe.ts';
+import { withProbedClocks } from '../../engine/system/time/clock-probe.ts';
 import { budgetsOf, modelFor, type BudgetName, type Settings } from '../../traces/files/link.ts';
 import {
   begin,

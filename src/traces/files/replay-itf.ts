@@ -24,7 +24,7 @@ import {
   type ItfTrace,
   type TraceProperty,
 } from './trace-file.ts';
-import { withProbedHorizon } from '../../engine/system/clock-probe.ts';
+import { withProbedHorizon } from '../../engine/system/time/clock-probe.ts';
 
 /** The options for replaying a trace of another tool. */
 export interface ReplayItfOptions extends ModelChoices {

@@ -1,5 +1,5 @@
 import { FaultlineError } from '../../errors.ts';
-import { withProbedClocks, withProbedHorizon } from '../../engine/system/clock-probe.ts';
+import { withProbedClocks, withProbedHorizon } from '../../engine/system/time/clock-probe.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import {

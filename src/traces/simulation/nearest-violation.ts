@@ -1,4 +1,4 @@
-import { withProbedClocks } from '../../engine/system/clock-probe.ts';
+import { withProbedClocks } from '../../engine/system/time/clock-probe.ts';
 import { BreadthFirst } from '../../engine/explore/breadth-first.ts';
 import type { StateTest } from '../../engine/explore/checks.ts';
 import type { Successors, TransitionSystem } from '../../engine/explore/transition-system.ts';

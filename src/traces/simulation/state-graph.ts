@@ -17,7 +17,7 @@ import { SearchRun } from '../../engine/verdict/search-run.ts';
 import { testPathEnd } from '../../engine/verdict/property-kinds.ts';
 import { stepsFrom } from '../../engine/system/steps.ts';
 import { storedSlots } from '../../engine/verdict/trace.ts';
-import { withProbedHorizon } from '../../engine/system/clock-probe.ts';
+import { withProbedHorizon } from '../../engine/system/time/clock-probe.ts';
 
 /** A state of a state graph. */
 export interface GraphState {

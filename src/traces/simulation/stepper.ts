@@ -42,8 +42,8 @@ import {
   type TraceStep,
 } from '../../engine/verdict/trace.ts';
 import { clocksAdvance } from '../../engine/verdict/timeless-runs.ts';
-import { constraintOf } from '../../engine/system/horizon.ts';
-import { withProbedHorizon } from '../../engine/system/clock-probe.ts';
+import { constraintOf } from '../../engine/system/time/horizon.ts';
+import { withProbedHorizon } from '../../engine/system/time/clock-probe.ts';
 
 /** An enabled action. */
 export interface Choice extends Omit<TraceStep, 'state'> {

@@ -1,10 +1,10 @@
-import { FaultlineError } from '../../errors.ts';
-import { canFail, type Time } from '../../protocol/faults.ts';
-import { hasClocks, type Model } from '../../protocol/model.ts';
-import { timerNameEnd } from '../statechart/chart.ts';
-import type { Timer } from '../statechart/local-state.ts';
-import type { LocalStep } from '../statechart/local-step.ts';
-import { choicesFrom } from './any-order.ts';
+import { FaultlineError } from '../../../errors.ts';
+import { canFail, type Time } from '../../../protocol/faults.ts';
+import { hasClocks, type Model } from '../../../protocol/model.ts';
+import { timerNameEnd } from '../../statechart/chart.ts';
+import type { Timer } from '../../statechart/local-state.ts';
+import type { LocalStep } from '../../statechart/local-step.ts';
+import { choicesFrom } from '../any-order.ts';
 
 /**
  * The clock of a process: its running timers, and how far it may be off true time.

@@ -1,14 +1,14 @@
-import { FaultlineError } from '../../errors.ts';
-import { getOrMake } from '../../maps.ts';
-import { isRealDate, latestTimeIn } from '../../protocol/clock-time.ts';
-import { hasClocks, type Model, type ProcessDeclaration } from '../../protocol/model.ts';
-import { tickOfDelays, type Vocabulary } from '../statechart/chart.ts';
-import type { LocalStep } from '../statechart/local-step.ts';
-import type { ClockRead } from '../statechart/sandbox.ts';
-import type { Trigger } from '../statechart/trigger.ts';
+import { FaultlineError } from '../../../errors.ts';
+import { getOrMake } from '../../../maps.ts';
+import { isRealDate, latestTimeIn } from '../../../protocol/clock-time.ts';
+import { hasClocks, type Model, type ProcessDeclaration } from '../../../protocol/model.ts';
+import { tickOfDelays, type Vocabulary } from '../../statechart/chart.ts';
+import type { LocalStep } from '../../statechart/local-step.ts';
+import type { ClockRead } from '../../statechart/sandbox.ts';
+import type { Trigger } from '../../statechart/trigger.ts';
 import { ticksShown, type Clock, type ClockReading } from './clock.ts';
 import { HorizonNeeded, requireHorizon, timeAfter } from './horizon.ts';
-import { jsonData } from '../../protocol/plain-data.ts';
+import { jsonData } from '../../../protocol/plain-data.ts';
 
 /** What {@link ClockReads} needs to know about a model. */
 export type TimedModel = Pick<Model, 'time' | 'faults' | 'clocks'> &

@@ -1,15 +1,15 @@
-import { FaultlineError } from '../../errors.ts';
-import { getOrMake } from '../../maps.ts';
-import { startTime } from '../../protocol/clock-time.ts';
-import type { Ages, Model } from '../../protocol/model.ts';
-import { areSameItems } from '../../protocol/plain-data.ts';
+import { FaultlineError } from '../../../errors.ts';
+import { getOrMake } from '../../../maps.ts';
+import { startTime } from '../../../protocol/clock-time.ts';
+import type { Ages, Model } from '../../../protocol/model.ts';
+import { areSameItems } from '../../../protocol/plain-data.ts';
 import {
   splitTimes,
   timeRangeMs,
   type FieldTime,
   type Retime,
   type SplitData,
-} from '../../protocol/stored-times.ts';
+} from '../../../protocol/stored-times.ts';
 import { AgesTooCoarse, CannotAge, cappedTimes, openGaps, withSums, type OpenGap } from './ages.ts';
 import { endOfWait, type Wait } from './clock-reads.ts';
 

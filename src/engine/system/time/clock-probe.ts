@@ -1,11 +1,11 @@
-import { FaultlineError } from '../../errors.ts';
-import { hasClocks, type Model } from '../../protocol/model.ts';
-import { hasTrait } from '../../protocol/property-scopes.ts';
-import { Successors } from '../explore/transition-system.ts';
+import { FaultlineError } from '../../../errors.ts';
+import { hasClocks, type Model } from '../../../protocol/model.ts';
+import { hasTrait } from '../../../protocol/property-scopes.ts';
+import { Successors } from '../../explore/transition-system.ts';
 import { constraintOf, horizonAskedBy, withDefaultHorizon } from './horizon.ts';
-import { initialStates, slotsNow, successorsOf } from './steps.ts';
-import { System } from './system.ts';
-import { viewOf } from './view.ts';
+import { initialStates, slotsNow, successorsOf } from '../steps.ts';
+import { System } from '../system.ts';
+import { viewOf } from '../view.ts';
 
 /** The number of states that a probe expands. */
 const probedStatesMax = 1000;

@@ -2,9 +2,9 @@
  * How precisely a model has to know its past. A search starts with the least precision, and starts again with more whenever
  * a step or property turns out to need it. See ADR 26.
  */
-import { startTime } from '../../protocol/clock-time.ts';
-import type { Ages, Model } from '../../protocol/model.ts';
-import { timeRangeMs, type FieldTime } from '../../protocol/stored-times.ts';
+import { startTime } from '../../../protocol/clock-time.ts';
+import type { Ages, Model } from '../../../protocol/model.ts';
+import { timeRangeMs, type FieldTime } from '../../../protocol/stored-times.ts';
 
 /** Thrown if a step or property can tell times apart that the present ages merge. */
 export class AgesTooCoarse extends Error {
