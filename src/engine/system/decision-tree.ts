@@ -1,7 +1,7 @@
 import type { Questions, SlotReading, ValueParts } from '../explore/test-table.ts';
 import { absent, PairMap } from '../explore/pair-map.ts';
 import { parseFunction } from '../functions/function-source.ts';
-import type { Showing } from './property-values.ts';
+import type { Showing } from './forms/property-values.ts';
 import type { Layout } from './slot-tables.ts';
 
 const isTrue = -1;

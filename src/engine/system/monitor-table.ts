@@ -14,9 +14,9 @@ import type { LocalStep } from '../statechart/local-step.ts';
 import { passedStates } from '../statechart/passed-states.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import type { EventData } from './action.ts';
-import { Forms, Merging, type Form, type Trial } from './merging.ts';
+import { Forms, Merging, type Form, type Trial } from './forms/merging.ts';
 import { Interner } from './slot-tables.ts';
-import { requireNoIdentity } from './observed-objects.ts';
+import { requireNoIdentity } from './forms/observed-objects.ts';
 import { StepTable } from './step-table.ts';
 
 /** An event that a monitor observes. */

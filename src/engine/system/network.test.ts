@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { SentMessage } from '../statechart/local-state.ts';
-import { Merging } from './merging.ts';
+import { Merging } from './forms/merging.ts';
 import { Channel, Inboxes, MessageTable } from './network.ts';
 
 describe('Post', () => {

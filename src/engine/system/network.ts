@@ -6,7 +6,7 @@ import { withSender } from '../../protocol/send.ts';
 import type { SentMessage } from '../statechart/local-state.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import type { EventData } from './action.ts';
-import { Forms, Merging, type Form } from './merging.ts';
+import { Forms, Merging, type Form } from './forms/merging.ts';
 import { absent, PairMap } from '../explore/pair-map.ts';
 import { Interner } from './slot-tables.ts';
 

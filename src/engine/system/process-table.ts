@@ -55,7 +55,7 @@ import {
   withoutFailures,
   type SilenceChange,
 } from './failures.ts';
-import { Forms, Merging, type Form, type Trial } from './merging.ts';
+import { Forms, Merging, type Form, type Trial } from './forms/merging.ts';
 import type { MessageTable } from './network.ts';
 import { isIgnored, StepTable } from './step-table.ts';
 import { StimulusTable, type Stimulus } from './stimulus-table.ts';

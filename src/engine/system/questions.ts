@@ -1,7 +1,7 @@
 import { FaultlineError } from '../../errors.ts';
 import type { ProcessView } from '../../protocol/view.ts';
 import type { Asked, Counting, SlotQuestion, Tally } from './decision-tree.ts';
-import type { Showing } from './property-values.ts';
+import type { Showing } from './forms/property-values.ts';
 import type { StateSlots } from './state-slots.ts';
 
 /** The state that a view shows. */

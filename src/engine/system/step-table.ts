@@ -9,7 +9,7 @@ import { stillStep, type Emission, type LocalStep } from '../statechart/local-st
 import type { Trigger } from '../statechart/trigger.ts';
 import { ChartStates } from './chart-states.ts';
 import { KeptStep, KeptSteps } from './kept-steps.ts';
-import type { Trial } from './merging.ts';
+import type { Trial } from './forms/merging.ts';
 import type { Stimulus, StimulusTable } from './stimulus-table.ts';
 import type { ChartRun } from '../statechart/chart.ts';
 

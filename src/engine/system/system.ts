@@ -32,7 +32,7 @@ import type { NumberedStep } from './process-table.ts';
 import { ChannelMoves, environmentMoves } from './environment-moves.ts';
 import { requireRoleNames } from './declared-names.ts';
 import type { Inference } from './live-messages.ts';
-import type { Merging } from './merging.ts';
+import type { Merging } from './forms/merging.ts';
 import { PairMoves } from './pair-moves.ts';
 import { ProcessSteps, type FirstStep } from './process-steps.ts';
 import {

@@ -10,7 +10,7 @@ import type { ValueParts } from '../explore/test-table.ts';
 import { monitorView, processView, source, timeIn } from './chart-views.ts';
 import type { Asked } from './decision-tree.ts';
 import { listingGetters } from './own-getters.ts';
-import type { Showing } from './property-values.ts';
+import type { Showing } from './forms/property-values.ts';
 import { answered, question, unknownName, type Seen } from './questions.ts';
 import type { StateSlots } from './state-slots.ts';
 

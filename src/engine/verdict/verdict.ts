@@ -5,7 +5,7 @@ import type { StoreShape } from '../explore/state-store.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Property, PropertyKind } from '../../protocol/property.ts';
 import type { Wait } from '../system/time/clock-reads.ts';
-import type { Comparison } from '../system/merging.ts';
+import type { Comparison } from '../system/forms/merging.ts';
 import type { Checkpoint } from './checkpoint.ts';
 import type { ObsoleteUse } from './obsolete-reduction.ts';
 import type { Trace } from './trace.ts';

@@ -8,7 +8,7 @@ import type { Property } from '../../protocol/property.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { validateFailures } from '../../protocol/validation.ts';
 import { labelOf } from '../../engine/system/action.ts';
-import { Merging } from '../../engine/system/merging.ts';
+import { Merging } from '../../engine/system/forms/merging.ts';
 import { System } from '../../engine/system/system.ts';
 import { stateRecord, type StateRecord } from '../../engine/system/state-record.ts';
 import { judges } from '../../engine/refinement.ts';

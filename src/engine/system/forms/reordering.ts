@@ -1,6 +1,6 @@
-import { collectionWith, isCollection, isInstance } from '../../protocol/plain-data.ts';
-import { isConstant } from '../../protocol/values/notes.ts';
-import { isArrayIndex } from '../../protocol/values/tuples.ts';
+import { collectionWith, isCollection, isInstance } from '../../../protocol/plain-data.ts';
+import { isConstant } from '../../../protocol/values/notes.ts';
+import { isArrayIndex } from '../../../protocol/values/tuples.ts';
 
 /** How a {@link Reordering} shows values. */
 export interface ReorderingOptions {

@@ -1,12 +1,12 @@
-import { finish, type Pausable } from '../explore/pausable.ts';
-import type { SentMessage } from '../statechart/local-state.ts';
-import type { LocalStep } from '../statechart/local-step.ts';
-import { IntList } from '../explore/int-list.ts';
+import { finish, type Pausable } from '../../explore/pausable.ts';
+import type { SentMessage } from '../../statechart/local-state.ts';
+import type { LocalStep } from '../../statechart/local-step.ts';
+import { IntList } from '../../explore/int-list.ts';
 import { FoundOrders } from './found-orders.ts';
 import type { Comparison, Trial } from './merging.ts';
-import type { MonitorTable } from './monitor-table.ts';
-import type { ProcessTable } from './process-table.ts';
-import type { StateSlots } from './state-slots.ts';
+import type { MonitorTable } from '../monitor-table.ts';
+import type { ProcessTable } from '../process-table.ts';
+import type { StateSlots } from '../state-slots.ts';
 
 /** The comparison pauses after this many steps. */
 const stepsPerSlice = 1_000;

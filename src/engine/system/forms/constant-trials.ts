@@ -1,11 +1,11 @@
-import { groupedBy } from '../../maps.ts';
-import type { Pausable } from '../explore/pausable.ts';
-import type { SlotQuestion } from './decision-tree.ts';
+import { groupedBy } from '../../../maps.ts';
+import type { Pausable } from '../../explore/pausable.ts';
+import type { SlotQuestion } from '../decision-tree.ts';
 import { Merging } from './merging.ts';
 import { Runs } from './order-trials.ts';
-import type { Seen } from './questions.ts';
+import type { Seen } from '../questions.ts';
 import type { ConstantsAs, ShownConstants } from './shown-constants.ts';
-import type { StateSlots } from './state-slots.ts';
+import type { StateSlots } from '../state-slots.ts';
 
 /** The comparison pauses after this many runs. */
 const runsPerSlice = 200;

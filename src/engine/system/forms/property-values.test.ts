@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
-import { checkSync } from '../../check/check.ts';
-import { defineProtocol } from '../../protocol/protocol.ts';
-import { role } from '../../protocol/role.ts';
+import { checkSync } from '../../../check/check.ts';
+import { defineProtocol } from '../../../protocol/protocol.ts';
+import { role } from '../../../protocol/role.ts';
 
 type Keys = readonly string[];
 

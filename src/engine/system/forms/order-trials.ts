@@ -1,5 +1,5 @@
-import type { Pausable } from '../explore/pausable.ts';
-import { IntList } from '../explore/int-list.ts';
+import type { Pausable } from '../../explore/pausable.ts';
+import { IntList } from '../../explore/int-list.ts';
 import { shownNumber, type FoundOrders } from './found-orders.ts';
 import type { Comparison } from './merging.ts';
 import { Reordering, type ReorderingOptions } from './reordering.ts';

@@ -1,14 +1,14 @@
-import { FaultlineError } from '../../errors.ts';
-import { groupedBy } from '../../maps.ts';
-import type { MonitorDeclaration } from '../../protocol/model.ts';
-import { monitorRules } from '../../protocol/observer.ts';
-import { frozenCopy, objectsIn } from '../../protocol/plain-data.ts';
-import { isObject } from '../../protocol/records.ts';
-import { isConstant, noteOf } from '../../protocol/values/notes.ts';
-import type { Stepper } from '../statechart/chart-stepper.ts';
-import type { LocalState } from '../statechart/local-state.ts';
-import type { LocalStep } from '../statechart/local-step.ts';
-import type { EventData } from './action.ts';
+import { FaultlineError } from '../../../errors.ts';
+import { groupedBy } from '../../../maps.ts';
+import type { MonitorDeclaration } from '../../../protocol/model.ts';
+import { monitorRules } from '../../../protocol/observer.ts';
+import { frozenCopy, objectsIn } from '../../../protocol/plain-data.ts';
+import { isObject } from '../../../protocol/records.ts';
+import { isConstant, noteOf } from '../../../protocol/values/notes.ts';
+import type { Stepper } from '../../statechart/chart-stepper.ts';
+import type { LocalState } from '../../statechart/local-state.ts';
+import type { LocalStep } from '../../statechart/local-step.ts';
+import type { EventData } from '../action.ts';
 
 /** An observed object is replaced by at most this many equal ones in turn. */
 const equalsMax = 4;

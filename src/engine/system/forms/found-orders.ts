@@ -1,6 +1,6 @@
-import { getOrMake } from '../../maps.ts';
-import { noteOf } from '../../protocol/values/notes.ts';
-import { entriesIn, Kind, Trait, type Tuples } from '../../protocol/values/tuples.ts';
+import { getOrMake } from '../../../maps.ts';
+import { noteOf } from '../../../protocol/values/notes.ts';
+import { entriesIn, Kind, Trait, type Tuples } from '../../../protocol/values/tuples.ts';
 
 /** The orders in which charts have written each record, Set and Map. Nothing is indexed until it is asked for. */
 export class FoundOrders {

@@ -1,9 +1,15 @@
-import { getOrMake } from '../../maps.ts';
-import { canonical, compareTexts, frozenCopy } from '../../protocol/plain-data.ts';
-import { SharedValues } from '../../protocol/values/shared-values.ts';
-import { entriesIn, isArrayIndex, Kind, Trait, type Tuples } from '../../protocol/values/tuples.ts';
-import type { Source, ValueTable } from '../../protocol/values/value-table.ts';
-import { absent, PairMap } from '../explore/pair-map.ts';
+import { getOrMake } from '../../../maps.ts';
+import { canonical, compareTexts, frozenCopy } from '../../../protocol/plain-data.ts';
+import { SharedValues } from '../../../protocol/values/shared-values.ts';
+import {
+  entriesIn,
+  isArrayIndex,
+  Kind,
+  Trait,
+  type Tuples,
+} from '../../../protocol/values/tuples.ts';
+import type { Source, ValueTable } from '../../../protocol/values/value-table.ts';
+import { absent, PairMap } from '../../explore/pair-map.ts';
 import type { Reordering } from './reordering.ts';
 import { ShownConstants, type ConstantsAs } from './shown-constants.ts';
 

@@ -1,7 +1,7 @@
-import { getOrMake } from '../../maps.ts';
-import { areSameItems, membersOf, objectsIn, type Copies } from '../../protocol/plain-data.ts';
-import { isConstant, noteOfValue } from '../../protocol/values/notes.ts';
-import { Kind, Trait, type Tuples } from '../../protocol/values/tuples.ts';
+import { getOrMake } from '../../../maps.ts';
+import { areSameItems, membersOf, objectsIn, type Copies } from '../../../protocol/plain-data.ts';
+import { isConstant, noteOfValue } from '../../../protocol/values/notes.ts';
+import { Kind, Trait, type Tuples } from '../../../protocol/values/tuples.ts';
 
 /** Which objects a property gets for the constants in a state, and for the values that equal them. By default, each is itself. */
 export interface ConstantsAs {
