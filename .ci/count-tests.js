@@ -6,7 +6,7 @@ import { relative } from 'node:path';
 
 /** These skip a model that is too large to compare, and a bug that only one version of etcd has. All others lack a tool. */
 const skipsForOtherReasons = [
-  'model-tests/searches/explicit/turns.long.test.ts',
+  'model-tests/searches/turns/turns.long.test.ts',
   'model-tests/compared-with/real-servers/etcd-lock.long.test.ts',
 ];
 

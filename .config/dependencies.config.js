@@ -64,7 +64,7 @@ const excluded = {
 
 /** The parts of tests that tune a search, or call the code of the lab or the help. Like tests themselves, they may import anything. */
 const testParts =
-  '^model-tests/(honest-verdicts/no-false-pass/.*-rows|interfaces/docs/command-page|support/(every-lesson|openings|task-solutions)|searches/(symbolic/(comparison|random-liveness)|explicit/turns-comparison)|compared-with/naive-checker/featured-protocols)\\.ts$';
+  '^model-tests/(honest-verdicts/no-false-pass/.*-rows|interfaces/docs/(command|attempts)-page|support/(every-lesson|openings|task-solutions)|searches/(symbolic/(comparison|random-liveness)|turns/turns-comparison)|compared-with/naive-checker/featured-protocols)\\.ts$';
 
 const ofLayers = rows.flatMap(({ path, imports, packages }) => {
   const from = { path: pattern(path), pathNot: [tests, testParts] };

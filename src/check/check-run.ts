@@ -16,54 +16,10 @@ import { auditOutcome } from './audited.ts';
 import type { AsyncCheckOptions, CheckOptions, CheckResult } from './check.ts';
 import { conclude } from './conclude.ts';
 import { modesIn, requireCompatible } from './search-modes.ts';
-import { knownStepsOf, once, type SearchOutcome, type SlicedSearch } from './search.ts';
+import { knownStepsOf, once, type SearchOutcome } from './search.ts';
 
-const statesPerSlice = 1000;
-/** With a time limit, slices are shorter: a state with many events can take a tenth of a second. */
-const statesPerTimedSlice = 5;
 /** Most bugs of a small protocol and its shortest witnesses are among this many states. */
 const firstProbeStates = 3000;
-/** These take about a tenth of a second. */
-const piledItemsMax = 500_000;
-
-/** An explicit search as `searchInSlices` runs it. */
-export function inSlices(
-  run: CheckRun,
-  { checkpoint, isOutOfTime, endsAtPiles }: AsyncCheckOptions,
-): SlicedSearch {
-  let isStopped = false;
-  // After a failed allocation, there is no snapshot, and the last checkpoint stays.
-  const save = () => {
-    const snapshot = checkpoint && run.snapshot();
-    if (snapshot !== undefined) checkpoint?.save(snapshot);
-  };
-  return {
-    explicitRun: run,
-    advance: () => {
-      const states = isOutOfTime === undefined ? statesPerSlice : statesPerTimedSlice;
-      const isSlow = run.system.stateSlots.inboxes.piledItems > piledItemsMax;
-      if (endsAtPiles === true && isSlow && run.isEndless()) {
-        isStopped = true;
-        run.stop('statesMax');
-      }
-      if (isStopped || !run.advance(states)) return false;
-      if (checkpoint?.isDue() === true) save();
-      return true;
-    },
-    progress: () => run.progress(),
-    stop: (ending) => {
-      isStopped = true;
-      run.stop(ending);
-    },
-    outcome: () => {
-      run.close();
-      if (run.isDecided) checkpoint?.remove();
-      else save();
-      return run.outcome();
-    },
-    close: () => run.close(),
-  };
-}
 
 /**
  * The model that the options of a check choose.
@@ -90,7 +46,9 @@ function keepsObsolete({ ignored, symbolic }: AsyncCheckOptions): string | undef
 
 /** What the searches that build on a {@link CheckRun} tell it. */
 export interface CheckRunOptions
-  extends Pick<AsyncCheckOptions, 'symbolic' | 'isPauseDue'>, Pick<SearchOptions, 'copies'> {
+  extends
+    Pick<AsyncCheckOptions, 'symbolic' | 'isPauseDue' | 'mutant'>,
+    Pick<SearchOptions, 'copies'> {
   /** Infers obsolete messages. @internal */
   readonly inference?: Inference | undefined;
 }
@@ -115,16 +73,31 @@ export class CheckRun extends SearchRun {
       // Some steps of a machine take milliseconds, and it has to stop in time.
       batchMin: 'isOutOfTime' in options ? 1 : undefined,
     };
-    const obsolete = new ObsoleteReduction(model, keepsObsolete(options), options.inference);
+    const obsolete = new ObsoleteReduction(
+      { ...model, mutation: options.mutant ?? model.mutation },
+      keepsObsolete(options),
+      options.inference,
+    );
     super(model, { ...options, ...limits }, { ...featuresFor(options), obsolete });
     this.#options = options;
   }
 
-  /** Whether messages are proved to pile up in its states, so that it can never visit all. @internal */
-  isEndless(): boolean {
+  /** A probe needs the parents of the states, and says nothing about a search that has finished. */
+  get #mayProbe(): boolean {
+    const { ending, store } = this.search;
+    return ending !== 'complete' && ending !== 'stopped' && store.hasParents && store.count > 0;
+  }
+
+  /**
+   * Whether messages are proved to pile up in its states, so that it can never visit all.
+   *
+   * @param isLast - Looks now, because the search won't go on. By default, it looks whenever the states have doubled.
+   * @internal
+   */
+  isEndless(isLast = false): boolean {
     const { system, search, model, canonicalForm } = this;
-    const isDue = search.store.count >= this.#probeAt && search.ending !== 'complete';
-    if (this.#isEndless || !isDue || this.isInSlice) return this.#isEndless;
+    const isDue = isLast || (search.store.count >= this.#probeAt && !this.isInSlice);
+    if (this.#isEndless || !isDue || !this.#mayProbe) return this.#isEndless;
     this.#probeAt = 2 * search.store.count;
     const mayPileUp =
       model.network.order === 'unordered' && !system.stateSlots.messageTable.isEmpty;
@@ -201,7 +174,7 @@ const checkOptionKeys: Keys<AsyncCheckOptions> = {
   isShortOfMemory: true,
   isOutOfTime: true,
   timeUsed: true,
-  endsAtPiles: true,
+  mutant: true,
   agesFirst: true,
   isPauseDue: true,
   pause: true,

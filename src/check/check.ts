@@ -13,17 +13,16 @@ import type { ValueCount } from '../coverage/value-counts.ts';
 import type { FindingOptions, MachineFindings } from '../machine/finding.ts';
 import type { Model, ModelChoices } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
-import { searchInTurns } from './auto-check.ts';
+import { searchInTurns, type TurnSettings } from './turns/loop.ts';
 import { CheckRun, modelToCheck } from './check-run.ts';
-import type { SearchReport } from './decisions.ts';
+import type { SearchReport } from './turns/evidence.ts';
 import type { Doubt } from './doubts.ts';
-import { searchExplicitly } from './explicit-search.ts';
 import type { FaultLevel } from './fault-levels.ts';
-import { searchPlainFirst } from './plain-first.ts';
+import { attempts } from './turns/attempts.ts';
 import { runCheck } from './plan.ts';
-import { ignoredModes, modesIn, searchModes, takesTurns } from './search-modes.ts';
+import { ignoredModes, modesIn, searchModes } from './search-modes.ts';
 import type { SearchOutcome, Search } from './search.ts';
-import { searchSymbolically } from './symbolic-check.ts';
+import { SymbolicAttempt } from './searches/symbolic.ts';
 import { perform, wait, type Waiting } from './waiting.ts';
 
 export { CheckRun };
@@ -77,13 +76,15 @@ export const searchAtOnce: Search = (model, options) => {
   return searchAsChosen(model, { ...options, pause: undefined, profile: undefined });
 };
 
+const symbolicAlone: TurnSettings['named'] = {
+  name: 'symbolic',
+  start: ({ model, options }) => new SymbolicAttempt(model, options),
+};
+
 function* chosenSearch(model: Model, options: AsyncCheckOptions): Waiting<SearchOutcome> {
   const modes = modesIn(options);
-  if (takesTurns(modes, model.protocol)) return yield* wait(searchInTurns(model, options));
-  if (options.search === undefined && takesTurns(['auto', ...modes], model.protocol))
-    return yield* wait(searchPlainFirst(model, options));
-  const search = options.symbolic === true ? searchSymbolically : searchExplicitly;
-  const found = yield* wait(search(model, options));
+  const named = options.symbolic === true ? symbolicAlone : undefined;
+  const found = yield* wait(searchInTurns(model, options, { attempts: () => attempts, named }));
   const unusedOptions = ignoredModes(modes).map(({ mode }) => searchModes[mode].option!);
   const outcome = unusedOptions.length === 0 ? found : { ...found, unusedOptions };
   if (options.profile !== true || outcome.run === undefined) return outcome;
@@ -139,10 +140,10 @@ export interface CheckOptions
   /**
    * `breadth-first` is the plain search, whose depth and counts other tools can reproduce. `depth-first` is the same with less
    * memory, but can't use several threads or save checkpoints. By default, the result is that of the plain search, unless
-   * repeated messages keep it from ever ending. Then it is that of `auto`.
+   * its states are too many for the limits, or never end. Then it is that of `auto`.
    *
    * With `auto`, the plain search takes turns with the symbolic one, with reductions and with random walks, as in
-   * `faultline check`. This decides far larger models. An option that names a search, or limits states or depth, means that
+   * `faultline check`. This decides far larger models. An option that names a search, or limits the depth, means that
    * search alone.
    */
   readonly search?: SearchOptions['search'] | 'auto';
@@ -174,8 +175,8 @@ export interface AsyncCheckOptions extends CheckOptions, SliceOptions<CheckProgr
   readonly isOutOfTime?: (() => boolean) | undefined;
   /** The share of its time that the caller has used. A plain search that is late gets the help of the others. @internal */
   readonly timeUsed?: (() => number) | undefined;
-  /** Ends a plain search as `statesMax` does if long piles of messages slow it down: the caller has a better one. @internal */
-  readonly endsAtPiles?: boolean | undefined;
+  /** The name of the mutant, if the model is one. It may need messages that are obsolete in the original. @internal */
+  readonly mutant?: string | undefined;
   /** Reports the search in which times age. By default, a result up to the horizon keeps its verdict and counts if it is right. @internal */
   readonly agesFirst?: boolean | undefined;
 }

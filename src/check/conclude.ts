@@ -12,7 +12,7 @@ import { showsWitness } from '../protocol/property-scopes.ts';
 import type { AuditedOutcome } from './audited.ts';
 import type { CheckResult } from './check.ts';
 import { unlessSkipping } from './hard-histories.ts';
-import { isCutShort, type SearchOutcome } from './search.ts';
+import { isCutShort, unknownCoverage, type SearchOutcome } from './search.ts';
 
 /** Turns the outcome of any search into the result of the check. No other function makes one or sets its verdict. */
 export function conclude(
@@ -46,6 +46,14 @@ export function conclude(
     ...(machine !== undefined && { machine }),
   };
   return withCoverage(fields, measureCoverage);
+}
+
+/** The verdicts of an outcome without its audits and its coverage, for a caller that checks many models. */
+export function verdictsOf(outcome: SearchOutcome): SearchResult & { readonly verdict: Verdict } {
+  const { properties, assumed, isBounded } = outcome;
+  const bare = { ...outcome, measureCoverage: unknownCoverage };
+  const { coverage: _, ...result } = conclude(bare, { properties, assumed, doubts: [] }, {});
+  return { ...result, isBounded };
 }
 
 /** A function of its own, so that the getter keeps nothing else in memory. */

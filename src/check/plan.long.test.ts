@@ -12,7 +12,8 @@ import { plainPalette } from '../report/text-layout.ts';
 import { checkSummary } from '../report/text/check-summary.ts';
 import { wordCheck } from '../report/text/check-text.ts';
 import { summaryOf } from '../report/worded.fixture.ts';
-import { searchInTurns } from './auto-check.ts';
+import { attempts } from './turns/attempts.ts';
+import { searchInTurns } from './turns/loop.ts';
 import { check, checkSync, searchAtOnce } from './check.ts';
 import { checkFaultLevels } from './fault-levels.ts';
 import { runCheck, runPlan, type Abilities, type FinishedPlan } from './plan.ts';
@@ -198,11 +199,15 @@ describe('A violation', () => {
     });
     const options = { ignored: 'error', bytesMax: 4e6 } as const;
     const search: Abilities['search'] = (model) =>
-      searchInTurns(model, options, { scale: 1e-4, only: ['plain'] });
+      searchInTurns(
+        model,
+        { ...options, search: 'auto' },
+        { scale: 1e-4, attempts: () => [attempts[0]!, attempts.at(-1)!] },
+      );
     expect(runCheck(modelOf(protocol), options, { search })).toMatchObject({
       verdict: 'violated',
       ending: 'bytesMax',
-      searches: [{ name: 'plain' }],
+      searches: [{ name: 'plain' }, { name: 'walks' }],
     });
   });
 });

@@ -42,9 +42,12 @@ it('says which mode has no effect, and why', () => {
   expect(ignoredModes(['workers', 'symmetry'])).toEqual([]);
 });
 
-it('lets searches take turns only if no option names a search or a limit', () => {
+it('lets searches take turns only if no option names a search or limits the depth', () => {
   expect(takesTurns(['auto'], protocol)).toBe(true);
   expect(takesTurns([], protocol)).toBe(false);
   const others = all.filter((mode) => mode !== 'auto' && mode !== 'plain');
-  expect(others.filter((mode) => takesTurns(['auto', mode], protocol))).toEqual(['workers']);
+  expect(others.filter((mode) => takesTurns(['auto', mode], protocol))).toEqual([
+    'workers',
+    'statesMax',
+  ]);
 });

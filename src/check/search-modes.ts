@@ -135,7 +135,7 @@ export const searchModes: Readonly<Record<SearchMode, SearchModeRow>> = {
     option: 'statesMax',
     does: 'stop at a number of states',
     decidesLiveness: true,
-    ignores: ['auto'],
+    ignores: [],
   },
   depthMax: {
     flag: ['depthMax'],

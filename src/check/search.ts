@@ -1,14 +1,10 @@
 import type { SpecCoverage } from '../coverage/coverage.ts';
-import { growthUntil } from '../coverage/growth.ts';
-import { largestParts } from '../coverage/value-counts.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
-import type { SearchRun } from '../engine/verdict/search-run.ts';
-import type { CheckProgress, SearchResult } from '../engine/verdict/verdict.ts';
+import type { SearchResult } from '../engine/verdict/verdict.ts';
 import type { Model } from '../protocol/model.ts';
 import type { CheckRun } from './check-run.ts';
 import type { AsyncCheckOptions, CheckResult } from './check.ts';
 import type { Doubt } from './doubts.ts';
-import { wait, type Waiting } from './waiting.ts';
 
 /** A way to search a model. Its outcome is a promise only if it has had to wait, such as for `options.pause`. */
 export type Search = (
@@ -71,55 +67,4 @@ export function once<Value>(compute: () => Value): () => Value {
     pending = undefined;
     return value;
   };
-}
-
-/** A search that advances in slices, so that its caller can show progress and stop it. */
-export interface SlicedSearch {
-  /** Works for some milliseconds, and returns whether there is more to do. */
-  advance(): boolean;
-  progress(): CheckProgress;
-  /** Ends the search early, with some properties undecided. */
-  stop(ending: 'statesMax' | 'bytesMax'): void;
-  /** The outcome. If the search has not ended, the outcome so far. */
-  outcome(): SearchOutcome;
-  /** Frees threads and shared tables. */
-  close?(): void;
-  /** The explicit search in which to look for what grows, if one is running. */
-  readonly explicitRun?: SearchRun | undefined;
-}
-
-/** The number of states after which a search looks for what grows. */
-const growthAfter = 10_000;
-
-/**
- * Runs a search to its end, or until a limit or the caller stops it.
- *
- * @param isOver - Ends it as `statesMax` does.
- */
-export function* slicesOf(
-  search: SlicedSearch,
-  options: AsyncCheckOptions,
-  isOver?: (search: SlicedSearch) => boolean,
-): Waiting<SearchOutcome> {
-  const { signal, pause, isShortOfMemory, isOutOfTime, onProgress, onGrowth, onLargest } = options;
-  let growthAt = growthAfter;
-  const lookInto = ({ system: { stateSlots }, search: { store, ending } }: SearchRun) => {
-    if (ending === undefined) onLargest?.(() => largestParts(stateSlots));
-    if (store.count < growthAt) return;
-    growthAt = 1.5 * store.count;
-    onGrowth?.(() => growthUntil('interrupted', stateSlots));
-  };
-  try {
-    while (signal?.aborted !== true && search.advance()) {
-      if (isShortOfMemory?.() === true) search.stop('bytesMax');
-      else if (isOutOfTime?.() === true || isOver?.(search) === true) search.stop('statesMax');
-      onProgress?.(search.progress());
-      const run = search.explicitRun;
-      if (run !== undefined) lookInto(run);
-      yield* wait(pause?.());
-    }
-    return search.outcome();
-  } finally {
-    search.close?.();
-  }
 }

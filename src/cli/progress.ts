@@ -53,10 +53,11 @@ export function progressLine<Shown>(
 
 /** One line of progress, without colors. */
 export function progressText(progress: CheckProgress, seconds: number): string {
-  const { search, generated } = progress;
-  if (search === 'walks') return `random walks: ${grouped(generated)} steps`;
+  const { search, generated, timing = 'declared' } = progress;
+  const time = timing === 'declared' ? '' : `, ${timing}`;
+  if (search === 'walks') return `random walks${time}: ${grouped(generated)} steps`;
   const counts = countsText(progress, seconds);
-  return search === undefined ? counts : `${search}: ${counts}`;
+  return search === undefined ? counts : `${search}${time}: ${counts}`;
 }
 
 function countsText(progress: CheckProgress, seconds: number): string {

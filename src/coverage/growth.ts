@@ -1,4 +1,5 @@
 import type { Ending } from '../engine/explore/breadth-first.ts';
+import type { Pausable } from '../engine/explore/pausable.ts';
 import { itemsIn } from '../protocol/machine.ts';
 import { isCollection, isPlain, membersOf, valueSet } from '../protocol/plain-data.ts';
 import type { Model } from '../protocol/model.ts';
@@ -34,6 +35,8 @@ export interface Growth {
 
 /** A value that has reached a new maximum this many times may grow forever. */
 const recordsMin = 6;
+/** The microseconds for the long runs of one hint, which nothing can interrupt, and between two pauses. A later call continues the runs. */
+const [hintWork, sliceWork] = [800_000, 20_000];
 
 /**
  * Lists the data that was still growing when a search was cut short: numbers, lists and records in contexts, and
@@ -51,9 +54,12 @@ export function growthUntil(
 ): readonly Growth[] {
   if (ending === 'complete' || ending === 'stopped') return [];
   const sets = setsWithEqualItems(stateSlots);
+  const budget = { work: hintWork };
   const others = risingIn(stateSlots)
     .filter(([what]) => !sets.some((set) => set.what === what))
-    .filter(([what, { field }]) => field === undefined || isConfirmed(stateSlots, what, field))
+    .filter(
+      ([what, { field }]) => field === undefined || isConfirmed(stateSlots, what, field, budget),
+    )
     .map(([what, { most, boundOf }]) => ({
       what,
       most,
@@ -68,11 +74,23 @@ export function growthUntil(
  * The largest value that keeps growing in a search, and also in a long run. Unlike the hints of {@link growthUntil}, this is a
  * reason to give up the search. So messages need that run, too: twenty retries look endless at first.
  */
-export function confirmedGrowth(stateSlots: StateSlots): Pick<Growth, 'what' | 'most'> | undefined {
-  const found = risingIn(stateSlots).find(([what, { field }]) =>
-    isConfirmed(stateSlots, field === undefined ? 'messages' : what, field),
+export function* confirmedGrowth(stateSlots: StateSlots): Pausable<ConfirmedGrowth | undefined> {
+  const dataFirst = risingIn(stateSlots).toSorted(
+    ([, one], [, other]) => Number(!one.field) - Number(!other.field),
   );
-  return found && { what: found[0], most: found[1].most };
+  for (const [what, { field, most }] of dataFirst) {
+    const ask = () =>
+      isConfirmed(stateSlots, field ? what : 'messages', field, { work: sliceWork });
+    while (ask() === undefined) yield;
+    if (ask()) return { what, most, isOfMessages: field === undefined };
+  }
+  return undefined;
+}
+
+/** A value that keeps growing in a long run, too. */
+export interface ConfirmedGrowth extends Pick<Growth, 'what' | 'most'> {
+  /** True if no data of a chart grows, but only the number of messages in flight. */
+  readonly isOfMessages: boolean;
 }
 
 /** The values that have reached a new maximum often and recently, by name, the largest first. */
@@ -104,26 +122,45 @@ function risingIn(stateSlots: StateSlots): readonly (readonly [what: string, siz
     .sort(([, one], [, other]) => other.most - one.most);
 }
 
-/** @param field - Undefined for the number of messages in flight. */
-function isConfirmed({ model }: StateSlots, what: string, field: Field | undefined): boolean {
-  const confirmed = getOrMake(unboundedIn, model, () => new Map<string, boolean>());
-  return getOrMake(confirmed, what, () => {
+/**
+ * Continues the long run for a value. Returns undefined if the budget runs out first.
+ *
+ * @param field - Undefined for the number of messages in flight.
+ */
+function isConfirmed(
+  { model }: StateSlots,
+  what: string,
+  field: Field | undefined,
+  budget: { work: number },
+): boolean | undefined {
+  const runs = getOrMake(longRuns, model, () => new Map<string, LongRun>());
+  const run = getOrMake(runs, what, (): LongRun => {
     // A single run needs no ages.
     const system = new System(model.clocks?.ages === undefined ? model : { ...model, clocks: {} });
-    if (field !== undefined) return isUnbounded(system, field);
     const countIn = (slots: Int32Array) =>
       slots.reduce((sum, value, slot) => sum + system.stateSlots.itemsAt(slot, value).length, 0);
-    return keepsRising(system, countIn, true);
+    return { rest: field ? isUnbounded(system, field) : keepsRising(system, countIn, true) };
   });
+  while (run.rest !== undefined && budget.work > 0) {
+    const step = run.rest.next();
+    if (step.done === true) [run.rest, run.answer] = [undefined, step.value];
+    else budget.work -= step.value;
+  }
+  return run.answer;
 }
 
-/** The answers of `isConfirmed`, by the name of the value. A running check asks again and again. */
-const unboundedIn = new WeakMap<Model, Map<string, boolean>>();
+interface LongRun {
+  rest: Pausable<boolean, number> | undefined;
+  answer?: boolean;
+}
+
+/** By the name of the value. A running check asks again and again. */
+const longRuns = new WeakMap<Model, Map<string, LongRun>>();
 
 /** A list that doubles in each step would fill the memory before it has risen often. */
 const itemsMax = 50_000;
 
-function isUnbounded(system: System, { slot: example, key }: Field): boolean {
+function isUnbounded(system: System, { slot: example, key }: Field): Pausable<boolean, number> {
   const { stateSlots } = system;
   const { owner } = stateSlots.chartAt(example)!;
   const sizes = new Map<string, number>();

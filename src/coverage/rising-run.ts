@@ -1,3 +1,4 @@
+import type { Pausable } from '../engine/explore/pausable.ts';
 import { expandSlots, slotsAt, Successors } from '../engine/explore/transition-system.ts';
 import { constraintOf } from '../engine/system/time/horizon.ts';
 import { compileStatePredicate } from '../engine/system/predicate.ts';
@@ -25,17 +26,19 @@ interface SizedState {
  * A run takes random steps, and returns to the state with the largest value if they don't raise it. Each run avoids other
  * actions, because a single one, such as the expiry of a lease, can end all progress. The answer is the same each time.
  *
+ * It pauses after each step, and tells about how many microseconds that step has taken.
+ *
  * @param system - One that no search uses, as the runs add to its tables.
  * @param avoidsFalls - Whether to avoid the steps that lower the value. Messages pile up only while they aren't delivered.
  *
  * Cost: at most a few hundred expansions for each rise, and for each run.
  * Source: Groce et al., "Swarm Testing", 2012.
  */
-export function keepsRising(
+export function* keepsRising(
   system: System,
   sizeIn: (slots: Int32Array) => number,
   avoidsFalls = false,
-): boolean {
+): Pausable<boolean, number> {
   const constraint = constraintOf(system.stateSlots.model);
   const isInside = constraint && compileStatePredicate(system, 'constraint', constraint);
   const [sink, random] = [new Successors(), new Random(0)];
@@ -60,11 +63,13 @@ export function keepsRising(
     return first;
   }
 
-  function higherThan(peak: SizedState, run: number): SizedState | undefined {
+  function* higherThan(peak: SizedState, run: number): Pausable<SizedState | undefined, number> {
     for (const length of walkLengths) {
       let state: SizedState | undefined = peak;
       for (let step = 0; state && step < length && system.bytes < bytesMax; step += 1) {
+        const before = system.localSteps;
         state = stepFrom(state, run);
+        yield 5 * (sink.count + 1) + 70 * (system.localSteps - before);
         if (state && state.size > peak.size) return state;
       }
     }
@@ -77,7 +82,7 @@ export function keepsRising(
       for (let rises = 0; peak !== undefined; rises += 1) {
         const risesEnough = system.bytes < bytesMin ? risesMax : risesMin;
         if (rises >= risesEnough || peak.size > Number.MAX_SAFE_INTEGER) return true;
-        peak = higherThan(peak, run);
+        peak = yield* higherThan(peak, run);
       }
     }
   } catch (error) {

@@ -22,11 +22,13 @@ export interface ValueCount {
 }
 
 /** Enough to tell the largest parts, and few enough to take a fraction of a second. */
-const sampleSize = 20_000;
+const [sampleSize, piledItemsMax] = [20_000, 500_000];
 
 /** The two parts of the state with the most values, from a sample. Parts with a single value are left out. */
 export function largestParts(stateSlots: StateSlots): readonly ValueCount[] {
-  const samplesMax = Math.ceil(sampleSize / stateSlots.processes.length);
+  // A look at an inbox takes as long as the inbox is.
+  const pileFactor = 1 + stateSlots.inboxes.sizes.piledItems / piledItemsMax;
+  const samplesMax = Math.ceil(sampleSize / stateSlots.processes.length / pileFactor);
   return valueCounts(stateSlots, samplesMax)
     .filter(({ values }) => values > 1)
     .slice(0, 2);

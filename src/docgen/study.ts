@@ -4,9 +4,9 @@ import type { Monitor, Protocol } from '../protocol/protocol.ts';
 import type { Role } from '../protocol/role.ts';
 import { formatCheck, type CheckJson } from '../report/formats/check-json.ts';
 import { outlineWithCode, type ChartOutline } from '../engine/statechart/chart-outline.ts';
-import { searchInTurns } from '../check/auto-check.ts';
+import { searchInTurns } from '../check/turns/loop.ts';
 import type { AsyncCheckOptions, CheckResult } from '../check/check.ts';
-import { searchExplicitly } from '../check/explicit-search.ts';
+import { attempts } from '../check/turns/attempts.ts';
 import { explainCheck } from '../check/explain.ts';
 import { runCheck, type Abilities } from '../check/plan.ts';
 import type { Search } from '../check/search.ts';
@@ -248,10 +248,10 @@ function answer(protocol: Protocol, question: Question, options: StudyOptions) {
 const workMax = 10_000_000;
 
 /**
- * Runs the plan with the plain search and, if that reaches its limit, again with searches that take turns. It explains
- * neither result, because a page shows only some of them.
+ * Runs the plan for the steps that a page counts. If that first attempt doesn't finish, the plan runs again with all attempts.
+ * It explains neither result, because a page shows only some of them.
  *
- * @returns `further` only if those searches finish or find a first bug, and the plain search itself as `run`.
+ * @returns `further` only if those attempts finish or find a first bug, and the first attempt's search as `run`.
  */
 async function checkForPage(
   model: Model,
@@ -272,21 +272,26 @@ async function checkForPage(
     onProgress: ({ distinct }) => onProgress?.(question, distinct),
   };
   const variables = keepGoing ? options.variables : undefined;
-  const checkWith = (search: Search) => runCheck(model, limits, { search, variables });
-  let run: SearchRun | undefined;
-  const plain = await checkWith(async () => {
-    const outcome = await searchExplicitly(model, {
-      ...limits,
-      statesMax,
-      endsAtPiles: options.search === 'auto',
-    });
-    run = outcome.run;
-    return outcome;
-  });
-  if (options.search !== 'auto' || plain.ending !== 'statesMax' || model.protocol.machine) {
-    return { plain, run };
-  }
-  const further = await checkWith(() => searchInTurns(model, limits, { workMax }));
+  const runs: (SearchRun | undefined)[] = [];
+  const checkWith = (own: AsyncCheckOptions, work: number | undefined) => {
+    const search: Search = async (searched) => {
+      const outcome = await searchInTurns(
+        searched,
+        { ...limits, ...own },
+        { attempts: () => attempts, workMax: work },
+      );
+      runs.push(outcome.run);
+      return outcome;
+    };
+    return runCheck(model, limits, { search, variables });
+  };
+  const plain = await checkWith({ statesMax }, 0);
+  const [run] = runs;
+  const isLimited = plain.ending === 'statesMax' || plain.ending === 'bytesMax';
+  if (!isLimited || model.protocol.machine) return { plain, run };
+  const further = await (options.search === 'auto'
+    ? checkWith({ search: 'auto' }, workMax)
+    : checkWith({ statesMax }, undefined));
   const isCut = further.ending === 'statesMax' || further.ending === 'bytesMax';
   const isFirstBug = further.verdict === 'violated' && plain.verdict !== 'violated';
   return isCut && !isFirstBug ? { plain, run } : { plain, further, run };

@@ -89,8 +89,7 @@ export {
   type CheckResult,
 } from '../check/check.ts';
 export type { CoveringResult } from '../engine/verdict/verdict.ts';
-export type { SearchName } from '../check/contenders.ts';
-export type { SearchReport } from '../check/decisions.ts';
+export type { SearchName, SearchReport } from '../check/turns/evidence.ts';
 export type { Checkpoint, CheckSnapshot } from '../engine/verdict/checkpoint.ts';
 export { searchWorkers } from '../engine/threads/parallel-rounds.ts';
 export type { Workers } from '../engine/explore/workers.ts';

@@ -1,9 +1,9 @@
 import { modelToCheck } from '../check/check-run.ts';
-import { searchExplicitly } from '../check/explicit-search.ts';
 import type { AsyncCheckOptions } from '../check/check.ts';
 import type { ExplainedCheck } from '../check/explain.ts';
 import { runPlan } from '../check/plan.ts';
 import type { Search } from '../check/search.ts';
+import { searchInTurns } from '../check/turns/loop.ts';
 import { withProbedClocks } from '../engine/system/time/clock-probe.ts';
 import type { SliceOptions } from '../engine/verdict/slices.ts';
 import type { CheckProgress } from '../engine/verdict/verdict.ts';
@@ -148,20 +148,15 @@ function withUntried(
   return { ...headline, line: `${headline.line} Further failures weren’t checked.` };
 }
 
-/** Lets searches take turns. They are loaded on demand, because few models need them. */
+/** Checks with a limit on work instead of states. */
 async function checkFurther(
   protocol: Protocol,
   settings: Settings,
   isLimited: boolean,
   onProgress: SliceOptions<CheckProgress>['onProgress'],
 ): Promise<{ readonly checked: CheckedModel; readonly texts: readonly string[] }> {
-  const { searchInTurns } = await import('../check/auto-check.ts');
-  const limits = { workMax: isLimited ? workMax : undefined };
-  const result = await checkWith(
-    protocol,
-    { ...choicesOf(protocol, settings), onProgress },
-    (model, options) => searchInTurns(model, options, limits),
-  );
+  const asked = { ...choicesOf(protocol, settings), search: 'auto', onProgress } as const;
+  const result = await checkWith(protocol, asked, isLimited ? workMax : undefined);
   const options = { ...plain, statesMax: undefined };
   const texts = [...decidedTexts(result), ...turnWarnings(result)];
   return { checked: { ...checkedOf(result, settings.spec), options }, texts };
@@ -223,7 +218,9 @@ export async function checkModel(
   options: LabSearchOptions,
   { wanted, ...slices }: SliceOptions<CheckProgress> & { readonly wanted?: string | undefined },
 ): Promise<CheckedModel> {
-  const asked = { ...choicesOf(protocol, settings), ...options, ...slices };
+  // The usual order names no search.
+  const search = options.search === 'breadth-first' ? undefined : options.search;
+  const asked = { ...choicesOf(protocol, settings), ...options, search, ...slices };
   const first = await checkWith(protocol, asked);
   const statesMax = Math.min(options.statesMax ?? Infinity, statesAfterViolation);
   const isEnough = first.properties.some(
@@ -237,30 +234,16 @@ export async function checkModel(
   return { ...checkedOf(result, settings.spec), options };
 }
 
-/** The plain search. If repeated messages have filled it, no higher limit would help, so the other searches take turns. */
-const searchUnlessEndless: Search = async (model, options) => {
-  const { statesMax, depthMax, search } = options;
-  if (depthMax !== undefined || search === 'depth-first') return searchExplicitly(model, options);
-  const found = await searchExplicitly(model, { ...options, endsAtPiles: true });
-  const isFull = found.ending === 'statesMax' || found.ending === 'bytesMax';
-  if (!isFull || found.run?.isEndless() !== true) return found;
-  const { searchInTurns } = await import('../check/auto-check.ts');
-  const work = (statesMax ?? Infinity) > statesAfterViolation ? workMax : quickWorkMax;
-  const further = await searchInTurns(
-    model,
-    { ...options, statesMax: undefined },
-    { workMax: work },
-  );
-  return further.ending === 'statesMax' || further.ending === 'bytesMax' ? found : further;
-};
-
-/** Runs the plan of a check within the memory of a page. */
+/** Runs the plan of a check within the memory of a page. A limit on states comes with a limit on work. */
 async function checkWith(
   protocol: Protocol,
   asked: AsyncCheckOptions,
-  search: Search = searchUnlessEndless,
+  work = asked.statesMax && (asked.statesMax > statesAfterViolation ? workMax : quickWorkMax),
 ): Promise<ExplainedCheck> {
   const options = { ...asked, bytesMax, agesFirst: true };
+  // Few models need more than the first attempt.
+  const attempts = async () => (await import('../check/turns/attempts.ts')).attempts;
+  const search: Search = (model) => searchInTurns(model, options, { attempts, workMax: work });
   const shown = { traces: 'files', coverage: 'unexercised' } as const;
   return (await runPlan(modelToCheck(protocol, options), options, { search }, shown)).explained;
 }

@@ -18,19 +18,17 @@ export class DataMeter {
   excess = 0;
   readonly #usual: number;
   readonly #sizes = new WeakMap<object, number>();
-  #stateSlots: StateSlots | undefined;
   /** For each slot, the number of values that were measured. */
-  #measured: number[] = [];
+  readonly #measured: number[] = [];
 
   constructor(usual = Infinity) {
     this.#usual = usual;
   }
 
-  /** Adds the values that the search has found since the last call. A search that has restarted is measured from 0. */
+  /** Adds the values that the search has found since the last call. */
   measure(stateSlots: StateSlots): this {
-    if (stateSlots !== this.#stateSlots) {
-      [this.#stateSlots, this.#measured, this.excess] = [stateSlots, [], 0];
-    }
+    // The search has no initial state yet.
+    if (stateSlots.processes[0]!.localCount === 0) return this;
     const { tables } = stateSlots;
     for (let slot = 0; slot < tables.slotCount; slot += 1) {
       const count = tables.valueCount(slot);

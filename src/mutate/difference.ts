@@ -14,6 +14,7 @@ import {
   packedState,
   successorsOf,
 } from '../engine/system/steps.ts';
+import { withinCopies } from '../engine/verdict/search-result.ts';
 import { traceAlong, verifyTrace, type Trace } from '../engine/verdict/trace.ts';
 import type { Model } from '../protocol/model.ts';
 import { canonical } from '../protocol/plain-data.ts';
@@ -53,6 +54,7 @@ interface SideStep {
  * in the messages in flight, or in a monitor. A timer that only one of them runs counts once it fires and changes something.
  *
  * @param pairsMax - The maximum number of pairs of states to compare.
+ * @param copiesMax - Leaves out the states with more copies of a message, as a constraint does.
  * @returns `same` if no run within the constraint differs, `cut off` at the limit.
  *
  * Cost: up to one expansion of each reachable state in both systems.
@@ -61,9 +63,13 @@ export function* firstDifference(
   originalSystem: System,
   mutantSystem: System,
   pairsMax: number,
+  copiesMax?: number,
 ): Pausable<Difference | 'same' | 'cut off'> {
   const texts = new Map<string, number>();
-  const [original, mutant] = [new Side(originalSystem, texts), new Side(mutantSystem, texts)];
+  const [original, mutant] = [
+    new Side(originalSystem, texts, copiesMax),
+    new Side(mutantSystem, texts, copiesMax),
+  ];
   const [starts, mutantStarts] = [initialStates(originalSystem), initialStates(mutantSystem)];
   const { goal, isCutOff } = yield* searchGraph<StatePair>({
     // Crashes during first steps add initial states, so the numbers can differ.
@@ -182,12 +188,14 @@ export class Side {
   readonly #charts: number[][] = [];
   readonly #constraint: ((words: Int32Array, offset: number) => boolean) | undefined;
 
-  constructor(system: System, texts: Map<string, number>) {
+  constructor(system: System, texts: Map<string, number>, copiesMax?: number) {
     this.model = system.stateSlots.model;
     this.#system = system;
     this.#texts = texts;
     const constraint = constraintOf(this.model);
-    this.#constraint = constraint && compileStatePredicate(system, 'constraint', constraint);
+    const isInside = constraint && compileStatePredicate(system, 'constraint', constraint);
+    this.#constraint =
+      copiesMax === undefined ? isInside : withinCopies(system, copiesMax, isInside);
   }
 
   isInside(slots: Int32Array): boolean {

@@ -99,6 +99,8 @@ export interface MutateResult {
   readonly retries: readonly Retry[];
   /** The number of local steps that searches took over from earlier ones. */
   readonly stepsReused: number;
+  /** Present if survivors were only compared with the original up to this many copies of each message. @internal */
+  readonly comparedCopiesMax?: number | undefined;
   readonly ending: 'complete' | 'interrupted';
 }
 
@@ -160,11 +162,13 @@ const outOfTime = 'the time was up';
 
 class MutateRun {
   readonly #options: MutateOptions;
-  readonly #model: Model;
+  readonly #declared: Model;
+  /** The same with a horizon, if it reads the clock. */
+  #model: Model;
   readonly #entries: readonly Entry[];
   readonly #retrySizes: readonly string[];
   readonly #retries: Retry[] = [];
-  #original: Pick<Original, 'result' | 'holding'> | undefined;
+  #original: Pick<Original, 'result' | 'holding' | 'copiesMax'> | undefined;
   #stepsReused = 0;
   #task: Omit<MutateProgress, 'caught' | 'states'>;
 
@@ -172,7 +176,8 @@ class MutateRun {
     const sizes = Object.keys(protocol.sizes);
     const isChosen = Object.keys(options.parameters ?? {}).length > 0;
     const size = options.size ?? (isChosen ? undefined : sizes[0]);
-    const model = withProbedHorizon(modelOf(protocol, { ...options, size }));
+    this.#declared = modelOf(protocol, { ...options, size });
+    const model = withProbedHorizon(this.#declared);
     requireProperty(model, Object.keys(model.properties));
     const later = options.isOutOfTime ? sizes.slice(sizes.indexOf(size ?? '') + 1) : [];
     this.#retrySizes = options.retrySizes ?? later;
@@ -191,10 +196,12 @@ class MutateRun {
 
   /** Checks the original and every mutant at the first size. Returns whether it got to the end. */
   async checkAll(): Promise<boolean> {
-    const original = await this.#perform(Original.check(this.#model, this.#options));
+    const original = await this.#perform(Original.check(this.#declared, this.#options));
     if (original === undefined) return false;
-    const { result, holding } = original;
-    this.#original = { result, holding };
+    const { result, holding, copiesMax } = original;
+    this.#original = { result, holding, copiesMax };
+    this.#model = original.model;
+    for (const entry of this.#entries) entry.result = { ...entry.result, model: original.model };
     try {
       if (result.ending !== 'complete') return false;
       requireProperty(this.#model, holding);
@@ -238,7 +245,7 @@ class MutateRun {
       if (waiting.length === 0) break;
       const retry = { size, waiting: waiting.length, tried: 0, why: undefined as Retry['why'] };
       try {
-        const model = withProbedHorizon(modelOf(this.#model.protocol, { ...this.#options, size }));
+        const model = modelOf(this.#model.protocol, { ...this.#options, size });
         if (tried.some((parameters) => isSameData(parameters, model.parameters))) continue;
         tried.push(model.parameters);
         const work = this.#retryAt(model, waiting, retry);
@@ -338,6 +345,7 @@ class MutateRun {
       properties,
       retries: this.#retries,
       stepsReused: this.#stepsReused,
+      comparedCopiesMax: this.#original?.copiesMax,
       ending: isComplete ? 'complete' : 'interrupted',
     };
   }

@@ -1,11 +1,15 @@
-import { featuresFor } from '../check/check-run.ts';
+import type { AsyncCheckOptions } from '../check/check.ts';
+import { verdictsOf } from '../check/conclude.ts';
+import type { SearchOutcome } from '../check/search.ts';
+import { attempts } from '../check/turns/attempts.ts';
+import { TurnLoop, type TurnSettings } from '../check/turns/loop.ts';
 import type { Pausable } from '../engine/explore/pausable.ts';
 import { nodesOf } from '../engine/statechart/chart.ts';
 import { partsOf } from '../engine/statechart/parts.ts';
 import { SharedSteps } from '../engine/system/shared-steps.ts';
 import { System } from '../engine/system/system.ts';
-import { ObsoleteReduction } from '../engine/verdict/obsolete-reduction.ts';
-import { SearchRun } from '../engine/verdict/search-run.ts';
+import type { StateSlots } from '../engine/system/state-slots.ts';
+import { withProbedHorizon } from '../engine/system/time/clock-probe.ts';
 import type { Trace } from '../engine/verdict/trace.ts';
 import type {
   PropertyResult,
@@ -13,8 +17,8 @@ import type {
   SearchResult,
   Verdict,
 } from '../engine/verdict/verdict.ts';
-import { verdictOnProperties } from '../check/conclude.ts';
 import { FaultlineError } from '../errors.ts';
+import { getOrMake } from '../maps.ts';
 import { isInScope, limitOf } from '../protocol/faults.ts';
 import type { Model } from '../protocol/model.ts';
 import { DataMeter } from './budget.ts';
@@ -66,25 +70,30 @@ export interface Judged {
   readonly open: readonly string[];
 }
 
-/** A mutant can have infinitely many states. By default, its search ends at this multiple of the original's states. */
+/** A mutant can have infinitely many states. By default, its search ends at this multiple of the original's states or work. */
 const growthMax = 5;
 const statesMaxLeast = 10_000;
-const statesPerSlice = 1000;
 /** For each state of that limit, by how many values a mutant's data may outgrow the largest of the original. */
 const excessPerState = 50;
 /** For each state of that limit, how many pairs are compared. Timers that only one system runs multiply them. */
 const pairsPerState = 10;
+/** Where messages pile up, runs are compared with this many copies of each. */
+const comparedCopiesMax = 3;
 
 /** The errors about a declaration, a chart as a whole, or the search. All others come from a step or a property. */
 const refusals = /^FL(?:1|21[01]|4)/;
 
 /** A checked model, against which mutants are judged. Call {@link release} when done. */
 export class Original {
+  /** It has a horizon if it reads the clock, because runs are compared in real time. */
   readonly model: Model;
   readonly result: SearchResult & { readonly verdict: Verdict };
   /** The properties that can catch a mutant: those that the original satisfies, as it should. */
   readonly holding: readonly string[];
+  readonly #declared: Model;
   readonly #system: System;
+  /** Takes the place of the limit on states if the original has too many to store. */
+  readonly #workMax: number | undefined;
   readonly #steps: SharedSteps;
   readonly #limits: SearchLimits & { readonly statesMax: number };
   /** The parts that no step of the original passes, by role. */
@@ -95,17 +104,28 @@ export class Original {
   /** Found when the first survivor needs it. */
   #progress: { readonly found: ChartProgress | undefined } | undefined;
 
-  private constructor(run: SearchRun, steps: SharedSteps, limits: SearchLimits) {
-    this.model = run.model;
-    const found = run.found();
-    this.result = { ...found, verdict: verdictOnProperties(found) };
+  private constructor(turns: TurnLoop, outcome: SearchOutcome, limits: SearchLimits) {
+    const steps = (this.#steps = turns.settings.steps!);
+    const { distinctStates, searches = [], aging, symbolic, knownSteps } = outcome;
+    this.#declared = turns.model;
+    this.model = withProbedHorizon(turns.model);
+    this.result = verdictsOf(outcome);
     this.holding = this.result.properties.filter(isHolding).map(({ name }) => name);
-    this.#system = run.system;
-    this.#steps = steps;
-    const statesMax = Math.max(statesMaxLeast, growthMax * this.result.distinctStates);
+    this.#system = systemOf(outcome, this.model);
+    const deciders = searches.filter(({ decided }) => decided.length > 0);
+    const states = Math.max(
+      distinctStates,
+      aging?.states ?? 0,
+      ...deciders.map((one) => one.states),
+    );
+    const statesMax = Math.max(statesMaxLeast, symbolic ? 0 : growthMax * states);
     this.#limits = { ...limits, statesMax: limits.statesMax ?? statesMax };
-    this.#largest = new DataMeter().measure(run.system.stateSlots).largest;
-    for (const { role, chart } of run.model.processes) {
+    this.#workMax = symbolic && growthMax * turns.tracks.reduce((sum, { work }) => sum + work, 0);
+    this.#largest = Math.max(
+      0,
+      ...knownSteps.map(({ tables }) => new DataMeter().measure(tables).largest),
+    );
+    for (const { role, chart } of this.model.processes) {
       const passed = steps.partsPassed(role);
       const names = partsOf(chart).map(({ name }) => name);
       this.#unpassed.set(role, new Set(names.filter((name) => !passed.has(name))));
@@ -121,9 +141,8 @@ export class Original {
     const steps = new SharedSteps(model.processes);
     let original: Original | undefined;
     try {
-      const run = runOf(model, { ...limits, keepGoing: true });
-      yield* finish(run, limits);
-      return (original = new Original(run, steps, limits));
+      const { turns, outcome } = yield* search(model, limits, { keepGoing: true }, { steps });
+      return (original = new Original(turns, outcome, limits));
     } finally {
       if (original === undefined) steps.release();
     }
@@ -157,14 +176,14 @@ export class Original {
     }
     try {
       const model = {
-        ...this.model,
+        ...this.#declared,
         processes: mutatedProcesses(this.model, mutant),
         properties: Object.fromEntries(
           properties.map((name) => [name, this.model.properties[name]!]),
         ),
       };
-      const { run, isOutgrown } = yield* this.#search(model, mutant.name);
-      const found = run.found();
+      const { outcome, isOutgrown } = yield* this.#search(model, mutant.name);
+      const found = verdictsOf(outcome);
       const result = { ...found, properties: found.properties.map((one) => this.#withDoubt(one)) };
       const namesOf = (verdict: PropertyResult['verdict']) =>
         result.properties.filter((one) => one.verdict === verdict).map(({ name }) => name);
@@ -172,7 +191,7 @@ export class Original {
         outcome:
           decided(result, isOutgrown) ??
           survives ??
-          (yield* this.#compare(run.system, isPassed, mutant.allowed === undefined)),
+          (yield* this.#compare(outcome, isPassed, mutant.allowed === undefined)),
         states: result.distinctStates,
         violated: namesOf('violated'),
         open: namesOf('unknown'),
@@ -190,16 +209,29 @@ export class Original {
   *#search(
     model: Model,
     name: string,
-  ): Pausable<{ run: SearchRun; isOutgrown: boolean }, StatesFound> {
-    const limits = this.#limits;
-    const meter = new DataMeter(this.#largest);
-    const isOutgrown = () =>
-      meter.measure(run.system.stateSlots).excess > excessPerState * limits.statesMax;
-    // Data that doubles with each step would fill the memory within one slice.
-    const isPauseDue = () => isOutgrown() || limits.isPauseDue?.() === true;
-    const run: SearchRun = runOf(model, { ...limits, isPauseDue }, name);
-    yield* finish(run, limits, isOutgrown);
-    return { run, isOutgrown: isOutgrown() };
+  ): Pausable<{ outcome: SearchOutcome; isOutgrown: boolean }, StatesFound> {
+    const [limits, workMax] = [this.#limits, this.#workMax];
+    const meters = new WeakMap<StateSlots, DataMeter>();
+    let [current, hasOutgrown] = [undefined as StateSlots | undefined, false];
+    const isOutgrown = (tables: StateSlots) => {
+      const meter = getOrMake(meters, (current = tables), () => new DataMeter(this.#largest));
+      const isOver = meter.measure(tables).excess > excessPerState * limits.statesMax;
+      hasOutgrown ||= isOver;
+      return isOver;
+    };
+    const options: AsyncCheckOptions = {
+      mutant: name,
+      // Data that doubles with each step would fill the memory within one slice.
+      isPauseDue: () =>
+        (current !== undefined && isOutgrown(current)) || limits.isPauseDue?.() === true,
+      ...(workMax !== undefined && { search: 'auto', statesMax: undefined }),
+    };
+    const { outcome } = yield* search(model, limits, options, {
+      steps: this.#steps,
+      workMax,
+      isOutgrown,
+    });
+    return { outcome, isOutgrown: hasOutgrown };
   }
 
   /** A property is undecided if the constraint hides more of the mutant from it than of the original. */
@@ -210,7 +242,7 @@ export class Original {
     const waitsMore =
       property.cutOff !== undefined &&
       (cutOff === undefined || trapOf(property.cutOff) < trapOf(cutOff));
-    if (!waitsMore && verdict !== 'holds') return property;
+    if (!waitsMore && (verdict !== 'holds' || property.copiesMax !== undefined)) return property;
     const why = waitsMore
       ? 'the constraint cuts off behaviors that still wait for its goal, which may be a livelock'
       : 'only the mutant leaves the constraint';
@@ -219,10 +251,11 @@ export class Original {
 
   /** @param isOpen - Whether a survivor needs a property. */
   *#compare(
-    searched: System,
+    outcome: SearchOutcome,
     isPassed: boolean,
     isOpen: boolean,
   ): Pausable<MutantOutcome, StatesFound> {
+    const searched = systemOf(outcome, { ...this.model, processes: outcome.model.processes });
     // If only one search has dropped obsolete messages, their states differ for that reason.
     const drops = ({ stateSlots }: System) => stateSlots.obsolete !== undefined;
     const [original, mutant] =
@@ -230,7 +263,9 @@ export class Original {
         ? [this.#system, searched]
         : [new System(this.model), new System(searched.stateSlots.model)];
     const pairsMax = pairsPerState * this.#limits.statesMax;
-    const difference = yield* this.#withinMemory(firstDifference(original, mutant, pairsMax));
+    const difference = yield* this.#withinMemory(
+      firstDifference(original, mutant, pairsMax, this.copiesMax),
+    );
     if (difference === 'same') return { kind: isPassed ? 'unchanged' : 'unexercised' };
     if (difference === undefined || difference === 'cut off') {
       const limit = difference === undefined ? 'memory' : 'states';
@@ -241,9 +276,18 @@ export class Original {
     return { kind: 'unnoticed', difference, ...(unreached.length > 0 && { unreached }) };
   }
 
+  /** The bound on the copies of each message when runs are compared, if they need one. */
+  get copiesMax(): number | undefined {
+    return hasRepeats(this.result) ? comparedCopiesMax : undefined;
+  }
+
   /** The milestones that a mutant misses. None unless it is known only to stop progress. */
   *#unreachedBy(mutant: System): Pausable<readonly Milestone[], StatesFound> {
-    const options = { texts: this.#texts, statesMax: this.#limits.statesMax };
+    const options = {
+      texts: this.#texts,
+      statesMax: this.#limits.statesMax,
+      copiesMax: this.copiesMax,
+    };
     this.#progress ??= { found: yield* this.#withinMemory(progressOf(this.#system, options)) };
     const within = this.#progress.found;
     const own = within && (yield* this.#withinMemory(progressOf(mutant, { ...options, within })));
@@ -283,25 +327,42 @@ function isHolding({ verdict, expected }: PropertyResult): boolean {
   return expected === 'holds' && (verdict === 'holds' || verdict === 'holds in bounds');
 }
 
-/** @param mutation - Lets the search keep messages that are obsolete only in the original. */
-function runOf(model: Model, options: SearchOptions, mutation?: string): SearchRun {
-  const obsolete = new ObsoleteReduction({ ...model, mutation });
-  return new SearchRun(model, options, { ...featuresFor({}), obsolete });
+/** Whether a model was decided without visiting all copies of its messages. */
+function hasRepeats({ covering, obsolete, model }: SearchResult): boolean {
+  const isInferred = obsolete?.kind === 'dropped' && obsolete.isInferred === true;
+  return model.network.order === 'unordered' && (covering !== undefined || isInferred);
 }
 
-function* finish(
-  run: SearchRun,
-  { isShortOfMemory }: SearchLimits,
-  isOutgrown?: () => boolean,
-): Pausable<void, StatesFound> {
-  while (run.advance(statesPerSlice)) {
-    const isFull = isShortOfMemory?.() === true;
-    if (isFull || isOutgrown?.() === true) {
-      run.stop(isFull ? 'bytesMax' : 'statesMax');
-      return;
-    }
-    yield run.progress().distinct;
+/** Runs the loop of a check, and pauses whenever that does. */
+function* search(
+  model: Model,
+  { statesMax, bytesMax, isPauseDue, isShortOfMemory }: SearchLimits,
+  own: AsyncCheckOptions,
+  settings: Omit<TurnSettings, 'attempts'>,
+): Pausable<{ turns: TurnLoop; outcome: SearchOutcome }, StatesFound> {
+  let states = 0;
+  const options: AsyncCheckOptions = {
+    statesMax,
+    bytesMax,
+    isPauseDue,
+    isShortOfMemory,
+    onProgress: ({ distinct }) => (states = distinct),
+    ...own,
+  };
+  const turns = new TurnLoop(model, options, { ...settings, attempts: () => attempts });
+  const work = turns.run();
+  for (let step = work.next(); ; step = work.next(step.value)) {
+    if (step.done === true) return { turns, outcome: step.value };
+    yield states;
   }
+}
+
+/** The system in which the runs of a model are compared. That of a plain search already has all steps. */
+function systemOf({ run, searches }: SearchOutcome, model: Model): System {
+  const isPlain = searches === undefined && run?.model.clocks === undefined;
+  return run && isPlain && run.model.time.horizon === model.time.horizon
+    ? run.system
+    : new System(model);
 }
 
 /** The outcome of a search, unless the mutant survives it. */

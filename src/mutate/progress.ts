@@ -33,6 +33,7 @@ interface ProgressOptions {
   /** Numbers the states of charts. Systems that are compared share it. */
   readonly texts: Map<string, number>;
   readonly statesMax: number;
+  readonly copiesMax: number | undefined;
   /** The search gives up at the first step that isn't one of these. */
   readonly within?: ChartProgress;
 }
@@ -46,9 +47,9 @@ interface ProgressOptions {
  */
 export function* progressOf(
   system: System,
-  { texts, statesMax, within }: ProgressOptions,
+  { texts, statesMax, copiesMax, within }: ProgressOptions,
 ): Pausable<ChartProgress | undefined> {
-  const side = new Side(system, texts);
+  const side = new Side(system, texts, copiesMax);
   const [steps, measured] = [new Set<string>(), new Set<string>()];
   const milestones = new Map<string, Milestone>();
   const { stateSlots } = system;

@@ -14,7 +14,9 @@ import {
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
+import { withProperties } from '../../../src/protocol/protocol.ts';
 import type { View } from '../../../src/protocol/view.ts';
+import { slow } from '../../support/slow.ts';
 
 // For a longer run: `AGING_SEED=$RANDOM AGING_RUNS=500 npm run test:long -- naive-checker/aging`.
 const seed = Number(process.env.AGING_SEED ?? 1);
@@ -86,7 +88,8 @@ type Given = { context: Record<string, unknown>; event: Record<string, unknown> 
 /** `unread` drops all guards on times, and `none` also drops the times. */
 type Times = 'read' | 'unread' | 'none';
 
-function protocolOf(sketch: Sketch, times: Times = 'read'): Protocol {
+/** @param resends - Lets the charts send any number of messages, which then have no times. */
+function protocolOf(sketch: Sketch, times: Times = 'read', resends = false): Protocol {
   const { write, read } = formats[sketch.format];
   const msOf = (value: unknown) => (value === undefined || value === 0 ? 0 : read(value));
   const valueOf = (from: Source, { context, event }: Given) =>
@@ -111,9 +114,9 @@ function protocolOf(sketch: Sketch, times: Times = 'read'): Protocol {
         : [
             send(other, ((given: Given) => ({
               type: 'news',
-              told: written(tells, given),
+              told: resends ? 0 : written(tells, given),
             })) as never),
-            assign({ sent: ({ context }: Given) => Number(context.sent) + 1 }),
+            assign({ sent: ({ context }: Given) => Number(context.sent) + Number(!resends) }),
           ]),
       ...(stores === null
         ? []
@@ -241,6 +244,62 @@ describe('On random protocols that store, send, compare and subtract times', () 
     for (const name of ['apart', 'fresh', 'rises', 'ends', 'stops'])
       expect(seen).toEqual(expect.arrayContaining([`${name} holds`, `${name} violated`]));
   });
+
+  const resending = sketches.map((sketch): Sketch => ({
+    ...sketch,
+    network: { order: 'unordered' },
+    delayMax: undefined,
+  }));
+
+  it('covering with ages finds the violations of a search in real time, and no others', () => {
+    const seen = new Set<string>();
+    for (const sketch of resending) {
+      const protocol = withProperties(protocolOf(sketch, 'read', true), [
+        'apart',
+        'calm',
+        'fresh',
+        'near',
+      ]);
+      const aged = checkSync(protocol, {
+        keepGoing: true,
+        statesMax: 3000,
+        agesFirst: true,
+      } as never);
+      if (!hasAged(aged) || aged.covering === undefined) continue;
+      const real = checkSync(protocol, { ...options, search: 'breadth-first', time: { horizon } });
+      for (const [at, property] of aged.properties.entries()) {
+        const { verdict, trace } = property;
+        seen.add(verdict);
+        if (trace === undefined)
+          expect.soft(real.properties[at]!.verdict, JSON.stringify(sketch)).not.toBe('violated');
+        else replayTrace(protocol, traceToJson(trace, { spec: 'aging', property }));
+      }
+    }
+    expect([...seen]).toEqual(expect.arrayContaining(['holds', 'violated']));
+  });
+
+  it(
+    'times that nothing reads hide no violation where messages pile up',
+    { ...slow, timeout: 3_000_000 },
+    () => {
+      const violatedIn = ({ properties }: CheckResult) =>
+        properties.map(({ verdict }) => verdict === 'violated');
+      let count = 0;
+      for (const sketch of resending) {
+        const unstamped = checkSync(protocolOf(sketch, 'none', true), options);
+        if (unstamped.covering === undefined) continue;
+        const protocol = protocolOf(sketch, 'unread', true);
+        const stamped = withAges(protocol);
+        expect.soft(violatedIn(stamped), JSON.stringify(sketch)).toEqual(violatedIn(unstamped));
+        for (const property of stamped.properties.filter(({ trace }) => trace?.cycle)) {
+          const file = traceToJson(property.trace!, { spec: 'aging', property });
+          expect.soft(replayTrace(protocol, file).cycle, JSON.stringify(sketch)).toBeDefined();
+        }
+        count += 1;
+      }
+      expect(count).toBeGreaterThan(numRuns / 10);
+    },
+  );
 
   it('times that nothing reads change no verdict on liveness or deadlocks', () => {
     let count = 0;

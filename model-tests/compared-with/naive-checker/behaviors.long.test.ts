@@ -55,7 +55,7 @@ describe('The search for fair behaviors', () => {
         const known = fair.filter(isKnown);
         const claim = claimOf(random, known);
         const protocol = withClaim(random, claim);
-        fc.pre(checkSync(protocol, { statesMax }).isExplored);
+        fc.pre(checkSync(protocol, { search: 'breadth-first', statesMax }).isExplored);
         const { properties, constrainedStates, model } = checkSync(protocol, { keepGoing: true });
         const violated = naivelyViolatedKinds(protocol, claim);
         for (const { name, verdict, trace } of properties) {

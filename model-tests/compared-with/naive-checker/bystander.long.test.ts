@@ -60,7 +60,11 @@ describe('An unrelated process with a periodic timer', () => {
         const { invariant, reachable } = random.properties;
         const properties = { ...liveness.properties, invariant: invariant!, reachable: reachable! };
         const protocol = { ...liveness, properties };
-        const alone = checkSync(protocol, { keepGoing: true, statesMax: 80 });
+        const alone = checkSync(protocol, {
+          keepGoing: true,
+          search: 'breadth-first',
+          statesMax: 80,
+        });
         fc.pre(alone.isExplored);
         const beside = checkSync(withBystander(protocol, ticks), { keepGoing: true });
         const verdictsOf = (result: typeof alone) =>

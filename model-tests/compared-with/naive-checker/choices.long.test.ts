@@ -56,7 +56,11 @@ describe('Stimuli that depend on the local state', () => {
       const found = findingsOf(checkSync(protocol, options));
       expect(found).toEqual(findingsOf(checkSync(withGuards(sketch, count), options)));
       expect(found).toEqual(naiveSearch(protocol, options.depthMax));
-      const free = checkSync(protocolFromSketch(sketch), { ...options, statesMax });
+      const free = checkSync(protocolFromSketch(sketch), {
+        ...options,
+        search: 'breadth-first',
+        statesMax,
+      });
       if (free.generatedStates !== found.generated) restricted += 1;
     }
     expect(restricted).toBeGreaterThan(1);

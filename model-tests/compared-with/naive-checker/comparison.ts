@@ -34,7 +34,11 @@ export function findingsOf(result: CheckResult): Findings {
  * @returns The number of states on a path, or Infinity if the whole protocol has at most `statesMax` states.
  */
 export function depthWithin(protocol: Protocol, statesMax: number): number {
-  const { ending, depth } = checkSync(protocol, { statesMax, keepGoing: true });
+  const { ending, depth } = checkSync(protocol, {
+    search: 'breadth-first',
+    statesMax,
+    keepGoing: true,
+  });
   return ending === 'complete' ? Infinity : depth;
 }
 

@@ -27,7 +27,11 @@ describe('In random protocols with a ready-made server', { timeout: 6000 * numRu
     let compared = 0;
     for (const [index, sketch] of sketches.entries()) {
       const protocol = withServer(protocolFromSketch(smaller(sketch, index)), index);
-      const plain = checkSync(protocol, { statesMax: 600, keepGoing: true });
+      const plain = checkSync(protocol, {
+        search: 'breadth-first',
+        statesMax: 600,
+        keepGoing: true,
+      });
       if (plain.ending !== 'complete') continue;
       const tuning = index % 4 === 0 ? {} : harshTuning(index);
       const symbolic = await withDiagrams(protocol, { keepGoing: true }, tuning);

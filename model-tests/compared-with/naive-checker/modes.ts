@@ -65,7 +65,12 @@ export const modes: Readonly<Record<string, Mode>> = {
 
 /** The search without any reduction, which all modes are compared with. Undefined if the protocol has more states. */
 export function plainCheck(protocol: Protocol, statesMax: number): CheckResult | undefined {
-  const result = checkSync(plainly(protocol), { keepGoing, compareAll: true, statesMax });
+  const result = checkSync(plainly(protocol), {
+    keepGoing,
+    compareAll: true,
+    search: 'breadth-first',
+    statesMax,
+  });
   return result.ending === 'complete' ? result : undefined;
 }
 

@@ -13,7 +13,7 @@ describe.runIf(hasScript)('on a terminal', () => {
     expect(code).toBe(3);
     const redrawn = stdout.split('\r').filter((text) => text.endsWith('\u001B[K'));
     expect(redrawn[0]).toMatch(
-      /^\d[\d ]* distinct {2}[\d ]+ generated {2}1 frontier {2}depth [\d ]+ {2}[\d ]+ states\/s/,
+      /^plain: \d[\d ]* distinct {2}[\d ]+ generated {2}1 frontier {2}depth [\d ]+ {2}[\d ]+ states\/s/,
     );
     for (const line of redrawn) expect(line.length).toBeLessThanOrEqual(79 + '\u001B[K'.length);
     // The result replaces the progress line, with its title in bold.

@@ -21,6 +21,11 @@ function table(): string {
     return [flagOf(mode), inCode, does, liveness, excluded.join(', '), ignored.join(', ')];
   });
   const head = ['flag', 'in code', 'use it to', 'checks liveness', 'excludes', 'ignores'];
+  return tableOfRows(head, rows);
+}
+
+/** A table in Markdown. */
+export function tableOfRows(head: readonly string[], rows: readonly (readonly string[])[]): string {
   return [head, head.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`).join('\n');
 }
 

@@ -7,23 +7,21 @@ import {
   type Protocol,
 } from '#faultline';
 import { describe, expect, it } from 'vitest';
-import { searchInTurns } from '../../../src/check/auto-check.ts';
+import { searchInTurns } from '../../../src/check/turns/loop.ts';
+import { only } from '../turns/turns-comparison.ts';
+import { isCoverable } from '../../../src/engine/system/pile-up.ts';
 import { CheckRun } from '../../../src/check/check-run.ts';
 import { runCheck } from '../../../src/check/plan.ts';
 import type { Search } from '../../../src/check/search.ts';
 import { partKey } from '../../../src/coverage/coverage.ts';
 import { coveringCoverage } from '../../../src/coverage/covering-coverage.ts';
-import {
-  CoveringRun,
-  isCoverable,
-  type CoveringOptions,
-} from '../../../src/engine/covering/covering-run.ts';
+import { CoveringRun, type CoveringOptions } from '../../../src/engine/covering/covering-run.ts';
 import { stateRecord } from '../../../src/engine/system/state-record.ts';
 import type { System } from '../../../src/engine/system/system.ts';
 import { storedSlots } from '../../../src/engine/verdict/trace.ts';
 import type { Model } from '../../../src/protocol/model.ts';
 import { slow } from '../../support/slow.ts';
-import { inShortTurns, requireSameVerdicts } from '../explicit/turns-comparison.ts';
+import { inShortTurns, requireSameVerdicts } from '../turns/turns-comparison.ts';
 import { randomProtocols, withCopiesMax } from './random-protocols.ts';
 
 // FAULTLINE_COMPARE=all compares ten times as many protocols, which takes some minutes.
@@ -130,7 +128,7 @@ describe('The covering search', { timeout: 3_000_000 }, () => {
   it('changes no verdict of a finite protocol when it takes turns', slow, () => {
     const seen = { decided: 0 };
     for (const protocol of protocols) {
-      const plain = checkSync(protocol, { keepGoing: true, statesMax });
+      const plain = checkSync(protocol, { keepGoing: true, search: 'breadth-first', statesMax });
       if (!plain.isExplored) continue;
       const auto = inShortTurns(protocol, { keepGoing: true }, ['covering', 'bounded']);
       requireSameVerdicts(auto, plain);
@@ -205,11 +203,15 @@ it(
   () => {
     const seen = { passes: 0, cycles: 0, traps: 0 };
     const search: Search = (model, options) =>
-      searchInTurns(model, options, {
-        scale: 0.02,
-        workMax: 200_000,
-        only: ['plain', 'covering', 'bounded'],
-      });
+      searchInTurns(
+        model,
+        { ...options, search: 'auto' },
+        {
+          scale: 0.02,
+          workMax: 10_000_000,
+          attempts: only(['plain', 'covering', 'bounded']),
+        },
+      );
     for (const [at, protocol] of protocols.entries()) {
       const model = modelOf(protocol);
       if (model.network.order !== 'unordered' || protocol.constraint !== undefined) continue;
@@ -229,9 +231,10 @@ it(
           properties: { [name]: protocol.properties[name]! },
         };
         if (!startsWithin(constrained)) continue;
-        expect(checkSync(constrained, { statesMax }).verdict, `${name} of protocol ${at}`).not.toBe(
-          'violated',
-        );
+        expect(
+          checkSync(constrained, { search: 'breadth-first', statesMax }).verdict,
+          `${name} of protocol ${at}`,
+        ).not.toBe('violated');
         seen.passes += 1;
       }
     }

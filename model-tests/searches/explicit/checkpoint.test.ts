@@ -92,7 +92,7 @@ describe('A check that continues from checkpoints', () => {
     fc.assert(
       fc.property(protocolSketch, fc.integer({ min: 30, max: 200 }), (sketch, part) => {
         const protocol = protocolFromSketch(sketch);
-        const options = { keepGoing: true, statesMax: 500 };
+        const options = { keepGoing: true, search: 'breadth-first', statesMax: 500 } as const;
         expect(established(checkInParts(protocol, options, part))).toEqual(
           established(checkSync(protocol, options)),
         );

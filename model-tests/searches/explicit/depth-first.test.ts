@@ -39,7 +39,11 @@ describe('A check that stores no parents', () => {
   it('has the same results for random protocols', () => {
     fc.assert(
       fc.property(protocolSketch, (sketch) => {
-        expectSame(protocolFromSketch(sketch), { keepGoing: true, statesMax: 300 });
+        expectSame(protocolFromSketch(sketch), {
+          keepGoing: true,
+          search: 'breadth-first',
+          statesMax: 300,
+        });
       }),
       { numRuns: 10 },
     );

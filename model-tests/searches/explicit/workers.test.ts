@@ -147,7 +147,7 @@ describe('A check with several threads', () => {
     fc.assert(
       fc.property(protocolSketch, (sketch) => {
         const protocol = protocolFromSketch(sketch);
-        const options = { keepGoing: true, statesMax: 2_000 };
+        const options = { keepGoing: true, search: 'breadth-first', statesMax: 2_000 } as const;
         const workers = eagerWorkers(2);
         expect(established(checkSync(protocol, { ...options, workers }))).toEqual(
           established(checkSync(protocol, options)),

@@ -198,7 +198,11 @@ describe('the budget of a mutant', () => {
     ['a text that doubles', growing('ab', (text: string) => text + text)],
     ['a queue that grows', growing(0, () => 0, [emit({ type: 'note', to: 'it' })])],
   ])('ends the search of %s early', async (_, config) => {
-    const options = { mutants: ['it:on.add:true'], statesMax: 2000 };
+    const options = {
+      mutants: ['it:on.add:true'],
+      statesMax: 2000,
+      network: { order: 'fifo' },
+    } as const;
     const [mutant] = (await mutate(single(config, ['add']), options)).mutants;
     expect(mutant?.outcome).toMatchObject({
       why: expect.stringContaining('growing data') as string,

@@ -174,7 +174,7 @@ describe('Liveness in a symbolic search', () => {
         isOutOfTime: isOver('statesMax'),
       };
       const result = await withDiagrams(workers(4), options, { lookupsPerSlice: 10 });
-      expect(line).toMatch(/^deciding strongly, round 1 /);
+      expect(line).toMatch(/^symbolic: deciding strongly, round 1 /);
       expect([result.ending, result.verdict]).toEqual([ending, 'unknown']);
       expect(verdictsIn(result)).toEqual(['holds', 'unknown', 'unknown', 'unknown']);
     },

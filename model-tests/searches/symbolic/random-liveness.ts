@@ -55,7 +55,7 @@ type Case = typeof cases extends fc.Arbitrary<infer Value> ? Value : never;
 export async function* livenessAtRandom(seed: number, count: number) {
   for (const [index, drawn] of fc.sample(cases, { seed, numRuns: count }).entries()) {
     const protocol = protocolOf(drawn, index);
-    const explicit = checkSync(protocol, { statesMax, keepGoing: true });
+    const explicit = checkSync(protocol, { search: 'breadth-first', statesMax, keepGoing: true });
     if (explicit.ending !== 'complete') continue;
     const tuning = index % 4 === 0 ? {} : harshTuning(seed + index);
     yield { index, explicit, symbolic: await withDiagrams(protocol, { keepGoing: true }, tuning) };

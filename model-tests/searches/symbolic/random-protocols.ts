@@ -22,7 +22,7 @@ export async function* comparedAtRandom(seed: number, count: number) {
   for (const [index, drawn] of fc.sample(protocolSketch, { seed, numRuns: count }).entries()) {
     const sketch = smaller(drawn, index);
     const protocol = withCounting(protocolFromSketch(sketch), sketch, index);
-    const explicit = checkSync(protocol, { statesMax, keepGoing: true });
+    const explicit = checkSync(protocol, { search: 'breadth-first', statesMax, keepGoing: true });
     if (explicit.ending !== 'complete') continue;
     const tuning = index % 4 === 0 ? {} : harshTuning(seed + index);
     const symbolic = await withDiagrams(protocol, { keepGoing: true }, tuning);

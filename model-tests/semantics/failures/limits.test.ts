@@ -24,5 +24,5 @@ it('rejects a crash that could cut off too long a broadcast', () => {
   expect(() => checkSync(announcement(17), { statesMax: 10 })).toThrow(
     '[FL109] A step sends 17 messages. With "cutsBroadcast", a crash can lose any subset of them',
   );
-  expect(checkSync(announcement(3), { statesMax: 10 }).ending).toBe('statesMax');
+  expect(checkSync(announcement(3), { statesMax: 10 }).ending).toBe('complete');
 });

@@ -13,11 +13,12 @@ import {
 import type { Fairness, Protocol } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
-import { searchInTurns } from '../../../src/check/auto-check.ts';
+import { searchInTurns } from '../../../src/check/turns/loop.ts';
 import { naiveSearch } from '../../compared-with/naive-checker/naive-search.ts';
 import { countsOf, verdictsOf } from '../../compared-with/published-models/counts.ts';
 import { slow } from '../../support/slow.ts';
 import { withDiagrams } from '../../searches/symbolic/comparison.ts';
+import { only } from '../../searches/turns/turns-comparison.ts';
 import { runCheck } from '../../../src/check/plan.ts';
 
 /** A lease that only the stimulus `expire` ends. */
@@ -180,7 +181,10 @@ describe('A list that arrives in any order', () => {
     const reduced = runCheck(
       modelOf(protocol),
       {},
-      { search: (model) => searchInTurns(model, {}, { scale: 1e-4, only: ['reduced'] }) },
+      {
+        search: (model) =>
+          searchInTurns(model, { search: 'auto' }, { scale: 1e-4, attempts: only(['reduced']) }),
+      },
     ) as ReturnType<typeof checkSync>;
     for (const result of [checkSync(protocol), await withDiagrams(protocol), reduced]) {
       expect(verdictsOf(result)).toEqual({ reversed: 'holds' });

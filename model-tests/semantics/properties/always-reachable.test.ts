@@ -174,7 +174,7 @@ describe('alwaysReachable', () => {
         const { p } = claimOf(random, []);
         const goal = propertiesFor<Record<string, never>>().alwaysReachable('p', p);
         const protocol = { ...random, constraint: undefined, properties: { goal } };
-        const whole = checkSync(protocol, { statesMax: 80 });
+        const whole = checkSync(protocol, { search: 'breadth-first', statesMax: 80 });
         fc.pre(whole.isExplored);
         const steps = naiveStepsToTrap(protocol, p);
         expect(whole.properties[0]!.trace?.steps.length).toBe(steps);

@@ -22,8 +22,9 @@ import {
   type Features,
 } from '../../engine/verdict/search-result.ts';
 import type { AsyncCheckOptions, CheckResult } from '../check.ts';
-import { searchForAllTime } from '../search-in-time.ts';
-import { perform } from '../waiting.ts';
+import { finishedAttempt } from '../searches/attempt.ts';
+import { attempts } from '../turns/attempts.ts';
+import { searchInTurns } from '../turns/loop.ts';
 import { runCheck } from '../plan.ts';
 import { knownStepsOf, unknownCoverage, type SearchOutcome } from '../search.ts';
 import { featuresFor } from '../check-run.ts';
@@ -71,8 +72,14 @@ export async function searchTogether(
   if (probed.time.horizon === model.time.horizon || outcome.ending === 'interrupted')
     return outcome;
   // Each process lets times age by itself, so that all have the same verdict.
-  return perform(
-    searchForAllTime(model, { ...options, onProgress: undefined, pause: undefined }, () => outcome),
+  return searchInTurns(
+    model,
+    { ...options, onProgress: undefined, pause: undefined },
+    {
+      attempts: () => attempts,
+      named: { name: 'plain', start: () => finishedAttempt(outcome) },
+      horizon: probed.time.horizon,
+    },
   );
 }
 

@@ -1,3 +1,4 @@
+import { finish, type Pausable } from '../../engine/explore/pausable.ts';
 import { FaultlineError } from '../../errors.ts';
 import { rolledUp } from '../../engine/explore/liveness/find-lasso.ts';
 import { Successors, sameSlots } from '../../engine/explore/transition-system.ts';
@@ -70,6 +71,20 @@ type Attempt = (actions: readonly Wanted[]) => Path | undefined;
  * if (trace !== undefined) console.log(shortenTrace(trace, 'agreement').steps.length); // 6
  */
 export function shortenTrace(trace: ActionsTaken, property: string): Trace {
+  return finish(shortenInSlices(trace, property));
+}
+
+/**
+ * {@link shortenTrace} with a pause after each attempt.
+ *
+ * @param onSteps - Gets the number of steps that were taken since the last pause.
+ * @internal
+ */
+export function* shortenInSlices(
+  trace: ActionsTaken,
+  property: string,
+  onSteps?: (count: number) => void,
+): Pausable<Trace> {
   const { model } = trace;
   const { properties } = model.protocol;
   const named = Object.hasOwn(properties, property) ? properties[property] : undefined;
@@ -82,11 +97,12 @@ export function shortenTrace(trace: ActionsTaken, property: string): Trace {
     trace.steps.map(({ action }, at) => ({ action, isRepeated: at >= start })),
   );
   if (attempt === undefined || whole === undefined) throw notShown(trace, property);
-  const { path, actions, cycle } = withoutUnneeded(
-    withoutLoops(whole, attempt, work),
-    attempt,
-    work,
-  );
+  const counted: Attempt = (wanted) => {
+    onSteps?.(wanted.length);
+    return attempt(wanted);
+  };
+  const loopless = yield* withoutLoops(whole, counted, work);
+  const { path, actions, cycle } = yield* withoutUnneeded(loopless, counted, work);
   const taken = actions.map(({ action }) => action);
   const shortened = { ...traceAlong(model, system, path, taken), ...(cycle && { cycle }) };
   verifyTrace(shortened);
@@ -103,7 +119,7 @@ interface Work {
 }
 
 /** Removes paths from a state back to itself, the longest first, if they aren't needed. */
-function withoutLoops(whole: Path, attempt: Attempt, work: Work): Path {
+function* withoutLoops(whole: Path, attempt: Attempt, work: Work): Pausable<Path> {
   let best = whole;
   let places = placesOf(best.path);
   for (let start = 0; start < best.actions.length; start += 1) {
@@ -112,6 +128,7 @@ function withoutLoops(whole: Path, attempt: Attempt, work: Work): Path {
       const { actions, path } = best;
       if (actions[start]?.isRepeated !== actions[end - 1]?.isRepeated) continue;
       if (work.stepsLeft <= 0) return best;
+      yield;
       best = attempt([...actions.slice(0, start), ...actions.slice(end)]) ?? best;
       if (best.path === path) continue;
       places = placesOf(best.path);
@@ -133,13 +150,14 @@ function placesOf(path: readonly Int32Array[]): ReadonlyMap<string, readonly num
 }
 
 /** Removes smaller and smaller parts, and finally single actions until each one is needed. */
-function withoutUnneeded(whole: Path, attempt: Attempt, work: Work): Path {
+function* withoutUnneeded(whole: Path, attempt: Attempt, work: Work): Pausable<Path> {
   let best = whole;
   let size = Math.ceil(best.actions.length / 2);
   while (size >= 1 && work.stepsLeft > 0) {
     const before = best;
     for (const { start, end } of partsToRemove(() => best.actions.length, size)) {
       if (work.stepsLeft <= 0) return best;
+      yield;
       best = attempt(best.actions.toSpliced(start, end - start)) ?? best;
     }
     if (size === 1 && best === before) return best;

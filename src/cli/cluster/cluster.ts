@@ -198,10 +198,16 @@ export type FromShardThread =
 /** The options that threads can receive. Each thread has a part of the memory. */
 function taskOf(
   spec: string,
-  options: CheckOptions,
+  options: AsyncCheckOptions,
   { workers, ...cluster }: ClusterShare,
 ): Omit<ShardTask, 'properties'> {
-  const { checkpoint: _, workers: __, bytesMax = Infinity, ...others } = options;
+  const {
+    checkpoint: _,
+    workers: __,
+    isShortOfMemory: ___,
+    bytesMax = Infinity,
+    ...others
+  } = options;
   return { spec, cluster, options: { ...others, bytesMax: bytesMax / workers } };
 }
 

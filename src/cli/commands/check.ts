@@ -21,7 +21,7 @@ import type { SearchOutcome, Search } from '../../check/search.ts';
 import type { CheckProgress } from '../../engine/verdict/verdict.ts';
 import type { ClusterShare } from '../cluster/cluster.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
-import { exitCodeOf, heapTest, memoryLimit, refuse, type CommandRun } from '../options/options.ts';
+import { exitCodeOf, memoryOptions, refuse, type CommandRun } from '../options/options.ts';
 import type { ExitCode } from '../../exit.ts';
 import { chooseSearch, type SearchChoice } from '../options/search-flags.ts';
 import { growthHint, largestHint } from '../growth-hint.ts';
@@ -185,7 +185,7 @@ async function limitsOf(given: CheckInput): Promise<AsyncCheckOptions> {
   return {
     statesMax: given.options.statesMax,
     depthMax: given.options.depthMax,
-    bytesMax: memoryLimit(given),
+    ...memoryOptions(given),
     keepGoing: given.options.keepGoing,
     shorten: given.options.shorten,
     symmetry: given.options.symmetry,
@@ -231,7 +231,6 @@ function searchVisibly(model: Model, options: AsyncCheckOptions): Promise<Search
       ...visible,
       onGrowth: protocol.machine === undefined ? onGrowth : undefined,
       onLargest,
-      isShortOfMemory: heapTest(),
     }),
   );
 }
@@ -256,7 +255,7 @@ async function checkLevels(
   const elapsedSeconds = startTimer();
   const search: Search = (model) =>
     withProgress(progressLine(process.stderr, progressText), (visible) =>
-      searchByLevels(model, { ...options, ...visible, faultsMax, isShortOfMemory: heapTest() }),
+      searchByLevels(model, { ...options, ...visible, faultsMax }),
     );
   const { explained: last } = await runPlan(
     modelToCheck(protocol, options),

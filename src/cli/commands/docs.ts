@@ -8,7 +8,7 @@ import { machineNotes } from '../options/events-file.ts';
 import { notesOn } from '../../docgen/output.ts';
 import { pathFrom } from '../../portable.ts';
 import { near, reportFailure } from '../../failure.ts';
-import { heapTest, memoryLimit, refuse, type CommandRun } from '../options/options.ts';
+import { memoryOptions, refuse, type CommandRun } from '../options/options.ts';
 import { exitCodes, type ExitCode } from '../../exit.ts';
 import { progressLine, withProgress } from '../progress.ts';
 import { guarded, guardProcess, unguarded } from '../../load/guard.ts';
@@ -59,7 +59,7 @@ async function document(given: DocsInput): Promise<ExitCode> {
   const wanted: Wanted = {
     folder,
     ...(statesMax === undefined ? defaultLimits : { statesMax, mutationStatesMax: statesMax }),
-    bytesMax: memoryLimit(given),
+    ...memoryOptions(given),
     selection,
     writes: !compares,
   };
@@ -186,6 +186,7 @@ interface Wanted {
   readonly mutationStatesMax: number;
   readonly search?: 'auto';
   readonly bytesMax: number;
+  readonly isShortOfMemory: () => boolean;
   readonly selection: Selection;
   readonly writes: boolean;
 }
@@ -283,7 +284,6 @@ function visibly<Result>(
       signal,
       isPauseDue,
       pause,
-      isShortOfMemory: heapTest(),
     }),
   );
 }

@@ -8,7 +8,7 @@ import { mutateJson } from '../../report/formats/mutate-json.ts';
 import { counted, jsonText, shellWord, wrap } from '../../report/text-layout.ts';
 import { mutateText } from '../../exports/reports.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
-import { flagFor, heapTest, memoryLimit, type CommandRun } from '../options/options.ts';
+import { flagFor, memoryOptions, type CommandRun } from '../options/options.ts';
 import { exitCodes, type ExitCode } from '../../exit.ts';
 import { progressLine, withProgress } from '../progress.ts';
 import { textOptions } from '../../terminal.ts';
@@ -30,8 +30,7 @@ export const mutateCommand: CommandRun<MutateInput> = async (typed) => {
     ...choices,
     mutants: given.options.mutant,
     statesMax: given.options.statesMax,
-    bytesMax: memoryLimit(given),
-    isShortOfMemory: heapTest(),
+    ...memoryOptions(given),
     isOutOfTime: retrySeconds === 0 ? undefined : timeLimit(retrySeconds),
   };
   const started = performance.now();

@@ -1,5 +1,6 @@
 import { totalmem } from 'node:os';
-import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import type { CheckResult } from '../../check/check.ts';
 import { FaultlineError } from '../../errors.ts';
 import { exitCodes, type ExitCode } from '../../exit.ts';
@@ -151,10 +152,29 @@ export function availableMemory(): number {
 const shareOfStates = 0.6;
 
 /** The bytes that the states of a search may take: `--memory-max`, or a share of the available memory. */
-export function memoryLimit(given: CommandInput<{ memoryMax: number }>): number {
+function memoryLimit(given: CommandInput<{ memoryMax: number }>): number {
   const mebibytes =
     given.options.memoryMax ?? Math.floor((shareOfStates * availableMemory()) / 2 ** 20);
   return mebibytes * 2 ** 20;
+}
+
+/** Beyond `--memory-max`, the process may use this share of that limit, and this much for Node, the spec and garbage. */
+const overhead = { share: 0.2, bytes: 250 * 2 ** 20 };
+/** A collection of garbage takes up to a second, so it has to make this much room. */
+const collectedBytesMin = 2 ** 25;
+
+/** The limits on memory of a search. It only estimates its own memory, so that of the process is watched, too. */
+export function memoryOptions(given: CommandInput<{ memoryMax: number }>) {
+  const bytesMax = memoryLimit(given);
+  const allowed = given.options.memoryMax && (1 + overhead.share) * bytesMax + overhead.bytes;
+  return { bytesMax, isShortOfMemory: heapTest(availableMemory(), allowed) };
+}
+
+/** The memory of the process without its garbage. The second collection waits until the first has freed its pages. */
+function memoryInUse(): number {
+  setFlagsFromString('--expose-gc');
+  runInNewContext('gc(); gc()');
+  return process.memoryUsage.rss();
 }
 
 /** From 80% of its heap on, V8 ends the process if a few collections in a row free little. */
@@ -169,7 +189,7 @@ const heapTestMs = 10;
  * States and tables are outside the heap, but the results of XState are in it, and a context may grow forever. Together
  * they can exceed the limit of a container, which would kill the process.
  */
-export function heapTest(available = availableMemory()): () => boolean {
+export function heapTest(available = availableMemory(), allowed = Infinity): () => boolean {
   let youngMax = 0;
   let last = -Infinity;
   return () => {
@@ -177,7 +197,9 @@ export function heapTest(available = availableMemory()): () => boolean {
     const now = performance.now();
     if (now < last + heapTestMs) return false;
     last = now;
-    if (process.memoryUsage.rss() > fullShare * available) return true;
+    const resident = process.memoryUsage.rss();
+    if (resident > fullShare * available) return true;
+    if (resident > allowed && memoryInUse() > allowed - collectedBytesMin) return true;
     const { heap_size_limit: limit, used_heap_size: used } = getHeapStatistics();
     const young = getHeapSpaceStatistics().find(({ space_name: name }) => name === 'new_space');
     // The limit includes young objects: both halves of their space, and half as much for large ones.

@@ -16,7 +16,7 @@ export interface SearchChoice {
   readonly search: CheckOptions['search'];
   /** A sentence for each flag that has no effect because of another. */
   readonly notes: readonly string[];
-  /** The modes that keep searches from taking turns. */
+  /** The modes that keep some searches from taking turns. */
   readonly alone: readonly SearchMode[];
 }
 
@@ -37,7 +37,10 @@ export function chooseSearch(given: CheckInput, protocol: Protocol, isJson: bool
     notes: ignoredModes(modes).map(
       ({ mode, because }) => `${flagOfMode(mode)} has no effect with ${flagOfMode(because)}.`,
     ),
-    alone: modes.filter((mode) => mode === 'plain' || searchModes[mode].ignores.includes('auto')),
+    alone: modes.filter(
+      (mode) =>
+        mode === 'plain' || mode === 'statesMax' || searchModes[mode].ignores.includes('auto'),
+    ),
   };
 }
 

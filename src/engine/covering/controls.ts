@@ -50,6 +50,8 @@ export class Controls {
   /** All moves that were computed. */
   readonly moves: ControlMove[] = [];
   readonly system: System;
+  /** Whether times age in a message of a bag. Such a message changes with the control, so the controls are then invalid. */
+  hasStampedBag = false;
   readonly #readTypes: ReadonlySet<string>;
   readonly #byHash = new Map<number, Control>();
   readonly #pair: PairMoves;
@@ -120,7 +122,7 @@ export class Controls {
 
   /** Takes a move. Undefined if one of its effects disables it. */
   take(from: Control, move: ControlMove): ControlStep | undefined {
-    const { tables } = this.system.stateSlots;
+    const { tables, aging } = this.system.stateSlots;
     const { slot: owner, value, own, action, taken, effects } = move;
     let { sent } = move;
     if (own === value && effects.length === 0) return { action, taken, sent, to: from };
@@ -137,7 +139,11 @@ export class Controls {
       hash ^= tables.hashChange(slot, slots[slot]!, split.value);
       slots[slot] = split.value;
     }
-    return { action, taken, sent, to: this.#controlWith(slots, hash) };
+    const aged = aging?.normalize(Int32Array.from(slots));
+    const to = aged
+      ? this.#controlWith([...aged], tables.hashOf(aged))
+      : this.#controlWith(slots, hash);
+    return { action, taken, sent, to };
   }
 
   #controlWith(slots: number[], hash: number): Control {
@@ -208,6 +214,9 @@ export class Controls {
   }
 
   #isInBag(message: number): boolean {
-    return !this.#readTypes.has(this.system.stateSlots.messageTable.message(message).event.type);
+    const { messageTable, aging } = this.system.stateSlots;
+    const isInBag = !this.#readTypes.has(messageTable.message(message).event.type);
+    this.hasStampedBag ||= isInBag && aging?.isStamped(message) === true;
+    return isInBag;
   }
 }

@@ -1,7 +1,5 @@
 import { FaultlineError } from '../../errors.ts';
 import type { Model } from '../../protocol/model.ts';
-import { hasTrait } from '../../protocol/property-scopes.ts';
-import { isLiveness, type Property } from '../../protocol/property.ts';
 import { Checker, type StateTest } from '../explore/checks.ts';
 import type { Pausable } from '../explore/pausable.ts';
 import { judges } from '../refinement.ts';
@@ -38,15 +36,10 @@ export interface CoveringOptions {
   readonly compareAll?: boolean | undefined;
 }
 
-/** Whether the controls and the steps between them decide a property. For the others, more messages aren't better. */
-export function isCoverable(property: Property): boolean {
-  return !isLiveness(property) && !hasTrait(property, 'readsDeadlocks');
-}
-
 /** A search with a wrong inference goes on until it has this many times the states of the one before, to learn more. */
 const roundGrowth = 4;
-/** A slice ends after this many states, or sooner after this many local steps. */
-const [statesPerSlice, localStepsPerSlice] = [200, 300];
+/** A slice ends after this many states, or sooner after this many local steps or comparisons. */
+const [statesPerSlice, localStepsPerSlice, comparisonsPerSlice] = [200, 300, 5_000_000];
 
 /** The tables of a run, with its compiled properties. */
 interface Tables {
@@ -61,7 +54,7 @@ interface Tables {
 
 /**
  * Decides properties with a {@link CoveringSearch}, in slices. The model must pass `whyMessagesHinder`, and have only
- * properties that pass {@link isCoverable}.
+ * properties that pass `isCoverable`.
  *
  * It assumes that no property reads messages or counts faults, that a message without an effect is obsolete, and that equal
  * data can be merged. It verifies each assumption, and starts again with what it has learned if one is wrong.
@@ -80,7 +73,7 @@ export class CoveringRun {
   /** Whether a loop adds messages that matter: see `CoveringSearch`. */
   hasRepeats = false;
   /** The effort of the searches before the present one. */
-  readonly #earlier = { generated: 0, comparisons: 0, followed: 0, moves: 0, propertyRuns: 0 };
+  readonly #earlier = { generated: 0, comparisons: 0, followed: 0, moves: 0, localSteps: 0 };
 
   readonly #model: Model;
   readonly #options: CoveringOptions;
@@ -123,13 +116,12 @@ export class CoveringRun {
   get effort(): CoveringEffort {
     const { system, controls } = this.#tables;
     const earlier = this.#earlier;
-    const runs = system.stateSlots.queries.reduce((sum, { runCount }) => sum + runCount, 0);
     return {
       generated: earlier.generated + this.#search.generated,
       comparisons: earlier.comparisons + this.#search.comparisons,
       followed: earlier.followed + (this.#obsolete?.followedCount ?? 0),
       moves: earlier.moves + controls.moves.length,
-      propertyRuns: earlier.propertyRuns + runs,
+      localSteps: earlier.localSteps + system.localSteps,
     };
   }
 
@@ -158,11 +150,17 @@ export class CoveringRun {
     const system = new System(model, undefined, this.#merging);
     const open = safetyOf(model).filter(([name]) => !this.unsuited.has(name));
     const constraint = constraintOf(model);
+    const checker = new Checker(open.map((entry) => checkOf(system, entry, judges)));
+    // Such a check has to see each step in real time, and the controls have only normal forms.
+    for (const { index } of system.stateSlots.aging === undefined ? [] : [...checker.open.step]) {
+      this.unsuited.set(open[index]![0], 'is about steps, between which times age');
+      checker.close(index);
+    }
     return {
       system,
       controls: new Controls(system, this.#readTypes),
       forms: new MergedForms(system.stateSlots),
-      checker: new Checker(open.map((entry) => checkOf(system, entry, judges))),
+      checker,
       names: open.map(([name]) => name),
       isInside: constraint && compileStatePredicate(system, 'constraint', constraint),
     };
@@ -185,8 +183,8 @@ export class CoveringRun {
   }
 
   #startAgain(tables: 'same tables' | 'new tables'): void {
-    const { moves, propertyRuns, ...ofSearch } = this.effort;
-    Object.assign(this.#earlier, ofSearch, tables === 'new tables' && { moves, propertyRuns });
+    const { moves, localSteps, ...ofSearch } = this.effort;
+    Object.assign(this.#earlier, ofSearch, tables === 'new tables' && { moves, localSteps });
     if (tables === 'new tables') {
       this.#tables = this.#newTables();
       // A constraint that reads these messages may end the loop.
@@ -196,14 +194,16 @@ export class CoveringRun {
   }
 
   *#coverAll(): Pausable<void> {
-    const { system, forms } = this.#tables;
+    const { system, controls, forms } = this.#tables;
     const search = this.#search;
     for (const slots of this.#starts()) search.start(slots);
     while (search.frontier > 0) {
       const stepsEnd = system.localSteps + localStepsPerSlice;
+      const comparisonsEnd = search.comparisons + comparisonsPerSlice;
       for (let count = 0; count < statesPerSlice && search.frontier > 0; count += 1) {
         search.expandNext();
-        if (this.#findings.length > 0 || system.localSteps > stepsEnd) break;
+        if (controls.hasStampedBag || this.#findings.length > 0) break;
+        if (system.localSteps > stepsEnd || search.comparisons > comparisonsEnd) break;
       }
       if (this.#isWrong && search.distinct > roundGrowth * this.#roundStatesMax) return;
       yield;
@@ -268,9 +268,13 @@ export class CoveringRun {
     }
   }
 
-  /** Starts again if a property or the constraint has read something that the controls lack. Returns whether it has. */
+  /** Starts again or gives up if the controls lack something, such as a message that a property reads. Returns whether they do. */
   #learnFromQuestions(): boolean {
     const { queries, environmentSlot } = this.#tables.system.stateSlots;
+    if (this.#tables.controls.hasStampedBag) {
+      this.refusal = 'the times in its messages age';
+      return true;
+    }
     let hasLearned = false;
     for (const query of queries) {
       for (const type of typesReadBy([query])) {
@@ -404,5 +408,5 @@ const readsAll =
 
 /** What a {@link CoveringRun} has done. */
 export type CoveringEffort = Readonly<
-  Record<'generated' | 'comparisons' | 'followed' | 'moves' | 'propertyRuns', number>
+  Record<'generated' | 'comparisons' | 'followed' | 'moves' | 'localSteps', number>
 >;

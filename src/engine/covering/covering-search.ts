@@ -49,6 +49,9 @@ export interface CoveringTask {
   readonly onStep: ((state: CoveringState) => void) | undefined;
 }
 
+/** Each entry of a longer bag costs as much as several comparisons. */
+const usualBagLength = 64;
+
 const noLoops: readonly CoveringLoop[] = [];
 
 /**
@@ -187,6 +190,7 @@ export class CoveringSearch {
       (!isNew && before![receivers[message]!] === after[receivers[message]!]) ||
       this.#stays(step.to, message);
     const bag = bagAfter(parent?.bag ?? [], change, this.#copiesMax, stays);
+    this.comparisons += 4 * Math.max(0, bag.length - usualBagLength);
     const depth = (parent?.depth ?? 0) + 1;
     return { step, bag, bits: bitsOfBag(bag), parent, depth, loops: noLoops, isCovered: false };
   }
@@ -253,7 +257,9 @@ export class CoveringSearch {
     for (let at = rivals.length - 1; at >= 0; at -= 1) {
       const rival = rivals[at]!;
       this.comparisons += 1;
-      if ((bits & ~rival.bits) === 0 && covers(rival.bag, bag)) return true;
+      if ((bits & ~rival.bits) !== 0) continue;
+      if (bag.length > usualBagLength) this.comparisons += bag.length >> 2;
+      if (covers(rival.bag, bag)) return true;
     }
     return false;
   }

@@ -128,6 +128,8 @@ export class Diagrams {
    * @throws DiagramsFull
    */
   make(base: number): number {
+    // A wide node takes as long as many lookups.
+    this.lookups += 64 * ((this.#top - base) >> 8);
     const { edges } = this;
     const stack = this.#stack;
     const length = this.#top - base;

@@ -6,7 +6,7 @@ import { PairMoves } from '../system/pair-moves.ts';
 import type { Effect, Move, Operator } from '../system/slot-tables.ts';
 import type { StateSlots } from '../system/state-slots.ts';
 import type { System } from '../system/system.ts';
-import { VariableOperator, type SymbolicMove } from './move.ts';
+import { VariableOperator, type OperatorCosts, type SymbolicMove } from './move.ts';
 import { variablesOf, type Reorder, type Variable } from './variables.ts';
 
 /** Thrown if the variables don't fit a move or a question. The search starts again with others, and keeps its local steps. */
@@ -30,6 +30,7 @@ type Alternatives = readonly (readonly VariableOperator[])[];
  * on the slot says how it splits: see `EffectParts`. The moves themselves are those of the explicit search.
  */
 export class Encoding {
+  readonly costs: OperatorCosts = { bytes: 0 };
   readonly system: System;
   readonly slots: StateSlots;
   readonly variables: readonly Variable[];
@@ -208,6 +209,7 @@ export class Encoding {
     const { inboxes } = this.slots;
     return getOrMake(this.#takers, `${item} ${left}`, () => {
       return new VariableOperator(
+        this.costs,
         channel,
         (value) => {
           if (!this.offered(channel, value).includes(item)) return -1;
@@ -240,7 +242,9 @@ export class Encoding {
   /** Moves that are enabled in exactly the states in which a chart throws an error, given all other moves. */
   failingMoves(moves: readonly SymbolicMove[]): readonly SymbolicMove[] {
     const ofMonitors = [...this.#failingValues].flatMap(([failing, values]) => {
-      const guard = new VariableOperator(failing.variable, (one) => (values.has(one) ? one : -1));
+      const guard = new VariableOperator(this.costs, failing.variable, (one) =>
+        values.has(one) ? one : -1,
+      );
       return moves
         .filter(({ operators }) => operators.includes(failing))
         .map((move) => {
@@ -294,7 +298,7 @@ export class Encoding {
       return result < 0 ? result : this.#valueIn(variable, result);
     };
     if (variable.kind === 'monitor') return [[this.#onMonitor(variable, onSlot)]];
-    const own = new VariableOperator(variable, onSlot);
+    const own = new VariableOperator(this.costs, variable, onSlot);
     if (!this.#isLocal(variable)) return [[own]];
     switch (parts?.kind) {
       case 'local':
@@ -302,7 +306,12 @@ export class Encoding {
       case 'messages':
         return this.#onBag(this.#bag(parts.sender, slot), parts.apply);
       case 'both':
-        return [[own, ...this.#bags[slot]!.map((bag) => new VariableOperator(bag, parts.apply))]];
+        return [
+          [
+            own,
+            ...this.#bags[slot]!.map((bag) => new VariableOperator(this.costs, bag, parts.apply)),
+          ],
+        ];
       case 'either':
         return parts.alternatives().flatMap((effects) => this.#alternativesOfAll(effects, []));
       case undefined:
@@ -311,7 +320,7 @@ export class Encoding {
   }
 
   #onBag(bag: Variable | undefined, apply: Operator): Alternatives {
-    if (bag !== undefined) return [[new VariableOperator(bag, apply)]];
+    if (bag !== undefined) return [[new VariableOperator(this.costs, bag, apply)]];
     // A bag that stays empty needs no variable.
     const result = apply(0);
     if (result > 0) throw new OtherVariables(true);
@@ -328,7 +337,7 @@ export class Encoding {
         return value;
       }
     };
-    const operator: VariableOperator = new VariableOperator(monitor, attempt, 'late');
+    const operator: VariableOperator = new VariableOperator(this.costs, monitor, attempt, 'late');
     return operator;
   }
 
@@ -339,7 +348,7 @@ export class Encoding {
       () => new Map<VariableOperator, VariableOperator>(),
     );
     return getOrMake(known, second, () => {
-      return new VariableOperator(first.variable, (value) => {
+      return new VariableOperator(this.costs, first.variable, (value) => {
         const between = first.apply(value);
         return between < 0 ? -1 : second.apply(between);
       });

@@ -12,6 +12,16 @@ export interface SymbolicMove {
   readonly action: number;
 }
 
+/** A short list, and its entry in a sparse one. */
+const sourceBytes = 220;
+
+/** What the operators of a search cost. With many different messages, that is more than the diagrams do. */
+export interface OperatorCosts {
+  bytes: number;
+  /** Called for each new result. */
+  onResult?: () => void;
+}
+
 /** A function on the values of one variable. A negative result disables the move that applies it. */
 export class VariableOperator {
   readonly variable: Variable;
@@ -24,16 +34,19 @@ export class VariableOperator {
   readonly sources: (number[] | undefined)[] = [];
   /** Whether it has disabled a move for some value. False if the move is only learned where it passes. */
   mayDisable = false;
+  readonly #costs: OperatorCosts;
   readonly #isPrecondition: boolean;
   readonly #compute: (value: number) => number;
   /** For each value: 0 for unknown, 1 for disabled, otherwise the result plus 2. */
   #results = new Int32Array(16);
 
   constructor(
+    costs: OperatorCosts,
     variable: Variable,
     compute: (value: number) => number,
     kind?: 'late' | 'precondition',
   ) {
+    this.#costs = costs;
     this.variable = variable;
     this.isLate = kind === 'late';
     this.#isPrecondition = kind === 'precondition';
@@ -42,13 +55,19 @@ export class VariableOperator {
 
   /** The result for a value, or -1. It is computed once. */
   apply(value: number): number {
-    if (value >= this.#results.length) this.#results = longer(this.#results, value + 1);
-    const known = this.#results[value]!;
-    if (known !== 0) return known - 2;
+    const known = value < this.#results.length ? this.#results[value]! : 0;
+    return known === 0 ? this.#learn(value) : known - 2;
+  }
+
+  #learn(value: number): number {
+    const { byteLength, length } = this.#results;
+    if (value >= length) this.#results = longer(this.#results, value + 1);
     const result = Math.max(-1, this.#compute(value));
     this.#results[value] = result + 2;
     if (result >= 0) (this.sources[result] ??= []).push(value);
     else this.mayDisable = !this.#isPrecondition;
+    this.#costs.bytes += this.#results.byteLength - byteLength + (result < 0 ? 0 : sourceBytes);
+    this.#costs.onResult?.();
     return result;
   }
 

@@ -109,6 +109,7 @@ export class StateSpace {
     const { moves, learnedCount, messageCount } = this.#learner;
     return (
       encoding.system.bytes +
+      encoding.costs.bytes +
       bytesPer.move * (learnedCount + moves.length) +
       bytesPer.relation * relations.count +
       bytesPer.message * messageCount

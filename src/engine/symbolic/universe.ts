@@ -17,6 +17,13 @@ export class Universe {
     this.lookupsPerSlice = lookupsPerSlice;
     this.encoding = encoding;
     this.diagrams = new Diagrams(limits);
+    // A slice ends after a number of lookups, so other work has to count as lookups, too.
+    const { sizes } = encoding.slots.inboxes;
+    let counted = sizes.bytes;
+    encoding.costs.onResult = () => {
+      this.diagrams.lookups += 2 + Math.ceil((sizes.bytes - counted) / 10);
+      counted = sizes.bytes;
+    };
     this.relations = new Relations(this.diagrams, encoding.variables.length);
     this.closures = new Closures(
       this.diagrams,

@@ -58,6 +58,11 @@ export class MessageTable {
     this.#delayMax = delayMax;
   }
 
+  /** An estimate of the memory. A message has several objects and texts. */
+  get bytes(): number {
+    return 600 * this.#known.size;
+  }
+
   /** Whether no step so far has sent a message. */
   get isEmpty(): boolean {
     return this.#known.size === 0;
@@ -173,6 +178,19 @@ export class MessageTable {
 
 const usualItemsMax = 64;
 
+/** Measures the lists of items that inboxes and channels have numbered. Where messages pile up, these take most of the time and memory. */
+export class ListSizes {
+  /** The items beyond the first few of each list. */
+  piledItems = 0;
+  /** An estimate of the memory for each list, its text and its entry in a map. */
+  bytes = 0;
+
+  add({ length }: readonly number[]): void {
+    this.piledItems += Math.max(0, length - usualItemsMax);
+    this.bytes += 140 + 12 * length;
+  }
+}
+
 /** The part of a message table that inboxes use. */
 type Items = Pick<MessageTable, 'messageOf' | 'ticksLeft' | 'tickLater'>;
 
@@ -185,8 +203,7 @@ export class Inboxes {
   copiesMax = Infinity;
   /** Whether it has lost one. */
   hasCapped = false;
-  /** The items in all inboxes beyond the first few of each. Where messages pile up, they take most of the time and memory. */
-  piledItems = 0;
+  readonly sizes = new ListSizes();
   readonly #inboxes = new Interner<string, readonly number[]>();
   readonly #isSet: boolean;
   readonly #messageTable: Items;
@@ -199,6 +216,11 @@ export class Inboxes {
     this.#isSet = isSet;
     this.#messageTable = messageTable;
     this.#intern([]);
+  }
+
+  /** An estimate of the memory, with that of the channels. */
+  get bytes(): number {
+    return this.sizes.bytes + this.#added.entries.byteLength + this.#removed.entries.byteLength;
   }
 
   /** The items of an inbox, sorted, including repeated ones. */
@@ -286,7 +308,7 @@ export class Inboxes {
   /** The number of an inbox with these items, which are sorted. */
   #intern(items: readonly number[]): number {
     return this.#inboxes.intern(items.join(','), () => {
-      this.piledItems += Math.max(0, items.length - usualItemsMax);
+      this.sizes.add(items);
       return items;
     });
   }
@@ -314,8 +336,13 @@ interface Content {
 export class Channel {
   readonly #contents = new Interner<string, Content>();
   readonly #messageTable: Pick<MessageTable, 'ticksLeft' | 'tickLater'>;
+  readonly #sizes: ListSizes;
 
-  constructor(messageTable: Pick<MessageTable, 'ticksLeft' | 'tickLater'>) {
+  constructor(
+    messageTable: Pick<MessageTable, 'ticksLeft' | 'tickLater'>,
+    sizes = new ListSizes(),
+  ) {
+    this.#sizes = sizes;
     this.#messageTable = messageTable;
     this.#intern({ items: [], cut: false, deaf: false });
   }
@@ -405,6 +432,9 @@ export class Channel {
   #intern(content: Content): number {
     const { items, cut, deaf } = content;
     const key = `${items.join(',')}${cut ? ' cut' : ''}${deaf ? ' deaf' : ''}`;
-    return this.#contents.intern(key, () => content);
+    return this.#contents.intern(key, () => {
+      this.#sizes.add(content.items);
+      return content;
+    });
   }
 }

@@ -72,6 +72,18 @@ export class ObsoleteMessages {
     );
   }
 
+  /** An estimate of the memory. */
+  get bytes(): number {
+    return this.#receivers.reduce(
+      (sum, one) =>
+        sum +
+        (one
+          ? one.answers.entries.byteLength + one.inboxes.entries.byteLength + 300 * one.next.length
+          : 0),
+      150 * this.followedCount,
+    );
+  }
+
   /** The inbox without the messages that are obsolete in a local state. */
   without(process: number, local: number, inbox: number): number {
     const receiver = this.#receivers[process];

@@ -1,5 +1,7 @@
 /** When further messages in flight take nothing away from a state, so that a loop which adds some can be repeated forever. */
 import type { Model } from '../../protocol/model.ts';
+import { hasTrait } from '../../protocol/property-scopes.ts';
+import { isLiveness, type Property } from '../../protocol/property.ts';
 import type { Explored } from '../explore/explored.ts';
 import { slotsAt } from '../explore/transition-system.ts';
 import type { Query, StateSlots } from './state-slots.ts';
@@ -14,6 +16,11 @@ export function whyMessagesHinder({ network, time }: Model): string | undefined 
     return 'a message that waits in flight decides whether time goes on at the horizon';
   }
   return undefined;
+}
+
+/** Whether the covering search can decide a property. For the others, more messages aren't better. */
+export function isCoverable(property: Property): boolean {
+  return !isLiveness(property) && !hasTrait(property, 'readsDeadlocks');
 }
 
 /** The types of the messages in flight that these functions have read so far. Undefined stands for all types. */
@@ -45,12 +52,14 @@ export function piledUp(
   const grown = [...after.keys()].filter((message) => after.get(message) !== before.get(message));
   const read = typesReadBy(queries.filter(({ name }) => name === reader));
   const isUnnoticed = (message: number) =>
-    bags.every((bag) => bag.has(message)) && !read.has(messageTable.message(message).event.type);
+    stateSlots.aging?.isStamped(message) !== true &&
+    bags.every((bag) => bag.has(message)) &&
+    !read.has(messageTable.message(message).event.type);
   return !read.has(undefined) && grown.every(isUnnoticed) ? grown : [];
 }
 
 /** Identifies a state apart from its unordered messages. */
-function controlKey(stateSlots: StateSlots, slots: Int32Array): string {
+export function controlKey(stateSlots: StateSlots, slots: Int32Array): string {
   const { processes, tables } = stateSlots;
   return Array.from({ length: tables.slotCount }, (_, slot) =>
     slot < processes.length ? stateSlots.pair(slot, slots[slot]!).local : (slots[slot] ?? 0),

@@ -86,7 +86,8 @@ export class SlotTables {
   }
 
   get bytes(): number {
-    return 3 * this.runs.byteLength + this.directory.byteLength + this.cells.byteLength;
+    // The directory can outgrow all else, and doubles at once.
+    return 3 * (this.runs.byteLength + this.directory.byteLength) + this.cells.byteLength;
   }
 
   get slotCount(): number {

@@ -247,7 +247,12 @@ export class StateSlots {
     const charts = [...this.processes, ...this.monitors];
     return charts.reduce(
       (sum, { bytes }) => sum + bytes,
-      pairs + tables + this.values.tuples.bytes + 10 * this.inboxes.piledItems,
+      pairs +
+        tables +
+        this.values.tuples.bytes +
+        this.inboxes.bytes +
+        this.messageTable.bytes +
+        (this.obsolete?.bytes ?? 0),
     );
   }
 
@@ -469,7 +474,7 @@ export class StateSlots {
       from,
       to,
       stream,
-      channel: new Channel(this.messageTable),
+      channel: new Channel(this.messageTable, this.inboxes.sizes),
     };
     this.channels.push(added);
     return added;

@@ -143,3 +143,14 @@ function textOf(value: unknown): string {
     }) ?? 'undefined'
   );
 }
+
+/** A checkpoint that is overwritten instead of continued. @internal */
+export function withoutSaved(checkpoint: Checkpoint): Checkpoint {
+  return {
+    code: checkpoint.code,
+    saved: undefined,
+    isDue: () => checkpoint.isDue(),
+    save: (snapshot) => checkpoint.save(snapshot),
+    remove: () => checkpoint.remove(),
+  };
+}

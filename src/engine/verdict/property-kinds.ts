@@ -234,11 +234,14 @@ export function violatingCycle(
   if (path[start] === undefined) return undefined;
   const judged = judgeForever(system, name, property, lasso);
   if (judged?.kind !== 'violated') return undefined;
-  const repeats =
-    clocksAdvance(system) ||
-    sameSlots(path[start], endOf(path)) ||
-    piledUp(system.stateSlots, path.slice(start), name).length > 0;
+  const repeats = clocksAdvance(system) || canRepeat(system, name, lasso);
   return repeats ? { start, fairBecause: judged.because } : undefined;
+}
+
+/** Whether a cycle returns to its first state, apart from messages that pile up unseen by a property that has judged it. */
+function canRepeat(system: System, name: string, { path, cycleStart }: SlotLasso): boolean {
+  const cycle = path.slice(cycleStart);
+  return sameSlots(cycle[0]!, endOf(path)) || piledUp(system.stateSlots, cycle, name).length > 0;
 }
 
 /**
@@ -256,9 +259,10 @@ export function judgeForever(
   return withAgesAlong(system, lasso, (aged, { initial, steps }) => {
     const compiled = compileLiveness(aged.system, name, property);
     const stem = { initial, steps: steps.slice(0, lasso.cycleStart) };
-    const judged = aged
-      .lassos(stem, steps.slice(lasso.cycleStart))
-      .map((one) => judgeLasso(aged.system, compiled, one));
+    const judged = aged.lassos(stem, steps.slice(lasso.cycleStart), true).flatMap((one) => {
+      const judgement = judgeLasso(aged.system, compiled, one);
+      return canRepeat(aged.system, name, one) ? judgement : [];
+    });
     return judged.find(({ kind }) => kind === 'violated') ?? judged.at(-1);
   });
 }

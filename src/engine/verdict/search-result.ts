@@ -109,15 +109,22 @@ export function prepareSearch(
 }
 
 /** A constraint that also demands at most `max` copies of each message in flight. */
-function withinCopies(system: System, max: number, constraint: StateTest | undefined): StateTest {
+export function withinCopies(
+  system: System,
+  max: number,
+  constraint: StateTest | undefined,
+): StateTest {
   const { stateSlots } = system;
   const known = stateSlots.processes.map((): boolean[] => []);
+  const copiesAt = (slot: number, value: number) => {
+    const items = stateSlots.itemsAt(slot, value);
+    return mostCopies(stateSlots.aging?.withoutStamps(items) ?? items);
+  };
   return (words, offset) => {
     const { wordOf, shiftOf, maskOf } = system.layout;
     for (let slot = 0; slot < known.length; slot += 1) {
       const value = (words[offset + wordOf[slot]!]! >>> shiftOf[slot]!) & maskOf[slot]!;
-      if (!(known[slot]![value] ??= mostCopies(stateSlots.itemsAt(slot, value)) <= max))
-        return false;
+      if (!(known[slot]![value] ??= copiesAt(slot, value) <= max)) return false;
     }
     return constraint?.(words, offset) ?? true;
   };
@@ -247,7 +254,12 @@ const beyondHorizon = {
 } as const;
 
 /** Whether a counterexample stays at the horizon forever, although its property would see the time go on. */
-function needsLaterTimes(system: System, name: string, property: Property, trace: Trace): boolean {
+export function needsLaterTimes(
+  system: System,
+  name: string,
+  property: Property,
+  trace: Trace,
+): boolean {
   const { model } = system.stateSlots;
   if (model.time.horizon === undefined) return false;
   const isAtHorizon = trace.steps.at(-1)?.state.now === timeAfter(model.time.horizon, model.time);
@@ -258,7 +270,7 @@ function needsLaterTimes(system: System, name: string, property: Property, trace
 }
 
 /** How far ahead the processes look in the known steps of a system. */
-export function waitsIn({ stateSlots }: System): Waits {
+export function waitsIn({ stateSlots }: Pick<System, 'stateSlots'>): Waits {
   const most = (key: keyof Waits) =>
     stateSlots.processes
       .flatMap(({ clockReads }) => clockReads[key] ?? [])

@@ -7,6 +7,7 @@ import { sameSlots, Successors } from '../explore/transition-system.ts';
 import type { Action } from '../system/action.ts';
 import { withAges } from '../system/time/ages.ts';
 import { idleTest } from '../system/environment-moves.ts';
+import { controlKey } from '../system/pile-up.ts';
 import { stateRecord } from '../system/state-record.ts';
 import {
   initialStates,
@@ -116,11 +117,20 @@ export class TimelessRuns {
   /**
    * The behaviors that take a way, and then repeat a cycle forever. An empty cycle has two: the behavior stays where it is,
    * or time passes and nothing else happens.
+   *
+   * @param mayPileUp - Whether a round may end with more messages in flight. The caller has to test such a cycle with `piledUp`.
    */
-  lassos(stem: TimelessWay, cycle: readonly TimelessStep[]): readonly SlotLasso[] {
+  lassos(
+    stem: TimelessWay,
+    cycle: readonly TimelessStep[],
+    mayPileUp = false,
+  ): readonly SlotLasso[] {
     const before = this.take(stem);
     if (before === undefined) return [];
-    if (cycle.length > 0) return this.#repeated(before, cycle, (slots) => this.textOf(slots));
+    if (cycle.length > 0) {
+      const closed = this.#repeated(before, cycle, (slots) => this.textOf(slots));
+      return closed.length > 0 || !mayPileUp ? closed : this.#pilingUp(before, cycle);
+    }
     const offersIn = (slots: Int32Array) => {
       const keys = new Set(this.#enabled(slots).map((step) => this.#keyOf(step))).add(
         plainTick.key,
@@ -138,20 +148,32 @@ export class TimelessRuns {
     return timelessKey(stateRecord(this.system, slots), this.system.stateSlots.model);
   }
 
+  /** Repeats a cycle that adds messages until the rest of the state recurs. None unless its first round only adds to a pile. */
+  #pilingUp(before: SlotPath, cycle: readonly TimelessStep[]): readonly SlotLasso[] {
+    const { stateSlots } = this.system;
+    const textOf = (slots: Int32Array) => {
+      const record = stateRecord(this.system, slots);
+      const kinds = new Map(record.messages.map((message) => [jsonKey(message), message]));
+      return timelessKey({ ...record, messages: [...kinds.values()] }, stateSlots.model);
+    };
+    return this.#repeated(before, cycle, textOf, (slots) => controlKey(stateSlots, slots));
+  }
+
   /** Repeats a cycle until a round begins in the same state as an earlier one. None if a round changes the text of the state. */
   #repeated(
     before: SlotPath,
     steps: readonly TimelessStep[],
     textOf: (slots: Int32Array) => string,
+    keyOf: (slots: Int32Array) => string = slotKey,
   ): readonly SlotLasso[] {
     const [path, actions] = [[...before.path], [...before.actions]];
     const text = textOf(path.at(-1)!);
     const roundStarts = new Map<string, number>();
     while (actions.length < before.actions.length + repeatedStepsMax) {
       const here = path.at(-1)!;
-      const cycleStart = roundStarts.get(slotKey(here));
+      const cycleStart = roundStarts.get(keyOf(here));
       if (cycleStart !== undefined) return [{ path, actions, cycleStart }];
-      roundStarts.set(slotKey(here), actions.length);
+      roundStarts.set(keyOf(here), actions.length);
       const round = this.take({ initial: 0, steps }, here);
       if (round === undefined || textOf(round.path.at(-1)!) !== text) break;
       path.push(...round.path.slice(1));

@@ -13,7 +13,7 @@ import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import type { View } from '../../protocol/view.ts';
 import { canonical, isSameData, compareTexts } from '../../protocol/plain-data.ts';
-import { withoutTimes } from '../../protocol/stored-times.ts';
+import { splitTimes, withoutTimes } from '../../protocol/stored-times.ts';
 import { commandText, queueIndex, serverTraits } from '../../protocol/server.ts';
 import { isTimerCalled, labelOf, type Action, type EventData } from '../system/action.ts';
 import { Reference } from '../reference/reference.ts';
@@ -397,11 +397,12 @@ function stateAfter({ start, steps }: Trace, stepCount: number): StateRecord | u
 export function piledUpIn(trace: Trace): readonly Envelope[] {
   const { model, steps, cycle } = trace;
   const first = cycle && stateAfter(trace, cycle.start);
-  // With clocks that advance, the messages of the next round have other times.
-  if (first === undefined || (model.clocks ?? whyMessagesHinder(model)) !== undefined) return [];
+  if (first === undefined || whyMessagesHinder(model) !== undefined) return [];
   const states = [first, ...steps.slice(cycle!.start).map(({ state }) => state)];
   return without(states.at(-1)!.messages, first.messages).filter(
     (added) =>
+      // With clocks that advance, the messages of the next round have other times.
+      (model.clocks === undefined || splitTimes(added).times.length === 0) &&
       queueIndex(model, added) === undefined &&
       states.every(({ messages }) => messages.some((one) => isSameData(one, added))),
   );

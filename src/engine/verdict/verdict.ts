@@ -343,8 +343,10 @@ export interface CopyBound {
 export interface CheckProgress extends Progress {
   /** The liveness property that is being checked. Undefined during the search for states. */
   readonly liveness: string | undefined;
-  /** Where several searches take turns, the name of the one that is ahead. The counts are its own, and `bytes` those of all. */
+  /** The name of the search that is at work. The counts are its own, and `bytes` those of all searches. */
   readonly search?: string | undefined;
+  /** How that search treats time. @internal */
+  readonly timing?: string | undefined;
   /** The comparison of merged states, while it is in progress. */
   readonly comparing?: Comparison | undefined;
   /** Present during a symbolic search. Then `distinct` is a lower bound, and the other counts are 0. */

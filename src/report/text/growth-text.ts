@@ -13,7 +13,7 @@ const growthMax = 4;
 const [plainlyGrowingMin, smallSearchStatesMax] = [50, 10_000];
 
 const coverableText =
-  'Repeated messages need no limit. A check covers any number of them, unless an option chooses or limits its search.';
+  'Repeated messages need no limit. A check covers any number of them, unless an option chooses its search or sets too low a limit.';
 
 /** What grew until a check was cut short, which may be why it had to be. No lines when nothing did. */
 export function growthLines(result: ExplainedCheck, columns: number): readonly string[] {

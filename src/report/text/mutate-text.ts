@@ -269,9 +269,11 @@ function monitorsOf(original: Trace, mutant: Trace): readonly string[] {
 }
 
 /** What the check of the protocol itself means for the mutants. */
-function originalTexts({ original }: MutateResult): readonly string[] {
+function originalTexts({ original, comparedCopiesMax }: MutateResult): readonly string[] {
   if (original === undefined)
     return ['The check of the original protocol did not finish, so no mutant was checked.'];
+  if (original.ending === 'stopped')
+    return ['The original protocol already violates its properties, so no mutant was checked.'];
   if (original.ending !== 'complete') {
     const states = counted(original.distinctStates, 'state');
     return [
@@ -294,6 +296,11 @@ function originalTexts({ original }: MutateResult): readonly string[] {
       ({ verdict, expected }) => expected === 'holds' && verdict === 'unknown',
     ),
     ...(isBounded ? ['All searches stay within the constraint.'] : []),
+    ...(comparedCopiesMax !== undefined
+      ? [
+          `Survivors were compared with the original in the runs with at most ${comparedCopiesMax} copies of each message in flight.`,
+        ]
+      : []),
   ];
 }
 

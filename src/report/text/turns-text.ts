@@ -1,5 +1,4 @@
-import type { SearchName } from '../../check/contenders.ts';
-import type { SearchReport } from '../../check/decisions.ts';
+import type { SearchName, SearchReport } from '../../check/turns/evidence.ts';
 import type { ExplainedCheck } from '../../check/explain.ts';
 import { whyMessagesHinder } from '../../engine/system/pile-up.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';

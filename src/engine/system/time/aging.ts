@@ -1,5 +1,6 @@
+import { getOrMake } from '../../../maps.ts';
 import type { Ages } from '../../../protocol/model.ts';
-import { retiming, splitTimes, type Retime } from '../../../protocol/stored-times.ts';
+import { retiming, splitTimes, withoutTimes, type Retime } from '../../../protocol/stored-times.ts';
 import type { Check, StepTest } from '../../explore/checks.ts';
 import { absent, PairMap } from '../../explore/pair-map.ts';
 import { sameSlots, slotsAt, type Successors } from '../../explore/transition-system.ts';
@@ -46,6 +47,8 @@ export class Aging {
   readonly imageCounts = { data: 0, all: 0 };
   /** While it is set, it gets each step in real time, before the new state gets its normal form. */
   onStep: ((action: number, after: Int32Array) => void) | undefined;
+  /** Whether a message with a time in it has been in flight. */
+  hasStampedMessages = false;
   readonly #stateSlots: StateSlots;
   readonly #ages: Ages;
   /** Numbers the sets of times. The empty one is 0. */
@@ -68,6 +71,8 @@ export class Aging {
   readonly #localImages: PairMap[] = [];
   readonly #chartImages: PairMap[] = [];
   readonly #messageImages = new PairMap();
+  /** Numbers the messages without their times. */
+  readonly #unstamped = new Map<string, number>();
   readonly #stepChecks: StepCheck[] = [];
 
   constructor(stateSlots: StateSlots, ages: Ages) {
@@ -163,6 +168,23 @@ export class Aging {
     return slots;
   }
 
+  /** Whether a message has a time in it, so that it changes while it is in flight. */
+  isStamped(message: number): boolean {
+    return this.#setOfMessage(message) !== 0;
+  }
+
+  /** A sorted list with one number for each item. Messages that differ only in their times have the same number. */
+  withoutStamps(items: readonly number[]): readonly number[] {
+    const { messageTable } = this.#stateSlots;
+    const numberOf = (item: number) => {
+      const message = messageTable.messageOf(item);
+      if (!this.isStamped(message)) return item;
+      const text = JSON.stringify(withoutTimes(messageTable.envelope(message)));
+      return getOrMake(this.#unstamped, text, () => item);
+    };
+    return items.map(numberOf).sort((one, other) => one - other);
+  }
+
   /** The different times in a state, the oldest first. */
   timesIn(slots: Int32Array): readonly number[] {
     return this.#sets.valueOf(this.#setOfState(slots));
@@ -244,9 +266,11 @@ export class Aging {
   }
 
   #setOfMessage(message: number): number {
-    return (this.#setsOfMessages[message] ??= this.#setIn(
+    const set = (this.#setsOfMessages[message] ??= this.#setIn(
       this.#stateSlots.messageTable.message(message).event,
     ));
+    this.hasStampedMessages ||= set !== 0;
+    return set;
   }
 
   #imageOf(slot: number, value: number, rebasing: Rebasing): number {

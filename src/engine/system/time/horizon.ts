@@ -63,34 +63,32 @@ export function requireHorizon(
   }
 }
 
-/**
- * Runs some work on a model, and again with a default horizon whenever it turns out to need a longer one.
- *
- * @param first - The default horizon to begin with, if one is known to be needed.
- */
-export function withDefaultHorizon<Result>(
-  model: Model,
-  work: (model: Model) => Result,
-  first?: number,
-): Result {
+/** The model with a default horizon. Until {@link fixHorizon}, a step may ask for a longer one. */
+export function withGrowingHorizon(model: Model, horizon: number): Model {
+  const time = { ...model.time, horizon };
+  growing.set(time, new Map());
+  return { ...model, time };
+}
+
+/** Keeps the default horizon of a model as it is. */
+export function fixHorizon({ time }: Model): void {
+  growing.delete(time);
+}
+
+/** Runs some work on a model, and again with a default horizon whenever it turns out to need a longer one. */
+export function withDefaultHorizon<Result>(model: Model, work: (model: Model) => Result): Result {
   if (model.time.timeouts !== 'timed') return work(model);
-  const withHorizon = (horizon: number): Result => {
-    const time = { ...model.time, horizon };
-    growing.set(time, new Map());
-    return withDefaultHorizon({ ...model, time }, work);
-  };
-  if (first !== undefined && model.time.horizon === undefined) return withHorizon(first);
   const again = (error: unknown): Result => {
     const horizon = horizonAskedBy(error);
     if (horizon === undefined || horizon <= (model.time.horizon ?? 0)) throw error;
-    return withHorizon(horizon);
+    return withDefaultHorizon(withGrowingHorizon(model, horizon), work);
   };
   try {
     const result = work(model);
     if (result instanceof Promise) {
-      return result.catch(again).finally(() => growing.delete(model.time)) as Result;
+      return result.catch(again).finally(() => fixHorizon(model)) as Result;
     }
-    growing.delete(model.time);
+    fixHorizon(model);
     return result;
   } catch (error) {
     return again(error);

@@ -1,25 +1,33 @@
-import { partsIn } from '../audit/found-values.ts';
-import { CoveringRun } from '../engine/covering/covering-run.ts';
-import type { Pausable } from '../engine/explore/pausable.ts';
-import type { Inference } from '../engine/system/live-messages.ts';
-import { mostCopies } from '../engine/system/pile-up.ts';
-import type { StateSlots } from '../engine/system/state-slots.ts';
-import { initialStates } from '../engine/system/steps.ts';
-import { System } from '../engine/system/system.ts';
-import { needsMoreCopies } from '../engine/verdict/search-run.ts';
+import { partsIn } from '../../audit/found-values.ts';
+import { CoveringRun } from '../../engine/covering/covering-run.ts';
+import type { Pausable } from '../../engine/explore/pausable.ts';
+import type { Inference } from '../../engine/system/live-messages.ts';
+import { mostCopies } from '../../engine/system/pile-up.ts';
+import type { StateSlots } from '../../engine/system/state-slots.ts';
+import { initialStates } from '../../engine/system/steps.ts';
+import { System } from '../../engine/system/system.ts';
+import { needsMoreCopies } from '../../engine/verdict/search-run.ts';
 import {
   endsSearch,
   type CheckProgress,
   type CopyBound,
   type PropertyResult,
-} from '../engine/verdict/verdict.ts';
-import type { Model } from '../protocol/model.ts';
-import { hasTrait } from '../protocol/property-scopes.ts';
-import { isLiveness, type AlwaysReachable } from '../protocol/property.ts';
-import type { AsyncCheckOptions } from './check.ts';
-import { ExplicitContender, type EarlyTrace } from './contenders.ts';
-import { askingOnly, workOfCovering } from './covering-contender.ts';
-import { once, type SearchOutcome } from './search.ts';
+} from '../../engine/verdict/verdict.ts';
+import type { Model } from '../../protocol/model.ts';
+import { hasTrait } from '../../protocol/property-scopes.ts';
+import { isLiveness, type AlwaysReachable } from '../../protocol/property.ts';
+import type { AsyncCheckOptions } from '../check.ts';
+import {
+  askingOnly,
+  noProgress,
+  type SearchAttempt,
+  type EarlyTrace,
+  type Standing,
+} from './attempt.ts';
+import { workOfCovering } from './covering.ts';
+import { ExplicitAttempt } from './explicit.ts';
+import { workOf } from './work.ts';
+import { isCutShort, once, type EarlyEnding, type SearchOutcome } from '../search.ts';
 
 /** The bounds on the copies of a message, in the order in which they are tried. */
 const bounds = [1, 2, 3, 4, 8, 16, 32, 64];
@@ -28,6 +36,8 @@ const bounds = [1, 2, 3, 4, 8, 16, 32, 64];
  * for some local states.
  */
 const higherBoundsWork = { usual: 3_000_000, inDoubt: 30_000_000 };
+/** Its limits if it can only look for violations. */
+const stamped = { copiesMax: 2, work: 3_000_000 };
 /** The work in which a covering search has to confirm a trap. */
 const trapWork = 5_000_000;
 
@@ -45,22 +55,22 @@ interface BoundedOptions extends AsyncCheckOptions {
  * resends forever to a process that is down, because no state repeats. So the second search loses the surplus copies instead,
  * which closes such cycles. Its counterexamples count only if the protocol, which loses nothing, has them too.
  */
-export class BoundedContender {
-  readonly name = 'bounded';
-  readonly isFinishing = false;
+export class BoundedAttempt implements SearchAttempt {
   work = 0;
+  localSteps = 0;
   readonly #model: Model;
   readonly #options: BoundedOptions;
   readonly #scale: number;
   readonly #steps: Pausable<void>;
   /** The best result so far for each property. */
   readonly #results = new Map<string, PropertyResult>();
-  #search: ExplicitContender | undefined;
+  #search: ExplicitAttempt | undefined;
   /** The work at which it gives up a search. */
   #workEnd = Infinity;
   /** Whether it has tried all the bounds that its own work allows. Until then, a higher bound may find a violation. */
   #isDone = false;
-  #isOutOfMemory = false;
+  /** The limit of the caller that has ended a search. */
+  #limit: EarlyEnding | undefined;
   /** The outcome of the last complete search that has cut off states, or else of any. */
   #outcome: SearchOutcome | undefined;
 
@@ -73,6 +83,15 @@ export class BoundedContender {
     this.#options = options;
     this.#scale = scale;
     this.#steps = this.#raiseBound();
+  }
+
+  get tables(): StateSlots | undefined {
+    return this.#search?.tables;
+  }
+
+  /** Whether times age in messages. No search can then lose surplus copies, so this attempt only looks for violations. */
+  get #hasStamps(): boolean {
+    return this.tables?.aging?.hasStampedMessages === true;
   }
 
   get isInSlice(): boolean {
@@ -89,6 +108,7 @@ export class BoundedContender {
     let names = Object.keys(this.#model.properties);
     let firstEnd: number | undefined;
     for (const max of [least, ...bounds.filter((bound) => bound > least)]) {
+      if (this.#hasStamps && max > stamped.copiesMax) return;
       const results = yield* this.#resultsAt(max, names);
       if (results === undefined) return;
       for (const result of results) {
@@ -100,7 +120,7 @@ export class BoundedContender {
           verdict === 'holds in bounds' ? { ...result, copiesMax: max } : result,
         );
       }
-      const verdictOf = (name: string) => this.#results.get(name)!.verdict;
+      const verdictOf = (name: string) => this.#results.get(name)?.verdict;
       const isRefuted = names.some(
         (name) => verdictOf(name) === 'violated' && endsSearch(this.#model, name),
       );
@@ -134,6 +154,7 @@ export class BoundedContender {
     // They stand even if there is no time for the second search.
     for (const result of cut)
       if (result.verdict === 'violated') this.#results.set(result.name, result);
+    if (this.#hasStamps) return [];
     const suspects = cut.filter(
       ({ name, verdict, cutOff }) =>
         isLiveness(properties[name]!) &&
@@ -160,10 +181,12 @@ export class BoundedContender {
     names: readonly string[],
   ): Pausable<readonly PropertyResult[] | undefined> {
     if (names.length === 0) return [];
-    const options = { ...this.#options, copies, keepGoing: true };
-    const search = new ExplicitContender('reduced', askingOnly(this.#model, names), options);
+    // The higher bounds end within seconds anyway. A limit on their states would only keep the check from passing.
+    const statesMax = this.#workEnd === Infinity ? this.#options.statesMax : undefined;
+    const options = { ...this.#options, statesMax, copies, keepGoing: true };
+    const search = new ExplicitAttempt(askingOnly(this.#model, names), options);
     this.#search = search;
-    const workBefore = this.work;
+    const { work: workBefore, localSteps: stepsBefore } = this;
     for (let slices = 0; search.advance();) {
       // Such pauses depend on the clock, so they must not count as work.
       if (search.isInSlice) {
@@ -173,12 +196,15 @@ export class BoundedContender {
       // The slices of the search for cycles count nothing.
       slices += 1;
       this.work = workBefore + search.work + 500 * slices;
-      if (this.work > this.#workEnd) return undefined;
+      this.localSteps = stepsBefore + search.localSteps;
+      if (this.work > (this.#hasStamps ? this.#scale * stamped.work : this.#workEnd))
+        return undefined;
       yield;
     }
+    if (copies.beyond === 'lost' && this.#hasStamps) return undefined;
     const outcome = search.outcome();
-    this.#isOutOfMemory = outcome.ending !== 'complete';
-    if (this.#isOutOfMemory) return undefined;
+    if (isCutShort(outcome.ending)) this.#limit = outcome.ending;
+    if (outcome.ending !== 'complete') return undefined;
     if (copies.beyond === 'cut off' || this.#outcome === undefined)
       this.#outcome = {
         ...outcome,
@@ -196,7 +222,7 @@ export class BoundedContender {
     const run = new CoveringRun(withGoal(this.#model, name), { after: trace });
     const workBefore = this.work;
     while (run.advance() && run.decides(name) && workOfCovering(run) < trapWork) {
-      this.work = Math.max(workBefore + workOfCovering(run), this.work + 100);
+      this.work = Math.max(workBefore + workOfCovering(run), this.work + workOf.emptySlice);
       yield;
     }
     const isTrap = run.isComplete && run.decides(name) && run.search.constrained === 0;
@@ -205,27 +231,27 @@ export class BoundedContender {
       : { ...result, verdict: 'unknown', trace: undefined, ...needsMoreCopies };
   }
 
-  /** Ends a turn. Returns the deadlocks that are new. */
-  endTurn(): readonly EarlyTrace[] {
-    return (this.#search?.endTurn() ?? []).map((early) => ({ ...early, isShortest: false }));
+  /** The deadlocks that are new. */
+  newTraces(): readonly EarlyTrace[] {
+    return (this.#search?.newTraces() ?? []).map((early) => ({ ...early, isShortest: false }));
   }
 
   progress(): CheckProgress {
-    const none = {
-      distinct: 0,
-      generated: 0,
-      frontier: 0,
-      depth: 0,
-      bytes: 0,
-      liveness: undefined,
+    return this.#search?.progress() ?? noProgress;
+  }
+
+  standing(): Standing {
+    return {
+      states: this.progress().distinct,
+      hasVerdicts: this.#results.size > 0,
+      limit: this.#limit,
     };
-    return this.#search?.progress() ?? none;
   }
 
   /** Why its highest bound is too low for a pass, if it is. */
   get #shortfall(): string | undefined {
     if (!this.#isDone) return 'the check ended before it had tried more';
-    if (this.#isOutOfMemory) return 'more copies need more memory';
+    if (this.#limit !== undefined) return 'more copies need more memory';
     // A proof that keeps messages has local states that the protocol may never reach.
     const isExact = this.#options.covered?.covering?.keepsMessages === false;
     return isExact && this.#lacksLocalStates ? 'some states of the charts need more' : undefined;
@@ -233,9 +259,10 @@ export class BoundedContender {
 
   /** What it has decided. Undefined if it hasn't finished the lowest bound. */
   outcome(): SearchOutcome | undefined {
-    if (this.#results.size === 0) return undefined;
+    const results = [...this.#results.values()].filter(({ trace }) => trace ?? !this.#hasStamps);
+    if (results.length === 0) return undefined;
     const shortfall = this.#shortfall;
-    const properties = [...this.#results.values()].map((result): PropertyResult => {
+    const properties = results.map((result): PropertyResult => {
       if (shortfall === undefined || result.copiesMax === undefined) return result;
       const copies = result.copiesMax === 1 ? '1 copy' : `${result.copiesMax} copies`;
       const why = `no violation was found with at most ${copies} of each message, but ${shortfall}`;

@@ -1,4 +1,4 @@
-import type { SearchRun } from '../engine/verdict/search-run.ts';
+import type { SearchRun } from '../../engine/verdict/search-run.ts';
 
 /**
  * The work of each operation: about the microseconds that it takes on one core. They were fitted to ten models, and are
@@ -25,40 +25,42 @@ export const workOf = {
   agedImage: 4,
   repeatedCall: 70,
   timedLocalState: 100,
+  /** A slice that counts nothing must not keep the turn forever. */
+  emptySlice: 100,
 } as const;
 
-/** The work of an explicit search since its last start, with its local steps. */
-export function workOfRun(run: Pick<SearchRun, 'system' | 'search'>): number {
-  return workOfSearch(run) + run.system.localSteps * workOf.computedStep;
-}
-
 /**
- * The same without its local steps.
+ * The work of an explicit search since its last start, without its local steps.
  *
  * @param sorted - The number of processes that symmetry sorts.
  */
 export function workOfSearch(
   { system, search }: Pick<SearchRun, 'system' | 'search'>,
-  sorted = 0,
+  sorted: number,
 ): number {
-  const { queries, obsolete, processes, inboxes, aging, probes } = system.stateSlots;
+  const ofAging = system.stateSlots.aging === undefined ? 0 : workOf.agedSuccessor;
+  const ofSuccessor = workOf.successor + sorted * workOf.representative + ofAging;
+  return (
+    search.generated * ofSuccessor +
+    system.computed * sorted * workOf.tableImage +
+    workOfTables(system)
+  );
+}
+
+/** The work that has filled the tables of a system, without its local steps. */
+export function workOfTables({ stateSlots, computed }: SearchRun['system']): number {
+  const { queries, obsolete, processes, inboxes, aging, probes } = stateSlots;
   const propertyRuns = queries.reduce((sum, { runCount }) => sum + runCount, 0);
-  const ofAging =
-    aging === undefined
-      ? 0
-      : search.generated * workOf.agedSuccessor +
-        aging.imageCounts.data * workOf.agedData +
-        aging.imageCounts.all * workOf.agedImage;
   const timedLocals =
     probes === undefined ? 0 : processes.reduce((sum, { localCount }) => sum + localCount, 0);
   return (
-    search.generated * (workOf.successor + sorted * workOf.representative) +
-    system.computed * (workOf.tableEntry + sorted * workOf.tableImage) +
-    inboxes.piledItems * workOf.piledItem +
+    computed * workOf.tableEntry +
+    inboxes.sizes.piledItems * workOf.piledItem +
     (obsolete?.followedCount ?? 0) * workOf.verifiedDelivery +
     propertyRuns * processes.length * workOf.propertyRun +
     (probes?.tests.count ?? 0) * workOf.repeatedCall +
     timedLocals * workOf.timedLocalState +
-    ofAging
+    (aging?.imageCounts.data ?? 0) * workOf.agedData +
+    (aging?.imageCounts.all ?? 0) * workOf.agedImage
   );
 }

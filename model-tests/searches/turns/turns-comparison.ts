@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { modelOf, replayTrace, traceToJson } from '#faultline';
 import type { CheckOptions, CheckResult, Protocol, SearchName } from '#faultline';
-import { searchInTurns } from '../../../src/check/auto-check.ts';
+import { searchInTurns } from '../../../src/check/turns/loop.ts';
+import { attempts } from '../../../src/check/turns/attempts.ts';
 import { runCheck } from '../../../src/check/plan.ts';
 import type { Search } from '../../../src/check/search.ts';
 
@@ -13,13 +14,19 @@ export const lineUps: readonly (readonly SearchName[])[] = [
   ['plain', 'symbolic', 'reduced', 'symmetric', 'walks'],
 ];
 
+/** Loads only some rows of the table of attempts. */
+export function only(names: readonly SearchName[]) {
+  return () => attempts.filter(({ name }) => names.includes(name));
+}
+
 /** Checks with turns so short that even a tiny model needs several searches. */
 export function inShortTurns(
   protocol: Protocol,
   options: CheckOptions,
-  only: readonly SearchName[],
+  names: readonly SearchName[],
 ): CheckResult {
-  const search: Search = (model) => searchInTurns(model, options, { scale: 1e-3, only });
+  const search: Search = (model) =>
+    searchInTurns(model, { ...options, search: 'auto' }, { scale: 1e-3, attempts: only(names) });
   return runCheck(modelOf(protocol, options), options, { search }) as CheckResult;
 }
 

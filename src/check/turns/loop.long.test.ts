@@ -1,16 +1,23 @@
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
-import type { CheckProgress } from '../engine/verdict/verdict.ts';
-import { modelOf } from '../protocol/model.ts';
-import { defineProtocol, type Protocol } from '../protocol/protocol.ts';
-import { role } from '../protocol/role.ts';
-import { plainPalette } from '../report/text-layout.ts';
-import { turnLines } from '../report/text/turns-text.ts';
-import { expectHolds } from '../testing/expect-holds.ts';
-import { searchInTurns } from './auto-check.ts';
-import { runCheck } from './plan.ts';
-import { check, checkSync, type CheckOptions, type CheckResult } from './check.ts';
-import type { SearchName } from './contenders.ts';
+import type { CheckProgress } from '../../engine/verdict/verdict.ts';
+import { modelOf, type Model } from '../../protocol/model.ts';
+import { defineProtocol, type Protocol } from '../../protocol/protocol.ts';
+import { role } from '../../protocol/role.ts';
+import { plainPalette } from '../../report/text-layout.ts';
+import { turnLines } from '../../report/text/turns-text.ts';
+import { expectHolds } from '../../testing/expect-holds.ts';
+import { searchInTurns } from './loop.ts';
+import { runCheck } from '../plan.ts';
+import {
+  check,
+  checkSync,
+  type AsyncCheckOptions,
+  type CheckOptions,
+  type CheckResult,
+} from '../check.ts';
+import { attempts } from './attempts.ts';
+import type { SearchName } from './evidence.ts';
 
 function inShortTurns(protocol: Protocol, only: readonly SearchName[], options: CheckOptions = {}) {
   return checkInTurns(modelOf(protocol, options), options, { scale: 1e-4, only }) as CheckResult;
@@ -243,12 +250,21 @@ describe('Searches that take turns', () => {
     },
   );
 
-  it('give way to a limit on states, and say so', async () => {
+  it('end at a limit on states that the first turn reaches', async () => {
     const result = await check(workers(12, 9), { search: 'auto', statesMax: 100 });
-    expect(result).toMatchObject({ ending: 'statesMax', unusedOptions: ["search: 'auto'"] });
+    expect(result).toMatchObject({ ending: 'statesMax', distinctStates: 100 });
   });
 });
 
-function checkInTurns(...[model, options, settings]: Parameters<typeof searchInTurns>) {
+function checkInTurns(
+  model: Model,
+  given: AsyncCheckOptions,
+  { scale, only }: { scale: number; only?: readonly SearchName[] },
+) {
+  const options = { ...given, search: 'auto' } as const;
+  const settings = {
+    scale,
+    attempts: () => attempts.filter(({ name }) => only?.includes(name) ?? true),
+  };
   return runCheck(model, options, { search: () => searchInTurns(model, options, settings) });
 }

@@ -1,28 +1,20 @@
-import { partKey, type SpecCoverage } from '../coverage/coverage.ts';
-import { coveringCoverage } from '../coverage/covering-coverage.ts';
-import { CoveringRun, isCoverable } from '../engine/covering/covering-run.ts';
-import { whyMessagesHinder } from '../engine/system/pile-up.ts';
-import type { CheckProgress } from '../engine/verdict/verdict.ts';
-import type { Model } from '../protocol/model.ts';
-import { showsWitness } from '../protocol/property-scopes.ts';
-import type { AsyncCheckOptions } from './check.ts';
-import type { EarlyTrace } from './contenders.ts';
-import { workOf } from './work.ts';
-import type { Decisions } from './decisions.ts';
-import { knownStepsOf, once, type SearchOutcome } from './search.ts';
-import { shortenTrace } from './walk/shorten.ts';
+import { partKey, type SpecCoverage } from '../../coverage/coverage.ts';
+import { coveringCoverage } from '../../coverage/covering-coverage.ts';
+import { CoveringRun } from '../../engine/covering/covering-run.ts';
+import { isCoverable, whyMessagesHinder } from '../../engine/system/pile-up.ts';
+import type { CheckProgress } from '../../engine/verdict/verdict.ts';
+import type { Model } from '../../protocol/model.ts';
+import { showsWitness } from '../../protocol/property-scopes.ts';
+import type { AsyncCheckOptions } from '../check.ts';
+import { askingOnly, type SearchAttempt, type EarlyTrace, type Standing } from './attempt.ts';
+import { workOf, workOfTables } from './work.ts';
+import type { Evidence } from '../turns/evidence.ts';
+import { knownStepsOf, type EarlyEnding, type SearchOutcome } from '../search.ts';
+import { shortenTrace } from '../walk/shorten.ts';
 
 /** Why the covering search doesn't suit a check. Undefined if it does. */
 export function whyNotCovering(model: Model, { ignored }: AsyncCheckOptions): string | undefined {
   return ignored === 'error' ? 'ignored messages are errors' : whyMessagesHinder(model);
-}
-
-/** The model with only some of its properties. */
-export function askingOnly(model: Model, names: readonly string[]): Model {
-  return {
-    ...model,
-    properties: Object.fromEntries(names.map((name) => [name, model.properties[name]!])),
-  };
 }
 
 /** The work that a covering run has done, without its local steps. */
@@ -32,7 +24,7 @@ export function workOfCovering({ effort, controls }: CoveringRun): number {
     effort.comparisons * workOf.bagComparison +
     effort.followed * workOf.verifiedDelivery +
     effort.moves * workOf.tableEntry +
-    effort.propertyRuns * controls.system.stateSlots.processes.length * workOf.propertyRun
+    workOfTables(controls.system)
   );
 }
 
@@ -51,44 +43,56 @@ const shortenedStepsMax = 200;
  * The covering search. It has two runs. The exact one decides. In the other, a delivery leaves its message in flight, so that
  * old requests and their replies don't multiply the bags. That run has more behaviors than the protocol, so it may only prove.
  */
-export class CoveringContender {
-  readonly name = 'covering';
-  readonly isInSlice = false;
-  readonly isFinishing = false;
+export class CoveringAttempt implements SearchAttempt {
   work = 0;
   readonly #model: Model;
   readonly #options: AsyncCheckOptions;
-  readonly #decisions: Decisions;
+  readonly #evidence: Evidence;
   readonly #scale: number;
   readonly #exact: CoveringRun;
   #keeping: CoveringRun | undefined;
   /** The work of the exact run at which the proof of the other one is taken as it is. */
   #confirmationEnd: number | undefined;
-  readonly #traces = new Map<string, EarlyTrace>();
+  /** The properties whose traces it has handed over. */
+  readonly #told = new Set<string>();
 
   /** @param scale - See `TurnSettings`. */
-  constructor(model: Model, options: AsyncCheckOptions, decisions: Decisions, scale = 1) {
+  constructor(model: Model, options: AsyncCheckOptions, evidence: Evidence, scale = 1) {
     this.#model = model;
     this.#options = options;
-    this.#decisions = decisions;
+    this.#evidence = evidence;
     this.#scale = scale;
     this.#exact = new CoveringRun(askingOnly(model, this.#open), options);
   }
 
-  /** Whether a loop adds messages that matter. */
-  get hasRepeats(): boolean {
-    return this.#exact.hasRepeats;
+  get localSteps(): number {
+    return this.#exact.effort.localSteps + (this.#keeping?.effort.localSteps ?? 0);
   }
 
-  /** Why it can't prove anything, or not some properties. */
-  get unsuited(): string | undefined {
-    const { refusal, unsuited } = this.#exact;
+  get tables(): SearchAttempt['tables'] {
+    return this.#exact.controls.system.stateSlots;
+  }
+
+  standing(): Standing {
+    const { refusal, unsuited, hasRepeats } = this.#exact;
     const reasons = [...unsuited].map(([name, reason]) => `the property "${name}" ${reason}`);
-    return refusal ?? (reasons.length === 0 ? undefined : reasons.join(', and '));
+    return {
+      states: this.progress().distinct,
+      hasRepeats,
+      limit: this.#proof === undefined ? this.#limit : undefined,
+      unsuited: refusal ?? (reasons.length === 0 ? undefined : reasons.join(', and ')),
+    };
+  }
+
+  get #limit(): EarlyEnding | undefined {
+    const { statesMax = Infinity, bytesMax = Infinity } = this.#options;
+    if (this.progress().bytes > Math.min(bytesMax, heapBytesMax)) return 'bytesMax';
+    const runs = [this.#exact, this.#keeping];
+    return runs.some((run) => run && run.search.distinct > statesMax) ? 'statesMax' : undefined;
   }
 
   get #open(): readonly string[] {
-    return this.#decisions.open.filter((name) => isCoverable(this.#model.properties[name]!));
+    return this.#evidence.open.filter((name) => isCoverable(this.#model.properties[name]!));
   }
 
   advance(): boolean {
@@ -99,11 +103,9 @@ export class CoveringContender {
       workOfCovering(keeping) < keepingShare * workOfCovering(exact);
     if (isKeepingDue) keeping.advance();
     else if (!exact.advance()) return false;
-    // A slice that counts nothing must not keep the turn forever.
     const counted = workOfCovering(exact) + (this.#keeping ? workOfCovering(this.#keeping) : 0);
-    this.work = Math.max(counted, this.work + 100);
-    const bytesMax = Math.min(this.#options.bytesMax ?? Infinity, heapBytesMax);
-    const isOver = this.progress().bytes > bytesMax;
+    this.work = Math.max(counted, this.work + workOf.emptySlice);
+    const isOver = this.#limit !== undefined;
     if (this.#proof === undefined) return !isOver;
     if (this.#confirmationEnd === undefined && this.#unconfirmed().length === 0) return false;
     this.#confirmationEnd ??= workOfCovering(exact) + this.#scale * confirmationWork;
@@ -150,7 +152,7 @@ export class CoveringContender {
   #coverageOf(run: CoveringRun): SpecCoverage {
     const names = Object.keys(this.#model.properties);
     const results = names.map((name) => {
-      const result = this.#decisions.resultOf(name);
+      const result = this.#evidence.resultOf(name);
       return { ...result, trace: result.trace ?? this.#exact.traces.get(name) };
     });
     return coveringCoverage(run, results);
@@ -164,18 +166,12 @@ export class CoveringContender {
     return exercisedIn(this.#proof!).filter((item) => !sure.has(partKey(item)));
   }
 
-  /** Ends a turn. Returns the traces that are new. */
-  endTurn(): readonly EarlyTrace[] {
+  newTraces(): readonly EarlyTrace[] {
     return [...this.#exact.traces].flatMap(([name, found]) => {
-      if (this.#traces.has(name)) return [];
+      if (this.#told.has(name)) return [];
+      this.#told.add(name);
       const trace = found.steps.length > shortenedStepsMax ? found : shortenTrace(found, name);
-      const early = {
-        name,
-        trace: { ...trace, model: this.#model },
-        isShortest: trace.steps.length === 0,
-      };
-      this.#traces.set(name, early);
-      return early;
+      return { name, trace, isShortest: trace.steps.length === 0 };
     });
   }
 
@@ -210,17 +206,4 @@ export class CoveringContender {
       doubts: unseen.map(({ name }) => ({ kind: 'unseen premise', premise: name })),
     };
   }
-}
-
-/** Adds to the outcome of a covering search what only a search of single states has seen: deadlocks, and premises that read messages. */
-export function withDeadlocksOf(covered: SearchOutcome, other: SearchOutcome): SearchOutcome {
-  const measureCoverage = once(() => {
-    const coverage = covered.measureCoverage();
-    const known = new Set(coverage.items.map(partKey));
-    const premises = other
-      .measureCoverage()
-      .items.filter((item) => item.kind === 'premise' && !known.has(partKey(item)));
-    return { ...coverage, items: [...coverage.items, ...premises] };
-  });
-  return { ...covered, endStates: other.endStates, measureCoverage };
 }

@@ -23,7 +23,11 @@ describe('Searches that take turns agree with the plain search', () => {
   it.for(chosen)('on $name', { timeout: 3_000_000 }, ({ protocol, choices, at }, { skip }) => {
     const lineUp = lineUps[at % lineUps.length]!;
     const options = { ...choices, keepGoing: true };
-    const plain = checkSync(protocol, { ...options, statesMax: isAll ? 50_000 : 5000 });
+    const plain = checkSync(protocol, {
+      ...options,
+      search: 'breadth-first',
+      statesMax: isAll ? 50_000 : 5000,
+    });
     if (plain.isExplored)
       return requireSameVerdicts(inShortTurns(protocol, options, lineUp), plain);
     // A bug can make a model endless. Then the searches must agree on the violation at which they stop.
@@ -45,7 +49,11 @@ describe('Searches that take turns agree with the plain search', () => {
       numRuns: isAll ? 500 : 50,
     });
     for (const [at, protocol] of protocols.entries()) {
-      const plain = checkSync(protocol, { keepGoing: true, statesMax: 600 });
+      const plain = checkSync(protocol, {
+        keepGoing: true,
+        search: 'breadth-first',
+        statesMax: 600,
+      });
       if (!plain.isExplored) continue;
       const auto = compared(protocol, plain, at);
       const decidedBy = (name: string) =>

@@ -1,0 +1,120 @@
+import {
+  check,
+  mutate,
+  propertiesFor,
+  replayTrace,
+  traceToJson,
+  type CheckOptions,
+  type Protocol,
+} from 'faultline';
+import { describe, expect, it } from 'vitest';
+import type { CheckProgress } from '../../../src/engine/verdict/verdict.ts';
+import { program, run } from '../../interfaces/cli/support/faultline.ts';
+import { slow } from '../../support/slow.ts';
+import { both, growing, large, livelock, retries } from './protocols.ts';
+
+describe('A timestamp that nothing reads', () => {
+  const crash = { max: 1, roles: ['shop'] };
+  it.each<[string, CheckOptions]>([
+    ['in a context', { parameters: { stamp: 'context' } }],
+    ['in a message', { parameters: { stamp: 'message' } }],
+    [
+      'beside a pile of messages',
+      { parameters: { stamp: 'context', fixed: true }, faults: { crash } },
+    ],
+    ['from a search for low memory', { parameters: { stamp: 'context' }, search: 'depth-first' }],
+  ])('hides no livelock %s', async (_, options) => {
+    const {
+      verdict,
+      properties: [property],
+    } = await check(livelock, options);
+    expect(verdict).toBe('violated');
+    const file = traceToJson(property!.trace!, { spec: 'livelock', property });
+    expect(replayTrace(livelock, file).cycle?.start).toBe(property!.trace!.cycle!.start);
+  });
+
+  it('invents no livelock', async () => {
+    const { verdict } = await check(livelock, { parameters: { stamp: 'message', fixed: true } });
+    expect(verdict).toBe('holds in bounds');
+  });
+});
+
+describe('A search up to a horizon overrules the bound on copies', () => {
+  const { leadsTo, alwaysReachable } = propertiesFor();
+  it.each([
+    [
+      'where that bound passes',
+      leadsTo('no flood', {
+        whenever: (view) => view.inFlight('order' as never).length > 70,
+        eventually: () => false,
+      }),
+    ],
+    [
+      "where that bound can't decide",
+      alwaysReachable('never silent', (view) => view.messages.length > 0),
+    ],
+  ])('%s', async (_, property) => {
+    const protocol = { ...livelock, properties: { property } } as Protocol;
+    const options = { parameters: { stamp: 'context' }, network: { loss: { max: 0 } } };
+    expect((await check(protocol, options)).verdict).toBe('violated');
+  });
+});
+
+it('Retries with a deadline hold for all time, and keep the counts up to the horizon', async () => {
+  const parameters = { fixed: true };
+  const { aging, model, distinctStates } = await check(both, { parameters });
+  const plain = await check(both, { parameters, time: model.time, search: 'breadth-first' });
+  expect([aging?.verdict, distinctStates]).toEqual(['holds', plain.distinctStates]);
+});
+
+it.each([retries, both])('Each mutant of $id gets an outcome', async (protocol) => {
+  const { mutants, model } = await mutate(protocol, { parameters: { fixed: true } });
+  for (const mutant of mutants) expect(mutant.model).toBe(model);
+  expect(new Set(mutants.map(({ outcome }) => outcome.kind))).toEqual(
+    new Set(['caught', 'unnoticed']),
+  );
+});
+
+it('Another attempt decides if the first one runs out of memory', async () => {
+  const { verdict, distinctStates } = await check(large, {
+    parameters: { fixed: true },
+    bytesMax: 2 ** 26,
+  });
+  expect([verdict, distinctStates]).toEqual(['holds', 9 ** 12]);
+});
+
+describe('In a model without an end', () => {
+  it('walks get many turns, and the progress names each attempt', async () => {
+    const names = new Set<string | undefined>();
+    const signal = { aborted: false };
+    let [steps, states] = [0, 0];
+    const onProgress = ({ search, generated, distinct }: CheckProgress) => {
+      names.add(search);
+      if (search === 'walks') steps = generated;
+      if (search === 'plain') states = distinct;
+      signal.aborted = steps > 20_000 || states > 2_000_000;
+    };
+    await check(growing, { parameters: { ids: true }, search: 'auto', signal, onProgress });
+    expect([...names]).toEqual(['plain', 'covering', 'symbolic', 'reduced', 'walks']);
+    expect(steps).toBeGreaterThan(20_000);
+  });
+
+  it.each(['--ids', '--no-ids'])('the command stays within its memory: %s', slow, async (flag) => {
+    const report =
+      "data:text/javascript,process.on('exit', () => console.error('peak', process.resourceUsage().maxRSS))";
+    const spec = 'model-tests/searches/turns/protocols.ts#growing';
+    const { code, stderr } = await run([
+      program[0],
+      '--import',
+      report,
+      program[1],
+      'check',
+      spec,
+      flag,
+      '--memory-max',
+      '100',
+    ]);
+    expect(code).toBe(3);
+    expect(Number(/peak (\d+)/.exec(stderr)![1]) / 1024).toBeLessThan(1.2 * 100 + 350);
+  });
+});

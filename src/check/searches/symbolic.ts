@@ -1,0 +1,79 @@
+import { growthUntil } from '../../coverage/growth.ts';
+import { symbolicCoverage } from '../../coverage/symbolic-coverage.ts';
+import { SymbolicRun, type SymbolicTuning } from '../../engine/symbolic/symbolic-run.ts';
+import type { CheckProgress } from '../../engine/verdict/verdict.ts';
+import type { Model } from '../../protocol/model.ts';
+import { CheckRun } from '../check-run.ts';
+import type { AsyncCheckOptions } from '../check.ts';
+import { knownStepsOf, once, unknownCoverage, type SearchOutcome } from '../search.ts';
+import type { SearchAttempt, EarlyTrace, Standing } from './attempt.ts';
+import { workOf } from './work.ts';
+
+/** The symbolic search. By default, it begins with a moment of the explicit one. */
+export class SymbolicAttempt implements SearchAttempt {
+  work = 0;
+  readonly #run: SymbolicRun;
+  readonly #explicit: CheckRun;
+  readonly #known: (() => readonly EarlyTrace[]) | undefined;
+  #counted = 0;
+  /** It takes time to compute, and is asked for in the turns of others, too. */
+  #progress: CheckProgress | undefined;
+
+  /** @param known - Lists the traces of other searches, which this one then needn't find. */
+  constructor(
+    model: Model,
+    options: AsyncCheckOptions,
+    tuning?: SymbolicTuning,
+    known?: () => readonly EarlyTrace[],
+  ) {
+    const own = { ...options, search: undefined, symbolic: true };
+    this.#explicit = new CheckRun(model, own);
+    this.#run = new SymbolicRun(this.#explicit, own, tuning);
+    this.#known = known;
+  }
+
+  get localSteps(): number {
+    return this.#explicit.system.localSteps;
+  }
+
+  advance(): boolean {
+    this.#progress = undefined;
+    for (const { name, trace } of this.#known?.() ?? []) this.#run.adopt(name, trace);
+    const hasMore = this.#run.advance();
+    const { lookups, moves, propertyRuns } = this.#run.effort;
+    const counted =
+      lookups * workOf.diagramLookup +
+      moves * workOf.symbolicMove +
+      propertyRuns * this.#explicit.model.processes.length * workOf.propertyRun;
+    this.work += Math.max(counted - this.#counted, workOf.emptySlice);
+    this.#counted = counted;
+    return hasMore;
+  }
+
+  progress(): CheckProgress {
+    return (this.#progress ??= this.#run.progress());
+  }
+
+  standing(): Standing {
+    const states = this.progress().distinct;
+    return { states, statesMin: states, hasVerdicts: this.#run.space !== undefined };
+  }
+
+  outcome(ending?: SearchOutcome['ending']): SearchOutcome {
+    const run = this.#run;
+    if (ending === 'statesMax' || ending === 'bytesMax') run.stop(ending);
+    if (run.isExplicit) return this.#explicit.outcome();
+    const { stateSlots } = this.#explicit.system;
+    const found = run.found();
+    const { space } = run;
+    return {
+      ...found,
+      growth: growthUntil(found.isExplored ? 'complete' : found.ending, stateSlots),
+      knownSteps: knownStepsOf(found, stateSlots),
+      measureCoverage:
+        space === undefined || !found.isExplored
+          ? unknownCoverage
+          : once(() => symbolicCoverage(space, found.properties)),
+    };
+  }
+}

@@ -1,0 +1,94 @@
+import type { Pausable } from '../../engine/explore/pausable.ts';
+import { needsLaterTimes } from '../../engine/verdict/search-result.ts';
+import type { CheckProgress } from '../../engine/verdict/verdict.ts';
+import type { Model } from '../../protocol/model.ts';
+import { shortenInSlices } from '../walk/shorten.ts';
+import { WalkedModel } from '../walk/walk.ts';
+import {
+  askingOnly,
+  noProgress,
+  type SearchAttempt,
+  type EarlyTrace,
+  type Standing,
+} from './attempt.ts';
+import { workOf, workOfTables } from './work.ts';
+
+/** A series of walks ends at either limit. Each series has tables of its own, so that memory stays bounded. */
+const seriesMax = { steps: 200_000, bytes: 2 ** 24 };
+/** The series take turns in these depths. */
+const depths = [100, 100, 1000];
+/** One step can take from a microsecond to many milliseconds, so a slice ends after this much work. */
+const sliceWork = 5000;
+
+/** Random walks, which never end. */
+export class WalkAttempt implements SearchAttempt {
+  work = 0;
+  localSteps = 0;
+  readonly #rest: Pausable<never>;
+  readonly #traces: EarlyTrace[] = [];
+  #stepCount = 0;
+  #bytes = 0;
+
+  /** @param open - Lists the properties that are still undecided. */
+  constructor(model: Model, open: () => readonly string[]) {
+    this.#rest = this.#walkForever(model, open);
+  }
+
+  advance(): boolean {
+    const done = () => this.work + this.localSteps * workOf.computedStep;
+    for (const end = done() + sliceWork; done() < end;) this.#rest.next();
+    return true;
+  }
+
+  *#walkForever(model: Model, open: () => readonly string[]): Pausable<never> {
+    for (let seed = 1; ; seed += 1) yield* this.#series(askingOnly(model, open()), seed, open);
+  }
+
+  *#series(model: Model, seed: number, open: () => readonly string[]): Pausable<void> {
+    const walked = new WalkedModel(model);
+    const { system } = walked;
+    const depth = depths[(seed - 1) % depths.length]!;
+    const walk = walked.walk({
+      plan: { seed, walks: seriesMax.steps / depth, depth, guided: 'half' },
+    });
+    const stepWork = workOf.walkStep * model.processes.length;
+    const before = { localSteps: this.localSteps, steps: this.#stepCount, work: 0, findings: 0 };
+    for (let hasMore = true; hasMore;) {
+      hasMore = walked.advance(walk, 1) && (this.#bytes = system.bytes) < seriesMax.bytes;
+      const work = workOfTables(system);
+      this.work += stepWork + work - before.work;
+      before.work = work;
+      this.localSteps = before.localSteps + system.localSteps;
+      this.#stepCount = before.steps + walk.progress().steps;
+      yield;
+      for (; before.findings < walk.findings.length; before.findings += 1) {
+        const finding = walk.findings[before.findings]!;
+        const name = walked.names[finding.check]!;
+        if (!open().includes(name)) continue;
+        const trace = yield* shortenInSlices(
+          walked.traceTo(finding),
+          name,
+          (steps) => (this.work += steps * stepWork),
+        );
+        if (!needsLaterTimes(system, name, model.properties[name]!, trace))
+          this.#traces.push({ name, trace, isShortest: false });
+      }
+    }
+  }
+
+  progress(): CheckProgress {
+    return { ...noProgress, generated: this.#stepCount, bytes: this.#bytes };
+  }
+
+  standing(): Standing {
+    return { states: this.#stepCount };
+  }
+
+  newTraces(): readonly EarlyTrace[] {
+    return this.#traces.splice(0);
+  }
+
+  outcome(): undefined {
+    return undefined;
+  }
+}

@@ -1,0 +1,212 @@
+/** Combines the outcomes of the tracks into the outcome of the check. Nothing here starts a search. */
+import type { ProcessTable } from '../../engine/system/process-table.ts';
+import type { StartedWait } from '../../engine/system/time/clock-reads.ts';
+import type { AgingResult, PropertyResult } from '../../engine/verdict/verdict.ts';
+import { hasTrait, showsWitness } from '../../protocol/property-scopes.ts';
+import { isLiveness } from '../../protocol/property.ts';
+import { verdictOnProperties } from '../conclude.ts';
+import { endlessWait, type Doubt } from '../doubts.ts';
+import { isCutShort, type SearchOutcome } from '../search.ts';
+import type { TurnLoop } from './loop.ts';
+import type { Timing } from './timings.ts';
+import type { TimeTrack } from './track.ts';
+
+/** The outcome of a check whose tracks are all closed. */
+export function outcomeForAllTime(check: TurnLoop): SearchOutcome {
+  const [aging, bounded] = [trackOf(check, 'aging'), trackOf(check, 'horizon')?.outcome];
+  if (aging === undefined) return check.tracks[0]!.outcome!;
+  const { decided, outcome, notes, growth, cutBy } = aging;
+  if (decided === undefined && bounded === undefined) return outcome!;
+  if (isRefutedInTime(check) && (decided ?? notes.why ?? growth ?? cutBy) === undefined)
+    return bounded!;
+  const longest = bounded && longestOf(check);
+  if (decided && longest && refutes(longest.properties, decided))
+    return isExact(aging) ? unlessTooShort(longest, [aging]) : upToHorizon(check, aging);
+  const best = decided === undefined ? upToHorizon(check, aging) : forAllTime(check, aging);
+  return check.options.agesFirst === true ? best : corrected(bounded!, best);
+}
+
+/** The tracks of a timing, in the order in which they have opened. */
+export function tracksOf({ tracks }: TurnLoop, name: Timing['name']): readonly TimeTrack[] {
+  return tracks.filter(({ timing }) => timing.name === name);
+}
+
+/** The last track of a timing. */
+export function trackOf(check: TurnLoop, name: Timing['name']): TimeTrack | undefined {
+  return tracksOf(check, name).at(-1);
+}
+
+/** Whether a search is complete, and has found no unexpected violation. */
+export function isUnviolated(outcome: SearchOutcome | undefined): boolean {
+  return outcome?.ending === 'complete' && verdictOnProperties(outcome) !== 'violated';
+}
+
+/** Whether aging has decided without a bound on copies. A search up to a horizon can go beyond that bound. */
+export function isExact({ decided, evidence }: TimeTrack): boolean {
+  return decided !== undefined && !(isUnviolated(decided) && evidence.withinBound.length > 0);
+}
+
+/** Whether the default horizon has stopped at a violation of safety. A cycle may only be due to the horizon. */
+export function isRefutedInTime(check: TurnLoop): boolean {
+  const track = trackOf(check, 'horizon');
+  const isSafety = ({ name }: PropertyResult) => !isLiveness(check.model.properties[name]!);
+  return track?.outcome?.ending === 'stopped' && track.evidence.finalViolations.some(isSafety);
+}
+
+/** The best outcome with whole ticks, if it would pass although a track has met a step that needs half the tick. */
+export function betweenTicks(
+  check: TurnLoop,
+): { track: TimeTrack; found: SearchOutcome } | undefined {
+  const aging = trackOf(check, 'aging');
+  const tracks = aging?.decided === undefined ? tracksOf(check, 'longer horizon') : [aging];
+  const track = tracks.find(({ notes }) => notes.betweenTicks !== undefined);
+  if (track === undefined || tracks.some(({ isOpen }) => isOpen)) return undefined;
+  const found = aging?.decided ?? longestOf(check);
+  return isUnviolated(found) ? { track, found } : undefined;
+}
+
+/** The outcome with the longest horizon that was searched to its end. */
+function longestOf(check: TurnLoop): SearchOutcome {
+  return tracksOf(check, 'longer horizon').reduce(
+    (longest, { decided, outcome }) => decided ?? withViolationsOf(outcome, longest),
+    trackOf(check, 'horizon')!.outcome!,
+  );
+}
+
+function forAllTime(check: TurnLoop, aging: TimeTrack): SearchOutcome {
+  const outcome = (isExact(aging) ? [] : check.tracks).reduce(
+    unlessCut,
+    withHalfTick(check, aging.decided!),
+  );
+  const verdict = isCutShort(outcome.ending) ? 'unknown' : verdictOnProperties(outcome);
+  return { ...outcome, aging: { ...reportOf(aging), verdict } };
+}
+
+/** The outcome if aging has failed. */
+function upToHorizon(check: TurnLoop, aging: TimeTrack): SearchOutcome {
+  const longest = longestOf(check);
+  const found = withViolationsOf(aging.outcome, withHalfTick(check, longest));
+  const horizon = longest.model.time.horizon!;
+  return {
+    ...unlessTooShort(found, [aging, ...tracksOf(check, 'longer horizon')]),
+    aging: { ...reportOf(aging), verdict: 'unknown', why: whyUndecided(aging), horizon },
+  };
+}
+
+function whyUndecided({ notes, growth, cutBy, decided }: TimeTrack): string {
+  if (decided !== undefined) return 'the search for all time needs a bound on copies';
+  const cut = cutBy === 'interrupted' ? 'was interrupted' : 'was stopped by a limit';
+  const large = growth
+    ? `has no end in sight (${growth.what} reached ${growth.most})`
+    : 'has too many states';
+  return notes.why ?? `the search for all time ${cutBy === undefined ? large : cut}`;
+}
+
+function reportOf({ outcome, model }: TimeTrack): Omit<AgingResult, 'verdict'> {
+  const { exactAgeMs, exactGapMs } = model.clocks!.ages!;
+  return { states: outcome?.distinctStates ?? 0, exactAgeMs, exactGapMs };
+}
+
+/** Keeps a search up to a default horizon from passing if a wait outlasts it, or if a limit has ended a longer search. */
+function unlessTooShort(outcome: SearchOutcome, others: readonly TimeTrack[]): SearchOutcome {
+  const { model, waits, knownSteps, doubts = [] } = outcome;
+  const fromStart = [waits?.longest, ...others.map(({ notes }) => notes.longestWait)].flatMap(
+    (one) => (one === undefined ? [] : { ...one, from: 0 }),
+  );
+  const processes = knownSteps.flatMap(({ tables, isExplored }) =>
+    isExplored ? tables.processes : [],
+  );
+  // A bound of the user may end all runs earlier.
+  if (processes.length > 0 && !processes.some(reachesHorizon)) return outcome;
+  const started = processes.flatMap(({ clockReads }) => [...clockReads.firstWaits.values()]);
+  const lastOf = (some: readonly StartedWait[], endMin: number) =>
+    some
+      .filter(({ from, ticks }) => from + ticks >= endMin)
+      .sort((one, other) => other.from + other.ticks - one.from - one.ticks)[0];
+  const endless =
+    lastOf(fromStart, model.time.horizon!) ?? lastOf(started, model.time.horizon! + 1);
+  const cut = others.reduce(unlessCut, {
+    ...outcome,
+    isTooShort: outcome.isTooShort ?? isCutShort(outcome.ending),
+  });
+  if (endless === undefined) return cut;
+  const told = verdictOnProperties(outcome) === 'violated' ? [] : [endlessWait(model, endless)];
+  return { ...cut, isTooShort: true, doubts: [...doubts, ...told] };
+}
+
+function reachesHorizon(table: ProcessTable): boolean {
+  return Array.from({ length: table.localCount }).some((_, local) => table.isAtHorizon(local));
+}
+
+/** Keeps an outcome from passing if a limit has ended a search that might have found a violation. */
+function unlessCut(outcome: SearchOutcome, { cutBy }: TimeTrack): SearchOutcome {
+  if (cutBy === undefined) return outcome;
+  const isCause =
+    verdictOnProperties(outcome) !== 'violated' &&
+    (outcome.ending === 'complete' || cutBy === 'interrupted');
+  return { ...outcome, isTooShort: true, ending: isCause ? cutBy : outcome.ending };
+}
+
+/** Adds what the search with half the tick has found, or the doubt that it is missing. */
+function withHalfTick(check: TurnLoop, found: SearchOutcome): SearchOutcome {
+  const [what, halved] = [
+    betweenTicks(check)?.track.notes.betweenTicks,
+    trackOf(check, 'half tick'),
+  ];
+  const outcome = withViolationsOf(halved?.outcome, found);
+  if (what === undefined || (outcome === found && halved?.decided !== undefined)) return found;
+  const kind = outcome === found ? 'unchecked half tick' : 'half tick';
+  const doubt: Doubt = { kind, what, tickMs: check.model.time.tick! };
+  const doubted = { ...outcome, doubts: [...(found.doubts ?? []), doubt] };
+  return halved === undefined ? doubted : unlessCut(doubted, halved);
+}
+
+/** An outcome with the counterexamples that only another search has found. The same object if there are none. */
+function withViolationsOf(other: SearchOutcome | undefined, outcome: SearchOutcome): SearchOutcome {
+  const properties = outcome.properties.map((own, at) => {
+    const found = other?.properties[at];
+    const isNew =
+      found?.verdict === 'violated' && found.trace !== undefined && own.verdict !== 'violated';
+    return isNew ? found : own;
+  });
+  return properties.every((one, at) => one === outcome.properties[at])
+    ? outcome
+    : { ...outcome, properties };
+}
+
+/** Whether a search up to a horizon has a trace that aging has missed, through a wrong assumption or its bound on copies. */
+export function refutes(bounded: readonly PropertyResult[], aged: SearchOutcome): boolean {
+  return bounded.some((own, at) => {
+    const other = aged.properties[at]!;
+    const isReal =
+      hasTrait(own, 'isAssertion') || showsWitness(own.kind) || other.copiesMax !== undefined;
+    const isReached = own.trace !== undefined && isReal;
+    return isReached && other.trace === undefined && other.verdict !== 'unknown';
+  });
+}
+
+/** The outcome up to the default horizon, on whose counts programs rely, wherever a better search agrees with it. */
+function corrected(bounded: SearchOutcome, better: SearchOutcome): SearchOutcome {
+  const sideOf = (verdict: string) => verdict.replace(' in bounds', '');
+  if (isCutShort(bounded.ending) || better.isTooShort === true) return better;
+  if (sideOf(verdictOnProperties(bounded)) !== sideOf(verdictOnProperties(better))) return better;
+  const properties = bounded.properties.map((own, at): PropertyResult => {
+    const other = better.properties[at]!;
+    if (other.verdict === 'unknown' || (own.verdict === 'unknown' && bounded.ending === 'stopped'))
+      return own;
+    // At a horizon, a cycle or a deadlock has waited for it.
+    const hasWaited =
+      own.trace !== undefined &&
+      !showsWitness(own.kind) &&
+      (own.trace.cycle !== undefined || hasTrait(own, 'readsDeadlocks'));
+    if (
+      sideOf(own.verdict) !== sideOf(other.verdict) ||
+      (hasWaited && other.trace?.model.time.horizon === undefined)
+    )
+      return other;
+    const { cutOff: _, ...proved } = own;
+    return other.verdict === 'holds' ? proved : own;
+  });
+  const doubts = [...(bounded.doubts ?? []), ...(better === bounded ? [] : (better.doubts ?? []))];
+  return { ...bounded, properties, doubts: [...new Set(doubts)], aging: better.aging! };
+}

@@ -1,0 +1,143 @@
+/**
+ * The attempt with which each track begins. Programs rely on its counts and its shortest traces, so every caller asks for it
+ * unless it passes `search: 'auto'`. The result of an attempt that was asked for stands whenever the attempt can finish.
+ */
+import { isLiveness } from '../../protocol/property.ts';
+import { modesIn, takesTurns } from '../search-modes.ts';
+import { startExplicit } from '../searches/explicit.ts';
+import type { AttemptRow } from './attempts.ts';
+import { explicitShare, longWork, workAtEnd } from './shares.ts';
+import type { TimeTrack } from './track.ts';
+
+/** The first row of the table. It is apart from the others, because the lab loads those only if it needs them. */
+export const firstRow: AttemptRow = {
+  name: 'plain',
+  does: 'Stores every state.',
+  when: 'always, and at first alone',
+  proves: 'all states',
+  decides: () => true,
+  ages: true,
+  stateCost: 1,
+  isDue: () => true,
+  start: ({ model, options }) => startExplicit(model, options),
+  share: (entrant) => (isFavored(entrant.track) ? askedShare : explicitShare(entrant)),
+};
+
+/** It is alone for `work`, or for up to `workMax` if its end is in sight. */
+const alone = {
+  usual: { work: 1_000_000, workMax: 3_000_000 },
+  asked: { work: 4_000_000, workMax: 40_000_000 },
+};
+/** With fewer states, the model may be small, and only have slow steps. */
+const smallStatesMax = 100_000;
+/** Its share while it may finish. The other attempts then only find out whether it can. */
+const askedShare = 4;
+/** The shares of the caller's time after which the other attempts start, and after which their result is taken. */
+const late = { help: 1 / 3, giveUp: 0.7 };
+/** In a model that seems too large, it gives up at this much memory. */
+const patienceBytes = 2 ** 29;
+/** Stands in for the memory of a caller that has no limit. */
+const usualBytesMax = 2 ** 35;
+
+/** Whether the caller wants the result of the first attempt. A limit on states is about the states of that attempt. */
+export function isAsked({ options }: TimeTrack): boolean {
+  return options.search !== 'auto' || options.statesMax !== undefined;
+}
+
+/** Whether the outcome of a first attempt that has finished is reported as it is, without a word about the others. */
+export function standsAlone(track: TimeTrack): boolean {
+  return (
+    isAsked(track) ||
+    !track.isShared ||
+    (track.first.standing.hasRepeats === true && track.first.work < alone.usual.work)
+  );
+}
+
+/** Whether the other attempts should join the first one now. */
+export function needsHelp(track: TimeTrack): boolean {
+  const { options, model, first, timing, growth } = track;
+  if (
+    options.search === 'breadth-first' ||
+    !takesTurns(['auto', ...modesIn(options)], model.protocol)
+  )
+    return false;
+  if (timing.isFurther && model.clocks?.ages === undefined) return false;
+  if (first.standing.hasRepeats === true || growth?.isOfMessages === true) return true;
+  if (timing.isFurther) return false;
+  // A limit that ends the first second leaves no room for the tables of other attempts.
+  if (first.attempt === undefined) return first.work >= alone.usual.work;
+  if (isLate(track, late.help)) return true;
+  const { work, workMax } = alone[isAsked(track) ? 'asked' : 'usual'];
+  const isSmall = first.standing.states < smallStatesMax && first.work < alone.usual.workMax;
+  // Early estimates are far too high, and help only slows down an attempt that has to finish anyway.
+  const tolerance = isAsked(track) ? workMax / first.work : 1;
+  return first.work >= work && !isSmall && workAtEnd(first) >= tolerance * workMax;
+}
+
+/** Whether the first attempt goes on although the others have ended the track, with verdicts, an error or their limit on work. */
+export function isAwaited(track: TimeTrack): boolean {
+  const { first, evidence, growth, options } = track;
+  if (first.attempt === undefined) return false;
+  const factor = growthToViolation(track);
+  if (!isAsked(track)) {
+    const isCheap =
+      first.work < alone.usual.work || first.work * (factor ?? Infinity) < longWork / 2;
+    return evidence.hasLongCounterexample && isCheap;
+  }
+  if (isLate(track, late.giveUp)) return false;
+  const { bytes } = first.attempt.progress();
+  if (seemsTooLarge(track, factor) && bytes > patienceBytes) return false;
+  const mayEnd = canVisitAll(track);
+  if (mayEnd && (growth === undefined || evidence.finalViolations.length === 0)) return true;
+  // Only a violation can stop it.
+  if (factor === undefined) return mayEnd && first.work < longWork;
+  return first.work < longWork || bytes * factor < (options.bytesMax ?? usualBytesMax);
+}
+
+/** Whether something keeps growing, or the trend of its levels is far beyond the memory and no violation is known to stop it. */
+function seemsTooLarge({ first, growth, options }: TimeTrack, factor?: number): boolean {
+  if (growth ?? first.standing.hasRepeats) return true;
+  const { remaining: { min = 0 } = {}, bytes, distinct } = first.attempt!.progress();
+  // The trend is infinite while the levels grow faster and faster, which says little.
+  const bytesLeft = min === Infinity ? 0 : (min * bytes) / distinct;
+  return factor === undefined && bytesLeft > 100 * (options.bytesMax ?? usualBytesMax);
+}
+
+/** False if its states are proved to be infinitely many, or too many for the memory. */
+function canVisitAll({ first: { attempt, standing }, statesMin, options }: TimeTrack): boolean {
+  const { search, system } = attempt!.run!;
+  // The lower bound counts the states with obsolete messages, too.
+  const count = system.stateSlots.obsolete === undefined ? statesMin : 0;
+  // Each state has a parent and an entry in the hash table.
+  const bytes = 4 * (search.store.layout.wordCount + 2) * count;
+  return standing.hasRepeats !== true && bytes <= (options.bytesMax ?? usualBytesMax);
+}
+
+/** By what factor its states will grow until it stops at a known violation or error. Undefined if it wouldn't stop there. */
+function growthToViolation({
+  first,
+  evidence,
+  options,
+  model,
+  error,
+}: TimeTrack): number | undefined {
+  if (error !== undefined) return 1;
+  const depths = evidence.finalViolations.flatMap(({ name, trace }) =>
+    options.keepGoing === true || isLiveness(model.properties[name]!)
+      ? []
+      : trace!.steps.length + 1,
+  );
+  const { statesBefore: levels = [] } = first.standing;
+  const perLevel = Math.max(1, levels.at(-1) ?? 1) / Math.max(1, levels.at(-2) ?? 1);
+  return depths.length === 0 ? undefined : perLevel ** (Math.min(...depths) - levels.length);
+}
+
+function isFavored(track: TimeTrack): boolean {
+  if (!track.isShared) return false;
+  return isAsked(track) && canVisitAll(track) && !seemsTooLarge(track) && !isLate(track, late.help);
+}
+
+/** Whether the caller has used this share of its time, and the first attempt isn't half done. */
+function isLate({ options, first }: TimeTrack, share: number): boolean {
+  return (options.timeUsed?.() ?? 0) >= share && workAtEnd(first) >= 2 * first.work;
+}
