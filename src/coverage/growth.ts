@@ -54,7 +54,8 @@ export function growthUntil(
 ): readonly Growth[] {
   if (ending === 'complete' || ending === 'stopped') return [];
   const sets = setsWithEqualItems(stateSlots);
-  const budget = { work: hintWork };
+  // After Ctrl-C, a user may have to wait for two hints: one during the search, and one at its end.
+  const budget = { work: ending === 'interrupted' ? hintWork / 2 : hintWork };
   const others = risingIn(stateSlots)
     .filter(([what]) => !sets.some((set) => set.what === what))
     .filter(
