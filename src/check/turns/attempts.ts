@@ -9,7 +9,7 @@ import { CoveringAttempt, whyNotCovering } from '../searches/covering.ts';
 import { ExplicitAttempt } from '../searches/explicit.ts';
 import { SymbolicAttempt } from '../searches/symbolic.ts';
 import { WalkAttempt } from '../searches/walks.ts';
-import { firstRow } from './first-attempt.ts';
+import { firstAttempt } from './first-attempt.ts';
 import {
   explicitShare,
   favorsCovering,
@@ -56,7 +56,7 @@ export interface AttemptRow {
 
 /** Every search, in the order of the trials. The table in the manual comes from here. */
 export const attempts: readonly AttemptRow[] = [
-  firstRow,
+  firstAttempt,
   {
     name: 'covering',
     does: 'Stores only the states that no state with more messages covers.',

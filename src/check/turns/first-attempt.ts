@@ -10,7 +10,7 @@ import { explicitShare, longWork, workAtEnd } from './shares.ts';
 import type { TimeTrack } from './track.ts';
 
 /** The first row of the table. It is apart from the others, because the lab loads those only if it needs them. */
-export const firstRow: AttemptRow = {
+export const firstAttempt: AttemptRow = {
   name: 'plain',
   does: 'Stores every state.',
   when: 'always, and at first alone',

@@ -10,7 +10,7 @@ import { workOf } from '../searches/work.ts';
 import { perform, wait, type Waiting } from '../waiting.ts';
 import { outcomeForAllTime } from './all-time.ts';
 import type { AttemptRow } from './attempts.ts';
-import { isAsked, isAwaited, needsHelp, firstRow, standsAlone } from './first-attempt.ts';
+import { isAsked, isAwaited, needsHelp, firstAttempt, standsAlone } from './first-attempt.ts';
 import { deepestOf, isDoomed, longWork } from './shares.ts';
 import {
   finishedInTime,
@@ -130,7 +130,7 @@ export class TurnLoop {
     const { evidence, timing, options } = track;
     const named = timing.isFurther ? undefined : this.settings.named;
     if (track.entrants.length === 0)
-      this.#enter(track, named ? { ...firstRow, ...named } : firstRow);
+      this.#enter(track, named ? { ...firstAttempt, ...named } : firstAttempt);
     track.isShared ||= !this.#stop && !named && needsHelp(track);
     track.running.forEach(takeTraces);
     const verdicts = evidence.endingByVerdicts(track);
