@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { benchModels, type BenchModel } from './models.ts';
+import { benchModels, yardstick, type BenchModel } from './models.ts';
 import type { CheckerRun } from './other-checker.ts';
 import { hasSpin, spinVerifier } from './spin.ts';
 import { markdownTable, tableText, type Measured } from './table.ts';
@@ -39,6 +39,10 @@ if (chosen.length === 0) {
   process.stderr.write(`--only selects no model. Give it a part of one of these names:\n${names}`);
   process.exit(2);
 }
+// The goals of these rows are multiples of the yardstick's time in the same run.
+if (chosen.some(({ keepsGrowing }) => keepsGrowing === true) && !chosen.includes(yardstick)) {
+  chosen.unshift(yardstick);
+}
 const measured = chosen.map((model) => measure(model));
 process.stdout.write(
   values.json
@@ -54,6 +58,7 @@ type Cost = Omit<Measured, 'model' | OtherTime>;
 /** The fields of `faultline check --json` that the tables show. */
 interface CheckJson {
   readonly verdict: string;
+  readonly bound?: Measured['bound'];
   readonly distinctStates: number;
   readonly generatedStates: number;
   readonly localSteps: number;
@@ -71,7 +76,7 @@ interface OtherChecker {
 }
 
 function measure(model: BenchModel): Measured {
-  const { name, command, runsMax = Infinity } = model;
+  const { name, command, keepsGrowing = false, runsMax = Infinity } = model;
   const runs = Math.min(repeats, runsMax);
   const others = prepareOtherCheckers(model);
   const costs: Cost[] = [];
@@ -81,7 +86,7 @@ function measure(model: BenchModel): Measured {
     const cost =
       command === undefined
         ? (runScript('explore-one.js', model) as Cost)
-        : runCheckCommand(command);
+        : runCheckCommand(command, keepsGrowing);
     costs.push(cost);
     for (const [at, other] of others.entries()) {
       const { distinct, cpuSeconds } = other.run();
@@ -136,8 +141,8 @@ function runScript(file: string, model: BenchModel): unknown {
   return JSON.parse(output);
 }
 
-/** Measures the built `faultline check`, including start-up and the loading of the spec. Throws unless the spec holds. */
-function runCheckCommand(command: readonly string[]): Cost {
+/** Measures the built `faultline check`, including start-up and the loading of the spec. Throws unless the spec holds or keeps growing. */
+function runCheckCommand(command: readonly string[], keepsGrowing: boolean): Cost {
   // `--json` alone would start with the plain search, instead of the command's default.
   const asJson = ['--json', '--search', 'auto'];
   const reporter = new URL('report-usage.js', import.meta.url).href;
@@ -149,14 +154,18 @@ function runCheckCommand(command: readonly string[]): Cost {
       encoding: 'utf8',
       env: { ...process.env, NODE_OPTIONS: '' },
       stdio: ['ignore', 'pipe', 'inherit', 'pipe'],
+      // A long counterexample can exceed the default of 1 MiB.
+      maxBuffer: Infinity,
     },
   );
-  const result = status === 0 ? (JSON.parse(stdout) as CheckJson) : undefined;
-  if (result?.verdict !== 'holds') {
+  // The exit code is 1 for "violated", and 3 for "unknown".
+  const hasVerdict = (status === 0 || status === 1 || status === 3) && stdout !== '';
+  const result = hasVerdict ? (JSON.parse(stdout) as CheckJson) : undefined;
+  if (result === undefined || (result.verdict !== 'holds' && !keepsGrowing)) {
     const ending = result === undefined ? `exit code ${status}` : `"${result.verdict}"`;
-    throw new Error(`"faultline check ${command.join(' ')}" ends with ${ending}, not "holds".`);
+    throw new Error(`"faultline check ${command.join(' ')}" unexpectedly ends with ${ending}.`);
   }
-  const { distinctStates, generatedStates, localSteps, searches = [] } = result;
+  const { verdict, bound, distinctStates, generatedStates, localSteps, searches = [] } = result;
   return {
     ...(JSON.parse(output[3]!) as Pick<Cost, 'cpuSeconds' | 'wallSeconds' | 'peakRssBytes'>),
     distinct: distinctStates,
@@ -165,5 +174,6 @@ function runCheckCommand(command: readonly string[]): Cost {
     localSteps,
     exactStates: String(distinctStates),
     decidedBy: searches.filter(({ decided }) => decided.length > 0).map(({ name }) => name),
+    ...(keepsGrowing && { verdict, bound }),
   };
 }

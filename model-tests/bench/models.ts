@@ -37,6 +37,10 @@ export interface BenchModel {
   readonly goal?: readonly [factor: number, row: string];
   /** For a command, the most memory that it should take. */
   readonly peakRssBytesMax?: number;
+  /** For a command, whether the model keeps growing. Its row shows the verdict, which needn't be "holds". */
+  readonly keepsGrowing?: boolean;
+  /** For such a model, the bound that the check should reach. */
+  readonly boundMin?: number;
   /** The only properties to check. */
   readonly only?: readonly string[];
 }
@@ -84,6 +88,25 @@ const retries = (
   name: `retries: ${name}`,
   command: [`model-tests/searches/covering/models/${file}`, ...options],
   goal: [factor, yardstick.name],
+});
+
+/** A design that keeps growing, with its bug or with `--fixed`. Its goal is a multiple of the yardstick's time. */
+const growing = (
+  design: string,
+  variant: 'bug' | 'fixed',
+  factor: number,
+  boundMin?: number,
+): BenchModel => ({
+  name: `keeps growing: ${design}, ${variant}`,
+  command: [
+    `model-tests/searches/bounds/designs/${design}.ts`,
+    ...(variant === 'fixed' ? ['--fixed'] : []),
+  ],
+  keepsGrowing: true,
+  goal: [factor, yardstick.name],
+  ...(boundMin === undefined ? {} : { boundMin }),
+  peakRssBytesMax: 1.5 * 2 ** 30,
+  runsMax: 1,
 });
 
 /** A model with one thread, and directly after it with two. */
@@ -180,4 +203,23 @@ export const benchModels: readonly BenchModel[] = [
     peakRssBytesMax: 2 ** 30,
     runsMax: 1,
   },
+  growing('abp', 'bug', 2),
+  growing('abp', 'fixed', 2, 10),
+  growing('selective-repeat', 'bug', 2),
+  growing('selective-repeat', 'fixed', 6, 7),
+  growing('ricart-agrawala', 'bug', 2),
+  growing('ricart-agrawala', 'fixed', 2, 10),
+  growing('read-index', 'bug', 2),
+  growing('read-index', 'fixed', 6, 4),
+  growing('topup', 'bug', 2),
+  growing('topup', 'fixed', 2, 10),
+  growing('sync', 'bug', 2),
+  growing('sync', 'fixed', 2, 10),
+  growing('stale-promise', 'bug', 2),
+  growing('stale-promise', 'fixed', 6),
+  growing('election', 'bug', 2),
+  growing('election', 'fixed', 6),
+  growing('jobs', 'bug', 4),
+  growing('jobs', 'fixed', 6),
+  growing('short-poll-long-lease', 'bug', 2),
 ];

@@ -24,12 +24,18 @@ export interface Measured {
   readonly verdicts?: readonly string[];
   /** Of searches in turns: those that decided properties. */
   readonly decidedBy?: readonly string[];
+  /** Of a model that keeps growing: the verdict of the check. */
+  readonly verdict?: string;
+  /** Of such a model: the highest bound that the check completed, and the number of states within it. */
+  readonly bound?:
+    { readonly counts: string; readonly max: number; readonly states: number } | undefined;
 }
 
 /** The measurements as text of at most 80 columns. */
 export function tableText(measured: readonly Measured[]): string {
   const ofSymbolic = (one: Measured) => {
-    const columns = (isInTurns(one) ? turnColumns : symbolicColumns)(measured);
+    const inTurns = keepsGrowing(one) ? growthColumns : turnColumns;
+    const columns = (isInTurns(one) ? inTurns : symbolicColumns)(measured);
     return Object.entries(columns).map(([name, cell]) => [name, cell(one)]);
   };
   return measured
@@ -45,6 +51,10 @@ function isSymbolic({ exactStates }: Measured): boolean {
 
 function isInTurns({ decidedBy }: Measured): boolean {
   return decidedBy !== undefined;
+}
+
+function keepsGrowing({ verdict }: Measured): boolean {
+  return verdict !== undefined;
 }
 
 function hasGlobalState({ model }: Measured): boolean {
@@ -80,23 +90,41 @@ function threadColumns(measured: readonly Measured[]): Columns {
   };
 }
 
-/** The time and its goal are multiples of *T*, or of the time of the plain search for the same model. */
 function turnColumns(measured: readonly Measured[]): Columns {
+  return {
+    'decided by': ({ decidedBy = [] }) => decidedBy.join(', '),
+    distinct: ({ exactStates = '' }) => grouped(exactStates),
+    ...goalColumns(measured),
+  };
+}
+
+/** If the check completed a bound, the states are those within the bound. */
+function growthColumns(measured: readonly Measured[]): Columns {
+  return {
+    verdict: ({ verdict = '' }) => verdict,
+    'bound k': ({ bound }) =>
+      bound?.counts === 'steps' ? `${bound.max} steps` : String(bound?.max ?? '-'),
+    distinct: ({ bound, distinct }) => grouped(bound?.states ?? distinct),
+    ...goalColumns(measured),
+  };
+}
+
+/** The time and its goal are multiples of *T*, or of the time of the plain search for the same model. */
+function goalColumns(measured: readonly Measured[]): Columns {
   const modelOf = ({ model }: Measured) => benchModels.find(({ name }) => name === model)!;
   const goalOf = (one: Measured) => modelOf(one).goal!;
   const unitOf = (one: Measured) => (goalOf(one)[1] === yardstick.name ? 'T' : '× plain');
   return {
-    'decided by': ({ decidedBy = [] }) => decidedBy.join(', '),
-    distinct: ({ exactStates = '' }) => grouped(exactStates),
     'CPU s': ({ cpuSeconds }) => cpuSeconds.toFixed(2),
     time: (one) => {
       const unit = measured.find(({ model }) => model === goalOf(one)[1])?.cpuSeconds;
       return unit === undefined ? '-' : `${(one.cpuSeconds / unit).toFixed(2)} ${unitOf(one)}`;
     },
     goal: (one) => {
-      const { peakRssBytesMax } = modelOf(one);
+      const { boundMin, peakRssBytesMax } = modelOf(one);
+      const bound = boundMin === undefined ? '' : `k ≥ ${boundMin}, `;
       const memory = peakRssBytesMax === undefined ? '' : `, ${peakRssBytesMax / 2 ** 30} GiB`;
-      return `${goalOf(one)[0]} ${unitOf(one)}${memory}`;
+      return `${bound}${goalOf(one)[0]} ${unitOf(one)}${memory}`;
     },
     'peak RSS': ({ peakRssBytes }) => `${grouped(peakRssBytes / 2 ** 20)} MiB`,
   };
@@ -182,7 +210,11 @@ export function markdownTable(measured: readonly Measured[]): string {
       measured.filter((one) => isInTurns(one) && !isOfCommand(one)),
       turnColumns(measured),
     ),
-    tableOf(measured.filter(isOfCommand), turnColumns(measured)),
+    tableOf(
+      measured.filter((one) => isOfCommand(one) && !keepsGrowing(one)),
+      turnColumns(measured),
+    ),
+    tableOf(measured.filter(keepsGrowing), growthColumns(measured)),
   ];
   return tables.filter((table) => table !== '').join('\n');
 }

@@ -95,13 +95,19 @@ describe('A default horizon', () => {
       timed({ p: stamped({ first: waiting('second'), second: waiting('broken') }), other }),
     ],
   ])('passes nothing if a wait outlasts it: %s', async (says, protocol) => {
-    const result = await check(protocol);
+    // Otherwise, long walks may find the violation.
+    const result = await check(protocol, { search: 'breadth-first' });
     expect([result.verdict, result.properties[0]!.verdict]).toEqual(['unknown', 'unknown']);
     expect(textOf(result)).toContain(says);
     const advised = Number(/--horizon to (\d+)/.exec(textOf(result))![1]);
     const verdictAt = async (horizon: number) =>
       (await check(protocol, { time: { horizon } })).verdict;
     expect([await verdictAt(8), await verdictAt(advised)]).toEqual(['holds in bounds', 'violated']);
+  });
+
+  it('is outlasted by walks', async () => {
+    const protocol = timed({ p: breakingIf((ms) => ms >= 300_000), other });
+    expect((await check(protocol)).verdict).toBe('violated');
   });
 
   it('passes if a bound of the user ends every run before it', async () => {
@@ -113,7 +119,7 @@ describe('A default horizon', () => {
     const late = timed({ p: breakingIf((ms) => ms >= 300_000), other });
     const early = propertiesFor().invariant('never', () => false);
     const protocol = { ...late, properties: { ...late.properties, early } } as Protocol;
-    const { properties } = await check(protocol, { keepGoing: true });
+    const { properties } = await check(protocol, { keepGoing: true, search: 'breadth-first' });
     expect(properties.map(({ verdict }) => verdict)).toEqual(['unknown', 'violated']);
   });
 

@@ -1,5 +1,6 @@
 import { requireKeys, type Keys } from '../errors.ts';
 import { ObsoleteReduction } from '../engine/verdict/obsolete-reduction.ts';
+import { countedEventsOf } from '../engine/verdict/run-bound.ts';
 import { SearchRun } from '../engine/verdict/search-run.ts';
 import type { SearchOptions, SearchResult } from '../engine/verdict/verdict.ts';
 import { specCoverage, type SpecCoverage } from '../coverage/coverage.ts';
@@ -15,7 +16,7 @@ import { isPilingUp } from '../engine/system/pile-up.ts';
 import { auditOutcome } from './audited.ts';
 import type { AsyncCheckOptions, CheckOptions, CheckResult } from './check.ts';
 import { conclude } from './conclude.ts';
-import { modesIn, requireCompatible } from './search-modes.ts';
+import { eventsMaxOf, modesIn, requireCompatible } from './search-modes.ts';
 import { knownStepsOf, once, type SearchOutcome } from './search.ts';
 
 /** Most bugs of a small protocol and its shortest witnesses are among this many states. */
@@ -48,7 +49,7 @@ function keepsObsolete({ ignored, symbolic }: AsyncCheckOptions): string | undef
 export interface CheckRunOptions
   extends
     Pick<AsyncCheckOptions, 'symbolic' | 'isPauseDue' | 'mutant'>,
-    Pick<SearchOptions, 'copies'> {
+    Pick<SearchOptions, 'copies' | 'order'> {
   /** Infers obsolete messages. @internal */
   readonly inference?: Inference | undefined;
 }
@@ -67,7 +68,12 @@ export class CheckRun extends SearchRun {
   constructor(model: Model, options: CheckOptions & CheckRunOptions = {}) {
     requireCompatible(modesIn({ ...options, symbolic: false }), model.protocol);
     const { machine } = model.protocol;
+    const eventsMax = eventsMaxOf(model, options);
+    const isEnough = (max: number) => max === eventsMax;
     const limits = {
+      order:
+        options.order ??
+        (eventsMax === undefined ? undefined : { counts: countedEventsOf(model), isEnough }),
       search: options.search === 'auto' ? undefined : options.search,
       statesMax: options.statesMax ?? (machine && machineStatesMax(machine)),
       // Some steps of a machine take milliseconds, and it has to stop in time.
@@ -115,7 +121,7 @@ export class CheckRun extends SearchRun {
   /** What the search has found so far. @internal */
   outcome(): SearchOutcome {
     const found = this.found();
-    const { system, search, model } = this;
+    const { system, search, model, canonicalForm } = this;
     const isCutShort = !found.isExplored && found.ending !== 'stopped';
     // Counting values takes memory.
     const hasLargest =
@@ -125,16 +131,19 @@ export class CheckRun extends SearchRun {
       ...(hasLargest && { largest: largestParts(system.stateSlots) }),
       growth: growthUntil(search.ending ?? found.ending, system.stateSlots),
       knownSteps: knownStepsOf(found, system.stateSlots),
-      measureCoverage: once(() => this.#coverage(found)),
+      measureCoverage: once(() => this.#coverage(found, { system, search, canonicalForm })),
       run: this,
     };
   }
 
-  #coverage({ properties: results, isExplored }: SearchResult): SpecCoverage {
-    const { system, search, canonicalForm } = this;
+  /** The search is passed, because a check that raises its bound may have restarted since. */
+  #coverage(
+    { properties: results, isExplored }: SearchResult,
+    { system, search, canonicalForm }: Pick<SearchRun, 'system' | 'search' | 'canonicalForm'>,
+  ): SpecCoverage {
     // A transition that only obsolete messages take is missing in the search.
     const isWhole = system.stateSlots.obsolete?.isAnyTaken !== true;
-    const isCut = search.depthCut || search.constrained > 0 || system.stateSlots.inboxes.hasCapped;
+    const isCut = search.isBounded || system.stateSlots.inboxes.hasCapped;
     const complete = isWhole && isExplored && !isCut;
     let currentState = 0;
     const onState = (state: number) => {
@@ -153,6 +162,7 @@ const checkOptionKeys: Keys<AsyncCheckOptions> = {
   ...choiceKeys,
   statesMax: true,
   depthMax: true,
+  eventsMax: true,
   bytesMax: true,
   keepGoing: true,
   search: true,
@@ -174,6 +184,7 @@ const checkOptionKeys: Keys<AsyncCheckOptions> = {
   isShortOfMemory: true,
   isOutOfTime: true,
   timeUsed: true,
+  timeoutMs: true,
   mutant: true,
   agesFirst: true,
   isPauseDue: true,

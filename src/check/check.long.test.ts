@@ -12,7 +12,7 @@ import {
   type Fairness,
   type Property,
 } from '../protocol/property.ts';
-import { defineProtocol, type Protocol } from '../protocol/protocol.ts';
+import { defineProtocol } from '../protocol/protocol.ts';
 import { role, type Received, type Sent } from '../protocol/role.ts';
 import type { View } from '../protocol/view.ts';
 import { reply, send } from '../protocol/send.ts';
@@ -280,21 +280,6 @@ describe('The growth reported by an incomplete check', () => {
       'tries of caller',
     ]);
     for (const { most } of growth) expect(most).toBeGreaterThan(20);
-    const { bound, most } = growth.find(({ what }) => what === 'tries of caller')!;
-    expect(bound).toBe(
-      `constraint: (view) => view.all('caller').every(({ context }) => context.tries <= ${most})`,
-    );
-  });
-
-  it('names a bound for messages that keeps the rest of the network', () => {
-    const protocol: Protocol = {
-      ...calling(1_000_000, 'unordered'),
-      networkFor: () => ({ order: 'unordered', loss: { max: 1 } }),
-    };
-    const { growth } = checkSync(protocol, { statesMax: 400 });
-    expect(growth.map(({ bound }) => bound)).toContain(
-      "network: { order: 'set', loss: { max: 1 } }",
-    );
   });
 
   it('ignores messages that count as one', () => {

@@ -89,7 +89,7 @@ function* chosenSearch(model: Model, options: AsyncCheckOptions): Waiting<Search
   const outcome = unusedOptions.length === 0 ? found : { ...found, unusedOptions };
   if (options.profile !== true || outcome.run === undefined) return outcome;
   const { stateProfile } = yield* wait(import('../coverage/profile.ts'));
-  const isComplete = outcome.isExplored && !outcome.run.search.depthCut;
+  const isComplete = outcome.isExplored && !outcome.run.search.depthCut && !outcome.bound;
   return { ...outcome, profile: stateProfile(outcome.run.system, isComplete) };
 }
 
@@ -98,8 +98,7 @@ export interface CheckResult extends Omit<SearchResult, 'isBounded'> {
   /** The worst verdict of all properties. Declared violations don't count. */
   readonly verdict: Verdict;
   /**
-   * What kept growing until the check was stopped, which may be the reason for it. Empty after a complete
-   * check.
+   * What kept growing until the check was stopped or chose a bound. Empty after any other check.
    */
   readonly growth: readonly Growth[];
   /** The two parts of the state with the most values, if a limit or an interrupt ended the search of a protocol. */
@@ -109,6 +108,8 @@ export interface CheckResult extends Omit<SearchResult, 'isBounded'> {
    * are those of the search that came furthest.
    */
   readonly searches?: readonly SearchReport[];
+  /** Present if the check has ended as at `statesMax` by itself, because no search had an end in sight. @internal */
+  readonly hasGivenUp?: true;
   /** The options that had no effect because of another, such as `workers`. Present only if there are some. */
   readonly unusedOptions?: readonly string[];
   /** The doubts that only the audits and the search know. `doubtsAbout` lists all. @internal */
@@ -135,7 +136,7 @@ export interface CheckResult extends Omit<SearchResult, 'isBounded'> {
 export interface CheckOptions
   extends
     ModelChoices,
-    Omit<SearchOptions, 'batchMin' | 'copies' | 'isPauseDue' | 'search'>,
+    Omit<SearchOptions, 'batchMin' | 'copies' | 'isPauseDue' | 'order' | 'search'>,
     FindingOptions {
   /**
    * `breadth-first` is the plain search, whose depth and counts other tools can reproduce. `depth-first` is the same with less
@@ -147,6 +148,11 @@ export interface CheckOptions
    * search alone.
    */
   readonly search?: SearchOptions['search'] | 'auto';
+  /**
+   * Checks only the runs with at most this many timeouts and stimuli. A timed model counts ticks instead of timeouts. By default,
+   * it is the protocol's `eventsMax`. Without both, a check chooses a bound only if something keeps growing.
+   */
+  readonly eventsMax?: number | undefined;
   /** Has no effect: the traces of a check are the shortest. */
   readonly shorten?: boolean | undefined;
   /**
@@ -175,6 +181,8 @@ export interface AsyncCheckOptions extends CheckOptions, SliceOptions<CheckProgr
   readonly isOutOfTime?: (() => boolean) | undefined;
   /** The share of its time that the caller has used. A plain search that is late gets the help of the others. @internal */
   readonly timeUsed?: (() => number) | undefined;
+  /** The timeout of the running test. A chosen bound depends on this number, but never on the time that has passed. @internal */
+  readonly timeoutMs?: number | undefined;
   /** The name of the mutant, if the model is one. It may need messages that are obsolete in the original. @internal */
   readonly mutant?: string | undefined;
   /** Reports the search in which times age. By default, a result up to the horizon keeps its verdict and counts if it is right. @internal */

@@ -1,6 +1,9 @@
 import type { AuditDoubt } from '../audit/audit.ts';
-import type { StartedWait } from '../engine/system/time/clock-reads.ts';
+import { greatestCommonDivisor } from '../engine/statechart/chart.ts';
+import { longWaitTicks, type StartedWait, type Wait } from '../engine/system/time/clock-reads.ts';
 import { horizonFor } from '../engine/system/time/horizon.ts';
+import { suspectedLivelock } from '../engine/verdict/liveness.ts';
+import type { RunBound } from '../engine/verdict/run-bound.ts';
 import { premisesOf } from '../engine/verdict/property-kinds.ts';
 import type { PropertyResult } from '../engine/verdict/verdict.ts';
 import { fixedSourcesOf } from '../machine/machine-policy.ts';
@@ -43,7 +46,18 @@ export type Doubt =
       readonly tickMs: number;
     }
   | { readonly kind: 'horizon'; readonly horizon: number; readonly why: string }
+  | {
+      readonly kind: 'short tick';
+      /** The timers and deadlines that force the tick. */
+      readonly short: readonly string[];
+      readonly longest: Wait;
+      readonly tickMs: number;
+      /** A tick that divides all other waits. */
+      readonly longerTickMs: number;
+    }
   // The search has left out some behaviors.
+  | { readonly kind: 'short bound'; readonly bound: RunBound; readonly why: string }
+  | { readonly kind: 'endless bound'; readonly counts: RunBound['counts']; readonly what: string }
   | { readonly kind: 'cut off'; readonly properties: readonly string[] }
   | {
       readonly kind: 'out of reach';
@@ -192,7 +206,7 @@ function emptiness(result: CheckResult): readonly Doubt[] {
   return [
     ...(isStill ? [{ kind: 'no step' } as const] : []),
     ...(model.mutation === undefined ? about('missed violation', missed) : []),
-    ...(isExplored && endStates === 0 ? about('no end state', ofDeadlocks) : []),
+    ...(isExplored && endStates === 0 && !result.bound ? about('no end state', ofDeadlocks) : []),
   ];
 }
 
@@ -244,13 +258,44 @@ export function endlessWait(model: Model, { what, ticks: exact, from }: StartedW
   return { kind: 'endless wait', what, ticks, from, tickMs: model.time.tick ?? 1, horizon };
 }
 
+/** With the proposed tick, the longest wait has at most this many ticks. */
+const proposedTicksMax = 12;
+
+/** The doubt about a tick that is much shorter than the longest wait. None if no wait is long. */
+export function shortTick(
+  { time: { tick: tickMs = 1 } }: Model,
+  known: Iterable<Wait>,
+): readonly Doubt[] {
+  const [longest, ...others] = [...known].sort((one, other) => other.ticks - one.ticks);
+  if (longest === undefined || longest.ticks < longWaitTicks) return [];
+  // A comparison with `>` waits one tick longer than its duration, so it says little about the tick.
+  const exact = [longest, ...others].filter(({ what }) => /^the timer? /.test(what));
+  let ticks = 0;
+  const short = exact.flatMap(({ what, ticks: own }) => {
+    const common = greatestCommonDivisor(ticks, Math.round(own));
+    if (common * proposedTicksMax < longest.ticks) return what;
+    ticks = common;
+    return [];
+  });
+  ticks ||= Math.round(longest.ticks) - Number(Math.round(longest.ticks) % 5 === 1);
+  // The short timers should stay shorter than the others.
+  const parts = [5, 4, 3, 2].find(
+    (count) => (ticks * tickMs) % count === 0 && longest.ticks * count <= ticks * proposedTicksMax,
+  );
+  return [
+    { kind: 'short tick', short, longest, tickMs, longerTickMs: (ticks * tickMs) / (parts ?? 1) },
+  ];
+}
+
 function ofHorizon({ aging, verdict, isExplored }: CheckResult): readonly Doubt[] {
   if (aging?.why === undefined || verdict === 'violated' || !isExplored) return [];
   return [{ kind: 'horizon', horizon: aging.horizon!, why: aging.why }];
 }
 
 function cutOff(properties: readonly PropertyResult[]): readonly Doubt[] {
-  const cut = properties.filter((property) => property.cutOff !== undefined);
+  const cut = properties.filter(
+    ({ cutOff, why }) => cutOff !== undefined && why !== suspectedLivelock,
+  );
   return [
     ...about('cut off', cut),
     ...cut.flatMap(({ name: property, cutOff: { trace, stepsToBounds } = {} }): Doubt[] =>

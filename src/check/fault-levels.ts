@@ -109,7 +109,7 @@ export async function searchByLevels(
 export interface ExplainedLevels
   extends
     Omit<FaultLevels, 'last' | 'properties'>,
-    Pick<ExplainedCheck, 'properties' | 'doubts' | 'covering' | 'aging'> {}
+    Pick<ExplainedCheck, 'properties' | 'doubts' | 'covering' | 'aging' | 'bound'> {}
 
 /** Computes once what the report of fault levels needs. */
 export function explainLevels({ last, ...levels }: FaultLevels, shown: Shown): ExplainedLevels {
@@ -119,6 +119,7 @@ export function explainLevels({ last, ...levels }: FaultLevels, shown: Shown): E
     properties: explainProperties(levels, shown),
     doubts,
     covering: last?.covering,
+    bound: last?.bound,
     ...(last?.aging && { aging: last.aging }),
   };
 }

@@ -19,10 +19,10 @@ function isRefused(...modes: SearchMode[]): boolean {
   }
 }
 
-it('refuses 17 pairs of modes, in either order', () => {
+it('refuses 21 pairs of modes, in either order', () => {
   const pairs = all.flatMap((one, at) => all.slice(at + 1).map((other) => [one, other] as const));
   const refused = pairs.filter(([one, other]) => isRefused(one, other));
-  expect(refused).toHaveLength(17);
+  expect(refused).toHaveLength(21);
   expect(pairs.filter(([one, other]) => isRefused(other, one))).toEqual(refused);
 });
 

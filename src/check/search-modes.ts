@@ -1,4 +1,5 @@
 import { FaultlineError } from '../errors.ts';
+import type { Model } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import type { AsyncCheckOptions } from './check.ts';
 
@@ -15,7 +16,8 @@ export type SearchMode =
   | 'faultsUpTo'
   | 'profile'
   | 'statesMax'
-  | 'depthMax';
+  | 'depthMax'
+  | 'eventsMax';
 
 /** The command-line options that choose modes. */
 type SearchFlag = 'search' | Exclude<SearchMode, 'auto' | 'plain'>;
@@ -144,7 +146,42 @@ export const searchModes: Readonly<Record<SearchMode, SearchModeRow>> = {
     decidesLiveness: true,
     ignores: ['auto'],
   },
+  eventsMax: {
+    flag: ['eventsMax'],
+    option: 'eventsMax',
+    does: 'limit the timeouts and stimuli of a run',
+    decidesLiveness: true,
+    excludes: {
+      as: 'A search with a bound on timeouts and stimuli',
+      modes: ['machine', 'symbolic', 'checkpoint', 'cluster', 'depthMax'],
+    },
+    ignores: ['auto', 'lowMemory', 'workers'],
+  },
 };
+
+/**
+ * The bound on timeouts and stimuli that the options or the protocol set. The option `depthMax` replaces that of the protocol.
+ *
+ * @throws FaultlineError `FL108` for an invalid number, `FL403` for an option that excludes the bound.
+ */
+export function eventsMaxOf(
+  { protocol, parameters }: Model,
+  options: AsyncCheckOptions,
+): number | undefined {
+  const declared = options.depthMax === undefined ? protocol.eventsMaxFor?.(parameters) : undefined;
+  const eventsMax = options.eventsMax ?? declared;
+  if (eventsMax === undefined) return undefined;
+  if (!Number.isInteger(eventsMax) || eventsMax < 0) {
+    const value = typeof eventsMax === 'number' ? eventsMax : JSON.stringify(eventsMax);
+    throw new FaultlineError(
+      'FL108',
+      `"eventsMax" is ${value}, which is not valid.`,
+      'give a whole number, 0 or more.',
+    );
+  }
+  requireCompatible(modesIn({ ...options, eventsMax }), protocol);
+  return eventsMax;
+}
 
 /** The modes that the options of a check ask for. */
 export function modesIn(options: AsyncCheckOptions): readonly SearchMode[] {
@@ -158,6 +195,7 @@ export function modesIn(options: AsyncCheckOptions): readonly SearchMode[] {
     profile: options.profile === true,
     statesMax: options.statesMax !== undefined,
     depthMax: options.depthMax !== undefined,
+    eventsMax: options.eventsMax !== undefined,
   };
   return (Object.keys(isAsked) as SearchMode[]).filter((mode) => isAsked[mode] === true);
 }

@@ -18,7 +18,14 @@ export interface SearchOutcome
     SearchResult,
     Pick<
       CheckResult,
-      'growth' | 'largest' | 'searches' | 'profile' | 'machine' | 'unusedOptions' | 'faultLevels'
+      | 'growth'
+      | 'hasGivenUp'
+      | 'largest'
+      | 'searches'
+      | 'profile'
+      | 'machine'
+      | 'unusedOptions'
+      | 'faultLevels'
     > {
   /** The tables for the audit. There are several if searches have taken turns, and none if the model doesn't start. */
   readonly knownSteps: readonly KnownSteps[];

@@ -42,7 +42,8 @@ function search(model: Model) {
       run = new CheckRun(tried, { statesMax });
       while (run.search.ending === undefined && run.system.localSteps < localStepsMax)
         run.advance(50);
-      run.stop('statesMax');
+      // After a limit, the outcome would take time to find out what grows.
+      run.stop('stopped');
       const { measureCoverage, isExplored, localSteps } = run.outcome();
       return { items: measureCoverage().items, isExplored, localSteps };
     });

@@ -56,8 +56,10 @@ export function progressText(progress: CheckProgress, seconds: number): string {
   const { search, generated, timing = 'declared' } = progress;
   const time = timing === 'declared' ? '' : `, ${timing}`;
   if (search === 'walks') return `random walks${time}: ${grouped(generated)} steps`;
+  if (search === 'long run') return `long run${time}: ${grouped(generated)} steps`;
   const counts = countsText(progress, seconds);
-  return search === undefined ? counts : `${search}${time}: ${counts}`;
+  const name = progress.bound === undefined ? search : `bound ${grouped(progress.bound)}`;
+  return name === undefined ? counts : `${name}${time}: ${counts}`;
 }
 
 function countsText(progress: CheckProgress, seconds: number): string {

@@ -183,11 +183,7 @@ function sorted(items: readonly CoverageItem[]): readonly CoverageItem[] {
  * Cost: one pass over the tables. If some parts remain open, one expansion of each state until all are found.
  */
 function markMoves(system: System, search: BreadthFirst, log: CoverageLog): void {
-  const open = markCertain(
-    system,
-    log,
-    search.hasProbedBorder ? expandedValues(search.explored) : undefined,
-  );
+  const open = markCertain(system, log, search);
   if (open.length > 0) markTaken(search, log, open);
 }
 
@@ -247,21 +243,18 @@ function expandedValues({ store, expandedCount }: Explored): readonly ReadonlySe
   return values;
 }
 
-/**
- * Marks the moves that were certainly taken and returns the others.
- *
- * @param expanded - The values of each slot whose moves count, if the tables also have others.
- */
-function markCertain(
-  system: System,
-  log: CoverageLog,
-  expanded: readonly ReadonlySet<number>[] | undefined,
-): readonly Open[] {
+/** Marks the moves that were certainly taken and returns the others. */
+function markCertain(system: System, log: CoverageLog, search: BreadthFirst): readonly Open[] {
+  // The tables also have the moves of states at the border, and those that would exceed a bound.
+  const { hasProbedBorder, explored, cheapest } = search;
+  const expanded = hasProbedBorder ? expandedValues(explored) : undefined;
+  const raised = cheapest && expandedValues({ ...explored, expandedCount: cheapest.start });
   const exercises = new Exercises(system);
   const uncertain = knownMoves(
     system,
     (slot, value, id, isCertain) => {
       if (expanded?.[slot]?.has(value) === false) return false;
+      if (cheapest?.isCounted(id) === true && !raised![slot]?.has(value)) return false;
       const exercise = exercises.of(slot, value, id);
       if (isCertain && !exercise.isMarked) {
         exercise.isMarked = true;
@@ -352,8 +345,10 @@ function isSettled({ marks }: Pick<Open, 'marks'>, log: CoverageLog): boolean {
 /** Searches the expanded states for the open moves until all their parts are exercised. */
 function markTaken(search: BreadthFirst, log: CoverageLog, open: readonly Open[]): void {
   let waiting = byAction(open);
-  for (const { slots, steps } of expandedAgain(search.explored)) {
+  const { cheapest, explored } = search;
+  for (const { state, slots, steps } of expandedAgain(explored)) {
     for (const action of steps.actions.subarray(0, steps.count)) {
+      if (cheapest?.isCounted(action) === true && state >= cheapest.start) continue;
       for (const { slot, byValue } of waiting.get(action) ?? []) {
         const met = byValue.get(slots[slot] as number);
         if (met === undefined || isSettled(met, log)) continue;

@@ -37,44 +37,21 @@ function changing<Data>(first: Data, next: (data: Data) => Data): Protocol {
 describe('The advice of a stopped search', () => {
   it('names the stimulus that sends growing messages', () => {
     const client = role(createMachine({ on: { want: ask } }), { stimuli: [{ type: 'want' }] });
-    expect(adviceFor(asking(client)).slice(1)).toEqual([
-      "  network: { order: 'set' }",
-      'The check then misses every bug that needs two equal messages in flight.',
-      expect.stringMatching(/^Or limit the stimulus want of client, which hides/),
-      '  guard: ({ context }) => context.count < 50',
-    ]);
+    expect(checkSync(asking(client), { statesMax: 50 }).growth[0]?.stimulus).toBe('want of client');
   });
 
   it('names no stimulus for messages that a timer sends', () => {
     const again = { after: { 1: { ...ask, target: 'asking', reenter: true } } };
     const client = role(createMachine({ initial: 'asking', states: { asking: again } }));
-    expect(adviceFor(asking(client))).toHaveLength(3);
-  });
-
-  it('says what a bound gives up, also if the value has a limit that is far out of reach', () => {
-    expect(adviceFor(changing(0, (slot) => Math.min(slot + 1, 60_000)))).toEqual([
-      'Grew during the search: data of node (50). If it grows forever, the check never ends. To limit data of node, add this to the protocol:',
-      "  constraint: (view) => view.all('node').every(({ context }) => context.data <= 50)",
-      'The check then misses every bug beyond this limit, and any livelock with endless growth. If data of node has a limit of its own, let the search run longer instead.',
+    expect(checkSync(asking(client), { statesMax: 50 }).growth).toEqual([
+      { what: 'messages to server', most: 50, bound: 'eventsMax: 4' },
     ]);
   });
 
-  it('proposes no constraint for a small value while other searches are untried', () => {
-    const result = checkSync(
-      changing(0, (term) => term + 1),
-      { statesMax: 20 },
-    );
-    expect(growthLines({ ...explained(result), distinctStates: 10_000 }, 300)).toEqual([
-      'Grew during the search: data of node (20).',
+  it('names the value, and proposes no constraint', () => {
+    expect(adviceFor(changing(0, (term) => term + 1))).toEqual([
+      'Grew during the search: data of node (50).',
     ]);
-    expect(growingLines(result.growth, result.model.protocol, 300).join()).not.toContain(
-      'constraint',
-    );
-  });
-
-  it("doesn't replace a constraint", () => {
-    const [advice] = adviceFor({ ...changing(0, (term) => term + 1), constraint: () => true });
-    expect(advice).toMatch(/combine this with the protocol's constraint:$/);
   });
 
   type Add = (items: ReadonlySet<unknown>, item: unknown) => Set<unknown>;
@@ -90,7 +67,7 @@ describe('The advice of a stopped search', () => {
     const lines = adviceFor(protocol);
     expect(lines[0]).toMatch(/^A Set in data of node holds equal items more than once\./);
     const { growth } = checkSync(protocol, { statesMax: 50 });
-    expect(growingLines(growth, protocol, 300)).toEqual(lines);
+    expect(growingLines(growth, '', 300)).toEqual(lines);
     const advised = new Function('valueSet', `return (items, item) => ${lines.at(-1)}`);
     const mended = checkSync(adding((advised as (make: unknown) => Add)(valueSet)));
     expect([mended.ending, mended.distinctStates]).toEqual(['complete', 2]);
@@ -109,14 +86,10 @@ describe('The advice of a stopped search', () => {
     ['a record', changing<object>({}, (all) => ({ ...all, [`k${Object.keys(all).length}`]: 1 }))],
     ['a list in a record', changing({ log: [1] }, ({ log }) => ({ log: [...log, 1] }))],
     ['a fifo channel', asking(sender, 'fifo')],
-  ])('bounds %s so that the search ends, and keeps all that was seen', (_name, protocol) => {
-    const { growth, distinctStates } = checkSync(protocol, { statesMax: 12 });
-    const field = (
-      new Function(`return { ${growth[0]!.bound} }`) as () => Pick<Protocol, 'constraint'>
-    )();
-    const bounded = checkSync({ ...protocol, ...field }, { statesMax: 30 });
-    expect(bounded.ending).toBe('complete');
-    expect(bounded.distinctStates).toBeGreaterThanOrEqual(distinctStates);
+  ])('bounds %s so that the search ends', (_name, protocol) => {
+    const { growth } = checkSync(protocol, { statesMax: 12 });
+    const field = (new Function(`return { ${growth[0]!.bound} }`) as () => { eventsMax: number })();
+    expect(checkSync(protocol, field).verdict).toBe('holds in bounds');
   });
 });
 

@@ -1,20 +1,14 @@
 import type { Ending } from '../engine/explore/breadth-first.ts';
-import type { Pausable } from '../engine/explore/pausable.ts';
+import type { RunBound } from '../engine/verdict/run-bound.ts';
 import { itemsIn } from '../protocol/machine.ts';
 import { isCollection, isPlain, membersOf, valueSet } from '../protocol/plain-data.ts';
 import type { Model } from '../protocol/model.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
-import {
-  contextAt,
-  contextsIn,
-  fieldCode,
-  partsIn,
-  type FoundContext,
-} from '../audit/found-values.ts';
+import { contextsIn, partsIn, type FoundContext } from '../audit/found-values.ts';
 import { typesReadBy, whyMessagesHinder } from '../engine/system/pile-up.ts';
-import { System } from '../engine/system/system.ts';
 import { getOrMake } from '../maps.ts';
-import { keepsRising } from './rising-run.ts';
+import { LongRun, type ConfirmedGrowth } from './long-run.ts';
+import { isMessageCount, type SizedPart } from './state-sizes.ts';
 import { sinceStart } from '../protocol/clock-time.ts';
 
 /** A value in the states that kept growing during a search. */
@@ -23,7 +17,7 @@ export interface Growth {
   readonly what: string;
   /** The largest value: a number, or the length of a list or record. */
   readonly most: number;
-  /** The field of `defineProtocol` that would limit it: `network: { order: 'set' }`, or a constraint that admits `most`. */
+  /** The field of `defineProtocol` that would limit it, such as `eventsMax: 4`. */
   readonly bound: string;
   /** A stimulus without a limit that sends these messages: `want of client`. */
   readonly stimulus?: string;
@@ -35,15 +29,20 @@ export interface Growth {
 
 /** A value that has reached a new maximum this many times may grow forever. */
 const recordsMin = 6;
-/** The microseconds for the long runs of one hint, which nothing can interrupt, and between two pauses. A later call continues the runs. */
-const [hintWork, sliceWork] = [800_000, 20_000];
+/** The microseconds for the long runs of one hint, which nothing can interrupt. A later call continues the runs. */
+const hintWork = 800_000;
+/** A value has a ceiling if this many runs have failed to raise it. */
+const runsMax = 8;
+/** The lowest bound on timeouts and stimuli that Faultline passes by itself. Ten of eleven real bugs that we tried fit into it. */
+export const eventsMin = 4;
+const bound = `eventsMax: ${eventsMin}`;
 
 /**
  * Lists the data that was still growing when a search was cut short: numbers, lists and records in contexts, and
  * messages in flight. This is the usual reason why a search does not end. A value in a context is only listed if a long
  * run confirms that it keeps rising.
  *
- * Cost: one look at each distinct local state, inbox and channel content, and `keepsRising` once for each suspect value.
+ * Cost: one look at each distinct local state, inbox and channel content, and a `LongRun` for each suspect value.
  *
  * @returns Sets with equal items first, then the largest, with one entry for all processes of a role. Empty when the search was
  * complete, or stopped because it had found enough.
@@ -58,40 +57,21 @@ export function growthUntil(
   const budget = { work: ending === 'interrupted' ? hintWork / 2 : hintWork };
   const others = risingIn(stateSlots)
     .filter(([what]) => !sets.some((set) => set.what === what))
-    .filter(
-      ([what, { field }]) => field === undefined || isConfirmed(stateSlots, what, field, budget),
-    )
-    .map(([what, { most, boundOf }]) => ({
+    .filter(([what]) => isMessageCount(what) || isConfirmed(stateSlots, what, budget))
+    .map(([what, { most }]) => ({
       what,
       most,
-      bound: boundOf(),
+      bound,
       ...causeOf(what, stateSlots),
       ...(isCoverable(what, stateSlots) && { isCoverable: true as const }),
     }));
   return [...sets, ...others];
 }
 
-/**
- * The largest value that keeps growing in a search, and also in a long run. Unlike the hints of {@link growthUntil}, this is a
- * reason to give up the search. So messages need that run, too: twenty retries look endless at first.
- */
-export function* confirmedGrowth(stateSlots: StateSlots): Pausable<ConfirmedGrowth | undefined> {
-  const dataFirst = risingIn(stateSlots).toSorted(
-    ([, one], [, other]) => Number(!one.field) - Number(!other.field),
-  );
-  for (const [what, { field, most }] of dataFirst) {
-    const ask = () =>
-      isConfirmed(stateSlots, field ? what : 'messages', field, { work: sliceWork });
-    while (ask() === undefined) yield;
-    if (ask()) return { what, most, isOfMessages: field === undefined };
-  }
-  return undefined;
-}
-
-/** A value that keeps growing in a long run, too. */
-export interface ConfirmedGrowth extends Pick<Growth, 'what' | 'most'> {
-  /** True if no data of a chart grows, but only the number of messages in flight. */
-  readonly isOfMessages: boolean;
+/** The growth that a long run has confirmed, with the bound that was completed in spite of it. */
+export function growthOf({ what, most }: ConfirmedGrowth, completed?: RunBound): Growth {
+  const isOfEvents = completed !== undefined && completed.counts !== 'steps';
+  return { what, most, bound: isOfEvents ? `eventsMax: ${completed.max}` : bound };
 }
 
 /** The values that have reached a new maximum often and recently, by name, the largest first. */
@@ -99,14 +79,12 @@ function risingIn(stateSlots: StateSlots): readonly (readonly [what: string, siz
   // A list of processes, or a message from each, grows up to their number and then no more.
   const usual = stateSlots.processes.length;
   const sizes = new Map<string, Sizes>();
-  for (const { what, size, boundOf, field } of sizesIn(stateSlots)) {
+  for (const { what, size } of sizesIn(stateSlots)) {
     const known = sizes.get(what) ?? {
       seen: 0,
       records: 0,
       lastRecord: 0,
       most: size,
-      boundOf,
-      field,
     };
     sizes.set(what, known);
     known.seen += 1;
@@ -123,57 +101,21 @@ function risingIn(stateSlots: StateSlots): readonly (readonly [what: string, siz
     .sort(([, one], [, other]) => other.most - one.most);
 }
 
-/**
- * Continues the long run for a value. Returns undefined if the budget runs out first.
- *
- * @param field - Undefined for the number of messages in flight.
- */
-function isConfirmed(
-  { model }: StateSlots,
-  what: string,
-  field: Field | undefined,
-  budget: { work: number },
-): boolean | undefined {
-  const runs = getOrMake(longRuns, model, () => new Map<string, LongRun>());
-  const run = getOrMake(runs, what, (): LongRun => {
-    // A single run needs no ages.
-    const system = new System(model.clocks?.ages === undefined ? model : { ...model, clocks: {} });
-    const countIn = (slots: Int32Array) =>
-      slots.reduce((sum, value, slot) => sum + system.stateSlots.itemsAt(slot, value).length, 0);
-    return { rest: field ? isUnbounded(system, field) : keepsRising(system, countIn, true) };
-  });
-  while (run.rest !== undefined && budget.work > 0) {
-    const step = run.rest.next();
-    if (step.done === true) [run.rest, run.answer] = [undefined, step.value];
-    else budget.work -= step.value;
-  }
-  return run.answer;
+/** Continues the long run for a value, as far as the budget allows. */
+function isConfirmed({ model }: StateSlots, what: string, budget: { work: number }): boolean {
+  const runs = getOrMake(longRuns, model, () => new Map<string, LongRun | boolean>());
+  const run = getOrMake(runs, what, () => new LongRun(model, { only: what }));
+  if (typeof run === 'boolean') return run;
+  const end = run.work + budget.work;
+  const isOpen = () => run.growth === undefined && run.walks < runsMax;
+  while (isOpen() && run.work < end) run.advance(1);
+  budget.work = end - run.work;
+  if (!isOpen()) runs.set(what, run.growth !== undefined);
+  return run.growth !== undefined;
 }
 
-interface LongRun {
-  rest: Pausable<boolean, number> | undefined;
-  answer?: boolean;
-}
-
-/** By the name of the value. A running check asks again and again. */
-const longRuns = new WeakMap<Model, Map<string, LongRun>>();
-
-/** A list that doubles in each step would fill the memory before it has risen often. */
-const itemsMax = 50_000;
-
-function isUnbounded(system: System, { slot: example, key }: Field): Pausable<boolean, number> {
-  const { stateSlots } = system;
-  const { owner } = stateSlots.chartAt(example)!;
-  const sizes = new Map<string, number>();
-  const sizeAt = (value: number, slot: number) => {
-    if (stateSlots.chartAt(slot)?.owner !== owner) return -Infinity;
-    return getOrMake(sizes, `${slot} ${value}`, () => {
-      const data = contextAt(stateSlots, slot, value)[key];
-      return itemsIn(data) > itemsMax ? Infinity : sizeOf(data);
-    });
-  };
-  return keepsRising(system, (slots) => Math.max(...Array.from(slots, sizeAt)));
-}
+/** The run or its answer, by the name of the value. A running check asks again and again. */
+const longRuns = new WeakMap<Model, Map<string, LongRun | boolean>>();
 
 function sizeOf(value: unknown): number {
   return typeof value === 'number' ? value : itemsIn(value);
@@ -183,32 +125,26 @@ function sizeOf(value: unknown): number {
 const lastContextsMax = 500;
 
 /** The keys of contexts with a Set that holds equal items. Messages can't contain Sets. */
-function setsWithEqualItems(stateSlots: StateSlots): readonly Growth[] {
-  const owners = [
-    ...stateSlots.processes.map(({ declaration: { role } }, slot) => {
-      const test = (code: string) => `view.all('${role}').every(({ context }) => ${code})`;
-      return { name: role, slot, context: 'context', test };
-    }),
-    ...stateSlots.monitors.map(({ declaration: { id } }, index) => {
-      const slot = stateSlots.monitorSlot(index);
-      return { name: id, slot, context: `view.monitor('${id}').context`, test: String };
-    }),
-  ];
+export function setsWithEqualItems(stateSlots: StateSlots): readonly Growth[] {
   const found = new Map<string, Growth>();
-  for (const { name, slot, context, test } of owners) {
+  for (const { name, slot } of chartsIn(stateSlots)) {
     const contexts = [...contextsIn(stateSlots, slot, lastContextsMax)];
     for (const [key, value] of contexts.flatMap((one) => Object.entries(one))) {
       const [what, most] = [`${key} of ${name}`, sizeWithEqualItems(value)];
       if (most <= (found.get(what)?.most ?? 0)) continue;
-      const isSet = value instanceof Set && value.size === most;
-      const code = isSet
-        ? `(${fieldCode(context, key)}?.size ?? 0) <= ${most}`
-        : boundCode(context, key, contexts);
-      const bound = `constraint: (view) => ${test(code)}`;
       found.set(what, { what, most, bound, hasEqualItems: true });
     }
   }
   return [...found.values()];
+}
+
+/** The slot of each process and monitor, with the name of the role or monitor. */
+function chartsIn(stateSlots: StateSlots): readonly { name: string; slot: number }[] {
+  const { processes, monitors } = stateSlots.model;
+  return [
+    ...processes.map(({ role }, slot) => ({ name: role, slot })),
+    ...monitors.map(({ id }, index) => ({ name: id, slot: stateSlots.monitorSlot(index) })),
+  ];
 }
 
 /** The size of the largest Set in a value that holds equal items, or 0. */
@@ -247,148 +183,35 @@ function causeOf(what: string, { model, processes }: StateSlots): Pick<Growth, '
   return {};
 }
 
-/** A key in the contexts of a role or monitor. */
-interface Field {
-  /** The slot of the monitor, or of any process of the role. */
-  readonly slot: number;
-  readonly key: string;
-}
-
 interface Sizes {
   seen: number;
   records: number;
   /** The number of values seen when the maximum was reached. */
   lastRecord: number;
   most: number;
-  readonly boundOf: Sized['boundOf'];
-  readonly field: Field | undefined;
-}
-
-interface Sized {
-  readonly what: string;
-  readonly size: number;
-  /** Writes the field of `defineProtocol` that would limit the size. */
-  readonly boundOf: () => string;
-  /** Absent for messages. */
-  readonly field?: Field;
 }
 
 /** The sizes of inboxes, context fields and channels, in the order in which the search found them. */
-function* sizesIn(stateSlots: StateSlots): Generator<Sized> {
-  const { model, tables, processes, monitors, channels, inboxes } = stateSlots;
-  // Most often, a timer sends the same message again.
-  const boundOfMessages = () =>
-    model.network.order === 'unordered'
-      ? networkAsSet(model)
-      : `constraint: (view) => view.messages.length <= ${messagesMost(stateSlots)}`;
-  for (const [slot, process] of processes.entries()) {
-    const { role } = process.declaration;
-    const boundOfKey = (key: string) => {
-      const slots = model.processes.flatMap((other, at) => (other.role === role ? at : []));
-      function* contexts() {
-        for (const at of slots) yield* contextsIn(stateSlots, at);
-      }
-      return `view.all('${role}').every(({ context }) => ${boundCode('context', key, contexts())})`;
-    };
-    const what = `messages to ${role}`;
-    // A set grows only as far as there are different messages. A constraint on it would also rule out dropping obsolete ones.
-    for (const inbox of model.network.order === 'set' ? [] : partsIn(stateSlots, slot, 'inboxes')) {
-      yield { what, size: inboxes.items(inbox).length, boundOf: boundOfMessages };
-    }
-    for (const context of contextsIn(stateSlots, slot))
-      yield* sizesOf(role, slot, context, boundOfKey);
-  }
-  for (const [index, monitor] of monitors.entries()) {
-    const { id } = monitor.declaration;
-    const slot = stateSlots.monitorSlot(index);
-    const boundOfKey = (key: string) =>
-      boundCode(`view.monitor('${id}').context`, key, contextsIn(stateSlots, slot));
-    for (const context of contextsIn(stateSlots, slot))
-      yield* sizesOf(id, slot, context, boundOfKey);
+function* sizesIn(stateSlots: StateSlots): Generator<SizedPart> {
+  const { model, tables, processes, channels, inboxes } = stateSlots;
+  for (const { name, slot } of chartsIn(stateSlots)) {
+    // A set grows only as far as there are different messages.
+    const mayPileUp = slot < processes.length && model.network.order !== 'set';
+    for (const inbox of mayPileUp ? partsIn(stateSlots, slot, 'inboxes') : [])
+      yield { what: `messages to ${name}`, size: inboxes.items(inbox).length };
+    for (const context of contextsIn(stateSlots, slot)) yield* sizesOf(name, context);
   }
   for (const { slot, to, channel } of channels) {
     const what = `messages to ${processes[to]!.declaration.role}`;
-    for (let value = 0; value < tables.valueCount(slot); value += 1) {
-      yield { what, size: channel.items(value).length, boundOf: boundOfMessages };
-    }
+    for (let value = 0; value < tables.valueCount(slot); value += 1)
+      yield { what, size: channel.items(value).length };
   }
 }
 
-/** No state that was found has more messages in flight. */
-function messagesMost(stateSlots: StateSlots): number {
-  const { tables, processes, inboxes, channels } = stateSlots;
-  const longest = (lists: readonly (readonly number[])[]) =>
-    lists.reduce((most, { length }) => Math.max(most, length), 0);
-  const inInboxes = processes.map((_, slot) =>
-    longest(partsIn(stateSlots, slot, 'inboxes').map((inbox) => inboxes.items(inbox))),
-  );
-  const inChannels = channels.map(({ slot, channel }) =>
-    longest(Array.from({ length: tables.valueCount(slot) }, (_, value) => channel.items(value))),
-  );
-  return [...inInboxes, ...inChannels].reduce((sum, most) => sum + most, 0);
-}
-
-/** The network that the protocol declares, as code, but with equal messages counted as one. */
-function networkAsSet({ protocol, parameters }: Model): string {
-  const json = JSON.stringify({ ...protocol.networkFor(parameters), order: 'set' });
-  const code = json
-    .replaceAll(/"(\w+)":/g, '$1: ')
-    .replaceAll('"', "'")
-    .replaceAll(',', ', ');
-  return `network: ${code.replaceAll('{', '{ ').replaceAll('}', ' }')}`;
-}
-
-/** @param boundOfKey - Writes the test of the view that limits the value of a key. */
-function* sizesOf(
-  owner: string,
-  slot: number,
-  context: FoundContext,
-  boundOfKey: (key: string) => string,
-): Generator<Sized> {
+function* sizesOf(owner: string, context: FoundContext): Generator<SizedPart> {
   for (const [key, value] of Object.entries(context)) {
     // A time ages, or ends at the horizon.
-    if (typeof value === 'number' && sinceStart(value) !== undefined) continue;
-    yield {
-      what: `${key} of ${owner}`,
-      size: sizeOf(value),
-      field: { slot, key },
-      boundOf: () => `constraint: (view) => ${boundOfKey(key)}`,
-    };
-  }
-}
-
-/** The strictest limit for a key that all these contexts satisfy, as code. */
-function boundCode(context: string, key: string, contexts: Iterable<FoundContext>): string {
-  const all = { arePresent: true, areNumbers: true, areLists: true };
-  const most = { number: 0, length: 0, textLength: 0 };
-  for (const { [key]: value } of contexts) {
-    if (value === undefined || value === null) {
-      all.arePresent = false;
-      continue;
-    }
-    all.areNumbers &&= typeof value === 'number';
-    all.areLists &&= Array.isArray(value);
-    if (typeof value === 'number') most.number = Math.max(most.number, value);
-    most.length = Math.max(most.length, Object.keys(value).length);
-    // A list or record that stays short grows inside.
-    most.textLength = most.length < recordsMin ? Math.max(most.textLength, jsonLength(value)) : NaN;
-  }
-  const field = fieldCode(context, key);
-  const or = (empty: string) => (all.arePresent ? field : `${field} ?? ${empty}`);
-  const grouped = (empty: string) => (all.arePresent ? field : `(${or(empty)})`);
-  if (all.areNumbers) return `${grouped('0')} <= ${most.number}`;
-  if (!Number.isNaN(most.textLength))
-    return `JSON.stringify(${or('0')}).length <= ${most.textLength}`;
-  return all.areLists
-    ? `${grouped('[]')}.length <= ${most.length}`
-    : `Object.keys(${or('{}')}).length <= ${most.length}`;
-}
-
-/** NaN if JSON can't hold the value. */
-function jsonLength(value: object): number {
-  try {
-    return JSON.stringify(value).length;
-  } catch {
-    return NaN;
+    if (typeof value !== 'number' || sinceStart(value) === undefined)
+      yield { what: `${key} of ${owner}`, size: sizeOf(value) };
   }
 }

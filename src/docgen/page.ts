@@ -4,6 +4,7 @@ import { showsWitness } from '../protocol/property-scopes.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import type { CheckJson, CheckJsonProperty } from '../report/formats/check-json.ts';
 import { repeatsText } from '../report/text/covering-text.ts';
+import { boundText } from '../report/text/growth-text.ts';
 import { decidedTexts, turnWarnings } from '../report/text/turns-text.ts';
 import { failureTexts, networkText } from '../report/text/model-text.ts';
 import { counted, shellWord } from '../report/text-layout.ts';
@@ -139,15 +140,17 @@ function recordedSection(study: Study): Part {
   );
 }
 
-/** Which searches decided a size, if the plain one didn't do it alone. */
+/** Which searches decided a size, if the plain one didn't do it alone, and within which bound. */
 function turnsText(check: CheckJson): readonly string[] {
-  if ((check.searches?.length ?? 0) < 2) return [];
+  const size = code(check.size ?? 'defaults');
+  if ((check.searches?.length ?? 0) < 2)
+    return check.bound ? [`The size ${size} has a bound.`, plain(boundText(check)!)] : [];
   const isReduced =
     check.symmetry > 1 || check.covering !== undefined || check.obsolete?.kind === 'dropped';
   const counts = isReduced ? ['Its counts are those of the reduced model.'] : [];
   const repeats = repeatsText({ ...check, model: check }) ?? [];
   const texts = [...decidedTexts(check), ...turnWarnings(check), ...counts].concat(repeats);
-  return [`For ${code(check.size ?? 'defaults')}, searches took turns.`, ...texts.map(plain)];
+  return [`For ${size}, searches took turns.`, ...texts.map(plain)];
 }
 
 /** The sizes and mutations that the user excluded from this page. */

@@ -220,7 +220,9 @@ function rowOf({
   );
   const facts = [
     ...(model.size === undefined ? [] : [`size ${code(model.size)}`]),
-    ...(isBounded ? ['within bounds'] : []),
+    ...(isBounded
+      ? [`within bounds${result.bound ? ` (${result.bound.max} ${result.bound.counts})` : ''}`]
+      : []),
     ...(result.isRecorded === true ? ['recorded'] : []),
     ...(isModelDoubted === true ? ['see the doubts below'] : []),
   ];

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildSync } from '#esbuild';
 import type { Doubt } from '../check/doubts.ts';
-import type { Verdict } from '../engine/verdict/verdict.ts';
+import type { SearchResult, Verdict } from '../engine/verdict/verdict.ts';
 import { wordDoubts } from '../report/text/doubts.ts';
 import type { CatchingSizes } from './catching-sizes.ts';
 import { qualifiedDoubts, type SizeDoubts } from './doubts.ts';
@@ -22,7 +22,7 @@ export type RecordedVerdicts = { readonly [Name in Verdict]?: string } & {
 };
 
 /** The best that is known about a size: the result of the page's own check, or the recorded one. */
-export interface KnownSize extends SizeDoubts {
+export interface KnownSize extends SizeDoubts, Pick<SearchResult, 'bound'> {
   readonly distinctStates: number;
   readonly properties: readonly { readonly name: string; readonly verdict: Verdict }[];
   readonly isRecorded?: true;

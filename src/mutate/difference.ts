@@ -1,3 +1,4 @@
+import { countsToward, type RunBound } from '../engine/verdict/run-bound.ts';
 import { getOrMake } from '../maps.ts';
 import type { Pausable } from '../engine/explore/pausable.ts';
 import { sameSlots, Successors } from '../engine/explore/transition-system.ts';
@@ -34,6 +35,8 @@ export interface Difference {
 
 /** A state of the original and one of the mutant that look the same, and the step that first led there. */
 interface StatePair {
+  /** The steps up to here that count toward a bound on runs. */
+  readonly counted: number;
   readonly original: Int32Array;
   readonly mutant: Int32Array;
   readonly initial: number;
@@ -49,12 +52,19 @@ interface SideStep {
   readonly slots: Int32Array;
 }
 
+/** What a comparison leaves out, as a constraint does. */
+export interface ComparedBounds {
+  /** The states with more copies of a message. */
+  readonly copiesMax?: number | undefined;
+  /** Longer runs. */
+  readonly runs?: Pick<RunBound, 'counts' | 'max'> | undefined;
+}
+
 /**
  * Runs a mutant in lockstep with the original, breadth first, until their states differ: in a chart's state or context,
  * in the messages in flight, or in a monitor. A timer that only one of them runs counts once it fires and changes something.
  *
  * @param pairsMax - The maximum number of pairs of states to compare.
- * @param copiesMax - Leaves out the states with more copies of a message, as a constraint does.
  * @returns `same` if no run within the constraint differs, `cut off` at the limit.
  *
  * Cost: up to one expansion of each reachable state in both systems.
@@ -63,7 +73,7 @@ export function* firstDifference(
   originalSystem: System,
   mutantSystem: System,
   pairsMax: number,
-  copiesMax?: number,
+  { copiesMax, runs }: ComparedBounds = {},
 ): Pausable<Difference | 'same' | 'cut off'> {
   const texts = new Map<string, number>();
   const [original, mutant] = [
@@ -71,12 +81,15 @@ export function* firstDifference(
     new Side(mutantSystem, texts, copiesMax),
   ];
   const [starts, mutantStarts] = [initialStates(originalSystem), initialStates(mutantSystem)];
+  const isCounted = (step: JointStep) =>
+    runs !== undefined && countsToward(runs.counts, (step.original ?? step.mutant)!.action.kind);
   const { goal, isCutOff } = yield* searchGraph<StatePair>({
     // Crashes during first steps add initial states, so the numbers can differ.
     starts: Array.from({ length: Math.max(starts.length, mutantStarts.length) }, (_, initial) => ({
       original: starts[initial] ?? starts[0]!,
       mutant: mutantStarts[initial] ?? mutantStarts[0]!,
       initial,
+      counted: 0,
     })),
     successors: (before) =>
       jointSteps(original, mutant, before).map((step) => ({
@@ -85,10 +98,14 @@ export function* firstDifference(
         initial: before.initial,
         before,
         step,
+        counted: before.counted + Number(isCounted(step)),
       })),
-    key: (pair) => `${slotKey(pair.original)} ${slotKey(pair.mutant)}`,
+    key: (pair) => `${slotKey(pair.original)} ${slotKey(pair.mutant)} ${pair.counted}`,
     isGoal: (pair, isNew) => isNew && original.lookOf(pair.original) !== mutant.lookOf(pair.mutant),
-    isKept: (pair) => original.isInside(pair.original) && mutant.isInside(pair.mutant),
+    isKept: (pair) =>
+      pair.counted <= (runs?.max ?? 0) &&
+      original.isInside(pair.original) &&
+      mutant.isInside(pair.mutant),
     isOverLimit: (count) => count > pairsMax,
   });
   if (goal === undefined) return isCutOff ? 'cut off' : 'same';

@@ -101,6 +101,8 @@ export interface MutateResult {
   readonly stepsReused: number;
   /** Present if survivors were only compared with the original up to this many copies of each message. @internal */
   readonly comparedCopiesMax?: number | undefined;
+  /** If the original has a bound on runs: the bound up to which survivors were compared with it. */
+  readonly comparedRunsMax?: number | undefined;
   readonly ending: 'complete' | 'interrupted';
 }
 
@@ -168,7 +170,7 @@ class MutateRun {
   readonly #entries: readonly Entry[];
   readonly #retrySizes: readonly string[];
   readonly #retries: Retry[] = [];
-  #original: Pick<Original, 'result' | 'holding' | 'copiesMax'> | undefined;
+  #original: Pick<Original, 'result' | 'holding' | 'copiesMax' | 'comparedRuns'> | undefined;
   #stepsReused = 0;
   #task: Omit<MutateProgress, 'caught' | 'states'>;
 
@@ -198,8 +200,8 @@ class MutateRun {
   async checkAll(): Promise<boolean> {
     const original = await this.#perform(Original.check(this.#declared, this.#options));
     if (original === undefined) return false;
-    const { result, holding, copiesMax } = original;
-    this.#original = { result, holding, copiesMax };
+    const { result, holding, copiesMax, comparedRuns } = original;
+    this.#original = { result, holding, copiesMax, comparedRuns };
     this.#model = original.model;
     for (const entry of this.#entries) entry.result = { ...entry.result, model: original.model };
     try {
@@ -346,6 +348,7 @@ class MutateRun {
       retries: this.#retries,
       stepsReused: this.#stepsReused,
       comparedCopiesMax: this.#original?.copiesMax,
+      comparedRunsMax: this.#original?.comparedRuns?.max,
       ending: isComplete ? 'complete' : 'interrupted',
     };
   }

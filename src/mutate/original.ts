@@ -22,7 +22,7 @@ import { getOrMake } from '../maps.ts';
 import { isInScope, limitOf } from '../protocol/faults.ts';
 import type { Model } from '../protocol/model.ts';
 import { DataMeter } from './budget.ts';
-import { firstDifference, type Difference } from './difference.ts';
+import { firstDifference, type ComparedBounds, type Difference } from './difference.ts';
 import { mutatedProcesses, type Mutant } from './mutants.ts';
 import { progressOf, unreachedBy, type Milestone, type ChartProgress } from './progress.ts';
 
@@ -79,6 +79,8 @@ const excessPerState = 50;
 const pairsPerState = 10;
 /** Where messages pile up, runs are compared with this many copies of each. */
 const comparedCopiesMax = 3;
+/** Where something keeps growing, runs are compared up to this bound at most. */
+const comparedRunsMax = { 'timeouts and stimuli': 6, 'ticks and stimuli': 12, steps: 24 } as const;
 
 /** The errors about a declaration, a chart as a whole, or the search. All others come from a step or a property. */
 const refusals = /^FL(?:1|21[01]|4)/;
@@ -211,6 +213,7 @@ export class Original {
     name: string,
   ): Pausable<{ outcome: SearchOutcome; isOutgrown: boolean }, StatesFound> {
     const [limits, workMax] = [this.#limits, this.#workMax];
+    const { bound } = this.result;
     const meters = new WeakMap<StateSlots, DataMeter>();
     let [current, hasOutgrown] = [undefined as StateSlots | undefined, false];
     const isOutgrown = (tables: StateSlots) => {
@@ -221,6 +224,8 @@ export class Original {
     };
     const options: AsyncCheckOptions = {
       mutant: name,
+      ...(bound &&
+        (bound.counts === 'steps' ? { depthMax: bound.max + 1 } : { eventsMax: bound.max })),
       // Data that doubles with each step would fill the memory within one slice.
       isPauseDue: () =>
         (current !== undefined && isOutgrown(current)) || limits.isPauseDue?.() === true,
@@ -264,7 +269,10 @@ export class Original {
         : [new System(this.model), new System(searched.stateSlots.model)];
     const pairsMax = pairsPerState * this.#limits.statesMax;
     const difference = yield* this.#withinMemory(
-      firstDifference(original, mutant, pairsMax, this.copiesMax),
+      firstDifference(original, mutant, pairsMax, {
+        copiesMax: this.copiesMax,
+        runs: this.comparedRuns,
+      }),
     );
     if (difference === 'same') return { kind: isPassed ? 'unchanged' : 'unexercised' };
     if (difference === undefined || difference === 'cut off') {
@@ -272,13 +280,21 @@ export class Original {
       const why = `the limit on ${limit} was reached while it was compared with the original`;
       return { kind: 'cut off', why };
     }
-    const unreached = isOpen ? yield* this.#unreachedBy(searched) : [];
+    const unreached = isOpen && !this.result.bound ? yield* this.#unreachedBy(searched) : [];
     return { kind: 'unnoticed', difference, ...(unreached.length > 0 && { unreached }) };
   }
 
   /** The bound on the copies of each message when runs are compared, if they need one. */
   get copiesMax(): number | undefined {
-    return hasRepeats(this.result) ? comparedCopiesMax : undefined;
+    return hasRepeats(this.result) && !this.result.bound ? comparedCopiesMax : undefined;
+  }
+
+  /** The bound on the runs that are compared, if the original has one. */
+  get comparedRuns(): ComparedBounds['runs'] {
+    const { bound } = this.result;
+    return (
+      bound && { counts: bound.counts, max: Math.min(bound.max, comparedRunsMax[bound.counts]) }
+    );
   }
 
   /** The milestones that a mutant misses. None unless it is known only to stop progress. */

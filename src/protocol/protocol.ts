@@ -153,6 +153,11 @@ export interface ProtocolDeclaration<
    * States for which this is false are checked but not explored further. The check is then bounded.
    */
   readonly constraint?: (view: View<Roles, ValuesOf<Parameters>>) => boolean;
+  /**
+   * Checks only the runs with at most this many timeouts and stimuli. A timed model counts ticks instead of timeouts. By default,
+   * a check chooses a bound only if something keeps growing.
+   */
+  readonly eventsMax?: ByParameters<ValuesOf<Parameters>, number | undefined>;
   readonly properties?:
     Properties | ((tools: PropertyTools<Roles, ValuesOf<Parameters>>) => Properties);
   /**
@@ -244,6 +249,7 @@ export interface Protocol {
   readonly faultsFor: (parameters: ParameterValues) => Faults;
   readonly timeFor: (parameters: ParameterValues) => Time;
   readonly constraint: ((view: View) => boolean) | undefined;
+  readonly eventsMaxFor?: (parameters: ParameterValues) => number | undefined;
   /** The properties that monitors define come last. */
   readonly properties: Readonly<Record<string, Property>>;
   readonly monitorsFor: (parameters: ParameterValues) => Readonly<Record<string, Monitor>>;
@@ -281,6 +287,7 @@ const declarationKeys: Keys<ProtocolDeclaration<never, never, never>> = {
   faults: true,
   time: true,
   constraint: true,
+  eventsMax: true,
   properties: true,
   monitors: true,
   expectations: true,
@@ -370,6 +377,7 @@ export function defineProtocol<
     timeFor: (parameters: ValuesOf<Parameters>) =>
       valueFor(declaration.time, parameters) ?? untimed,
     constraint: declaration.constraint,
+    eventsMaxFor: (parameters: ValuesOf<Parameters>) => valueFor(declaration.eventsMax, parameters),
     properties: ownRecord(joined(properties, monitored)),
     monitorsFor: (parameters: ValuesOf<Parameters>) =>
       watchedBy(monitored, ownRecord(valueFor(declaration.monitors, parameters))),

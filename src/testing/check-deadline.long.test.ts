@@ -41,9 +41,17 @@ function counting(countMax: number, count = 1) {
 describe('expectHolds in a test with a timeout', () => {
   it.each([true, false])('says what grows, if the runner is strict: %s', (isStrict) => {
     giveTime(3000, isStrict);
-    expect(() => expectHolds(counting(Infinity, 2))).toThrow(
+    expect(() => expectHolds(counting(Infinity, 2), { search: 'breadth-first' })).toThrow(
       /didn't finish within the timeout of this test, which is 3000 ms[^]*Grew during the search: count of counter/,
     );
+  });
+
+  it('chooses a lower bound for a short timeout, however much time is left', () => {
+    const timeout = { ms: 5000, leftMs: 600_000, isCertain: true, isStrict: true, fix: '' };
+    vi.mocked(currentTimeout).mockReturnValue(timeout);
+    const { max } = expectHolds(counting(Infinity, 6)).bound!;
+    giveTime(600_000, true);
+    expect(expectHolds(counting(Infinity, 6)).bound!.max).toBeGreaterThan(max);
   });
 
   it('goes on with a finite model where a late test passes', () => {

@@ -1,4 +1,5 @@
 import type { AsyncCheckOptions, CheckOptions, CheckResult } from '../check/check.ts';
+import { modesIn, takesTurns } from '../check/search-modes.ts';
 import type { Growth } from '../coverage/growth.ts';
 import { currentTimeout, realNow } from './test-timeout.ts';
 
@@ -30,6 +31,9 @@ export class CheckDeadline {
     const isOver = () =>
       (isStrict && isPast(endMs)) ||
       (isPast(growthShare * leftMs) && this.#grows(isStrict ? 0 : endlessMin));
+    // Any other check chooses a bound if something grows.
+    const isAlone =
+      options.search === 'breadth-first' || !takesTurns(['auto', ...modesIn(options)], {});
     return {
       signal: {
         get aborted() {
@@ -37,8 +41,9 @@ export class CheckDeadline {
         },
       },
       isPauseDue: () => isStrict && isPast(endMs),
+      timeoutMs: isStrict ? timeout.ms : undefined,
       timeUsed: () => (isStrict ? (realNow() - this.#started) / leftMs : 0),
-      onGrowth: (findGrowth) => (this.#findGrowth = findGrowth),
+      onGrowth: isAlone ? (findGrowth) => (this.#findGrowth = findGrowth) : undefined,
       ...options,
     };
   }
@@ -57,7 +62,7 @@ export class CheckDeadline {
     if (this.#timeout === undefined || ending !== 'interrupted' || verdict !== 'unknown') return [];
     const { ms, fix } = this.#timeout;
     return [
-      `The check didn't finish within the timeout of this test, which is ${ms} ms.\n  Fix: if the report names data that keeps growing, limit that data. Otherwise ${fix}.`,
+      `The check didn't finish within the timeout of this test, which is ${ms} ms.\n  Fix: if the report names data that keeps growing, set eventsMax. Otherwise ${fix}.`,
     ];
   }
 }

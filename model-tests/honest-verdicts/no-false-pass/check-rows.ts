@@ -61,11 +61,7 @@ export const checkRows: Rows = {
       expect(await jsonOf(line)).toMatchObject({
         growth: [{ what: 'attempt of client', most: 20 }],
       });
-      return says(
-        line,
-        'context.attempt <= 20)',
-        'The check then misses every bug beyond this limit',
-      );
+      return says(line, 'Grew during the search: attempt of client (20).');
     },
     'the bounds cut off behaviors that wait for a liveness goal': async () => {
       const line = `check ${bounded('livelock', 'eventually', "view.process('client').matches('served')")}`;

@@ -88,7 +88,7 @@ describe.concurrent('a limit that is reached', () => {
   });
 
   it('may be the heap size, if the contexts of charts are large', async () => {
-    const words = [`${fixtures}/endless.ts`, '--padding', '8000'];
+    const words = [`${fixtures}/endless.ts`, '--padding', '8000', '--search', 'plain'];
     const env = { NODE_OPTIONS: '--max-old-space-size=300' };
     const { code, stdout } = await faultline(['check', ...words], { env });
     expect(code).toBe(3);

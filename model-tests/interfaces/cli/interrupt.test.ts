@@ -102,7 +102,7 @@ describe.concurrent('Ctrl-C', () => {
 
   it('keeps the verdicts on decided liveness properties, and reports the others as unknown', async () => {
     const { code, stdout } = await faultline(
-      ['check', 'model-tests/sample-specs/slow-liveness.ts', '--verbose'],
+      ['check', 'model-tests/sample-specs/slow-liveness.ts', '--verbose', '--search', 'plain'],
       {
         onStderr: pressWhen(['under way']),
       },

@@ -7,7 +7,14 @@ const hasScript = spawnSync('script', ['--version']).stdout?.toString().includes
 // `script` runs a command on its own terminal and forwards the output.
 describe.runIf(hasScript)('on a terminal', () => {
   it('shows a progress line, redraws it in place, and removes it at the end', async () => {
-    const words = ['check', 'model-tests/sample-specs/endless.ts', '--states-max', '10000'];
+    const words = [
+      'check',
+      'model-tests/sample-specs/endless.ts',
+      '--states-max',
+      '10000',
+      '--search',
+      'plain',
+    ];
     const command = [...program, ...words].map((word) => `'${word}'`).join(' ');
     const { code, stdout } = await run(['script', '-qec', `stty cols 80; ${command}`, '/dev/null']);
     expect(code).toBe(3);

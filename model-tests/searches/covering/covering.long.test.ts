@@ -558,26 +558,3 @@ describe('The default search of the library', () => {
     expect(checkSync(protocol)).toMatchObject({ verdict: 'holds', distinctStates: 861 * 9 });
   });
 });
-
-describe('The advice about messages that pile up', () => {
-  const adviceFor = (rest: object) =>
-    textOf(
-      checkSync(protocolOf(idempotent, { properties: () => ({ once }), ...rest }), {
-        search: 'breadth-first',
-        statesMax: 2000,
-      }),
-    );
-
-  it('asks for no set where covering applies', () => {
-    expect(adviceFor({})).toContain('Repeated messages need no limit.');
-    expect(adviceFor({})).not.toContain("order: 'set'");
-  });
-
-  it('still asks for it if a property reads these messages', () => {
-    const read = invariant(
-      'it has requests',
-      holding((view) => view.inFlight('request').length >= 0),
-    );
-    expect(adviceFor({ properties: () => ({ read }) })).toContain("order: 'set'");
-  });
-});

@@ -1,4 +1,5 @@
 import type { StateSlots } from '../../engine/system/state-slots.ts';
+import type { RunBound } from '../../engine/verdict/run-bound.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import type { CheckProgress } from '../../engine/verdict/verdict.ts';
 import type { Model } from '../../protocol/model.ts';
@@ -41,6 +42,10 @@ export interface Standing {
   readonly statesMin?: number;
   /** Whether it has verdicts to report if the check ends now. */
   readonly hasVerdicts?: boolean;
+  /** Whether it is shortening a trace. The check must not pass before it has got that trace. */
+  readonly hasFinding?: boolean;
+  /** The highest bound on runs at which it has decided the properties. */
+  readonly completed?: CompletedBound | undefined;
   /** Whether it has found a loop that adds messages, and can be repeated forever. */
   readonly hasRepeats?: boolean;
   /** Whether its reduction has turned out not to apply, so that it repeats the plain search. */
@@ -49,6 +54,16 @@ export interface Standing {
   readonly limit?: EarlyEnding | undefined;
   /** Why it can't prove some properties, as a clause. */
   readonly unsuited?: string | undefined;
+}
+
+/** What a search knows about all runs within a bound. */
+export interface CompletedBound {
+  readonly bound: RunBound;
+  readonly outcome: SearchOutcome;
+  /** The transitions, premises and goals in these runs: see `Reached`. */
+  readonly reached: ReadonlySet<string>;
+  /** By how much the states have grown since the bound before. */
+  readonly factor: number;
 }
 
 /** A counterexample or witness that a search has found before its end. */

@@ -118,6 +118,7 @@ export class ExplicitAttempt implements SearchAttempt {
     const { run } = this;
     if (ending !== undefined && ending !== 'interrupted') run.stop(ending);
     run.close();
+    if (ending !== undefined) run.findCyclesSoFar();
     if (run.isDecided) this.#options.checkpoint?.remove();
     else this.#save();
     const outcome = run.outcome();

@@ -1,12 +1,13 @@
 import { growthUntil } from '../../coverage/growth.ts';
 import { symbolicCoverage } from '../../coverage/symbolic-coverage.ts';
 import { SymbolicRun, type SymbolicTuning } from '../../engine/symbolic/symbolic-run.ts';
-import type { CheckProgress } from '../../engine/verdict/verdict.ts';
+import type { CheckProgress, SearchResult } from '../../engine/verdict/verdict.ts';
 import type { Model } from '../../protocol/model.ts';
+import { isLiveness } from '../../protocol/property.ts';
 import { CheckRun } from '../check-run.ts';
 import type { AsyncCheckOptions } from '../check.ts';
-import { knownStepsOf, once, unknownCoverage, type SearchOutcome } from '../search.ts';
-import type { SearchAttempt, EarlyTrace, Standing } from './attempt.ts';
+import { isCutShort, knownStepsOf, once, unknownCoverage, type SearchOutcome } from '../search.ts';
+import { askingOnly, type SearchAttempt, type EarlyTrace, type Standing } from './attempt.ts';
 import { workOf } from './work.ts';
 
 /** The symbolic search. By default, it begins with a moment of the explicit one. */
@@ -62,9 +63,12 @@ export class SymbolicAttempt implements SearchAttempt {
   outcome(ending?: SearchOutcome['ending']): SearchOutcome {
     const run = this.#run;
     if (ending === 'statesMax' || ending === 'bytesMax') run.stop(ending);
-    if (run.isExplicit) return this.#explicit.outcome();
+    if (run.isExplicit) {
+      this.#explicit.findCyclesSoFar();
+      return this.#explicit.outcome();
+    }
     const { stateSlots } = this.#explicit.system;
-    const found = run.found();
+    const found = this.#known === undefined ? withEarlyCycles(run.found()) : run.found();
     const { space } = run;
     return {
       ...found,
@@ -76,4 +80,30 @@ export class SymbolicAttempt implements SearchAttempt {
           : once(() => symbolicCoverage(space, found.properties)),
     };
   }
+}
+
+/** The limits of the look for cycles. They keep it below about half a second. */
+const [statesMax, localStepsMax] = [10_000, 1500];
+
+/** Adds the violations of liveness among the first states to a search that was cut short. Diagrams find none before they have all states. */
+function withEarlyCycles(found: SearchResult): SearchResult {
+  const { model, ending, properties } = found;
+  const open = properties.filter(
+    ({ name, verdict }) => verdict === 'unknown' && isLiveness(model.properties[name]!),
+  );
+  if (!isCutShort(ending) || open.length === 0) return found;
+  const run = new CheckRun(
+    askingOnly(
+      model,
+      open.map(({ name }) => name),
+    ),
+    { statesMax },
+  );
+  while (run.search.ending === undefined && run.system.localSteps < localStepsMax) run.advance(50);
+  run.findCyclesSoFar();
+  const violated = run.found().properties.filter(({ verdict }) => verdict === 'violated');
+  return {
+    ...found,
+    properties: properties.map((own) => violated.find(({ name }) => name === own.name) ?? own),
+  };
 }

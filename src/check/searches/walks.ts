@@ -1,24 +1,18 @@
 import type { Pausable } from '../../engine/explore/pausable.ts';
+import type { System } from '../../engine/system/system.ts';
 import { needsLaterTimes } from '../../engine/verdict/search-result.ts';
 import type { CheckProgress } from '../../engine/verdict/verdict.ts';
 import type { Model } from '../../protocol/model.ts';
 import { shortenInSlices } from '../walk/shorten.ts';
 import { WalkedModel } from '../walk/walk.ts';
-import {
-  askingOnly,
-  noProgress,
-  type SearchAttempt,
-  type EarlyTrace,
-  type Standing,
-} from './attempt.ts';
+import { noProgress, type SearchAttempt, type EarlyTrace, type Standing } from './attempt.ts';
+import type { Reached } from './reached.ts';
 import { workOf, workOfTables } from './work.ts';
 
 /** A series of walks ends at either limit. Each series has tables of its own, so that memory stays bounded. */
 const seriesMax = { steps: 200_000, bytes: 2 ** 24 };
 /** The series take turns in these depths. */
 const depths = [100, 100, 1000];
-/** One step can take from a microsecond to many milliseconds, so a slice ends after this much work. */
-const sliceWork = 5000;
 
 /** Random walks, which never end. */
 export class WalkAttempt implements SearchAttempt {
@@ -28,33 +22,45 @@ export class WalkAttempt implements SearchAttempt {
   readonly #traces: EarlyTrace[] = [];
   #stepCount = 0;
   #bytes = 0;
+  #system: System | undefined;
+  #isShortening = false;
+  readonly #reached: Reached;
 
-  /** @param open - Lists the properties that are still undecided. */
-  constructor(model: Model, open: () => readonly string[]) {
-    this.#rest = this.#walkForever(model, open);
+  /**
+   * @param next - The model for the next series. Besides undecided properties, it may have some of `reached.open`.
+   * @param open - Lists the properties that are still undecided.
+   */
+  constructor(next: () => Model, open: () => readonly string[], reached: Reached) {
+    this.#reached = reached;
+    this.#rest = this.#walkForever(next, open);
   }
 
   advance(): boolean {
     const done = () => this.work + this.localSteps * workOf.computedStep;
-    for (const end = done() + sliceWork; done() < end;) this.#rest.next();
+    for (const end = done() + workOf.slice; done() < end;) this.#rest.next();
+    this.#reached.addSteps(this.#system!.stateSlots);
     return true;
   }
 
-  *#walkForever(model: Model, open: () => readonly string[]): Pausable<never> {
-    for (let seed = 1; ; seed += 1) yield* this.#series(askingOnly(model, open()), seed, open);
+  *#walkForever(next: () => Model, open: () => readonly string[]): Pausable<never> {
+    for (let seed = 1; ; seed += 1) yield* this.#series(next(), seed, open);
   }
 
   *#series(model: Model, seed: number, open: () => readonly string[]): Pausable<void> {
     const walked = new WalkedModel(model);
-    const { system } = walked;
+    if (this.#system !== undefined) this.#reached.addSteps(this.#system.stateSlots);
+    const system = (this.#system = walked.system);
     const depth = depths[(seed - 1) % depths.length]!;
     const walk = walked.walk({
       plan: { seed, walks: seriesMax.steps / depth, depth, guided: 'half' },
+      pace: walked.pace(seed, depth),
     });
     const stepWork = workOf.walkStep * model.processes.length;
     const before = { localSteps: this.localSteps, steps: this.#stepCount, work: 0, findings: 0 };
+    // A long walk has new local states at each tick.
+    const bytesMax = seriesMax.bytes * (system.stateSlots.isTimed ? 4 : 1);
     for (let hasMore = true; hasMore;) {
-      hasMore = walked.advance(walk, 1) && (this.#bytes = system.bytes) < seriesMax.bytes;
+      hasMore = walked.advance(walk, 1) && (this.#bytes = system.bytes) < bytesMax;
       const work = workOfTables(system);
       this.work += stepWork + work - before.work;
       before.work = work;
@@ -64,12 +70,15 @@ export class WalkAttempt implements SearchAttempt {
       for (; before.findings < walk.findings.length; before.findings += 1) {
         const finding = walk.findings[before.findings]!;
         const name = walked.names[finding.check]!;
+        if (!Object.hasOwn(model.protocol.properties, name)) this.#reached.names.add(name);
         if (!open().includes(name)) continue;
+        this.#isShortening = true;
         const trace = yield* shortenInSlices(
           walked.traceTo(finding),
           name,
           (steps) => (this.work += steps * stepWork),
         );
+        this.#isShortening = false;
         if (!needsLaterTimes(system, name, model.properties[name]!, trace))
           this.#traces.push({ name, trace, isShortest: false });
       }
@@ -81,7 +90,7 @@ export class WalkAttempt implements SearchAttempt {
   }
 
   standing(): Standing {
-    return { states: this.#stepCount };
+    return { states: this.#stepCount, hasFinding: this.#isShortening };
   }
 
   newTraces(): readonly EarlyTrace[] {

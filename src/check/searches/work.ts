@@ -12,12 +12,17 @@ export const workOf = {
   verifiedDelivery: 3,
   diagramLookup: 0.2,
   symbolicMove: 30,
+  livenessState: 5,
+  calmEntry: 15,
+  /** One step of a run can take from a microsecond to many milliseconds, so its slices end after this much work. */
+  slice: 5000,
   /** The rest is for each process. */
   propertyRun: 60,
   representative: 0.12,
   tableImage: 3,
   walkStep: 3,
   piledItem: 0.2,
+  queueFault: 3,
   coveringStep: 2,
   bagComparison: 0.01,
   agedSuccessor: 1.5,
@@ -56,6 +61,7 @@ export function workOfTables({ stateSlots, computed }: SearchRun['system']): num
   return (
     computed * workOf.tableEntry +
     inboxes.sizes.piledItems * workOf.piledItem +
+    inboxes.sizes.queueFaults * workOf.queueFault +
     (obsolete?.followedCount ?? 0) * workOf.verifiedDelivery +
     propertyRuns * processes.length * workOf.propertyRun +
     (probes?.tests.count ?? 0) * workOf.repeatedCall +

@@ -1,18 +1,65 @@
 /** Combines the outcomes of the tracks into the outcome of the check. Nothing here starts a search. */
 import type { ProcessTable } from '../../engine/system/process-table.ts';
 import type { StartedWait } from '../../engine/system/time/clock-reads.ts';
+import type { ConfirmedGrowth } from '../../coverage/long-run.ts';
+import { suspectedLivelock } from '../../engine/verdict/liveness.ts';
 import type { AgingResult, PropertyResult } from '../../engine/verdict/verdict.ts';
 import { hasTrait, showsWitness } from '../../protocol/property-scopes.ts';
 import { isLiveness } from '../../protocol/property.ts';
 import { verdictOnProperties } from '../conclude.ts';
-import { endlessWait, type Doubt } from '../doubts.ts';
+import { endlessWait, shortTick, type Doubt } from '../doubts.ts';
 import { isCutShort, type SearchOutcome } from '../search.ts';
 import type { TurnLoop } from './loop.ts';
 import type { Timing } from './timings.ts';
 import type { TimeTrack } from './track.ts';
 
+const tooManyStates = 'the search for all time has too many states';
+
 /** The outcome of a check whose tracks are all closed. */
 export function outcomeForAllTime(check: TurnLoop): SearchOutcome {
+  const outcome = withLongWalks(check, unlessBoundIsBetter(check, combined(check)));
+  const isUnfinished = outcome.isTooShort === true || isCutShort(outcome.ending);
+  if (!isUnfinished || verdictOnProperties(outcome) === 'violated') return outcome;
+  const advice = shortTick(check.model, check.reached.waits.values());
+  // A longer horizon is no help if the search can't even finish this one, or if aging has too many states.
+  const isTooLarge = outcome.hasGivenUp ?? outcome.aging?.why === tooManyStates;
+  const isFutile = ({ kind }: Doubt) => kind === 'endless wait' && isTooLarge;
+  const doubts = (outcome.doubts ?? []).filter((doubt) => !isFutile(doubt));
+  return advice.length === 0 ? outcome : { ...outcome, doubts: [...doubts, ...advice] };
+}
+
+/** Adds the counterexamples of the walks beyond the horizon. */
+function withLongWalks(check: TurnLoop, found: SearchOutcome): SearchOutcome {
+  const walks = trackOf(check, 'long walks');
+  const outcome = withViolationsOf(walks && { properties: walks.evidence.results }, found);
+  if (walks === undefined || outcome === found) return found;
+  const { hasGivenUp, searches = [], ...rest } = outcome;
+  const decided = outcome.properties.flatMap((one, at) =>
+    one === found.properties[at] ? [] : one.name,
+  );
+  const { states } = walks.first.standing;
+  return {
+    ...rest,
+    ending: hasGivenUp ? 'stopped' : outcome.ending,
+    isTooShort: true,
+    traces: 'as found',
+    searches: [
+      ...searches.filter(({ name }) => name !== 'walks'),
+      { name: 'walks', states, decided, maybeLonger: decided },
+    ],
+  };
+}
+
+/** Prefers a bound on runs with aging to a horizon that has no result, or that hides a likely livelock. */
+function unlessBoundIsBetter(check: TurnLoop, outcome: SearchOutcome): SearchOutcome {
+  const aged = trackOf(check, 'aging')?.outcome;
+  if (aged?.bound?.isChosen !== true || verdictOnProperties(outcome) === 'violated') return outcome;
+  const isLivelock = aged.properties.some(({ why }) => why === suspectedLivelock);
+  if (!isLivelock && outcome.isTooShort !== true) return outcome;
+  return check.tracks.reduce(unlessCut, withViolationsOf(outcome, aged));
+}
+
+function combined(check: TurnLoop): SearchOutcome {
   const [aging, bounded] = [trackOf(check, 'aging'), trackOf(check, 'horizon')?.outcome];
   if (aging === undefined) return check.tracks[0]!.outcome!;
   const { decided, outcome, notes, growth, cutBy } = aging;
@@ -46,10 +93,12 @@ export function isExact({ decided, evidence }: TimeTrack): boolean {
   return decided !== undefined && !(isUnviolated(decided) && evidence.withinBound.length > 0);
 }
 
-/** Whether the default horizon has stopped at a violation of safety. A cycle may only be due to the horizon. */
+/** Whether the default horizon or a long walk has stopped at a violation of safety. A cycle may only be due to the horizon. */
 export function isRefutedInTime(check: TurnLoop): boolean {
   const track = trackOf(check, 'horizon');
   const isSafety = ({ name }: PropertyResult) => !isLiveness(check.model.properties[name]!);
+  const walked = trackOf(check, 'long walks')?.evidence.finalViolations ?? [];
+  if (check.options.keepGoing !== true && walked.some(isSafety)) return true;
   return track?.outcome?.ending === 'stopped' && track.evidence.finalViolations.some(isSafety);
 }
 
@@ -96,10 +145,13 @@ function upToHorizon(check: TurnLoop, aging: TimeTrack): SearchOutcome {
 function whyUndecided({ notes, growth, cutBy, decided }: TimeTrack): string {
   if (decided !== undefined) return 'the search for all time needs a bound on copies';
   const cut = cutBy === 'interrupted' ? 'was interrupted' : 'was stopped by a limit';
-  const large = growth
-    ? `has no end in sight (${growth.what} reached ${growth.most})`
-    : 'has too many states';
-  return notes.why ?? `the search for all time ${cutBy === undefined ? large : cut}`;
+  if (cutBy !== undefined) return notes.why ?? `the search for all time ${cut}`;
+  return notes.why ?? (growth ? whyEndless(growth) : tooManyStates);
+}
+
+/** Why aging can't decide a model for all time, as a clause. */
+export function whyEndless({ what, most }: ConfirmedGrowth): string {
+  return `the search for all time has no end in sight (${what} reached ${most})`;
 }
 
 function reportOf({ outcome, model }: TimeTrack): Omit<AgingResult, 'verdict'> {
@@ -162,7 +214,10 @@ function withHalfTick(check: TurnLoop, found: SearchOutcome): SearchOutcome {
 }
 
 /** An outcome with the counterexamples that only another search has found. The same object if there are none. */
-function withViolationsOf(other: SearchOutcome | undefined, outcome: SearchOutcome): SearchOutcome {
+function withViolationsOf(
+  other: Pick<SearchOutcome, 'properties'> | undefined,
+  outcome: SearchOutcome,
+): SearchOutcome {
   const properties = outcome.properties.map((own, at) => {
     const found = other?.properties[at];
     const isNew =

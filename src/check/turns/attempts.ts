@@ -1,14 +1,24 @@
 import { isCoverable } from '../../engine/system/pile-up.ts';
+import type { Model } from '../../protocol/model.ts';
 import { needsAllMessages } from '../../engine/verdict/obsolete-reduction.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import { isLiveness, type Property } from '../../protocol/property.ts';
 import type { AsyncCheckOptions } from '../check.ts';
 import { askingOnly, type SearchAttempt } from '../searches/attempt.ts';
 import { BoundedAttempt } from '../searches/bounded.ts';
+import { CheapestAttempt } from '../searches/cheapest.ts';
+import { LongRunAttempt } from '../searches/long-run.ts';
 import { CoveringAttempt, whyNotCovering } from '../searches/covering.ts';
 import { ExplicitAttempt } from '../searches/explicit.ts';
 import { SymbolicAttempt } from '../searches/symbolic.ts';
 import { WalkAttempt } from '../searches/walks.ts';
+import {
+  awaitsProof,
+  choosesBound,
+  isInDoubt,
+  needsBound,
+  wantsHigherBound,
+} from './chosen-bound.ts';
 import { firstAttempt } from './first-attempt.ts';
 import {
   explicitShare,
@@ -21,7 +31,7 @@ import {
   smallShare,
   promiseOf,
   suitsCovering,
-  workAtEnd,
+  isEndInSight,
 } from './shares.ts';
 import type { SearchName } from './evidence.ts';
 import type { Entrant, TimeTrack } from './track.ts';
@@ -166,28 +176,67 @@ export const attempts: readonly AttemptRow[] = [
     share: () => 1,
   },
   {
+    name: 'cheapest',
+    does: 'Checks every run with at most k timeouts and stimuli, and raises k.',
+    when: 'if something keeps growing, and alone if `eventsMax` is set',
+    proves: 'within a bound',
+    decides: () => true,
+    ages: true,
+    dropsObsolete: true,
+    isDue: (track) => choosesBound(track) && (!awaitsProof(track) || track.work >= longWork / 5),
+    start: (track) => new CheapestAttempt(track.model, inOneThread(track), track.reached),
+    share: (entrant) => {
+      const { track, standing } = entrant;
+      if (!standing.hasFinding && !(choosesBound(track) && wantsHigherBound(entrant))) return 0;
+      return awaitsProof(track) ? smallShare(0.1, track) : 1;
+    },
+  },
+  {
+    name: 'long run',
+    does: 'Raises the growing value in one run, checks invariants, and looks for a ceiling.',
+    when: 'beside the search with a bound on runs',
+    proves: 'nothing',
+    decides: () => true,
+    ages: true,
+    isDue: (track) => choosesBound(track) && track.entrant('cheapest') !== undefined,
+    start: ({ longRun, reached, evidence }) =>
+      new LongRunAttempt(longRun!, reached, () => evidence.open),
+    share: ({ track }) => {
+      const { growth, isSure, findings } = track.longRun!;
+      if (findings.length === 0 && (growth === undefined || isSure)) return 0;
+      if (awaitsProof(track)) return 0.2;
+      return track.entrant('cheapest')?.share === 0 ? 5 : 0.4;
+    },
+  },
+  {
     name: 'walks',
     does: 'Tries random runs.',
-    when: 'after about two seconds',
+    when: 'after about two seconds, or if something keeps growing',
     proves: 'nothing',
     decides: () => true,
     ages: false,
-    isDue: ({ work, running }) => work >= 2_000_000 || running.length === 0,
-    start: (track) => new WalkAttempt(track.model, () => walkedIn(track)),
+    isDue: (track) => track.work >= 2_000_000 || track.running.length === 0 || needsBound(track),
+    start: (track) =>
+      new WalkAttempt(
+        () => walkedModel(track),
+        () => walkedIn(track),
+        track.reached,
+      ),
     trial: () => 50_000,
-    share: ({ track }) => {
-      if (track.growth?.isOfMessages === false) return 1;
+    share: ({ track, standing, work }) => {
+      if (standing.hasFinding === true) return 4;
+      if (needsBound(track)) return isInDoubt(track) && work < longWork / 5 ? 1 : 0.15;
       return isEndInSight(track) ? smallShare(0.015, track) : 0.3;
     },
   },
 ];
 
-/** Whether a search that doesn't store single states is the favorite, or the levels of the leader promise an end. */
-function isEndInSight(track: TimeTrack): boolean {
-  if (track.entrant('symbolic')?.standing.hasVerdicts === true) return true;
-  if (favorsCovering(track) || favorsDiagrams(track)) return track.work < 2 * longWork;
-  const leader = leaderOf(track);
-  return leader !== undefined && workAtEnd(leader) < 10 * Math.max(leader.work, longWork);
+/** The model for a series of walks. They also note the premises and goals that a bound has to reach. */
+function walkedModel(track: TimeTrack): Model {
+  const { model, reached } = track;
+  const watched = Object.fromEntries(choosesBound(track) ? reached.open : []);
+  const properties = { ...askingOnly(model, walkedIn(track)).properties, ...watched };
+  return { ...model, properties };
 }
 
 /** At first, walks leave the witnesses to the searches that find shorter ones. */

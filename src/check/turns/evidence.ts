@@ -24,7 +24,8 @@ import type { Entrant, TimeTrack } from './track.ts';
 /**
  * The searches that can take turns. `reduced` is the explicit search without the messages that it infers to be obsolete.
  * `symmetric` also merges states that differ only by a permutation of symmetric processes. `covering` decides safety for any
- * number of equal messages, and `bounded` decides the other properties with a bound on these copies.
+ * number of equal messages, and `bounded` decides the other properties with a bound on these copies. If something keeps
+ * growing, `cheapest` checks all runs up to a bound on timeouts and stimuli, and the `long run` looks for a ceiling.
  */
 export type SearchName = (typeof searchNames)[number];
 
@@ -36,6 +37,8 @@ const searchNames = [
   'symmetric',
   'covering',
   'bounded',
+  'cheapest',
+  'long run',
   'walks',
 ] as const;
 
@@ -181,6 +184,8 @@ export class Evidence {
     const property = this.#model.properties[name]!;
     const verdict = verdictOn(property, true, { complete: false, bounded: false });
     const { kind, says, source, expected } = this.resultOf(name);
+    // A run may have gone beyond the horizon, or have real times.
+    const { time, clocks } = trace.model;
     const result = {
       name,
       kind,
@@ -188,7 +193,7 @@ export class Evidence {
       source,
       verdict,
       expected,
-      trace: { ...trace, model: this.#model },
+      trace: { ...trace, model: { ...this.#model, time, ...(clocks && { clocks }) } },
     };
     this.#add({ result, by, isShortest: isShortest && !deliversObsolete(result, by) });
   }
@@ -311,5 +316,13 @@ function withDeadlocksOf(covered: SearchOutcome, other: SearchOutcome): SearchOu
       .items.filter((item) => item.kind === 'premise' && !known.has(partKey(item)));
     return { ...coverage, items: [...coverage.items, ...premises] };
   });
-  return { ...covered, endStates: other.endStates, measureCoverage };
+  return {
+    ...covered,
+    endStates: other.endStates,
+    measureCoverage,
+    ...(other.bound && {
+      isBounded: true,
+      doubts: [...(covered.doubts ?? []), ...(other.doubts ?? [])],
+    }),
+  };
 }

@@ -3,9 +3,9 @@
  * unless it passes `search: 'auto'`. The result of an attempt that was asked for stands whenever the attempt can finish.
  */
 import { isLiveness } from '../../protocol/property.ts';
-import { modesIn, takesTurns } from '../search-modes.ts';
 import { startExplicit } from '../searches/explicit.ts';
 import type { AttemptRow } from './attempts.ts';
+import { choosesBound, mayShare, needsBound } from './chosen-bound.ts';
 import { explicitShare, longWork, workAtEnd } from './shares.ts';
 import type { TimeTrack } from './track.ts';
 
@@ -55,13 +55,9 @@ export function standsAlone(track: TimeTrack): boolean {
 
 /** Whether the other attempts should join the first one now. */
 export function needsHelp(track: TimeTrack): boolean {
-  const { options, model, first, timing, growth } = track;
-  if (
-    options.search === 'breadth-first' ||
-    !takesTurns(['auto', ...modesIn(options)], model.protocol)
-  )
-    return false;
-  if (timing.isFurther && model.clocks?.ages === undefined) return false;
+  const { first, timing, growth } = track;
+  if (!mayShare(track)) return false;
+  if (choosesBound(track)) return true;
   if (first.standing.hasRepeats === true || growth?.isOfMessages === true) return true;
   if (timing.isFurther) return false;
   // A limit that ends the first second leaves no room for the tables of other attempts.
@@ -77,7 +73,7 @@ export function needsHelp(track: TimeTrack): boolean {
 /** Whether the first attempt goes on although the others have ended the track, with verdicts, an error or their limit on work. */
 export function isAwaited(track: TimeTrack): boolean {
   const { first, evidence, growth, options } = track;
-  if (first.attempt === undefined) return false;
+  if (first.attempt === undefined || track.timing.only) return false;
   const factor = growthToViolation(track);
   if (!isAsked(track)) {
     const isCheap =
@@ -87,6 +83,8 @@ export function isAwaited(track: TimeTrack): boolean {
   if (isLate(track, late.giveUp)) return false;
   const { bytes } = first.attempt.progress();
   if (seemsTooLarge(track, factor) && bytes > patienceBytes) return false;
+  if (needsBound(track))
+    return first.work * (factor ?? Infinity) < longWork || first.work < alone.usual.work;
   const mayEnd = canVisitAll(track);
   if (mayEnd && (growth === undefined || evidence.finalViolations.length === 0)) return true;
   // Only a violation can stop it.

@@ -246,7 +246,7 @@ describe('Searches that take turns', () => {
       const settings = { scale: 0.2, only: ['plain', 'symbolic'] } as const;
       const result = await checkInTurns(modelOf(workers(9, 4)), options, settings);
       expect(result.ending).toBe(ending);
-      expect(result.properties.map(({ verdict }) => verdict)).toEqual(['holds', 'unknown']);
+      expect(result.properties.map(({ verdict }) => verdict)).toEqual(['holds', 'violated']);
     },
   );
 

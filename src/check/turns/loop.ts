@@ -1,17 +1,30 @@
-import { confirmedGrowth, growthUntil } from '../../coverage/growth.ts';
+import { growthUntil } from '../../coverage/growth.ts';
+import { LongRun } from '../../coverage/long-run.ts';
 import { largestParts } from '../../coverage/value-counts.ts';
 import { SharedSteps } from '../../engine/system/shared-steps.ts';
 import type { StateSlots } from '../../engine/system/state-slots.ts';
+import { safetyOf } from '../../engine/verdict/property-kinds.ts';
 import { FaultlineError } from '../../errors.ts';
 import { hasClocks, type Model } from '../../protocol/model.ts';
 import type { AsyncCheckOptions } from '../check.ts';
 import { isCutShort, type EarlyEnding, type SearchOutcome } from '../search.ts';
+import { eventsMaxOf } from '../search-modes.ts';
+import { Reached } from '../searches/reached.ts';
 import { workOf } from '../searches/work.ts';
 import { perform, wait, type Waiting } from '../waiting.ts';
 import { outcomeForAllTime } from './all-time.ts';
 import type { AttemptRow } from './attempts.ts';
+import {
+  cheapestOf,
+  choosesBound,
+  endsAtBound,
+  mayShare,
+  needsBound,
+  unlessShortBound,
+  withChosenBound,
+} from './chosen-bound.ts';
 import { isAsked, isAwaited, needsHelp, firstAttempt, standsAlone } from './first-attempt.ts';
-import { deepestOf, isDoomed, longWork } from './shares.ts';
+import { deepestOf, hasNarrowLevels, isDoomed, longWork } from './shares.ts';
 import {
   finishedInTime,
   isAboutTime,
@@ -60,6 +73,10 @@ const turnWork = 100_000;
 const sharedBytesShare = 0.7;
 /** The number of states after which the caller first hears what grows. */
 const growthAfter = 10_000;
+/** The look for growth begins after `workMin`, or `agedWorkMin`, with `first`. It then gets `share` of the work, and less after `longWork`. */
+const growthTest = { workMin: 600_000, agedWorkMin: 200_000, first: 50_000, share: 0.05 };
+/** The factor for the share of an exact search if something keeps growing. The model may be finite after all. */
+const hopelessShare = 0.08;
 
 /**
  * The loop of every check. It gives out work and memory, and leaves all that is special about a search to the tables
@@ -70,6 +87,7 @@ export class TurnLoop {
   readonly options: AsyncCheckOptions;
   readonly settings: TurnSettings;
   readonly tracks: TimeTrack[] = [];
+  readonly reached: Reached;
   #rows: readonly AttemptRow[] | undefined;
   #steps: SharedSteps | undefined;
   /** Once the caller has stopped the check, each track ends like this, also one that only opens then. */
@@ -78,7 +96,9 @@ export class TurnLoop {
 
   constructor(model: Model, options: AsyncCheckOptions, settings: TurnSettings) {
     this.model = model;
-    this.options = options;
+    const eventsMax = eventsMaxOf(model, options);
+    this.options = eventsMax === undefined ? options : { ...options, eventsMax, agesFirst: true };
+    this.reached = new Reached(model);
     this.settings = settings;
     this.#steps = settings.steps;
   }
@@ -93,12 +113,14 @@ export class TurnLoop {
           if (model !== undefined) this.tracks.push(newTrack(this, timing, model));
         }
         const open = this.tracks.filter(({ isOpen }) => isOpen);
-        if (open.length === 0) return outcomeForAllTime(this);
+        if (open.length === 0) break;
         for (const track of open) yield* this.#guarded(track, this.#review(track));
         // The end of one track may open or end another.
         const entrant = open.every(({ isOpen }) => isOpen) ? this.#chooseNext() : undefined;
         if (entrant !== undefined) yield* this.#guarded(entrant.track, this.#takeTurn(entrant));
       }
+      for (const track of this.tracks) track.outcome &&= unlessShortBound(track, track.outcome);
+      return outcomeForAllTime(this);
     } finally {
       for (const entrant of this.#running) leave(entrant);
       if (this.#steps !== this.settings.steps) this.#steps?.release();
@@ -128,12 +150,11 @@ export class TurnLoop {
   /** Lets attempts enter and leave a track, and closes the track if it is over. */
   *#review(track: TimeTrack): Waiting<void> {
     const { evidence, timing, options } = track;
-    const named = timing.isFurther ? undefined : this.settings.named;
-    if (track.entrants.length === 0)
-      this.#enter(track, named ? { ...firstAttempt, ...named } : firstAttempt);
-    track.isShared ||= !this.#stop && !named && needsHelp(track);
+    if (track.entrants.length === 0) this.#enter(track, yield* this.#firstRow(track));
+    track.isShared ||= !this.#stop && needsHelp(track);
     track.running.forEach(takeTraces);
-    const verdicts = evidence.endingByVerdicts(track);
+    const verdicts = endingOf(track);
+    if ((this.#stop ?? verdicts) === undefined && endsAtBound(track)) return closeAtBound(track);
     const isSettled = (verdicts ?? track.error) !== undefined || this.#isSpent(track);
     if (this.#stop ?? (isSettled && !isAwaited(track)))
       return closeTrack(track, verdicts ?? this.#stop ?? 'statesMax');
@@ -141,6 +162,16 @@ export class TurnLoop {
     if (isLost(track)) closeTrack(track, verdicts ?? track.limit ?? 'bytesMax');
     else if (timing.givesUp(track, this)) closeTrack(track, verdicts);
     else evidence.freeStates(options.ignored === 'error');
+  }
+
+  /** The first attempt, unless the timing or the options name another search. */
+  *#firstRow({ timing, options }: TimeTrack): Waiting<AttemptRow> {
+    const wanted = timing.only ?? (options.eventsMax === undefined ? undefined : 'cheapest');
+    const rows = wanted === undefined ? [] : yield* wait(this.settings.attempts());
+    const named =
+      rows.find(({ name }) => name === wanted) ??
+      (timing.isFurther ? undefined : this.settings.named);
+    return named ? { ...firstAttempt, name: named.name, start: named.start } : firstAttempt;
   }
 
   #isSpent({ isShared, limitedWork }: TimeTrack): boolean {
@@ -163,6 +194,12 @@ export class TurnLoop {
     if (entrants.length === 1 && first.attempt && !rows.includes(first.row)) postpone(first);
     for (const row of rows) {
       if (track.running.some(isOnTrial)) return;
+      if (
+        row.proves === 'all states' &&
+        track.growth?.isOfMessages === false &&
+        choosesBound(track)
+      )
+        continue;
       const isSound = row.ages || model.clocks?.ages === undefined;
       const isNew = entrants.every((entrant) => entrant.row !== row);
       if (isNew && isSound && isUseful(row) && row.isDue(track)) this.#enter(track, row);
@@ -201,15 +238,14 @@ export class TurnLoop {
     if (!this.#running.some(canProve))
       for (const one of postponed) this.#enter(one.track, one.row, one.track.entrants.indexOf(one));
     for (const { running, timing } of this.tracks) {
-      const shares = running.map((entrant) =>
-        isOnTrial(entrant) ? 0 : entrant.row.share(entrant),
-      );
+      const shares = running.map(shareOf);
       const total = shares.reduce((sum, share) => sum + share, 0);
       for (const [at, entrant] of running.entries())
         entrant.share = total && ((timing.share?.(this) ?? 1) * shares[at]!) / total;
     }
     this.#freeMemory();
-    const claim = ({ credit, share }: Entrant) => credit + share * turnWork;
+    const claim = ({ credit, share }: Entrant) =>
+      share === 0 ? -Number.MAX_SAFE_INTEGER : credit + share * turnWork;
     return (
       this.#running.find(isOnTrial) ??
       this.#running.toSorted((one, other) => claim(other) - claim(one))[0]
@@ -252,7 +288,7 @@ export class TurnLoop {
           (!track.isShared && attempt.run?.isEndless() === true);
         isOver = this.#stop !== undefined || (isDue && !isFinishing && attempt.isInSlice !== true);
       }
-      entrant.standing = attempt.standing();
+      noteStanding(entrant);
       yield* this.#lookForGrowth(entrant);
     } catch (error) {
       fail(entrant, error);
@@ -261,16 +297,27 @@ export class TurnLoop {
     }
   }
 
-  /** Takes time, so the work has to triple between two looks. */
+  /** Gives a long run its share, until it shows that data grows. From then on, that run is an attempt. */
   *#lookForGrowth(entrant: Entrant): Waiting<void> {
-    const { work, model, first, isShared, workAtGrowthTest } = entrant.track;
-    const workMin = model.clocks?.ages !== undefined ? 200_000 : isShared ? 3_000_000 : Infinity;
-    if (!first.attempt?.tables || work <= Math.max(workMin, 3 * workAtGrowthTest)) return;
-    entrant.track.workAtGrowthTest = work;
-    for (const test = confirmedGrowth(first.attempt.tables); this.#stop === undefined;) {
-      const { done, value } = test.next();
-      entrant.track.growth = value ?? entrant.track.growth;
-      if (done === true) return;
+    const { track } = entrant;
+    const { work, model, first, options, reached } = track;
+    const isAged = model.clocks?.ages !== undefined && options.eventsMax === undefined;
+    if (!(isAged || mayShare(track)) || work < growthTest[isAged ? 'agedWorkMin' : 'workMin'])
+      return;
+    // The covering search ends most models in which messages pile up.
+    if (first.standing.hasRepeats === true && !isAged && work < longWork / 10) return;
+    const run = (track.longRun ??= new LongRun(model, {
+      watched: [...safetyOf(model), ...reached.open],
+      isNarrow: () => !isAged && hasNarrowLevels(track.first),
+      dropsObsolete: first.attempt?.tables?.obsolete !== undefined,
+    }));
+    const workMax =
+      growthTest.first + growthTest.share * Math.min(work, Math.sqrt(work * longWork));
+    const hasWork = () =>
+      run.work - run.fruitfulWork < (run.isRising ? Math.max(400_000, work / 2) : workMax);
+    while (this.#stop === undefined && run.growth?.isOfMessages !== false && hasWork()) {
+      run.advance(workOf.slice);
+      reached.addSteps(run.system.stateSlots);
       yield* this.#pause(entrant);
     }
   }
@@ -294,28 +341,53 @@ export class TurnLoop {
 
   /** Tells the caller the progress, lets other tasks run, and notes whether the caller stops the check. */
   *#pause({ attempt, row, track }: Entrant): Waiting<void> {
-    const { signal, pause, isShortOfMemory, isOutOfTime, onProgress, onGrowth, onLargest } =
-      this.options;
+    const { signal, pause, isShortOfMemory, isOutOfTime, onProgress } = this.options;
     if (isShortOfMemory?.() === true) this.#stop ??= 'bytesMax';
     else if (isOutOfTime?.() === true) this.#stop ??= 'statesMax';
     onProgress?.({
       ...attempt!.progress(),
+      ...(track.growth && { remaining: undefined }),
       bytes: this.#bytes,
       search: row.name,
       timing: track.timing.name,
     });
+    this.#offerHints(track);
+    yield* wait(pause?.());
+    if (signal?.aborted === true) this.#stop ??= 'interrupted';
+  }
+
+  #offerHints(track: TimeTrack): void {
+    const { onGrowth, onLargest } = this.options;
     const run = track.timing.isFurther ? undefined : deepestOf(track.running)?.attempt?.run;
     if (run !== undefined) {
       const [{ stateSlots }, { store, ending }] = [run.system, run.search];
-      if (ending === undefined) onLargest?.(() => largestParts(stateSlots));
+      if ((ending ?? track.growth) === undefined) onLargest?.(() => largestParts(stateSlots));
       if (store.count >= this.#growthAt) {
         this.#growthAt = 1.5 * store.count;
         onGrowth?.(() => growthUntil('interrupted', stateSlots));
       }
     }
-    yield* wait(pause?.());
-    if (signal?.aborted === true) this.#stop ??= 'interrupted';
   }
+}
+
+/** A single search keeps its limit as its ending, even if it has found a cycle afterward. */
+function endingOf(track: TimeTrack): SearchOutcome['ending'] | undefined {
+  return (track.isShared ? undefined : track.limit) ?? track.evidence.endingByVerdicts(track);
+}
+
+function shareOf(entrant: Entrant): number {
+  const { row, track } = entrant;
+  const isHopeless = canProve(entrant) && entrant !== cheapestOf(track) && needsBound(track);
+  return isOnTrial(entrant) ? 0 : row.share(entrant) * (isHopeless ? hopelessShare : 1);
+}
+
+function noteStanding(entrant: Entrant): void {
+  const { attempt, standing, track, work } = entrant;
+  const { tables } = attempt!;
+  entrant.standing = attempt!.standing();
+  if (entrant.standing.completed !== standing.completed) entrant.workAtBound = work;
+  // A wrong inference has tried deliveries that may be impossible.
+  if (tables !== undefined && tables.obsolete?.wrong === undefined) track.reached.addSteps(tables);
 }
 
 function isOnTrial(entrant: Entrant): boolean {
@@ -331,7 +403,17 @@ function canProve({ row }: Entrant): boolean {
 }
 
 /** Whether limits have ended the best attempts. Walks never end, and diagrams in little memory may take arbitrarily long. */
-function isLost({ entrants, work, growth, workAtLast: { prover, explicit } }: TimeTrack): boolean {
+function isLost(track: TimeTrack): boolean {
+  const {
+    entrants,
+    work,
+    growth,
+    workAtLast: { prover, explicit },
+  } = track;
+  // A caller that limits the work has chosen the limit on states itself.
+  if (needsBound(track) && track.limit === 'statesMax' && !track.check.settings.workMax)
+    return true;
+  if (choosesBound(track) && track.entrant('cheapest')) return false;
   const able = entrants.filter(({ attempt, isPostponed }) => attempt ?? isPostponed);
   if (able.length === 0 || (!able.some(canProve) && work > 1.1 * prover)) return true;
   const workMax =
@@ -341,7 +423,7 @@ function isLost({ entrants, work, growth, workAtLast: { prover, explicit } }: Ti
 
 /** An attempt that is alone keeps its traces until its end. */
 function takeTraces({ attempt, row, track }: Entrant): void {
-  if (track.isShared)
+  if (track.isShared || track.timing.only)
     for (const trace of attempt!.newTraces?.() ?? []) track.evidence.addTrace(trace, row);
 }
 
@@ -350,7 +432,7 @@ function finish(entrant: Entrant, ending?: SearchOutcome['ending']): void {
   const { attempt, row, track } = entrant;
   takeTraces(entrant);
   const outcome = attempt!.outcome(ending);
-  if (track.isOpen) entrant.standing = attempt!.standing();
+  if (track.isOpen) noteStanding(entrant);
   const limit = entrant.standing.limit ?? outcome?.ending ?? ending;
   if (track.isOpen && limit !== undefined && isCutShort(limit)) {
     entrant.standing = { ...entrant.standing, limit };
@@ -391,23 +473,54 @@ function postpone(entrant: Entrant): void {
   entrant.isPostponed = true;
 }
 
+/** Ends a track that keeps growing at the bound that it has completed. If a limit has ended that search, nothing passes. */
+function closeAtBound(track: TimeTrack): void {
+  const { row, attempt, standing } = cheapestOf(track)!;
+  if (track.error !== undefined) throw track.error;
+  if (attempt === undefined) return closeTrack(track, standing.limit ?? 'bytesMax');
+  if (standing.completed === undefined) return closeTrack(track, undefined);
+  track.limit = undefined;
+  track.evidence.addOutcome(standing.completed.outcome, row);
+  seal(track, withChosenBound(track, track.evidence.outcomeOf(track, 'complete')));
+}
+
 /** Gives a track its outcome. Without an ending, its timing has given up, and no limit of the caller is to blame. */
 function closeTrack(track: TimeTrack, ending: SearchOutcome['ending'] | undefined): void {
-  const { evidence, running, first, options, isShared } = track;
+  const { evidence, running, first } = track;
   if (track.error !== undefined) throw track.error;
   track.isOpen = false;
+  // Walks have no outcome. Their traces are in the evidence.
+  if (track.timing.only === 'walks') return running.forEach(leave);
   if (ending === 'complete' || evidence.final)
     return seal(track, evidence.outcomeOf(track, ending!));
   if (ending !== undefined && isCutShort(ending)) track.limit = ending;
   const counting = isAsked(track) && first.attempt ? first : deepestOf(running);
+  if (ending === undefined) findLastCycles(counting);
   const growth = growthBesideCovering(counting, ending ?? 'stopped');
   for (const one of running)
     if (one.standing.hasVerdicts === true || (one === counting && !evidence.explored))
       finish(one, ending ?? 'stopped');
+  const outcome = { ...earlyOutcome(track, ending), ...growth };
+  const hasBound = isCutShort(outcome.ending) && choosesBound(track);
+  seal(track, hasBound ? withChosenBound(track, outcome) : outcome);
+}
+
+/** A long search that its timing gives up may have a cycle among its states. */
+function findLastCycles(entrant: Entrant | undefined): void {
+  if (entrant?.track.timing.isFurther === true && entrant.work >= longWork)
+    entrant.attempt!.run?.findCyclesSoFar();
+}
+
+function earlyOutcome(
+  track: TimeTrack,
+  ending: SearchOutcome['ending'] | undefined,
+): SearchOutcome {
+  const { evidence, options, isShared } = track;
   // An attempt may only now have told its counterexample.
-  const isRefuted = isShared && !options.keepGoing && evidence.finalViolations.length > 0;
-  const outcome = evidence.outcomeOf(track, isRefuted ? 'stopped' : (ending ?? 'statesMax'));
-  seal(track, { ...outcome, ...growth });
+  if (isShared && !options.keepGoing && evidence.finalViolations.length > 0)
+    return evidence.outcomeOf(track, 'stopped');
+  const outcome = evidence.outcomeOf(track, ending ?? 'statesMax');
+  return ending === undefined ? { ...outcome, hasGivenUp: true } : outcome;
 }
 
 /** The covering search has the counts, but only a search of single states can tell what grows. */

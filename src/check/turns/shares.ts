@@ -120,3 +120,16 @@ export function workAtEnd({ attempt, work }: Entrant): number {
   const { distinct, remaining } = attempt!.progress();
   return work * (1 + (remaining?.max ?? Infinity) / distinct);
 }
+
+/** Whether a search that doesn't store single states is the favorite, or the levels of the leader promise an end. */
+export function isEndInSight(track: TimeTrack): boolean {
+  if (track.entrant('symbolic')?.standing.hasVerdicts === true) return true;
+  if (favorsCovering(track) || favorsDiagrams(track)) return track.work < 2 * longWork;
+  const leader = leaderOf(track);
+  return leader !== undefined && workAtEnd(leader) < 10 * Math.max(leader.work, longWork);
+}
+
+/** Whether the levels of a breadth-first search have fewer than a hundred states on average. */
+export function hasNarrowLevels({ standing: { states, statesBefore = [] } }: Entrant): boolean {
+  return states < 100 * statesBefore.length;
+}

@@ -3,18 +3,20 @@ import { judges } from '../../engine/refinement.ts';
 import type { StateSlots } from '../../engine/system/state-slots.ts';
 import { System } from '../../engine/system/system.ts';
 import { AgesTooCoarse, CannotAge, firstAges } from '../../engine/system/time/ages.ts';
-import type { Wait } from '../../engine/system/time/clock-reads.ts';
+import { longWaitTicks, type Wait } from '../../engine/system/time/clock-reads.ts';
 import { halfTickModel } from '../../engine/system/time/half-tick.ts';
 import {
   fixHorizon,
   horizonAskedBy,
+  horizonFor,
+  horizonMax,
   withGrowingHorizon,
 } from '../../engine/system/time/horizon.ts';
 import { savedHorizon, withoutSaved } from '../../engine/verdict/checkpoint.ts';
 import { countsSteps } from '../../engine/verdict/obsolete-reduction.ts';
 import { premisesOf } from '../../engine/verdict/property-kinds.ts';
 import { inRealTime } from '../../engine/verdict/real-time.ts';
-import { waitsIn } from '../../engine/verdict/search-result.ts';
+import { longestWaitIn } from '../../engine/verdict/time.ts';
 import { SpecError } from '../../engine/verdict/trace.ts';
 import { FaultlineError } from '../../errors.ts';
 import type { Model } from '../../protocol/model.ts';
@@ -29,18 +31,23 @@ import {
   refutes,
   trackOf,
   tracksOf,
+  whyEndless,
 } from './all-time.ts';
+import { choosesBound, mayShare, outlastsHorizon } from './chosen-bound.ts';
+import { isEndInSight } from './shares.ts';
 import type { TurnLoop } from './loop.ts';
 import { TimeTrack } from './track.ts';
 
 /** When attempts treat time in one way, and for how long. Work is about microseconds: see `workOf`. */
 export interface Timing {
-  readonly name: 'declared' | 'aging' | 'horizon' | 'longer horizon' | 'half tick';
+  readonly name: 'declared' | 'aging' | 'horizon' | 'longer horizon' | 'long walks' | 'half tick';
   /** How time passes and when the track opens, for the manual. */
   readonly does: string;
   readonly when: string;
   /** Whether it goes beyond the search that the options describe, so that only their limits apply. */
   readonly isFurther: boolean;
+  /** The only search of its tracks. By default, they begin with the first attempt. */
+  readonly only?: 'walks';
   /** The model of a track to open now, if one is due. Asked before each turn. */
   readonly modelIfDue: (check: TurnLoop) => Model | undefined;
   /** Whether an open track ends without a decision. */
@@ -65,6 +72,10 @@ const workFor = {
   firstAging: 1_500_000,
   /** Aging in all, and the default horizon if it only adds its counts to a known result. */
   aging: 30_000_000,
+  /** The default horizon, if it can't pass or has no end in sight. */
+  hopelessHorizon: 6_000_000,
+  /** Walks beyond the horizon. */
+  longWalks: 2_000_000,
   /** All doubled horizons together. */
   doubling: 1_200_000,
   /** Half the tick, beyond eight times the work with whole ticks. */
@@ -72,8 +83,6 @@ const workFor = {
 };
 /** The default horizon also joins after this share of the caller's time. */
 const firstTimeShare = 0.2;
-/** The longest horizon that a model can declare. */
-const horizonMax = 10_000;
 
 /** Every timing. The table in the manual comes from here. */
 export const timings: readonly Timing[] = [
@@ -89,16 +98,18 @@ export const timings: readonly Timing[] = [
   {
     name: 'aging',
     does: 'The clock stands still, and stored times age.',
-    when: 'from then on, for about 30 seconds or until something keeps growing',
+    when: 'from then on, for about 30 seconds',
     isFurther: true,
     modelIfDue: (check) =>
       trackOf(check, 'aging') || !firstHorizon(check) ? undefined : aged(check.model),
     givesUp: (track, check) => {
-      const { agesFirst = false, search } = check.options;
-      const workMax = agesFirst && search === 'breadth-first' ? Infinity : workFor.aging;
+      const { agesFirst = false, search, eventsMax } = check.options;
+      const isNamed = search === 'breadth-first' || eventsMax !== undefined;
+      const workMax = agesFirst && isNamed ? Infinity : workFor.aging;
       return hasNoEnd(track) || track.work >= workMax || isRefutedInTime(check);
     },
-    share: ({ options }) => (options.agesFirst === true ? 1 : 0.25),
+    share: (check) =>
+      check.options.agesFirst === true || outlastsHorizon(trackOf(check, 'aging')!) ? 1 : 0.25,
   },
   {
     name: 'horizon',
@@ -113,10 +124,11 @@ export const timings: readonly Timing[] = [
         (aging.cutBy === 'interrupted' && aging.outcome)
       )
         return undefined;
-      const isEarly =
-        aging.work < workFor.firstAging && (check.options.timeUsed?.() ?? 0) <= firstTimeShare;
-      // It reports an error that aging has met, with real times.
-      const horizon = aging.notes.horizon ?? firstHorizon(check)!;
+      const { eventsMax, timeUsed } = check.options;
+      if (eventsMax !== undefined && (aging.isOpen || aging.outcome)) return undefined;
+      const isEarly = aging.work < workFor.firstAging && (timeUsed?.() ?? 0) <= firstTimeShare;
+      // It reports an error that aging has met, with real times. No run within a bound that was set gets there.
+      const horizon = Math.max(aging.notes.horizon ?? firstHorizon(check)!, (eventsMax ?? 0) + 2);
       const isNew = horizon > (trackOf(check, 'horizon')?.model.time.horizon ?? 0);
       return isNew && !(aging.isOpen && isEarly)
         ? withGrowingHorizon(check.model, horizon)
@@ -125,8 +137,9 @@ export const timings: readonly Timing[] = [
     givesUp: (track, check) => {
       const { decided, work } = trackOf(check, 'aging')!;
       const { checkpoint, workers, statesMax } = check.options;
-      if (track !== trackOf(check, 'horizon')) return true;
-      if (decided === undefined || refutes(track.evidence.results, decided)) return false;
+      if (track !== trackOf(check, 'horizon') || isRefutedInTime(check)) return true;
+      if (decided === undefined) return isHopeless(track);
+      if (refutes(track.evidence.results, decided)) return false;
       // These options only matter if this track goes on.
       const isWanted = (checkpoint ?? workers ?? statesMax) !== undefined;
       return (
@@ -134,7 +147,10 @@ export const timings: readonly Timing[] = [
         (!isWanted && track.work > workFor.aging * Math.max(1, work / workFor.firstAging))
       );
     },
-    share: (check) => (trackOf(check, 'half tick')?.isOpen === true ? 0.1 : 1),
+    share: (check) => {
+      if (trackOf(check, 'half tick')?.isOpen === true) return 0.1;
+      return outlastsHorizon(trackOf(check, 'horizon')!) ? 0.2 : 1;
+    },
   },
   {
     name: 'longer horizon',
@@ -144,8 +160,15 @@ export const timings: readonly Timing[] = [
     modelIfDue: (check) => {
       const [aging, last] = [trackOf(check, 'aging'), trackOf(check, 'longer horizon')];
       const { model, decided } = last ?? trackOf(check, 'horizon') ?? {};
-      if (aging?.isOpen !== false || isExact(aging) || !model || !isUnviolated(decided))
+      if (
+        aging?.isOpen !== false ||
+        isExact(aging) ||
+        !model ||
+        !isUnviolated(decided) ||
+        decided?.bound
+      )
         return undefined;
+      if (isRefutedInTime(check)) return undefined;
       const horizon = 2 * model.time.horizon!;
       // The next search takes at least twice as long.
       const isCheap =
@@ -153,6 +176,29 @@ export const timings: readonly Timing[] = [
       return isCheap ? { ...model, time: { ...model.time, horizon } } : undefined;
     },
     givesUp: (_, check) => doublingWork(check) >= workFor.doubling,
+  },
+  {
+    name: 'long walks',
+    does: 'Random walks last beyond the longest wait.',
+    when: 'if a wait outlasts the default horizon, for a few seconds or until aging decides',
+    isFurther: true,
+    only: 'walks',
+    modelIfDue: (check) => {
+      const { model, reached, options } = check;
+      const track = trackOf(check, 'horizon');
+      if (track === undefined || trackOf(check, 'long walks') || !mayShare(track)) return undefined;
+      if (!outlastsHorizon(track) || isSettled(check) || options.mutant !== undefined)
+        return undefined;
+      const horizon = Math.ceil(horizonFor(model, reached.longestWait!.ticks));
+      return { ...model, time: { ...model.time, horizon: Math.min(horizon, horizonMax) } };
+    },
+    givesUp: ({ work, first }, check) =>
+      isSettled(check) || (work >= workFor.longWalks && first.standing.hasFinding !== true),
+    share: (check) => {
+      const { first, reached } = trackOf(check, 'long walks')!;
+      // The longer the wait, the less can be expected of aging.
+      return first.standing.hasFinding ? 10 : Math.min(2, (reached.longestWait!.ticks / 500) ** 2);
+    },
   },
   {
     name: 'half tick',
@@ -167,10 +213,12 @@ export const timings: readonly Timing[] = [
       const halved = halfTickModel(check.model);
       return halved && aged(halved);
     },
-    givesUp: (track, check) =>
-      hasNoEnd(track) ||
-      track.work >=
-        Math.min(workFor.aging, workFor.halfTick + 8 * (betweenTicks(check)?.track.work ?? 0)),
+    givesUp: (track, check) => {
+      const whole = betweenTicks(check)?.track.work ?? 0;
+      // It has at least twice the states, so after a long search it can't finish.
+      const more = 2 * whole > workFor.aging ? 0 : 8 * whole;
+      return hasNoEnd(track) || track.work >= Math.min(workFor.aging, workFor.halfTick + more);
+    },
   },
 ];
 
@@ -194,8 +242,29 @@ function aged(model: Model): Model {
 }
 
 /** Whether data keeps growing, or messages do and no attempt is left that can handle them. */
-function hasNoEnd({ growth, running, first }: TimeTrack): boolean {
-  return growth !== undefined && (!growth.isOfMessages || running.every((one) => one === first));
+function hasNoEnd(track: TimeTrack): boolean {
+  const { growth, running, first } = track;
+  return (
+    growth !== undefined &&
+    !choosesBound(track) &&
+    (!growth.isOfMessages || running.every((one) => one === first))
+  );
+}
+
+/** Whether the default horizon gives up after aging has: it can't pass, or it is far from its end in a model that grows or waits long. */
+function isHopeless(track: TimeTrack): boolean {
+  const { check, work, reached, running, isShared } = track;
+  const { isOpen, growth } = trackOf(check, 'aging')!;
+  const isBusy = running.some(({ standing }) => standing.hasFinding) || choosesBound(track);
+  if (isOpen || !isShared || isBusy || work < workFor.hopelessHorizon) return false;
+  const isLarge = growth !== undefined || (reached.longestWait?.ticks ?? 0) >= longWaitTicks;
+  const isFar =
+    work > workFor.aging || (work > 2 * workFor.hopelessHorizon && !isEndInSight(track));
+  return outlastsHorizon(track) || (isLarge && isFar);
+}
+
+function isSettled(check: TurnLoop): boolean {
+  return trackOf(check, 'aging')!.decided !== undefined || isRefutedInTime(check);
 }
 
 /** Whether the caller takes the decision of aging as it is. */
@@ -219,23 +288,20 @@ function readsTicks({ model, knownSteps }: SearchOutcome): boolean {
 
 /** Opens a track. */
 export function newTrack(
-  { options }: TurnLoop,
+  check: TurnLoop,
   timing: Timing,
   model: Model,
   notes: TimeNotes = {},
 ): TimeTrack {
+  const { options } = check;
   if (!timing.isFurther) {
     const { checkpoint } = options;
     const hasGrown =
       timing.name === 'horizon' &&
       checkpoint?.saved &&
       savedHorizon(checkpoint.saved) !== model.time.horizon;
-    return new TimeTrack(
-      timing,
-      model,
-      hasGrown ? { ...options, checkpoint: withoutSaved(checkpoint) } : options,
-      notes,
-    );
+    const own = hasGrown ? { ...options, checkpoint: withoutSaved(checkpoint) } : options;
+    return new TimeTrack(check, { timing, model, options: own, notes });
   }
   const { depthMax, bytesMax, keepGoing, compareAll, ignored, isPauseDue, mutant } = options;
   const ages = model.clocks?.ages;
@@ -243,10 +309,17 @@ export function newTrack(
     search: options.agesFirst === true ? 'auto' : undefined,
     // The other tracks end within seconds anyway. A limit on their states would only keep the check from passing.
     statesMax: ages && options.statesMax,
+    eventsMax: options.eventsMax,
     ...{ depthMax, bytesMax, keepGoing, compareAll, ignored, isPauseDue, mutant },
   };
+  if (timing.only) return new TimeTrack(check, { timing, model, options: limits, notes });
   const onBetweenTicks = (what: string) => void (notes.betweenTicks ??= what);
-  return new TimeTrack(timing, { ...model, clocks: { ages, onBetweenTicks } }, limits, notes);
+  return new TimeTrack(check, {
+    timing,
+    model: { ...model, clocks: { ages, onBetweenTicks } },
+    options: limits,
+    notes,
+  });
 }
 
 /** Whether an error only shows that a track has to treat time in another way. */
@@ -261,7 +334,7 @@ export function isAboutTime(
 
 /** What follows such an error: a new track with more exact ages or a longer horizon, or the same track with a note. */
 export function trackAfter(check: TurnLoop, track: TimeTrack, error: Error): TimeTrack {
-  const { model, timing, notes, work, workAtGrowthTest } = track;
+  const { model, timing, notes, work, longRun } = track;
   if (timing.name === 'horizon')
     return newTrack(check, timing, withGrowingHorizon(model, horizonAskedBy(error)!));
   if (timing.name === 'declared') notes.horizon = horizonAskedBy(error)!;
@@ -275,7 +348,7 @@ export function trackAfter(check: TurnLoop, track: TimeTrack, error: Error): Tim
     )
       return Object.assign(newTrack(check, timing, { ...model, clocks: { ages } }, notes), {
         work,
-        workAtGrowthTest,
+        longRun,
       });
     notes.why = 'a chart rounds the time to seconds, and a deadlock needs ticks of whole seconds';
   } else if (error instanceof FaultlineError) {
@@ -288,9 +361,8 @@ export function trackAfter(check: TurnLoop, track: TimeTrack, error: Error): Tim
 
 /** Notes the longest wait in the tables of an attempt, before these are freed. */
 export function noteWaits({ notes }: TimeTrack, stateSlots: StateSlots): void {
-  for (const wait of [waitsIn({ stateSlots }).longest, stateSlots.probes?.tests.longest])
-    if (wait !== undefined && wait.ticks > (notes.longestWait?.ticks ?? 0))
-      notes.longestWait = wait;
+  const wait = longestWaitIn(stateSlots);
+  if (wait !== undefined && wait.ticks > (notes.longestWait?.ticks ?? 0)) notes.longestWait = wait;
 }
 
 /** The outcome of a track, with real times in its traces. What explains it later can no longer change the timing. */
@@ -299,7 +371,9 @@ export function finishedInTime(track: TimeTrack, outcome: SearchOutcome): Search
   fixHorizon(model);
   if (clocks?.ages === undefined) return outcome;
   const open = track.evidence.withinBound.find(({ verdict }) => verdict === 'unknown');
-  if (open && isUnviolated(outcome))
+  if (outcome.bound?.isChosen === true && isUnviolated(outcome))
+    track.notes.why = whyEndless(track.growth!);
+  else if (open && isUnviolated(outcome))
     track.notes.why = `a bound on copies can't decide ${open.name} for all time`;
   const system = outcome.run?.system ?? new System(track.model);
   const properties = outcome.properties.map((property) => inRealTime(system, property, judges));

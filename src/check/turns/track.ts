@@ -1,10 +1,12 @@
-import type { ConfirmedGrowth } from '../../coverage/growth.ts';
+import type { ConfirmedGrowth, LongRun } from '../../coverage/long-run.ts';
 import { newInference, type Inference } from '../../engine/system/live-messages.ts';
 import type { FaultlineError } from '../../errors.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { AsyncCheckOptions } from '../check.ts';
 import { isCutShort, type EarlyEnding, type SearchOutcome } from '../search.ts';
 import type { SearchAttempt, Standing } from '../searches/attempt.ts';
+import { Reached } from '../searches/reached.ts';
+import type { TurnLoop } from './loop.ts';
 import type { AttemptRow } from './attempts.ts';
 import { Evidence, type SearchName } from './evidence.ts';
 import type { TimeNotes, Timing } from './timings.ts';
@@ -19,6 +21,8 @@ export interface Entrant {
   standing: Standing;
   /** Its work so far, with its local steps. */
   work: number;
+  /** Its work when it had last completed a bound on runs. */
+  workAtBound?: number;
   /** Its part of the next turns. 0 during its trial, which it doesn't pay for. */
   share: number;
   /** The work that its share has earned, and that it hasn't done. The entrant with the most is next. */
@@ -31,6 +35,7 @@ export interface Entrant {
 
 /** The attempts that treat time in the same way, and so search the same model. The rows of both tables read it. */
 export class TimeTrack {
+  readonly check: TurnLoop;
   readonly timing: Timing;
   readonly model: Model;
   readonly options: AsyncCheckOptions;
@@ -38,6 +43,8 @@ export class TimeTrack {
   readonly evidence: Evidence;
   /** What all its attempts learn about obsolete messages. */
   readonly inference: Inference;
+  /** It is shared by all tracks with the same tick. */
+  readonly reached: Reached;
   /** In the order in which they have entered. */
   readonly entrants: Entrant[] = [];
   /** The work of all entrants, also before the model had to change. */
@@ -48,9 +55,8 @@ export class TimeTrack {
   readonly workAtLast = { prover: 0, explicit: 0 };
   /** Whether other attempts may join the first one. */
   isShared = false;
-  /** What keeps growing in the first attempt, and the work at which the loop last looked for that. */
-  growth: ConfirmedGrowth | undefined;
-  workAtGrowthTest = 0;
+  /** Looks for growth, once the track has taken a while. */
+  longRun: LongRun | undefined;
   /** An error in the spec that another attempt has met. The first attempt may stop at a violation before it gets there. */
   error: FaultlineError | undefined;
   /** The last limit of the caller that has ended one of its attempts. */
@@ -59,13 +65,23 @@ export class TimeTrack {
   /** What it has found, once it is closed. Undefined if an error has ended it. */
   outcome: SearchOutcome | undefined;
 
-  constructor(timing: Timing, model: Model, options: AsyncCheckOptions, notes: TimeNotes) {
+  constructor(
+    check: TurnLoop,
+    { timing, model, options, notes }: Pick<TimeTrack, 'timing' | 'model' | 'options' | 'notes'>,
+  ) {
+    this.check = check;
+    this.reached = timing.name === 'half tick' ? new Reached(model) : check.reached;
     this.timing = timing;
     this.model = model;
     this.options = options;
     this.notes = notes;
     this.evidence = new Evidence(model);
     this.inference = newInference(model.processes.length);
+  }
+
+  /** What keeps growing, as far as the long run knows. */
+  get growth(): ConfirmedGrowth | undefined {
+    return this.longRun?.growth;
   }
 
   get first(): Entrant {

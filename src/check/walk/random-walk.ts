@@ -12,6 +12,7 @@ import {
 import { WalkGraph, type BehaviorCheck } from './walk-graph.ts';
 import { Random } from '../../random.ts';
 import type { Chooser } from './choosers.ts';
+import type { TimedPace } from './timed-pace.ts';
 
 type WalkedSystem = TransitionSystem & Required<Pick<TransitionSystem, 'stutterNumbers'>>;
 
@@ -49,6 +50,8 @@ export interface RandomWalkOptions {
   readonly constraint?: StateTest | undefined;
   /** The relative probability of an action, 1 by default. Actions with 0 are never taken. */
   readonly weightOf?: (action: number) => number;
+  /** Lets walks go on beyond their depth. */
+  readonly pace?: TimedPace | undefined;
   /** Replaces the random choice. It gets the numbers of the actions, and -1 for each initial state. */
   readonly pick?: Chooser<number>;
   /** Whether to stop at this finding. */
@@ -88,6 +91,7 @@ export class RandomWalk {
   readonly #random: Random;
   readonly #deadlocks: Deadlocks;
   readonly #pick: Chooser<number> | undefined;
+  readonly #pace: TimedPace | undefined;
   readonly #sink = new Successors();
   readonly #behaviors: readonly {
     readonly index: number;
@@ -119,6 +123,7 @@ export class RandomWalk {
     this.#random = new Random(options.plan.seed);
     this.#deadlocks = new Deadlocks(options.system);
     this.#pick = options.pick;
+    this.#pace = options.pace;
     this.#checks = new Checker(options.checks);
     this.#behaviors = options.checks.flatMap((check, index) =>
       check.kind === 'behavior' ? [{ index, check, labels: [], judged: 0 }] : [],
@@ -169,6 +174,7 @@ export class RandomWalk {
       return;
     }
     this.#walks += 1;
+    this.#pace?.begin();
     this.#sink.clear();
     this.#system.initial(this.#sink);
     if (this.#sink.count === 0) {
@@ -263,11 +269,12 @@ export class RandomWalk {
     const weights = this.#weights;
     const { guided } = this.#plan;
     const isGuided = guided === 'all' || (guided === 'half' && this.#walks % 2 === 0);
+    const paced = this.#pace?.weigh(actions.subarray(0, count));
     let total = 0;
     for (let item = 0; item < count; item += 1) {
       const action = actions[item]!;
       const times = isGuided ? 1 + (this.#taken[action] ?? 0) : 1;
-      const weight = this.#weightOf(action) / times;
+      const weight = paced ? this.#weightOf(action) * paced[item]! : this.#weightOf(action) / times;
       weights[item] = weight;
       total += weight;
     }
@@ -312,7 +319,8 @@ export class RandomWalk {
       if (isNew)
         for (const { check, labels } of this.#behaviors) labels.push(check.labelOf(words, offset));
     }
-    if (this.#path.length >= this.#plan.depth) this.#end();
+    if (!isFirst) this.#pace?.note(action);
+    if (this.#path.length >= this.#plan.depth && this.#pace?.goesOn !== true) this.#end();
     return true;
   }
 

@@ -14,15 +14,23 @@ import {
   violatingCycle,
   type PathEndTest,
 } from '../../engine/verdict/property-kinds.ts';
-import { initialStates, slotKey, stepsFrom, jsonKey } from '../../engine/system/steps.ts';
+import {
+  initialStates,
+  slotKey,
+  slotsNow,
+  stepsFrom,
+  jsonKey,
+  type SystemStep,
+} from '../../engine/system/steps.ts';
 import {
   traceAlong,
   verifyTrace,
   type Trace,
   type TraceCycle,
 } from '../../engine/verdict/trace.ts';
-import { groupedBy } from '../../maps.ts';
+import { getOrMake, groupedBy } from '../../maps.ts';
 import { clocksAdvance } from '../../engine/verdict/timeless-runs.ts';
+import { longWaitTicks } from '../../engine/system/time/clock-reads.ts';
 import { constraintOf } from '../../engine/system/time/horizon.ts';
 
 /** A trace, or the part of it that is needed to repeat it. */
@@ -52,8 +60,8 @@ type Attempt = (actions: readonly Wanted[]) => Path | undefined;
  * Removes the steps of a trace that aren't needed to show a property. The trace can come from a random walk,
  * a simulation or another tool.
  *
- * No single step of the result can be removed, unless the trace is so long (thousands of steps) that trying
- * them all would take minutes. A breadth-first check may still find a shorter trace.
+ * No single step of the result can be removed, unless the trace is so long (thousands of steps, or hundreds of ticks) that trying
+ * them all would take too long. A breadth-first check may still find a shorter trace.
  *
  * @param property - The name of the property that the trace violates or, for a `reachable` property,
  * witnesses.
@@ -102,7 +110,11 @@ export function* shortenInSlices(
     return attempt(wanted);
   };
   const loopless = yield* withoutLoops(whole, counted, work);
-  const { path, actions, cycle } = yield* withoutUnneeded(loopless, counted, work);
+  // A long wait needs its ticks, but few of the steps between them.
+  const waits = loopless.actions.filter(isTick).length >= longWaitTicks;
+  if (waits) work.stepsLeft = Math.min(work.stepsLeft, stepsWhileWaitingMax);
+  const quiet = waits ? yield* withoutUnneeded(loopless, counted, work, isTick) : loopless;
+  const { path, actions, cycle } = yield* withoutUnneeded(quiet, counted, work);
   const taken = actions.map(({ action }) => action);
   const shortened = { ...traceAlong(model, system, path, taken), ...(cycle && { cycle }) };
   verifyTrace(shortened);
@@ -111,6 +123,8 @@ export function* shortenInSlices(
 
 /** About 10 seconds. */
 const stepsTakenMax = 2_000_000;
+/** Once a run with a long wait is this far, most of its other steps are polls that have to happen. */
+const stepsWhileWaitingMax = 1_000_000;
 
 /** The remaining budget for attempts. */
 interface Work {
@@ -149,21 +163,41 @@ function placesOf(path: readonly Int32Array[]): ReadonlyMap<string, readonly num
   return groupedBy([...path.keys()], (place) => slotKey(path[place]!));
 }
 
+function isTick({ action }: Wanted): boolean {
+  return action.kind === 'tick';
+}
+
 /** Removes smaller and smaller parts, and finally single actions until each one is needed. */
-function* withoutUnneeded(whole: Path, attempt: Attempt, work: Work): Pausable<Path> {
+function* withoutUnneeded(
+  whole: Path,
+  attempt: Attempt,
+  work: Work,
+  isKept: (one: Wanted) => boolean = () => false,
+): Pausable<Path> {
   let best = whole;
+  let tried = whole.actions;
   let size = Math.ceil(best.actions.length / 2);
   while (size >= 1 && work.stepsLeft > 0) {
     const before = best;
     for (const { start, end } of partsToRemove(() => best.actions.length, size)) {
       if (work.stepsLeft <= 0) return best;
+      const rest = best.actions.filter((one, at) => at < start || at >= end || isKept(one));
+      // In a row of equal actions, it makes no difference which ones are removed.
+      if (rest.length === best.actions.length || areSame(rest, tried)) continue;
+      tried = rest;
       yield;
-      best = attempt(best.actions.toSpliced(start, end - start)) ?? best;
+      best = attempt(rest) ?? best;
     }
     if (size === 1 && best === before) return best;
     size = Math.ceil(Math.min(size, best.actions.length) / 2);
   }
   return best;
+}
+
+function areSame(some: readonly Wanted[], others: readonly Wanted[]): boolean {
+  const isSame = ({ action, isRepeated }: Wanted, at: number) =>
+    action === others[at]!.action && isRepeated === others[at]!.isRepeated;
+  return some.length === others.length && some.every(isSame);
 }
 
 /**
@@ -252,6 +286,8 @@ function lassoAttempts(
  */
 type Go = (wanted: readonly Wanted[], isEnough?: PathEndTest) => Path | undefined;
 
+const knownStatesMax = 10_000;
+
 function goingFrom(system: System, start: Int32Array, work: Work): Go {
   const constraint = constraintOf(system.stateSlots.model);
   const isInside =
@@ -265,15 +301,26 @@ function goingFrom(system: System, start: Int32Array, work: Work): Go {
         );
   const textOf = memoizeLast((action: Action) => jsonKey(action));
   const sink = new Successors();
+  // Most attempts pass the same states. Undefined for a state outside the constraint.
+  const known = new Map<string, readonly SystemStep[] | undefined>();
+  const keys = new WeakMap<Int32Array, string>();
+  const stepsAfter = (path: readonly Int32Array[]) => {
+    const slots = path.at(-1)!;
+    if (known.size >= knownStatesMax) known.clear();
+    return getOrMake(
+      known,
+      getOrMake(keys, slots, () => slotKey(slots)),
+      () => (isInside(path) ? stepsFrom(system, slotsNow(system, slots), sink) : undefined),
+    );
+  };
   return (wanted, isEnough) => {
     const [actions, path]: [Wanted[], Int32Array[]] = [[], [start]];
     for (const one of wanted) {
       if (isEnough?.(path) === true) return { actions, path };
-      if (!isInside(path)) return undefined;
+      const steps = stepsAfter(path);
+      if (steps === undefined) return undefined;
       work.stepsLeft -= 1;
-      const next = stepsFrom(system, path.at(-1) as Int32Array, sink).find(
-        (other) => textOf(other.action) === textOf(one.action),
-      );
+      const next = steps.find((other) => textOf(other.action) === textOf(one.action));
       if (next === undefined) continue;
       actions.push({ ...one, action: next.action });
       path.push(next.slots);

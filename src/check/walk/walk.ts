@@ -21,6 +21,7 @@ import { judges } from '../../engine/refinement.ts';
 import { ActionClasses } from '../../engine/verdict/fairness.ts';
 import { checkOf, compileLiveness, violatingCycle } from '../../engine/verdict/property-kinds.ts';
 import { shortenTrace } from './shorten.ts';
+import { TimedPace } from './timed-pace.ts';
 import { waitsIn } from '../../engine/verdict/search-result.ts';
 import type { SliceOptions } from '../../engine/verdict/slices.ts';
 import { lassoInTime } from '../../engine/verdict/time.ts';
@@ -32,7 +33,7 @@ import {
   type PropertyResult,
   type Verdict,
 } from '../../engine/verdict/verdict.ts';
-import { constraintOf, withDefaultHorizon } from '../../engine/system/time/horizon.ts';
+import { constraintOf, horizonMax, withDefaultHorizon } from '../../engine/system/time/horizon.ts';
 import { auditKnownSteps } from '../audited.ts';
 import { assumptions, ofTime, type Doubt } from '../doubts.ts';
 import { skippingHardHistories, unlessSkipping, whySkipping } from '../hard-histories.ts';
@@ -133,7 +134,8 @@ export function runWalks(
   abilities: Pick<Abilities, 'variables'> = {},
 ): WalkResult | Promise<WalkResult> {
   function* stages(walked: Model): Waiting<WalkResult> {
-    const search = () => withDefaultHorizon(walked, (timed) => perform(takeWalks(timed, options)));
+    const search = () =>
+      withDefaultHorizon(walked, (timed) => perform(takeWalks(timed, options)), horizonMax);
     let searched;
     try {
       searched = yield* watchingVariables(walked, abilities, search);
@@ -211,6 +213,7 @@ class WalkRun {
     this.#seed = seed;
     this.walk = walked.walk({
       plan: { seed, walks, depth, guided },
+      pace: options.depth === undefined ? walked.pace(seed, depth) : undefined,
       weightOf: (action) => (isFault(walked.system.action(action)) ? faultWeight : 1),
       stopAfter: ({ check }) =>
         options.keepGoing !== true && endsSearch(model, walked.names[check] as string),
@@ -338,7 +341,7 @@ export interface WalkOptions extends ModelChoices {
   readonly seed?: number | undefined;
   /** The number of walks, 1000 by default. */
   readonly walks?: number | undefined;
-  /** The maximum number of states on a walk, including the initial state. 100 by default. */
+  /** The maximum number of states on a walk, including the initial state. 100 by default, but the walks of a timed model then last beyond its longest wait. */
   readonly depth?: number | undefined;
   /** The probability of a fault relative to other actions: 1 by default, 0 for no faults. */
   readonly faultWeight?: number | undefined;
@@ -391,6 +394,11 @@ export class WalkedModel {
     this.names = Object.keys(properties);
     this.#checks = Object.entries(properties).map((entry) => walkCheckOf(system, entry));
     this.#constraint = constraint && compileStatePredicate(system, 'constraint', constraint);
+  }
+
+  /** What lets walks outlast the waits of a timed model. */
+  pace(seed: number, depth: number): TimedPace | undefined {
+    return this.system.stateSlots.isTimed ? new TimedPace(this.system, seed, depth) : undefined;
   }
 
   /** Prepares a series of walks. */

@@ -54,6 +54,10 @@ export const checkDeclaration = {
       options: {
         statesMax: countOption('stop after n distinct states'),
         depthMax: countOption('explore paths of at most n states'),
+        eventsMax: countOption(
+          'check every run with at most n timeouts and stimuli; a timed model counts ticks instead of timeouts (default: chosen if something keeps growing)',
+          0,
+        ),
         memoryMax: memoryOption,
         keepGoing: switchOption('continue after a violation until every property is decided'),
         checkpoint: pathOption(

@@ -228,6 +228,8 @@ function sayHowToContinue(
   } else if (
     saves === 'none' &&
     ending === 'bytesMax' &&
+    result.growth.length === 0 &&
+    result.bound === undefined &&
     search === 'breadth-first' &&
     symmetry === 1 &&
     result.symbolic === undefined &&

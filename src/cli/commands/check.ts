@@ -16,14 +16,14 @@ import {
   type CheckResult,
 } from '../../check/check.ts';
 import { runPlan } from '../../check/plan.ts';
-import { modesIn, takesTurns } from '../../check/search-modes.ts';
+import { eventsMaxOf, requireCompatible } from '../../check/search-modes.ts';
 import type { SearchOutcome, Search } from '../../check/search.ts';
 import type { CheckProgress } from '../../engine/verdict/verdict.ts';
 import type { ClusterShare } from '../cluster/cluster.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
 import { exitCodeOf, memoryOptions, refuse, type CommandRun } from '../options/options.ts';
 import type { ExitCode } from '../../exit.ts';
-import { chooseSearch, type SearchChoice } from '../options/search-flags.ts';
+import { chooseSearch, modeFlag, type SearchChoice } from '../options/search-flags.ts';
 import { growthHint, largestHint } from '../growth-hint.ts';
 import { progressLine, progressText, withProgress } from '../progress.ts';
 import { assumingMissingAnswers } from '../../check/missing-answers.ts';
@@ -112,7 +112,9 @@ async function checkAndSave(request: CheckRequest, { chosen, options, cluster }:
   const elapsedSeconds = startTimer();
   let [seconds, isPrinted, saving] = [0, true, Promise.resolve()];
   const search: Search = async (model) => {
-    if (cluster === undefined) return searchVisibly(model, options);
+    if (cluster === undefined) return searchVisibly(model, options, chosen);
+    if (eventsMaxOf(model, options) !== undefined)
+      requireCompatible(['eventsMax', 'cluster'], protocol);
     const { searchInCluster } = await import('../cluster/cluster.ts');
     const shared = await searchInCluster(found.spec, model, options, cluster);
     isPrinted = shared.isPrinted;
@@ -185,6 +187,7 @@ async function limitsOf(given: CheckInput): Promise<AsyncCheckOptions> {
   return {
     statesMax: given.options.statesMax,
     depthMax: given.options.depthMax,
+    eventsMax: given.options.eventsMax,
     ...memoryOptions(given),
     keepGoing: given.options.keepGoing,
     shorten: given.options.shorten,
@@ -202,23 +205,27 @@ async function limitsOf(given: CheckInput): Promise<AsyncCheckOptions> {
 }
 
 /** Searches with a line of progress, until the end or Ctrl-C. */
-function searchVisibly(model: Model, options: AsyncCheckOptions): Promise<SearchOutcome> {
+function searchVisibly(
+  model: Model,
+  options: AsyncCheckOptions,
+  { alone }: SearchChoice,
+): Promise<SearchOutcome> {
   const { protocol } = model;
   const afterMs = protocol.constraint === undefined ? growthAfterMs : boundedGrowthAfterMs;
+  const flags = alone
+    .filter((mode) => mode !== 'statesMax')
+    .map((mode) => modeFlag(mode, protocol.parameters));
+  const isBounded =
+    (protocol.machine ?? options.depthMax ?? eventsMaxOf(model, options)) !== undefined;
   const hint = growthHint((growth) => {
     line.erase();
     const { columns } = textOptions(undefined, process.stderr);
-    writeLine(process.stderr, `${growingLines(growth, protocol, columns).join('\n')}\n`);
+    writeLine(process.stderr, `${growingLines(growth, flags.join(' and '), columns).join('\n')}\n`);
   }, afterMs);
   // Where something grows, the search may never end, so an estimate of what is left would mislead.
   const line = progressLine(process.stderr, (progress: CheckProgress, seconds) =>
     progressText(hint.isGrowing() ? { ...progress, remaining: undefined } : progress, seconds),
   );
-  // Unless the plain search is alone, the covering search takes care of repeated messages.
-  const isAlone =
-    options.search === 'breadth-first' || !takesTurns(['auto', ...modesIn(options)], protocol);
-  const onGrowth: AsyncCheckOptions['onGrowth'] = (find) =>
-    hint.look(() => find().filter(({ isCoverable }) => isAlone || isCoverable !== true));
   const onLargest = largestHint((largest) => {
     if (protocol.machine !== undefined || options.profile === true) return;
     line.erase();
@@ -229,7 +236,7 @@ function searchVisibly(model: Model, options: AsyncCheckOptions): Promise<Search
     searchAsChosen(model, {
       ...options,
       ...visible,
-      onGrowth: protocol.machine === undefined ? onGrowth : undefined,
+      onGrowth: isBounded || flags.length === 0 ? undefined : hint.look,
       onLargest,
     }),
   );
@@ -263,8 +270,8 @@ async function checkLevels(
     { search, variables },
     { traces: format === 'json' ? 'files' : 'violations' },
   );
-  const { properties, doubts, covering } = last;
-  const levels = { ...levelsUpTo(last), properties, doubts, covering };
+  const { properties, doubts, covering, bound } = last;
+  const levels = { ...levelsUpTo(last), properties, doubts, covering, bound };
   const seconds = elapsedSeconds();
   const layout = { ...textOptions(given), seconds };
   await saveAndPrint(levels, given, {

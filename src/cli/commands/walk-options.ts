@@ -29,7 +29,9 @@ export const walkDeclaration = {
       options: {
         seed: countOption('repeat the walks with this seed (default: a random seed)', 0),
         walks: countOption('the number of walks (default: 1000)'),
-        depth: countOption('the number of states on each walk (default: 100; with programs, 301)'),
+        depth: countOption(
+          'the number of states on each walk (default: 100, or enough to outlast the longest wait; with programs, 301)',
+        ),
         faultWeight: weightOption(
           '<x>',
           'how likely a fault is relative to other actions (default: 1); 0 turns faults off',

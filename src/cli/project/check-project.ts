@@ -1,6 +1,7 @@
 import { relative } from 'node:path';
 import type { CheckJson } from '../../report/formats/check-json.ts';
 import { copiesText, coveredText } from '../../report/text/covering-text.ts';
+import { runsText } from '../../report/text/growth-text.ts';
 import { findingLines, machineSummary } from '../../report/text/machine-text.ts';
 import {
   counted,
@@ -38,6 +39,7 @@ interface Line {
 const sharedOptions = [
   'statesMax',
   'depthMax',
+  'eventsMax',
   'memoryMax',
   'stuck',
   'ignored',
@@ -181,7 +183,8 @@ function resultText(check: CheckJson): string {
   const doubts = isDoubted(check) && broken.length === 0 ? `. ${check.doubts![0]!.text}` : '';
   const covered =
     verdict === 'holds' ? coveredText({ ...check, model: check }) : copiesText(properties);
-  return `${verdict}${names}${covered}, ${counted(distinctStates, 'state')}${doubts}`;
+  const size = check.bound ? runsText(check.bound) : counted(distinctStates, 'state');
+  return `${verdict}${names}${covered}, ${size}${doubts}`;
 }
 
 function lastLines(lines: readonly Line[]): string {

@@ -64,6 +64,11 @@ export class DeadlockChecks {
     this.#border = this.#probe(expandedEnd, this.#expander.store.count);
   }
 
+  /** Leaves the border, because the search goes on. */
+  closeBorder(): void {
+    this.#border = undefined;
+  }
+
   /** Checks the next part of the border, if it is open. Returns true once nothing is left to check there. */
   advanceBorder(): boolean {
     if (this.#border === undefined) return false;

@@ -1,5 +1,6 @@
 import { FaultlineError } from '../../errors.ts';
 import { DeadlockChecks } from './border.ts';
+import { CheapestFirst, type CostOrder } from './cheapest-first.ts';
 import type { Check, Finding, StateTest } from './checks.ts';
 import { batchSuccessorsMin, Expander, type ExpanderOptions } from './expander.ts';
 import type { Explored } from './explored.ts';
@@ -60,6 +61,8 @@ export interface Progress {
  * `#checked` have been tested. A batch never spans two levels, so the first finding of each check has the least depth.
  * A limit can end the search inside a batch; a saved search then repeats that batch from `#beforeBatch`.
  *
+ * With a `CostOrder`, the search is breadth-first only within each bound, and its paths may be longer: see `CheapestFirst`.
+ *
  * Cost: one probe of the store for each generated state, and `StateStore` bytes for each distinct state.
  * Source: Holzmann, "Explicit-State Model Checking", Handbook of Model Checking, 2018, ch. 5.
  */
@@ -71,6 +74,8 @@ export class BreadthFirst {
   /** Whether states at the maximum depth were not expanded. */
   depthCut = false;
   ending: Ending | undefined;
+  /** Present if the cheapest states come first. */
+  readonly cheapest: CheapestFirst | undefined;
 
   readonly #limits: Limits;
   readonly #stopAfter: (finding: Finding) => boolean;
@@ -114,11 +119,14 @@ export class BreadthFirst {
       readonly stopAfter?: (finding: Finding) => boolean;
       /** Other threads to use. They change nothing but the time that the search takes. */
       readonly workers?: Workers | undefined;
+      /** Needs parents, and rules out threads, a maximum depth and saving. */
+      readonly order?: CostOrder | undefined;
     },
   ) {
     const { system, checks, limits, workers, saved, shape } = options;
     const { constraint: includes, constraintQuestions: questions } = options;
     this.#limits = limits;
+    this.cheapest = options.order && new CheapestFirst(options.order);
     this.#stopAfter = options.stopAfter ?? (() => false);
     const constraint = includes && { includes, questions };
     const testsMin = shape?.testsMin ?? workers?.shape.testsMin;
@@ -166,10 +174,22 @@ export class BreadthFirst {
       if (isPauseDue?.() === true) break;
     }
     if (this.ending === undefined && this.#deadlocks.advanceBorder()) this.ending ??= 'complete';
-    this.#deadlocks.preferSimplest();
+    if (this.cheapest === undefined) this.#deadlocks.preferSimplest();
     this.#isBetweenBatches = true;
     if (this.ending !== undefined) this.close();
     return this.ending === undefined;
+  }
+
+  /** Lets a search that has completed a bound go on with the next. */
+  raiseBound(): void {
+    this.ending = undefined;
+    this.#deadlocks.closeBorder();
+    this.#next = this.#batchStart = this.cheapest!.raise(this.store);
+  }
+
+  /** Whether the constraint, the maximum depth or the bound has excluded states. */
+  get isBounded(): boolean {
+    return this.depthCut || this.constrained > 0 || this.cheapest?.isCut === true;
   }
 
   /** The number of successors so far. */
@@ -241,6 +261,8 @@ export class BreadthFirst {
     const { store } = this;
     const { sink } = this.#expander;
     const end = yield* this.#fillBatch(this.#expander.batchCount(this.#batchStart, this.#next));
+    // The first expansion of these states has counted their steps.
+    if (this.cheapest?.isRaising === true) sink.generated = this.#beforeBatch.generated;
     if (this.ending === undefined) {
       if (
         this.#checks.constraint === undefined &&
@@ -262,7 +284,6 @@ export class BreadthFirst {
    * @param known - The number of successors that the batch already has.
    */
   *#fillBatch(known: number): Pausable<number> {
-    const { store } = this;
     const expander = this.#expander;
     const { sink, system, recent } = expander;
     const start = sink.generated;
@@ -270,6 +291,8 @@ export class BreadthFirst {
     const { end } = this.#levels;
     // A state outside the constraint isn't stored, so each occurrence counts.
     const storesAll = this.#checks.constraint === undefined;
+    // With the cache, the kernel would assume that every step is taken.
+    const cache = this.cheapest === undefined ? recent : undefined;
     let index = this.#next;
     while (index < end && this.ending === undefined) {
       const more = enough - sink.droppedCount;
@@ -280,7 +303,7 @@ export class BreadthFirst {
       const { count, generated } = sink;
       const { computed } = system;
       const next = isKernelEnough
-        ? expander.expandAll({ first: index, end, enough: more, recent, steps, storesAll })
+        ? expander.expandAll({ first: index, end, enough: more, recent: cache, steps, storesAll })
         : index;
       let isDeadlocked = false;
       if (next === index) {
@@ -295,6 +318,7 @@ export class BreadthFirst {
         continue;
       }
       if (next > index) {
+        this.#filter(count);
         index = next;
         continue;
       }
@@ -305,19 +329,31 @@ export class BreadthFirst {
         continue;
       }
       if (isDeadlocked) this.#deadlocks.check(index);
-      this.#checks.findInSteps(store, index, { sink, first: count }, (check, offset) => {
-        this.#found({ check, from: index, slots: this.#slotsOf(offset) });
-      });
-      for (const { index: check, findsFrom } of this.#checks.open.step) {
-        if (findsFrom?.(store.segmentOf(index), store.offsetOf(index)) === true)
-          this.#found({ check, from: index, slots: undefined });
-      }
+      this.#filter(count);
+      this.#checkSteps(index, count);
       system.represent?.(sink, count);
       sink.parents.fill(index, count, sink.count);
       recent.dropRecent(sink, count, storesAll);
       index += 1;
     }
     return index;
+  }
+
+  #filter(first: number): void {
+    this.cheapest?.filter(this.#expander.sink, first, this.store.layout.wordCount);
+  }
+
+  /** Checks the steps from a state. Its successors start at `first` in the buffer. */
+  #checkSteps(index: number, first: number): void {
+    const { store } = this;
+    const { sink } = this.#expander;
+    this.#checks.findInSteps(store, index, { sink, first }, (check, offset) => {
+      this.#found({ check, from: index, slots: this.#slotsOf(offset) });
+    });
+    for (const { index: check, findsFrom } of this.#checks.open.step) {
+      if (findsFrom?.(store.segmentOf(index), store.offsetOf(index)) === true)
+        this.#found({ check, from: index, slots: undefined });
+    }
   }
 
   #pauses(): boolean {
@@ -435,10 +471,12 @@ export class BreadthFirst {
       this.ending = 'bytesMax';
     }
     if (this.#next < this.#levels.end) return;
+    if (this.cheapest !== undefined) this.cheapest.isRaising = false;
     if (this.store.count === this.#levels.end) {
       // No more memory is needed.
       this.ending = undefined;
-      this.#complete();
+      if (this.cheapest?.endsAt(this.explored) === false) this.raiseBound();
+      else this.#complete();
       return;
     }
     this.#levels.next(this.store.count);
@@ -455,21 +493,23 @@ export class BreadthFirst {
 
   /** The current progress and results. */
   progress(): Progress {
-    const { count, bytes } = this.store;
+    const { cheapest, store, ending } = this;
+    const { count, bytes } = store;
     return {
       distinct: count,
       generated: this.#expander.sink.generated,
       frontier: count - this.#next,
-      depth: Math.max(this.#levels.depth, this.#depthFound),
+      depth: cheapest?.depthIn(store) ?? Math.max(this.#levels.depth, this.#depthFound),
       bytes: bytes + this.#systemBytes,
-      remaining: this.ending === undefined ? this.#levels.remaining(count) : undefined,
+      remaining: (ending ?? cheapest) === undefined ? this.#levels.remaining(count) : undefined,
     };
   }
 
   /** The states found so far. */
   get explored(): Explored {
     const { system, store } = this.#expander;
-    return { system, store, expandedCount: this.#next, initialCount: this.#levels.initialCount };
+    const expandedCount = this.cheapest?.isRaising === true ? this.#levels.end : this.#next;
+    return { system, store, expandedCount, initialCount: this.#levels.initialCount };
   }
 
   /** The stored states on a shortest path to one of them, from an initial state on. */

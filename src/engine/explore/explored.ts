@@ -7,6 +7,8 @@ export interface Explored {
   readonly store: StateStore;
   readonly expandedCount: number;
   readonly initialCount: number;
+  /** If present, a search for cycles treats the states from this index on as if they weren't stored. */
+  readonly stateCount?: number;
 }
 
 /** A stored state with its steps. The next one uses the same arrays. */

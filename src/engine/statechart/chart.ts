@@ -437,7 +437,8 @@ export function tickOfDelays(charts: readonly AnyStateMachine[]): number {
   return delays.every(Number.isInteger) ? delays.reduce(greatestCommonDivisor, 0) : NaN;
 }
 
-function greatestCommonDivisor(one: number, other: number): number {
+/** Euclid's algorithm. */
+export function greatestCommonDivisor(one: number, other: number): number {
   return other === 0 ? one : greatestCommonDivisor(other, one % other);
 }
 

@@ -95,6 +95,14 @@ export function isTimerCalled(timer: string, name: string): boolean {
   return timer === name || timer.startsWith(`${name} in `);
 }
 
+/** A text that is the same for actions that differ only in their data. */
+export function actionType(action: Action): string {
+  if (!('process' in action)) return `${action.kind} ${'drift' in action}`;
+  const event = 'message' in action ? action.message : 'event' in action ? action.event : undefined;
+  const detail = 'timer' in action ? action.timer : 'outcome' in action ? action.outcome : '';
+  return `${action.kind} ${action.process} ${event?.type} ${detail}`;
+}
+
 /** The kind of an action. */
 export type ActionKind = Action['kind'];
 

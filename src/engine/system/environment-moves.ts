@@ -400,7 +400,8 @@ export class ChannelMoves {
   /** The moves for faults of the messages in a channel, at any position in the queue. */
   faults({ slot, to, channel }: ChannelSlot, value: number): readonly Move[] {
     const { stateSlots, actions } = this.#steps;
-    const messages = channel.items(value).map((item) => stateSlots.messageTable.messageOf(item));
+    const items = channel.items(value);
+    const messages = items.map((item) => stateSlots.messageTable.messageOf(item));
     const fault = (kind: FaultKindOn<'message'>, at: number, next: number): Move => {
       const message = messages[at] as number;
       const place = messages.indexOf(message) < at ? at + 1 : undefined;
@@ -412,10 +413,19 @@ export class ChannelMoves {
     const kinds = faultKindsOn('message').filter((kind) => this.#steps.canFail(kind, to));
     const mayOvertake = (at: number) =>
       at > 0 && !isConnection(stateSlots.model, stateSlots.messageTable.envelope(messages[at]!));
+    // The fault of one item in a row of equal ones leaves the same queue as that of any other.
+    const last: Partial<Record<FaultKindOn<'message'>, { at: number; next: number }>> = {};
+    const after = (kind: FaultKindOn<'message'>, at: number) => {
+      const isSame = last[kind]?.at === at - 1 && items[at] === items[at - 1];
+      const next = isSame ? last[kind]!.next : queueAfter[kind](channel, value, at);
+      last[kind] = { at, next };
+      return next;
+    };
+    stateSlots.inboxes.sizes.queueFaults += kinds.length * items.length;
     return [...messages.keys()].flatMap((at) =>
       kinds
         .filter((kind) => kind !== 'reorder' || mayOvertake(at))
-        .map((kind) => fault(kind, at, queueAfter[kind](channel, value, at))),
+        .map((kind) => fault(kind, at, after(kind, at))),
     );
   }
 }

@@ -182,6 +182,8 @@ const usualItemsMax = 64;
 export class ListSizes {
   /** The items beyond the first few of each list. */
   piledItems = 0;
+  /** The faults that were computed for the items of queues. */
+  queueFaults = 0;
   /** An estimate of the memory for each list, its text and its entry in a map. */
   bytes = 0;
 

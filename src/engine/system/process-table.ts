@@ -105,6 +105,12 @@ export class ProcessTable {
   readonly declaration: ProcessDeclaration;
   readonly vocabulary: Vocabulary;
   readonly clockReads: ClockReads;
+  /** The parts of the chart that its known steps pass, by the kind of action. Answers count as deliveries. */
+  readonly passed = {
+    deliver: new Set<LocalStep['visited']>(),
+    timeout: new Set<LocalStep['visited']>(),
+    stimulus: new Set<LocalStep['visited']>(),
+  } as const;
   readonly #stepper: Stepper;
   readonly #model: TimedModel;
   readonly locals: ProcessStates;
@@ -381,9 +387,7 @@ export class ProcessTable {
       case 'event': {
         const event: EventData = trigger.event;
         const { from, ...message } = event;
-        // The image of a stimulus under symmetry may not have been offered yet.
-        const isStimulus = from === undefined || this.#stimuli.indexOf(trigger) !== undefined;
-        if (isStimulus) return { kind: 'stimulus', process, event };
+        if (this.#kindOf(trigger) === 'stimulus') return { kind: 'stimulus', process, event };
         return { kind: 'deliver', process, from: from as string, message };
       }
     }
@@ -745,7 +749,18 @@ export class ProcessTable {
     const known = this.#steps.get(state, trigger);
     if (known !== undefined) return known;
     const from = this.states.stateAt(state);
-    return this.#steps.add(state, trigger, from, this.#attempt(from, trigger));
+    const step = this.#steps.add(state, trigger, from, this.#attempt(from, trigger));
+    if (step.taken) this.passed[this.#kindOf(trigger)].add(step.visited);
+    return step;
+  }
+
+  #kindOf(trigger: Trigger): keyof ProcessTable['passed'] {
+    if (trigger.kind !== 'event') return trigger.kind === 'timer' ? 'timeout' : 'deliver';
+    // The image of a stimulus under symmetry may not have been offered yet.
+    const { from } = trigger.event as EventData;
+    return from === undefined || this.#stimuli.indexOf(trigger) !== undefined
+      ? 'stimulus'
+      : 'deliver';
   }
 
   /** The number of the chart's state. For a crashed process, that of the state after its restart. */
@@ -779,6 +794,7 @@ export class ProcessTable {
       stepped.turns.length === 0 || !step.next.timers.some((timer) => this.#mayFail(timer));
     const clock = hasTurns ? stepped : { ...stepped, turns: freeClock.turns };
     if (clock.reading !== undefined) this.clockReads.noteStep(step, clock.reading, this.vocabulary);
+    else if (clock.remaining.length > 0) this.clockReads.noteTimers(step, this.vocabulary);
     const kept = step.timersBefore.map((before) => {
       return from.suspects[timers.findIndex((timer) => timer.id === before)] ?? [];
     });

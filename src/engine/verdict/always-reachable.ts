@@ -4,11 +4,11 @@ import { statesLeadingTo } from '../explore/liveness/cut-off.ts';
 import type { Labels } from '../explore/liveness/product.ts';
 import { StoredGraph } from '../explore/liveness/stored-graph.ts';
 import { besides, type Bytes, type Pausable } from '../explore/pausable.ts';
-import { Successors } from '../explore/transition-system.ts';
 import { compileStatePredicate } from '../system/predicate.ts';
-import { System } from '../system/system.ts';
+import type { System } from '../system/system.ts';
 import { GoalSearch, goalStatesMax, type GoalOutcome } from './goal-search.ts';
-import { initialStates, packedState, stepsFrom, stepWith } from '../system/steps.ts';
+import { packedState } from '../system/steps.ts';
+import { SecondSystem } from './second-system.ts';
 import { storedPath, traceAlong, type Trace } from './trace.ts';
 
 /** What is known about an `alwaysReachable` property. It holds if all fields are undefined. */
@@ -45,7 +45,7 @@ export function* findGoalTrap(question: GoalQuestion): Pausable<TrapFinding, Byt
   const leads = yield* statesLeadingTo(search.explored, (state) => labels[state] !== 0);
   const first = leads.indexOf(0);
   if (first < 0) return {};
-  if (!search.depthCut && search.constrained === 0) return { trace: traceTo(question, first) };
+  if (!search.isBounded) return { trace: traceTo(question, first) };
   return yield* besides(leads.byteLength, findBeyondBounds(question, leads));
 }
 
@@ -91,16 +91,13 @@ export const whyUndecided = {
   'not found': `one state cannot reach the goal within the bounds, and a search of ${goalStatesMax} states beyond the bounds did not find the goal either`,
 };
 
-/** Follows stored states beyond the bounds. It has a system of its own, because coverage is read from the search's tables. */
+/** Follows stored states beyond the bounds. */
 class BeyondBounds {
   readonly #question: GoalQuestion;
   readonly #leads: Uint8Array;
   readonly #graph: StoredGraph;
-  readonly #system: System;
+  readonly #second: SecondSystem;
   readonly #goalSearch: GoalSearch;
-  readonly #sink = new Successors();
-  /** Stored states, as slots of the own system. */
-  readonly #slots: Map<number, Int32Array>;
   readonly #failures = new Map<number, GoalOutcome>();
 
   constructor(question: GoalQuestion, leads: Uint8Array) {
@@ -108,18 +105,13 @@ class BeyondBounds {
     this.#question = question;
     this.#leads = leads;
     this.#graph = new StoredGraph(search.explored);
-    this.#system = new System(system.stateSlots.model);
-    this.#goalSearch = goalSearchOf(this.#system, name, property);
-    const starts = initialStates(this.#system);
-    const indices = Array.from({ length: search.explored.initialCount }, (_, state) => state);
-    this.#slots = new Map(
-      indices.map((state) => [state, starts[traceTo(question, state).initial]!]),
-    );
+    this.#second = new SecondSystem(system, search, this.#graph);
+    this.#goalSearch = goalSearchOf(this.#second.system, name, property);
   }
 
   /** The number of expansions so far. */
   get expanded(): number {
-    return this.#goalSearch.expanded + this.#slots.size;
+    return this.#goalSearch.expanded + this.#second.count;
   }
 
   *outcomeOf(state: number): Pausable<GoalOutcome, Bytes> {
@@ -129,7 +121,7 @@ class BeyondBounds {
     const outcome = isKnown
       ? 'reached'
       : (this.#failures.get(state) ??
-        (yield* besides(graph.bytes, this.#goalSearch.from(this.#slotsOf(state)))));
+        (yield* besides(graph.bytes, this.#goalSearch.from(this.#second.slotsOf(state)))));
     if (outcome === 'reached') leads[state] = 1;
     else this.#failures.set(state, outcome);
     return outcome;
@@ -149,20 +141,6 @@ class BeyondBounds {
     const graph = this.#graph;
     graph.open(state);
     return graph.targets.subarray(graph.offsets[state], graph.ends[state]);
-  }
-
-  /** Takes the actions on the path to a stored state. */
-  #slotsOf(end: number): Int32Array {
-    const { system, search } = this.#question;
-    const path = search.pathTo(end);
-    for (const [at, state] of path.entries()) {
-      if (this.#slots.has(state)) continue;
-      const parent = path[at - 1]!;
-      const edge = this.#targetsOf(parent).indexOf(state) + this.#graph.offsets[parent]!;
-      const steps = stepsFrom(this.#system, this.#slots.get(parent)!, this.#sink);
-      this.#slots.set(state, stepWith(steps, system.action(this.#graph.actions[edge]!))!.slots);
-    }
-    return this.#slots.get(end)!;
   }
 }
 

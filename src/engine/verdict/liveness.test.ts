@@ -133,31 +133,31 @@ describe('A liveness check that is interrupted', () => {
     return { result, seen: [...seen] };
   }
 
-  it('keeps its findings and reports the rest as unknown', async () => {
+  it('keeps its findings, looks briefly for cycles, and proves nothing more', async () => {
     const atFirst = await endedAfter(0, 'signal');
     expect(atFirst.seen).toEqual(['arrives']);
     expect(atFirst.result).toMatchObject({ ending: 'interrupted', isExplored: true, frontier: 0 });
-    expect(verdictsOf(atFirst.result)).toEqual(['unknown', 'unknown']);
+    expect(verdictsOf(atFirst.result)).toEqual(['unknown', 'violated']);
     const later = await endedAfter(1, 'signal');
     expect(later.seen).toEqual(['arrives', 'again']);
-    expect(later.result).toMatchObject({ ending: 'interrupted', verdict: 'unknown' });
-    expect(verdictsOf(later.result)).toEqual(['holds', 'unknown']);
+    expect(later.result).toMatchObject({ ending: 'interrupted', verdict: 'violated' });
+    expect(verdictsOf(later.result)).toEqual(['holds', 'violated']);
     const never = await endedAfter(2, 'signal');
     expect(verdictsOf(never.result)).toEqual(['holds', 'violated']);
   });
 
   it('stops when its owner reports low memory', async () => {
     const { result } = await endedAfter(1, 'memory');
-    expect(result).toMatchObject({ ending: 'bytesMax', verdict: 'unknown', isExplored: true });
-    expect(verdictsOf(result)).toEqual(['holds', 'unknown']);
+    expect(result).toMatchObject({ ending: 'bytesMax', verdict: 'violated', isExplored: true });
+    expect(verdictsOf(result)).toEqual(['holds', 'violated']);
   });
 
   it('respects its memory limit', () => {
     const whole = checkSync(protocol).bytes;
     expect(checkSync(protocol, { bytesMax: whole }).ending).toBe('complete');
     const result = checkSync(protocol, { bytesMax: whole - 1 });
-    expect(result).toMatchObject({ ending: 'bytesMax', verdict: 'unknown', isExplored: true });
-    expect(verdictsOf(result)).toEqual(['holds', 'unknown']);
+    expect(result).toMatchObject({ ending: 'bytesMax', verdict: 'violated', isExplored: true });
+    expect(verdictsOf(result)).toEqual(['holds', 'violated']);
     expect(result.bytes).toBeLessThan(whole);
   });
 

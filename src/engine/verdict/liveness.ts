@@ -2,6 +2,7 @@ import { FaultlineError } from '../../errors.ts';
 import type { AlwaysReachable, StatePredicate } from '../../protocol/property.ts';
 import type { View } from '../../protocol/view.ts';
 import type { BreadthFirst } from '../explore/breadth-first.ts';
+import type { Explored } from '../explore/explored.ts';
 import type { Buchi } from '../explore/liveness/buchi.ts';
 import { findCutOffWaits } from '../explore/liveness/cut-off.ts';
 import { bytesOf, cycleGraph, type CycleGraph } from '../explore/liveness/cycle-graph.ts';
@@ -18,12 +19,13 @@ import {
 } from '../explore/liveness/find-lasso.ts';
 import type { Labels, LassoQuestion } from '../explore/liveness/product.ts';
 import { StoredGraph } from '../explore/liveness/stored-graph.ts';
-import { besides, type Bytes, type Pausable } from '../explore/pausable.ts';
+import { besides, finish, type Bytes, type Pausable } from '../explore/pausable.ts';
 import { sameSlots } from '../explore/transition-system.ts';
 import type { Action } from '../system/action.ts';
 import { idleTest } from '../system/environment-moves.ts';
 import type { System } from '../system/system.ts';
 import { findGoalTrap } from './always-reachable.ts';
+import { CalmRuns } from './calm-runs.ts';
 import {
   ActionClasses,
   fairActionText,
@@ -32,6 +34,7 @@ import {
   type FairnessJudgement,
   type ProcessFairness,
 } from './fairness.ts';
+import { SecondSystem } from './second-system.ts';
 import { searchWithoutStarvation, starvedIn } from './starvation.ts';
 import { lassoInTime } from './time.ts';
 import { packedState, stepsFrom, stepWith } from '../system/steps.ts';
@@ -43,6 +46,13 @@ const statesPerPart = 1024;
 
 /** Why a liveness property is undecided if all fair behaviors leave the bounds while they could still violate it. */
 export const nothingInBounds = 'no behavior stays within the bounds';
+
+/** Why a liveness property is undecided if a calm run doesn't arrive: see `CalmRuns`. */
+export const suspectedLivelock =
+  "a long, fair run without further faults doesn't reach the goal, which looks like a livelock";
+
+/** An unfinished search looks for cycles among this many states, and calls the functions of properties this often. */
+const quick = { statesMax: 50_000, callsMax: 1500 };
 
 /** Checks liveness properties on the states that a complete search has found. */
 export class LivenessCheck {
@@ -59,6 +69,8 @@ export class LivenessCheck {
   /** The current and the maximum memory use of the check, in bytes. */
   bytes = 0;
   bytesMost = 0;
+  /** The system of the calm runs, if there were any. */
+  second: SecondSystem | undefined;
   readonly #system: System;
   readonly #search: BreadthFirst;
   readonly #properties: ReadonlyMap<string, CompiledLiveness>;
@@ -103,6 +115,33 @@ export class LivenessCheck {
     return 'more';
   }
 
+  /** Looks briefly for violations among the first states of a search that has ended early. It never proves a property. */
+  findViolationsSoFar(): void {
+    const { explored, store } = this.#search;
+    const { queries } = this.#system.stateSlots;
+    const calls = () => queries.reduce((sum, { runCount }) => sum + runCount, 0);
+    const countMax = Math.min(explored.expandedCount, quick.statesMax);
+    const open = [...this.#properties]
+      .filter(([name, { goal }]) => goal === undefined && !this.decided.has(name))
+      .map(([name, property]) => {
+        return { name, property, labels: new Int32Array(countMax), isKept: false };
+      });
+    if (open.length === 0 || countMax === 0) return;
+    let count = 0;
+    for (const end = calls() + quick.callsMax; count < countMax && calls() < end; count += 1)
+      for (const { labels, property } of open)
+        labels[count] = property.read(store.segmentOf(count), store.offsetOf(count));
+    const initialCount = Math.min(explored.initialCount, count);
+    const first = { ...explored, stateCount: count, expandedCount: count, initialCount };
+    const { graph, cycles, fairness } = finish(this.#structure(open, first));
+    for (const [at, { name, property, labels }] of open.entries()) {
+      const automaton = property.violations;
+      const question = { graph, cycles, automaton, labels, fair: fairness[at]! };
+      const found = finish(this.#lasso(question)) ?? finish(findBadPrefix(question));
+      if (found !== undefined) this.decided.set(name, this.#traceOf(name, property, found));
+    }
+  }
+
   *#decideAll(): Pausable<void, Bytes> {
     const open: OpenProperty[] = [];
     let labelBytes = 0;
@@ -115,7 +154,7 @@ export class LivenessCheck {
         continue;
       }
       const isKept = acceptsNone(property.violations, labels);
-      if (isKept && !this.#isBounded) {
+      if (isKept && !this.#search.isBounded) {
         this.decided.set(name, undefined);
         continue;
       }
@@ -136,7 +175,11 @@ export class LivenessCheck {
 
   /** Decides the properties that cycles could violate. */
   *#decide(open: readonly OpenProperty[]): Pausable<void, Bytes> {
-    const { graph, cycles, fairness } = yield* this.#structure(open);
+    const { explored, store, cheapest } = this.#search;
+    if (explored.expandedCount === store.count && cheapest?.isCut !== true) {
+      for (const { property } of open) requireFoundFields(this.#system, property.fairness);
+    }
+    const { graph, cycles, fairness } = yield* this.#structure(open, explored);
     for (const [at, { name, property, labels, isKept }] of open.entries()) {
       this.current = name;
       const automaton = property.violations;
@@ -145,7 +188,10 @@ export class LivenessCheck {
       const found = isKept ? undefined : yield* besides(bytes, this.#violation(question));
       if (found !== undefined) {
         this.decided.set(name, this.#traceOf(name, property, found));
-      } else if (this.#isBounded) yield* besides(bytes, this.#decideInBounds(name, question));
+      } else if (cheapest?.isCut === true) {
+        yield* besides(bytes, this.#decideByCalmRuns(name, property, question));
+      } else if (this.#search.isBounded)
+        yield* besides(bytes, this.#decideInBounds(name, question));
       else this.decided.set(name, undefined);
     }
   }
@@ -162,9 +208,35 @@ export class LivenessCheck {
     else this.reasons.set(name, nothingInBounds);
   }
 
-  /** Whether the search excluded states. */
-  get #isBounded(): boolean {
-    return this.#search.depthCut || this.#search.constrained > 0;
+  /** Decides a property that no behavior within a bound on runs violates. */
+  *#decideByCalmRuns(
+    name: string,
+    property: CompiledLiveness,
+    question: Question,
+  ): Pausable<void, Bytes> {
+    const system = this.#system;
+    const { model } = system.stateSlots;
+    const { horizon, ...time } = model.time;
+    // At a horizon, every run would stop.
+    const endless = horizon === undefined ? model : { ...model, time, clocks: {} };
+    const second = (this.second ??= new SecondSystem(
+      system,
+      this.#search,
+      question.graph,
+      endless,
+    ));
+    const trace = yield* new CalmRuns({
+      ...question,
+      name,
+      property,
+      system,
+      second,
+    }).findSuspect();
+    if (trace === undefined) this.decided.set(name, undefined);
+    else {
+      this.cutOff.set(name, { trace, stepsToBounds: undefined });
+      this.reasons.set(name, suspectedLivelock);
+    }
   }
 
   /**
@@ -174,7 +246,7 @@ export class LivenessCheck {
   *#violation(question: Question): Pausable<Lasso | Prefix | undefined, Bytes> {
     const lasso = yield* this.#lasso(question);
     if (lasso !== undefined) return lasso;
-    if (!this.#isBounded) return undefined;
+    if (!this.#search.isBounded) return undefined;
     return yield* findBadPrefix(question);
   }
 
@@ -194,12 +266,8 @@ export class LivenessCheck {
   }
 
   /** Prepares what the properties share. */
-  *#structure(open: readonly OpenProperty[]): Pausable<Structure, Bytes> {
+  *#structure(open: readonly OpenProperty[], found: Explored): Pausable<Structure, Bytes> {
     const system = this.#system;
-    const found = this.#search.explored;
-    if (found.expandedCount === found.store.count) {
-      for (const { property } of open) requireFoundFields(system, property.fairness);
-    }
     for (;;) {
       const { computed } = system;
       const classes = new Map<string, ActionClasses>();
@@ -210,7 +278,8 @@ export class LivenessCheck {
         return known;
       });
       const cycles = yield* cycleGraph(found, [...classes.values()], this.#cycleTest(open), {
-        recurrence: system.recurrence(),
+        // It reads all tables, which takes too long for a few states.
+        recurrence: found.stateCount === undefined ? system.recurrence() : undefined,
         mayStay: this.#idleWithDrift(),
       });
       // Classes and cycles are only those of steps that had been computed.
@@ -228,9 +297,9 @@ export class LivenessCheck {
     return (state) => isIdle(storedSlots(this.#search.store, state));
   }
 
-  /** Tests whether a cycle through a state could violate a property. In a bounded search, any cycle counts. */
+  /** Tests whether a cycle through a state could violate a property. Within a constraint or a depth, any cycle counts. */
   #cycleTest(open: readonly OpenProperty[]): (state: number) => boolean {
-    if (this.#isBounded) return () => true;
+    if (this.#search.isBounded && this.#search.cheapest?.isCut !== true) return () => true;
     const tests = open.map(({ property, labels }) => {
       const { after } = acceptingCycles(property.violations);
       return (state: number) => after(labels[state]!).some((moves) => moves.length > 0);

@@ -1,4 +1,5 @@
 import type { Ending, Progress } from '../explore/breadth-first.ts';
+import type { CostOrder } from '../explore/cheapest-first.ts';
 import type { Check, StateTest } from '../explore/checks.ts';
 import type { TransitionSystem } from '../explore/transition-system.ts';
 import { hasClocks, type Model } from '../../protocol/model.ts';
@@ -12,6 +13,7 @@ import type { Merging } from '../system/forms/merging.ts';
 import { System } from '../system/system.ts';
 import type { ObsoleteReduction } from './obsolete-reduction.ts';
 import { checkOf, safetyOf, type Judges } from './property-kinds.ts';
+import { countsToward, type RunBound } from './run-bound.ts';
 import { readsTime } from './time.ts';
 import { verifyTrace, type Trace } from './trace.ts';
 import {
@@ -74,7 +76,7 @@ export function prepareSearch(
 ) {
   const { obsolete } = features;
   const system = new System(model, undefined, merging, obsolete?.dropping);
-  const { copies } = options;
+  const { copies, order } = options;
   if (copies?.beyond === 'lost') system.stateSlots.inboxes.copiesMax = copies.max;
   const form = features.canonicalForm?.(system);
   const constraint = constraintOf(model);
@@ -101,11 +103,18 @@ export function prepareSearch(
           constraint: inside ?? (makeInside && form?.constraint(makeInside)),
           constraintQuestions: inside?.tree,
         }),
+    order: costOrderOf(system, order),
     stopAfter: ({ check }: { readonly check: number }) =>
       check >= properties.length ||
       (options.keepGoing !== true && endsSearch(model, properties[check]![0])),
   };
   return { system, form, search };
+}
+
+function costOrderOf(system: System, order: SearchOptions['order']): CostOrder | undefined {
+  if (order === undefined) return undefined;
+  const { counts, isEnough } = order;
+  return { isCounted: (action) => countsToward(counts, system.action(action).kind), isEnough };
 }
 
 /** A constraint that also demands at most `max` copies of each message in flight. */
@@ -145,6 +154,8 @@ export interface SearchedModel {
     readonly depthCut: boolean;
     progress(): Progress;
   };
+  /** The bound that it has completed, if there are longer runs. */
+  readonly bound?: RunBound | undefined;
   /** The forms that the search has merged. */
   readonly forms: MergedForms;
   readonly ending: SearchResult['ending'];
@@ -177,13 +188,14 @@ export function resultOf(searched: SearchedModel): SearchResult {
 }
 
 function resultNow(searched: SearchedModel): SearchResult {
-  const { model, search, system, forms, ending, form } = searched;
+  const { model, search, system, forms, ending, form, bound } = searched;
   const { distinct, generated, depth, frontier, bytes } = search.progress();
   // A message was inferred to be obsolete and wasn't. What the search has found is real, but it has missed states.
   const hasMissed = system.stateSlots.obsolete?.wrong !== undefined;
   const coverage: Completeness = {
     complete: search.ending === 'complete' && !forms.isRefuted && !hasMissed,
     bounded:
+      bound !== undefined ||
       search.depthCut ||
       search.constrained > 0 ||
       model.time.horizon !== undefined ||
@@ -210,6 +222,7 @@ function resultNow(searched: SearchedModel): SearchResult {
     search: 'breadth-first',
     symmetry: form?.permutationCount ?? 1,
     ...(obsolete && { obsolete }),
+    ...(bound && { bound }),
     ...(hasClocks(model) && { waits: waitsIn(system) }),
     traces: hasMissed ? 'as found' : 'shortest',
     ending,

@@ -10,9 +10,10 @@ import { MergedForms } from '../system/forms/merged-forms.ts';
 import { Merging } from '../system/forms/merging.ts';
 import type { System } from '../system/system.ts';
 import { modelParts, requireSameModel, type CheckSnapshot, type SavedCheck } from './checkpoint.ts';
-import { LivenessCheck } from './liveness.ts';
+import { LivenessCheck, type CompiledLiveness } from './liveness.ts';
 import type { ObsoleteReduction } from './obsolete-reduction.ts';
 import { compileLiveness, isOutOfMemory, safetyOf } from './property-kinds.ts';
+import type { RunBound } from './run-bound.ts';
 import {
   prepareSearch,
   realPath,
@@ -43,6 +44,7 @@ interface Search {
   readonly checks: readonly Check[];
   /** Decides the liveness properties once the search has found every state. */
   readonly liveness: LivenessCheck;
+  readonly compiled: ReadonlyMap<string, CompiledLiveness>;
   /** The forms that the search has merged. */
   readonly forms: MergedForms;
   /** Puts obsolete messages and surplus copies back into traces, if the search drops them. */
@@ -118,7 +120,7 @@ export class SearchRun {
   }
 
   get #hasParents(): boolean {
-    return this.#options.search !== 'depth-first';
+    return this.#options.search !== 'depth-first' || this.#options.order !== undefined;
   }
 
   /** Continues the saved search, if there is one and if this version can. */
@@ -145,20 +147,32 @@ export class SearchRun {
       saved: saved?.search,
       hasParents: this.#hasParents,
       // Threads choose the first of several paths by the parents.
-      workers: this.#hasParents ? options.workers : undefined,
+      workers: this.#hasParents && options.order === undefined ? options.workers : undefined,
       ...(options.shape && { shape: options.shape }),
     });
     // A cycle of representatives may not be a cycle of the protocol.
     const asked = form === undefined ? Object.entries(model.properties) : [];
-    const compiled = asked.flatMap(([name, property]) =>
-      isLiveness(property) ? [[name, compileLiveness(system, name, property)] as const] : [],
+    const compiled = new Map(
+      asked.flatMap(([name, property]) =>
+        isLiveness(property) ? [[name, compileLiveness(system, name, property)] as const] : [],
+      ),
     );
-    const liveness = new LivenessCheck(system, search, new Map(compiled));
+    const liveness = new LivenessCheck(system, search, compiled);
     const forms = new MergedForms(system.stateSlots);
     const drops = system.stateSlots.obsolete !== undefined || options.copies?.beyond === 'lost';
     const traces = drops ? new TracesWithObsolete(system, this.#features) : undefined;
     const { checks } = prepared.search;
-    return { system, search, form, checks, liveness, forms, traces, confirmed: new Set() };
+    return {
+      system,
+      search,
+      form,
+      checks,
+      liveness,
+      compiled,
+      forms,
+      traces,
+      confirmed: new Set(),
+    };
   }
 
   /**
@@ -203,6 +217,7 @@ export class SearchRun {
       for (; outcome === 'more'; outcome = liveness.advance(left, this.#options.isPauseDue)) yield;
       this.#ending = outcome === 'done' ? 'complete' : outcome;
     } else this.#ending = search.ending;
+    this.findCyclesSoFar();
     // Liveness properties may be the first to distinguish merged states.
     yield* this.#compare();
   }
@@ -233,6 +248,49 @@ export class SearchRun {
     this.#isComparing = false;
     this.#restartIfMergeFailed();
     yield;
+  }
+
+  /** Lets a check that has completed a bound on runs go on with higher ones. @internal */
+  raiseBound(): void {
+    const { timeStops: _, ...current } = this.#current;
+    const liveness = new LivenessCheck(current.system, current.search, current.compiled);
+    this.#current = { ...current, liveness, confirmed: new Set() };
+    current.search.raiseBound();
+    this.#ending = undefined;
+    this.#work = this.#decide();
+  }
+
+  /** The system in which calm runs have left the bound, if any have. @internal */
+  get systemBeyond(): System | undefined {
+    return this.#current.liveness.second?.system;
+  }
+
+  get #bound(): RunBound | undefined {
+    const { cheapest, ending, store } = this.search;
+    if (cheapest?.isCut !== true || ending !== 'complete') return undefined;
+    const { counts } = this.#options.order!;
+    return { counts, max: cheapest.max, states: store.count, isChosen: false };
+  }
+
+  /** Looks briefly for violations of liveness, if the check has ended before it could decide them. @internal */
+  findCyclesSoFar(): void {
+    if (this.#ending === 'complete' || this.#ending === 'stopped') return;
+    const { liveness, traces } = this.#current;
+    const known = new Set(liveness.decided.keys());
+    try {
+      liveness.findViolationsSoFar();
+      for (const [name, found] of liveness.decided) {
+        if (known.has(name)) continue;
+        const real = traces ? traces.about(name, this.model.properties[name]!, found!) : found;
+        if (real === undefined) continue;
+        verifyTrace(real);
+        known.add(name);
+      }
+    } catch (error) {
+      // Merged states have not been compared yet. Only a complete check can tell whose error it is.
+      if (!(error instanceof FaultlineError) && !isOutOfMemory(error)) throw error;
+    }
+    for (const name of liveness.decided.keys()) if (!known.has(name)) liveness.decided.delete(name);
   }
 
   /** Ends the check early, with some properties undecided. */
@@ -350,6 +408,7 @@ export class SearchRun {
       ...progress,
       bytes: progress.bytes + liveness.bytes,
       liveness: search.ending === 'complete' ? liveness.current : undefined,
+      ...(search.cheapest && { bound: search.cheapest.max }),
       comparing: this.#isComparing ? forms.comparison : undefined,
     };
   }
@@ -366,13 +425,15 @@ export class SearchRun {
       model: this.model,
       isAwaited: this.#options.isPauseDue !== undefined,
       obsolete: this.#obsolete,
+      bound: this.#bound,
       liveness: { cutOff: new Map(cutOff), reasons: liveness.reasons },
       ending: (this.#isComparing ? undefined : this.#ending) ?? 'interrupted',
       traceAbout: (name, property) => this.#traceAbout(name, property),
       undecided: (name, property) => this.#undecided(name, property),
     });
-    const { search = 'breadth-first' } = this.#options;
-    return { ...found, bytes: found.bytes + liveness.bytesMost, search };
+    const { search = 'breadth-first', order } = this.#options;
+    const traces = order && found.properties.some(({ trace }) => trace) ? 'as found' : found.traces;
+    return { ...found, bytes: found.bytes + liveness.bytesMost, search, traces };
   }
 
   /** The counterexamples and witnesses that XState can replay, although merged states have not been compared yet. @internal */

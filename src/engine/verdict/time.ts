@@ -6,7 +6,9 @@ import type { LassoQuestion } from '../explore/liveness/product.ts';
 import type { Bytes, Pausable } from '../explore/pausable.ts';
 import { roleOf, type Action } from '../system/action.ts';
 import { idleTest } from '../system/environment-moves.ts';
+import type { StateSlots } from '../system/state-slots.ts';
 import type { System } from '../system/system.ts';
+import type { Wait } from '../system/time/clock-reads.ts';
 import { storedSlots } from './trace.ts';
 
 /**
@@ -31,6 +33,14 @@ export function mayStopTime({ stateSlots: { isTimed, model, processes } }: Syste
     (model.time.delayMax === 0 ||
       processes.some(({ hasInstantTimer, errors }) => hasInstantTimer || errors.length > 0))
   );
+}
+
+/** The longest timer, deadline or wait of a guard in the known steps. Undefined in an untimed model. */
+export function longestWaitIn({ processes, probes }: StateSlots): Wait | undefined {
+  let longest = probes?.tests.longest;
+  for (const { clockReads } of processes)
+    if ((clockReads.longest?.ticks ?? 0) > (longest?.ticks ?? 0)) longest = clockReads.longest;
+  return longest;
 }
 
 /** Why no property holds if time stops: the search misses what would follow. */

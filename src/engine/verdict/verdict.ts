@@ -1,5 +1,6 @@
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import type { Ending, Progress } from '../explore/breadth-first.ts';
+import type { CostOrder } from '../explore/cheapest-first.ts';
 import type { Workers } from '../explore/workers.ts';
 import type { StoreShape } from '../explore/state-store.ts';
 import type { Model } from '../../protocol/model.ts';
@@ -8,13 +9,14 @@ import type { Wait } from '../system/time/clock-reads.ts';
 import type { Comparison } from '../system/forms/merging.ts';
 import type { Checkpoint } from './checkpoint.ts';
 import type { ObsoleteUse } from './obsolete-reduction.ts';
+import type { RunBound } from './run-bound.ts';
 import type { Trace } from './trace.ts';
 
 /**
  * The verdict on a property or a whole check.
  *
  * - `holds`: every reachable state was visited.
- * - `holds in bounds`: every state within the constraint, the horizon, the maximum depth or a bound on copies was visited.
+ * - `holds in bounds`: every state within the constraint, the horizon, the maximum depth or a bound on runs or copies was visited.
  * - `violated`: there is a counterexample or, for `reachable`, no witness.
  * - `no violation found`: random walks found no counterexample. There may still be one.
  * - `unknown`: the search stopped early, or the constraint or maximum depth cut off the behaviors that a
@@ -92,7 +94,7 @@ export interface ConstantValue {
 export interface CutOff {
   /**
    * A shortest path to a waiting state from which the goal can no longer be reached within the bounds. Undefined if it always
-   * can.
+   * can. With a bound on runs, the beginning of a fair run that doesn't reach the goal.
    */
   readonly trace: Trace | undefined;
   /** The fewest steps after that path until one leaves the bounds. If they are many, the bounds aren't the likely cause. */
@@ -206,6 +208,8 @@ export interface SearchResult {
   readonly symmetry: number;
   /** Whether obsolete messages were dropped. Present only if a role declares some, or if they were inferred. */
   readonly obsolete?: ObsoleteUse;
+  /** The runs that were checked completely. Present only if there are longer ones: see `eventsMax`. */
+  readonly bound?: RunBound | undefined;
   /** How far ahead the processes look. Present only if the model reads the clock. */
   readonly waits?: Waits;
   /** What is known about all time. Present only if the model reads the clock and declares no horizon. */
@@ -326,6 +330,8 @@ export interface SearchOptions {
    * number. By default, one thread searches.
    */
   readonly workers?: Workers | undefined;
+  /** Visits the cheapest states first, up to a bound. @internal */
+  readonly order?: (Pick<RunBound, 'counts'> & Pick<CostOrder, 'isEnough'>) | undefined;
   /** Limits the copies of each message in flight. @internal */
   readonly copies?: CopyBound | undefined;
   /** The number of successors after which the search can stop: see `Limits`. */
@@ -345,6 +351,8 @@ export interface CheckProgress extends Progress {
   readonly liveness: string | undefined;
   /** The name of the search that is at work. The counts are its own, and `bytes` those of all searches. */
   readonly search?: string | undefined;
+  /** The bound on runs that this search is working on, if it has one. */
+  readonly bound?: number | undefined;
   /** How that search treats time. @internal */
   readonly timing?: string | undefined;
   /** The comparison of merged states, while it is in progress. */

@@ -91,6 +91,7 @@ export interface CheckJson
       | 'symbolic'
       | 'covering'
       | 'aging'
+      | 'bound'
       | 'searches'
       | 'machine'
       | 'largest'
@@ -124,6 +125,7 @@ export function formatCheck(result: ExplainedCheck, about: AboutCheck): CheckJso
     ...(result.symbolic !== undefined && { symbolic: result.symbolic }),
     ...(result.covering !== undefined && { covering: result.covering }),
     ...(result.aging !== undefined && { aging: result.aging }),
+    ...(result.bound !== undefined && { bound: result.bound }),
     ...(result.searches !== undefined && { searches: result.searches }),
     properties: result.properties.map((property) => propertyJson(property, about.spec)),
     coverage: result.coverage,
@@ -172,7 +174,7 @@ function propertyJson(property: Explained<PropertyResult>, spec: string): CheckJ
 }
 
 /** What checks with more and more faults established, as one JSON object. */
-export interface LevelsJson extends Checked, Pick<CheckJson, 'doubts'> {
+export interface LevelsJson extends Checked, Pick<CheckJson, 'doubts' | 'bound'> {
   readonly properties: readonly CheckJsonProperty[];
   /** Of the last level; `holds in bounds` when more faults could happen than were let happen. */
   readonly verdict: ExplainedLevels['verdict'];
@@ -193,6 +195,7 @@ export function formatLevels(levels: ExplainedLevels, about: AboutCheck): Levels
     faultsThatBreak: broken.length > 0 ? faults : null,
     faultsPossible: faultsPossible === Infinity ? null : faultsPossible,
     levels: levels.levels,
+    ...(levels.bound && { bound: levels.bound }),
     ...doubtsJson(levels),
     properties: levels.properties.map((property) => propertyJson(property, about.spec)),
   };

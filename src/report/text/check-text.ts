@@ -7,7 +7,7 @@ import type { Explained, ExplainedCheck } from '../../check/explain.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import { conditionText, doubtLines, withVacuityText, wordDoubts } from './doubts.ts';
 import { copiesText, coveredText, coveringEndingText } from './covering-text.ts';
-import { growthLines } from './growth-text.ts';
+import { boundText, growthLines, longerRunsText, runsText } from './growth-text.ts';
 import { largestLines } from './profile-text.ts';
 import { machineText } from './machine-text.ts';
 import { failureTexts, networkText, parametersText } from './model-text.ts';
@@ -247,11 +247,15 @@ export function shortestTrap(properties: readonly PropertyResult[]): PropertyRes
 
 /** The path after which the goal of a liveness property can't be reached within the bounds. No lines without one. */
 export function trapLines(
-  { name, cutOff }: PropertyResult,
+  { name, cutOff, why }: PropertyResult,
   options: Omit<TraceTextOptions, 'property'>,
 ): readonly string[] {
   if (cutOff?.trace === undefined || cutOff.trace.steps.length === 0) return [];
-  const title = onOneLine(`How the goal of ${name} gets out of reach:`);
+  const title = onOneLine(
+    why?.includes('livelock')
+      ? `How a run begins that keeps waiting for the goal of ${name}:`
+      : `How the goal of ${name} gets out of reach:`,
+  );
   return [
     ...wrap(title, options.columns).map(options.palette.strong),
     wordTrace(cutOff.trace, options),
@@ -360,7 +364,8 @@ function inBoundsText({
   model,
   properties,
   aging,
-}: Pick<ExplainedLevels, 'model' | 'properties' | 'aging'>): string {
+  bound: runs,
+}: Pick<ExplainedLevels, 'model' | 'properties' | 'aging' | 'bound'>): string {
   const { tick = 1 } = model.time;
   const { horizon } = model.time;
   // If aging has failed, a doubt names the horizon with its reason.
@@ -368,7 +373,7 @@ function inBoundsText({
     horizon === undefined || aging?.why !== undefined
       ? ''
       : `, up to the horizon of ${counted(horizon, 'tick')} (${grouped(horizon * tick)} ms)`;
-  return `Holds in bounds${bound}${copiesText(properties)}`;
+  return `Holds in ${runs === undefined ? 'bounds' : `every run ${runsText(runs)}`}${bound}${copiesText(properties)}`;
 }
 
 function verdictText(result: ExplainedCheck, condition: string): string {
@@ -388,6 +393,19 @@ function verdictText(result: ExplainedCheck, condition: string): string {
 }
 
 function endingText(result: ExplainedCheck): string {
+  const { bound, verdict, ending, constrainedStates, model } = result;
+  if (bound === undefined) return searchEndingText(result);
+  if (ending !== 'complete') return `${searchEndingText(result)} ${boundText(result)}`;
+  const isConstrained = constrainedStates > 0 && model.protocol.constraint !== undefined;
+  const rest = isConstrained
+    ? ` The constraint cut off ${counted(constrainedStates, 'step')}.`
+    : '';
+  return `${verdict === 'holds in bounds' ? longerRunsText(result) : boundText(result)}${rest}`;
+}
+
+function searchEndingText(result: ExplainedCheck): string {
+  if (result.hasGivenUp)
+    return `The check gave up after ${counted(result.distinctStates, 'state')}, with no end in sight.`;
   if (result.symbolic !== undefined) return symbolicEndingText(result);
   const { ending, distinctStates, frontier, depth, model, isExplored } = result;
   if (isExplored && ending !== 'complete') return undecidedText(result);

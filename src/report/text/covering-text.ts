@@ -1,5 +1,6 @@
 import type { PropertyResult, SearchResult } from '../../engine/verdict/verdict.ts';
 import { counted } from '../text-layout.ts';
+import { boundText, type Bounded } from './growth-text.ts';
 
 /** What a result and its JSON form have in common. */
 interface Covered extends Pick<SearchResult, 'covering' | 'distinctStates'> {
@@ -45,8 +46,8 @@ export function coveringEndingText(
   return `${hasOthers ? 'Safety was checked' : 'The charts were run'}${repeats}${within && `,${within}`}.`;
 }
 
-/** How many repeated messages a complete check covers, in sentences. Undefined if it has visited every state. */
-export function repeatsText(result: Omit<Covered, 'distinctStates'>): string | undefined {
+/** How many repeated messages and which runs a check covers, in sentences. Undefined if it has visited every state. */
+export function repeatsText(result: Omit<Covered, 'distinctStates'> & Bounded): string | undefined {
   const bounded = result.properties.filter(({ copiesMax }) => copiesMax !== undefined);
   const covered = coveredText(result);
   const sentences = [
@@ -56,6 +57,7 @@ export function repeatsText(result: Omit<Covered, 'distinctStates'>): string | u
       : [
           `${bounded.map(({ name }) => name).join(', ')} ${bounded.length === 1 ? 'holds' : 'hold'} in bounds${copiesText(bounded)}.`,
         ]),
+    ...(result.bound === undefined ? [] : [boundText(result)]),
   ];
   return sentences.length === 0 ? undefined : sentences.join(' ');
 }

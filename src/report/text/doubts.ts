@@ -2,6 +2,7 @@ import type { Doubt } from '../../check/doubts.ts';
 import type { Verdict } from '../../engine/verdict/verdict.ts';
 import { counted, grouped, onOneLine, wrap, type TextOptions } from '../text-layout.ts';
 import { auditText } from './audit-text.ts';
+import { keepsGrowingText } from './growth-text.ts';
 
 /** A doubt in words, as `--json` has it. */
 export interface WordedDoubt {
@@ -97,6 +98,22 @@ const wordings: {
     'unexplored',
     ({ properties }) =>
       `The bounds cut off behaviors that were still waiting for the goal of ${properties.join(', ')}, so a livelock isn't ruled out.`,
+  ],
+  'short tick': ['unexplored', shortTickText],
+  'short bound': [
+    'unexplored',
+    ({ bound: { counts, max }, why }) => {
+      const option =
+        counts === 'steps'
+          ? `--depth-max or depthMax to ${max + 1}`
+          : `--events-max or eventsMax to ${max}`;
+      return `A bound of ${grouped(max)} is too short to pass, because ${why}. To accept this bound, set ${option}. A higher value goes deeper.`;
+    },
+  ],
+  'endless bound': [
+    'unexplored',
+    ({ what, counts }) =>
+      `The bound can't be completed, because ${keepsGrowingText(what)} without further ${counts}. Leave the bound out, or use --depth-max or depthMax instead.`,
   ],
   'out of reach': ['unexplored', outOfReachText],
   unfailing: [
@@ -241,6 +258,16 @@ function endlessWaitText({ what, ticks, from, tickMs, horizon }: DoubtOf<'endles
       : `Set time.horizon or --horizon to ${horizon}`;
   const start = from === 0 ? '' : ` from tick ${from} on`;
   return `${subjectOf(what)} waits for ${counted(ticks, 'tick')}${start}, and the check ends before that. ${fix}.`;
+}
+
+function shortTickText({ short, longest, tickMs, longerTickMs }: DoubtOf<'short tick'>): string {
+  const wait = `${longest.what} waits for ${counted(Math.ceil(longest.ticks), 'tick')}`;
+  const tick = `time.tick to ${longerTickMs}`;
+  if (short.length === 0)
+    return `With ticks of ${tickMs} ms, ${wait}. For fewer states, set ${tick}.`;
+  const [force, durations] =
+    short.length === 1 ? ['forces', 'the short duration'] : ['force', 'the short durations'];
+  return `${subjectOf(short.join(' and '))} ${force} ticks of ${tickMs} ms, so ${wait}. For fewer states, round ${durations} up to a multiple of ${longerTickMs} ms, and set ${tick}.`;
 }
 
 function outOfReachText({ property, steps, stepsToBounds }: DoubtOf<'out of reach'>): string {

@@ -269,7 +269,11 @@ function monitorsOf(original: Trace, mutant: Trace): readonly string[] {
 }
 
 /** What the check of the protocol itself means for the mutants. */
-function originalTexts({ original, comparedCopiesMax }: MutateResult): readonly string[] {
+function originalTexts({
+  original,
+  comparedCopiesMax,
+  comparedRunsMax,
+}: MutateResult): readonly string[] {
   if (original === undefined)
     return ['The check of the original protocol did not finish, so no mutant was checked.'];
   if (original.ending === 'stopped')
@@ -296,6 +300,11 @@ function originalTexts({ original, comparedCopiesMax }: MutateResult): readonly 
       ({ verdict, expected }) => expected === 'holds' && verdict === 'unknown',
     ),
     ...(isBounded ? ['All searches stay within the constraint.'] : []),
+    ...(original.bound === undefined
+      ? []
+      : [
+          `All searches cover the runs with up to ${original.bound.max} ${original.bound.counts}. Survivors were compared with the original up to ${comparedRunsMax}.`,
+        ]),
     ...(comparedCopiesMax !== undefined
       ? [
           `Survivors were compared with the original in the runs with at most ${comparedCopiesMax} copies of each message in flight.`,

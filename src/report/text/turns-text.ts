@@ -13,6 +13,8 @@ const searchWords: Readonly<Record<SearchName, string>> = {
   symmetric: 'the search with symmetry',
   covering: 'the covering search',
   bounded: 'the search with a bound on copies',
+  cheapest: 'the search with a bound on runs',
+  'long run': 'a long run',
   walks: 'random walks',
 };
 
@@ -67,7 +69,7 @@ export function decidedTexts({ searches = [], properties }: Turns): readonly str
 
 function effortText({ name, states }: SearchReport): string {
   const count = states < 1e12 ? counted(states, 'state') : `${states.toExponential(1)} states`;
-  return `${searchWords[name]} (${name === 'walks' ? counted(states, 'step') : count})`;
+  return `${searchWords[name]} (${name === 'walks' || name === 'long run' ? counted(states, 'step') : count})`;
 }
 
 /** The searches that didn't suit the model, and the traces that may not be shortest ones. */

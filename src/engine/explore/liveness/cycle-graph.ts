@@ -45,7 +45,7 @@ export function* cycleGraph(
   isOpen: (state: number) => boolean,
   { recurrence, mayStay }: CycleHints = {},
 ): Pausable<CycleGraph, Bytes> {
-  const { count } = found.store;
+  const count = found.stateCount ?? found.store.count;
   const judges = fairness.map((fair) => new FairnessJudge(fair));
   const reader = new StepReader(found, recurrence);
   yield 5 * count;

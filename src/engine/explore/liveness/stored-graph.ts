@@ -54,12 +54,12 @@ export class StoredGraph implements TransitionGraph {
   readonly #reader: StepReader;
 
   constructor(found: Explored) {
-    const { store, expandedCount, initialCount } = found;
+    const { store, expandedCount, initialCount, stateCount = store.count } = found;
     this.#reader = new StepReader(found);
-    this.stateCount = store.count;
+    this.stateCount = stateCount;
     this.expandedCount = expandedCount;
-    this.offsets = new Int32Array(store.count);
-    this.ends = new Int32Array(store.count);
+    this.offsets = new Int32Array(stateCount);
+    this.ends = new Int32Array(stateCount);
     this.initialCount = initialCount;
   }
 
@@ -151,7 +151,7 @@ export class StepReader {
     isWanted: (state: number) => boolean,
     end = this.#found.expandedCount,
   ): number {
-    const { system, store } = this.#found;
+    const { system, store, stateCount } = this.#found;
     let state = first;
     for (this.count = 0; state < end && this.count < batchStates; state += 1) {
       if (isWanted(state)) this.members[this.count++] = state;
@@ -162,6 +162,9 @@ export class StepReader {
       if (at < this.count) this.#expand(at);
     }
     store.findRecurring(this.#sink, this.#recurrence);
+    if (stateCount === undefined) return state;
+    for (let step = 0; step < this.#sink.count; step += 1)
+      if (this.targets[step]! >= stateCount) this.targets[step] = -1;
     return state;
   }
 

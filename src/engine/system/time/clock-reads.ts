@@ -3,6 +3,7 @@ import { getOrMake } from '../../../maps.ts';
 import { isRealDate, latestTimeIn } from '../../../protocol/clock-time.ts';
 import { hasClocks, type Model, type ProcessDeclaration } from '../../../protocol/model.ts';
 import { tickOfDelays, type Vocabulary } from '../../statechart/chart.ts';
+import type { Timer } from '../../statechart/local-state.ts';
 import type { LocalStep } from '../../statechart/local-step.ts';
 import type { ClockRead } from '../../statechart/sandbox.ts';
 import type { Trigger } from '../../statechart/trigger.ts';
@@ -21,6 +22,9 @@ export interface Wait {
   readonly ticks: number;
 }
 
+/** With a wait of this many ticks, few models can be searched completely, and an ordinary walk ends too soon. */
+export const longWaitTicks = 20;
+
 /** A wait, and the earliest tick at which it is known to begin. */
 export interface StartedWait extends Wait {
   readonly from: number;
@@ -38,6 +42,8 @@ export class ClockReads {
   longest: Wait | undefined;
   /** For each timer and each deadline, its wait that ends first. */
   readonly firstWaits = new Map<string, StartedWait>();
+  /** For each timer and each deadline, its longest wait. */
+  readonly waits = new Map<string, Wait>();
   /** A stored or sent time that lies between two ticks, in ticks since the start. */
   between: Wait | undefined;
   /** A date of the real clock in a context, a message or a stimulus, as from `Date.now()` when the file is loaded. */
@@ -107,8 +113,7 @@ export class ClockReads {
     const { tick = 1 } = time;
     for (const { id, delay } of step.next.timers) {
       requireHorizon(this.#model, delay / tick, `${role} ${id}`);
-      const what = `the timer "${names.timerName({ id })}" of ${role}`;
-      this.#noteStart({ what, ticks: delay / tick }, reading.time, id);
+      this.#noteStart(this.#waitOf({ id, delay }, names), reading.time, id);
     }
     for (const data of [step.next.snapshot.context, ...step.emissions.map(({ event }) => event)]) {
       this.#noteRealDate(data);
@@ -123,6 +128,19 @@ export class ClockReads {
       this.#noteStart({ what, ticks: ticks - shown }, reading.time);
     }
     this.#notedAt.set(step, shown);
+  }
+
+  /** Notes the timers after a step of a timed model without clocks. */
+  noteTimers({ next }: LocalStep, names: Vocabulary): void {
+    const { tick = 1 } = this.#model.time;
+    for (const timer of next.timers)
+      if (timer.delay / tick > (this.waits.get(timer.id)?.ticks ?? 0))
+        this.#noteStart(this.#waitOf(timer, names), 0, timer.id);
+  }
+
+  #waitOf({ id, delay }: Omit<Timer, 'event'>, names: Vocabulary): Wait {
+    const what = `the timer "${names.timerName({ id })}" of ${this.#declaration.role}`;
+    return { what, ticks: delay / (this.#model.time.tick ?? 1) };
   }
 
   /**
@@ -154,6 +172,7 @@ export class ClockReads {
     const first = this.firstWaits.get(key);
     if (wait.ticks > 0 && (first === undefined || from + wait.ticks < first.from + first.ticks))
       this.firstWaits.set(key, { ...wait, from });
+    if (wait.ticks > (this.waits.get(key)?.ticks ?? 0)) this.waits.set(key, wait);
     this.#noteWait(wait);
   }
 

@@ -14,7 +14,9 @@ import type { View } from '../../../protocol/view.ts';
 export const missingClocks = 'view.now';
 
 /** The limits of a default horizon, in ticks. */
-const [horizonMin, horizonMax] = [8, 100];
+const [horizonMin, searchedHorizonMax] = [8, 100];
+/** The longest horizon that a model can declare. Walks can afford it as a default. */
+export const horizonMax = 10_000;
 
 /** Thrown if a model needs clocks, or a longer default horizon. */
 export class HorizonNeeded extends FaultlineError {
@@ -31,8 +33,8 @@ export class HorizonNeeded extends FaultlineError {
   }
 }
 
-/** For each model whose default horizon may still grow, the ticks of each timer so far. Copies of a model share their `time`. */
-const growing = new WeakMap<Time, Map<string, number>>();
+/** For each model whose default horizon may still grow, its limit and the ticks of each timer so far. Copies of a model share their `time`. */
+const growing = new WeakMap<Time, { readonly max: number; readonly timers: Map<string, number> }>();
 
 /** The horizon within which a wait of so many ticks can end twice: a lease, and that of the next holder. */
 export function horizonFor({ time, faults }: Pick<Model, 'time' | 'faults'>, wait: number): number {
@@ -50,11 +52,11 @@ export function requireHorizon(
   wait: number,
   timer?: string,
 ): void {
-  const timers = growing.get(model.time);
-  if (timers === undefined || wait >= horizonMax) return;
+  const { timers, max = 0 } = growing.get(model.time) ?? {};
+  if (timers === undefined || wait >= max) return;
   if (timer !== undefined) timers.set(timer, Math.max(wait, timers.get(timer) ?? 0));
   const chain = [...timers.values()].reduce((sum, ticks) => sum + ticks, 0);
-  const needed = Math.min(Math.ceil(horizonFor(model, Math.max(wait, chain / 2))), horizonMax);
+  const needed = Math.min(Math.ceil(horizonFor(model, Math.max(wait, chain / 2))), max);
   if (needed > model.time.horizon!) {
     throw new HorizonNeeded(
       `A process waits for ${wait} ticks, so the check needs a longer horizon.`,
@@ -64,9 +66,9 @@ export function requireHorizon(
 }
 
 /** The model with a default horizon. Until {@link fixHorizon}, a step may ask for a longer one. */
-export function withGrowingHorizon(model: Model, horizon: number): Model {
+export function withGrowingHorizon(model: Model, horizon: number, max = searchedHorizonMax): Model {
   const time = { ...model.time, horizon };
-  growing.set(time, new Map());
+  growing.set(time, { max, timers: new Map() });
   return { ...model, time };
 }
 
@@ -75,13 +77,17 @@ export function fixHorizon({ time }: Model): void {
   growing.delete(time);
 }
 
-/** Runs some work on a model, and again with a default horizon whenever it turns out to need a longer one. */
-export function withDefaultHorizon<Result>(model: Model, work: (model: Model) => Result): Result {
+/** Runs some work on a model, and again with a default horizon whenever it turns out to need a longer one, up to `max` ticks. */
+export function withDefaultHorizon<Result>(
+  model: Model,
+  work: (model: Model) => Result,
+  max?: number,
+): Result {
   if (model.time.timeouts !== 'timed') return work(model);
   const again = (error: unknown): Result => {
     const horizon = horizonAskedBy(error);
     if (horizon === undefined || horizon <= (model.time.horizon ?? 0)) throw error;
-    return withDefaultHorizon(withGrowingHorizon(model, horizon), work);
+    return withDefaultHorizon(withGrowingHorizon(model, horizon, max), work, max);
   };
   try {
     const result = work(model);

@@ -1,0 +1,239 @@
+import { LongRun, type ConfirmedGrowth } from '../../coverage/long-run.ts';
+import type { Pausable } from '../../engine/explore/pausable.ts';
+import { newInference } from '../../engine/system/live-messages.ts';
+import type { StateSlots } from '../../engine/system/state-slots.ts';
+import { suspectedLivelock } from '../../engine/verdict/liveness.ts';
+import { countedEventsOf, countsToward, type RunBound } from '../../engine/verdict/run-bound.ts';
+import type { Trace } from '../../engine/verdict/trace.ts';
+import {
+  endsSearch,
+  verdictOn,
+  type CheckProgress,
+  type PropertyResult,
+} from '../../engine/verdict/verdict.ts';
+import type { Model } from '../../protocol/model.ts';
+import { hasTrait } from '../../protocol/property-scopes.ts';
+import type { AsyncCheckOptions } from '../check.ts';
+import { isCutShort, type SearchOutcome } from '../search.ts';
+import { shortenInSlices } from '../walk/shorten.ts';
+import type { CompletedBound, EarlyTrace, SearchAttempt, Standing } from './attempt.ts';
+import { ExplicitAttempt } from './explicit.ts';
+import { Reached } from './reached.ts';
+import { workOf } from './work.ts';
+
+/** Liveness is decided at each bound up to `boundMax`, and from then on whenever the states have grown by `factor`. */
+const decided = { boundMax: 10, factor: 1.5 };
+/** Once a bound has taken `workMin`, a long run gets `share` of the work, to find out whether that bound can be completed. */
+const doubted = { workMin: 200_000, share: 0.08 };
+
+/**
+ * Checks every run with at most k timeouts and stimuli, for rising k: up to `eventsMax`, or for as long as it gets turns. If
+ * messages or faults alone drive the growth, some k has infinitely many states. Unless the bound was set, it then counts all steps.
+ */
+export class CheapestAttempt implements SearchAttempt {
+  work = 0;
+  localSteps = 0;
+  readonly #model: Model;
+  readonly #options: AsyncCheckOptions;
+  readonly #reached: Reached;
+  readonly #rest = this.#raiseBound();
+  /** The shortened traces, and those that the loop hasn't got yet. */
+  readonly #traces = new Map<string, Trace>();
+  readonly #newTraces: EarlyTrace[] = [];
+  /** The first run that looks like a livelock is the shortest one. */
+  readonly #suspects = new Map<string, PropertyResult>();
+  #search!: ExplicitAttempt;
+  #counts!: RunBound['counts'];
+  /** What the present search has reached within its bound. */
+  #within!: Reached;
+  #completed: CompletedBound | undefined;
+  /** The outcome of the search, unless it is on its way to the next bound. */
+  #outcome: SearchOutcome | undefined;
+  #isShortening = false;
+  /** What grows within the bound that was set. */
+  #growth: ConfirmedGrowth | undefined;
+
+  /** @param reached - Gets what the calm runs reach beyond the bound. */
+  constructor(model: Model, options: AsyncCheckOptions, reached: Reached) {
+    this.#model = model;
+    this.#options = options;
+    this.#reached = reached;
+    this.#begin(countedEventsOf(model));
+  }
+
+  get tables(): StateSlots {
+    return this.#search.tables;
+  }
+
+  get isInSlice(): boolean {
+    return this.#search.isInSlice;
+  }
+
+  advance(): boolean {
+    return this.#rest.next().done !== true;
+  }
+
+  #begin(counts: RunBound['counts']): void {
+    const { processes } = this.#model;
+    const infers =
+      this.#options.search !== 'breadth-first' && processes.every(({ obsolete }) => !obsolete);
+    this.#counts = counts;
+    this.#completed = undefined;
+    this.#within = new Reached(this.#model);
+    this.#search = new ExplicitAttempt(this.#model, {
+      ...this.#options,
+      // An inference of its own gives the same counts whether the bound was set or chosen.
+      inference: infers ? newInference(processes.length) : undefined,
+      order: { counts, isEnough: (max, states) => this.#isEnough(max, states) },
+    });
+  }
+
+  /** Whether to decide the properties at a bound. After a restart, the search passes the lower bounds again. */
+  #isEnough(max: number, states: number): boolean {
+    const last = this.#completed?.bound ?? { max: -1, states: 0 };
+    const isDue = max <= decided.boundMax || states >= decided.factor * last.states;
+    if (max === this.#options.eventsMax || (max > last.max && isDue)) return true;
+    if (max > last.max) this.#within.addSteps(this.tables);
+    return false;
+  }
+
+  *#raiseBound(): Pausable<void> {
+    const { eventsMax, keepGoing } = this.#options;
+    for (;;) {
+      const growth = yield* this.#completeBound();
+      if (growth !== undefined && eventsMax !== undefined) return void (this.#growth = growth);
+      if (growth !== undefined) {
+        this.#begin('steps');
+        continue;
+      }
+      const outcome = (this.#outcome = this.#search.outcome());
+      const { properties, bound, ending } = outcome;
+      for (const { name, trace } of properties) if (trace) yield* this.#shorten(name, trace);
+      const isRefuted = properties.some(
+        ({ name, verdict }) => verdict === 'violated' && endsSearch(this.#model, name),
+      );
+      if (bound === undefined || ending !== 'complete') return;
+      this.#complete(outcome, bound);
+      if (bound.max === eventsMax || (isRefuted && keepGoing !== true)) return;
+      yield;
+      this.#outcome = undefined;
+      this.#within.addSteps(this.tables);
+      this.#search.run.raiseBound();
+    }
+  }
+
+  /** Runs the search up to its next end. Returns early with what grows, if it can never get there. */
+  *#completeBound(): Pausable<ConfirmedGrowth | undefined> {
+    const search = this.#search;
+    let doubt: { max: number; since: number; run?: LongRun } | undefined;
+    for (let hasMore = true; hasMore;) {
+      const { work, localSteps } = search;
+      hasMore = search.advance();
+      this.work += search.work - work;
+      this.localSteps += search.localSteps - localSteps;
+      yield;
+      if (search.isInSlice) continue;
+      for (const { name, trace } of search.newTraces()) yield* this.#shorten(name, trace);
+      const { cheapest, ending } = search.run.search;
+      if (this.#counts === 'steps' || ending !== undefined) continue;
+      const done = search.work + search.localSteps * workOf.computedStep;
+      if (cheapest!.max > (doubt?.max ?? -1)) doubt = { max: cheapest!.max, since: done };
+      const { max: eventsMax, since } = doubt!;
+      if (done - since < doubted.workMin) continue;
+      const run = (doubt!.run ??= new LongRun(this.#model, { eventsMax }));
+      while (!run.isSure && (run.isRising || run.work < doubted.share * (done - since))) {
+        run.advance(workOf.slice);
+        this.work += workOf.slice;
+        // The loop has a long run of its own, which looks for a ceiling.
+        if (run.growth !== undefined && this.#options.eventsMax === undefined) return run.growth;
+        yield;
+      }
+      if (run.isSure) return run.growth;
+    }
+    return undefined;
+  }
+
+  #complete(outcome: SearchOutcome, bound: RunBound): void {
+    const { run } = this.#search;
+    const beyond = run.systemBeyond;
+    // The tables also have the counted steps that leave the bound.
+    this.#within.addSteps(this.tables, (kind) => !countsToward(bound.counts, kind));
+    if (this.#options.eventsMax === undefined) this.#within.addStates(run);
+    if (beyond !== undefined) {
+      this.#reached.addSteps(beyond.stateSlots);
+      this.localSteps += beyond.localSteps;
+      this.work += bound.states * workOf.livenessState + beyond.computed * workOf.calmEntry;
+    }
+    for (const property of outcome.properties)
+      if (property.why !== suspectedLivelock) this.#suspects.delete(property.name);
+      else if (!this.#suspects.has(property.name)) this.#suspects.set(property.name, property);
+    this.#completed = {
+      bound,
+      outcome: this.#withFindings(outcome),
+      reached: new Set(this.#within.names),
+      factor: bound.states / (this.#completed?.bound.states ?? 1),
+    };
+  }
+
+  /** A cheapest path may have needless free steps. Traces with ages lose theirs when they get real times. */
+  *#shorten(name: string, found: Trace): Pausable<void> {
+    if (this.#traces.has(name)) return;
+    const { clocks, properties } = this.#model;
+    const isFinal = clocks?.ages !== undefined || hasTrait(properties[name], 'needsGoalSearch');
+    this.#traces.set(name, found);
+    this.#isShortening = true;
+    const trace = isFinal ? found : yield* shortenInSlices(found, name);
+    this.#isShortening = false;
+    this.#traces.set(name, trace);
+    this.#newTraces.push({ name, trace, isShortest: false });
+  }
+
+  #withFindings(outcome: SearchOutcome): SearchOutcome {
+    const properties = outcome.properties.map((own) => {
+      const trace = this.#traces.get(own.name) ?? own.trace;
+      if (trace === undefined)
+        return own.verdict === 'unknown' ? (this.#suspects.get(own.name) ?? own) : own;
+      const property = this.#model.properties[own.name]!;
+      const verdict = verdictOn(property, true, { complete: false, bounded: true });
+      return { ...own, trace, verdict };
+    });
+    return { ...outcome, properties };
+  }
+
+  newTraces(): readonly EarlyTrace[] {
+    return this.#newTraces.splice(0);
+  }
+
+  progress(): CheckProgress {
+    return this.#search.progress();
+  }
+
+  standing(): Standing {
+    return {
+      states: this.#search.run.search.store.count,
+      completed: this.#completed,
+      hasFinding: this.#isShortening,
+      hasVerdicts: this.#isShortening,
+    };
+  }
+
+  /** If the search is cut short, its outcome has no pass, but names the bound that it has completed. */
+  outcome(ending?: SearchOutcome['ending']): SearchOutcome {
+    const cut = this.#growth === undefined ? ending : 'statesMax';
+    const found = this.#withFindings(this.#outcome ?? this.#search.outcome(cut));
+    const isChosen = this.#options.eventsMax === undefined;
+    if (cut === undefined && !isCutShort(found.ending) && !(isChosen && found.bound)) return found;
+    const bound = this.#completed?.bound;
+    return {
+      ...found,
+      properties: found.properties.map((one) => (one.trace ? one : { ...one, verdict: 'unknown' })),
+      ending: cut ?? (isCutShort(found.ending) ? found.ending : 'stopped'),
+      isExplored: false,
+      bound: bound && { ...bound, isChosen },
+      ...(this.#growth && {
+        hasGivenUp: true,
+        doubts: [{ kind: 'endless bound', what: this.#growth.what, counts: this.#counts }],
+      }),
+    };
+  }
+}
