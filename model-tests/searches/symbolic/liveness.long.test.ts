@@ -175,8 +175,11 @@ describe('Liveness in a symbolic search', () => {
       };
       const result = await withDiagrams(workers(4), options, { lookupsPerSlice: 10 });
       expect(line).toMatch(/^symbolic: deciding strongly, round 1 /);
-      expect([result.ending, result.verdict]).toEqual([ending, 'unknown']);
-      expect(verdictsIn(result)).toEqual(['holds', 'unknown', 'unknown', 'unknown']);
+      expect([result.ending, result.verdict]).toEqual([ending, 'violated']);
+      // A last look at the first states finds the cycles, but proves nothing.
+      const [, ...liveness] = verdictsIn(explicitly(workers(4)));
+      const found = liveness.map((verdict) => (verdict === 'violated' ? verdict : 'unknown'));
+      expect(verdictsIn(result)).toEqual(['holds', ...found]);
     },
   );
 });
