@@ -126,7 +126,7 @@ describe('the reference of the JSON output', () => {
         check,
         ofMutation,
         machine,
-        { symbolic: {}, covering: {}, aging: {}, obsolete: {}, searches: [] },
+        { symbolic: {}, covering: {}, aging: {}, bound: {}, obsolete: {}, searches: [] },
       ],
     ],
     ['### A property of a check', () => check.properties],
