@@ -106,7 +106,9 @@ export const timings: readonly Timing[] = [
       const { agesFirst = false, search, eventsMax } = check.options;
       const isNamed = search === 'breadth-first' || eventsMax !== undefined;
       const workMax = agesFirst && isNamed ? Infinity : workFor.aging;
-      return hasNoEnd(track) || track.work >= workMax || isRefutedInTime(check);
+      return (
+        hasNoEnd(track) || hasTooShortTick(track) || track.work >= workMax || isRefutedInTime(check)
+      );
     },
     share: (check) =>
       check.options.agesFirst === true || outlastsHorizon(trackOf(check, 'aging')!) ? 1 : 0.25,
@@ -261,6 +263,14 @@ function isHopeless(track: TimeTrack): boolean {
   const isFar =
     work > workFor.aging || (work > 2 * workFor.hopelessHorizon && !isEndInSight(track));
   return outlastsHorizon(track) || (isLarge && isFar);
+}
+
+/** Whether aging gives up after half its work, because a longer tick helps more than patience. Programs keep the whole search. */
+function hasTooShortTick(track: TimeTrack): boolean {
+  const { agesFirst, search, eventsMax } = track.check.options;
+  const isLarge = track.work >= workFor.aging / 2 && track.first.standing.states > 1_000_000;
+  const isDefault = agesFirst === true && search === 'auto' && eventsMax === undefined;
+  return isDefault && isLarge && outlastsHorizon(track);
 }
 
 function isSettled(check: TurnLoop): boolean {
