@@ -1,5 +1,8 @@
 #!/usr/bin/env bash
 # Installs the package as its users do, in an empty folder, and uses all that it offers there.
+#
+#   .ci/package-test.sh        packs and publishes this folder
+#   .ci/package-test.sh git    installs the last commit from a git URL
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
@@ -9,34 +12,32 @@ folder=$(mktemp -d)
 examples=$(mktemp -d)
 trap 'rm -rf "$folder" "$examples"' EXIT
 
-main() {
-  local tarball version warnings
-  tarball=$(packed)
-  cp .ci/package-test/* "$folder"
-  cd "$folder"
-  echo '{ "private": true, "type": "module" }' >package.json
+# A larger package probably has something twice.
+readonly bytesMax=15000000
+
+fromGit() {
+  enterProject
+  exits 0 npm install --no-audit --no-fund --save-dev "git+file://$top#$(git -C "$top" rev-parse HEAD)" xstate
+  useEverything
+  exits 0 node --test race.test.cjs
+  echo 'The git URL works.'
+}
+
+fromTarball() {
+  local tarball version warnings changes
+  echo 'Packing and publishing'
+  changes=$(git diff)
+  tarball=$(npm pack --silent --pack-destination "$folder")
+  exits 0 node .ci/mock-release.js "$folder/$tarball"
+  exits 0 test "$changes" = "$(git diff)"
+  exits 0 node_modules/.bin/publint run --strict "$folder/$tarball"
+  exits 0 test "$(tar xzOf "$folder/$tarball" | wc -c)" -le "$bytesMax"
+  enterProject
   # As docs/guide/install.md has it: without a version, npm chooses XState by the peers of the package.
   warnings=$(npm install --loglevel warn --no-audit --no-fund --save-dev "./$tarball" xstate 2>&1 >/dev/null) ||
     warnings+=' It failed.'
   if [[ -n $warnings ]]; then printf 'npm warns those who install the package:\n%s\n' "$warnings"; exit 1; fi
-
-  exits 0 npm publish "./$tarball" --dry-run
-
-  echo 'From the command line'
-  exits 0 npx --no-install faultline check ./spec.ts
-  exits 1 npx --no-install faultline check ./spec.ts --losses 1 --save traces
-  exits 1 npx --no-install faultline replay traces/questions.answered.json
-  exits 0 npx --no-install faultline check two-phase-commit --size tiny
-  exits 0 npx --no-install faultline list
-  exits 0 npx --no-install faultline lab ./spec.ts --out lab
-  exits 0 test -s lab/whole.js -a -s lab/own/spec.js
-  exits 0 node -e "require('node:assert').equal(require('./lab/specs.json')[0].module, 'own/spec.js')"
-
-  echo 'From a program'
-  exits 0 node use.mjs
-  exits 0 "$top/node_modules/.bin/tsc" --ignoreConfig --noEmit --strict --module nodenext \
-    --target es2022 --allowImportingTsExtensions --typeRoots node_modules/@types typed.ts
-  exits 0 "$top/node_modules/.bin/tsc" --ignoreConfig --noEmit --strict --module nodenext --target es2022 race-types.cts
+  useEverything
 
   echo 'With Jest'
   npm install --silent --no-audit --no-fund jest@30 fast-check@4
@@ -73,15 +74,28 @@ main() {
   echo 'The package works.'
 }
 
-# packed: makes the tarball and prints its name.
-packed() {
-  if [[ -z ${CI:-} ]]; then npm pack --silent --pack-destination "$folder" | tail -n 1; return; fi
-  # A clean clone has just been built. Packing a copy leaves package.json as it is for the steps that run meanwhile.
-  mkdir -p "$folder/package/node_modules"
-  cp -r node_modules/xstate-oldest "$folder/package/node_modules"
-  cp -r .github dist docs specs LICENSE README.md CHANGELOG.md "$folder/package"
-  node .scripts/published-package.js write "$folder/package/package.json"
-  npm pack --silent --ignore-scripts --pack-destination "$folder" "$folder/package" | tail -n 1
+enterProject() {
+  cp .ci/package-test/* "$folder"
+  cd "$folder"
+  echo '{ "private": true, "type": "module" }' >package.json
+}
+
+# useEverything: the commands, the lab, the library and its types.
+useEverything() {
+  echo 'From the command line'
+  exits 0 npx --no-install faultline check ./spec.ts
+  exits 1 npx --no-install faultline check ./spec.ts --losses 1 --save traces
+  exits 1 npx --no-install faultline replay traces/questions.answered.json
+  exits 0 npx --no-install faultline check two-phase-commit --size tiny
+  exits 0 npx --no-install faultline list
+  exits 0 npx --no-install faultline lab ./spec.ts --out lab
+  exits 0 test -s lab/whole.js -a -s lab/own/spec.js
+  exits 0 node -e "require('node:assert').equal(require('./lab/specs.json')[0].module, 'own/spec.js')"
+
+  echo 'From a program'
+  exits 0 node use.mjs
+  exits 0 "$top/node_modules/.bin/tsc" --ignoreConfig --noEmit --strict --module nodenext \
+    --target es2022 --allowImportingTsExtensions --typeRoots node_modules/@types typed.ts race-types.cts
 }
 
 # examplesCompile: all of the package's declarations, and the examples in the guides.
@@ -110,7 +124,7 @@ withPnpm() {
   cp ../spec.ts .
   echo '{ "private": true, "type": "module" }' >package.json
   exits 0 "${pnpm[@]}" "$folder"/faultline-*.tgz xstate
-  exits 0 "$top/node_modules/.bin/tsc" --ignoreConfig --noEmit --strict --module nodenext --target es2022 spec.ts
+  exits 0 "$top/node_modules/.bin/tsc" --ignoreConfig --noEmit --strict --skipLibCheck --module nodenext --target es2022 spec.ts
   exits 0 node_modules/.bin/faultline check ./spec.ts
   exits 0 "${pnpm[@]}" xstate@5.19.0
   exits 0 node_modules/.bin/faultline check ./spec.ts
@@ -146,4 +160,4 @@ exits() {
   exit 1
 }
 
-main
+if [[ ${1:-} == git ]]; then fromGit; else fromTarball; fi

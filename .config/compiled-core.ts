@@ -5,7 +5,7 @@
 import { execFileSync } from 'node:child_process';
 import { join, relative, sep } from 'node:path';
 import type { Plugin } from 'vitest/config';
-import { firstWithHost, layers } from '../model-tests/support/layer-table.ts';
+import { firstWithHost, layers } from './layers.ts';
 import { packageFolder } from '../src/package-files.ts';
 
 /** Where the compiled modules are. Vitest leaves all files in `node_modules` to Node. */
@@ -39,8 +39,8 @@ export function useCompiledCore(): Plugin {
   };
 }
 
-/** Compiles the modules. Vitest calls this before the first test of each project that uses them. */
+/** Vitest calls this before the first test of a project. The build has its own process, where no import leads to the old core. */
 export function setup(): void {
-  const argv = ['--import', 'tsx', '.scripts/build.ts', '--core'];
+  const argv = ['--import', 'tsx', '.scripts/build-for-tests.ts'];
   execFileSync(process.execPath, argv, { cwd: packageFolder, stdio: 'inherit' });
 }

@@ -1,10 +1,4 @@
-import {
-  engineLayers,
-  firstWithHost,
-  labFolders,
-  layers,
-  packagesOfFew,
-} from '../model-tests/support/layer-table.ts';
+import { engineLayers, firstWithHost, labFolders, layers, packagesOfFew } from './layers.ts';
 
 const inSrc = (name) => `src/${name}`;
 const pattern = (path) => `^${path.replaceAll('.', '\\.')}`;
@@ -62,9 +56,9 @@ const excluded = {
   any: [],
 };
 
-/** The parts of tests that tune a search, or call the code of the lab or the help. Like tests themselves, they may import anything. */
+/** The parts of tests that tune a search, or call the code of the build, the lab or the help. Like tests themselves, they may import anything. */
 const testParts =
-  '^model-tests/(honest-verdicts/no-false-pass/.*-rows|interfaces/docs/(command|attempts)-page|support/(every-lesson|openings|task-solutions)|searches/(symbolic/(comparison|random-liveness)|turns/turns-comparison)|compared-with/naive-checker/featured-protocols)\\.ts$';
+  '^model-tests/(honest-verdicts/no-false-pass/.*-rows|interfaces/cli/support/built|interfaces/docs/(command|attempts|layer)-page|support/(every-lesson|lab-browser|openings|results|task-solutions)|searches/(symbolic/(comparison|random-liveness)|turns/turns-comparison)|compared-with/naive-checker/featured-protocols)\\.ts$';
 
 const ofLayers = rows.flatMap(({ path, imports, packages }) => {
   const from = { path: pattern(path), pathNot: [tests, testParts] };
@@ -155,7 +149,7 @@ export default {
     tsConfig: { fileName: 'tsconfig.json' },
     enhancedResolveOptions: {
       exportsFields: ['exports'],
-      conditionNames: ['source', 'import', 'node', 'types', 'default'],
+      conditionNames: ['faultline-source', 'import', 'node', 'types', 'default'],
       extensions: ['.ts', '.tsx', '.js', '.d.ts'],
     },
   },

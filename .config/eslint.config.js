@@ -7,7 +7,7 @@ import tseslint from 'typescript-eslint';
 const code = ['{src,specs,model-tests,.config,.ci,.scripts}/**/*.{ts,tsx}'];
 const tests = ['**/*.{test,test-d,fixture}.ts', 'model-tests/**/*.ts'];
 const core = [
-  'src/!(package-files|portable|embedded-scripts|terminal|exit|failure).ts',
+  'src/!(package-files|clone-build|portable|embedded-scripts|terminal|exit|failure).ts',
   'src/!(cli|load|closures|docgen|races|programs|runtime|testing|lab)/**/*.ts',
 ];
 const configs = ['**/*.config.{js,ts}', 'docs/.vitepress/**'];
@@ -68,11 +68,10 @@ const shape = {
   ],
 };
 
-/** What the presets leave out, and where they are too strict for this code. */
-const typed = {
+/** What the presets leave out, and where they are too strict for this code. The rules that need types are in oxlint.jsonc. */
+const typeScript = {
   '@typescript-eslint/ban-ts-comment': ['error', { 'ts-expect-error': 'allow-with-description' }],
   '@typescript-eslint/consistent-type-imports': ['error', { disallowTypeAnnotations: false }],
-  '@typescript-eslint/dot-notation': 'error',
   '@typescript-eslint/no-import-type-side-effects': 'error',
   '@typescript-eslint/no-inferrable-types': 'error',
   '@typescript-eslint/no-unused-vars': [
@@ -80,20 +79,6 @@ const typed = {
     { argsIgnorePattern: '^_', ignoreRestSiblings: true },
   ],
   '@typescript-eslint/prefer-function-type': 'error',
-  '@typescript-eslint/prefer-includes': 'error',
-  '@typescript-eslint/prefer-nullish-coalescing': 'error',
-  '@typescript-eslint/prefer-optional-chain': 'error',
-  '@typescript-eslint/prefer-string-starts-ends-with': 'error',
-  '@typescript-eslint/require-await': 'off',
-  '@typescript-eslint/restrict-template-expressions': [
-    'error',
-    { allowNumber: true, allowBoolean: true },
-  ],
-  // A `default` counts: `unreachable(value)` in it is refused by the compiler if a case is missing.
-  '@typescript-eslint/switch-exhaustiveness-check': [
-    'error',
-    { considerDefaultExhaustiveForUnions: true },
-  ],
 };
 
 /** Every test runs, in every run. */
@@ -104,6 +89,11 @@ const noSwitches = {
       selector: `MemberExpression[property.name=/^(only|skip|todo)$/][${runner}.name=/^(it|test|describe|suite|bench)$/]`,
       message: 'Every test runs.',
     })),
+    {
+      selector: 'MemberExpression[property.name="concurrent"][object.name=/^(it|test|describe)$/]',
+      message:
+        "Concurrent tests share one count of assertions, so Vitest can't require one of each.",
+    },
   ],
 };
 
@@ -224,27 +214,16 @@ const noFunctionText = {
   },
 };
 
-/** Whoever takes the clock away has to name it, and to put its methods back afterwards. */
+/** Whoever takes the clock away has to name it. */
 const clockInReach = {
   'no-restricted-globals': 'off',
   'no-restricted-properties': 'off',
-  '@typescript-eslint/unbound-method': 'off',
 };
 
-/** Where code is made of text, for one layout of the state: the inner loops. Other threads receive its text. One test runs a proposed line. */
-const codeGenerators = [
-  'src/coverage/growth.long.test.ts',
-  'src/engine/system/decision-tree.ts',
-  'src/engine/system/decision-tree.test.ts',
-  'src/engine/threads/round-worker.ts',
-];
-
-/** Rules about one size or one type that get in the way of a table of test cases. */
+/** Rules that get in the way of a table of test cases. */
 const relaxedInTests = {
   complexity: 'off',
   'no-template-curly-in-string': 'off',
-  '@typescript-eslint/no-unsafe-assignment': 'off',
-  '@typescript-eslint/unbound-method': 'off',
 };
 
 export default defineConfig(
@@ -266,14 +245,8 @@ export default defineConfig(
   { files: ['docs/**/*.ts'], languageOptions: { parser: tseslint.parser } },
   {
     files: code,
-    extends: [tseslint.configs.recommendedTypeChecked],
-    languageOptions: {
-      parserOptions: {
-        project: ['tsconfig.json', 'src/lab/tsconfig.json'],
-        tsconfigRootDir: `${import.meta.dirname}/..`,
-      },
-    },
-    rules: typed,
+    extends: [tseslint.configs.recommended],
+    rules: typeScript,
   },
   { files: ['specs/**/*.ts'], ignores: tests, rules: plainSpecs },
   { files: ['**/*.test.ts'], rules: noSwitches },
@@ -281,6 +254,9 @@ export default defineConfig(
   {
     files: core,
     ignores: [...tests, 'src/engine/functions/function-source.ts'],
+    languageOptions: {
+      parserOptions: { project: 'tsconfig.json', tsconfigRootDir: `${import.meta.dirname}/..` },
+    },
     plugins: { faultline: { rules: { 'no-function-text': noFunctionText } } },
     rules: { 'faultline/no-function-text': 'error' },
   },
@@ -290,15 +266,6 @@ export default defineConfig(
   {
     files: ['src/engine/explore/kernel/{arrange,cycles,expand,rounds,state,table,tests}.ts'],
     rules: { 'max-depth': 'off', 'max-params': 'off' },
-  },
-  { files: codeGenerators, rules: { '@typescript-eslint/no-implied-eval': 'off' } },
-  // XState's own types hold `any`, so handing one of them on looks unsafe where it is not.
-  {
-    files: [
-      'src/{engine/functions,engine/statechart,engine/reference,machine}/**/*.ts',
-      'src/engine/xstate.ts',
-    ],
-    rules: { '@typescript-eslint/no-unsafe-argument': 'off' },
   },
   { files: tests, rules: relaxedInTests },
   { files: ['**/*.test-d.ts'], rules: { '@typescript-eslint/no-unused-vars': 'off' } },

@@ -1,16 +1,11 @@
 // What the package's JavaScript is made of. See docs/how-it-works/build.md.
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, isAbsolute, join, relative, sep } from 'node:path';
+import { transform } from 'esbuild';
 import type { BuildOptions, ChunkingContext, OutputOptions, Plugin } from 'rolldown';
 import { compiledKernel } from '../.scripts/compiled-kernel.js';
 import { embedScripts } from '../src/cli/lab/embed-scripts.ts';
-import {
-  addressedModules,
-  ownFolder,
-  packageFolder,
-  watchingModules,
-} from '../src/package-files.ts';
-import { coreFolder, isCoreModule } from './compiled-core.ts';
+import { addressedModules, packageFolder, watchingModules } from '../src/package-files.ts';
 
 /** The modules of `src` that `package.json` names, and the one that builds the lab. */
 const entries = [
@@ -28,7 +23,7 @@ const testedModules = ['cli/command-line', 'failure', 'cli/progress'];
 const checkModules = ['cli/commands/check', 'exports/for-specs'];
 
 /** What loads before a command has chosen its XState, or must not be in the files of a check. */
-const earlyModules = ['cli/main', 'cli/help', 'cli/terminal', 'package-files'];
+const earlyModules = ['cli/main', 'cli/start', 'cli/help', 'cli/terminal', 'package-files'];
 
 /** The packages of which Faultline needs only a small part. The others are installed with it. */
 const bundledPackages = /^(?:zod|@lezer)(?:\/|$)/;
@@ -55,14 +50,17 @@ const shared = {
   },
 } satisfies BuildOptions;
 
-/** The bundles of the package, for an output folder: its ES modules, its specs, and what tests need as CommonJS. */
-export function bundles(dir: string): BuildOptions[] {
-  const output = {
-    dir,
-    minifyInternalExports: false,
-    // The declarations have the docstrings.
-    comments: { jsdoc: false },
-  } satisfies OutputOptions;
+const output = {
+  minifyInternalExports: false,
+  // The declarations have the docstrings.
+  comments: { jsdoc: false },
+} satisfies OutputOptions;
+
+/** Charts show the names of functions, which a joined file would number. */
+const separateFiles = { ...output, preserveModules: true, preserveModulesRoot: packageFolder };
+
+/** The ES modules of the library and the commands, with their copies of esbuild and XState. */
+export function codeBundles(): BuildOptions[] {
   return [
     {
       ...shared,
@@ -70,25 +68,30 @@ export function bundles(dir: string): BuildOptions[] {
         ...withOutputNames([...entries, ...addressedModules, ...testedModules].map(sourceFile)),
         testing: sourceFile('testing/module-entry'),
       },
-      plugins: [embedCode(), forbidCycles(), writeLicenses()],
+      plugins: [embedCode(), forbidCycles(), copyEsbuild(), writeLicenses()],
       output: { ...output, ...splitInto('js', chooseChunk()) },
     },
-    {
-      ...shared,
-      input: withOutputNames(specFiles()),
-      // Charts show the names of functions, which a joined file would number.
-      output: { ...output, preserveModules: true, preserveModulesRoot: packageFolder },
-    },
+    oldestXStateBundle(),
+  ];
+}
+
+/** The ES modules of the specs. */
+export function specsBundle(): BuildOptions {
+  return {
+    ...shared,
+    input: withOutputNames(specFiles()),
+    plugins: [forbidUnwatchedImports()],
+    output: separateFiles,
+  };
+}
+
+/** The specs and the library for Jest. */
+export function commonJsBundles(): BuildOptions[] {
+  return [
     {
       ...shared,
       input: withOutputNames(specFiles().filter((file) => /[\\/](?:spec|role)\.ts$/.test(file))),
-      output: {
-        ...output,
-        preserveModules: true,
-        preserveModulesRoot: packageFolder,
-        format: 'cjs',
-        entryFileNames: '[name].cjs',
-      },
+      output: { ...separateFiles, format: 'cjs', entryFileNames: '[name].cjs' },
     },
     {
       ...shared,
@@ -98,7 +101,7 @@ export function bundles(dir: string): BuildOptions[] {
           ['index', 'exports/for-specs', 'testing/index', 'testing/races-only'].map(sourceFile),
         ),
       },
-      plugins: [embedCode(), forbidCycles(), requireLazily(), declareCommonJs()],
+      plugins: [embedCode(), forbidCycles(), requireLazily(), declareCommonJs(), compact()],
       output: {
         ...output,
         ...splitInto('cjs', (file) => (isPlaced(file) ? outputName(file) : undefined)),
@@ -110,17 +113,32 @@ export function bundles(dir: string): BuildOptions[] {
   ];
 }
 
-/** The core with a file for each module, for the slow tests. */
-export function coreModules(): BuildOptions {
-  const files = readdirSync(ownFolder, { recursive: true, encoding: 'utf8' }).map((path) =>
-    join(ownFolder, path),
-  );
+/** Compiles modules of `src` into a folder, with a file for each and with all their exports. */
+export function separateModules(files: readonly string[], dir: string): BuildOptions {
   return {
     ...shared,
-    input: withOutputNames(files.filter(isCoreModule)),
+    input: withOutputNames(files),
     treeshake: false,
     plugins: [embedCode()],
-    output: { dir: coreFolder, preserveModules: true, preserveModulesRoot: packageFolder },
+    output: { dir, preserveModules: true, preserveModulesRoot: packageFolder },
+  };
+}
+
+/** The XState that `src/load/own-xstate.ts` loads. Its package has five builds, and this is one of them. */
+function oldestXStateBundle(): BuildOptions {
+  const folder = join(packageFolder, 'node_modules/xstate-oldest/dist');
+  const names = readdirSync(folder).flatMap(
+    (file) => /^(xstate(?:-\w+)?)\.esm\.js$/.exec(file)?.[1] ?? [],
+  );
+  const manifest = readFileSync(join(folder, '../package.json'), 'utf8');
+  const { version } = JSON.parse(manifest) as { readonly version: string };
+  return {
+    ...shared,
+    plugins: [
+      addFiles({ 'xstate-oldest/package.json': JSON.stringify({ version, type: 'module' }) }),
+    ],
+    input: Object.fromEntries(names.map((name) => [name, join(folder, `${name}.esm.js`)])),
+    output: { ...output, preserveModules: true, entryFileNames: 'xstate-oldest/[name].js' },
   };
 }
 
@@ -210,6 +228,43 @@ function forbidCycles(): Plugin {
   };
 }
 
+/** An edit of a file outside `specs/` wouldn't start a new build of the specs. */
+function forbidUnwatchedImports(): Plugin {
+  return {
+    name: 'forbid unwatched imports',
+    moduleParsed({ id, importedIds, dynamicallyImportedIds }) {
+      const outside = [...importedIds, ...dynamicallyImportedIds].find(
+        (file) => isAbsolute(file) && !/^specs\/|node_modules\//.test(outputName(file)),
+      );
+      if (outside === undefined) return;
+      this.error(
+        `"${id}" imports "${outside}". Move that file into specs/, or import '#faultline'.`,
+      );
+    },
+  };
+}
+
+/** Copies the part of esbuild that starts its program, so that the package needn't depend on esbuild's install script. */
+function copyEsbuild(): Plugin {
+  const main = readFileSync(join(packageFolder, 'node_modules/esbuild/lib/main.js'), 'utf8');
+  return addFiles({
+    'esbuild/package.json': '{ "type": "commonjs" }\n',
+    // To say which platform is missing, esbuild looks beside its package.
+    'esbuild/lib/main.js': main.replaceAll('require.resolve("esbuild")', '__filename'),
+  });
+}
+
+function addFiles(files: Readonly<Record<string, string>>): Plugin {
+  return {
+    name: 'add files',
+    generateBundle() {
+      for (const [fileName, source] of Object.entries(files)) {
+        this.emitFile({ type: 'asset', fileName, source });
+      }
+    },
+  };
+}
+
 function writeLicenses(): Plugin {
   return {
     name: 'write licenses',
@@ -217,8 +272,10 @@ function writeLicenses(): Plugin {
       const names = [...this.getModuleIds()].flatMap(
         (file) => /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file.replaceAll(sep, '/'))?.[1] ?? [],
       );
-      const sections = [...new Set(names)].sort().map((name) => {
-        const license = readFileSync(join(packageFolder, 'node_modules', name, 'LICENSE'), 'utf8');
+      const sections = [...new Set([...names, 'esbuild', 'xstate-oldest'])].sort().map((name) => {
+        const folder = join(packageFolder, 'node_modules', name);
+        const file = readdirSync(folder).find((one) => one.startsWith('LICENSE')) ?? 'LICENSE';
+        const license = readFileSync(join(folder, file), 'utf8');
         return `## ${name}\n\n${license}`;
       });
       const source = ['# Packages that are built into this one\n', ...sections].join('\n');
@@ -238,7 +295,26 @@ function requireLazily(): Plugin {
   };
 }
 
-/** Declares the CommonJS entry by the types of the ES module, of which it may only import types. */
+/** Shortens the second copy of the library. Names stay for stack traces, and lines stay short, because Node prints the line that throws. */
+function compact(): Plugin {
+  const options = {
+    minifyWhitespace: true,
+    minifySyntax: true,
+    target: 'es2022',
+    lineLimit: 200,
+    charset: 'utf8',
+  } as const;
+  return {
+    name: 'compact',
+    async generateBundle(_options, files) {
+      for (const file of Object.values(files)) {
+        if (file.type === 'chunk') file.code = (await transform(file.code, options)).code;
+      }
+    },
+  };
+}
+
+/** Declares the CommonJS entries by the types of the ES modules. Before TypeScript 5.8, they may only import types from those. */
 function declareCommonJs(): Plugin {
   return {
     name: 'declare CommonJS',
@@ -252,6 +328,8 @@ function declareCommonJs(): Plugin {
         ...values.map((name) => `export declare const ${name}: typeof testing.${name};`),
         ...classes.map((name) => `export type ${name} = testing.${name};`),
       ];
+      const source = "export * from './index.js';\n";
+      this.emitFile({ type: 'asset', fileName: 'src/index.d.cts', source });
       this.emitFile({ type: 'asset', fileName: 'testing.d.cts', source: `${lines.join('\n')}\n` });
     },
   };

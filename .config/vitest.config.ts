@@ -1,30 +1,22 @@
-import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { compiledKernel } from '../.scripts/compiled-kernel.js';
 import { useCompiledCore } from './compiled-core.ts';
 
-// `source` makes `#faultline` and `faultline` mean src/, so the tests need no build.
+// `faultline-source` makes `#faultline` and `faultline` mean src/, so the tests need no build.
 // With `module`, Vitest would load another copy of XState than the compiled core does.
-const conditions = ['source', 'node', 'development|production'];
-/** Vitest doesn't pass `--exclude=GLOB` on to projects, and the jobs of `.ci/run` are divided by it. */
-const excluded = process.argv.flatMap((argument) => /^--exclude=(.+)/.exec(argument)?.[1] ?? []);
-const ignored = ['**/node_modules/**', '**/dist/**', ...excluded];
+const conditions = ['faultline-source', 'node', 'development|production'];
+const ignored = ['**/node_modules/**', '**/dist/**'];
 /** The parts, and the main protocols in their smallest size. */
 const quickTests = [
   'src/**/*.test.ts',
   'specs/results.test.ts',
-  'model-tests/searches/mutants/mutate.test.ts',
+  'model-tests/model-based/*.test.ts',
   'model-tests/saved-formats/saved-schedules.test.ts',
 ];
 const modelTests = ['specs/**/*.test.ts', 'model-tests/**/*.test.ts'];
 const longTests = '**/*.long.test.ts';
-
-/** `npm test` leaves them out, but `npm test -- model-tests/compared-with/naive-checker` runs them. */
-const quickMeansModels =
-  process.argv.includes('quick') &&
-  process.argv.some((argument) => /^(specs|model-tests)\b/.test(argument));
 
 /** The files that take longest, in this order: one of them left for the end would run alone. */
 const slowest = [
@@ -65,9 +57,7 @@ class SlowFirst extends BaseSequencer {
 }
 
 /** The inner loops of a search in WebAssembly. In TypeScript, tests take up to twice as long. */
-const kernelIntegers = existsSync('node_modules/assemblyscript')
-  ? [...(await compiledKernel())]
-  : 0;
+const kernelIntegers = [...(await compiledKernel())];
 
 /** In milliseconds. Only a test that hangs takes so long, however busy the machine is. */
 const testTimeout = 20 * 60_000;
@@ -84,62 +74,62 @@ const v8Flags = [
   ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=1000000'] : []),
 ];
 
-/** A project whose files share the modules that a worker loads: a fresh set for each costs a minute. */
-function sharing(name: string, include: string[], exclude: readonly string[] = []) {
+const root = fileURLToPath(new URL('..', import.meta.url));
+
+type Project = TestProjectInlineConfiguration;
+
+/** A project doesn't extend the root, because it would then prefer the root's `maxWorkers` to that of the command line. */
+function defineTests(test: NonNullable<Project['test']>): Project {
   return {
-    extends: true as const,
+    root,
+    resolve: { conditions },
+    ssr: { resolve: { conditions } },
+    define: { kernelIntegers },
     test: {
-      name,
-      include,
-      exclude: [...ignored, longTests, ...exclude],
+      pool: 'forks',
+      // Files share the modules that a worker loads: a fresh set for each costs a minute.
       isolate: false,
+      execArgv: v8Flags,
+      // What is compiled for the quick tests need not be compiled again for the long ones.
+      experimental: { fsModuleCache: true },
+      tags: [{ name: 'slow', description: '`.ci/run` leaves these tests to `.ci/run all`.' }],
+      setupFiles: ['model-tests/support/fixed-seed.ts'],
+      // By default, what a test polls has to come within a second, which it may not on a busy machine.
+      expect: { requireAssertions: true, poll: { timeout: 120_000 } },
       testTimeout,
       hookTimeout: testTimeout,
+      ...test,
     },
   };
 }
 
-function withCompiledCore(project: TestProjectInlineConfiguration): TestProjectInlineConfiguration {
-  const test = { ...project.test, globalSetup: ['.config/compiled-core.ts'] };
-  return { ...project, plugins: [useCompiledCore()], test };
+function defineSlowerTests(test: NonNullable<Project['test']>): Project {
+  const project = defineTests({ ...test, globalSetup: ['.config/compiled-core.ts'] });
+  return { ...project, plugins: [useCompiledCore()] };
 }
 
 export default defineConfig({
-  root: fileURLToPath(new URL('..', import.meta.url)),
-  resolve: { conditions },
-  ssr: { resolve: { conditions } },
-  define: { kernelIntegers },
+  root,
   test: {
-    pool: 'forks',
-    // The projects inherit this value, and would prefer it to that of the command line.
-    ...(process.argv.some((argument) => argument.startsWith('--maxWorkers'))
-      ? {}
-      : { maxWorkers: 2 }),
-    execArgv: v8Flags,
-    // What is compiled for the quick tests need not be compiled again for the long ones.
-    experimental: { fsModuleCache: true },
+    maxWorkers: 2,
+    silent: 'passed-only',
     sequence: { sequencer: SlowFirst },
-    tags: [{ name: 'slow', description: '`.ci/run` leaves these tests to `.ci/run all`.' }],
-    setupFiles: ['model-tests/support/fixed-seed.ts'],
-    // By default, what a test polls has to come within a second, which it may not on a busy machine.
-    expect: { poll: { timeout: 120_000 } },
     coverage: { provider: 'v8', include: ['src/**/*.ts'], exclude: ['**/*.test.ts'] },
     projects: [
-      sharing('quick', quickMeansModels ? [...quickTests, ...modelTests] : quickTests),
-      withCompiledCore(sharing('models', modelTests, quickTests)),
-      withCompiledCore({
-        extends: true,
-        test: {
-          name: 'long',
-          include: [longTests],
-          exclude: ignored,
-          // Each file runs in a process of its own: together, they need more memory than one may have.
-          isolate: true,
-          // Node limits its heap to 4 GB. The largest of the published models needs most of it.
-          execArgv: ['--max-old-space-size=6144'],
-          testTimeout,
-          hookTimeout: testTimeout,
-        },
+      defineTests({ name: 'quick', include: quickTests, exclude: [...ignored, longTests] }),
+      defineSlowerTests({
+        name: 'models',
+        include: modelTests,
+        exclude: [...ignored, longTests, ...quickTests],
+      }),
+      defineSlowerTests({
+        name: 'long',
+        include: [longTests],
+        exclude: ignored,
+        // Each file runs in a process of its own: together, they need more memory than one may have.
+        isolate: true,
+        // Node limits its heap to 4 GB. The largest of the published models needs most of it.
+        execArgv: [...v8Flags, '--max-old-space-size=6144'],
       }),
     ],
   },

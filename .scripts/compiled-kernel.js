@@ -1,7 +1,9 @@
+import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 
 const folder = fileURLToPath(new URL('../src/engine/explore/kernel/', import.meta.url));
 const cache = fileURLToPath(new URL('../node_modules/.cache/faultline-kernel/', import.meta.url));
@@ -41,15 +43,13 @@ export async function compiledKernel() {
   const key = JSON.stringify([version, flags, ...sources]);
   const file = `${cache}${createHash('sha256').update(key).digest('hex').slice(0, 16)}.wasm`;
   if (existsSync(file)) return readFileSync(file);
-  const { main } = await import('assemblyscript/asc');
-  const { error, stderr } = await main(flags, {
-    readFile: (name) => sources.get(name) ?? null,
-    writeFile: (_, code) => {
-      mkdirSync(cache, { recursive: true });
-      writeFileSync(file, code);
-    },
-    listFiles: () => [],
+  const compiler = fileURLToPath(new URL('run-assemblyscript.js', import.meta.url));
+  const running = promisify(execFile)(process.execPath, [compiler, ...flags], {
+    encoding: 'buffer',
   });
-  if (error) throw new Error(`${stderr}`, { cause: error });
-  return readFileSync(file);
+  running.child.stdin.end(JSON.stringify([...sources]));
+  const { stdout } = await running;
+  mkdirSync(cache, { recursive: true });
+  writeFileSync(file, stdout);
+  return stdout;
 }

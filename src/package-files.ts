@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 // The bundler moves other modules, but keeps this one in its place.
@@ -21,6 +22,9 @@ export const packageFolder = fileURLToPath(
   new URL(isSource ? '..' : '../..', ownFolderUrl),
 ).replace(/[\\/]$/, '');
 
+/** The folder of the build, even if Faultline runs from its sources. */
+export const buildFolder = join(packageFolder, 'dist');
+
 /** The modules that are started or imported by their address. The bundler keeps a file for each. */
 export const addressedModules = [
   'index',
@@ -34,6 +38,7 @@ export const addressedModules = [
   'cli/project/typedoc-worker',
   'load/project/types-worker',
   'cli/run-child',
+  'cli/start',
   'cli/watched-check',
 ] as const;
 

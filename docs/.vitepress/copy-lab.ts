@@ -1,19 +1,20 @@
-import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { loadLab } from '../../src/cli/lab/archive.ts';
+import { withWholeScript } from '../../src/cli/lab/whole-script.ts';
 import { headerHtml } from '../../src/pictures/header.ts';
 import { storyPlace } from '../../src/pictures/network/player-page.ts';
 
 // Puts the lab beside the pages, whose interactive figures load it from there, and links it to the site.
 const lab = 'docs/public/lab';
 rmSync(lab, { recursive: true, force: true });
-cpSync('dist/lab', lab, { recursive: true });
-replaceIn('index.html', '</head>', '<meta name="faultline-docs" content="../"></head>');
-for (const story of readdirSync(`${lab}/stories`)) {
-  const linked = headerHtml({ ...storyPlace, site: '../../' });
-  replaceIn(`stories/${story}`, headerHtml(storyPlace), linked);
+for (const [path, text] of await withWholeScript(await loadLab())) {
+  mkdirSync(dirname(`${lab}/${path}`), { recursive: true });
+  writeFileSync(`${lab}/${path}`, path.endsWith('.html') ? linkToSite(path, text) : text);
 }
 
-function replaceIn(page: string, old: string, replacement: string): void {
-  const text = readFileSync(`${lab}/${page}`, 'utf8');
-  if (!text.includes(old)) throw new Error(`The lab's ${page} is outdated. Run: npm run build`);
-  writeFileSync(`${lab}/${page}`, text.replace(old, replacement));
+function linkToSite(path: string, page: string): string {
+  return path.startsWith('stories/')
+    ? page.replace(headerHtml(storyPlace), headerHtml({ ...storyPlace, site: '../../' }))
+    : page.replace('</head>', '<meta name="faultline-docs" content="../"></head>');
 }

@@ -19,7 +19,7 @@ const {
   only,
   workers = 1,
 } = JSON.parse(process.argv[2]);
-// As in src/cli/main.ts. XState alone runs as in any program.
+// As in src/cli/start.ts. XState alone runs as in any program.
 let hasHighBudget = process.versions.node.startsWith('20.') && shape !== 'plain loop';
 if (hasHighBudget) setFlagsFromString('--interrupt-budget=1000000');
 setFlagsFromString('--no-allocation-site-pretenuring');

@@ -33,7 +33,7 @@ interface Measured {
 }
 
 async function startStore(clients: number): Promise<Measured> {
-  const options = { parameters: { clients }, electionMs: 1000, patienceMs: 2000, isSource: false };
+  const options = { parameters: { clients }, electionMs: 1000, patienceMs: 2000 };
   const cluster = await StoreCluster.start(options);
   return {
     write: async (client, key, value) => cluster.clients[client]?.({ key, value }),

@@ -7,7 +7,13 @@ import { packageFolder } from '../../src/package-files.ts';
 it('gives each file of the long tests to exactly one slow job of .ci/run', () => {
   const script = readFileSync(join(packageFolder, '.ci/run'), 'utf8');
   const jobs = [...script.matchAll(/longTests '[\w-]+' 'slow' (.*) ;;/g)];
-  const files = jobs.flatMap(([, words = '']) => listFiles(words.replaceAll("'", '').split(' ')));
+  const [helper] = /^testFiles\(\).*/m.exec(script)!;
+  const files = jobs.flatMap(([, words]) => {
+    const options = { cwd: packageFolder, encoding: 'utf8' } as const;
+    return listFiles(
+      execFileSync('bash', ['-c', `${helper}; echo -n ${words}`], options).split(' '),
+    );
+  });
   expect(files.sort()).toEqual(listFiles([]).sort());
 });
 

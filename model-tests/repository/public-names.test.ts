@@ -42,7 +42,7 @@ function listExports(): string {
   const files = entryFiles();
   const program = ts.createProgram([...files.values()], {
     module: ts.ModuleKind.NodeNext,
-    customConditions: ['source'],
+    customConditions: ['faultline-source'],
     allowImportingTsExtensions: true,
     noLib: true,
     types: [],
@@ -65,10 +65,10 @@ function listExports(): string {
 /** The source file of each entry point in `package.json`, with one for each bundled spec. */
 function entryFiles(): ReadonlyMap<string, string> {
   const { exports } = JSON.parse(read('package.json')) as {
-    readonly exports: Record<string, { readonly source?: string }>;
+    readonly exports: Record<string, { readonly 'faultline-source'?: string }>;
   };
   return new Map(
-    Object.entries(exports).flatMap(([path, { source }]) => {
+    Object.entries(exports).flatMap(([path, { 'faultline-source': source }]) => {
       if (source === undefined) return [];
       const ids = path.includes('*') ? everySpec.map(({ id }) => id) : [''];
       return ids.map((id) => [

@@ -1,7 +1,6 @@
 // @module-tag slow
 import { expect, it } from 'vitest';
 import { isInstalled } from '../compared-with/real-servers/server-process.ts';
-import { typeScriptArguments } from '../support/built-package.ts';
 import { survive } from './outages.ts';
 
 // The long form has 64 kills and two outages of 130 s: node --import tsx model-tests/runtime/outages.ts tcp
@@ -16,7 +15,7 @@ it.for(['tcp', 'nats'] as const)(
       outages: 1,
       outageMs: 4000,
       orderEveryMs: 100,
-      execArgv: typeScriptArguments,
+      execArgv: ['--import', 'tsx'],
     });
     expect(survived).toMatchObject({ lost: [], doubled: [], kills: 4 });
     expect(survived.accepted).toBeGreaterThan(5);

@@ -5,13 +5,12 @@ import { linearization, Random } from '#faultline/internal';
 import { afterEach, expect, it, vi } from 'vitest';
 import { callLengthMax, invoke, noData } from '../../specs/replicated-store/data.ts';
 import type { Answer, Call } from '../../specs/replicated-store/data.ts';
-import { isDistCurrent } from '../support/built-package.ts';
 import { StoreCluster, storeServers, type StoreClient } from './store-cluster.ts';
 
 let cluster: StoreCluster;
 afterEach(() => cluster.stop());
 
-const timing = { electionMs: 500, patienceMs: 400, isSource: !isDistCurrent };
+const timing = { electionMs: 500, patienceMs: 400 };
 const oddKeys = [
   'constructor',
   '__proto__',

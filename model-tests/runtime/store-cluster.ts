@@ -37,8 +37,6 @@ export interface FromServer {
 
 /** The options of {@link StoreCluster.start}. */
 interface ClusterOptions extends Pick<ServerTask, 'parameters' | 'electionMs'> {
-  /** Whether the servers run the source instead of the build. */
-  readonly isSource: boolean;
   readonly patienceMs: number;
 }
 
@@ -116,7 +114,7 @@ export class StoreCluster {
   }
 
   async startServer(id: string): Promise<void> {
-    const { parameters, electionMs, isSource } = this.#options;
+    const { parameters, electionMs } = this.#options;
     const task: ServerTask = {
       id,
       folder: this.#folder.path,
@@ -125,12 +123,7 @@ export class StoreCluster {
       electionMs,
     };
     const program = fileURLToPath(new URL('store-server.ts', import.meta.url));
-    const execArgv = [
-      '--no-warnings',
-      ...(isSource ? ['--conditions=source'] : []),
-      '--import',
-      'tsx',
-    ];
+    const execArgv = ['--no-warnings', '--import', 'tsx'];
     const child = fork(program, [JSON.stringify(task)], { execArgv });
     this.#children.set(id, child);
     await new Promise((resolve, reject) => {

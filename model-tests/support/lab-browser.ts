@@ -1,12 +1,18 @@
-import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
-import { afterAll, afterEach, beforeAll, beforeEach, expect } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished } from 'vitest';
+import { loadLab } from '../../src/cli/lab/archive.ts';
+import { builtProgram } from '../interfaces/cli/support/built.ts';
 import { faultsIn } from './axe.ts';
 import { launched, openContext, pauseClock } from './browser.ts';
-import { labFolder, startLab, type LabServer } from './lab-server.ts';
+import { startLab, type LabServer } from './lab-server.ts';
+
+const labFiles = await loadLab();
 
 /** The folder for screenshots to review. Without it, none are taken. */
 const pictures = process.env.LAB_PICTURES;
@@ -100,7 +106,10 @@ export async function openedFromDisk(hash: string): Promise<Page> {
   page.on('request', (request) => {
     if (!/^(?:file|data|blob):/.test(request.url())) strayed.push(request.url());
   });
-  await page.goto(`${pathToFileURL(join(labFolder, 'index.html')).href}${hash}`);
+  const folder = mkdtempSync(join(tmpdir(), 'faultline-lab-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  execFileSync(process.execPath, [builtProgram, 'lab', '--out', folder]);
+  await page.goto(`${pathToFileURL(join(folder, 'index.html')).href}${hash}`);
   await page.locator('.front h1, .lab h1').first().waitFor();
   return page;
 }
@@ -198,7 +207,7 @@ export async function shot(page: Page, name: string): Promise<void> {
 export function transferred(file: string, seen = new Set<string>()): number {
   if (seen.has(file)) return 0;
   seen.add(file);
-  const text = readFileSync(join(labFolder, file), 'utf8');
+  const text = labFiles.get(file)!;
   const imports = [...text.matchAll(/(?:from|import)\s?"(\.{1,2}\/[^"]+\.js)"/g)].map(([, path]) =>
     join(file, '..', path as string),
   );
@@ -207,10 +216,10 @@ export function transferred(file: string, seen = new Set<string>()): number {
 
 /** The gzipped size of a file of the lab. */
 export function zipped(file: string): number {
-  return gzipSync(readFileSync(join(labFolder, file)), { level: 9 }).length;
+  return gzipSync(labFiles.get(file)!, { level: 9 }).length;
 }
 
 /** The paths of the files in a folder of the lab. */
 export function filesIn(folder: string): readonly string[] {
-  return readdirSync(join(labFolder, folder)).map((name) => join(folder, name));
+  return [...labFiles.keys()].filter((path) => path.startsWith(`${folder}/`));
 }

@@ -1,17 +1,5 @@
 import { spawn, type ChildProcess } from 'node:child_process';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { isDistCurrent } from './built-package.ts';
-
-const top = fileURLToPath(new URL('../..', import.meta.url));
-
-/** The folder of the files that the server serves. */
-export const labFolder = join(top, isDistCurrent ? 'dist/lab' : '.faultline/lab');
-
-/** The arguments of Node for a `faultline` that has the lab. */
-export const programWithLab = isDistCurrent
-  ? [join(top, 'dist/src/cli/main.js')]
-  : ['--conditions=source', '--import', 'tsx', join(top, 'src/cli/main.ts')];
+import { builtProgram, top } from '../interfaces/cli/support/built.ts';
 
 /** The lab, served by the command during a test. */
 export interface LabServer {
@@ -22,7 +10,7 @@ export interface LabServer {
 
 /** Serves the current lab on a free port. */
 export async function startLab(...words: readonly string[]): Promise<LabServer> {
-  const child = spawn(process.execPath, [...programWithLab, 'lab', ...words, '--port', '0'], {
+  const child = spawn(process.execPath, [builtProgram, 'lab', ...words, '--port', '0'], {
     cwd: top,
     stdio: ['ignore', 'pipe', 'pipe'],
   });

@@ -3,7 +3,9 @@ import { fileURLToPath } from 'node:url';
 import type { CheckJson, Protocol, Verdict } from '#faultline';
 import { format } from 'prettier';
 import type { CatchingSizes } from '../../src/docgen/catching-sizes.ts';
-import { hashCode, type RecordedVerdicts } from '../../src/docgen/recorded.ts';
+import { bundleSpec, hashCode, type RecordedVerdicts } from '../../src/docgen/recorded.ts';
+import { textHash } from '../../src/docgen/text-files.ts';
+import { getOrMake } from '../../src/maps.ts';
 
 /** What a check of one size found. */
 export interface SizeResult extends Partial<Findings> {
@@ -43,8 +45,12 @@ export function resultsOf(spec: string): Results {
 
 /** The content of a `results.json`. */
 interface Recorded {
-  /** The hash of the code that has these results. */
+  /** The hash of the behavior that has these results. */
   readonly codeHash?: string;
+  /** The hash of the code with its prose, which the README quotes. */
+  readonly wordingHash?: string;
+  /** The hash of the sentences that `opening` can quote. */
+  readonly sentencesHash?: string;
   readonly sizes: Results;
   readonly caughtIn?: CatchingSizes;
   /** The verdicts and doubts of each size. The pages of the site show them. */
@@ -59,14 +65,31 @@ export function recordOf(spec: string): Recorded {
   return JSON.parse(readFileSync(fileOf(spec), 'utf8')) as Recorded;
 }
 
-/** Whether the code of a spec has changed since `npm run docs:update -- --check` wrote its `results.json`. */
+/** Whether the behavior of a spec has changed since `npm run docs:update -- --check` wrote its `results.json`. */
 export function hasChanged(spec: string): boolean {
   return recordOf(spec).codeHash !== hashSpec(spec);
 }
 
-/** The hash of a spec's present code. */
+/** The hash of a spec's present behavior. */
 export function hashSpec(spec: string): string {
-  return hashCode(fileURLToPath(new URL(`../../specs/${spec}/spec.ts`, import.meta.url)));
+  return getOrMake(hashes, spec, () => hashCode(specFile(spec)));
+}
+
+const hashes = new Map<string, string>();
+
+/** Whether the prose, looks or behavior of a spec have changed, so that the texts that quote the spec may be outdated. */
+export function isReworded(spec: string): boolean {
+  return recordOf(spec).wordingHash !== hashWording(spec) || hasChanged(spec);
+}
+
+/** The hash of a spec's present code, with its prose and looks. */
+export function hashWording(spec: string): string {
+  return textHash(bundleSpec(specFile(spec))).slice(0, 16);
+}
+
+/** The absolute path of a bundled spec's `spec.ts`. */
+export function specFile(spec: string): string {
+  return fileURLToPath(new URL(`../../specs/${spec}/spec.ts`, import.meta.url));
 }
 
 /** What was found in one size. */

@@ -11,7 +11,7 @@ import {
   weak,
   withEvent,
 } from '#faultline';
-import type { Fairness, ProcessId, Received, Sent, ValuesOf, ViewOf } from '#faultline';
+import type { ProcessId, Received, Sent, ValuesOf, ViewOf } from '#faultline';
 import { assign, setup } from 'xstate';
 import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
@@ -166,13 +166,8 @@ type View = ViewOf<typeof roles>;
 
 const { invariant, deadlockFree, leadsTo, reachable } = propertiesFor<typeof roles>();
 
-function roundEnds(of: string, fairness: readonly Fairness[]) {
-  return leadsTo(
-    `a round that has started eventually ends (${of})`,
-    { whenever: isWaiting, eventually: (view) => !isWaiting(view) },
-    { harm: 'a round never ends', fairness, source: 'Lamport 1994, §5' },
-  );
-}
+const roundEnds = { whenever: isWaiting, eventually: (view: View) => !isWaiting(view) };
+const roundNotes = { harm: 'a round never ends', source: 'Lamport 1994, §5' };
 
 function isWaiting(view: View): boolean {
   return view.process('pinger').matches('waiting');
@@ -231,18 +226,23 @@ export const pingPong = defineProtocol({
     ),
 
     // Twice the same property, with different assumptions about the network.
-    endsWeakly: roundEnds(
-      'weak fairness: a message that stays deliverable is eventually delivered',
-      [weak('deliver'), weak('timeout')],
+    endsWeakly: leadsTo(
+      'a round that has started eventually ends (weak fairness: a message that stays deliverable is eventually delivered)',
+      roundEnds,
+      { ...roundNotes, fairness: [weak('deliver'), weak('timeout')] },
     ),
 
-    endsStrongly: roundEnds(
-      'strong fairness: a message that is deliverable infinitely often is eventually delivered',
-      [
-        strong({ kind: 'deliver', message: 'ping' }),
-        strong({ kind: 'deliver', message: 'pong' }),
-        weak('timeout'),
-      ],
+    endsStrongly: leadsTo(
+      'a round that has started eventually ends (strong fairness: a message that is deliverable infinitely often is eventually delivered)',
+      roundEnds,
+      {
+        ...roundNotes,
+        fairness: [
+          strong({ kind: 'deliver', message: 'ping' }),
+          strong({ kind: 'deliver', message: 'pong' }),
+          weak('timeout'),
+        ],
+      },
     ),
 
     canFinish: reachable('every round is over', (view) =>

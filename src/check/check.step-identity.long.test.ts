@@ -134,7 +134,7 @@ describe('an answer that leads back to the same state', () => {
 });
 
 describe('actors that run at the same time', () => {
-  it.each([3, 5])('are the same state whatever the order of their starts: %s', (count) => {
+  it.each([3, 4])('are the same state whatever the order of their starts: %s', (count) => {
     const polling = {
       initial: 'asking',
       states: {

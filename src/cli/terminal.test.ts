@@ -17,8 +17,9 @@ it('prints nothing that a terminal or GitHub would obey', () => {
   );
 });
 
-/** They move the cursor, or print what a spec itself prints. */
+/** They move the cursor, print what a spec itself prints, or run before the build is current. */
 const others = [
+  'main.ts',
   'load/import-file.ts',
   'interference.ts',
   'options/options.ts',

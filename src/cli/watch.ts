@@ -1,6 +1,9 @@
 import { fork, type ChildProcess } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { modulePath } from '../package-files.ts';
+import type { Plugin } from '#esbuild';
+import { isClone } from '../clone-build.ts';
+import { modulePath, packageFolder } from '../package-files.ts';
 import { FaultlineError } from '../errors.ts';
 import type { CheckInput } from './commands/check-options.ts';
 import { importedFiles, stampOf } from '../load/imported-files.ts';
@@ -91,6 +94,7 @@ async function watchFiles(typed: CheckInput, check: () => void): Promise<never> 
       bundle: true,
       platform: 'node',
       packages: 'external',
+      plugins: isClone ? [specSources] : [],
       logLevel: 'silent',
     });
     // A missing file may appear in its folder.
@@ -102,6 +106,18 @@ async function watchFiles(typed: CheckInput, check: () => void): Promise<never> 
     await waitForChange(paths, known);
   }
 }
+
+/** Follows the import of a bundled spec to its sources. */
+const specSources: Plugin = {
+  name: 'sources of specs',
+  setup: (bundling) => {
+    bundling.onResolve({ filter: /^faultline\/specs\// }, (imported) => {
+      const folder = resolve(packageFolder, imported.path.replace('faultline/', ''));
+      const path = ['spec.ts', 'role.ts'].map((name) => resolve(folder, name)).find(existsSync);
+      return path === undefined ? undefined : { path };
+    });
+  },
+};
 
 async function waitForChange(paths: readonly string[], known: string): Promise<void> {
   let last = known;

@@ -3,7 +3,16 @@ import './commands/check.ts';
 import '../load/import-file.ts';
 import '../load/interference.ts';
 import '../closures/shared-variables.ts';
+import { updateBuild } from '../clone-build.ts';
+import { endWhenPrinted } from '../exit.ts';
+import { reportFailure } from '../failure.ts';
 
-process.once('message', () => void import('./main.ts'));
+process.once('message', () => {
+  // The file may import a bundled spec.
+  void updateBuild('specs').then(
+    () => import('./start.ts'),
+    (error: unknown) => endWhenPrinted(reportFailure(error)),
+  );
+});
 // The program that started this one has ended.
 process.once('disconnect', () => process.exit());

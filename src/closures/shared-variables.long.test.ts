@@ -22,7 +22,7 @@ function copyWith(moduleOf: () => Decide): () => Protocol {
       on: {
         choose: {
           actions: assign(({ context, event }) => ({
-            noted: decide(context.me as string, event.choice as string),
+            noted: decide(context.me, event.choice as string),
           })),
         },
       },

@@ -141,10 +141,10 @@ export async function contentKey(path: string, versions: readonly string[]): Pro
     platform: 'node',
     // Of a package the files that Node runs, not those that it has for bundlers.
     conditions: [],
-    // Their versions identify these two. A user's package may change without a new version.
-    external: ['faultline', '#faultline', '#faultline/internal', 'xstate'],
+    // Their versions identify Faultline and XState. A user's package may change without a new version.
+    external: ['#faultline', '#faultline/internal', 'xstate'],
     loader: { '.node': 'binary', '.wasm': 'binary' },
-    plugins: [leaveOutMissing],
+    plugins: [leaveOutChecker, leaveOutMissing],
     minifyWhitespace: true,
     legalComments: 'none',
     logLevel: 'silent',
@@ -167,6 +167,17 @@ function loaderOf(path: string): Loader {
   // JSX is a superset of JavaScript.
   return loaders.get(extname(path).toLowerCase()) ?? 'jsx';
 }
+
+/** The bundled specs stay in, because they can be edited in a clone. */
+const leaveOutChecker: Plugin = {
+  name: 'leave out the checker',
+  setup: (building) => {
+    building.onResolve({ filter: /^faultline(?:\/[^/]+)?$/ }, ({ path }) => ({
+      path,
+      external: true,
+    }));
+  },
+};
 
 /** A spec runs without missing packages, such as optional dependencies. */
 const leaveOutMissing: Plugin = {

@@ -25,7 +25,7 @@ import { proseOf } from './markdown.ts';
 import { planFiles, writeFiles, type PlannedFile } from './output.ts';
 import { pagesAbout } from './page.ts';
 import { withFigures, type FigureSearch } from './readme-figures.ts';
-import { readRecorded } from './recorded.ts';
+import { knownSizes, readRecorded } from './recorded.ts';
 import {
   gapTexts,
   inOrder,
@@ -38,7 +38,7 @@ import {
 import { readUtf8 } from './text-files.ts';
 
 /** The protocol to document, and the output folder. */
-export interface DocumentOptions extends Omit<StudyOptions, 'known'> {
+export interface DocumentOptions extends Omit<StudyOptions, 'known' | 'recorded'> {
   readonly protocol: Protocol;
   /** Absolute path of the file that exports the protocol. */
   readonly file: string;
@@ -79,21 +79,25 @@ export interface DocumentResult {
  */
 export async function documentProtocol(options: DocumentOptions): Promise<DocumentResult> {
   const { protocol, file, readme, folder, versions, selection, writes, onDisk = atOnce } = options;
-  const limits = `at most ${options.statesMax} states, ${options.mutationStatesMax} of a mutation${options.search === 'auto' ? ', then in turns' : ''}`;
-  const key = await contentKey(file, [...versions, toolKey(), limits]);
+  const recorded = readRecorded(options.results);
+  const key = await contentKey(file, [...versions, toolKey(), ...limitsOf(options, recorded)]);
   const { [protocol.id]: before } = onDisk(() => readKnown(folder));
   if (before !== undefined) requireSameFile(folder, { id: protocol.id, file }, before);
   const same = before?.key === key ? before : undefined;
   const prose = protocol.machine === undefined ? proseIn(readme, folder) : undefined;
-  const recorded = readRecorded(options.results);
-  const pages = pagesKey([key, options.spec, prose ?? null, selection ?? null, recorded]);
+  const pages = pagesKey([key, options.spec, prose ?? null, selection ?? null]);
   const unchanged = onDisk(() => unchangedFiles(folder, pages, same?.pages));
   const known = foundIn(same);
   if (unchanged !== undefined) {
-    return { ...unchanged, checked: 0, interrupted: false, gaps: gapsIn(known.checks, options) };
+    return {
+      ...unchanged,
+      checked: 0,
+      interrupted: false,
+      gaps: gapsIn(known.checks, recorded, options),
+    };
   }
   requireDrawableCharts(protocol);
-  const found = await studyOrError(protocol, { ...options, known });
+  const found = await studyOrError(protocol, { ...options, known, recorded });
   if (found instanceof FaultlineError) return documentUnchecked(options, found, { key, before });
   const made = [...found.checks.keys()].filter((name) => !known.checks.has(name)).length;
   // Another machine or run may have more memory.
@@ -112,8 +116,8 @@ export async function documentProtocol(options: DocumentOptions): Promise<Docume
   // Keep the record of the previous files until the new ones are written.
   const hasNews = made > 0 || trials.some(([name]) => !known.trials.has(name));
   if (writes && hasNews) keep(before?.pages);
-  const whole = { ...inOrder(protocol, found, selection), recorded };
-  const gaps = gapsIn(found.checks, options);
+  const whole = inOrder(protocol, found, selection);
+  const gaps = gapsIn(found.checks, recorded, options);
   const counts = { checked: made, known: found.checks.size - made, gaps };
   const files = whole.isPartial ? undefined : await unlessInterrupted(whole, prose, options);
   if (files === undefined) return { files: [], ...counts, interrupted: true };
@@ -125,6 +129,15 @@ export async function documentProtocol(options: DocumentOptions): Promise<Docume
     keep(writtenPages(isRepeatable ? pages : '', files, found.checks.size));
   }
   return { files: planned, ...counts, interrupted: false };
+}
+
+/** Everything that limits the searches, for the key of their results. */
+function limitsOf(options: DocumentOptions, recorded: Found['recorded']): readonly string[] {
+  const limits = `at most ${options.statesMax} states, ${options.mutationStatesMax} of a mutation${options.search === 'auto' ? ', then in turns' : ''}`;
+  // How far a recorded size is searched depends on the sizes before it.
+  const records =
+    recorded === undefined ? [] : [JSON.stringify([recorded, options.selection?.sizes])];
+  return [limits, ...records];
 }
 
 function atOnce<Result>(access: () => Result): Result {
@@ -160,7 +173,7 @@ async function studyOrError(
   }
 }
 
-function foundIn(known: KnownChecks | undefined): Required<Found> {
+function foundIn(known: KnownChecks | undefined): Required<Omit<Found, 'recorded'>> {
   return {
     checks: new Map(Object.entries(known?.checks ?? {})),
     steps: new Map(Object.entries(known?.steps ?? {})),
@@ -218,9 +231,20 @@ function proseIn(readme: string, folder: string): string | undefined {
 }
 
 /** What the checks for a page have not confirmed, as sentences. */
-function gapsIn(checks: Found['checks'], { protocol, selection }: DocumentOptions) {
+function gapsIn(
+  checks: Found['checks'],
+  recorded: Found['recorded'],
+  { protocol, selection }: DocumentOptions,
+) {
   const asked = questionsOf(protocol, selection).flatMap(({ name }) => checks.get(name) ?? []);
-  return gapTexts(asked);
+  const open = asked.filter(({ mutation, verdict }) => mutation === null && verdict === 'unknown');
+  const names = knownSizes({ sizes: open, recorded }).flatMap(({ size, isRecorded }) =>
+    isRecorded ? [size] : [],
+  );
+  const gaps = gapTexts(
+    asked.filter((check) => !open.includes(check) || !names.includes(check.size)),
+  );
+  return names.length === 0 ? gaps : [`Recorded: ${names.join(', ')}.`, ...gaps];
 }
 
 /** The input of a protocol's documentation. */

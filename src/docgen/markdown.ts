@@ -180,16 +180,18 @@ export function graphCommandLine(check: CheckJson, view: string | undefined): st
 }
 
 /** The command that regenerates the page, for figures that combine several checks. */
-export function docsCommandLine({ sizes, mutations, leftOut }: Study): string {
+export function docsCommandLine({ sizes, mutations, leftOut, recorded }: Study): string {
   const isChosen = leftOut.sizes.length + leftOut.mutations.length > 0;
   const largest = sizes.reduce((one, other) =>
     other.distinctStates > one.distinctStates ? other : one,
   );
+  // A recorded size can be cut off before it has as many states as a complete one.
+  const isSampled = recorded !== undefined && sizes.some(({ ending }) => ending === 'statesMax');
   return [
     `npx faultline docs ${shellWord(largest.spec)}`,
     ...(isChosen ? named('--size', sizes, ({ size }) => size) : []),
     ...(isChosen ? named('--mutation', mutations, ({ mutation }) => mutation) : []),
-    ...limitOf(largest, pageStatesMax),
+    ...limitOf(isSampled ? { ...largest, ending: 'statesMax' } : largest, pageStatesMax),
   ].join(' ');
 }
 

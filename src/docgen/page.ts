@@ -135,7 +135,7 @@ function recordedSection(study: Study): Part {
   ];
   return joined(
     '### Recorded results',
-    `Complete checks of ${counted(sizes.length, 'size')} take too long to repeat for this page. Their results are recorded with the spec, and Faultline's tests repeat those checks.`,
+    `Complete checks of ${counted(sizes.length, 'size')} take too long to repeat for this page. Their results are recorded with the spec, and Faultline's tests repeat those checks. The rest of this report shows only the states that were searched for this page.`,
     folded('The recorded verdicts', joined(table(head, rows), doubtList(doubtTexts(sizes)))),
   );
 }
@@ -236,7 +236,9 @@ function coverageSection(study: Study): Part {
     `${whatExercises} ${counts} states, transitions, messages, timers, faults and premises.`,
     never.length === 0
       ? undefined
-      : 'These never happen, so that no verdict says anything of them:',
+      : knownSizes(study).some(({ isRecorded }) => isRecorded)
+        ? 'These never happen in the states that were searched for this page. The recorded checks may exercise them:'
+        : 'These never happen, so that no verdict says anything of them:',
     table(['what', 'of', 'name', 'if'], never.map(row)),
     'The command that writes this page counts them again:',
     codeBlock('sh', [docsCommandLine(study)]),
@@ -324,7 +326,7 @@ function mutationsSection({ mutations }: Protocol, study: Study, figures: Figure
     const caught = (property?.trace ?? null) !== null;
     return joined(
       `### ${code(check.mutation ?? '')}`,
-      [sentence(declared?.says ?? ''), ...(caught ? [] : [notCaught(check)])].join(' '),
+      [sentence(declared?.says ?? ''), ...(caught ? [] : [notCaught(check, study)])].join(' '),
       // A protocol may have dozens, and the introduction shows the most interesting one.
       property === undefined || !caught
         ? undefined
@@ -352,10 +354,12 @@ function notTried(mutations: Protocol['mutations'], { sizes, leftOut }: Study): 
   );
 }
 
-function notCaught({ distinctStates, ending }: CheckJson): string {
+function notCaught({ distinctStates, ending, mutation }: CheckJson, { recorded }: Study): string {
+  const size = recorded?.caughtIn?.[mutation ?? ''];
+  const record = size ? ` A recorded check catches it in the size ${code(size)}.` : '';
   return ending === 'complete'
     ? '**It is not caught.**'
-    : `It is not caught within ${groupedDigits(distinctStates)} states.`;
+    : `It is not caught within ${groupedDigits(distinctStates)} states.${record}`;
 }
 
 /** The shortest witness of each reachable property. */

@@ -1,13 +1,14 @@
-import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildSync } from '#esbuild';
 import type { Doubt } from '../check/doubts.ts';
 import type { SearchResult, Verdict } from '../engine/verdict/verdict.ts';
+import type { Protocol } from '../protocol/protocol.ts';
 import { wordDoubts } from '../report/text/doubts.ts';
+import { behaviorOf } from './behavior.ts';
 import type { CatchingSizes } from './catching-sizes.ts';
-import { qualifiedDoubts, type SizeDoubts } from './doubts.ts';
-import type { Study } from './study.ts';
+import { qualifiedDoubts, type PageCheck, type SizeDoubts } from './doubts.ts';
+import { textHash } from './text-files.ts';
 
 /** The part of a bundled spec's `results.json` that its pages use. The tests repeat each of these checks. */
 export interface RecordedResults {
@@ -28,8 +29,15 @@ export interface KnownSize extends SizeDoubts, Pick<SearchResult, 'bound'> {
   readonly isRecorded?: true;
 }
 
+/** The results of a page's own checks, and the recorded ones. */
+interface OwnAndRecorded {
+  readonly sizes: readonly PageCheck[];
+  readonly caughtIn?: CatchingSizes;
+  readonly recorded?: RecordedResults | undefined;
+}
+
 /**
- * Reads the `results/results.json` of a spec. Undefined if the spec's code has changed since the results were recorded, or
+ * Reads the `results/results.json` of a spec. Undefined if the spec's behavior has changed since the results were recorded, or
  * if there is no such file: only the repository has these files.
  */
 export function readRecorded(path: string | undefined): RecordedResults | undefined {
@@ -42,8 +50,19 @@ export function readRecorded(path: string | undefined): RecordedResults | undefi
   return { sizes: Object.fromEntries(counts), verdicts, caughtIn };
 }
 
-/** A hash of a module and of all files that it imports, without packages and Faultline. Comments and layout don't count. */
+/** A hash of the behavior of a spec. Comments, layout, prose and looks don't count: see {@link behaviorOf}. */
 export function hashCode(file: string): string {
+  return textHash(behaviorOf(bundleSpec(file))).slice(0, 16);
+}
+
+/** A hash of the sentences of a protocol's properties, which the lab's recorded answer quotes. */
+export function hashSentences({ properties }: Protocol): string {
+  const sentences = Object.values(properties).map(({ says, harm }) => [says, harm]);
+  return textHash(JSON.stringify(sentences)).slice(0, 16);
+}
+
+/** The code of a module and of all files that it imports, without packages, Faultline, comments and layout. */
+export function bundleSpec(file: string): string {
   const { outputFiles } = buildSync({
     entryPoints: [file],
     bundle: true,
@@ -53,7 +72,7 @@ export function hashCode(file: string): string {
     external: ['#faultline', '#faultline/internal'],
     minifyWhitespace: true,
   });
-  return createHash('sha256').update(outputFiles[0]!.contents).digest('hex').slice(0, 16);
+  return outputFiles[0]!.text;
 }
 
 /** The verdict on each property of a recorded check. */
@@ -67,18 +86,14 @@ export function verdictsIn({ doubts: _, ...names }: RecordedVerdicts): KnownSize
  * The results of the sizes of a study. A recorded result replaces a check that the plain search couldn't finish, unless
  * that check found a violation that the record lacks. Such a record is wrong, so none of its verdicts count.
  */
-export function knownSizes({ sizes, recorded }: Study): readonly KnownSize[] {
+export function knownSizes({ sizes, recorded }: OwnAndRecorded): readonly KnownSize[] {
   return sizes.map((own) => {
     const { size, ending, searches } = own;
     const verdicts = recorded?.verdicts?.[size ?? ''];
     const counts = recorded?.sizes[size ?? ''];
     const isFinished = ending === 'complete' && searches === undefined;
     if (isFinished || verdicts === undefined || counts === undefined) return own;
-    const violated = verdicts.violated?.split(' ') ?? [];
-    const isContradicted = own.properties.some(
-      ({ name, verdict }) => verdict === 'violated' && !violated.includes(name),
-    );
-    if (isContradicted) return own;
+    if (contradicts(own, verdicts)) return own;
     const { doubts = [] } = verdicts;
     return {
       size,
@@ -90,8 +105,17 @@ export function knownSizes({ sizes, recorded }: Study): readonly KnownSize[] {
   });
 }
 
+/** Whether a check has found a violation that the record of its size lacks. */
+export function contradicts(
+  { properties }: Pick<KnownSize, 'properties'>,
+  verdicts: RecordedVerdicts,
+): boolean {
+  const violated = verdicts.violated?.split(' ') ?? [];
+  return properties.some(({ name, verdict }) => verdict === 'violated' && !violated.includes(name));
+}
+
 /** The size that catches each mutation: the one that the page's own checks found, or else the recorded one. */
-export function knownCatchingSizes({ caughtIn = {}, recorded }: Study): CatchingSizes {
+export function knownCatchingSizes({ caughtIn = {}, recorded }: OwnAndRecorded): CatchingSizes {
   const caught = Object.entries(caughtIn).filter(([, size]) => size !== null);
   return { ...caughtIn, ...recorded?.caughtIn, ...Object.fromEntries(caught) };
 }

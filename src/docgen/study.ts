@@ -1,6 +1,7 @@
 import { FaultlineError } from '../errors.ts';
 import { modelOf, type Model, type ModelChoices } from '../protocol/model.ts';
 import type { Monitor, Protocol } from '../protocol/protocol.ts';
+import { showsWitness } from '../protocol/property-scopes.ts';
 import type { Role } from '../protocol/role.ts';
 import { formatCheck, type CheckJson } from '../report/formats/check-json.ts';
 import { outlineWithCode, type ChartOutline } from '../engine/statechart/chart-outline.ts';
@@ -12,7 +13,7 @@ import { runCheck, type Abilities } from '../check/plan.ts';
 import type { Search } from '../check/search.ts';
 import type { SearchRun } from '../engine/verdict/search-run.ts';
 import { withQualified, type PageCheck } from './doubts.ts';
-import type { RecordedResults } from './recorded.ts';
+import { contradicts, verdictsIn, type RecordedResults } from './recorded.ts';
 import { exploredStepsOf, type ExploredSteps } from '../coverage/explored-steps.ts';
 import type { CoverageItem, CoverageKind } from '../coverage/coverage.ts';
 import {
@@ -49,6 +50,8 @@ export interface Found {
   readonly steps: ReadonlyMap<string, CountedSteps>;
   /** The searches for mutations in the verified sizes, by names such as `mutation no-log in size tiny`. */
   readonly trials?: ReadonlyMap<string, TrialOutcome>;
+  /** The recorded results that have replaced searches. @internal */
+  readonly recorded?: RecordedResults | undefined;
 }
 
 /** How the search for a mutation in a size has ended. */
@@ -89,6 +92,8 @@ export interface StudyOptions extends Pick<
   readonly variables?: Abilities['variables'];
   /** The results of earlier runs. */
   readonly known?: Found;
+  /** The valid recorded results of a bundled protocol. The study doesn't search for them again. @internal */
+  readonly recorded?: RecordedResults | undefined;
   readonly selection?: Selection | undefined;
   /** Called before each check, and during it. */
   readonly onProgress?: (question: Question, distinct: number) => void;
@@ -124,7 +129,7 @@ export function questionsOf(protocol: Protocol, selection: Selection = {}): read
  * @throws SpecError for an error in a chart or a property.
  */
 export async function study(protocol: Protocol, options: StudyOptions): Promise<Required<Found>> {
-  const { spec, known, selection, onProgress, signal } = options;
+  const { spec, known, selection, onProgress, signal, recorded } = options;
   const checks = new Map<string, PageCheck>();
   const steps = new Map<string, CountedSteps>();
   for (const question of questionsOf(protocol, selection)) {
@@ -137,12 +142,19 @@ export async function study(protocol: Protocol, options: StudyOptions): Promise<
     }
     if (signal?.aborted === true) break;
     onProgress?.(question, 0);
-    const { plain, further, run } = await answer(protocol, question, options);
+    const { plain, further, run } =
+      (await sampleSize(protocol, question, [...checks.values()], options)) ??
+      (await answer(protocol, question, options));
     if ((further ?? plain).ending === 'interrupted') break;
     checks.set(name, jsonOfBoth(plain, further, spec));
     if (choices.mutation === undefined) steps.set(name, countedSteps(run, plain));
   }
-  return { checks, steps, trials: await tryMutations(protocol, [...checks.values()], options) };
+  return {
+    checks,
+    steps,
+    trials: await tryMutations(protocol, [...checks.values()], options),
+    recorded,
+  };
 }
 
 /** Searches for each mutation in the sizes that have verified its property, until one of them catches it. */
@@ -152,7 +164,7 @@ async function tryMutations(
   options: StudyOptions,
 ) {
   const trials = new Map<string, TrialOutcome>();
-  for (const [, questions] of trialQuestions(protocol, checks)) {
+  for (const [, questions] of trialQuestions(protocol, checks, options.recorded)) {
     for (const question of questions) {
       const trial =
         options.known?.trials?.get(question.name) ?? (await runTrial(protocol, question, options));
@@ -164,11 +176,16 @@ async function tryMutations(
   return trials;
 }
 
-/** For each mutation among the checks, the sizes to try, in order. */
-function trialQuestions(protocol: Protocol, checks: readonly CheckJson[]) {
+/** For each mutation among the checks, the sizes to try, in order. A recorded mutation needs none. */
+function trialQuestions(
+  protocol: Protocol,
+  checks: readonly CheckJson[],
+  recorded: Found['recorded'],
+) {
   const sizes = checks.filter(({ mutation }) => mutation === null);
   const mutations = checks.flatMap(({ mutation }) => mutation ?? []);
   return mutations.map((mutation) => {
+    if (Object.hasOwn(recorded?.caughtIn ?? {}, mutation)) return [mutation, []] as const;
     const { violates } = protocol.mutations[mutation]!;
     const verified = sizes.filter((check) => isVerifiedBy(check, violates));
     const questions = likeliestFirst(protocol, mutation, verified).map(({ size }): Question => ({
@@ -210,9 +227,10 @@ function catchingSizes(
   protocol: Protocol,
   checks: readonly CheckJson[],
   trials: Found['trials'],
+  recorded: Found['recorded'],
 ): CatchingSizes {
   const sizes = new Map<string, string | null>();
-  for (const [mutation, questions] of trialQuestions(protocol, checks)) {
+  for (const [mutation, questions] of trialQuestions(protocol, checks, recorded)) {
     const caught = questions.find(({ name }) => trials?.get(name) === 'caught');
     if (caught !== undefined) sizes.set(mutation, caught.choices.size ?? 'defaults');
     else if (questions.every(({ name }) => trials?.has(name))) sizes.set(mutation, null);
@@ -233,6 +251,53 @@ function countedSteps(
     return counted;
   }
   return { complete: false, distinctStates, layers: [], parts: [], messages: [], contents: {} };
+}
+
+/** The number of states in the sample of a recorded size. */
+const sampleStatesMax = 2_000;
+
+/**
+ * Searches only the first states of a recorded size that is too large for the page. The record has its verdicts, but no
+ * traces, messages or coverage. The first size is never sampled, because the pictures show its counts.
+ *
+ * @returns Undefined if the size needs the usual search: it has an option, a fault or a trace that no earlier size has.
+ */
+async function sampleSize(
+  protocol: Protocol,
+  question: Question,
+  earlier: readonly CheckJson[],
+  options: StudyOptions,
+) {
+  const { recorded, statesMax } = options;
+  const { size = '' } = question.choices;
+  const verdicts = recorded?.verdicts?.[size];
+  const isTooLarge = (recorded?.sizes[size]?.distinct ?? 0) > statesMax;
+  if (!verdicts || !isTooLarge || earlier.length === 0 || statesMax <= sampleStatesMax)
+    return undefined;
+  const tried = earlier.flatMap((check) => featuresOf(protocol, check.size ?? ''));
+  if (featuresOf(protocol, size).some((feature) => !tried.includes(feature))) return undefined;
+  const model = modelOf(protocol, question.choices);
+  const sample = await checkForPage(model, sampleStatesMax, question, {
+    ...options,
+    search: undefined,
+  });
+  if (sample.plain.ending === 'interrupted') return sample;
+  const shown = [...earlier.flatMap(({ properties }) => properties), ...sample.plain.properties];
+  const lacksTrace = verdictsIn(verdicts).some(({ name, verdict }) => {
+    const hasTrace = showsWitness(protocol.properties[name]!.kind)
+      ? verdict.startsWith('holds')
+      : verdict === 'violated';
+    return hasTrace && !shown.some((one) => one.name === name && one.trace);
+  });
+  return lacksTrace || contradicts(sample.plain, verdicts) ? undefined : sample;
+}
+
+/** The parameters of a size. Of a number, only whether it is zero counts: a second crash rarely takes new transitions. */
+function featuresOf({ parameters, sizes }: Protocol, size: string): readonly string[] {
+  return Object.entries(parameters).map(([name, parameter]) => {
+    const value = sizes[size]?.[name] ?? parameter.default;
+    return JSON.stringify([name, typeof value === 'number' ? value > 0 : value]);
+  });
 }
 
 /** A mutation is checked only against the property that should catch it. */
@@ -289,12 +354,26 @@ async function checkForPage(
   const [run] = runs;
   const isLimited = plain.ending === 'statesMax' || plain.ending === 'bytesMax';
   if (!isLimited || model.protocol.machine) return { plain, run };
+  // Within the same limit, other attempts would at best confirm the record.
+  if (options.search !== 'auto' && isRecorded(plain, question, options)) return { plain, run };
   const further = await (options.search === 'auto'
     ? checkWith({ search: 'auto' }, workMax)
     : checkWith({ statesMax }, undefined));
   const isCut = further.ending === 'statesMax' || further.ending === 'bytesMax';
   const isFirstBug = further.verdict === 'violated' && plain.verdict !== 'violated';
   return isCut && !isFirstBug ? { plain, run } : { plain, further, run };
+}
+
+/** Whether a record has the verdicts that a check has left open. */
+function isRecorded(
+  check: CheckResult,
+  { choices }: Question,
+  { recorded }: StudyOptions,
+): boolean {
+  if (choices.mutation !== undefined)
+    return Object.hasOwn(recorded?.caughtIn ?? {}, choices.mutation);
+  const verdicts = recorded?.verdicts?.[choices.size ?? ''];
+  return verdicts !== undefined && !contradicts(check, verdicts);
 }
 
 /** The better result as plain data. Its duration differs between runs, and no page shows it. */
@@ -310,7 +389,7 @@ function jsonOfBoth(plain: CheckResult, further: CheckResult | undefined, spec: 
 /** The checks of a study, in page order. */
 export function inOrder(
   protocol: Protocol,
-  { checks: found, steps, trials }: Found,
+  { checks: found, steps, trials, recorded }: Found,
   selection?: Selection,
 ): Study {
   const questions = questionsOf(protocol, selection);
@@ -322,12 +401,13 @@ export function inOrder(
   const notAsked = (kind: 'size' | 'mutation', names: object) =>
     Object.keys(names).filter((name) => !asked.has(`${kind} ${name}`));
   const [sizes, mutations] = [checks(false), checks(true)];
-  const caughtIn = catchingSizes(protocol, [...sizes, ...mutations], trials);
+  const caughtIn = catchingSizes(protocol, [...sizes, ...mutations], trials, recorded);
   const lacksTrials = trials !== undefined && Object.keys(caughtIn).length < mutations.length;
   return {
     sizes,
     mutations,
     caughtIn,
+    recorded,
     steps: questions.flatMap(({ name, choices }) => {
       const counted = steps.get(name);
       return counted === undefined ? [] : [{ ...counted, model: modelOf(protocol, choices) }];

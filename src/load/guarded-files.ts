@@ -104,7 +104,8 @@ function withoutLinks(given: readonly unknown[]): readonly unknown[] {
 
 /** @param second - The flags of `open`, or the options or the encoding of `readFile`. */
 function useOfFlags(second: unknown): Use {
-  const flags = typeof second === 'object' ? (second as { flag?: unknown } | null)?.flag : second;
+  const options: { flag?: unknown } | null = typeof second === 'object' ? second : { flag: second };
+  const flags = options?.flag;
   const { O_WRONLY, O_RDWR, O_CREAT, O_TRUNC } = fs.constants;
   const isWriting =
     typeof flags === 'number'

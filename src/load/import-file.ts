@@ -190,6 +190,6 @@ const { cache } = createRequire(import.meta.url);
 /** The loaded CommonJS files, except for those of XState, esbuild and the TypeScript compiler. */
 export function commonJsFiles(): readonly string[] {
   const own =
-    /[\\/](?:node_modules[\\/](?:xstate|xstate-oldest|tsx|esbuild|get-tsconfig|resolve-pkg-maps)|dist[\\/]esbuild)[\\/]/;
+    /[\\/](?:node_modules[\\/](?:xstate|tsx|esbuild|get-tsconfig|resolve-pkg-maps)|dist[\\/](?:esbuild|xstate-oldest))[\\/]/;
   return Object.keys(cache).filter((file) => !own.test(file));
 }

@@ -20,7 +20,7 @@ export function loadError(
   const known = missingEsbuild(message, error) ?? oldChart(path, message, error);
   if (known !== undefined) return known;
   const [firstFrame = ''] = /^\s+at .*/m.exec(stack) ?? [];
-  if (/[\\/]node_modules[\\/]xstate(?:-oldest)?[\\/]/.test(firstFrame)) {
+  if (/[\\/](?:node_modules[\\/]xstate|xstate-oldest)[\\/]/.test(firstFrame)) {
     return new FaultlineError(
       'FL211',
       `XState does not accept a chart of "${path}"${errorPlace({ stack })}: ${oneLine(message)}`,
@@ -119,9 +119,8 @@ function syntaxPlace(
     const [, url = '', name] = own;
     const installed =
       /[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/.][^\\/]*)(?!.*node_modules)/.exec(url);
-    const from =
-      installed?.[1]?.replace(/^xstate-oldest$/, 'xstate') ??
-      (/[\\/]xstate[\\/]/.test(url) ? 'xstate' : 'faultline');
+    const other = installed?.[1] ?? (/[\\/]xstate[\\/]/.test(url) ? 'xstate' : 'faultline');
+    const from = url.includes('/xstate-oldest/') ? 'xstate' : other;
     return { place: '', says: `"${from}" has no export "${name}".` };
   }
   const node = /^((?:file:|\/|[A-Za-z]:\\).+):(\d+)\n/.exec(stack);

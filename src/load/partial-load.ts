@@ -38,7 +38,8 @@ export function withEachStatementTried(code: string): string {
 function triedStatement(statement: SyntaxNode, text: string): string {
   if (statement.type === 'ImportDeclaration') {
     // A name that XState lacks is a mistake in the machine itself.
-    if (/\/node_modules\/xstate(?:-oldest)?\//.test(String(statement.source.value))) return text;
+    if (/\/(?:node_modules\/xstate|xstate-oldest)\//.test(String(statement.source.value)))
+      return text;
     return triedImport(statement) + text.replaceAll(/[^\n]/g, '');
   }
   const isVar = statement.type === 'VariableDeclaration' && statement.kind === 'var';

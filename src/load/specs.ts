@@ -203,7 +203,7 @@ async function bundled(name: string): Promise<FoundSpec> {
   const names = bundledNames();
   if (names.includes(name)) {
     const exports = await importBundled(name);
-    const protocol = chosenProtocol(exports, { path: name, id: undefined, notes: {} });
+    const protocol = chosenProtocol(exports, { path: bundledFile(name), id: undefined, notes: {} });
     const folder = join(packageFolder, 'specs', name);
     const readme = join(folder, 'README.md');
     const results = join(folder, 'results', 'results.json');

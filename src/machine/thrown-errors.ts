@@ -127,7 +127,7 @@ export function causeOf({ code, cause, problem }: FaultlineError): {
   const lines = (cause.stack ?? '').split('\n').filter((line) => stackLine.test(line));
   // XState itself throws some errors, such as that for an unknown receiver.
   const outside = lines.findIndex((line) =>
-    /[\\/]node_modules[\\/]xstate(?:-oldest)?[\\/]/.test(line),
+    /[\\/](?:node_modules[\\/]xstate|xstate-oldest)[\\/]/.test(line),
   );
   const own = (outside < 0 ? lines : lines.slice(0, outside)).find(
     (line) => !/[\\/]node_modules[\\/]/.test(line),

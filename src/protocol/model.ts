@@ -1,5 +1,6 @@
 import type { AnyStateMachine } from 'xstate';
 import { FaultlineError, requireKeys, requireKind, type Keys } from '../errors.ts';
+import { memoize } from '../maps.ts';
 import {
   countedFaults,
   faultsKeys,
@@ -256,10 +257,13 @@ export function* chartsEver(protocol: Protocol, role?: string): Generator<AnySta
     for (const [name, { chart }] of Object.entries(rolesIfAny(protocol, given))) {
       if (role !== undefined && role !== name) continue;
       yield chart;
-      for (const { charts } of mutations) if (charts?.[name]) yield charts[name](chart);
+      for (const { charts } of mutations) if (charts?.[name]) yield memoized(charts[name])(chart);
     }
   }
 }
+
+/** Most sizes share a chart, and each replay of a trace asks for its mutated copies again. */
+const memoized = memoize((change: (chart: AnyStateMachine) => AnyStateMachine) => memoize(change));
 
 /** The roles for some parameter values. None if the protocol rejects their combination. */
 function rolesIfAny(protocol: Protocol, given: object): RoleRecord {

@@ -65,9 +65,8 @@ export function hookSockets(handlers: SocketHandlers): () => void {
     connect(...args) {
       // `net.connect` passes its arguments as a list.
       const [first] = args.flat();
-      const options = (
-        typeof first === 'object' ? first : { port: first }
-      ) as Partial<Destination> | null;
+      const given: unknown = typeof first === 'object' ? first : { port: first };
+      const options = given as Partial<Destination> | null;
       const port = Number(options?.port) || undefined;
       const path = typeof first === 'string' && port === undefined ? first : options?.path;
       if (isHooked) handlers.connect(this, { port, path: path ?? undefined });

@@ -96,7 +96,7 @@ const meaningful = defineProtocol({
     one: role(
       setup({
         types: {
-          // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-assertion -- XState reads this type.
+          // oxlint-disable-next-line typescript/no-unnecessary-type-assertion -- XState reads this type.
           context: {} as Readonly<Record<string, string>>,
           events: {} as { type: typeof loaded },
           emitted: {} as Sent<{ type: typeof loaded; readonly [field: string]: string }>,

@@ -159,6 +159,7 @@ describe('tcpTransport', () => {
     await until(() => connections[0]?.destroyed === true);
     sender.send(frame('again'));
     await until(() => connections.length === 2);
+    expect(connections.map(({ destroyed }) => destroyed)).toEqual([true, false]);
     for (const socket of connections) socket.destroy();
     server.close();
   });
@@ -203,6 +204,7 @@ describe('tcpTransport', () => {
     await new Promise((resolve) => socket.on('close', resolve));
     a.send(frame('fine'));
     await until(() => received.length === 1);
+    expect(received).toEqual([frame('fine')]);
   });
 
   it('names a port in use, a missing address, and an unprotected one', async () => {

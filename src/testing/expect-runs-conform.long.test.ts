@@ -26,7 +26,7 @@ import {
 /** A lamp that counts how often it was switched on, and goes out by itself. */
 const lamp = setup({
   types: {
-    // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-assertion -- It declares the type.
+    // oxlint-disable-next-line typescript/no-unnecessary-type-assertion -- It declares the type.
     input: {} as { recovered?: { count: number } },
     context: {} as { count: number },
     events: {} as Received<{ type: 'on' }> | { type: 'off' } | { type: 'smash' },

@@ -1,16 +1,17 @@
+/* eslint-disable no-restricted-syntax -- Concurrent tests are the subject here, and each uses its own `expect`. */
 import { spawnSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, type TestContext } from 'vitest';
 import { currentTimeout } from './test-timeout.ts';
 
 /** Reads the timeout at the start, in a callback, and after other tests have started or ended. */
-const expectOwn = (ms: number, sleepMs: number) => async () => {
+const expectOwn = (ms: number, sleepMs: number) => async (test: TestContext) => {
   const seen = [currentTimeout()];
   seen.push(await new Promise((resolve) => setImmediate(() => resolve(currentTimeout()))));
   await sleep(sleepMs);
   seen.push(currentTimeout());
   const own = ms === 0 ? undefined : { ms, isCertain: true };
-  expect(seen).toMatchObject([own, own, own]);
+  test.expect(seen).toMatchObject([own, own, own]);
 };
 
 describe('concurrent tests', () => {

@@ -87,7 +87,7 @@ export const written = ({ set }: Audited | UpdateRows): Fields => set;
 export const pairs = ({ set }: Update): (readonly [string, Cell])[] =>
   Object.entries(set).map(([name, cell]) => [name, cell]);
 export const conditions = ({ where = [] }: Update): RowCondition[] => [where].flat();
-// eslint-disable-next-line @typescript-eslint/no-unsafe-return -- Older programs do this, and must compile.
+// oxlint-disable-next-line typescript/no-unsafe-return -- Older programs do this, and must compile.
 export const tests = (condition: RowCondition): (Cell | ColumnTest)[] => Object.values(condition);
 const alternatives = [{ owner: null }, { until: { lt: 5 } }];
 export const either: RowCondition[] = alternatives;

@@ -20,6 +20,7 @@ import {
   stimuliSpecs,
   type WrittenSpec,
 } from './faulty-specs.ts';
+import { slow } from '../../support/slow.ts';
 
 type Project = ReturnType<typeof scratchProject>;
 type Doubts = NonNullable<CheckJson['doubts']>;
@@ -70,19 +71,24 @@ async function checkInLab(project: Project) {
   return { checked, headline: headlineOf({ model: modelFor(protocol, settings), checked }, []) };
 }
 
+async function expectDoubtOfCommand(project: Project, { says }: WrittenSpec) {
+  const command = await project.run('check', 'spec.mjs');
+  const told = flat(command.code === 0 ? command.stdout : command.stderr);
+  if (says === undefined) expect(told).toMatch(/Holds in all \d+ states \([\d.]+ s\)\.$/);
+  else expect(told).toContain(says);
+  return { command, told };
+}
+
 /** Sends a spec through `check`, `--json`, `expectHolds`, `walk`, `docs` and, if a browser can see its fault, the lab. */
 async function expectSameDoubts(spec: WrittenSpec, isSeenInLab: boolean) {
   const { says, librarySays = says, needsAllStates = false } = spec;
   const project = projectOf(spec);
-  const command = await project.run('check', 'spec.mjs');
+  const { command, told } = await expectDoubtOfCommand(project, spec);
   const json = await project.run('check', 'spec.mjs', '--json');
   const library = await run([process.execPath, project.at('test.mjs')]);
   const walk = await project.run('walk', 'spec.mjs', '--seed', '1', '--walks', '200', '--json');
   const docs = await project.run('docs', 'spec.mjs', '--out', 'pages');
 
-  const told = flat(command.code === 0 ? command.stdout : command.stderr);
-  if (says === undefined) expect(told).toMatch(/Holds in all \d+ states \([\d.]+ s\)\.$/);
-  else expect(told).toContain(says);
   if (librarySays === undefined) expect(library.stderr).toBe('');
   else expect(flat(library.stderr)).toContain(librarySays);
   if (librarySays === says) expect(library.code === 0).toBe(command.code === 0);
@@ -118,7 +124,7 @@ async function expectSameDoubts(spec: WrittenSpec, isSeenInLab: boolean) {
 }
 
 // A browser can't read the variables around a function, or load a module twice.
-describe.concurrent.each([
+describe.each([
   { about: 'a property', specs: propertySpecs, isSeenInLab: true, tags: [] },
   { about: 'a function stimuli', specs: stimuliSpecs, isSeenInLab: true, tags: [] },
   { about: 'a monitor', specs: monitorSpecs, isSeenInLab: true, tags: ['slow'] },
@@ -126,9 +132,13 @@ describe.concurrent.each([
   { about: 'a chart', specs: outerSpecs, isSeenInLab: false, tags: [] },
   { about: 'another chart', specs: loadedSpecs, isSeenInLab: false, tags: ['slow'] },
 ])('every surface has the same doubts about $about', ({ specs, isSeenInLab, tags }) => {
-  it.each(Object.entries(specs))('that %s', { tags }, (_, spec) =>
-    expectSameDoubts(spec, isSeenInLab),
-  );
+  const rows = Object.entries(specs);
+  it.each(rows.slice(0, 3))('that %s', { tags }, (_, spec) => expectSameDoubts(spec, isSeenInLab));
+  // The other doubts take the same way to each surface, so the usual CI only asks the command about them.
+  it.each(rows.slice(3))('that %s', slow, (_, spec) => expectSameDoubts(spec, isSeenInLab));
+  it.each(tags.length > 0 ? [] : rows.slice(3))('that %s, in the command', async (_, spec) => {
+    await expectDoubtOfCommand(projectOf(spec), spec);
+  });
 });
 
 const folder = 'model-tests/sample-specs';

@@ -10,7 +10,7 @@ const folder = mkdtempSync(join(tmpdir(), 'faultline-project-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 execFileSync(process.execPath, [resolve('.ci/package-test/write-project.mjs')], { cwd: folder });
 
-describe.concurrent('a file of any project', () => {
+describe('a file of any project', () => {
   it.each([
     ['TSX with aliases, enums, styles, and a package that is not built', 'shop/src/order.tsx'],
     ['TypeScript in a CommonJS project', 'old/order.ts'],

@@ -19,7 +19,7 @@ The steps that lead there:
        [ready]
 `;
 
-describe.concurrent('a spec that cannot be loaded', () => {
+describe('a spec that cannot be loaded', () => {
   it('is rejected if it does not compile, with the location', async () => {
     const text = 'export const protocol = defineProtocol({\n  id = 3,\n});\n';
     writeFileSync(join(folder, 'broken.ts'), text);
@@ -130,7 +130,7 @@ export const protocol = defineProtocol({
 });
 `;
 
-describe.concurrent('a spec that interferes with the process that checks it', () => {
+describe('a spec that interferes with the process that checks it', () => {
   it.each([
     {
       what: 'that ends the process while loading',
@@ -235,7 +235,7 @@ different result.
   });
 });
 
-describe.concurrent('a spec with an invalid declaration', () => {
+describe('a spec with an invalid declaration', () => {
   it.each([
     {
       what: 'a chart with an unknown target',

@@ -19,7 +19,7 @@ beforeAll(async () => {
 const changed = `check the current spec again to get a new trace.`;
 const mangled = `give a file that was written by Faultline, whole and unchanged.`;
 
-describe.concurrent('a trace file', () => {
+describe('a trace file', () => {
   it('reproduces its violation, with exit code 1', async () => {
     const outcome = await faultline(['replay', 'ping-pong.twoBalls.oneBall.json'], { cwd: folder });
     expect(outcome).toMatchObject({ code: 1, stderr: '' });

@@ -59,7 +59,7 @@ to 9.
   },
 ];
 
-describe.concurrent('an invalid command line', () => {
+describe('an invalid command line', () => {
   it.each(refused)('is rejected with exit code 2: faultline $words', async ({ words, says }) => {
     const { code, stdout, stderr } = await faultline(words.split(' '));
     expect({ code, stdout, stderr }).toEqual({ code: 2, stdout: '', stderr: says });

@@ -4,7 +4,7 @@ import { faultline } from './support/faultline.ts';
 const fixtures = 'model-tests/sample-specs';
 const pingPong = `${fixtures}/ping-pong.ts`;
 
-describe.concurrent('faultline check', () => {
+describe('faultline check', () => {
   it('finds the same with --depth-first', async () => {
     const words = ['check', pingPong, '--mutation', 'twoBalls', '--depth-first', '--verbose'];
     const { code, stdout, stderr } = await faultline([...words, '--no-shorten']);
@@ -61,7 +61,7 @@ describe.concurrent('faultline check', () => {
   });
 });
 
-describe.concurrent('a limit that is reached', () => {
+describe('a limit that is reached', () => {
   it('gives the verdict unknown, with exit code 3, and reports what was covered', async () => {
     const { code, stdout, stderr } = await faultline([
       'check',

@@ -9,7 +9,7 @@ const fixtures = 'model-tests/sample-specs';
 const pingPong = `${fixtures}/ping-pong.ts`;
 const abstract = 'two-phase-commit-abstract';
 
-describe.concurrent('faultline check', () => {
+describe('faultline check', () => {
   it('prints a summary with the verdict last', async () => {
     const { code, stdout } = await faultline(['check', 'two-phase-commit', '--size', 'small']);
     expect(code).toBe(0);
@@ -119,7 +119,7 @@ To explore it in the lab, start \`npx faultline lab model-tests/sample-specs/pin
   });
 });
 
-describe.concurrent('faultline check --json', () => {
+describe('faultline check --json', () => {
   it('prints one object on stdout and nothing else', async () => {
     const { code, stdout, stderr } = await faultline(['check', abstract, '--json']);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
@@ -190,7 +190,7 @@ describe.concurrent('faultline check --json', () => {
   });
 });
 
-describe.concurrent('options of faultline check', () => {
+describe('options of faultline check', () => {
   it('override the parameters of a size', async () => {
     const object = await checked([pingPong, '--size', 'small', '--rounds', '3']);
     expect(object).toMatchObject({ size: 'small', parameters: { rounds: 3 }, distinctStates: 10 });

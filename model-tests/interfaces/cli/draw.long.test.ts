@@ -11,7 +11,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const participant = ['draw', 'two-phase-commit', '--chart', 'participant'];
 
-describe.concurrent('faultline draw', () => {
+describe('faultline draw', () => {
   it('draws a statechart as SVG, and writes it to a file with --out', async () => {
     const path = join(folder, 'participant.svg');
     const [shown, written] = await Promise.all([

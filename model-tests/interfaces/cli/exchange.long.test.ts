@@ -28,7 +28,7 @@ beforeAll(async () => {
   itf = JSON.parse(stdout) as Itf;
 });
 
-describe.concurrent('--format', () => {
+describe('--format', () => {
   it('itf prints only the counterexample, and with --save writes every trace in both formats', () => {
     expect(itf.vars).toEqual(['server', 'returner', 'messages', 'faults']);
     expect(itf.states).toHaveLength(3);
@@ -105,7 +105,7 @@ describe.concurrent('--format', () => {
   });
 });
 
-describe.concurrent('an ITF trace of Faultline', () => {
+describe('an ITF trace of Faultline', () => {
   it('can be replayed directly, with the same exit code', async () => {
     const [own, again] = await Promise.all([
       warmFaultline(['replay', `${name}.json`], { cwd: folder }),
@@ -152,7 +152,7 @@ describe.concurrent('an ITF trace of Faultline', () => {
   });
 });
 
-describe.concurrent('an ITF trace of another tool', () => {
+describe('an ITF trace of another tool', () => {
   const states = [
     { 'game::server': { state: 'idle', left: { '#bigint': '1' } } },
     { 'game::server': { state: 'waiting', left: { '#bigint': '0' } } },

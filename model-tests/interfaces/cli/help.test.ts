@@ -13,7 +13,7 @@ beforeAll(async () => {
   outcomes.forEach((outcome, index) => helps.set(commands[index] as string, outcome));
 });
 
-describe.concurrent('faultline --help', () => {
+describe('faultline --help', () => {
   it('names every command, with exit code 0', async () => {
     const outcomes = await Promise.all([faultline(['--help']), faultline(['help'])]);
     for (const outcome of outcomes) {

@@ -19,7 +19,7 @@ function pressWhen(words: readonly string[], signal: NodeJS.Signals = 'SIGINT') 
   };
 }
 
-describe.concurrent('SIGTERM and SIGHUP', () => {
+describe('SIGTERM and SIGHUP', () => {
   it.each(['SIGTERM', 'SIGHUP'] as const)(
     '%s prints and saves the results so far',
     async (signal) => {
@@ -34,7 +34,7 @@ describe.concurrent('SIGTERM and SIGHUP', () => {
   );
 });
 
-describe.concurrent('a guard that never returns', () => {
+describe('a guard that never returns', () => {
   const stuck = ['check', 'model-tests/sample-specs/stuck.ts', '--count-max'];
 
   it('does not keep the first signal from ending a check that has just begun', async () => {
@@ -70,7 +70,7 @@ describe.concurrent('a guard that never returns', () => {
   });
 });
 
-describe.concurrent('Ctrl-C', () => {
+describe('Ctrl-C', () => {
   it('prints the results so far, with exit code 130', async () => {
     const { code, stdout } = await faultline(endless, { onStderr: pressWhen(['under way']) });
     expect(code).toBe(130);

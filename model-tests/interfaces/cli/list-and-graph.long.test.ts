@@ -14,7 +14,7 @@ const specs = readdirSync(`${top}specs`)
   .filter((name) => existsSync(`${top}specs/${name}/spec.ts`))
   .sort();
 
-describe.concurrent('faultline list', () => {
+describe('faultline list', () => {
   it.each([
     ['program', 'roles: () => ({ node: program(() => ({})) })'],
     [
@@ -96,7 +96,7 @@ Sizes
   });
 });
 
-describe.concurrent('faultline graph', () => {
+describe('faultline graph', () => {
   const spec = 'model-tests/sample-specs/ping-pong.ts';
   const tiny = ['graph', spec, '--size', 'tiny'];
 

@@ -4,14 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { hasBrowser, launched, openContext } from '../../support/browser.ts';
-import { programWithLab } from '../../support/lab-server.ts';
+import { builtProgram } from './support/built.ts';
 import { top } from './support/built.ts';
 
 describe.skipIf(!hasBrowser)('faultline run --lab (needs Chromium)', () => {
   it('shows every step in the lab, until Ctrl-C', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'faultline-live-'));
     const words = ['run', 'model-tests/sample-specs/full-box.ts', '--lab', '--save', folder];
-    const run = spawn(process.execPath, [...programWithLab, ...words], {
+    const run = spawn(process.execPath, [builtProgram, ...words], {
       cwd: top,
       stdio: ['ignore', 'pipe', 'inherit'],
     });

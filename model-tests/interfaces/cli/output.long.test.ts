@@ -12,7 +12,7 @@ const pingPong = 'model-tests/sample-specs/ping-pong.ts';
 const violated = ['check', pingPong, '--mutation', 'twoBalls'];
 const escape = '\u001B';
 
-describe.concurrent('colours', () => {
+describe('colours', () => {
   it('are used only on terminals', async () => {
     const { stdout } = await faultline(violated);
     expect(stdout).not.toContain(escape);
@@ -34,7 +34,7 @@ describe.concurrent('colours', () => {
   });
 });
 
-describe.concurrent('characters', () => {
+describe('characters', () => {
   it.each([
     { when: '--ascii is given', words: ['--ascii'], env: {} },
     { when: 'the locale has only ASCII', words: [], env: { LC_ALL: 'C' } },
@@ -45,7 +45,7 @@ describe.concurrent('characters', () => {
   });
 });
 
-describe.concurrent('the width', () => {
+describe('the width', () => {
   it('is 80 columns without a terminal', async () => {
     const words = ['check', 'two-phase-commit', '--mutation', 'majority-commit'];
     const { code, stdout } = await faultline(words);
@@ -56,7 +56,7 @@ describe.concurrent('the width', () => {
   });
 });
 
-describe.concurrent('a pipe', () => {
+describe('a pipe', () => {
   it('carries the whole output, even to a slow reader', async () => {
     const line = `faultline check ${pingPong} --rounds 100 --json | { sleep 1; cat; }`;
     const { stdout } = await shell(line);
@@ -75,7 +75,7 @@ describe.concurrent('a pipe', () => {
   });
 });
 
-describe.concurrent('a full disk', () => {
+describe('a full disk', () => {
   const noSpace = 'ENOSPC: no space left on device, write';
 
   it('causes an error with exit code 2 if the output does not fit', async () => {
@@ -102,7 +102,7 @@ describe.concurrent('a full disk', () => {
   });
 });
 
-describe.concurrent('--save', () => {
+describe('--save', () => {
   it('creates the folder and writes a file for each counterexample and witness', async () => {
     const traces = join(folder, 'deep', 'traces');
     const { stdout } = await faultline([...violated, '--save', traces]);

@@ -93,7 +93,7 @@ describe('faultline run', () => {
     const children = childrenIn(/./);
     parent.kill('SIGKILL');
     const isThere = (pid: number) => existsSync(`/proc/${pid}`);
-    await vi.waitUntil(() => !children.some(isThere), { timeout: 120_000, interval: 200 });
+    await expect.poll(() => children.filter(isThere)).toEqual([]);
   });
 
   it('ends with the error of a process that fails', async () => {

@@ -17,7 +17,7 @@ function say(words: readonly string[], lines: readonly string[], options: RunOpt
   return faultline(words, { ...options, input: lines.map((line) => `${line}\n`).join('') });
 }
 
-describe.concurrent('faultline simulate', () => {
+describe('faultline simulate', () => {
   it('takes the chosen steps, and shows the changes', async () => {
     const { code, stdout, stderr } = await say(pingPong, ['1', '1', 'undo', 'state', 'quit']);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
@@ -155,7 +155,7 @@ Undid one step; 1 left.
 
 const hasScript = spawnSync('script', ['--version']).stdout?.toString().includes('util-linux');
 
-describe.runIf(hasScript).concurrent('faultline simulate on a terminal', () => {
+describe.runIf(hasScript)('faultline simulate on a terminal', () => {
   /** Types one text at each prompt. */
   async function typed(texts: readonly string[]): Promise<readonly [code: unknown, shown: string]> {
     const command = [...program, ...pingPong].map((word) => `'${word}'`).join(' ');

@@ -11,7 +11,7 @@ const pingPong = `${fixtures}/ping-pong.ts`;
 const spec = 'two-phase-commit';
 const mutation = ['--mutation', 'decision-not-requested'];
 
-describe.concurrent('faultline walk', () => {
+describe('faultline walk', () => {
   it('reports that no violation was found, with exit code 0', async () => {
     const { code, stdout, stderr } = await warmFaultline(['walk', pingPong, '--seed', '3']);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });

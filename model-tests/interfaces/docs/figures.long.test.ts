@@ -33,7 +33,7 @@ function isRun(link: string): boolean {
   return /[?&]t=/.test(link);
 }
 
-describe.concurrent('the interactive figures', () => {
+describe('the interactive figures', () => {
   it('are in the pages for learners', () => {
     expect([...links.values()].some((page) => page.startsWith('learn/'))).toBe(true);
   });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { hasChanged } from '../../support/results.ts';
+import { isReworded } from '../../support/results.ts';
 import { slowIf } from '../../support/slow.ts';
 import { pagesWithCommands } from './generated-pages.ts';
 import { howItWorksPage } from './how-it-works-page.ts';
@@ -12,7 +12,7 @@ const slowPages = /\b(?:1-states|formats|your-machine|model-your-code|large-mode
 function isSlow(path: string): boolean {
   const [, spec] = /^specs\/([^/]+)\//.exec(path) ?? [];
   if (spec === undefined) return slowPages.test(path);
-  return spec !== 'two-phase-commit' && !hasChanged(spec);
+  return spec !== 'two-phase-commit' && !isReworded(spec);
 }
 
 describe('A page with results of checks or output of commands', () => {

@@ -1,5 +1,5 @@
 import { withSection } from 'faultline/docgen';
-import { engineLayers, type Layer, layers } from '../../support/layer-table.ts';
+import { engineLayers, type Layer, layers } from '../../../.config/layers.ts';
 import type { GeneratedPage } from './generated-page.ts';
 
 /** The map, which begins with the tree whose order `npm run lint` enforces. */

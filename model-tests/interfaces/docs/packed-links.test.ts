@@ -1,5 +1,4 @@
-import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { run } from '../cli/support/faultline.ts';
@@ -39,28 +38,10 @@ describe('The check of links', () => {
   );
 });
 
-/** Lets npm list a copy without scripts, because it would otherwise build the package. */
 async function listPackedFiles(): Promise<readonly string[]> {
-  const cwd = mkdtempSync(join(tmpdir(), 'faultline-packed-'));
-  try {
-    for (const path of ['.github', 'docs', 'specs', 'LICENSE', 'README.md', 'CHANGELOG.md']) {
-      cpSync(join(repositoryRoot, path), join(cwd, path), { recursive: true });
-    }
-    await run([
-      process.execPath,
-      '.scripts/published-package.js',
-      'write',
-      join(cwd, 'package.json'),
-    ]);
-    const { stdout } = await run(['npm', 'pack', '--dry-run', '--json'], {
-      cwd,
-      env: { HOME: cwd },
-    });
-    const [{ files }] = JSON.parse(stdout) as [{ files: readonly { path: string }[] }];
-    return files.map(({ path }) => path);
-  } finally {
-    rmSync(cwd, { recursive: true });
-  }
+  const { stdout } = await run(['npm', 'pack', '--dry-run', '--ignore-scripts', '--json']);
+  const [{ files }] = JSON.parse(stdout) as [{ files: readonly { path: string }[] }];
+  return files.map(({ path }) => path);
 }
 
 /** The links of a page that lead to no file of the list, or to no heading of it. Links to other hosts aren't followed. */

@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
 import { freePorts, ServerProcess } from '../../compared-with/real-servers/server-process.ts';
-import { typeScriptArguments } from '../../support/built-package.ts';
 import { repositoryRoot } from '../../support/read-tree.ts';
 import { readPage } from './page-files.ts';
 
@@ -28,7 +27,7 @@ it('serves a store as the guide shows, also after a server is killed', async () 
     (port, at) =>
       new ServerProcess({
         command: process.execPath,
-        args: [...typeScriptArguments, path, `server${at + 1}`],
+        args: ['--import', 'tsx', path, `server${at + 1}`],
         cwd: folder,
         ping: () =>
           new Promise((resolve, reject) => {
@@ -38,7 +37,7 @@ it('serves a store as the guide shows, also after a server is killed', async () 
       }),
   );
   const call = async (...words: readonly string[]): Promise<unknown> => {
-    const args = [...typeScriptArguments, path, 'client1', ...words];
+    const args = ['--import', 'tsx', path, 'client1', ...words];
     const { stdout } = await run(process.execPath, args, { cwd: folder, timeout: 60_000 });
     return JSON.parse(stdout);
   };

@@ -87,5 +87,8 @@ export function isShownBy(text: string, output: string): boolean {
 function withoutTimes(text: string): string {
   return text
     .replace(/(generated, depth \d+;)\s[\s\S]*?(?:iB|bytes\/state)\n/g, '$1 …\n')
-    .replace(/(\d states in |\d states \(|all others \(|It took )[\d.]+ s\b/g, '$1… s');
+    .replace(
+      /(\d states in |\d states \(|all others \(|It took )(?:\d+ min )?[\d.]+ s\b/g,
+      '$1… s',
+    );
 }

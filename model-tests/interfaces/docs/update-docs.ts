@@ -1,7 +1,8 @@
+import { hashSentences } from '../../../src/docgen/recorded.ts';
 import { everySpec } from '../../support/every-spec.ts';
 import { recordMutants } from '../../support/mutants.ts';
 import { openingOf } from '../../support/openings.ts';
-import { writeResults } from '../../support/results.ts';
+import { hashWording, writeResults } from '../../support/results.ts';
 import { generatedPages } from './generated-pages.ts';
 import { measureSpec } from './measure-spec.ts';
 import { readPage, writePage } from './page-files.ts';
@@ -25,7 +26,14 @@ const chosen = generatedPages.filter(
 for (const protocol of everySpec) {
   const isChosen = chosen.some(({ path }) => path === `specs/${protocol.id}/README.md`);
   if (checks && isChosen) await measureSpec(protocol, only);
-  if (answers && isChosen) await writeResults(protocol.id, { opening: await openingOf(protocol) });
+  if (answers && isChosen) {
+    const opening = await openingOf(protocol);
+    await writeResults(protocol.id, {
+      opening,
+      wordingHash: hashWording(protocol.id),
+      sentencesHash: hashSentences(protocol),
+    });
+  }
   if (mutates && isChosen) await recordMutants(protocol);
 }
 let written = 0;

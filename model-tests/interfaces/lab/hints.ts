@@ -38,7 +38,11 @@ export function testHints(): void {
       const other = await opened('#two-phase-commit/tiny?n=blocking.0');
       await fromMenu(other, 'Show all panes');
       await other.getByRole('button', { name: 'Find the nearest violation' }).click();
-      await other.locator('#hint', { hasText: 'leads to a state for canBlock: 6 steps' }).waitFor();
+      await expect
+        .poll(() =>
+          other.locator('#hint', { hasText: 'leads to a state for canBlock: 6 steps' }).isVisible(),
+        )
+        .toBe(true);
     });
 
     it('report that every state was checked if no violation is possible', async () => {

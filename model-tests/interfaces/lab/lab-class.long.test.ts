@@ -94,7 +94,9 @@ describe.skipIf(!hasBrowser)('the lessons in a class', () => {
   it('let a class choose actions in the presenter view', async () => {
     const page = await opened('#raft?n=two-candidates.0&v=stage');
     await page.getByRole('button', { name: 'server1 times out' }).click();
-    await page.locator('.sentence', { hasText: '1. server1 times out' }).waitFor();
+    await expect
+      .poll(() => page.locator('.sentence', { hasText: '1. server1 times out' }).isVisible())
+      .toBe(true);
   });
 
   it('are told by keys in the presenter view, and continue with the next stage', async () => {
@@ -108,7 +110,9 @@ describe.skipIf(!hasBrowser)('the lessons in a class', () => {
     await page.keyboard.press('End');
     await page.locator('.presenter .reached', { hasText: 'the story ends here' }).waitFor();
     await page.keyboard.press('PageDown');
-    await page.locator('.presenter #lesson', { hasText: '2 of 6' }).waitFor();
+    await expect
+      .poll(() => page.locator('.presenter #lesson', { hasText: '2 of 6' }).isVisible())
+      .toBe(true);
   });
 
   it('lead to each other in the presenter view', async () => {
@@ -127,7 +131,9 @@ describe.skipIf(!hasBrowser)('the lessons in a class', () => {
     await page.keyboard.press('PageDown');
     await end.waitFor();
     await page.keyboard.press('PageDown');
-    await page.locator('.presenter .told', { hasText: 'Three servers store' }).waitFor();
+    await expect
+      .poll(() => page.locator('.presenter .told', { hasText: 'Three servers store' }).isVisible())
+      .toBe(true);
   });
 });
 

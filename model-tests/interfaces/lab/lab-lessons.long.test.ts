@@ -181,7 +181,9 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
   it('show the request of a client in a story', async () => {
     const page = await opened('#multi-paxos?n=a-new-leader-finishes.0');
     for (let part = 0; part < 2; part += 1) await page.locator('button.tell').click();
-    await page.locator('.traveler', { hasText: 'from the client: a' }).waitFor();
+    await expect
+      .poll(() => page.locator('.traveler', { hasText: 'from the client: a' }).isVisible())
+      .toBe(true);
   });
 
   it('show only what they need, until the reader wants the whole lab', async () => {

@@ -18,7 +18,9 @@ describe.skipIf(!hasBrowser)('tasks and questions in a browser', () => {
       await page.locator('#network .stage-picture:not([data-beat])').waitFor();
       await page.locator(`#network [data-messages][aria-label^=${type}]`).click({ delay: 50 });
     }
-    await page.locator('.place', { hasText: 'step 3 of 3' }).waitFor();
+    await expect
+      .poll(() => page.locator('.place', { hasText: 'step 3 of 3' }).isVisible())
+      .toBe(true);
   });
 
   it('points out only the violation that a stage is about', slow, async () => {

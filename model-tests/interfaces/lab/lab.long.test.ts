@@ -231,7 +231,7 @@ describe.skipIf(!hasBrowser)('the lab in a browser', () => {
     'opens the front page if an address is not a link of the lab: %s',
     async (hash) => {
       const page = await opened(hash);
-      await page.locator('.front h1').waitFor();
+      await expect.poll(() => page.locator('.front h1').isVisible()).toBe(true);
     },
   );
 });

@@ -6,17 +6,31 @@ import { redlock } from '../../../specs/redlock/spec.ts';
 import { findAnswer } from '../../../src/lab/answer.ts';
 import { linkIn, settingsFor } from '../../../src/traces/files/link.ts';
 import { openLink } from '../../../src/traces/files/trace-link.ts';
+import { loadLab } from '../../../src/cli/lab/archive.ts';
+import type { ListedSpec } from '../../../src/lab/session/served-specs.ts';
 import { judgedOnCycle } from '../../../src/lab/session/violations.ts';
 import { tipOf } from '../../../src/traces/simulation/run.ts';
 import { everySpec } from '../../support/every-spec.ts';
 import { openingOf } from '../../support/openings.ts';
-import { hasChanged, recordOf } from '../../support/results.ts';
+import { hasChanged, isReworded, recordOf } from '../../support/results.ts';
 
 for (const protocol of everySpec) {
   const { id } = protocol;
-  const isSlow = id !== 'two-phase-commit' && !hasChanged(id);
+  const isSlow = id !== 'two-phase-commit' && !isReworded(id);
   it(`opens with the answer of a real check: ${id}`, slowIf(isSlow), () => expectOpening(protocol));
 }
+
+it('has a recorded answer for each spec, and a page for each story', async () => {
+  const lab = await loadLab();
+  const specs = JSON.parse(lab.get('specs.json')!) as readonly ListedSpec[];
+  const unrecorded = specs.filter(({ opening }) => opening === undefined).map(({ name }) => name);
+  expect(
+    unrecorded.filter((name) => !hasChanged(name)),
+    'Run npm run docs:update -- --answer specs/<protocol>/',
+  ).toEqual([]);
+  const stories = [...lab].filter(([path]) => path.startsWith('stories/'));
+  expect(stories.filter(([, page]) => /\[FL\d+\]/.test(page))).toEqual([]);
+});
 
 async function expectOpening(protocol: Protocol): Promise<void> {
   const { id } = protocol;

@@ -163,7 +163,7 @@ export function testSimple(): void {
       const page = await openedAnew('#two-phase-commit-abstract/large');
       await page.getByRole('button', { name: 'Check more' }).click();
       const answer = page.locator('.checked', { hasText: 'holds in all 10,340,352 states' });
-      await answer.waitFor({ timeout: 200_000 });
+      await expect.poll(() => answer.isVisible(), { timeout: 200_000 }).toBe(true);
     });
 
     it('gives up a recorded No as soon as a rule is removed, and stops playing at the harm', async () => {

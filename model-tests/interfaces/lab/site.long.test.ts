@@ -272,7 +272,8 @@ describe.runIf(isBuilt && hasBrowser)('the site in a browser', () => {
     await page.goto(`${server.url}learn/index.html`);
     await page.getByText('All numbered lessons').click();
     await page.getByRole('link', { name: '8 · Two candidates, no leader' }).click();
-    await page.getByRole('heading', { name: 'Two candidates, no leader' }).waitFor();
+    const heading = page.getByRole('heading', { name: 'Two candidates, no leader' });
+    await expect.poll(() => heading.isVisible()).toBe(true);
     await page.close();
   });
 

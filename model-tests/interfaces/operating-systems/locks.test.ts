@@ -9,7 +9,7 @@ import { pathToFileURL } from 'node:url';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import { builtProgram } from '../cli/support/built.ts';
 
-const runtime = new URL('../runtime/index.js', pathToFileURL(await builtProgram())).href;
+const runtime = new URL('../runtime/index.js', pathToFileURL(builtProgram)).href;
 const top = fs.mkdtempSync(join(tmpdir(), 'faultline-'));
 const children: ChildProcess[] = [];
 const isLinux = process.platform === 'linux';

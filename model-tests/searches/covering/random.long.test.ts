@@ -21,7 +21,7 @@ import type { System } from '../../../src/engine/system/system.ts';
 import { storedSlots } from '../../../src/engine/verdict/trace.ts';
 import type { Model } from '../../../src/protocol/model.ts';
 import { slow } from '../../support/slow.ts';
-import { inShortTurns, requireSameVerdicts } from '../turns/turns-comparison.ts';
+import { inShortTurns, expectSameVerdicts } from '../turns/turns-comparison.ts';
 import { randomProtocols, withCopiesMax } from './random-protocols.ts';
 
 // FAULTLINE_COMPARE=all compares ten times as many protocols, which takes some minutes.
@@ -131,7 +131,7 @@ describe('The covering search', { timeout: 3_000_000 }, () => {
       const plain = checkSync(protocol, { keepGoing: true, search: 'breadth-first', statesMax });
       if (!plain.isExplored) continue;
       const auto = inShortTurns(protocol, { keepGoing: true }, ['covering', 'bounded']);
-      requireSameVerdicts(auto, plain);
+      expectSameVerdicts(auto, plain);
       seen.decided += Number(
         auto.searches?.some(({ name, decided }) => name === 'covering' && decided.length > 0) ?? 0,
       );

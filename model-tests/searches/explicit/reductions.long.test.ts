@@ -1,37 +1,66 @@
 // @module-tag slow
 import { FaultlineError, modelOf, type CheckOptions, type Protocol } from '#faultline';
-import { describe, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { everySpec } from '../../support/every-spec.ts';
 import { obsoleteInHindsight, withObsolete } from '../../support/hindsight.ts';
 import { expectSameFindings, searched } from '../../support/same-findings.ts';
 
-/**
- * A mutation is compared if the plain search finds it within this many states, and a size may have 20 times as many. Raise
- * it to compare all of them.
- */
+/** A further model is compared if the plain search decides it within this many states. Raise it to compare all of them. */
 const statesMax = Number(process.env.FAULTLINE_COMPARED_STATES_MAX ?? 150);
 
+const reducible = everySpec.filter((protocol) => reducibleModels(protocol).length > 0);
+
 describe('Symmetry, and dropping every message that never has an effect again,', () => {
-  it.each(everySpec.map((protocol) => [protocol.id, protocol] as const))(
+  it.each(reducible.map((protocol) => [protocol.id, protocol] as const))(
     'change no verdict of %s and its mutations',
     (_, protocol) => {
-      compareReductions(protocol, { size: 'tiny', statesMax: 20 * statesMax });
-      for (const [mutation, { violates }] of Object.entries(protocol.mutations)) {
-        const properties = { [violates]: protocol.properties[violates]! };
-        const asked = { ...protocol, properties, expectationsFor: () => ({}) };
-        compareReductions(asked, { mutation, statesMax, keepGoing: false });
+      for (const [index, choice] of reducibleModels(protocol).entries()) {
+        const asked = choice.mutation ? withViolatedProperty(protocol, choice.mutation) : protocol;
+        // The first model has no limit, so every test compares something.
+        compareReductions(asked, index === 0 ? choice : { ...choice, statesMax });
       }
     },
   );
+
+  it('apply to all specs but those with ordered messages and no symmetry', () => {
+    const others = everySpec.filter((protocol) => !reducible.includes(protocol));
+    expect(others.map(({ id }) => id).sort()).toEqual([
+      'etcd-watch',
+      'zookeeper',
+      'zookeeper-configuration',
+      'zookeeper-discovery',
+      'zookeeper-election',
+      'zookeeper-lock',
+    ]);
+  });
 });
 
-function compareReductions(protocol: Protocol, options: CheckOptions): void {
+/** The size `tiny` and the mutations, as far as a reduction applies to them. */
+function reducibleModels(protocol: Protocol): readonly CheckOptions[] {
+  return [
+    { size: 'tiny' },
+    ...Object.keys(protocol.mutations).map((mutation) => ({ mutation, keepGoing: false })),
+  ].filter((choice) => Object.values(reductionsOf(protocol, choice)).includes(true));
+}
+
+function withViolatedProperty(protocol: Protocol, mutation: string): Protocol {
+  const { violates } = protocol.mutations[mutation]!;
+  const properties = { [violates]: protocol.properties[violates]! };
+  return { ...protocol, properties, expectationsFor: () => ({}) };
+}
+
+function reductionsOf(protocol: Protocol, options: CheckOptions) {
   const { parameters, network, time } = modelOf(protocol, options);
-  const canDrop =
-    network.order !== 'fifo' && time.delayMax === undefined && time.timeouts !== 'accurate';
   const roles = Object.values(protocol.rolesFor(parameters));
-  const isSymmetric = roles.some(({ symmetric, count = 1 }) => symmetric && count > 1);
-  if (!canDrop && !isSymmetric) return;
+  return {
+    canDrop:
+      network.order !== 'fifo' && time.delayMax === undefined && time.timeouts !== 'accurate',
+    isSymmetric: roles.some(({ symmetric, count = 1 }) => symmetric && count > 1),
+  };
+}
+
+function compareReductions(protocol: Protocol, options: CheckOptions): void {
+  const { canDrop, isSymmetric } = reductionsOf(protocol, options);
   const run = searched(protocol, options);
   const plain = run.result();
   if (plain.ending === 'statesMax') return;

@@ -30,7 +30,14 @@ describe.each(rows)('Random walks of %s with parameters too large to check', (_,
   });
 
   it('violate no property', async () => {
-    await expectNoViolation(protocol, { parameters, runs, faultWeight, seed: 1, save: folder });
+    const tested = expectNoViolation(protocol, {
+      parameters,
+      runs,
+      faultWeight,
+      seed: 1,
+      save: folder,
+    });
+    await expect(tested).resolves.toBeUndefined();
   });
 
   it(`catch ${mutation}, with a short trace that the command line replays`, async () => {

@@ -1,4 +1,4 @@
-import assert from 'node:assert/strict';
+import { expect } from 'vitest';
 import { modelOf, replayTrace, traceToJson } from '#faultline';
 import type { CheckOptions, CheckResult, Protocol, SearchName } from '#faultline';
 import { searchInTurns } from '../../../src/check/turns/loop.ts';
@@ -34,7 +34,7 @@ export function inShortTurns(
  * Requires the verdicts of a complete plain search, and traces that XState replays as saved files. They must be as short as
  * those of the plain search, unless the result says otherwise.
  */
-export function requireSameVerdicts(auto: CheckResult, plain: CheckResult): void {
+export function expectSameVerdicts(auto: CheckResult, plain: CheckResult): void {
   const maybeLonger = (auto.searches ?? []).flatMap((search) => search.maybeLonger);
   const findings = ({ verdict: overall, properties }: CheckResult) => [
     overall,
@@ -45,13 +45,13 @@ export function requireSameVerdicts(auto: CheckResult, plain: CheckResult): void
       return [name, verdict, trace !== undefined, length];
     }),
   ];
-  assert.deepEqual(findings(auto), findings(plain));
-  assert.equal(auto.traces === 'shortest', maybeLonger.length === 0);
+  expect(findings(auto)).toEqual(findings(plain));
+  expect(auto.traces === 'shortest').toBe(maybeLonger.length === 0);
   for (const property of auto.properties) {
     const { trace } = property;
     if (trace === undefined) continue;
     const file = traceToJson(trace, { spec: 'compared', property });
     const replayed = replayTrace(plain.model.protocol, file);
-    assert.equal(replayed.steps.length, trace.steps.length);
+    expect(replayed.steps.length).toBe(trace.steps.length);
   }
 }

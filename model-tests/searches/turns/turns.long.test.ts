@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { droppableProtocols } from '../../compared-with/naive-checker/droppable-protocols.ts';
 import { everySpec } from '../../support/every-spec.ts';
-import { inShortTurns, lineUps, requireSameVerdicts } from './turns-comparison.ts';
+import { inShortTurns, lineUps, expectSameVerdicts } from './turns-comparison.ts';
 
 // FAULTLINE_COMPARE=all compares every bundled model and ten times the random ones, which takes some minutes.
 const isAll = process.env.FAULTLINE_COMPARE === 'all';
@@ -28,15 +28,14 @@ describe('Searches that take turns agree with the plain search', () => {
       search: 'breadth-first',
       statesMax: isAll ? 50_000 : 5000,
     });
-    if (plain.isExplored)
-      return requireSameVerdicts(inShortTurns(protocol, options, lineUp), plain);
+    if (plain.isExplored) return expectSameVerdicts(inShortTurns(protocol, options, lineUp), plain);
     // A bug can make a model endless. Then the searches must agree on the violation at which they stop.
     const name = protocol.mutations[plain.model.mutation ?? '']?.violates;
     const found = plain.properties.filter((one) => one.name === name && one.verdict === 'violated');
     if (found.length === 0) return skip();
     const auto = inShortTurns(protocol, choices, ['plain', ...lineUp]);
     const properties = auto.properties.filter((one) => one.name === name);
-    requireSameVerdicts(
+    expectSameVerdicts(
       Object.assign(auto, { properties }),
       Object.assign(Object.create(plain) as typeof plain, { properties: found }),
     );
@@ -73,6 +72,6 @@ describe('Searches that take turns agree with the plain search', () => {
 
 function compared(protocol: Protocol, plain: CheckResult, at: number): CheckResult {
   const auto = inShortTurns(protocol, { keepGoing: true }, lineUps[at % lineUps.length]!);
-  requireSameVerdicts(auto, plain);
+  expectSameVerdicts(auto, plain);
   return auto;
 }

@@ -167,7 +167,7 @@ it('A compiled random property has its own result in every state, in any order',
     seed: 61,
     numRuns: 40,
   })) {
-    // eslint-disable-next-line @typescript-eslint/no-implied-eval -- The checker reads the code of tests.
+    // oxlint-disable-next-line typescript/no-implied-eval -- The checker reads the code of tests.
     const holds = new Function('view', `return ${code};`) as (view: View) => boolean;
     const compiled = compileStatePredicate(system, 'random', holds);
     const expected = shuffled.map((slots) =>

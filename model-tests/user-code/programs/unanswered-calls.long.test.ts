@@ -82,10 +82,8 @@ describe('Programs whose calls get no answer', () => {
     'pass with a correct %s',
     async (name) => {
       vi.spyOn(console, 'log').mockReturnValue();
-      await expectNoViolation(
-        flaky(services[name], () => false),
-        { runs: 20, seed: 1 },
-      );
+      const correct = flaky(services[name], () => false);
+      await expect(expectNoViolation(correct, { runs: 20, seed: 1 })).resolves.toBeUndefined();
     },
   );
 

@@ -22,7 +22,8 @@ async function search(test: Test, options: InterleavingOptions = {}): Promise<In
 }
 
 async function passes(test: Test, options?: InterleavingOptions): Promise<void> {
-  await search(test, { complete: true, ...options });
+  const { isComplete } = await search(test, { complete: true, ...options });
+  expect(isComplete).toBe(true);
 }
 
 function twice<Value>({ run }: World, job: (name: string) => Promise<Value>) {

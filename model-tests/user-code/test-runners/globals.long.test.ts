@@ -3,7 +3,6 @@ import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it, vi } from 'vitest';
 import * as xstate from 'xstate';
-import { typeScriptArguments } from '../../support/built-package.ts';
 
 const { observeFakes, observeGlobals, runEachKind } = createRequire(import.meta.url)(
   './observe-globals.fixture.cjs',
@@ -31,7 +30,7 @@ describe('dates, timers and random numbers are the same with and without faultli
   it.each(['real', 'faked'])('in a script whose Date is %s during the import', (start) => {
     const script = fileURLToPath(new URL('node-globals.fixture.mjs', import.meta.url));
     const observe = (entry: string): unknown => {
-      const argv = [...typeScriptArguments, '--no-warnings', script, entry, start];
+      const argv = ['--import', 'tsx', '--no-warnings', script, entry, start];
       const output = execFileSync(process.execPath, argv, { encoding: 'utf8', stdio: 'pipe' });
       return JSON.parse(output.split('seen: ')[1]!);
     };

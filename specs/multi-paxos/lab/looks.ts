@@ -14,6 +14,7 @@ export const looks: LooksOf<typeof roles> = {
     );
     const slots = accepted.map((entry, at): LookCell => {
       const chosen = log[at] ?? undefined;
+      // oxlint-disable-next-line typescript/prefer-optional-chain -- Without an entry, both sides could be undefined.
       const ballot = entry !== null && (chosen ?? entry.value) === entry.value ? entry.ballot : 0;
       const value = chosen ?? entry?.value;
       const text = value === noOp ? 'no-op' : value && (nameOf(value, at) ?? value);

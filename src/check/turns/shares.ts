@@ -111,7 +111,7 @@ export function pilesUp({ model, entrants, first, growth }: TimeTrack): boolean 
   const standingOf = (name: string) => entrants.find(({ row }) => row.name === name)?.standing;
   // The search without obsolete messages may be finite although the plain one is not.
   const reduced = standingOf('reduced');
-  const smallest = reduced === undefined || reduced.isRedundant ? first.standing : reduced;
+  const smallest = reduced && !reduced.isRedundant ? reduced : first.standing;
   return smallest.hasRepeats === true || standingOf('covering')?.hasRepeats === true;
 }
 

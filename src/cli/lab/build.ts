@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build, type BuildOptions, type Plugin } from '#esbuild';
 import type { ListedSpec } from '../../lab/session/served-specs.ts';
@@ -18,19 +18,22 @@ import { chartOutline, type ChartOutline } from '../../engine/statechart/chart-o
 import { courses } from '../../lessons/courses.ts';
 import { stageStart } from '../../lessons/follow-lesson.ts';
 import type { Lesson } from '../../lessons/lesson.ts';
-import { renameWhenFree } from '../../portable.ts';
+import { pathFrom } from '../../portable.ts';
+import { hashSentences, readRecorded } from '../../docgen/recorded.ts';
 import { layoutEngine } from '../layout-engine.ts';
 import { lessonsOf } from '../lessons.ts';
 import { bundledSpecs, type FoundSpec } from '../../load/specs.ts';
+import type { LabFiles } from './archive.ts';
 import { embedScripts } from './embed-scripts.ts';
 import { chartTexts, fileText, type ChartText } from './chart-source.ts';
 import { compileKeepingNames } from './keep-names.ts';
-import { storyOf, storyPage, type Story } from './stories.ts';
+import { brokenStoryPage, storyOf, storyPage } from './stories.ts';
 
 /** The part of a protocol's `results.json` that the lab shows. */
 interface Results {
   readonly sizes: NonNullable<ListedSpec['counted']>;
   readonly opening?: object;
+  readonly sentencesHash?: string;
 }
 
 /** The esbuild options for all browser code. */
@@ -47,42 +50,17 @@ export const browserOptions = {
 } as const satisfies BuildOptions;
 
 /**
- * Writes the lab as a folder of static files: the page, the worker, and one file for each bundled spec.
+ * Makes the static files of the lab: the page, the worker, and one file for each bundled spec.
  *
  * @param top - The root of the repository, which contains `src` and `specs`.
- * @param folder - The output folder. Existing content is replaced.
- * @returns The metafile of esbuild, which contains the file sizes.
  */
-export async function buildLab(top: string, folder: string) {
-  // Concurrent builds must not write into the same folder.
-  const own = `${folder}.${process.pid}`;
-  const metafile = await writeLab(top, own);
-  replaceFolder(folder, own);
-  return metafile;
-}
-
-function replaceFolder(folder: string, by: string): void {
-  const old = `${by}.old`;
-  try {
-    if (existsSync(folder)) renameWhenFree(folder, old);
-    renameWhenFree(by, folder);
-  } catch (error) {
-    // Another process has just written the same folder.
-    if (!existsSync(folder)) throw error;
-    rmSync(by, { recursive: true, force: true });
-  }
-  rmSync(old, { recursive: true, force: true });
-}
-
-async function writeLab(top: string, folder: string) {
+export async function buildLab(top: string): Promise<LabFiles> {
   const source = join(top, 'src/lab');
   const names = readdirSync(join(top, 'specs')).filter((name) =>
     existsSync(join(top, 'specs', name, 'spec.ts')),
   );
   const forSpecs = join(top, 'src/exports/for-specs.ts');
-  rmSync(folder, { recursive: true, force: true });
-  mkdirSync(folder, { recursive: true });
-  const { metafile } = await build({
+  const { outputFiles } = await build({
     ...browserOptions,
     absWorkingDir: top,
     entryPoints: [
@@ -90,6 +68,7 @@ async function writeLab(top: string, folder: string) {
       { in: join(source, 'worker.ts'), out: 'worker' },
       { in: join(source, 'protocol-lab.ts'), out: 'protocol-lab' },
       { in: join(source, 'from-disk.ts'), out: 'from-disk' },
+      { in: join(source, 'whole.ts'), out: 'whole' },
       { in: join(source, 'editor.ts'), out: 'editor' },
       { in: join(top, 'src/exports/for-lab.ts'), out: 'faultline' },
       { in: 'xstate', out: 'xstate' },
@@ -98,46 +77,48 @@ async function writeLab(top: string, folder: string) {
       ...names.map((name) => ({ in: `lab-spec:${name}`, out: `specs/${name}` })),
     ],
     chunkNames: 'parts/[name]-[hash]',
-    outdir: folder,
+    outdir: top,
     splitting: true,
-    metafile: true,
+    write: false,
     plugins: [specModules(top, forSpecs)],
   });
-  writeFileSync(join(folder, 'theme.css'), coloursCss() + tokensCss + buttonsCss + headerCss);
-  writeFileSync(join(folder, 'favicon.svg'), faviconSvg);
-  const listed = await listedSpecs(top);
-  writeFileSync(join(folder, 'specs.json'), `${JSON.stringify(listed, undefined, 1)}\n`);
+  return new Map([
+    ...outputFiles.map(({ path, text }) => [pathFrom(top, path), text] as const),
+    ['index.html', readFileSync(join(source, 'index.html'), 'utf8')],
+    ['theme.css', coloursCss() + tokensCss + buttonsCss + headerCss],
+    ['favicon.svg', faviconSvg],
+    ...(await storyFiles()),
+    ...(await dataFiles(top)),
+  ]);
+}
+
+/** The JSON files that the page loads. */
+async function dataFiles(top: string): Promise<LabFiles> {
   const found = await bundledSpecs();
   const protocols = found.map(({ protocol }) => protocol);
-  const page = readFileSync(join(source, 'index.html'), 'utf8');
-  const stories = new Map<string, Story>();
+  const layoutCache = join(top, '.faultline/layouts');
+  return new Map([
+    ['specs.json', JSON.stringify(await Promise.all(found.map(listSpec)))],
+    ...(await chartFiles(protocols, layoutCache)),
+    ...(await briefChartFiles(found, layoutCache)),
+    ...found.map(({ spec, protocol }) =>
+      textFile(spec, protocol, { file: join(top, 'specs', spec, 'spec.ts'), top }),
+    ),
+    ['glossary.json', readFileSync(join(top, 'docs/reference/glossary.json'), 'utf8')],
+  ]);
+}
+
+async function storyFiles(): Promise<LabFiles> {
+  const files = new Map<string, string>();
   const steps = courses.flatMap((course) => course.steps.map(({ lesson }) => lesson));
   // The last two are in no course, but saved links lead to their pages.
-  for (const id of [...steps, 'a-lock-for-two', 'two-holders-one-writer']) {
-    const story = await storyOf(id);
-    if (story !== undefined) stories.set(id, story);
+  for (const id of new Set([...steps, 'a-lock-for-two', 'two-holders-one-writer'])) {
+    const page = await storyOf(id)
+      .then((story) => story && storyPage(story))
+      .catch(brokenStoryPage);
+    if (page !== undefined) files.set(`stories/${id}.html`, page);
   }
-  writeFileSync(join(folder, 'index.html'), page);
-  const layoutCache = join(top, '.faultline/layouts');
-  const charts = await chartFiles(protocols, layoutCache);
-  const brief = await briefChartFiles(found, layoutCache);
-  const written = found.map(({ spec, protocol }) =>
-    textFile(spec, protocol, { file: join(top, 'specs', spec, 'spec.ts'), top }),
-  );
-  for (const name of ['charts', 'texts', 'stories']) mkdirSync(join(folder, name));
-  for (const [id, story] of stories) {
-    writeFileSync(join(folder, `stories/${id}.html`), storyPage(story));
-  }
-  const glossary = readFileSync(join(top, 'docs/reference/glossary.json'), 'utf8');
-  const files = new Map([...charts, ...brief, ...written, ['glossary.json', glossary] as const]);
-  for (const [path, text] of files) writeFileSync(join(folder, path), text);
-  const texts = { 'specs.json': JSON.stringify(listed), ...Object.fromEntries(files) };
-  const whole = await wholeLab(
-    { source, names, texts },
-    { ...browserOptions, absWorkingDir: top, plugins: [specModules(top, forSpecs)] },
-  );
-  writeFileSync(join(folder, 'whole.js'), whole);
-  return metafile;
+  return files;
 }
 
 /**
@@ -196,26 +177,24 @@ function lessonFiles(folder: string): readonly string[] {
     .map((file) => `lab/lessons/${file}`);
 }
 
-async function listedSpecs(top: string): Promise<readonly ListedSpec[]> {
-  const found = await bundledSpecs();
-  return Promise.all(
-    found.map(async ({ spec, protocol }) => {
-      const results = readFileSync(join(top, 'specs', spec, 'results', 'results.json'), 'utf8');
-      const { sizes, opening } = JSON.parse(results) as Results;
-      return {
-        name: spec,
-        title: protocol.title,
-        protocol: protocol.id,
-        ...(protocol.source !== undefined && { source: protocol.source }),
-        counted: Object.fromEntries(
-          Object.entries(sizes).map(([size, { distinct, depth }]) => [size, { distinct, depth }]),
-        ),
-        ...(opening && { opening }),
-        module: `specs/${spec}.js`,
-        lessons: listedLessons(await lessonsOf(spec)),
-      };
-    }),
-  );
+async function listSpec({ spec, protocol, results }: FoundSpec): Promise<ListedSpec> {
+  // The recorded answer is only true of the behavior for which it was recorded.
+  const isRecorded = results !== undefined && readRecorded(results) !== undefined;
+  const { sizes, opening, sentencesHash }: Results = isRecorded
+    ? (JSON.parse(readFileSync(results, 'utf8')) as Results)
+    : { sizes: {} };
+  return {
+    name: spec,
+    title: protocol.title,
+    protocol: protocol.id,
+    ...(protocol.source !== undefined && { source: protocol.source }),
+    counted: Object.fromEntries(
+      Object.entries(sizes).map(([size, { distinct, depth }]) => [size, { distinct, depth }]),
+    ),
+    ...(opening && sentencesHash === hashSentences(protocol) && { opening }),
+    module: `specs/${spec}.js`,
+    lessons: listedLessons(await lessonsOf(spec)),
+  };
 }
 
 /** The entries of lessons in `specs.json`. */
@@ -249,7 +228,7 @@ function coloursCss(): string {
 export async function chartFiles(
   protocols: readonly Protocol[],
   memory: string | undefined,
-): Promise<ReadonlyMap<string, string>> {
+): Promise<LabFiles> {
   const engine = memory === undefined ? layoutEngine : remembering(layoutEngine, memory);
   const outlines = new Map<string, ChartOutline>();
   for (const protocol of protocols) {
@@ -266,10 +245,7 @@ export async function chartFiles(
 }
 
 /** Lays out the charts that lessons show, without details, as files for the lab. */
-async function briefChartFiles(
-  specs: readonly FoundSpec[],
-  memory: string,
-): Promise<ReadonlyMap<string, string>> {
+async function briefChartFiles(specs: readonly FoundSpec[], memory: string): Promise<LabFiles> {
   const engine = remembering(layoutEngine, memory);
   const files = new Map<string, string>();
   for (const { spec, protocol } of specs) {
@@ -345,41 +321,4 @@ function remembering(engine: LayoutEngine, folder: string): LayoutEngine {
     replaceFile(file, JSON.stringify(placed), fs);
     return placed;
   };
-}
-
-/** The content of the single script. */
-interface WholeLab {
-  /** The folder with the source code of the page. */
-  readonly source: string;
-  /** The names of the specs, which are imported as `lab-spec:<name>`. */
-  readonly names: readonly string[];
-  /** The other files that the page loads, by path. */
-  readonly texts: Readonly<Record<string, string>>;
-}
-
-/**
- * Bundles the whole lab into one script, for a page that is opened from disk.
- *
- * The script is a function that is called with the other files. Without a document, it acts as the worker. Workers are
- * started with the source text of the function, because browsers do not load them from disk.
- */
-async function wholeLab(
-  { source, names, texts }: WholeLab,
-  options: BuildOptions,
-): Promise<string> {
-  const modules = names.map((name) => `'specs/${name}.js': () => import('lab-spec:${name}')`);
-  const { outputFiles } = await build({
-    ...options,
-    format: 'iife',
-    write: false,
-    stdin: {
-      resolveDir: source,
-      contents: `
-        import { startWholeLab } from './whole.ts';
-        startWholeLab({ modules: { ${modules.join(', ')} }, texts: faultlineTexts }, String(faultlineLab));`,
-    },
-    outdir: join(source, 'whole'),
-  });
-  const [script] = outputFiles ?? [];
-  return `function faultlineLab(faultlineTexts) {\n${script?.text ?? ''}}\nfaultlineLab(${JSON.stringify(texts)});\n`;
 }

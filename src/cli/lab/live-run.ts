@@ -5,6 +5,7 @@ import type { TraceStep } from '../../engine/verdict/trace.ts';
 import { fullLabelOf } from '../../engine/system/action.ts';
 import type { StateRecord } from '../../engine/system/state-record.ts';
 import type { FoundSpec } from '../../load/specs.ts';
+import { loadLab } from './archive.ts';
 import { serveLab } from './serve.ts';
 import { labSite } from './site.ts';
 
@@ -37,7 +38,7 @@ export async function serveRun(
   model: Model,
   start: StateRecord,
 ): Promise<LabRun> {
-  const { folder, files, place } = await labSite(found);
+  const { files, place } = await labSite(found);
   const trace = traceToJson({ model, initial: 0, start, steps: [] }, { spec: found.spec });
   const pages = new Map<ServerResponse, number>();
   const labels: string[] = [];
@@ -54,7 +55,7 @@ export async function serveRun(
     page.on('close', () => pages.delete(page));
     update(page);
   };
-  const { server, address } = await serveLab(folder, files, 0, {
+  const { server, address } = await serveLab(loadLab, files, 0, {
     streams: new Map([['run', follow]]),
   });
   const timer = setInterval(() => {

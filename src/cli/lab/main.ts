@@ -1,6 +1,11 @@
-import { join } from 'node:path';
+import { reportFailure } from '../../failure.ts';
 import { packageFolder } from '../../package-files.ts';
+import { saveLab } from './archive.ts';
 import { buildLab } from './build.ts';
 
-// Part of `npm run build`: the package includes the lab.
-await buildLab(packageFolder, join(packageFolder, 'dist/lab'));
+// The part `lab` of `npm run build`.
+try {
+  saveLab(await buildLab(packageFolder));
+} catch (error) {
+  process.exitCode = reportFailure(error);
+}

@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { build, type BuildOptions, type Plugin } from '#esbuild';
 import { exportedMachineScript } from '../../embedded-scripts.ts';
@@ -9,7 +8,7 @@ import { hiddenMachines } from '../../load/spec-exports.ts';
 import type { FoundSpec } from '../../load/specs.ts';
 import type { ListedSpec } from '../../lab/session/served-specs.ts';
 import { browserOptions, chartFiles, listedLessons, textFile } from './build.ts';
-import type { OwnFiles } from './serve.ts';
+import type { LabFiles } from './archive.ts';
 
 /** The path of the user's own spec in the lab. */
 export const ownModule = 'own/spec.js';
@@ -21,19 +20,12 @@ export const draftModule = 'own/draft.js';
  * source code of its charts.
  *
  * @param found - The protocol, and its name on the command line: `path` or `path#id`.
- * @param folder - The folder of the lab.
  * @param isWatched - Whether the server watches the file. Then the address of its code is different for each build.
  * @throws FaultlineError `FL603` when the file cannot be bundled.
  */
-export async function ownFiles(
-  found: FoundSpec,
-  folder: string,
-  isWatched: boolean,
-): Promise<OwnFiles> {
+export async function ownFiles(found: FoundSpec, isWatched: boolean): Promise<LabFiles> {
   const { protocol, file, spec } = found;
   const { title, source, id } = protocol;
-  const all = JSON.parse(readFileSync(join(folder, 'specs.json'), 'utf8')) as ListedSpec[];
-  const others = all.filter(({ name }) => name !== id);
   try {
     const { outputFiles } = await build(ownBundle(found));
     const listed: ListedSpec = {
@@ -48,7 +40,7 @@ export async function ownFiles(
       ...(isWatched && { isWatched }),
     };
     return new Map([
-      ['specs.json', JSON.stringify([listed, ...others])],
+      ['specs.json', JSON.stringify([listed])],
       ...outputFiles.map(({ path, text }) => [`own/${basename(path)}`, text] as const),
       ...(await chartFiles([protocol], undefined)),
       textFile(id, protocol, { file, top: dirname(file), isWhole: true }),
@@ -59,7 +51,7 @@ export async function ownFiles(
 }
 
 /** The address of the user's own spec in the files that it adds. */
-export function ownAddress(files: OwnFiles): string {
+export function ownAddress(files: LabFiles): string {
   const [own] = JSON.parse(files.get('specs.json') ?? '[]') as readonly ListedSpec[];
   return own?.module ?? ownModule;
 }

@@ -13,8 +13,6 @@ import { ownFiles } from './own-spec.ts';
 export interface RebuildTask {
   readonly spec: string;
   readonly notes: MachineNotes | undefined;
-  /** The folder of the lab. */
-  readonly folder: string;
 }
 
 /** What this process answers. */
@@ -24,12 +22,12 @@ export type RebuildResult =
 
 // Loads a new version of a user's spec, apart from the server: it may end or block the process.
 process.on('disconnect', () => endAtOnce(exitCodes.holds));
-const { spec, notes, folder } = (await json(process.stdin)) as RebuildTask;
+const { spec, notes } = (await json(process.stdin)) as RebuildTask;
 process.send?.(await rebuilt(), () => endAtOnce(exitCodes.holds));
 
 async function rebuilt(): Promise<RebuildResult> {
   try {
-    const files = await ownFiles(await findSpec(spec, notes), folder, true);
+    const files = await ownFiles(await findSpec(spec, notes), true);
     return { kind: 'built', files: [...files] };
   } catch (error) {
     return { kind: 'failed', problem: problemText(error, resolve(spec.replace(/#[^#]*$/, ''))) };

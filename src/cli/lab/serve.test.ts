@@ -1,24 +1,18 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { serveLab } from './serve.ts';
 
 describe('serveLab', () => {
-  let folder: string;
+  const load = () => Promise.resolve(new Map([['index.html', '<p>The page</p>']]));
   let lab: Awaited<ReturnType<typeof serveLab>>;
   const own = new Map([['own/spec.js', 'export const own = 1;']]);
 
   beforeAll(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'faultline-lab-'));
-    writeFileSync(join(folder, 'index.html'), '<p>The page</p>');
     const requests = new Map([['own/double', (number: number) => 2 * number]]);
-    lab = await serveLab(folder, own, 0, { requests });
+    lab = await serveLab(load, own, 0, { requests });
   });
   afterAll(() => {
     lab.server.close();
-    rmSync(folder, { recursive: true });
   });
 
   it('serves the page and updated files', async () => {
@@ -26,6 +20,22 @@ describe('serveLab', () => {
     expect(await response.text()).toBe('<p>The page</p>');
     expect(response.headers.get('content-security-policy')).toContain("default-src 'self'");
     expect(await (await fetch(`${lab.address}own/spec.js`)).text()).toBe('export const own = 1;');
+  });
+
+  it("loads the lab again for each page, and lists the user's spec first", async () => {
+    const list = (...names: string[]) =>
+      new Map([['specs.json', JSON.stringify(names.map((name) => ({ name })))]]);
+    const reload = vi
+      .fn<typeof load>()
+      .mockResolvedValueOnce(list('old'))
+      .mockRejectedValueOnce(new Error('The build failed.'))
+      .mockResolvedValue(list('new', 'mine'));
+    const { server, address } = await serveLab(reload, list('mine'), 0);
+    onTestFinished(() => void server.close());
+    const read = async (path: string) => (await fetch(address + path)).text();
+    expect(await read('')).toBe('The build failed.');
+    await read('');
+    expect(await read('specs.json')).toBe('[{"name":"mine"},{"name":"new"}]');
   });
 
   it.each([
@@ -82,7 +92,7 @@ describe('serveLab', () => {
 
   it('rejects a port in use, and suggests how to get a free one', async () => {
     const port = Number(new URL(lab.address).port);
-    await expect(serveLab(folder, own, port)).rejects.toThrow(
+    await expect(serveLab(load, own, port)).rejects.toThrow(
       `[FL606] The lab cannot listen on port ${port}: EADDRINUSE.\n  Fix: write --port 0, which takes any free port.`,
     );
   });

@@ -1,12 +1,10 @@
-import { readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import { extname, join, normalize, sep } from 'node:path';
+import { extname } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { FaultlineError } from '../../errors.ts';
-
-/** Files by path in the lab, which replace those of the folder. */
-export type OwnFiles = ReadonlyMap<string, string>;
+import type { ListedSpec } from '../../lab/session/served-specs.ts';
+import type { LabFiles } from './archive.ts';
 
 /** What the lab's server answers besides files, by path. */
 export interface Services {
@@ -18,8 +16,7 @@ export interface Services {
 
 /** Everything that the lab's server can answer. */
 interface Site extends Services {
-  readonly folder: string;
-  readonly own: OwnFiles;
+  readonly read: (path: string) => Promise<string | undefined>;
 }
 
 const types: Readonly<Record<string, string>> = {
@@ -43,19 +40,25 @@ const loopback = /^(?:localhost|127\.0\.0\.1|\[::1\])(?::\d+)?$/i;
 /**
  * Serves the lab to this machine only: a request whose `Host` is not a loopback name gets status 403.
  *
- * @param own - May change while the server runs.
+ * @param load - Reads the bundled lab. It is called again for each page, so that a reload shows an edit in a clone.
+ * @param own - Files that the user's spec adds or replaces. They may change while the server runs.
  * @param port - From 0 to 65535; 0 for any free port.
  * @returns The running server, and its address.
  * @throws FaultlineError `FL606` when the port is taken or reserved.
  */
 export async function serveLab(
-  folder: string,
-  own: OwnFiles,
+  load: () => Promise<LabFiles>,
+  own: LabFiles,
   port: number,
   services: Services = {},
 ): Promise<{ readonly server: Server; readonly address: string }> {
+  let bundled = await load();
+  const read = async (path: string) => {
+    if (path.endsWith('.html')) bundled = await load();
+    return readLabFile(bundled, own, path);
+  };
   const server = createServer((request, response) => {
-    answer({ folder, own, ...services }, request, response);
+    answer({ read, ...services }, request, response);
   });
   await new Promise<void>((resolve, reject) => {
     server.once('error', (error: NodeJS.ErrnoException) => {
@@ -74,14 +77,23 @@ export async function serveLab(
   return { server, address: `http://127.0.0.1:${at.port}/` };
 }
 
+/** A file of the lab. The user's own file replaces the bundled one, except that both lists of specs are joined. */
+export function readLabFile(bundled: LabFiles, own: LabFiles, path: string): string | undefined {
+  if (path !== 'specs.json') return own.get(path) ?? bundled.get(path);
+  const listIn = (files: LabFiles) => JSON.parse(files.get(path) ?? '[]') as readonly ListedSpec[];
+  const first = listIn(own);
+  const others = listIn(bundled).filter(({ name }) => name !== first[0]?.name);
+  return JSON.stringify([...first, ...others]);
+}
+
 function answer(
-  { folder, own, streams, requests }: Site,
+  { read, streams, requests }: Site,
   request: IncomingMessage,
   response: ServerResponse,
 ): void {
   const { method, url = '/', headers } = request;
   const refuse = (status: number, text: string) =>
-    response.writeHead(status, { 'content-type': 'text/plain' }).end(text);
+    response.writeHead(status, { 'content-type': 'text/plain; charset=utf-8' }).end(text);
   if (!loopback.test(headers.host ?? '')) {
     refuse(403, 'The lab answers only requests to localhost or 127.0.0.1.\n');
     return;
@@ -108,33 +120,33 @@ function answer(
     stream(response);
     return;
   }
-  const isRead = method === 'GET' || method === 'HEAD';
-  const found = isRead ? contentOf(folder, own, url) : undefined;
-  if (found === undefined) {
-    refuse(404, 'There is no such file.\n');
-    return;
+  const path = method === 'GET' || method === 'HEAD' ? requestedPath(url) : '';
+  void read(path).then(
+    (text) =>
+      text === undefined ? refuse(404, 'There is no such file.\n') : sendFile(response, path, text),
+    (error: Error) => refuse(500, error.message),
+  );
+}
+
+/** The path in the lab. It is empty, so no file has it, if the address is invalid. */
+function requestedPath(url: string): string {
+  try {
+    return decodeURIComponent(new URL(url, 'http://lab/').pathname).slice(1) || 'index.html';
+  } catch {
+    return '';
   }
+}
+
+function sendFile(response: ServerResponse, path: string, text: string): void {
+  const { method, headers } = response.req;
   const isZipped = /\bgzip\b/.test(String(headers['accept-encoding']));
   response.writeHead(200, {
     ...(isZipped && { 'content-encoding': 'gzip' }),
     vary: 'accept-encoding',
-    'content-type': types[extname(found.path)] ?? 'application/octet-stream',
+    'content-type': types[extname(path)] ?? 'application/octet-stream',
     'cache-control': 'no-cache',
-    'content-security-policy': found.path.startsWith('stories/') ? storyPolicy : policy,
+    'content-security-policy': path.startsWith('stories/') ? storyPolicy : policy,
     'x-content-type-options': 'nosniff',
   });
-  response.end(method === 'HEAD' ? '' : isZipped ? gzipSync(found.content) : found.content);
-}
-
-function contentOf(folder: string, own: OwnFiles, url: string) {
-  try {
-    const path = decodeURIComponent(new URL(url, 'http://lab/').pathname).slice(1) || 'index.html';
-    const content = own.get(path);
-    if (content !== undefined) return { path, content };
-    const file = normalize(join(folder, path));
-    return file.startsWith(folder + sep) ? { path, content: readFileSync(file) } : undefined;
-  } catch {
-    // The path is invalid, for example because of `%00` or its length, so the file can't exist.
-    return undefined;
-  }
+  response.end(method === 'HEAD' ? '' : isZipped ? gzipSync(text) : text);
 }

@@ -1,3 +1,4 @@
+import { FaultlineError } from '../../errors.ts';
 import { linkOfStep, placeInCourse } from '../../lessons/courses.ts';
 import { looksInLesson } from '../../lessons/lesson-looks.ts';
 import { stageStart, stepsOfStage } from '../../lessons/follow-lesson.ts';
@@ -5,6 +6,7 @@ import { splitHeadline, type Lesson, type TellStage } from '../../lessons/lesson
 import { modelOf } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { storyHtml } from '../../pictures/network/network-player.ts';
+import { escaped } from '../../pictures/svg.ts';
 import { branchOf } from '../../traces/simulation/run.ts';
 import { runOfScript } from '../../traces/simulation/script.ts';
 import type { Step } from '../../traces/simulation/step.ts';
@@ -69,6 +71,14 @@ export function storyPage({ protocol, lesson, stage, path, from }: Story): strin
       lab,
     },
   });
+}
+
+/** The page for a story that an edit of its spec has made impossible. The rest of the lab still works. */
+export function brokenStoryPage(error: unknown): string {
+  if (!(error instanceof FaultlineError)) throw error;
+  const title = 'This story no longer fits its spec';
+  const head = `<!doctype html><html lang="en"><meta charset="utf-8"><title>${title}</title>`;
+  return `${head}<h1>${title}</h1><p>${escaped(error.message)}</p><a href="../index.html">Open the lab</a>`;
 }
 
 /** A text with its headline on a line of its own, as in the lab. */

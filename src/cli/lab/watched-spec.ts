@@ -15,7 +15,8 @@ import type { FoundSpec } from '../../load/specs.ts';
 import { serverSentEvent } from './live-run.ts';
 import { draftModule, ownAddress, ownBundle, ownModule } from './own-spec.ts';
 import type { RebuildResult, RebuildTask } from './rebuild.ts';
-import type { OwnFiles, Services } from './serve.ts';
+import type { LabFiles } from './archive.ts';
+import type { Services } from './serve.ts';
 import type { LabSite } from './site.ts';
 
 /** What the page is told about the file. See `FileNews` in `src/lab`. */
@@ -29,7 +30,7 @@ interface FileNews {
 /** A file of the user's that the lab's server follows. */
 export interface WatchedSpec {
   /** The files of the newest version that works. */
-  readonly files: OwnFiles;
+  readonly files: LabFiles;
   readonly services: Services;
   readonly close: () => void;
 }
@@ -48,7 +49,7 @@ export function watchSpec(found: FoundSpec, site: LabSite): WatchedSpec {
   let rebuilding: ChildProcess | undefined;
   const rebuild = () => {
     rebuilding?.kill('SIGKILL');
-    const task = { spec: found.spec, notes: found.notes, folder: site.folder };
+    const task = { spec: found.spec, notes: found.notes };
     rebuilding = startRebuild(task, (result) => {
       if (result.kind === 'built') {
         for (const [path, text] of result.files) files.set(path, text);

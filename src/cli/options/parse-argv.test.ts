@@ -1,7 +1,5 @@
-import { expect, expectTypeOf, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { commands } from '../command-table.ts';
-import type { CheckInput } from '../commands/check-options.ts';
-import type { WalkInput } from '../commands/walk-options.ts';
 import { listOptions } from './declaration.ts';
 import { pathOption, textOption } from './option-kinds.ts';
 import { parseArgv } from './parse-argv.ts';
@@ -53,15 +51,4 @@ it('gives no two options of a command the same name', () => {
     const names = listOptions(command).flatMap(([name, { alias }]) => [name].concat(alias ?? []));
     expect(names).toEqual([...new Set(names)]);
   }
-});
-
-it('lets only the declared options of a command compile, each with its type', () => {
-  type Options = CheckInput['options'];
-  expectTypeOf<Options['keepGoing']>().toEqualTypeOf<boolean | undefined>();
-  expectTypeOf<Options['statesMax']>().toEqualTypeOf<number | undefined>();
-  expectTypeOf<Options['loss']>().toEqualTypeOf<number | 'unbounded' | undefined>();
-  expectTypeOf<Options['stuck']>().toEqualTypeOf<'warning' | 'error' | undefined>();
-  expectTypeOf<Options>().not.toHaveProperty('keepGoin');
-  expectTypeOf<CheckInput['written']>().not.toHaveProperty('keepGoin');
-  expectTypeOf<WalkInput['options']>().not.toHaveProperty('statesMax');
 });

@@ -19,6 +19,7 @@ import type {
 } from 'typedoc';
 import { modulePath } from '../../package-files.ts';
 import { temporaryFolder } from '../../load/temporary-folder.ts';
+import { updateBuild } from '../../clone-build.ts';
 import { chooseXState } from '../../load/xstate-version.ts';
 import type { ShownFile, ShownPart } from './typedoc-worker.ts';
 
@@ -44,6 +45,7 @@ export async function load(app: Application): Promise<void> {
     return;
   }
   await chooseXState();
+  await updateBuild('code', 'specs');
   const { Converter } = typedoc;
   const found: Charted[] = [];
   app.converter.on(Converter.EVENT_CREATE_DECLARATION, (context, reflection) => {

@@ -34,6 +34,11 @@ export function parseSource(text: string): ParsedFunction | undefined {
   return byText.get(text);
 }
 
+/** The top-level statements of an ES module. @throws SyntaxError for invalid code. */
+export function parseStatements(code: string): readonly SyntaxNode[] {
+  return parse(code, { ecmaVersion: 'latest', sourceType: 'module' }).body;
+}
+
 /** The source code of a function, for labels and fingerprints. To find out what it does, use {@link parseFunction}. */
 export function sourceText(code: object): string {
   return Function.prototype.toString.call(code);
@@ -209,12 +214,12 @@ export class ParsedFunction {
 
   /** Whether a variable is declared outside the function. */
   isFree(variable: Identifier): boolean {
-    return this.#bindingOf(variable) === undefined;
+    return this.bindingOf(variable) === undefined;
   }
 
   /** Whether this is the place that declares a variable. */
   isDeclaration(variable: Identifier): boolean {
-    return this.#bindingOf(variable)?.id === variable;
+    return this.bindingOf(variable)?.id === variable;
   }
 
   /**
@@ -227,7 +232,7 @@ export class ParsedFunction {
       const outer = this.pathOf(value.object, followed);
       return outer && { index: outer.index, keys: [...outer.keys, keyOf(value)] };
     }
-    const binding = value.type === 'Identifier' ? this.#bindingOf(value) : undefined;
+    const binding = value.type === 'Identifier' ? this.bindingOf(value) : undefined;
     if (binding?.source === undefined || followed.includes(binding)) return undefined;
     const { source, keys } = binding;
     if (typeof source === 'number') return { index: source, keys };
@@ -235,7 +240,8 @@ export class ParsedFunction {
     return outer && { index: outer.index, keys: [...outer.keys, ...keys] };
   }
 
-  #bindingOf(variable: Identifier): Binding | undefined {
+  /** The declaration of a variable. Undefined if it is outside the function. */
+  bindingOf(variable: Identifier): Binding | undefined {
     let inner: SyntaxNode = variable;
     for (const scope of this.ancestorsOf(variable)) {
       // The cases of a `switch` declare nothing for the value that it tests.

@@ -372,7 +372,7 @@ interface Given {
 
 /** A function in sloppy mode, as in a CommonJS file. */
 function sloppy<Result>(body: string): (given: Given) => Result {
-  // eslint-disable-next-line @typescript-eslint/no-implied-eval -- A module has no other way to create sloppy-mode code.
+  // oxlint-disable-next-line typescript/no-implied-eval -- A module has no other way to create sloppy-mode code.
   return new Function('{ context, event, self, input }', body) as (given: Given) => Result;
 }
 

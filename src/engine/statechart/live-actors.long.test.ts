@@ -41,7 +41,7 @@ const promise = fromPromise<unknown>(
     new Promise((resolve, reject) => {
       const answer = ({ outcome, value }: Answer) => {
         if (outcome === 'done') resolve(value);
-        // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors
+        // oxlint-disable-next-line typescript/prefer-promise-reject-errors
         else reject(value);
       };
       environment.push({ self: self as AnyActor, answer });

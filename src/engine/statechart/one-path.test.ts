@@ -16,7 +16,7 @@ import { stepperOf } from './chart-stepper.ts';
 const child = createMachine({ id: 'child' });
 
 /** Code outside strict mode, as in a CommonJS package. */
-// eslint-disable-next-line @typescript-eslint/no-implied-eval -- Code in a module is always strict.
+// oxlint-disable-next-line typescript/no-implied-eval -- Code in a module is always strict.
 const sloppy = (code: string) => new Function('context', code) as (context: unknown) => object;
 
 const push = sloppy('context.list[0] = 1; return {};');

@@ -1,4 +1,5 @@
 import { FaultlineError, type ErrorCode } from '../../errors.ts';
+import { getOrMake, memoize } from '../../maps.ts';
 import { chartsEver, type Model, type ProcessDeclaration } from '../../protocol/model.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
 import { matchesType } from '../statechart/chart.ts';
@@ -84,7 +85,13 @@ export function timerTest(
 const knownTimers = new WeakMap<Model, Set<string>>();
 
 /** The events for which a chart has a transition. The guard of an `always` may also read others. */
-export function eventsIn({ config, implementations, events, root }: Chart, name: string): Names {
+export function eventsIn(chart: Chart, name: string): Names {
+  return getOrMake(knownEvents(chart), name, () => findEvents(chart, name));
+}
+
+const knownEvents = memoize((_: Chart) => new Map<string, Names>());
+
+function findEvents({ config, implementations, events, root }: Chart, name: string): Names {
   const mayGrow = hasCode([config, implementations], [name], (node) => stringIn(node) === name);
   // XState's list lacks events that a state ignores on purpose: `ring: {}`.
   return {

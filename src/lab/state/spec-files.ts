@@ -46,20 +46,20 @@ function isProtocol(value: unknown): value is Protocol {
  * writes them into `whole.js`.
  */
 export interface EmbeddedFiles {
-  /** Functions that load the specs, by their paths. */
+  /** Functions that load the page, the worker and the specs, by their paths. */
   readonly modules: Readonly<Record<string, () => Promise<unknown>>>;
-  /** The contents of other files, by their paths. */
-  readonly texts: Readonly<Record<string, string>>;
+  /** The contents of the JSON files, by their paths. */
+  readonly data: Readonly<Record<string, unknown>>;
   /** The code of the worker. */
   readonly worker: string;
 }
 
-const place = globalThis as { faultlineBrought?: EmbeddedFiles };
-
-/** Sets the embedded files. Call this before anything is loaded. */
-export function setEmbeddedFiles(files: EmbeddedFiles): void {
-  place.faultlineBrought = files;
+/** The global scope, in which `whole.js` sets the embedded files before anything is loaded. */
+export interface EmbeddingScope {
+  faultlineBrought?: EmbeddedFiles;
 }
+
+const place = globalThis as EmbeddingScope;
 
 /** The address of a spec for {@link loadModule}, in the page and in workers. */
 export function addressOf(path: string): string {
@@ -87,10 +87,7 @@ export async function loadEditor(): Promise<EditorModule> {
  */
 export async function loadJson(path: string): Promise<unknown> {
   const brought = place.faultlineBrought;
-  if (brought !== undefined) {
-    const text = brought.texts[path];
-    return text === undefined ? undefined : JSON.parse(text);
-  }
+  if (brought !== undefined) return structuredClone(brought.data[path]);
   const response = await fetch(new URL(path, document.baseURI));
   return response.ok ? response.json() : undefined;
 }

@@ -23,7 +23,7 @@ export interface RunOptions {
 }
 
 /** The command that runs Faultline. The installed package is tested by `.ci/package-test.sh`. */
-export const program = [process.execPath, await builtProgram()] as const;
+export const program = [process.execPath, builtProgram] as const;
 
 /** Runs `faultline` and waits until it ends. */
 export function faultline(words: readonly string[], options: RunOptions = {}): Promise<Outcome> {

@@ -20,7 +20,7 @@ const lamp = createMachine({
 const protocol = defineProtocol({
   id: 'lamps',
   parameters: {
-    lamps: integer({ min: 1, max: 9, default: 1 }),
+    lamps: integer({ min: 1, max: 12, default: 1 }),
     dims: boolean({ group: 'Dimmers' }),
   },
   sizes: { one: {}, five: { lamps: 5 }, dimmed: { lamps: 6, dims: true } },
@@ -136,6 +136,41 @@ it('points from a guarantee to a doubt about its whole model', async () => {
   expect(promisesSection(timed, inOrder(timed, found))).toContain(
     '| The fuse never blows. | none | 1 fuse, without faults (within bounds, see the doubts below) |',
   );
+});
+
+const complete = { holds: 'fine', violated: 'dark' };
+
+it.each<[string, RecordedVerdicts | undefined, number, object?]>([
+  ['samples a recorded size', complete, 2000],
+  ['searches the first size with an option', complete, 3000, { dims: true }],
+  ['searches a size without a record', undefined, 3000],
+  ['searches a size whose sample contradicts the record', { holds: 'fine dark' }, 3000],
+  ['searches a size whose sample lacks a counterexample', { violated: 'fine dark' }, 3000],
+])('%s', async (_, many, states, options = {}) => {
+  const recorded = { sizes: { many: { distinct: 4096 } }, verdicts: { ...(many && { many }) } };
+  const larger = { ...protocol, sizes: { one: {}, many: { lamps: 12, ...options } } };
+  const found = await study(larger, {
+    spec: 'lamps',
+    statesMax: 3000,
+    mutationStatesMax: 10,
+    recorded,
+  });
+  expect(found.steps.get('size many')?.distinctStates).toBe(states);
+});
+
+it.each([
+  [{ worse: 'five' }, []],
+  [{}, ['mutation worse in size one']],
+])('tries a mutation in the sizes only if it has no record: %j', async (caughtIn, tried) => {
+  const recorded = { sizes: {}, caughtIn };
+  const found = await study(protocol, {
+    spec: 'lamps',
+    statesMax: 10,
+    mutationStatesMax: 10,
+    recorded,
+  });
+  expect([...found.trials.keys()]).toEqual(tried);
+  expect(inOrder(protocol, found).isPartial).toBe(false);
 });
 
 const spec =

@@ -45,6 +45,7 @@ export const layers: readonly Layer[] = [
   },
   { name: 'index.ts', job: 'the main entry point', packages: 'none' },
   { name: 'package-files.ts', job: 'where the package has its files', packages: 'any but tests' },
+  { name: 'clone-build.ts', job: 'keeps the build of a clone current', packages: 'any but tests' },
   { name: 'portable.ts', job: 'what differs between operating systems', packages: 'any but tests' },
   {
     name: 'closures/',

@@ -1,5 +1,5 @@
 // Plants each bug in turn, and tests with the default options. It takes a few minutes:
-//   node --conditions=source --import tsx model-tests/user-code/implementations/find-bugs.ts [protocol] [seed]
+//   node --conditions=faultline-source --import tsx model-tests/user-code/conformance/find-bugs.ts [protocol] [seed]
 import { ConformanceError, expectRunsConform } from 'faultline/testing';
 import { planted } from './planted.ts';
 

@@ -11,12 +11,12 @@ import { vectorClocks } from '../../../specs/vector-clocks/spec.ts';
 import { DrivenProcess } from '../../../src/testing/implementation.ts';
 import { expectConforms, type Implementation } from '../../../src/testing/index.ts';
 import { localSteps, type LocalStepGraph } from '../../../src/testing/local-steps.ts';
-import { LamportProcess, VectorProcess } from './clocks.ts';
-import { adapt, type Host } from './host.ts';
-import { RaftServer } from './raft-server.ts';
-import { LockClient } from './redlock.ts';
-import { ThreePhaseCoordinator } from './three-phase-commit.ts';
-import { Participant } from './two-phase-commit.ts';
+import { LamportProcess, VectorProcess } from '../../model-based/implementations/clocks.ts';
+import { adapt, type Host } from '../../model-based/implementations/host.ts';
+import { RaftServer } from '../../model-based/implementations/raft-server.ts';
+import { LockClient } from '../../model-based/implementations/redlock.ts';
+import { ThreePhaseCoordinator } from '../../model-based/implementations/three-phase-commit.ts';
+import { Participant } from '../../model-based/implementations/two-phase-commit.ts';
 
 const roles = [
   implement(twoPhaseCommit, 'participant', Participant, 'does not save its yes'),
@@ -49,7 +49,15 @@ describe.each(roles)(
       expect(await driveShortestPaths(graph, correct)).toBe(graph.arrows.length);
       await expect(driveShortestPaths(graph, broken)).rejects.toThrow(difference);
     });
+  },
+);
 
+// `model-tests/model-based/` tests these three protocols in smaller models, and the others in this size.
+const larger: readonly Protocol[] = [raft, lamportClocks, vectorClocks];
+
+describe.each(roles.filter(({ protocol }) => larger.includes(protocol)))(
+  '@xstate/test and the $role of $protocol.id, in a larger model,',
+  ({ protocol, parameters, role, bug, correct, broken }) => {
     it(`runs the paths of expectConforms, which fail only if the class ${bug}`, async () => {
       const options = { size: 'tiny', parameters, role, TestModel };
       const [tested] = await expectConforms(protocol, { ...options, implementation: correct });

@@ -72,7 +72,7 @@ describe('expect no violation', () => {
 
   describe('expectNoViolation', () => {
     it('passes if there are only expected violations', async () => {
-      await expectNoViolation(lifts(Infinity), { seed: 1 });
+      await expect(expectNoViolation(lifts(Infinity), { seed: 1 })).resolves.toBeUndefined();
     });
 
     it('shrinks a run to the necessary steps', async () => {
@@ -93,7 +93,7 @@ describe('expect no violation', () => {
       expect(trace.steps).toHaveLength(2);
       // The command finds the protocol from the folder in which the test ran.
       expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({
-        spec: 'src/testing/expect-no-violation.test.ts#lifts',
+        spec: 'src/testing/expect-no-violation.long.test.ts#lifts',
       });
     });
 

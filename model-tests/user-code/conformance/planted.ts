@@ -3,10 +3,24 @@ import type { RunsConformanceOptions } from 'faultline/testing';
 import { raft } from '../../../specs/raft/spec.ts';
 import { redlock } from '../../../specs/redlock/spec.ts';
 import { twoPhaseCommit } from '../../../specs/two-phase-commit/spec.ts';
-import { adapt } from './host.ts';
-import { raftBugs, RaftServer, type RaftBug } from './raft-server.ts';
-import { lockBugs, LockClient, LockServer, type LockBug } from './redlock.ts';
-import { commitBugs, Coordinator, Participant, type CommitBug } from './two-phase-commit.ts';
+import { adapt } from '../../model-based/implementations/host.ts';
+import {
+  raftBugs,
+  RaftServer,
+  type RaftBug,
+} from '../../model-based/implementations/raft-server.ts';
+import {
+  lockBugs,
+  LockClient,
+  LockServer,
+  type LockBug,
+} from '../../model-based/implementations/redlock.ts';
+import {
+  commitBugs,
+  Coordinator,
+  Participant,
+  type CommitBug,
+} from '../../model-based/implementations/two-phase-commit.ts';
 
 /** A protocol with five servers, its classes, and the bugs that can be planted in them. */
 export interface Planted {
@@ -15,7 +29,7 @@ export interface Planted {
   readonly optionsFor: (bug?: string) => RunsConformanceOptions;
 }
 
-/** The three protocols that have classes. */
+/** The three protocols that have a class for every role, and several bugs. */
 export const planted: readonly Planted[] = [
   {
     protocol: twoPhaseCommit,
