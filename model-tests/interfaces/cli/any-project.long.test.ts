@@ -3,8 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { top } from './support/built.ts';
-import { faultline, run } from './support/faultline.ts';
+import { updateBuild } from '../../../src/clone-build.ts';
+import { faultline } from './support/faultline.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-project-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -40,11 +40,9 @@ describe('a file of any project', () => {
   });
 
   it('opens in the lab, with the machine as a protocol', async () => {
-    // Only the build of the repository contains the pages of the lab.
-    const words = [process.execPath, join(top, 'dist/src/cli/main.js')];
-    const made = await run([...words, 'lab', 'shop/src/order.tsx', '--out', 'lab'], {
-      cwd: folder,
-    });
+    // Otherwise, the command may report on stderr that it builds the lab.
+    await updateBuild('lab');
+    const made = await faultline(['lab', 'shop/src/order.tsx', '--out', 'lab'], { cwd: folder });
     expect(made).toMatchObject({ code: 0, stderr: '' });
     const text = readFileSync(join(folder, 'lab/own/spec.js'), 'utf8');
     expect(text).toMatch(/protocol = convertExportedMachine\(.*\{ "name": "order" \}/);

@@ -4,8 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { hasBrowser, launched, openContext } from '../../support/browser.ts';
-import { builtProgram } from './support/built.ts';
-import { top } from './support/built.ts';
+import { builtProgram, top } from './support/built.ts';
 
 describe.skipIf(!hasBrowser)('faultline run --lab (needs Chromium)', () => {
   it('shows every step in the lab, until Ctrl-C', async () => {
