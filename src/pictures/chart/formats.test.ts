@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { createMachine } from 'xstate';
+import { chartOutline } from '../../engine/statechart/chart-outline.ts';
 import { lampOutline } from '../../report/samples.fixture.ts';
 import { chartDot, chartMermaid } from './formats.ts';
 
@@ -27,6 +29,21 @@ describe('chartMermaid', () => {
   s2 --> s5 : done
   s5 --> s4
 `);
+  });
+
+  it.each([
+    ['overrides the event', 'job.stop', { 'job.stop': 'busy' }, true],
+    ['forbids the event', 'job.stop', { 'job.stop': undefined }, true],
+    ['takes every event', 'job.stop', { '*': 'busy' }, true],
+    ['takes one event of a family', 'job.*', { 'job.stop': 'busy' }, true],
+    ['takes another family', 'job.stop', { 'user.*': 'busy' }, false],
+  ])('says whether "in any state" has an exception if a state %s', (_, event, on, hasException) => {
+    const chart = createMachine({
+      initial: 'idle',
+      on: { [event]: '.stopped' },
+      states: { idle: { on }, busy: {}, stopped: {} },
+    });
+    expect(chartMermaid(chartOutline(chart)).includes('unless the state')).toBe(hasException);
   });
 });
 

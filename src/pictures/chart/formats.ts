@@ -1,4 +1,5 @@
 import type { ChartOutline, OutlineState } from '../../engine/statechart/chart-outline.ts';
+import { matchesType } from '../../engine/statechart/chart.ts';
 import { dotText, mermaidStateText } from '../../report/text-layout.ts';
 import {
   arrowTexts,
@@ -175,9 +176,12 @@ function rootLines(root: OutlineState, outline: NotedOutline, idOf: IdOf): reado
   const reactions = stateTexts(root, outline).filter((text) => !effects.includes(text));
   const own = outline.arrows.filter(({ source }) => source === root.path);
   const isTarget = outline.arrows.some(({ targets }) => targets.includes(root.path));
+  const events = own.filter(({ kind }) => kind === 'event').map(({ trigger }) => trigger);
   const isOverridden = outline.arrows.some(
     ({ kind, source, trigger }) =>
-      kind === 'event' && source !== root.path && own.some((one) => one.trigger === trigger),
+      kind === 'event' &&
+      source !== root.path &&
+      events.some((event) => matchesType(event, trigger) || matchesType(trigger, event)),
   );
   const exception = isOverridden ? ['(unless the state takes the event)'] : [];
   const texts = [
