@@ -306,9 +306,10 @@ test('a client may remove all listeners of its socket', async (t) => {
 });
 
 test('a response that another process streams is named', async (t) => {
+  // After a short gap, a busy reader would get both parts at once.
   const source = `const server = require('node:http').createServer((_, response) => {
     response.writeHead(200, { 'content-type': 'text/event-stream' }).write('one');
-    setTimeout(() => response.end('two'), 50);
+    setTimeout(() => response.end('two'), 500);
   }).listen(0, '127.0.0.1', () => console.log(String(server.address().port)));`;
   const child = execFile(process.execPath, ['-e', source]);
   t.after(() => child.kill());
