@@ -9,12 +9,15 @@ import { expect, it } from 'vitest';
 import * as xstate from 'xstate';
 import { specFile } from '../model-tests/support/results.ts';
 import { importsOf } from '../model-tests/support/spec-imports.ts';
+import { transitionsIn } from './transitions.ts';
 
-// This test breaks each function in the source of a core, one at a time, and expects the check to end differently.
+// The first test breaks each function in the source of a core, one at a time, and expects the check to end differently.
+// The second adds an action to each transition and state of a core, and looks for it in the charts with options.
 
 /** The recorded sizes that have to notice a broken function. They have no options, unless a comment says why. */
 const sizesOf = {
-  'two-phase-commit': ['tiny'],
+  // Only with cooperative termination does a participant answer another one.
+  'two-phase-commit': ['tiny', 'small'],
   'three-phase-commit': ['tiny'],
   // The server is that of the single-instance lock, and has commands that only an extension uses.
   redlock: ['tiny', 'extended'],
@@ -26,7 +29,7 @@ const sizesOf = {
 };
 
 /** Most functions show in the first states of a search, so short searches come first. */
-const stateLimits = [150, 5000];
+const stateLimits = [150, 20_000];
 
 /** Raft's core itself overwrites these fields of its initial context, when it enters `follower`. */
 const resetByCore = /^raft\/(state|chart)\.ts.* \.(votesGranted|nextIndex|matchIndex)$/;
@@ -35,7 +38,10 @@ it.each(Object.entries(sizesOf))(
   'The recorded sizes of %s execute every function of the core, and use its result',
   async (id, sizes) => {
     const chart = `${id}/chart.ts`;
-    const { functions, load } = await instrumentSpec(id, [chart, ...importsOf(chart)]);
+    const functions: string[] = [];
+    const load = await bundleSpec(id, [chart, ...importsOf(chart)], (file, text) =>
+      insertProbes(file, text, functions),
+    );
     const checks = stateLimits.flatMap((statesMax) =>
       sizes.map((size) => recordCheck(load, { size, statesMax })),
     );
@@ -50,6 +56,79 @@ it.each(Object.entries(sizesOf))(
     expect({ unexecuted, unused }).toEqual({ unexecuted: [], unused: [] });
   },
 );
+
+/** The parts of a core that an option leaves out or replaces on purpose. */
+const replacedBy: Readonly<Record<string, RegExp>> = {
+  'patient=true': /(vote|prepare)Timeout$/,
+  // Quorums have another termination protocol.
+  'variant=quorum': /^participant\.leading\.|ackTimeout$|(committed|aborted)\.stateRequest$/,
+  // The state is gone, and a reply runs the actions of its transition.
+  'asks=parallel': /granted\.(entry|exit)$/,
+  // Every election starts after a pre-vote, with the actions of the follower's timeout.
+  'prevote=true': /candidate\.electionTimeout$/,
+};
+
+it.each(Object.keys(sizesOf))('The options of %s keep the actions of the core', async (id) => {
+  const places = new Map<unknown, string>();
+  const load = await bundleSpec(id, [`${id}/chart.ts`], (_, text) =>
+    text.replaceAll(/createMachine\((\{$.*?^\})\)/gms, 'createMachine(probe($1))'),
+  );
+  const protocol = load((config: StateConfig) => markActions(config, String(config.id), places));
+  const lost = Object.keys(protocol.sizes).flatMap((size) => {
+    const { processes, parameters } = faultline.modelOf(protocol, { size });
+    const kept = new Set(processes.flatMap(({ chart }) => leavesOf(chart.config)));
+    const replaced = Object.entries(parameters).flatMap(
+      (entry) => replacedBy[entry.join('=')] ?? [],
+    );
+    return [...places]
+      .filter(([mark, place]) => !kept.has(mark) && !replaced.some((part) => part.test(place)))
+      .map(([, place]) => `${size}: ${place}`);
+  });
+  expect(places.size).toBeGreaterThan(0);
+  expect(lost).toEqual([]);
+});
+
+type StateConfig = xstate.AnyStateMachine['config'];
+
+/** Adds an action without effect to each list of actions in a state, and notes where it is. */
+function markActions(state: StateConfig, path: string, places: Map<unknown, string>): object {
+  const marked = (actions: unknown, place: string) => {
+    const mark = xstate.assign({});
+    places.set(mark, `${path}.${place}`);
+    return [actions ?? [], mark].flat();
+  };
+  const markTransitions = (config: unknown, place: string) => {
+    const list = transitionsIn(config).map((one) => ({
+      ...one,
+      actions: marked(one.actions, place),
+    }));
+    return Array.isArray(config) ? list : list[0];
+  };
+  return {
+    ...state,
+    entry: marked(state.entry, 'entry'),
+    exit: marked(state.exit, 'exit'),
+    always: markTransitions(state.always, 'always'),
+    on: mapValues(state.on, markTransitions),
+    after: mapValues(state.after, markTransitions),
+    states: mapValues(state.states, (child, key) =>
+      markActions(child as StateConfig, `${path}.${key}`, places),
+    ),
+  };
+}
+
+function mapValues(record: object | undefined, map: (value: unknown, key: string) => unknown) {
+  return (
+    record &&
+    Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value, key)]))
+  );
+}
+
+function leavesOf(value: unknown): readonly unknown[] {
+  return typeof value === 'object' && value !== null
+    ? Object.values(value).flatMap(leavesOf)
+    : [value];
+}
 
 /** Runs instead of the body of each function of a core. The name is the position of the function. */
 type Probe = (name: string, body: () => unknown) => unknown;
@@ -98,14 +177,17 @@ function spoil(body: () => unknown, part: string): unknown {
   return typeof result === 'boolean' ? !result : poison;
 }
 
-/** Bundles a spec with a probe in each function of these files. Each `load` makes new charts, so no cache is shared. */
-async function instrumentSpec(id: string, files: readonly string[]) {
-  const functions: string[] = [];
+/** Bundles a spec, with these files edited so that they call `probe`. Each load makes new charts, so no cache is shared. */
+async function bundleSpec(
+  id: string,
+  files: readonly string[],
+  edit: (file: string, text: string) => string,
+) {
   const setup = (bundler: PluginBuild) => {
     bundler.onLoad({ filter: /\.ts$/ }, ({ path }) => {
       const file = files.find((one) => fileURLToPath(new URL(one, import.meta.url)) === path);
       if (file === undefined) return undefined;
-      return { contents: insertProbes(file, readFileSync(path, 'utf8'), functions), loader: 'ts' };
+      return { contents: edit(file, readFileSync(path, 'utf8')), loader: 'ts' };
     });
   };
   const packages = { '#faultline': faultline, '#faultline/internal': internal, xstate };
@@ -118,31 +200,46 @@ async function instrumentSpec(id: string, files: readonly string[]) {
     plugins: [{ name: 'probes', setup }],
   });
   const run = compileFunction(outputFiles[0]!.text, ['module', 'require', 'probe']);
-  const load: Load = (probe) => {
+  return (probe: unknown) => {
     const module = { exports: {} };
     run.call(undefined, module, (name: keyof typeof packages) => packages[name], probe);
     return Object.values<faultline.Protocol>(module.exports).find((one) => one.id === id)!;
   };
-  return { functions, load };
 }
 
-/** Passes the body of each function through `probe`, and adds its name to `names`. */
+/** Passes the body of each function through `probe`, and adds its name to `names`. A constant rule becomes a function. */
 function insertProbes(file: string, text: string, names: string[]): string {
   const source = ts.createSourceFile(file, text, ts.ScriptTarget.Latest, true);
   const print = (node: ts.Node): string => {
     let [code, at] = ['', node.pos];
     node.forEachChild((child) => {
       const isBody = ts.isFunctionLike(node) && 'body' in node && node.body === child;
-      code += text.slice(at, child.pos) + (isBody ? printBody(child) : print(child));
+      code +=
+        text.slice(at, child.pos) +
+        (isBody || isConstantRule(child)
+          ? `${isBody ? '' : '() =>'}${printBody(child)}`
+          : print(child));
       at = child.end;
     });
     return code + text.slice(at, node.end);
   };
   const printBody = (body: ts.Node) => {
-    const { line, character } = source.getLineAndCharacterOfPosition(body.parent.getStart());
+    const { line, character } = source.getLineAndCharacterOfPosition(body.getStart());
     const name = `${file}:${line + 1}:${character + 1}`;
     names.push(name);
-    return `{ return probe('${name}', () => ${print(body)}); }`;
+    const code = ts.isBlock(body) ? print(body) : `(${print(body)})`;
+    return `{ return probe('${name}', () => ${code}); }`;
   };
   return print(source);
+}
+
+/** Whether a node is the constant message of an action, or a constant field of an `assign`. */
+function isConstantRule(node: ts.Node): boolean {
+  const calleeOf = ({ parent }: ts.Node) =>
+    ts.isCallExpression(parent) ? parent.expression.getText() : '';
+  const { parent } = node;
+  if (ts.isPropertyAssignment(parent) && parent.initializer === node) {
+    return calleeOf(parent.parent) === 'assign' && !ts.isFunctionLike(node);
+  }
+  return ts.isObjectLiteralExpression(node) && /^(send|reply|broadcast|emit)$/.test(calleeOf(node));
 }

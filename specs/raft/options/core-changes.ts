@@ -138,7 +138,7 @@ export function replicatingFullLog(chart: FullChart): FullChart {
 }
 
 /** The messages of a broadcast of the core, if only the members exist. */
-function sentToMembers(action: 'requestVotes' | 'replicate', context: FullServer) {
+export function sentToMembers(action: 'requestVotes' | 'replicate', context: FullServer) {
   return core.sent(action, { context: { ...context, servers: membersOf(context) } });
 }
 

@@ -1,6 +1,7 @@
-import { alterChart, broadcast, type ProcessId } from '#faultline';
+import { alterChart, type ProcessId } from '#faultline';
 import { and, assertEvent, assign, cancel, enqueueActions, not, raise } from 'xstate';
-import { asCandidate } from '../election.ts';
+import { alsoDoing, insertAction } from '../../transitions.ts';
+import { sentToMembers } from './core-changes.ts';
 import { isQuorum, peersOf } from './membership.ts';
 import { rules } from './options.ts';
 import type { FullChart } from './server.ts';
@@ -87,10 +88,12 @@ export const allRules = rules.extend({
       enqueue.assign({ transfer: { ...transfer, isSent: true } });
       enqueue.emit({ to: transfer.target, type: 'timeoutNow', term: currentTerm });
     }),
-    requestTransferVotes: broadcast(
-      ({ context }) => peersOf(context),
-      ({ context }) => ({ type: 'requestVote', ...asCandidate(context), transfer: true }),
-    ),
+    requestTransferVotes: enqueueActions(({ context, enqueue }) => {
+      for (const request of sentToMembers('requestVotes', context)) {
+        assertEvent(request, 'requestVote');
+        enqueue.emit({ ...request, transfer: true });
+      }
+    }),
     endTransfer: assign({ transfer: null }),
     startTransferTimer: raise(
       { type: 'transferTimeout' },
@@ -114,7 +117,9 @@ export const allRules = rules.extend({
  * Source: Ongaro & Ousterhout 2014, §8; Ongaro 2014, §6.4.
  */
 export function withNoop(chart: FullChart): FullChart {
-  const actions = ['becomeLeader', 'observeElected', 'appendNoop', 'replicate'];
+  const elected = insertAction(chart.config.states?.candidate?.always, 'appendNoop', 'replicate');
+  // One no-op is enough, also for a leader that was removed.
+  const actions = elected.filter((action) => action !== 'appendNoopIfRemoved');
   return alterChart(chart, { states: { candidate: { always: { actions } } } });
 }
 
@@ -160,7 +165,7 @@ export function withLeaderStickiness(chart: FullChart): FullChart {
     .filter((type) => type in on)
     .map((type) => [type, alsoDoing(on[type], hear, ['isNewer', 'isStale'])] as const);
   return alterChart(chart, {
-    entry: ['hearLeader', 'startSilenceTimer'],
+    entry: [chart.config.entry ?? [], 'hearLeader', 'startSilenceTimer'].flat(),
     on: {
       ...Object.fromEntries(fromLeader),
       requestVote: [{ guard: and(['hearsLeader', 'isDisruptive']) }, on.requestVote].flat(),
@@ -242,14 +247,4 @@ export function withLeases(chart: FullChart): FullChart {
       },
     },
   });
-}
-
-/** Adds actions to the end of a transition, or of each one in a list, except for those with these guards. */
-function alsoDoing(transitions: unknown, more: readonly string[], except: readonly unknown[] = []) {
-  const list: readonly { readonly guard?: unknown; readonly actions?: unknown }[] = [transitions]
-    .flat()
-    .filter((one) => typeof one === 'object' && one !== null);
-  return list.map((one) =>
-    except.includes(one.guard) ? one : { ...one, actions: [one.actions ?? [], more].flat() },
-  );
 }

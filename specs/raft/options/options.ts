@@ -1,6 +1,7 @@
 import { alterChart, broadcast, reply, type ProcessId } from '#faultline';
 import { and, assertEvent, assign, emit, enqueueActions, not } from 'xstate';
 import { restartTimer } from '../../consensus/restart-timer.ts';
+import { actionsOf, insertAction, transitionsIn } from '../../transitions.ts';
 import { asCandidate, isUpToDate, type LogEnd } from '../election.ts';
 import { termAt } from '../state.ts';
 import { fullCommittable, rewritten } from './core-changes.ts';
@@ -223,6 +224,7 @@ export const rules = fullTypes.extend({
  * Differs: the request has the current term, not the next one; a refusal gets no reply.
  */
 export function withPreVote(chart: FullChart): FullChart {
+  const election = chart.config.states?.follower?.after?.electionTimeout;
   const preVote = { target: 'preCandidate', reenter: undefined, actions: undefined };
   return alterChart(chart, {
     on: { preVote: { guard: 'isNewer', target: '.follower', actions: 'adoptTerm' } },
@@ -238,7 +240,7 @@ export function withPreVote(chart: FullChart): FullChart {
         always: {
           guard: 'isElected',
           target: 'candidate',
-          actions: ['startElection', 'observeElection', 'requestVotes'],
+          actions: insertAction(election, 'observeElection', 'requestVotes'),
         },
         after: { retry: { actions: ['requestPreVotes', 'restartPreVoteRetry'] } },
       },
@@ -253,7 +255,8 @@ export function withPreVote(chart: FullChart): FullChart {
  * Source: Ongaro & Ousterhout 2014, §6; Ongaro 2014, §4.1 to §4.3.
  */
 export function withMembershipChanges(chart: FullChart): FullChart {
-  const commit = ['commit', 'observeApplied', 'answerClient', 'replicate'];
+  const always = transitionsIn(chart.config.states?.leader?.always);
+  const commit = always.find(({ guard }) => guard === 'canCommit');
   return alterChart(chart, {
     states: {
       leader: {
@@ -263,8 +266,8 @@ export function withMembershipChanges(chart: FullChart): FullChart {
         },
         always: [
           // A leader that is removed leads until the change is committed.
-          { guard: 'isRemoved', target: 'follower', actions: commit },
-          { guard: 'canCommit', actions: commit },
+          { guard: 'isRemoved', target: 'follower', actions: actionsOf(commit) },
+          ...always,
           // Once the joint membership is committed, the new one follows.
           { guard: 'isJointCommitted', actions: ['completeChange', 'replicate'] },
         ],
@@ -281,9 +284,9 @@ export function withMembershipChanges(chart: FullChart): FullChart {
  * Source: Ongaro 2014, §4.2.2.
  */
 export function withNonMembers(chart: FullChart): FullChart {
-  const { follower, preCandidate } = chart.config.states ?? {};
+  const { follower, preCandidate, candidate } = chart.config.states ?? {};
   const wait = { guard: 'isOutside', target: 'follower', reenter: true };
-  const actions = ['becomeLeader', 'observeElected', 'appendNoopIfRemoved', 'replicate'];
+  const actions = insertAction(candidate?.always, 'appendNoopIfRemoved', 'replicate');
   const leaving = alterChart(chart, { states: { candidate: { always: { actions } } } });
   return alterChart(leaving, {
     states: preCandidate
@@ -323,7 +326,7 @@ export function withSnapshots(chart: FullChart): FullChart {
  * Differs: the confirmation names the read, so not every heartbeat counts.
  */
 export function withReads(chart: FullChart): FullChart {
-  const { always = [] } = chart.config.states?.leader ?? {};
+  const { always = [], after } = chart.config.states?.leader ?? {};
   return alterChart(chart, {
     on: {
       confirm: [
@@ -341,7 +344,7 @@ export function withReads(chart: FullChart): FullChart {
           confirmed: { guard: 'isCurrentRound', actions: 'recordConfirmation' },
         },
         always: [always, { guard: 'canAnswer', actions: ['observeRead', 'finishRead'] }].flat(),
-        after: { heartbeat: { actions: ['replicate', 'confirm'] } },
+        after: { heartbeat: { actions: [...actionsOf(after?.heartbeat), 'confirm'] } },
       },
     },
   });

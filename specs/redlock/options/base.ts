@@ -13,6 +13,7 @@ import type {
   Set,
 } from '../../redis-lock/spec.ts';
 import { rulesOf } from '../../rules-of.ts';
+import { actionsOf } from '../../transitions.ts';
 import * as core from '../chart.ts';
 
 // The data and messages of a client that can extend the lock and write with a fencing token.
@@ -63,6 +64,8 @@ const withData = extendChart(
 
 const rules = rulesOf(core.client);
 
+const { asking, holding } = core.client.config.states?.trying?.states ?? {};
+
 const withActions = withData.provide({
   guards: {
     hasExtensionsLeft: ({ context }) => context.extensions > 0,
@@ -107,13 +110,13 @@ export const client = alterChart(withActions, {
   states: {
     'trying.asking': {
       on: {
-        ok: { actions: withEvent('recordCounter') },
+        ok: { actions: [...actionsOf(asking?.on?.ok), withEvent('recordCounter')] },
         extended: { guard: withEvent('isExpected'), target: 'granted' },
         notExtended: { guard: withEvent('isExpected'), target: 'next' },
       },
     },
     'trying.holding': {
-      entry: ['finishExtension', 'setFencingToken'],
+      entry: [holding?.entry ?? [], 'finishExtension', 'setFencingToken'].flat(),
       on: {
         extend: {
           guard: 'hasExtensionsLeft',

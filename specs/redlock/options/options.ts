@@ -1,11 +1,14 @@
-import { alterChart, withEvent, type ProcessId } from '#faultline';
+import { alterChart, type ProcessId } from '#faultline';
 import { assign, enqueueActions, type ContextFrom } from 'xstate';
 import { extendChart } from '../../extend-chart.ts';
 import { server } from '../../redis-lock/spec.ts';
 import { rulesOf } from '../../rules-of.ts';
+import { actionsOf, transitionsIn } from '../../transitions.ts';
 import { client } from './base.ts';
 
 const sequential = rulesOf(client);
+
+const { asking, granted, next } = client.config.states?.trying?.states ?? {};
 
 /** The context of a client that asks in parallel, with the instances whose replies are missing. */
 type Asking = ContextFrom<typeof client> & { readonly missing?: readonly ProcessId[] };
@@ -37,15 +40,18 @@ export const parallelClient = (chart: typeof client) =>
     {
       states: {
         'trying.asking': {
-          entry: assign(({ context }: { readonly context: Asking }) => ({
-            missing: context.nodes,
-          })),
-          exit: assign({ missing: [] }),
+          entry: [
+            asking?.entry ?? [],
+            assign(({ context }: { readonly context: Asking }) => ({
+              missing: context.nodes,
+            })),
+          ].flat(),
+          exit: [asking?.exit ?? [], assign({ missing: [] })].flat(),
           on: {
-            ok: onReply(withEvent('recordCounter'), 'countGrant'),
-            nil: onReply(),
-            extended: onReply('countGrant'),
-            notExtended: onReply(),
+            ok: onReply(asking?.on?.ok, granted?.always),
+            nil: onReply(asking?.on?.nil),
+            extended: onReply(asking?.on?.extended, granted?.always),
+            notExtended: onReply(asking?.on?.notExtended),
           },
           always: { guard: ({ context }: Step) => context.missing?.length === 0, target: 'next' },
         },
@@ -54,8 +60,8 @@ export const parallelClient = (chart: typeof client) =>
     },
   );
 
-/** Counts the first reply of each instance. The transition has no target, so the timeout keeps running. */
-function onReply(...actions: readonly unknown[]) {
+/** Runs the actions of these transitions for the first reply of each instance. There is no target, so the timeout keeps running. */
+function onReply(...transitions: readonly unknown[]) {
   const recordReply = assign(({ context: { missing = [] }, event }: Step) => ({
     missing: missing.filter((id) => id !== event.from),
   }));
@@ -68,7 +74,7 @@ function onReply(...actions: readonly unknown[]) {
       );
     },
     target: undefined,
-    actions: [recordReply, ...actions],
+    actions: [recordReply, ...transitions.flatMap(actionsOf)],
   };
 }
 
@@ -76,22 +82,10 @@ function onReply(...actions: readonly unknown[]) {
  * A client that stops asking as soon as a majority has granted the lock, as some libraries do. It sends fewer
  * requests, but the remaining instances have no key that could make up for one that expires early.
  */
-export const majorityClient = (chart: typeof client) =>
-  alterChart(chart, {
-    states: {
-      'trying.next': {
-        always: [
-          { guard: 'hasMajority', target: 'holding' },
-          {
-            guard: 'hasNextInstance',
-            target: 'asking',
-            actions: ['selectNextInstance', 'sendRequest'],
-          },
-          { target: '#client.releasing' },
-        ],
-      },
-    },
-  });
+export function majorityClient(chart: typeof client) {
+  const [askNext, hold, ...rest] = transitionsIn(next?.always);
+  return alterChart(chart, { states: { 'trying.next': { always: [hold, askNext, ...rest] } } });
+}
 
 /**
  * A server without persistence. After a restart it doesn't know whether its key was set, so it refuses all requests

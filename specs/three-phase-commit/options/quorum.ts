@@ -1,8 +1,9 @@
-import { alterChart, broadcast, reply, send, withEvent } from '#faultline';
+import { alterChart, broadcast, reply, send } from '#faultline';
 import type { ProcessId, Received, Sent } from '#faultline';
 import { and, assign, not, setup, type ContextFrom } from 'xstate';
 import { isMajority } from '../../consensus/majority.ts';
 import { rulesOf } from '../../rules-of.ts';
+import { actionsOf, transitionsIn } from '../../transitions.ts';
 import { participant, type coordinator, type Phase, type StateReport } from './base.ts';
 import { coordinatorByQuorum, decisionIn, isIn } from './options.ts';
 
@@ -118,6 +119,8 @@ const starting = {
   ],
 };
 
+const coreFollowing = participant.config.states?.following;
+
 const following = {
   on: {
     stateRequest: [
@@ -125,7 +128,7 @@ const following = {
       {
         guard: ({ context, event }: { context: Site; event: { from: ProcessId } }) =>
           context.leaders.includes(event.from),
-        actions: withEvent('recordRequester'),
+        actions: actionsOf(coreFollowing?.on?.stateRequest),
       },
       { actions: report },
     ],
@@ -138,12 +141,11 @@ const following = {
       after: { leaderTimeout: 'leaderless' },
     },
     leaderless: {
-      always: [
-        { guard: 'isFirst', target: '#participant.leading' },
-        { guard: 'isPreCommitted', target: 'preCommitted' },
-        { guard: isIn('preAborted'), target: 'preAborted' },
-        { target: 'waiting' },
-      ],
+      // The last alternative has no guard, so the new one goes before it.
+      always: transitionsIn(coreFollowing?.states?.leaderless?.always).toSpliced(-1, 0, {
+        guard: isIn('preAborted'),
+        target: 'preAborted',
+      }),
     },
   },
 };

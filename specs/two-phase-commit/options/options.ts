@@ -2,6 +2,7 @@ import { alterChart } from '#faultline';
 import { assign, enqueueActions, type ContextFrom } from 'xstate';
 import { extendChart } from '../../extend-chart.ts';
 import { rulesOf } from '../../rules-of.ts';
+import { actionsOf } from '../../transitions.ts';
 import type { coordinator, participant } from './base.ts';
 
 interface Charts {
@@ -56,6 +57,8 @@ function withPresumption(charts: Charts, outcome: 'abort' | 'commit'): Charts {
         ofCoordinator.holds('isSettled', step) || step.context.decision === outcome,
     },
   });
+  const { starting, init, done } = settling.config.states ?? {};
+  const answer = outcome === 'commit' ? 'answerCommit' : 'answerAbort';
   return {
     coordinator: alterChart(settling, {
       states: {
@@ -66,17 +69,24 @@ function withPresumption(charts: Charts, outcome: 'abort' | 'commit'): Charts {
                 context.forgotten,
               target: 'done',
             },
-            settling.config.states?.starting?.always,
+            starting?.always,
           ].flat(),
         },
         // With presumed commit, the start has to be logged, because no record means commit.
         init: {
-          on: { begin: { actions: [assign({ begun: outcome === 'commit' }), 'requestVotes'] } },
+          on: {
+            begin: {
+              actions: [assign({ begun: outcome === 'commit' }), ...actionsOf(init?.on?.begin)],
+            },
+          },
         },
         done: {
-          entry: assign({ forgotten: true, begun: false, decision: null, acknowledged: [] }),
+          entry: [
+            done?.entry ?? [],
+            assign({ forgotten: true, begun: false, decision: null, acknowledged: [] }),
+          ].flat(),
           on: {
-            decisionRequest: { actions: outcome === 'commit' ? 'answerCommit' : 'answerAbort' },
+            decisionRequest: { actions: [...actionsOf(done?.on?.decisionRequest), answer] },
           },
         },
       },
