@@ -20,8 +20,8 @@ export interface SeenSteps extends Partial<Pick<SearchResult, 'ending'>> {
   readonly isRandom?: boolean;
 }
 
-/** The steps in which a name was looked for: all of them, those before a violation stopped the search, or those of random runs. */
-export type AuditExtent = 'all' | 'until stopped' | 'runs';
+/** The steps in which a name was looked for: all of them, all within a bound, those before a violation stopped the search, or those of random runs. */
+export type AuditExtent = 'all' | 'bound' | 'until stopped' | 'runs';
 
 /** A sign that a spec checks less than its author thinks, as plain JSON data. */
 export type AuditDoubt =
@@ -35,6 +35,8 @@ export type AuditDoubt =
       readonly kind: 'constant data';
       readonly property: string;
       readonly constants: readonly ConstantValue[];
+      /** Present if the data may change in longer runs. */
+      readonly extent?: AuditExtent;
     }
   | { readonly kind: 'equal objects'; readonly property: string }
   | ({ readonly kind: 'unoffered stimuli'; readonly extent: AuditExtent } & UnofferedStimuli)
@@ -82,7 +84,11 @@ export function auditSteps(stateSlots: StateSlots, seen: SeenSteps): Audited {
   return { properties, doubts: [...inReplies, ...absent, ...constant, ...equal, ...unoffered] };
 }
 
-function extentOf({ isExplored, isRandom, ending }: SeenSteps): AuditExtent | undefined {
+function extentOf({
+  isExplored,
+  isRandom,
+  ending,
+}: SeenSteps): Exclude<AuditExtent, 'bound'> | undefined {
   if (isExplored) return 'all';
   if (isRandom === true) return 'runs';
   return ending === 'stopped' ? 'until stopped' : undefined;

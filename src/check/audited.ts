@@ -1,10 +1,10 @@
-import { auditSteps } from '../audit/audit.ts';
+import { auditSteps, type AuditDoubt } from '../audit/audit.ts';
 import type { VariableFindings } from '../audit/variable-audit.ts';
 import type { PropertyResult } from '../engine/verdict/verdict.ts';
 import type { FindingOptions, MachineFindings } from '../machine/finding.ts';
 import { machineFindings } from '../machine/findings.ts';
 import type { Doubt } from './doubts.ts';
-import type { SearchOutcome } from './search.ts';
+import { hasLongerRuns, type SearchOutcome } from './search.ts';
 
 /** What the audits have found after a search. */
 export interface AuditedOutcome {
@@ -18,7 +18,9 @@ export interface AuditedOutcome {
 
 /** What is audited. Random walks have these fields, too. */
 type WatchedSearch = Pick<SearchOutcome, 'properties' | 'knownSteps' | 'assumed' | 'doubts'> &
-  Partial<Pick<SearchOutcome, 'ending'>> & { readonly isRandom?: boolean };
+  Partial<Pick<SearchOutcome, 'ending' | 'bound' | 'aging' | 'frontier'>> & {
+    readonly isRandom?: boolean;
+  };
 
 /** Audits the steps of a search and, for a single machine, its states. */
 export function auditOutcome(
@@ -57,11 +59,19 @@ export function auditKnownSteps(
   return {
     properties: properties.map((own) => audited.find(({ name }) => name === own.name) ?? own),
     doubts: [
-      ...audits.flatMap((audit) => audit.doubts),
+      ...audits
+        .flatMap((audit) => audit.doubts)
+        .map((one) => (hasLongerRuns(searched) ? withinBound(one) : one)),
       ...doubts,
       ...(unseen.length === 0 ? [] : [{ kind: 'unseen variables', names: unseen } as const]),
       ...unsteadyFiles.map((file) => ({ kind: 'unsteady file', file }) as const),
     ],
     assumed: writes.length === 0 ? assumed : [...new Set([...assumed, ...writes])].sort(),
   };
+}
+
+function withinBound(doubt: AuditDoubt): AuditDoubt {
+  return doubt.kind === 'equal objects' || (doubt.extent ?? 'all') !== 'all'
+    ? doubt
+    : { ...doubt, extent: 'bound' };
 }

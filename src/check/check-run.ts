@@ -14,6 +14,7 @@ import { symmetryReduction } from '../engine/symmetry/representatives.ts';
 import type { Inference } from '../engine/system/live-messages.ts';
 import { isPilingUp } from '../engine/system/pile-up.ts';
 import { auditOutcome } from './audited.ts';
+import { climbForWaits, withLivelocks } from './beyond-bound.ts';
 import type { AsyncCheckOptions, CheckOptions, CheckResult } from './check.ts';
 import { conclude } from './conclude.ts';
 import { eventsMaxOf, modesIn, requireCompatible } from './search-modes.ts';
@@ -114,7 +115,11 @@ export class CheckRun extends SearchRun {
 
   /** The result. If the check has not ended, the result so far. */
   result(): CheckResult {
-    const outcome = this.outcome();
+    const found = this.outcome();
+    const climb = climbForWaits(found);
+    climb?.addSuspects(found.properties);
+    climb?.advance(Infinity);
+    const outcome = climb ? withLivelocks(found, climb) : found;
     return conclude(outcome, auditOutcome(outcome, this.#options), this.#options);
   }
 
@@ -184,7 +189,6 @@ const checkOptionKeys: Keys<AsyncCheckOptions> = {
   isShortOfMemory: true,
   isOutOfTime: true,
   timeUsed: true,
-  timeoutMs: true,
   mutant: true,
   agesFirst: true,
   isPauseDue: true,

@@ -13,16 +13,16 @@ import type { ValueCount } from '../coverage/value-counts.ts';
 import type { FindingOptions, MachineFindings } from '../machine/finding.ts';
 import type { Model, ModelChoices } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
-import { searchInTurns, type TurnSettings } from './turns/loop.ts';
+import { runPortfolios, type SchedulerSettings } from './portfolio/scheduler.ts';
 import { CheckRun, modelToCheck } from './check-run.ts';
-import type { SearchReport } from './turns/evidence.ts';
+import type { SearchReport } from './portfolio/evidence.ts';
 import type { Doubt } from './doubts.ts';
 import type { FaultLevel } from './fault-levels.ts';
-import { attempts } from './turns/attempts.ts';
+import { searchKinds } from './portfolio/search-kinds.ts';
 import { runCheck } from './plan.ts';
 import { ignoredModes, modesIn, searchModes } from './search-modes.ts';
 import type { SearchOutcome, Search } from './search.ts';
-import { SymbolicAttempt } from './searches/symbolic.ts';
+import { SymbolicSearch } from './searches/symbolic.ts';
 import { perform, wait, type Waiting } from './waiting.ts';
 
 export { CheckRun };
@@ -76,15 +76,15 @@ export const searchAtOnce: Search = (model, options) => {
   return searchAsChosen(model, { ...options, pause: undefined, profile: undefined });
 };
 
-const symbolicAlone: TurnSettings['named'] = {
+const symbolicAlone: SchedulerSettings['named'] = {
   name: 'symbolic',
-  start: ({ model, options }) => new SymbolicAttempt(model, options),
+  start: ({ model, options }) => new SymbolicSearch(model, options),
 };
 
 function* chosenSearch(model: Model, options: AsyncCheckOptions): Waiting<SearchOutcome> {
   const modes = modesIn(options);
   const named = options.symbolic === true ? symbolicAlone : undefined;
-  const found = yield* wait(searchInTurns(model, options, { attempts: () => attempts, named }));
+  const found = yield* wait(runPortfolios(model, options, { kinds: () => searchKinds, named }));
   const unusedOptions = ignoredModes(modes).map(({ mode }) => searchModes[mode].option!);
   const outcome = unusedOptions.length === 0 ? found : { ...found, unusedOptions };
   if (options.profile !== true || outcome.run === undefined) return outcome;
@@ -101,6 +101,8 @@ export interface CheckResult extends Omit<SearchResult, 'isBounded'> {
    * What kept growing until the check was stopped or chose a bound. Empty after any other check.
    */
   readonly growth: readonly Growth[];
+  /** How far random runs have raised numbers and lengths beyond a bound that Faultline chose, the most often raised first. */
+  readonly climbed?: readonly Pick<Growth, 'what' | 'most'>[];
   /** The two parts of the state with the most values, if a limit or an interrupt ended the search of a protocol. */
   readonly largest?: readonly ValueCount[];
   /**
@@ -181,8 +183,6 @@ export interface AsyncCheckOptions extends CheckOptions, SliceOptions<CheckProgr
   readonly isOutOfTime?: (() => boolean) | undefined;
   /** The share of its time that the caller has used. A plain search that is late gets the help of the others. @internal */
   readonly timeUsed?: (() => number) | undefined;
-  /** The timeout of the running test. A chosen bound depends on this number, but never on the time that has passed. @internal */
-  readonly timeoutMs?: number | undefined;
   /** The name of the mutant, if the model is one. It may need messages that are obsolete in the original. @internal */
   readonly mutant?: string | undefined;
   /** Reports the search in which times age. By default, a result up to the horizon keeps its verdict and counts if it is right. @internal */

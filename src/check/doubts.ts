@@ -2,7 +2,6 @@ import type { AuditDoubt } from '../audit/audit.ts';
 import { greatestCommonDivisor } from '../engine/statechart/chart.ts';
 import { longWaitTicks, type StartedWait, type Wait } from '../engine/system/time/clock-reads.ts';
 import { horizonFor } from '../engine/system/time/horizon.ts';
-import { suspectedLivelock } from '../engine/verdict/liveness.ts';
 import type { RunBound } from '../engine/verdict/run-bound.ts';
 import { premisesOf } from '../engine/verdict/property-kinds.ts';
 import type { PropertyResult } from '../engine/verdict/verdict.ts';
@@ -11,6 +10,7 @@ import { allFaultKinds, budgetOf } from '../protocol/faults.ts';
 import { notAskedIn, type Model } from '../protocol/model.ts';
 import { hasTrait, showsWitness } from '../protocol/property-scopes.ts';
 import type { CheckResult } from './check.ts';
+import { hasLongerRuns } from './search.ts';
 import type { WalkResult } from './walk/walk.ts';
 
 /** A reason to trust a verdict less than it sounds. Each surface gets the same records, and `report/` words them. */
@@ -18,7 +18,12 @@ export type Doubt =
   | AuditDoubt
   // The spec could not have failed.
   | { readonly kind: 'unseen premise'; readonly premise: string }
-  | { readonly kind: 'false premise'; readonly property: string; readonly part: string }
+  | {
+      readonly kind: 'false premise';
+      readonly property: string;
+      readonly part: string;
+      readonly isBounded: boolean;
+    }
   | { readonly kind: 'no properties'; readonly areOthersUnasked: boolean }
   | { readonly kind: 'no step' }
   | { readonly kind: 'missed violation' | 'no end state'; readonly properties: readonly string[] }
@@ -56,7 +61,15 @@ export type Doubt =
       readonly longerTickMs: number;
     }
   // The search has left out some behaviors.
-  | { readonly kind: 'short bound'; readonly bound: RunBound; readonly why: string }
+  | {
+      readonly kind: 'short bound';
+      readonly bound: RunBound;
+      /** The lowest bound that passes. */
+      readonly least: number;
+      /** The wait that doesn't fit into the bound, if that is the reason. */
+      readonly wait: Wait | undefined;
+    }
+  | { readonly kind: 'beyond bound'; readonly names: readonly string[] }
   | { readonly kind: 'endless bound'; readonly counts: RunBound['counts']; readonly what: string }
   | { readonly kind: 'cut off'; readonly properties: readonly string[] }
   | {
@@ -187,7 +200,7 @@ function falsePremises(result: CheckResult): readonly Doubt[] {
         ({ kind, name, exercised }) => kind === 'premise' && !exercised && name === property + part,
       ),
     )
-    .map((premise) => ({ kind: 'false premise', ...premise }));
+    .map((premise) => ({ kind: 'false premise', ...premise, isBounded: hasLongerRuns(result) }));
 }
 
 function noProperties({ model }: Pick<CheckResult, 'model'>): Doubt {
@@ -206,7 +219,9 @@ function emptiness(result: CheckResult): readonly Doubt[] {
   return [
     ...(isStill ? [{ kind: 'no step' } as const] : []),
     ...(model.mutation === undefined ? about('missed violation', missed) : []),
-    ...(isExplored && endStates === 0 && !result.bound ? about('no end state', ofDeadlocks) : []),
+    ...(isExplored && endStates === 0 && !hasLongerRuns(result)
+      ? about('no end state', ofDeadlocks)
+      : []),
   ];
 }
 
@@ -294,7 +309,7 @@ function ofHorizon({ aging, verdict, isExplored }: CheckResult): readonly Doubt[
 
 function cutOff(properties: readonly PropertyResult[]): readonly Doubt[] {
   const cut = properties.filter(
-    ({ cutOff, why }) => cutOff !== undefined && why !== suspectedLivelock,
+    ({ cutOff }) => cutOff !== undefined && cutOff.livelock === undefined,
   );
   return [
     ...about('cut off', cut),

@@ -12,8 +12,8 @@ import { plainPalette } from '../report/text-layout.ts';
 import { checkSummary } from '../report/text/check-summary.ts';
 import { wordCheck } from '../report/text/check-text.ts';
 import { summaryOf } from '../report/worded.fixture.ts';
-import { attempts } from './turns/attempts.ts';
-import { searchInTurns } from './turns/loop.ts';
+import { searchKinds } from './portfolio/search-kinds.ts';
+import { runPortfolios } from './portfolio/scheduler.ts';
 import { check, checkSync, searchAtOnce } from './check.ts';
 import { checkFaultLevels } from './fault-levels.ts';
 import { runCheck, runPlan, type Abilities, type FinishedPlan } from './plan.ts';
@@ -199,10 +199,10 @@ describe('A violation', () => {
     });
     const options = { ignored: 'error', bytesMax: 4e6 } as const;
     const search: Abilities['search'] = (model) =>
-      searchInTurns(
+      runPortfolios(
         model,
         { ...options, search: 'auto' },
-        { scale: 1e-4, attempts: () => [attempts[0]!, attempts.at(-1)!] },
+        { scale: 1e-4, kinds: () => [searchKinds[0]!, searchKinds.at(-1)!] },
       );
     expect(runCheck(modelOf(protocol), options, { search })).toMatchObject({
       verdict: 'violated',

@@ -19,6 +19,7 @@ export interface SearchOutcome
     Pick<
       CheckResult,
       | 'growth'
+      | 'climbed'
       | 'hasGivenUp'
       | 'largest'
       | 'searches'
@@ -74,4 +75,13 @@ export function once<Value>(compute: () => Value): () => Value {
     pending = undefined;
     return value;
   };
+}
+
+/** Whether a bound on runs, a depth or a default horizon has left out runs, in which anything that the search hasn't seen may happen. */
+export function hasLongerRuns({
+  bound,
+  aging,
+  frontier = 0,
+}: Partial<Pick<SearchResult, 'bound' | 'aging' | 'frontier'>>): boolean {
+  return bound !== undefined || aging?.why !== undefined || frontier > 0;
 }

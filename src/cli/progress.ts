@@ -56,7 +56,7 @@ export function progressText(progress: CheckProgress, seconds: number): string {
   const { search, generated, timing = 'declared' } = progress;
   const time = timing === 'declared' ? '' : `, ${timing}`;
   if (search === 'walks') return `random walks${time}: ${grouped(generated)} steps`;
-  if (search === 'long run') return `long run${time}: ${grouped(generated)} steps`;
+  if (search === 'climb') return `climb${time}: ${grouped(generated)} steps`;
   const counts = countsText(progress, seconds);
   const name = progress.bound === undefined ? search : `bound ${grouped(progress.bound)}`;
   return name === undefined ? counts : `${name}${time}: ${counts}`;

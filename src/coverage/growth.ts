@@ -7,8 +7,10 @@ import type { StateSlots } from '../engine/system/state-slots.ts';
 import { contextsIn, partsIn, type FoundContext } from '../audit/found-values.ts';
 import { typesReadBy, whyMessagesHinder } from '../engine/system/pile-up.ts';
 import { getOrMake } from '../maps.ts';
-import { LongRun, type ConfirmedGrowth } from './long-run.ts';
-import { isMessageCount, type SizedPart } from './state-sizes.ts';
+import { Climb, type ConfirmedGrowth } from '../climb/climb.ts';
+import { isMessageCount } from '../climb/measures.ts';
+import type { Wait } from '../engine/system/time/clock-reads.ts';
+import { longestWaitIn } from '../engine/verdict/time.ts';
 import { sinceStart } from '../protocol/clock-time.ts';
 
 /** A value in the states that kept growing during a search. */
@@ -29,20 +31,28 @@ export interface Growth {
 
 /** A value that has reached a new maximum this many times may grow forever. */
 const recordsMin = 6;
-/** The microseconds for the long runs of one hint, which nothing can interrupt. A later call continues the runs. */
+/** The microseconds for the climbs of one hint, which nothing can interrupt. A later call continues them. */
 const hintWork = 800_000;
-/** A value has a ceiling if this many runs have failed to raise it. */
-const runsMax = 8;
+/** A value has a ceiling if it doesn't rise after this much work. */
+const ceilingWork = 100_000;
 /** The lowest bound on timeouts and stimuli that Faultline passes by itself. Ten of eleven real bugs that we tried fit into it. */
 export const eventsMin = 4;
-const bound = `eventsMax: ${eventsMin}`;
+
+/** The lowest bound to suggest. It leaves room for the longest wait, and for the events that lead to it. */
+export function suggestedEvents(longest: Wait | undefined): number {
+  return eventsMin + Math.ceil(longest?.ticks ?? 0);
+}
+
+function boundFor(stateSlots: StateSlots): string {
+  return `eventsMax: ${suggestedEvents(longestWaitIn(stateSlots))}`;
+}
 
 /**
  * Lists the data that was still growing when a search was cut short: numbers, lists and records in contexts, and
- * messages in flight. This is the usual reason why a search does not end. A value in a context is only listed if a long
- * run confirms that it keeps rising.
+ * messages in flight. This is the usual reason why a search does not end. A value in a context is only listed if a
+ * climb confirms that it keeps rising.
  *
- * Cost: one look at each distinct local state, inbox and channel content, and a `LongRun` for each suspect value.
+ * Cost: one look at each distinct local state, inbox and channel content, and a `Climb` for each suspect value.
  *
  * @returns Sets with equal items first, then the largest, with one entry for all processes of a role. Empty when the search was
  * complete, or stopped because it had found enough.
@@ -61,22 +71,22 @@ export function growthUntil(
     .map(([what, { most }]) => ({
       what,
       most,
-      bound,
+      bound: boundFor(stateSlots),
       ...causeOf(what, stateSlots),
       ...(isCoverable(what, stateSlots) && { isCoverable: true as const }),
     }));
   return [...sets, ...others];
 }
 
-/** The growth that a long run has confirmed, with the bound that was completed in spite of it. */
-export function growthOf({ what, most }: ConfirmedGrowth, completed?: RunBound): Growth {
-  const isOfEvents = completed !== undefined && completed.counts !== 'steps';
-  return { what, most, bound: isOfEvents ? `eventsMax: ${completed.max}` : bound };
-}
-
-/** Whether the tables of a search suggest that something grows. */
-export function isAnyRising(stateSlots: StateSlots): boolean {
-  return risingIn(stateSlots).length > 0;
+/** The growth that a climb has confirmed, with the bound that was completed in spite of it. */
+export function growthOf(
+  { what, most }: ConfirmedGrowth,
+  longest: Wait | undefined,
+  completed?: RunBound,
+): Growth {
+  const isEnough =
+    completed && completed.counts !== 'steps' && completed.max > (longest?.ticks ?? 0);
+  return { what, most, bound: `eventsMax: ${isEnough ? completed.max : suggestedEvents(longest)}` };
 }
 
 /** The values that have reached a new maximum often and recently, by name, the largest first. */
@@ -106,21 +116,27 @@ function risingIn(stateSlots: StateSlots): readonly (readonly [what: string, siz
     .sort(([, one], [, other]) => other.most - one.most);
 }
 
-/** Continues the long run for a value, as far as the budget allows. */
-function isConfirmed({ model }: StateSlots, what: string, budget: { work: number }): boolean {
-  const runs = getOrMake(longRuns, model, () => new Map<string, LongRun | boolean>());
-  const run = getOrMake(runs, what, () => new LongRun(model, { only: what }));
-  if (typeof run === 'boolean') return run;
-  const end = run.work + budget.work;
-  const isOpen = () => run.growth === undefined && run.walks < runsMax;
-  while (isOpen() && run.work < end) run.advance(1);
-  budget.work = end - run.work;
-  if (!isOpen()) runs.set(what, run.growth !== undefined);
-  return run.growth !== undefined;
+/** Continues the climb for a value, as far as the budget allows. */
+function isConfirmed({ model }: StateSlots, field: string, budget: { work: number }): boolean {
+  const known = getOrMake(climbs, model, () => new Map<string, Climb | boolean>());
+  const climb = getOrMake(known, field, () => new Climb(model, { only: 'growth', field }));
+  if (typeof climb === 'boolean') return climb;
+  const end = climb.work + budget.work;
+  const isOpen = () => climb.growth === undefined && (climb.isRising || climb.work < ceilingWork);
+  while (isOpen() && climb.work < end) climb.advance(1);
+  budget.work = end - climb.work;
+  if (!isOpen()) known.set(field, climb.growth !== undefined);
+  return climb.growth !== undefined;
 }
 
-/** The run or its answer, by the name of the value. A running check asks again and again. */
-const longRuns = new WeakMap<Model, Map<string, LongRun | boolean>>();
+/** The climb or its answer, by the name of the value. A running check asks again and again. */
+const climbs = new WeakMap<Model, Map<string, Climb | boolean>>();
+
+/** A part of a state that could grow, such as `request of form` or `messages to api`. */
+interface SizedPart {
+  readonly what: string;
+  readonly size: number;
+}
 
 function sizeOf(value: unknown): number {
   return typeof value === 'number' ? value : itemsIn(value);
@@ -137,7 +153,7 @@ export function setsWithEqualItems(stateSlots: StateSlots): readonly Growth[] {
     for (const [key, value] of contexts.flatMap((one) => Object.entries(one))) {
       const [what, most] = [`${key} of ${name}`, sizeWithEqualItems(value)];
       if (most <= (found.get(what)?.most ?? 0)) continue;
-      found.set(what, { what, most, bound, hasEqualItems: true });
+      found.set(what, { what, most, bound: boundFor(stateSlots), hasEqualItems: true });
     }
   }
   return [...found.values()];

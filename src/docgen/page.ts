@@ -1,3 +1,4 @@
+import { hasLongerRuns } from '../check/search.ts';
 import type { Verdict } from '../engine/verdict/verdict.ts';
 import { modelOf } from '../protocol/model.ts';
 import { showsWitness } from '../protocol/property-scopes.ts';
@@ -238,7 +239,9 @@ function coverageSection(study: Study): Part {
       ? undefined
       : knownSizes(study).some(({ isRecorded }) => isRecorded)
         ? 'These never happen in the states that were searched for this page. The recorded checks may exercise them:'
-        : 'These never happen, so that no verdict says anything of them:',
+        : study.sizes.some((size) => size.ending !== 'complete' || hasLongerRuns(size))
+          ? "These don't happen in the states that were searched, so no verdict covers them. A longer run may exercise them:"
+          : 'These never happen, so that no verdict says anything of them:',
     table(['what', 'of', 'name', 'if'], never.map(row)),
     'The command that writes this page counts them again:',
     codeBlock('sh', [docsCommandLine(study)]),

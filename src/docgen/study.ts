@@ -5,9 +5,9 @@ import { showsWitness } from '../protocol/property-scopes.ts';
 import type { Role } from '../protocol/role.ts';
 import { formatCheck, type CheckJson } from '../report/formats/check-json.ts';
 import { outlineWithCode, type ChartOutline } from '../engine/statechart/chart-outline.ts';
-import { searchInTurns } from '../check/turns/loop.ts';
+import { runPortfolios } from '../check/portfolio/scheduler.ts';
 import type { AsyncCheckOptions, CheckResult } from '../check/check.ts';
-import { attempts } from '../check/turns/attempts.ts';
+import { searchKinds } from '../check/portfolio/search-kinds.ts';
 import { explainCheck } from '../check/explain.ts';
 import { runCheck, type Abilities } from '../check/plan.ts';
 import type { Search } from '../check/search.ts';
@@ -313,10 +313,10 @@ function answer(protocol: Protocol, question: Question, options: StudyOptions) {
 const workMax = 10_000_000;
 
 /**
- * Runs the plan for the steps that a page counts. If that first attempt doesn't finish, the plan runs again with all attempts.
+ * Runs the plan for the steps that a page counts. If that plain search doesn't finish, the plan runs again with all searches.
  * It explains neither result, because a page shows only some of them.
  *
- * @returns `further` only if those attempts finish or find a first bug, and the first attempt's search as `run`.
+ * @returns `further` only if those searches finish or find a first bug, and the plain search's search as `run`.
  */
 async function checkForPage(
   model: Model,
@@ -340,10 +340,10 @@ async function checkForPage(
   const runs: (SearchRun | undefined)[] = [];
   const checkWith = (own: AsyncCheckOptions, work: number | undefined) => {
     const search: Search = async (searched) => {
-      const outcome = await searchInTurns(
+      const outcome = await runPortfolios(
         searched,
         { ...limits, ...own },
-        { attempts: () => attempts, workMax: work },
+        { kinds: () => searchKinds, workMax: work },
       );
       runs.push(outcome.run);
       return outcome;
@@ -354,7 +354,7 @@ async function checkForPage(
   const [run] = runs;
   const isLimited = plain.ending === 'statesMax' || plain.ending === 'bytesMax';
   if (!isLimited || model.protocol.machine) return { plain, run };
-  // Within the same limit, other attempts would at best confirm the record.
+  // Within the same limit, other searches would at best confirm the record.
   if (options.search !== 'auto' && isRecorded(plain, question, options)) return { plain, run };
   const further = await (options.search === 'auto'
     ? checkWith({ search: 'auto' }, workMax)

@@ -3,7 +3,7 @@ import type { AsyncCheckOptions } from '../check/check.ts';
 import type { ExplainedCheck } from '../check/explain.ts';
 import { runPlan } from '../check/plan.ts';
 import type { Search } from '../check/search.ts';
-import { searchInTurns } from '../check/turns/loop.ts';
+import { runPortfolios } from '../check/portfolio/scheduler.ts';
 import { withProbedClocks } from '../engine/system/time/clock-probe.ts';
 import type { SliceOptions } from '../engine/verdict/slices.ts';
 import type { CheckProgress } from '../engine/verdict/verdict.ts';
@@ -253,9 +253,9 @@ async function checkWith(
   work = asked.statesMax && (asked.statesMax > statesAfterViolation ? workMax : quickWorkMax),
 ): Promise<ExplainedCheck> {
   const options = { ...asked, bytesMax, agesFirst: true };
-  // Few models need more than the first attempt.
-  const attempts = async () => (await import('../check/turns/attempts.ts')).attempts;
-  const search: Search = (model) => searchInTurns(model, options, { attempts, workMax: work });
+  // Few models need more than the plain search.
+  const kinds = async () => (await import('../check/portfolio/search-kinds.ts')).searchKinds;
+  const search: Search = (model) => runPortfolios(model, options, { kinds, workMax: work });
   const shown = { traces: 'files', coverage: 'unexercised' } as const;
   return (await runPlan(modelToCheck(protocol, options), options, { search }, shown)).explained;
 }

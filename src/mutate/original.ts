@@ -1,8 +1,8 @@
 import type { AsyncCheckOptions } from '../check/check.ts';
 import { verdictsOf } from '../check/conclude.ts';
 import type { SearchOutcome } from '../check/search.ts';
-import { attempts } from '../check/turns/attempts.ts';
-import { TurnLoop, type TurnSettings } from '../check/turns/loop.ts';
+import { searchKinds } from '../check/portfolio/search-kinds.ts';
+import { Scheduler, type SchedulerSettings } from '../check/portfolio/scheduler.ts';
 import type { Pausable } from '../engine/explore/pausable.ts';
 import { nodesOf } from '../engine/statechart/chart.ts';
 import { partsOf } from '../engine/statechart/parts.ts';
@@ -106,11 +106,11 @@ export class Original {
   /** Found when the first survivor needs it. */
   #progress: { readonly found: ChartProgress | undefined } | undefined;
 
-  private constructor(turns: TurnLoop, outcome: SearchOutcome, limits: SearchLimits) {
-    const steps = (this.#steps = turns.settings.steps!);
+  private constructor(scheduler: Scheduler, outcome: SearchOutcome, limits: SearchLimits) {
+    const steps = (this.#steps = scheduler.settings.steps!);
     const { distinctStates, searches = [], aging, symbolic, knownSteps } = outcome;
-    this.#declared = turns.model;
-    this.model = withProbedHorizon(turns.model);
+    this.#declared = scheduler.model;
+    this.model = withProbedHorizon(scheduler.model);
     this.result = verdictsOf(outcome);
     this.holding = this.result.properties.filter(isHolding).map(({ name }) => name);
     this.#system = systemOf(outcome, this.model);
@@ -122,7 +122,8 @@ export class Original {
     );
     const statesMax = Math.max(statesMaxLeast, symbolic ? 0 : growthMax * states);
     this.#limits = { ...limits, statesMax: limits.statesMax ?? statesMax };
-    this.#workMax = symbolic && growthMax * turns.tracks.reduce((sum, { work }) => sum + work, 0);
+    this.#workMax =
+      symbolic && growthMax * scheduler.portfolios.reduce((sum, { work }) => sum + work, 0);
     this.#largest = Math.max(
       0,
       ...knownSteps.map(({ tables }) => new DataMeter().measure(tables).largest),
@@ -143,8 +144,8 @@ export class Original {
     const steps = new SharedSteps(model.processes);
     let original: Original | undefined;
     try {
-      const { turns, outcome } = yield* search(model, limits, { keepGoing: true }, { steps });
-      return (original = new Original(turns, outcome, limits));
+      const { scheduler, outcome } = yield* search(model, limits, { keepGoing: true }, { steps });
+      return (original = new Original(scheduler, outcome, limits));
     } finally {
       if (original === undefined) steps.release();
     }
@@ -354,8 +355,8 @@ function* search(
   model: Model,
   { statesMax, bytesMax, isPauseDue, isShortOfMemory }: SearchLimits,
   own: AsyncCheckOptions,
-  settings: Omit<TurnSettings, 'attempts'>,
-): Pausable<{ turns: TurnLoop; outcome: SearchOutcome }, StatesFound> {
+  settings: Omit<SchedulerSettings, 'kinds'>,
+): Pausable<{ scheduler: Scheduler; outcome: SearchOutcome }, StatesFound> {
   let states = 0;
   const options: AsyncCheckOptions = {
     statesMax,
@@ -365,10 +366,10 @@ function* search(
     onProgress: ({ distinct }) => (states = distinct),
     ...own,
   };
-  const turns = new TurnLoop(model, options, { ...settings, attempts: () => attempts });
-  const work = turns.run();
+  const scheduler = new Scheduler(model, options, { ...settings, kinds: () => searchKinds });
+  const work = scheduler.run();
   for (let step = work.next(); ; step = work.next(step.value)) {
-    if (step.done === true) return { turns, outcome: step.value };
+    if (step.done === true) return { scheduler, outcome: step.value };
     yield states;
   }
 }

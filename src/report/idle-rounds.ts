@@ -5,6 +5,7 @@ import type { Action } from '../engine/system/action.ts';
 import type { StateRecord } from '../engine/system/state-record.ts';
 import { withoutWords, type Trace } from '../engine/verdict/trace.ts';
 import { stepsOf, type TakenStep } from '../traces/simulation/step.ts';
+import { countingFolds } from './counting-rounds.ts';
 import type { Reasons } from './reasons.ts';
 import { describeStep } from './step-description.ts';
 import { counted, onOneLine } from './text-layout.ts';
@@ -23,8 +24,7 @@ export interface Fold {
 const foldedMin = 4;
 
 /**
- * Finds the rounds that repeat without effect, such as polls that find nothing. A round returns to its first state, apart from
- * the time that has passed. Only steps that the reader has seen before are folded, and none that explains the verdict.
+ * Finds the rounds that repeat, without effect or with other numbers. Only steps that the reader has seen before are folded.
  *
  * @returns Nothing for a trace without a property, in which any step may matter, and for a run of programs, whose variables
  * are not in the trace.
@@ -33,9 +33,18 @@ const foldedMin = 4;
  */
 export function foldsOf(trace: Trace, reasons: Reasons): readonly Fold[] {
   if (!reasons.hasProperty || trace.recording !== undefined) return [];
+  const idle = idleFolds(trace, reasons);
+  const counting = countingFolds(trace, reasons.roundStart, idle);
+  const isApart = (one: Fold) =>
+    counting.every(({ from, until }) => one.until < from || one.from > until);
+  return [...counting, ...idle.filter(isApart)].sort((one, other) => one.from - other.from);
+}
+
+/** The rounds that return to their first state, apart from the time that has passed, such as polls that find nothing. */
+function idleFolds(trace: Trace, reasons: Reasons): readonly Fold[] {
   const seen = new Set<string>();
   const stretches: TakenStep[][] = [[]];
-  for (const step of stepsOf(trace).slice(0, -1)) {
+  for (const step of stepsOf(trace).slice(0, reasons.roundStart ?? -1)) {
     const startsCycle = step.depth - 1 === trace.cycle?.start;
     if (startsCycle) seen.clear();
     const key = stepKey(step);

@@ -14,6 +14,8 @@ import type { ChangedValue } from './value-text.ts';
 export interface Reasons {
   /** False for a trace that neither violates nor witnesses a property. */
   readonly hasProperty: boolean;
+  /** See `TraceExplanation`. */
+  readonly roundStart: number | undefined;
   /** The paths that the property read inside a key of a context. An empty path is the whole value. None if it didn't read the key. */
   readonly pathsIn: (owner: string, key: string) => readonly KeyPath[];
   /** What a step tells the monitors that the property read: `observes applied(index=7)`. Step 0 is the start. */
@@ -41,7 +43,8 @@ export function reasonsOf(explanation: TraceExplanation = {}): Reasons {
     (path) => path.slice(0, 3).join('\n'),
   );
   return {
-    hasProperty: explanation.paths !== undefined,
+    hasProperty: (explanation.paths ?? explanation.roundStart) !== undefined,
+    roundStart: explanation.roundStart,
     pathsIn: (owner, key) => {
       const inside = innermost.get([owner, 'context', key].join('\n'));
       if (inside !== undefined) return inside.map((path) => path.slice(3));

@@ -1,6 +1,8 @@
 import type { AsyncCheckOptions, CheckOptions, CheckResult } from '../check/check.ts';
 import { modesIn, takesTurns } from '../check/search-modes.ts';
 import type { Growth } from '../coverage/growth.ts';
+import { capitalized } from '../report/text-layout.ts';
+import { keepsGrowingText } from '../report/text/growth-text.ts';
 import { currentTimeout, realNow } from './test-timeout.ts';
 
 /** After this share of the test's time, a check ends if something grows. The report about that takes time, too. */
@@ -20,6 +22,7 @@ export class CheckDeadline {
   readonly #started = realNow();
   #findGrowth: (() => readonly Growth[]) | undefined;
   #isGrowing = false;
+  #isAlone = false;
 
   /** The options of a check, with the means to end it. */
   limiting(options: CheckOptions): AsyncCheckOptions {
@@ -32,7 +35,7 @@ export class CheckDeadline {
       (isStrict && isPast(endMs)) ||
       (isPast(growthShare * leftMs) && this.#grows(isStrict ? 0 : endlessMin));
     // Any other check chooses a bound if something grows.
-    const isAlone =
+    this.#isAlone =
       options.search === 'breadth-first' || !takesTurns(['auto', ...modesIn(options)], {});
     return {
       signal: {
@@ -41,9 +44,8 @@ export class CheckDeadline {
         },
       },
       isPauseDue: () => isStrict && isPast(endMs),
-      timeoutMs: isStrict ? timeout.ms : undefined,
       timeUsed: () => (isStrict ? (realNow() - this.#started) / leftMs : 0),
-      onGrowth: isAlone ? (findGrowth) => (this.#findGrowth = findGrowth) : undefined,
+      onGrowth: this.#isAlone ? (findGrowth) => (this.#findGrowth = findGrowth) : undefined,
       ...options,
     };
   }
@@ -58,11 +60,16 @@ export class CheckDeadline {
   }
 
   /** The sentences that say why a check has no verdict, if the time of the test is the reason. */
-  excuse({ ending, verdict }: CheckResult): readonly string[] {
+  excuse({ ending, verdict, growth }: CheckResult): readonly string[] {
     if (this.#timeout === undefined || ending !== 'interrupted' || verdict !== 'unknown') return [];
     const { ms, fix } = this.#timeout;
+    const late = `The check didn't finish within the timeout of this test, which is ${ms} ms.`;
+    if (growth[0] === undefined) return [`${late}\n  Fix: ${fix}.`];
+    const cause = `${late} ${capitalized(keepsGrowingText(growth[0].what))}`;
     return [
-      `The check didn't finish within the timeout of this test, which is ${ms} ms.\n  Fix: if the report names data that keeps growing, set eventsMax. Otherwise ${fix}.`,
+      this.#isAlone
+        ? `${cause}, so this search may never end.\n  Fix: leave out the options that name or limit a search.`
+        : `${cause}, and a pass then needs a timeout of up to a minute.\n  Fix: ${fix}.`,
     ];
   }
 }

@@ -8,6 +8,7 @@ import { SharedVariables } from '../closures/shared-variables.ts';
 import { checkText } from '../exports/reports.ts';
 import { shortestTrap, trapLines } from '../report/text/check-text.ts';
 import { doubtLines } from '../report/text/doubts.ts';
+import { climbedText, runsText } from '../report/text/growth-text.ts';
 import { plainPalette, sectionsText } from '../report/text-layout.ts';
 import { CheckDeadline } from './check-deadline.ts';
 import { shareTraceText } from './shared-page.ts';
@@ -18,7 +19,7 @@ import { shareTraceText } from './shared-page.ts';
  *
  * Works with any test runner, because it throws an error. Violations declared in `expectations` are accepted. Reaching
  * a limit before every verdict is known is a failure. So is a check that the test has no time for: the message then says what
- * grows. It warns on the console of every doubt that `faultline check` tells, such as
+ * grows. If Faultline has chosen a bound, one line on the console names it. It also warns on the console of every doubt that `faultline check` tells, such as
  * a property that could not have failed, or a write to a variable outside the charts.
  *
  * @param protocol - Made by `defineProtocol`.
@@ -44,13 +45,19 @@ export function expectHolds(protocol: Protocol, options: CheckOptions = {}): Che
   ) as FinishedPlan;
   const { verdict } = result;
   if (verdict === 'holds' || verdict === 'holds in bounds') {
+    tellBound(result);
     warnOfDoubts(explained);
     return result;
   }
   const { id } = protocol;
   const problem =
     verdict === 'unknown' ? `It is not known whether "${id}" holds.` : `"${id}" does not hold.`;
-  throw failure([problem, ...deadline.excuse(result)].join(' '), { result, started }, expectHolds);
+  const excuse = deadline.excuse(result);
+  if (excuse.length === 0 || result.growth.some(({ hasEqualItems }) => hasEqualItems))
+    throw failure([problem, ...excuse].join(' '), { result, started }, expectHolds);
+  const error = new Error([problem, ...excuse].join(' '));
+  Error.captureStackTrace(error, expectHolds);
+  throw error;
 }
 
 /**
@@ -101,6 +108,15 @@ const textOptions = { columns: 80, unicode: true, palette: plainPalette };
 /** None of them returns a promise. */
 function abilities(): Abilities {
   return { search: searchAtOnce, variables: new SharedVariables() };
+}
+
+function tellBound(result: CheckResult): void {
+  const { model, bound, climbed = [] } = result;
+  if (bound?.isChosen !== true && climbed.length === 0) return;
+  const where = bound
+    ? `in every run ${runsText(bound)}`
+    : `up to a horizon of ${model.time.horizon} ticks`;
+  console.info(`"${model.protocol.id}" holds ${where}.${climbedText(result)}`);
 }
 
 function warnOfDoubts(result: ExplainedCheck): void {

@@ -1,7 +1,7 @@
 import { propertiesFor } from '#faultline';
 import { withSection } from 'faultline/docgen';
-import { attempts } from '../../../src/check/turns/attempts.ts';
-import { timings } from '../../../src/check/turns/timings.ts';
+import { searchKinds } from '../../../src/check/portfolio/search-kinds.ts';
+import { timings } from '../../../src/check/portfolio/timings.ts';
 import type { GeneratedPage } from './generated-page.ts';
 import { tableOfRows } from './search-modes-page.ts';
 
@@ -19,7 +19,7 @@ function ofAttempts(): string {
     deadlocks: deadlockFree('an example'),
     liveness: eventually('an example', () => true),
   });
-  const rows = attempts.map(({ name, does, when, proves, decides, ages }) => {
+  const rows = searchKinds.map(({ name, does, when, proves, decides, ages }) => {
     const decided = kinds.flatMap(([kind, property]) => (decides(property) ? kind : [])).join(', ');
     const proved = {
       'all states': decided,

@@ -2,7 +2,7 @@ import { checkSync, checkText, monitor, replayTrace, traceToJson, weak } from '#
 import type { CheckOptions, CheckResult, Protocol } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
-import { BoundedAttempt } from '../../../src/check/searches/bounded.ts';
+import { CopyBoundSearch } from '../../../src/check/searches/copy-bound.ts';
 import { CoveringRun } from '../../../src/engine/covering/covering-run.ts';
 import { newInference } from '../../../src/engine/system/live-messages.ts';
 import { piledUpIn } from '../../../src/engine/verdict/trace.ts';
@@ -376,7 +376,7 @@ describe('Liveness, deadlocks and traps with resends', () => {
   ])('find %s that needs twelve copies', (_, properties) => {
     const charts = { client: hoarder, server: lateServer(12) };
     const protocol = protocolOf(charts, { network: deferred, properties: () => properties });
-    const bounded = new BoundedAttempt(modelOf(protocol), { inference: newInference(2) });
+    const bounded = new CopyBoundSearch(modelOf(protocol), { inference: newInference(2) });
     while (bounded.advance());
     const result = bounded.outcome()!;
     expect(result.properties[0]!.verdict).toBe('violated');
@@ -433,7 +433,7 @@ describe('A bound on copies', () => {
       { properties: () => ({ settles }) },
     );
     // It has no work for a second bound.
-    const bounded = new BoundedAttempt(modelOf(protocol), { inference: newInference(4) }, 0);
+    const bounded = new CopyBoundSearch(modelOf(protocol), { inference: newInference(4) }, 0);
     while (bounded.advance());
     expect(bounded.outcome()!.properties[0]!.verdict).toMatch(/unknown|violated/);
   });

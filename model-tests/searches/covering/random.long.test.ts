@@ -7,7 +7,7 @@ import {
   type Protocol,
 } from '#faultline';
 import { describe, expect, it } from 'vitest';
-import { searchInTurns } from '../../../src/check/turns/loop.ts';
+import { runPortfolios } from '../../../src/check/portfolio/scheduler.ts';
 import { only } from '../turns/turns-comparison.ts';
 import { isCoverable } from '../../../src/engine/system/pile-up.ts';
 import { CheckRun } from '../../../src/check/check-run.ts';
@@ -203,13 +203,13 @@ it(
   () => {
     const seen = { passes: 0, cycles: 0, traps: 0 };
     const search: Search = (model, options) =>
-      searchInTurns(
+      runPortfolios(
         model,
         { ...options, search: 'auto' },
         {
           scale: 0.02,
           workMax: 10_000_000,
-          attempts: only(['plain', 'covering', 'bounded']),
+          kinds: only(['plain', 'covering', 'bounded']),
         },
       );
     for (const [at, protocol] of protocols.entries()) {

@@ -6,9 +6,9 @@ import { isLiveness } from '../../../src/protocol/property.ts';
 import { runCheck } from '../../../src/check/plan.ts';
 import type { Search } from '../../../src/check/search.ts';
 import { modelToCheck } from '../../../src/check/check-run.ts';
-import { attempts } from '../../../src/check/turns/attempts.ts';
-import { searchInTurns } from '../../../src/check/turns/loop.ts';
-import { SymbolicAttempt } from '../../../src/check/searches/symbolic.ts';
+import { searchKinds } from '../../../src/check/portfolio/search-kinds.ts';
+import { runPortfolios } from '../../../src/check/portfolio/scheduler.ts';
+import { SymbolicSearch } from '../../../src/check/searches/symbolic.ts';
 
 /** Checks with diagrams from the start, however small the model is. */
 export async function withDiagrams(
@@ -17,12 +17,12 @@ export async function withDiagrams(
   tuning: SymbolicTuning = {},
 ): Promise<CheckResult> {
   const search: Search = (model) =>
-    searchInTurns(model, options, {
-      attempts: () => attempts,
+    runPortfolios(model, options, {
+      kinds: () => searchKinds,
       named: {
         name: 'symbolic',
         start: ({ model: timed }) =>
-          new SymbolicAttempt(timed, options, { explicitStatesMax: 0, ...tuning }),
+          new SymbolicSearch(timed, options, { explicitStatesMax: 0, ...tuning }),
       },
     });
   return runCheck(modelToCheck(protocol, options), options, { search });

@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
 import { modelOf, replayTrace, traceToJson } from '#faultline';
 import type { CheckOptions, CheckResult, Protocol, SearchName } from '#faultline';
-import { searchInTurns } from '../../../src/check/turns/loop.ts';
-import { attempts } from '../../../src/check/turns/attempts.ts';
+import { runPortfolios } from '../../../src/check/portfolio/scheduler.ts';
+import { searchKinds } from '../../../src/check/portfolio/search-kinds.ts';
 import { runCheck } from '../../../src/check/plan.ts';
 import type { Search } from '../../../src/check/search.ts';
 
@@ -16,7 +16,7 @@ export const lineUps: readonly (readonly SearchName[])[] = [
 
 /** Loads only some rows of the table of attempts. */
 export function only(names: readonly SearchName[]) {
-  return () => attempts.filter(({ name }) => names.includes(name));
+  return () => searchKinds.filter(({ name }) => names.includes(name));
 }
 
 /** Checks with turns so short that even a tiny model needs several searches. */
@@ -26,7 +26,7 @@ export function inShortTurns(
   names: readonly SearchName[],
 ): CheckResult {
   const search: Search = (model) =>
-    searchInTurns(model, { ...options, search: 'auto' }, { scale: 1e-3, attempts: only(names) });
+    runPortfolios(model, { ...options, search: 'auto' }, { scale: 1e-3, kinds: only(names) });
   return runCheck(modelOf(protocol, options), options, { search }) as CheckResult;
 }
 

@@ -13,7 +13,7 @@ import {
 import type { Fairness, Protocol } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
-import { searchInTurns } from '../../../src/check/turns/loop.ts';
+import { runPortfolios } from '../../../src/check/portfolio/scheduler.ts';
 import { naiveSearch } from '../../compared-with/naive-checker/naive-search.ts';
 import { countsOf, verdictsOf } from '../../compared-with/published-models/counts.ts';
 import { slow } from '../../support/slow.ts';
@@ -183,7 +183,7 @@ describe('A list that arrives in any order', () => {
       {},
       {
         search: (model) =>
-          searchInTurns(model, { search: 'auto' }, { scale: 1e-4, attempts: only(['reduced']) }),
+          runPortfolios(model, { search: 'auto' }, { scale: 1e-4, kinds: only(['reduced']) }),
       },
     ) as ReturnType<typeof checkSync>;
     for (const result of [checkSync(protocol), await withDiagrams(protocol), reduced]) {

@@ -22,9 +22,9 @@ import {
   type Features,
 } from '../../engine/verdict/search-result.ts';
 import type { AsyncCheckOptions, CheckResult } from '../check.ts';
-import { finishedAttempt } from '../searches/attempt.ts';
-import { attempts } from '../turns/attempts.ts';
-import { searchInTurns } from '../turns/loop.ts';
+import { finishedSearch } from '../searches/sliced-search.ts';
+import { searchKinds } from '../portfolio/search-kinds.ts';
+import { runPortfolios } from '../portfolio/scheduler.ts';
 import { runCheck } from '../plan.ts';
 import { knownStepsOf, unknownCoverage, type SearchOutcome } from '../search.ts';
 import { featuresFor } from '../check-run.ts';
@@ -72,12 +72,12 @@ export async function searchTogether(
   if (probed.time.horizon === model.time.horizon || outcome.ending === 'interrupted')
     return outcome;
   // Each process lets times age by itself, so that all have the same verdict.
-  return searchInTurns(
+  return runPortfolios(
     model,
     { ...options, onProgress: undefined, pause: undefined },
     {
-      attempts: () => attempts,
-      named: { name: 'plain', start: () => finishedAttempt(outcome) },
+      kinds: () => searchKinds,
+      named: { name: 'plain', start: () => finishedSearch(outcome) },
       horizon: probed.time.horizon,
     },
   );

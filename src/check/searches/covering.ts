@@ -6,9 +6,9 @@ import type { CheckProgress } from '../../engine/verdict/verdict.ts';
 import type { Model } from '../../protocol/model.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import type { AsyncCheckOptions } from '../check.ts';
-import { askingOnly, type SearchAttempt, type EarlyTrace, type Standing } from './attempt.ts';
+import { askingOnly, type SlicedSearch, type EarlyTrace, type Standing } from './sliced-search.ts';
 import { workOf, workOfTables } from './work.ts';
-import type { Evidence } from '../turns/evidence.ts';
+import type { Evidence } from '../portfolio/evidence.ts';
 import { knownStepsOf, type EarlyEnding, type SearchOutcome } from '../search.ts';
 import { shortenTrace } from '../walk/shorten.ts';
 
@@ -43,7 +43,7 @@ const shortenedStepsMax = 200;
  * The covering search. It has two runs. The exact one decides. In the other, a delivery leaves its message in flight, so that
  * old requests and their replies don't multiply the bags. That run has more behaviors than the protocol, so it may only prove.
  */
-export class CoveringAttempt implements SearchAttempt {
+export class CoveringSearches implements SlicedSearch {
   work = 0;
   readonly #model: Model;
   readonly #options: AsyncCheckOptions;
@@ -56,7 +56,7 @@ export class CoveringAttempt implements SearchAttempt {
   /** The properties whose traces it has handed over. */
   readonly #told = new Set<string>();
 
-  /** @param scale - See `TurnSettings`. */
+  /** @param scale - See `SchedulerSettings`. */
   constructor(model: Model, options: AsyncCheckOptions, evidence: Evidence, scale = 1) {
     this.#model = model;
     this.#options = options;
@@ -69,7 +69,7 @@ export class CoveringAttempt implements SearchAttempt {
     return this.#exact.effort.localSteps + (this.#keeping?.effort.localSteps ?? 0);
   }
 
-  get tables(): SearchAttempt['tables'] {
+  get tables(): SlicedSearch['tables'] {
     return this.#exact.controls.system.stateSlots;
   }
 

@@ -12,17 +12,22 @@ import type { Model } from '../../protocol/model.ts';
 import { CheckRun, type CheckRunOptions } from '../check-run.ts';
 import type { AsyncCheckOptions } from '../check.ts';
 import { unknownCoverage, type SearchOutcome } from '../search.ts';
-import { finishedAttempt, type SearchAttempt, type EarlyTrace, type Standing } from './attempt.ts';
+import {
+  finishedSearch,
+  type SlicedSearch,
+  type EarlyTrace,
+  type Standing,
+} from './sliced-search.ts';
 import { workOfSearch } from './work.ts';
 
 /** Starts the explicit search that the options describe. A machine that throws an error when it starts has no states. */
-export function startExplicit(model: Model, options: AsyncCheckOptions): SearchAttempt {
+export function startExplicit(model: Model, options: AsyncCheckOptions): SlicedSearch {
   try {
-    return new ExplicitAttempt(model, options);
+    return new ExplicitSearch(model, options);
   } catch (error) {
     if (!isFailedStart(error, model)) throw error;
     const failed = failedStart(model, error);
-    return finishedAttempt({ ...failed, knownSteps: [], measureCoverage: unknownCoverage });
+    return finishedSearch({ ...failed, knownSteps: [], measureCoverage: unknownCoverage });
   }
 }
 
@@ -33,7 +38,7 @@ const [firstSliceStates, sliceStatesMax] = [20, 1000];
 const timedSliceStates = 5;
 
 /** The breadth-first search, with or without reductions. */
-export class ExplicitAttempt implements SearchAttempt {
+export class ExplicitSearch implements SlicedSearch {
   readonly run: CheckRun;
   work = 0;
   localSteps = 0;
@@ -42,6 +47,8 @@ export class ExplicitAttempt implements SearchAttempt {
   readonly #statesBefore: number[] = [];
   /** The search that `run` has now, and how many of its levels and findings were looked at. */
   #seen: Pick<CheckRun, 'system' | 'search'> & { levels: number; findings: number };
+  /** The properties whose shortest traces it has reported. */
+  readonly #told = new Set<string>();
   #beforeRestart = { work: 0, localSteps: 0 };
   #slice = firstSliceStates;
   #isCutByStates = false;
@@ -110,9 +117,9 @@ export class ExplicitAttempt implements SearchAttempt {
     if (seen.search.findings.length === seen.findings) return [];
     seen.findings = seen.search.findings.length;
     const hasMissed = seen.system.stateSlots.obsolete?.wrong !== undefined;
-    return [...this.run.tracesSoFar()]
-      .filter(([name, trace]) => isConfirmed(name, trace))
-      .map(([name, trace]) => ({ name, trace, isShortest: !hasMissed }));
+    const traces = [...this.run.tracesSoFar(this.#told)].filter((entry) => isConfirmed(...entry));
+    if (!hasMissed) for (const [name] of traces) this.#told.add(name);
+    return traces.map(([name, trace]) => ({ name, trace, isShortest: !hasMissed }));
   }
 
   outcome(ending?: SearchOutcome['ending']): SearchOutcome {

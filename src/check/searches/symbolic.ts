@@ -7,11 +7,11 @@ import { isLiveness } from '../../protocol/property.ts';
 import { CheckRun } from '../check-run.ts';
 import type { AsyncCheckOptions } from '../check.ts';
 import { isCutShort, knownStepsOf, once, unknownCoverage, type SearchOutcome } from '../search.ts';
-import { askingOnly, type SearchAttempt, type EarlyTrace, type Standing } from './attempt.ts';
+import { askingOnly, type SlicedSearch, type EarlyTrace, type Standing } from './sliced-search.ts';
 import { workOf } from './work.ts';
 
 /** The symbolic search. By default, it begins with a moment of the explicit one. */
-export class SymbolicAttempt implements SearchAttempt {
+export class SymbolicSearch implements SlicedSearch {
   work = 0;
   readonly #run: SymbolicRun;
   readonly #explicit: CheckRun;

@@ -5,9 +5,15 @@ import type { CheckProgress } from '../../engine/verdict/verdict.ts';
 import type { Model } from '../../protocol/model.ts';
 import { shortenInSlices } from '../walk/shorten.ts';
 import { WalkedModel } from '../walk/walk.ts';
-import { noProgress, type SearchAttempt, type EarlyTrace, type Standing } from './attempt.ts';
+import {
+  askingOnly,
+  noProgress,
+  type SlicedSearch,
+  type EarlyTrace,
+  type Standing,
+} from './sliced-search.ts';
 import type { Reached } from './reached.ts';
-import { workOf, workOfTables } from './work.ts';
+import { ownWorkOf, workOf, workOfTables } from './work.ts';
 
 /** A series of walks ends at either limit. Each series has tables of its own, so that memory stays bounded. */
 const seriesMax = { steps: 200_000, bytes: 2 ** 24 };
@@ -15,7 +21,7 @@ const seriesMax = { steps: 200_000, bytes: 2 ** 24 };
 const depths = [100, 100, 1000];
 
 /** Random walks, which never end. */
-export class WalkAttempt implements SearchAttempt {
+export class WalkSearch implements SlicedSearch {
   work = 0;
   localSteps = 0;
   readonly #rest: Pausable<never>;
@@ -26,24 +32,20 @@ export class WalkAttempt implements SearchAttempt {
   #isShortening = false;
   readonly #reached: Reached;
 
-  /**
-   * @param next - The model for the next series. Besides undecided properties, it may have some of `reached.open`.
-   * @param open - Lists the properties that are still undecided.
-   */
-  constructor(next: () => Model, open: () => readonly string[], reached: Reached) {
+  /** @param open - Lists the properties that are still undecided. */
+  constructor(model: Model, open: () => readonly string[], reached: Reached) {
     this.#reached = reached;
-    this.#rest = this.#walkForever(next, open);
+    this.#rest = this.#walkForever(model, open);
   }
 
   advance(): boolean {
-    const done = () => this.work + this.localSteps * workOf.computedStep;
-    for (const end = done() + workOf.slice; done() < end;) this.#rest.next();
+    for (const end = ownWorkOf(this) + workOf.slice; ownWorkOf(this) < end;) this.#rest.next();
     this.#reached.addSteps(this.#system!.stateSlots);
     return true;
   }
 
-  *#walkForever(next: () => Model, open: () => readonly string[]): Pausable<never> {
-    for (let seed = 1; ; seed += 1) yield* this.#series(next(), seed, open);
+  *#walkForever(model: Model, open: () => readonly string[]): Pausable<never> {
+    for (let seed = 1; ; seed += 1) yield* this.#series(askingOnly(model, open()), seed, open);
   }
 
   *#series(model: Model, seed: number, open: () => readonly string[]): Pausable<void> {
@@ -71,7 +73,6 @@ export class WalkAttempt implements SearchAttempt {
       for (; before.findings < walk.findings.length; before.findings += 1) {
         const finding = walk.findings[before.findings]!;
         const name = walked.names[finding.check]!;
-        if (!Object.hasOwn(model.protocol.properties, name)) this.#reached.names.add(name);
         if (!open().includes(name)) continue;
         this.#isShortening = true;
         const trace = yield* shortenInSlices(

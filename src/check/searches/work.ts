@@ -12,8 +12,7 @@ export const workOf = {
   verifiedDelivery: 3,
   diagramLookup: 0.2,
   symbolicMove: 30,
-  livenessState: 5,
-  calmEntry: 15,
+  livenessState: 3,
   /** One step of a run can take from a microsecond to many milliseconds, so its slices end after this much work. */
   slice: 5000,
   /** The rest is for each process. */
@@ -34,6 +33,11 @@ export const workOf = {
   /** A slice that counts nothing must not keep the turn forever. */
   emptySlice: 100,
 } as const;
+
+/** The work of a search as if no other search had computed local steps for it. That is the same for every caller. */
+export function ownWorkOf({ work = 0, localSteps = 0 } = {}): number {
+  return work + localSteps * workOf.computedStep;
+}
 
 /**
  * The work of an explicit search since its last start, without its local steps.

@@ -3,7 +3,8 @@ import { FaultlineError } from '../../errors.ts';
 import { rolledUp } from '../../engine/explore/liveness/find-lasso.ts';
 import { Successors, sameSlots } from '../../engine/explore/transition-system.ts';
 import { isLiveness, type LivenessProperty, type Property } from '../../protocol/property.ts';
-import type { Action } from '../../engine/system/action.ts';
+import { hasTrait } from '../../protocol/property-scopes.ts';
+import { actionShape, actionType, type Action } from '../../engine/system/action.ts';
 import { System } from '../../engine/system/system.ts';
 import { judges } from '../../engine/refinement.ts';
 import { fairnessReasons } from '../../engine/verdict/liveness.ts';
@@ -92,12 +93,12 @@ export function* shortenInSlices(
   trace: ActionsTaken,
   property: string,
   onSteps?: (count: number) => void,
+  work: Work = { stepsLeft: stepsTakenMax },
 ): Pausable<Trace> {
   const { model } = trace;
   const { properties } = model.protocol;
   const named = Object.hasOwn(properties, property) ? properties[property] : undefined;
   const system = new System(model);
-  const work: Work = { stepsLeft: stepsTakenMax };
   const asked = named && { name: property, property: named };
   const attempt = asked && attempts(system, trace, work, asked);
   const start = trace.cycle?.start ?? trace.steps.length;
@@ -109,7 +110,8 @@ export function* shortenInSlices(
     onSteps?.(wanted.length);
     return attempt(wanted);
   };
-  const loopless = yield* withoutLoops(whole, counted, work);
+  const lean = work.ignoresIds ? yield* withoutTypes(whole, counted, work) : whole;
+  const loopless = yield* withoutLoops(lean, counted, work);
   // A long wait needs its ticks, but few of the steps between them.
   const waits = loopless.actions.filter(isTick).length >= longWaitTicks;
   if (waits) work.stepsLeft = Math.min(work.stepsLeft, stepsWhileWaitingMax);
@@ -121,6 +123,31 @@ export function* shortenInSlices(
   return shortened;
 }
 
+/**
+ * {@link shortenInSlices} for a run with many rounds, in about a second. Removing a round changes the ids of all later ones, so an
+ * action that isn't enabled gives way to one with other ids.
+ *
+ * @internal
+ */
+export function* shortenRounds(
+  trace: Trace,
+  property: string,
+  onSteps: (count: number) => void,
+): Pausable<Trace> {
+  // Each attempt would need a search of its own, or the trace mostly counts up to some number.
+  if (
+    hasTrait(trace.model.properties[property], 'needsGoalSearch') ||
+    trace.steps.length > 20_000
+  ) {
+    verifyTrace(trace);
+    return trace;
+  }
+  return yield* shortenInSlices(trace, property, onSteps, {
+    stepsLeft: 800_000,
+    ignoresIds: true,
+  });
+}
+
 /** About 10 seconds. */
 const stepsTakenMax = 2_000_000;
 /** Once a run with a long wait is this far, most of its other steps are polls that have to happen. */
@@ -130,6 +157,25 @@ const stepsWhileWaitingMax = 1_000_000;
 interface Work {
   /** Each attempt uses as many steps as it takes. */
   stepsLeft: number;
+  /** See {@link shortenRounds}. Attempts then meet many new states, which count as further steps. */
+  readonly ignoresIds?: true;
+}
+
+/** Removes all actions of one type, such as an unrelated timer: from the whole run, or from its first part. */
+function* withoutTypes(whole: Path, attempt: Attempt, work: Work): Pausable<Path> {
+  let best = whole;
+  for (const part of [1, 0.9, 0.5]) {
+    for (const type of new Set(best.actions.map(({ action }) => actionType(action)))) {
+      if (work.stepsLeft <= 0) return best;
+      yield;
+      const end = part * best.actions.length;
+      best =
+        attempt(
+          best.actions.filter(({ action }, at) => at >= end || actionType(action) !== type),
+        ) ?? best;
+    }
+  }
+  return best;
 }
 
 /** Removes paths from a state back to itself, the longest first, if they aren't needed. */
@@ -300,6 +346,8 @@ function goingFrom(system: System, start: Int32Array, work: Work): Go {
           judges,
         );
   const textOf = memoizeLast((action: Action) => jsonKey(action));
+  const shapeOf = memoizeLast(actionShape);
+  const newWork = () => (work.ignoresIds ? 100 * system.localSteps + 30 * system.computed : 0);
   const sink = new Successors();
   // Most attempts pass the same states. Undefined for a state outside the constraint.
   const known = new Map<string, readonly SystemStep[] | undefined>();
@@ -317,10 +365,14 @@ function goingFrom(system: System, start: Int32Array, work: Work): Go {
     const [actions, path]: [Wanted[], Int32Array[]] = [[], [start]];
     for (const one of wanted) {
       if (isEnough?.(path) === true) return { actions, path };
+      const before = newWork();
       const steps = stepsAfter(path);
       if (steps === undefined) return undefined;
-      work.stepsLeft -= 1;
-      const next = steps.find((other) => textOf(other.action) === textOf(one.action));
+      work.stepsLeft -= 1 + newWork() - before;
+      const next =
+        steps.find((other) => textOf(other.action) === textOf(one.action)) ??
+        (work.ignoresIds &&
+          steps.findLast((other) => shapeOf(other.action) === shapeOf(one.action)));
       if (next === undefined) continue;
       actions.push({ ...one, action: next.action });
       path.push(next.slots);

@@ -125,6 +125,7 @@ function hasTag(of: ProcessSource, tag: string): boolean {
 function ticksOfTimer(of: ProcessSource, name: string): number | undefined {
   const { declaration, vocabulary } = of.table;
   const isMeant = timerTest(of.seen.stateSlots.model, declaration, name);
+  of.seen.stateSlots.isTimerRead = true;
   return aboutProcess(of, `ticks ${name}`, (local) => {
     const timers = local.state.timers.filter((timer) => isMeant(vocabulary.timerName(timer)));
     if (!local.alive || timers.length === 0) return undefined;

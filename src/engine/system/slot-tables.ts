@@ -116,17 +116,17 @@ export class SlotTables {
   addOperator(slot: number, apply: Operator): number {
     const operator = this.#operators.push({ slot, apply }) - 1;
     this.#disabling.push(false);
-    const pages = (this.#capacities[slot] as number) / pageSize;
-    const room =
-      operator < this.operatorBase.length && this.#directoryUsed + pages <= this.directory.length;
-    if (room) {
-      this.operatorBase[operator] = this.#directoryUsed;
-      this.#pageCounts[operator] = pages;
-      this.#directoryUsed += pages;
-    } else {
-      this.#allocateDirectory();
-    }
+    this.#pageCounts.push(0);
+    if (operator >= this.operatorBase.length) this.#allocateDirectory();
     return operator;
+  }
+
+  /** Frees the results of all operators. They are computed again when a step needs them, but no longer tell which steps were taken. */
+  forgetResults(): void {
+    this.#pageCounts.fill(0);
+    this.cells.fill(unknown);
+    this.#cellsUsed = pageSize;
+    this.#allocateDirectory();
   }
 
   /** Makes room for a value and all below it. */
@@ -202,6 +202,7 @@ export class SlotTables {
   }
 
   #store(operator: number, value: number, result: number): void {
+    if (this.#pageCounts[operator] === 0) this.#addToDirectory(operator);
     const at = (this.operatorBase[operator] as number) + (value >>> pageBits);
     let page = this.directory[at] as number;
     if (page === 0) {
@@ -221,6 +222,14 @@ export class SlotTables {
     this.cells[cell] = result;
     const { slot } = this.#operators[operator] as { slot: number };
     this.cells[cell + 1] = result < 0 ? 0 : this.hashChange(slot, value, result);
+  }
+
+  #addToDirectory(operator: number): void {
+    const pages = this.#capacities[this.#operators[operator]!.slot]! / pageSize;
+    if (this.#directoryUsed + pages > this.directory.length) this.#allocateDirectory();
+    this.operatorBase[operator] = this.#directoryUsed;
+    this.#pageCounts[operator] = pages;
+    this.#directoryUsed += pages;
   }
 
   #newLayout(): void {
@@ -264,17 +273,19 @@ export class SlotTables {
   #allocateDirectory(): void {
     const old = { base: this.operatorBase, directory: this.directory };
     const pagesOf = (slot: number) => (this.#capacities[slot] as number) / pageSize;
-    const total = this.#operators.reduce((sum, { slot }) => sum + pagesOf(slot), 0);
+    // The operators without results share the first, empty entries.
+    let base = this.#capacities.reduce((most, one) => Math.max(most, one), 0) / pageSize;
+    const total = this.#operators.reduce(
+      (sum, { slot }, at) => sum + (this.#pageCounts[at] === 0 ? 0 : pagesOf(slot)),
+      base,
+    );
     this.operatorBase = this.memory.allocate(2 * this.#operators.length + 16);
     this.directory = this.memory.allocate(2 * total + pageSize);
-    let base = 0;
     for (const [operator, { slot }] of this.#operators.entries()) {
+      const [from, known] = [old.base[operator]!, this.#pageCounts[operator]!];
+      if (known === 0) continue;
       this.operatorBase[operator] = base;
-      const from = old.base[operator];
-      const known = this.#pageCounts[operator];
-      if (from !== undefined && known !== undefined) {
-        this.directory.set(old.directory.subarray(from, from + known), base);
-      }
+      this.directory.set(old.directory.subarray(from, from + known), base);
       this.#pageCounts[operator] = pagesOf(slot);
       base += pagesOf(slot);
     }

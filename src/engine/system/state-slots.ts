@@ -146,6 +146,9 @@ export interface ChannelSlot {
  * model needs it; one per monitor; one per fifo channel, in the order of first use.
  */
 export class StateSlots {
+  /** Whether a property has read the ticks of a timer, and the numbers of faults. */
+  isTimerRead = false;
+  areFaultsRead = false;
   readonly model: Model;
   readonly merging: Merging;
   readonly tables = new SlotTables();

@@ -61,6 +61,7 @@ export class System {
   #state: Int32Array;
   /** Successors for a buffer in another memory. */
   readonly #found: Successors;
+  #initial: readonly Int32Array[] | undefined;
   #hasKnownNames = false;
   readonly #timeless: Action[] = [];
   /** The number of table entries that expansions found missing and computed. */
@@ -195,6 +196,20 @@ export class System {
 
   /** Writes the initial states, in the order of the model's `starts`. */
   initial(sink: Successors): void {
+    const states = (this.#initial ??= this.#findInitial());
+    const { layout } = this;
+    this.refresh();
+    sink.reserve(states.length, layout.wordCount);
+    for (const slots of states) {
+      layout.pack(slots, sink.words, sink.count * layout.wordCount);
+      sink.hashes[sink.count] = this.stateSlots.tables.hashOf(slots);
+      sink.actions[sink.count] = -1;
+      sink.count += 1;
+      sink.generated += 1;
+    }
+  }
+
+  #findInitial(): readonly Int32Array[] {
     this.#twins = [];
     const { model } = this.stateSlots;
     const offsets = allStartOffsets(model);
@@ -207,16 +222,7 @@ export class System {
       ...this.#twins.map(({ slots }) => slots),
     ];
     for (const slots of states) this.stateSlots.aging?.normalize(slots);
-    const { layout } = this;
-    this.refresh();
-    sink.reserve(states.length, layout.wordCount);
-    for (const slots of states) {
-      layout.pack(slots, sink.words, sink.count * layout.wordCount);
-      sink.hashes[sink.count] = this.stateSlots.tables.hashOf(slots);
-      sink.actions[sink.count] = -1;
-      sink.count += 1;
-      sink.generated += 1;
-    }
+    return states;
   }
 
   /** The initial state with the same data as this one that traces begin with. */

@@ -211,6 +211,7 @@ export function faultsOf(seen: Seen): FaultCounts {
   const { environmentSlot: slot, faults, propertyValues } = stateSlots;
   if (slot < 0) return faults.counts(0);
   const numberFor = (value: number) => propertyValues.numberOf(faults.counts(value));
+  stateSlots.areFaultsRead = true;
   return answered(
     seen,
     question(stateSlots, slot, 'faults', () => ({ numberFor })),

@@ -4,7 +4,7 @@ import type { View } from '../../protocol/view.ts';
 import type { BreadthFirst } from '../explore/breadth-first.ts';
 import type { Explored } from '../explore/explored.ts';
 import type { Buchi } from '../explore/liveness/buchi.ts';
-import { findCutOffWaits } from '../explore/liveness/cut-off.ts';
+import { findCutOffWaits, sampleTraps } from '../explore/liveness/cut-off.ts';
 import { bytesOf, cycleGraph, type CycleGraph } from '../explore/liveness/cycle-graph.ts';
 import { acceptingCycles } from '../explore/liveness/fair-components.ts';
 import {
@@ -25,7 +25,6 @@ import type { Action } from '../system/action.ts';
 import { idleTest } from '../system/environment-moves.ts';
 import type { System } from '../system/system.ts';
 import { findGoalTrap } from './always-reachable.ts';
-import { CalmRuns } from './calm-runs.ts';
 import {
   ActionClasses,
   fairActionText,
@@ -34,7 +33,6 @@ import {
   type FairnessJudgement,
   type ProcessFairness,
 } from './fairness.ts';
-import { SecondSystem } from './second-system.ts';
 import { searchWithoutStarvation, starvedIn } from './starvation.ts';
 import { lassoInTime } from './time.ts';
 import { packedState, stepsFrom, stepWith } from '../system/steps.ts';
@@ -46,10 +44,6 @@ const statesPerPart = 1024;
 
 /** Why a liveness property is undecided if all fair behaviors leave the bounds while they could still violate it. */
 export const nothingInBounds = 'no behavior stays within the bounds';
-
-/** Why a liveness property is undecided if a calm run doesn't arrive: see `CalmRuns`. */
-export const suspectedLivelock =
-  "a long, fair run without further faults doesn't reach the goal, which looks like a livelock";
 
 /** An unfinished search looks for cycles among this many states, and calls the functions of properties this often. */
 const quick = { statesMax: 50_000, callsMax: 1500 };
@@ -69,8 +63,6 @@ export class LivenessCheck {
   /** The current and the maximum memory use of the check, in bytes. */
   bytes = 0;
   bytesMost = 0;
-  /** The system of the calm runs, if there were any. */
-  second: SecondSystem | undefined;
   readonly #system: System;
   readonly #search: BreadthFirst;
   readonly #properties: ReadonlyMap<string, CompiledLiveness>;
@@ -189,7 +181,7 @@ export class LivenessCheck {
       if (found !== undefined) {
         this.decided.set(name, this.#traceOf(name, property, found));
       } else if (cheapest?.isCut === true) {
-        yield* besides(bytes, this.#decideByCalmRuns(name, property, question));
+        yield* besides(bytes, this.#decideInRunBound(name, question));
       } else if (this.#search.isBounded)
         yield* besides(bytes, this.#decideInBounds(name, question));
       else this.decided.set(name, undefined);
@@ -208,35 +200,15 @@ export class LivenessCheck {
     else this.reasons.set(name, nothingInBounds);
   }
 
-  /** Decides a property that no behavior within a bound on runs violates. */
-  *#decideByCalmRuns(
-    name: string,
-    property: CompiledLiveness,
-    question: Question,
-  ): Pausable<void, Bytes> {
-    const system = this.#system;
-    const { model } = system.stateSlots;
-    const { horizon, ...time } = model.time;
-    // At a horizon, every run would stop.
-    const endless = horizon === undefined ? model : { ...model, time, clocks: {} };
-    const second = (this.second ??= new SecondSystem(
-      system,
-      this.#search,
-      question.graph,
-      endless,
-    ));
-    const trace = yield* new CalmRuns({
-      ...question,
-      name,
-      property,
-      system,
-      second,
-    }).findSuspect();
-    if (trace === undefined) this.decided.set(name, undefined);
-    else {
-      this.cutOff.set(name, { trace, stepsToBounds: undefined });
-      this.reasons.set(name, suspectedLivelock);
-    }
+  /** Decides a property that no behavior within a bound on runs violates. The climb has to follow the waits that are cut off. */
+  *#decideInRunBound(name: string, question: Question): Pausable<void, Bytes> {
+    const traps = yield* sampleTraps(this.#search.explored, question);
+    const suspects = traps?.map(({ states, actions }) => ({
+      initial: this.#traceAlong({ states: states.slice(0, 1), actions: [] }).initial,
+      actions: actions.map((action) => this.#system.action(action)),
+    }));
+    if (suspects) this.cutOff.set(name, { trace: undefined, stepsToBounds: undefined, suspects });
+    this.decided.set(name, undefined);
   }
 
   /**

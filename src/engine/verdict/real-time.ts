@@ -27,7 +27,7 @@ const shorteningStepsMax = 20_000;
  */
 export function inRealTime(aged: System, result: PropertyResult, judges: Judges): PropertyResult {
   const { name, trace, cutOff } = result;
-  // A long run has real times already.
+  // A trace of the climb has real times already.
   if (trace !== undefined && trace.model.clocks?.ages === undefined) return result;
   const runs = new TimelessRuns(aged);
   const property = aged.stateSlots.model.properties[name]!;

@@ -265,11 +265,6 @@ export class SearchRun {
     this.#work = this.#decide();
   }
 
-  /** The system in which calm runs have left the bound, if any have. @internal */
-  get systemBeyond(): System | undefined {
-    return this.#current.liveness.second?.system;
-  }
-
   get #bound(): RunBound | undefined {
     const { cheapest, ending, store } = this.search;
     if (cheapest?.isCut !== true || ending !== 'complete') return undefined;
@@ -442,10 +437,10 @@ export class SearchRun {
   }
 
   /** The counterexamples and witnesses that XState can replay, although merged states have not been compared yet. @internal */
-  *tracesSoFar(): Generator<readonly [name: string, trace: Trace]> {
+  *tracesSoFar(skipped: ReadonlySet<string>): Generator<readonly [name: string, trace: Trace]> {
     for (const [name, property] of safetyOf(this.model)) {
       try {
-        const trace = this.#traceAbout(name, property);
+        const trace = skipped.has(name) ? undefined : this.#traceAbout(name, property);
         if (trace !== undefined) yield [name, trace];
       } catch (error) {
         // The comparison will show why, and the search will start again.

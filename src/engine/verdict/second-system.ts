@@ -20,12 +20,8 @@ export class SecondSystem {
   /** For each action of the search, its number in the second system. */
   readonly #actions: number[] = [];
 
-  constructor(
-    searched: System,
-    search: BreadthFirst,
-    graph: TransitionGraph,
-    model = searched.stateSlots.model,
-  ) {
+  constructor(searched: System, search: BreadthFirst, graph: TransitionGraph) {
+    const { model } = searched.stateSlots;
     this.system = new System(model);
     this.#searched = searched;
     this.#search = search;

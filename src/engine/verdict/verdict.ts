@@ -5,6 +5,7 @@ import type { Workers } from '../explore/workers.ts';
 import type { StoreShape } from '../explore/state-store.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Property, PropertyKind } from '../../protocol/property.ts';
+import type { Action } from '../system/action.ts';
 import type { Wait } from '../system/time/clock-reads.ts';
 import type { Comparison } from '../system/forms/merging.ts';
 import type { Checkpoint } from './checkpoint.ts';
@@ -99,6 +100,28 @@ export interface CutOff {
   readonly trace: Trace | undefined;
   /** The fewest steps after that path until one leaves the bounds. If they are many, the bounds aren't the likely cause. */
   readonly stepsToBounds: number | undefined;
+  /** Present if the trace ends with one round of a wait that seems endless. */
+  readonly livelock?: Livelock;
+  /** With a bound on runs: paths to some states that can reach the goal only beyond it. The climb goes on from there. @internal */
+  readonly suspects?: readonly Way[];
+}
+
+/** A fair run that still waited for its goal when the work for it ended. No state repeats in it, so it isn't proved endless. */
+export interface Livelock {
+  /** The number of steps before the round that the trace shows. */
+  readonly start: number;
+  /** The number of steps in the whole run. */
+  readonly steps: number;
+  /** Whether a number was counting down, or a timer is longer than the whole wait. It may then be a long job. */
+  readonly mayEnd: boolean;
+  /** The numbers that keep changing, such as `term of node`, with their last values. */
+  readonly rising: readonly { readonly what: string; readonly most: number }[];
+}
+
+/** The actions of a run, from the initial state with an index. @internal */
+export interface Way {
+  readonly initial: number;
+  readonly actions: readonly Action[];
 }
 
 /** The verdict on a property, given whether the search found a counterexample or witness. */

@@ -4,7 +4,7 @@ import type { ParameterValues } from '../../protocol/parameters.ts';
 import type { ExplainedLevels, FaultLevel } from '../../check/fault-levels.ts';
 import { traceFileOf, type TraceFile } from '../../traces/files/trace-file.ts';
 import type { Explained, ExplainedCheck, ExplainedWalks } from '../../check/explain.ts';
-import type { PropertyResult } from '../../engine/verdict/verdict.ts';
+import type { Livelock, PropertyResult } from '../../engine/verdict/verdict.ts';
 import type { SpecCoverage } from '../../coverage/coverage.ts';
 import { wordDoubts, type Doubted, type WordedDoubt } from '../text/doubts.ts';
 import type { WalkResult } from '../../check/walk/walk.ts';
@@ -19,7 +19,11 @@ export interface CheckJsonProperty extends Pick<
   /** The counterexample or witness, as it would stand in a file of its own; null when there is none. */
   readonly trace: TraceFile | null;
   /** Present if the bounds cut off behaviors that were waiting for the goal: see `CutOff`. */
-  readonly cutOff?: { readonly trace: TraceFile | null; readonly stepsToBounds: number | null };
+  readonly cutOff?: {
+    readonly trace: TraceFile | null;
+    readonly stepsToBounds: number | null;
+    readonly livelock?: Livelock;
+  };
 }
 
 /** A model in JSON. */
@@ -92,6 +96,7 @@ export interface CheckJson
       | 'covering'
       | 'aging'
       | 'bound'
+      | 'climbed'
       | 'searches'
       | 'machine'
       | 'largest'
@@ -126,6 +131,7 @@ export function formatCheck(result: ExplainedCheck, about: AboutCheck): CheckJso
     ...(result.covering !== undefined && { covering: result.covering }),
     ...(result.aging !== undefined && { aging: result.aging }),
     ...(result.bound !== undefined && { bound: result.bound }),
+    ...(result.climbed !== undefined && { climbed: result.climbed }),
     ...(result.searches !== undefined && { searches: result.searches }),
     properties: result.properties.map((property) => propertyJson(property, about.spec)),
     coverage: result.coverage,
@@ -168,6 +174,7 @@ function propertyJson(property: Explained<PropertyResult>, spec: string): CheckJ
       cutOff: {
         trace: cutOff.trace === undefined ? null : traceFileOf(cutOff.trace, { spec }),
         stepsToBounds: cutOff.stepsToBounds ?? null,
+        ...(cutOff.livelock && { livelock: cutOff.livelock }),
       },
     }),
   };

@@ -22,6 +22,7 @@ type Doubt<Kind extends AuditDoubt['kind']> = Extract<AuditDoubt, { readonly kin
 /** Picks the words for all steps, or those for some of them and says which. */
 function tense(extent: AuditExtent, always: string, past: string): string {
   if (extent === 'all') return always;
+  if (extent === 'bound') return `${past} within the bound`;
   return extent === 'runs' ? `${past} in these runs` : `${past} before the search stopped`;
 }
 
@@ -80,13 +81,13 @@ function unofferedText({ role, hasOffered, missing, extent }: Doubt<'unoffered s
   if (hasOffered) return `${subject} ${reads}, so it may offer too few events.`;
   const cause =
     keys.length > 0 ? `It ${reads}` : 'Look for a misspelled key or a condition that is never true';
-  return `${subject} never offered an event. ${cause}.`;
+  return `${subject} never offered an event${extent === 'bound' ? ' within the bound' : ''}. ${cause}.`;
 }
 
 /** How many constant values are named, and how long each may be. */
 const [constantsMax, constantWidth] = [4, 40];
 
-function constantText({ property, constants }: Doubt<'constant data'>): string {
+function constantText({ property, constants, extent = 'all' }: Doubt<'constant data'>): string {
   const owners = new Map<string, string[]>();
   for (const { of, key, value } of constants) {
     const shown = truncated(JSON.stringify(value) ?? 'undefined', constantWidth, '...');
@@ -97,5 +98,5 @@ function constantText({ property, constants }: Doubt<'constant data'>): string {
     .slice(0, constantsMax)
     .map(([text, of]) => `${text} in ${of.join(', ')}`);
   const rest = owners.size > constantsMax ? `; and ${owners.size - constantsMax} more` : '';
-  return `The property ${property} reads the same data in every state: ${named.join('; ')}${rest}.`;
+  return `The property ${property} reads the same data in ${tense(extent, 'every state', 'every state')}: ${named.join('; ')}${rest}.`;
 }

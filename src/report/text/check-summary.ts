@@ -5,6 +5,7 @@ import { reasonsOf } from '../reasons.ts';
 import { allFaultKinds, budgetOf, faultKinds, limitOf } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { ExplainedCheck } from '../../check/explain.ts';
+import { hasLongerRuns } from '../../check/search.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import {
@@ -256,5 +257,6 @@ function unusedText(result: ExplainedCheck): string | undefined {
   // A durable key that is never set is probably misspelled.
   const sure = isCertain ? parts : parts.filter(({ kind }) => kind === 'durable');
   if (sure.length > 0 || parts.length === 0) return neverText(result, { ...options, parts: sure });
-  return 'Some parts of the charts are unused with these parameters (--verbose).';
+  const where = hasLongerRuns(result) ? 'within the bound' : 'with these parameters';
+  return `Some parts of the charts are unused ${where} (--verbose).`;
 }

@@ -4,10 +4,17 @@ import { showsWitness } from '../../protocol/property-scopes.ts';
 import { isLiveness } from '../../protocol/property.ts';
 import type { ExplainedLevels, FaultLevel } from '../../check/fault-levels.ts';
 import type { Explained, ExplainedCheck } from '../../check/explain.ts';
-import type { PropertyResult } from '../../engine/verdict/verdict.ts';
+import type { Livelock, PropertyResult } from '../../engine/verdict/verdict.ts';
 import { conditionText, doubtLines, withVacuityText, wordDoubts } from './doubts.ts';
 import { copiesText, coveredText, coveringEndingText } from './covering-text.ts';
-import { boundText, growthLines, longerRunsText, runsText } from './growth-text.ts';
+import {
+  boundText,
+  climbedText,
+  valuesText,
+  growthLines,
+  longerRunsText,
+  runsText,
+} from './growth-text.ts';
 import { largestLines } from './profile-text.ts';
 import { machineText } from './machine-text.ts';
 import { failureTexts, networkText, parametersText } from './model-text.ts';
@@ -247,19 +254,30 @@ export function shortestTrap(properties: readonly PropertyResult[]): PropertyRes
 
 /** The path after which the goal of a liveness property can't be reached within the bounds. No lines without one. */
 export function trapLines(
-  { name, cutOff, why }: PropertyResult,
+  { name, cutOff }: PropertyResult,
   options: Omit<TraceTextOptions, 'property'>,
 ): readonly string[] {
   if (cutOff?.trace === undefined || cutOff.trace.steps.length === 0) return [];
+  const { trace, livelock } = cutOff;
   const title = onOneLine(
-    why?.includes('livelock')
+    livelock
       ? `How a run begins that keeps waiting for the goal of ${name}:`
       : `How the goal of ${name} gets out of reach:`,
   );
   return [
     ...wrap(title, options.columns).map(options.palette.strong),
-    wordTrace(cutOff.trace, options),
+    wordTrace(trace, options, livelock && { roundStart: livelock.start }),
+    ...(livelock
+      ? wrap(roundText(livelock, trace.steps.length), options.columns).map(options.palette.warn)
+      : []),
   ];
+}
+
+function roundText({ start, steps, rising }: Livelock, end: number): string {
+  if (start === end) return 'Nothing more has to happen.';
+  const round = start + 1 === end ? `Step ${end} is` : `Steps ${start + 1} to ${end} are`;
+  const numbers = rising.length === 0 ? '' : `, and took ${valuesText(rising)}`;
+  return `${round} one round. Such rounds went on for ${counted(steps, 'step')}${numbers}.`;
 }
 
 /** The last word of a check: the verdict, what was covered, and what was not. */
@@ -394,7 +412,7 @@ function verdictText(result: ExplainedCheck, condition: string): string {
 
 function endingText(result: ExplainedCheck): string {
   const { bound, verdict, ending, constrainedStates, model } = result;
-  if (bound === undefined) return searchEndingText(result);
+  if (bound === undefined) return searchEndingText(result) + climbedText(result);
   if (ending !== 'complete') return `${searchEndingText(result)} ${boundText(result)}`;
   const isConstrained = constrainedStates > 0 && model.protocol.constraint !== undefined;
   const rest = isConstrained
@@ -435,12 +453,14 @@ function undecidedText(result: ExplainedCheck): string {
   const limited = result.aging === undefined ? 'time' : 'the number of states';
   const limit = `The limit on ${result.ending === 'bytesMax' ? 'memory' : limited} was reached`;
   const what = result.ending === 'interrupted' ? 'The check was interrupted' : limit;
-  if (result.aging !== undefined) return `${completeText(result)} ${what} in a further search.`;
+  if (result.bound !== undefined) return `${what} before the longer runs were tried.`;
+  if (result.aging !== undefined) return `${what} in a further search.`;
   const isDecided = result.properties.every(({ verdict }) => verdict !== 'unknown');
   const rest =
     isDecided && result.merging.made < result.merging.needed
       ? 'merged states were compared'
       : `${result.covering === undefined ? 'liveness ' : ''}properties were decided`;
+  if (result.growth.length > 0) return `${what}.`;
   return `${completeText(result)} ${what} before all ${rest}.`;
 }
 

@@ -1,4 +1,5 @@
 import type { Doubt } from '../../check/doubts.ts';
+import { suggestedEvents } from '../../coverage/growth.ts';
 import type { Verdict } from '../../engine/verdict/verdict.ts';
 import { counted, grouped, onOneLine, wrap, type TextOptions } from '../text-layout.ts';
 import { auditText } from './audit-text.ts';
@@ -42,8 +43,8 @@ const wordings: {
   'equal objects': ['vacuous', auditText],
   'false premise': [
     'vacuous',
-    ({ property, part }) =>
-      `The premise of ${property}${part} is never true, so it holds vacuously.`,
+    ({ property, part, isBounded }) =>
+      `The premise of ${property}${part} is never true${isBounded ? ' within the bound' : ''}, so it holds vacuously.`,
   ],
   'unseen premise': [
     'vacuous',
@@ -100,15 +101,11 @@ const wordings: {
       `The bounds cut off behaviors that were still waiting for the goal of ${properties.join(', ')}, so a livelock isn't ruled out.`,
   ],
   'short tick': ['unexplored', shortTickText],
-  'short bound': [
+  'short bound': ['unexplored', shortBoundText],
+  'beyond bound': [
     'unexplored',
-    ({ bound: { counts, max }, why }) => {
-      const option =
-        counts === 'steps'
-          ? `--depth-max or depthMax to ${max + 1}`
-          : `--events-max or eventsMax to ${max}`;
-      return `A bound of ${grouped(max)} is too short to pass, because ${why}. To accept this bound, set ${option}. A higher value goes deeper.`;
-    },
+    ({ names }) =>
+      `Only random runs beyond the bound took these transitions: ${listText(names, 3)}.`,
   ],
   'endless bound': [
     'unexplored',
@@ -258,6 +255,17 @@ function endlessWaitText({ what, ticks, from, tickMs, horizon }: DoubtOf<'endles
       : `Set time.horizon or --horizon to ${horizon}`;
   const start = from === 0 ? '' : ` from tick ${from} on`;
   return `${subjectOf(what)} waits for ${counted(ticks, 'tick')}${start}, and the check ends before that. ${fix}.`;
+}
+
+function shortBoundText({ bound: { counts, max }, least, wait }: DoubtOf<'short bound'>): string {
+  const problem = `A bound of ${grouped(max)} is too short to pass, because`;
+  if (wait !== undefined)
+    return `${problem} ${wait.what} waits for ${counted(Math.ceil(wait.ticks), 'tick')}. To check the end of that wait, make the tick longer, or set --events-max or eventsMax to ${suggestedEvents(wait)} or more.`;
+  const option =
+    counts === 'steps'
+      ? `--depth-max or depthMax to ${max + 1}`
+      : `--events-max or eventsMax to ${max}`;
+  return `${problem} many bugs need ${least}. To accept this bound, set ${option}. A higher value goes deeper.`;
 }
 
 function shortTickText({ short, longest, tickMs, longerTickMs }: DoubtOf<'short tick'>): string {

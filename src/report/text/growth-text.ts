@@ -7,7 +7,7 @@ import { counted, grouped, onOneLine, wrap } from '../text-layout.ts';
 const growthMax = 4;
 
 /** What a result and its JSON form have in common. */
-export type Bounded = Pick<ExplainedCheck, 'bound' | 'growth'>;
+export type Bounded = Pick<ExplainedCheck, 'bound' | 'growth' | 'climbed'>;
 
 /** The runs within a bound: `with up to 10 timeouts and stimuli (105 694 states)`. */
 export function runsText({ counts, max, states }: RunBound): string {
@@ -16,9 +16,37 @@ export function runsText({ counts, max, states }: RunBound): string {
 }
 
 /** Says that a bound has left out some runs, and why there are such runs. */
-export function longerRunsText({ bound, growth: [growing] }: Bounded): string {
+export function longerRunsText(result: Bounded): string {
+  const {
+    bound,
+    growth: [growing],
+  } = result;
   if (growing === undefined || bound?.isChosen !== true) return 'There are longer runs.';
-  return `There are longer runs, because ${keepsGrowingText(growing.what)}.`;
+  return `There are longer runs, because ${keepsGrowingText(growing.what)}.${climbedText(result)}`;
+}
+
+/** A space and a sentence on how far the growing numbers were tried. Empty if none got far. */
+export function climbedText({ climbed = [] }: Bounded): string {
+  return climbed.length === 0 ? '' : ` Random runs took ${valuesText(climbed)}.`;
+}
+
+/** Some numbers with their last values: "`id` of client to 3 429, `tries` of client to 25". */
+export function valuesText(values: NonNullable<Bounded['climbed']>): string {
+  // The lowest number tells which thresholds may be out of reach.
+  const named =
+    values.length > growthMax ? [...values.slice(0, growthMax - 1), values.at(-1)!] : values;
+  return onOneLine(
+    named
+      .map(
+        ({ what, most }) =>
+          `${quoted(what)} to ${Math.abs(most) < 1e15 ? grouped(most) : most.toExponential(0)}`,
+      )
+      .join(', '),
+  );
+}
+
+function quoted(what: string): string {
+  return what.replace(/^(\S+) of /, '`$1` of ');
 }
 
 /** What a check has completed, in sentences. Undefined without a bound. */
@@ -30,7 +58,7 @@ export function boundText(result: Bounded): string | undefined {
 /** A clause such as "`request` of form keeps growing". */
 export function keepsGrowingText(what: string): string {
   if (what.startsWith('messages to ')) return onOneLine(`${what} keep piling up`);
-  return onOneLine(`${what.replace(/^(\S+) of /, '`$1` of ')} keeps growing`);
+  return onOneLine(`${quoted(what)} keeps growing`);
 }
 
 /** What grew until a check was cut short. No lines when nothing did, or when the verdict says it. */

@@ -1,4 +1,4 @@
-import type { SearchName, SearchReport } from '../../check/turns/evidence.ts';
+import type { SearchName, SearchReport } from '../../check/portfolio/evidence.ts';
 import type { ExplainedCheck } from '../../check/explain.ts';
 import { whyMessagesHinder } from '../../engine/system/pile-up.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
@@ -14,6 +14,7 @@ const searchWords: Readonly<Record<SearchName, string>> = {
   covering: 'the covering search',
   bounded: 'the search with a bound on copies',
   cheapest: 'the search with a bound on runs',
+  climb: 'the climb',
   'long run': 'a long run',
   walks: 'random walks',
 };
@@ -69,7 +70,7 @@ export function decidedTexts({ searches = [], properties }: Turns): readonly str
 
 function effortText({ name, states }: SearchReport): string {
   const count = states < 1e12 ? counted(states, 'state') : `${states.toExponential(1)} states`;
-  return `${searchWords[name]} (${name === 'walks' || name === 'long run' ? counted(states, 'step') : count})`;
+  return `${searchWords[name]} (${name === 'walks' || name === 'climb' ? counted(states, 'step') : count})`;
 }
 
 /** The searches that didn't suit the model, and the traces that may not be shortest ones. */

@@ -23,6 +23,8 @@ export interface TraceExplanation {
   readonly observations?: readonly StepObservation[];
   /** How the processes look at the start and after each step. Empty for a protocol without looks. */
   readonly stateLooks?: readonly StateLooks[];
+  /** If the trace ends with one round of a livelock, the number of steps before that round. */
+  readonly roundStart?: number;
 }
 
 /** Longer traces aren't taken again. */

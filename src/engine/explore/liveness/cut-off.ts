@@ -25,22 +25,8 @@ export function* findCutOffWaits(
   found: Explored,
   question: LassoQuestion,
 ): Pausable<CutOffWaits | undefined, Bytes> {
-  const { automaton, labels, graph } = question;
-  const moves = new AutomatonMoves(automaton);
-  const marks: (Uint8Array | undefined)[] = [];
-  let bytes = 0;
-  for (const [place, isAccepting] of automaton.accepting.entries()) {
-    if (!isAccepting) continue;
-    const known: number[] = [];
-    const markOf = (label: number) => {
-      const after = moves.after(label);
-      const mayEnter = after.some((next) => next.includes(place));
-      return (mayEnter ? mayWait : 0) | (after[place]!.includes(place) ? 0 : reachesGoal);
-    };
-    const first = (state: number) => (known[labels[state]!] ??= markOf(labels[state]!));
-    marks[place] = yield* besides(bytes + graph.bytes, markStates(found, first));
-    bytes += graph.stateCount;
-  }
+  const { graph } = question;
+  const { marks, bytes } = yield* markWaits(found, question);
   const product = new Product(question);
   function* firstPair(isWanted: (mark: number) => boolean): Pausable<number, Bytes> {
     if (!marks.some((ofPlace) => ofPlace?.some(isWanted))) return -1;
@@ -61,6 +47,69 @@ export function* findCutOffWaits(
   const trap = { states, actions: product.actionsAlong(path) };
   const held = bytes + 8 * product.size;
   return { trap, stepsToBounds: yield* besides(held, stepsToBounds(graph, states.at(-1)!)) };
+}
+
+/** The number of traps in a sample. */
+const trapsMax = 64;
+
+/**
+ * The paths to some waiting states that can't reach the goal within the bounds. The sample is densest among the first states,
+ * because these have most of the bounds left.
+ *
+ * @returns Undefined if no behavior waits.
+ *
+ * Cost: that of {@link findCutOffWaits}, with a search of the whole `Product`.
+ */
+export function* sampleTraps(
+  found: Explored,
+  question: LassoQuestion,
+): Pausable<readonly Prefix[] | undefined, Bytes> {
+  const { marks, bytes } = yield* markWaits(found, question);
+  const product = new Product(question);
+  const traps: number[] = [];
+  let isAnyWaiting = false;
+  const note = (pair: number) => {
+    for (const place of product.movesOf(pair)) {
+      const mark = marks[place]?.[product.stateOf(pair)];
+      isAnyWaiting ||= mark !== undefined;
+      if (mark !== undefined && (mark & reachesGoal) === 0) traps.push(pair);
+    }
+    return false;
+  };
+  yield* besides(bytes, product.reach(note));
+  if (!isAnyWaiting) return undefined;
+  const sorted = Int32Array.from(traps).sort();
+  const count = Math.min(trapsMax, sorted.length);
+  return Array.from({ length: count }, (_, at) => {
+    const path = product.pathTo(
+      sorted[at + Math.floor((sorted.length - count) * (at / count) ** 3)]!,
+    );
+    return {
+      states: path.map((pair) => product.stateOf(pair)),
+      actions: product.actionsAlong(path),
+    };
+  });
+}
+
+/** For each accepting state of the automaton, the marks of all states. */
+function* markWaits(found: Explored, question: LassoQuestion) {
+  const { automaton, labels, graph } = question;
+  const moves = new AutomatonMoves(automaton);
+  const marks: (Uint8Array | undefined)[] = [];
+  let bytes = 0;
+  for (const [place, isAccepting] of automaton.accepting.entries()) {
+    if (!isAccepting) continue;
+    const known: number[] = [];
+    const markOf = (label: number) => {
+      const after = moves.after(label);
+      const mayEnter = after.some((next) => next.includes(place));
+      return (mayEnter ? mayWait : 0) | (after[place]!.includes(place) ? 0 : reachesGoal);
+    };
+    const first = (state: number) => (known[labels[state]!] ??= markOf(labels[state]!));
+    marks[place] = yield* besides(bytes + graph.bytes, markStates(found, first));
+    bytes += graph.stateCount;
+  }
+  return { marks, bytes };
 }
 
 /**

@@ -7,7 +7,7 @@ import { role } from '../../protocol/role.ts';
 import { plainPalette } from '../../report/text-layout.ts';
 import { turnLines } from '../../report/text/turns-text.ts';
 import { expectHolds } from '../../testing/expect-holds.ts';
-import { searchInTurns } from './loop.ts';
+import { runPortfolios } from './scheduler.ts';
 import { runCheck } from '../plan.ts';
 import {
   check,
@@ -16,7 +16,7 @@ import {
   type CheckOptions,
   type CheckResult,
 } from '../check.ts';
-import { attempts } from './attempts.ts';
+import { searchKinds } from './search-kinds.ts';
 import type { SearchName } from './evidence.ts';
 
 function inShortTurns(protocol: Protocol, only: readonly SearchName[], options: CheckOptions = {}) {
@@ -264,7 +264,7 @@ function checkInTurns(
   const options = { ...given, search: 'auto' } as const;
   const settings = {
     scale,
-    attempts: () => attempts.filter(({ name }) => only?.includes(name) ?? true),
+    kinds: () => searchKinds.filter(({ name }) => only?.includes(name) ?? true),
   };
-  return runCheck(model, options, { search: () => searchInTurns(model, options, settings) });
+  return runCheck(model, options, { search: () => runPortfolios(model, options, settings) });
 }

@@ -29,34 +29,34 @@ import {
   isRefutedInTime,
   isUnviolated,
   refutes,
-  trackOf,
-  tracksOf,
+  portfolioOf,
+  portfoliosOf,
   whyEndless,
 } from './all-time.ts';
 import { choosesBound, mayShare, outlastsHorizon } from './chosen-bound.ts';
 import { isEndInSight } from './shares.ts';
-import type { TurnLoop } from './loop.ts';
-import { TimeTrack } from './track.ts';
+import type { Scheduler } from './scheduler.ts';
+import { Portfolio } from './portfolio.ts';
 
-/** When attempts treat time in one way, and for how long. Work is about microseconds: see `workOf`. */
+/** When searches treat time in one way, and for how long. Work is about microseconds: see `workOf`. */
 export interface Timing {
   readonly name: 'declared' | 'aging' | 'horizon' | 'longer horizon' | 'long walks' | 'half tick';
-  /** How time passes and when the track opens, for the manual. */
+  /** How time passes and when the portfolio opens, for the manual. */
   readonly does: string;
   readonly when: string;
   /** Whether it goes beyond the search that the options describe, so that only their limits apply. */
   readonly isFurther: boolean;
-  /** The only search of its tracks. By default, they begin with the first attempt. */
+  /** The only search of its portfolios. By default, they begin with the plain search. */
   readonly only?: 'walks';
-  /** The model of a track to open now, if one is due. Asked before each turn. */
-  readonly modelIfDue: (check: TurnLoop) => Model | undefined;
-  /** Whether an open track ends without a decision. */
-  readonly givesUp: (track: TimeTrack, check: TurnLoop) => boolean;
-  /** The share of all its attempts together. Default: 1. */
-  readonly share?: (check: TurnLoop) => number;
+  /** The model of a portfolio to open now, if one is due. Asked before each turn. */
+  readonly modelIfDue: (check: Scheduler) => Model | undefined;
+  /** Whether an open portfolio ends without a decision. */
+  readonly givesUp: (portfolio: Portfolio, check: Scheduler) => boolean;
+  /** The share of all its searches together. Default: 1. */
+  readonly share?: (check: Scheduler) => number;
 }
 
-/** What a track has learned about time. It outlasts a restart. */
+/** What a portfolio has learned about time. It outlasts a restart. */
 export interface TimeNotes {
   /** The default horizon that the model needs, because it reads the clock or has an error after so many ticks. */
   horizon?: number;
@@ -92,7 +92,7 @@ export const timings: readonly Timing[] = [
     when: 'first, until a step reads the clock and no horizon is declared',
     isFurther: false,
     modelIfDue: (check) =>
-      check.tracks.length > 0 || firstHorizon(check) ? undefined : check.model,
+      check.portfolios.length > 0 || firstHorizon(check) ? undefined : check.model,
     givesUp: () => false,
   },
   {
@@ -101,15 +101,15 @@ export const timings: readonly Timing[] = [
     when: 'from then on, for about 30 seconds',
     isFurther: true,
     modelIfDue: (check) =>
-      trackOf(check, 'aging') || !firstHorizon(check) ? undefined : aged(check.model),
-    givesUp: (track, check) => {
+      portfolioOf(check, 'aging') || !firstHorizon(check) ? undefined : aged(check.model),
+    givesUp: (portfolio, check) => {
       const { agesFirst = false, search, eventsMax } = check.options;
       const isNamed = search === 'breadth-first' || eventsMax !== undefined;
       const workMax = agesFirst && isNamed ? Infinity : workFor.aging;
-      return hasNoEnd(track) || track.work >= workMax || isRefutedInTime(check);
+      return hasNoEnd(portfolio) || portfolio.work >= workMax || isRefutedInTime(check);
     },
     share: (check) =>
-      check.options.agesFirst === true || outlastsHorizon(trackOf(check, 'aging')!) ? 1 : 0.25,
+      check.options.agesFirst === true || outlastsHorizon(portfolioOf(check, 'aging')!) ? 1 : 0.25,
   },
   {
     name: 'horizon',
@@ -117,7 +117,7 @@ export const timings: readonly Timing[] = [
     when: 'unless aging decides exactly within about two seconds, and always for the library and `--json`',
     isFurther: false,
     modelIfDue: (check) => {
-      const aging = trackOf(check, 'aging');
+      const aging = portfolioOf(check, 'aging');
       if (
         aging === undefined ||
         isProved(check) ||
@@ -129,27 +129,27 @@ export const timings: readonly Timing[] = [
       const isEarly = aging.work < workFor.firstAging && (timeUsed?.() ?? 0) <= firstTimeShare;
       // It reports an error that aging has met, with real times. No run within a bound that was set gets there.
       const horizon = Math.max(aging.notes.horizon ?? firstHorizon(check)!, (eventsMax ?? 0) + 2);
-      const isNew = horizon > (trackOf(check, 'horizon')?.model.time.horizon ?? 0);
+      const isNew = horizon > (portfolioOf(check, 'horizon')?.model.time.horizon ?? 0);
       return isNew && !(aging.isOpen && isEarly)
         ? withGrowingHorizon(check.model, horizon)
         : undefined;
     },
-    givesUp: (track, check) => {
-      const { decided, work } = trackOf(check, 'aging')!;
+    givesUp: (portfolio, check) => {
+      const { decided, work } = portfolioOf(check, 'aging')!;
       const { checkpoint, workers, statesMax } = check.options;
-      if (track !== trackOf(check, 'horizon') || isRefutedInTime(check)) return true;
-      if (decided === undefined) return isHopeless(track);
-      if (refutes(track.evidence.results, decided)) return false;
-      // These options only matter if this track goes on.
+      if (portfolio !== portfolioOf(check, 'horizon') || isRefutedInTime(check)) return true;
+      if (decided === undefined) return isOutOfReach(portfolio);
+      if (refutes(portfolio.evidence.results, decided)) return false;
+      // These options only matter if this portfolio goes on.
       const isWanted = (checkpoint ?? workers ?? statesMax) !== undefined;
       return (
         isProved(check) ||
-        (!isWanted && track.work > workFor.aging * Math.max(1, work / workFor.firstAging))
+        (!isWanted && portfolio.work > workFor.aging * Math.max(1, work / workFor.firstAging))
       );
     },
     share: (check) => {
-      if (trackOf(check, 'half tick')?.isOpen === true) return 0.1;
-      return outlastsHorizon(trackOf(check, 'horizon')!) ? 0.2 : 1;
+      if (portfolioOf(check, 'half tick')?.isOpen === true) return 0.1;
+      return outlastsHorizon(portfolioOf(check, 'horizon')!) ? 0.2 : 1;
     },
   },
   {
@@ -158,8 +158,8 @@ export const timings: readonly Timing[] = [
     when: 'if aging has failed or needed a bound on copies, for about a second',
     isFurther: true,
     modelIfDue: (check) => {
-      const [aging, last] = [trackOf(check, 'aging'), trackOf(check, 'longer horizon')];
-      const { model, decided } = last ?? trackOf(check, 'horizon') ?? {};
+      const [aging, last] = [portfolioOf(check, 'aging'), portfolioOf(check, 'longer horizon')];
+      const { model, decided } = last ?? portfolioOf(check, 'horizon') ?? {};
       if (
         aging?.isOpen !== false ||
         isExact(aging) ||
@@ -185,9 +185,10 @@ export const timings: readonly Timing[] = [
     only: 'walks',
     modelIfDue: (check) => {
       const { model, reached, options } = check;
-      const track = trackOf(check, 'horizon');
-      if (track === undefined || trackOf(check, 'long walks') || !mayShare(track)) return undefined;
-      if (!outlastsHorizon(track) || isSettled(check) || options.mutant !== undefined)
+      const portfolio = portfolioOf(check, 'horizon');
+      if (portfolio === undefined || portfolioOf(check, 'long walks') || !mayShare(portfolio))
+        return undefined;
+      if (!outlastsHorizon(portfolio) || isSettled(check) || options.mutant !== undefined)
         return undefined;
       const horizon = Math.ceil(horizonFor(model, reached.longestWait!.ticks));
       return { ...model, time: { ...model.time, horizon: Math.min(horizon, horizonMax) } };
@@ -195,7 +196,7 @@ export const timings: readonly Timing[] = [
     givesUp: ({ work, first }, check) =>
       isSettled(check) || (work >= workFor.longWalks && first.standing.hasFinding !== true),
     share: (check) => {
-      const { first, reached } = trackOf(check, 'long walks')!;
+      const { first, reached } = portfolioOf(check, 'long walks')!;
       // The longer the wait, the less can be expected of aging.
       return first.standing.hasFinding ? 10 : Math.min(2, (reached.longestWait!.ticks / 500) ** 2);
     },
@@ -206,18 +207,21 @@ export const timings: readonly Timing[] = [
     when: 'last, if a step or property can tell the moments between two ticks from the ticks',
     isFurther: true,
     modelIfDue: (check) => {
-      const { track, found } =
-        (trackOf(check, 'half tick') ? undefined : betweenTicks(check)) ?? {};
+      const { portfolio, found } =
+        (portfolioOf(check, 'half tick') ? undefined : betweenTicks(check)) ?? {};
       if (found === undefined || readsTicks(found)) return undefined;
-      if (track?.timing.name !== 'aging') return halfTickModel(trackOf(check, 'horizon')!.model);
+      if (portfolio?.timing.name !== 'aging')
+        return halfTickModel(portfolioOf(check, 'horizon')!.model);
       const halved = halfTickModel(check.model);
       return halved && aged(halved);
     },
-    givesUp: (track, check) => {
-      const whole = betweenTicks(check)?.track.work ?? 0;
+    givesUp: (portfolio, check) => {
+      const whole = betweenTicks(check)?.portfolio.work ?? 0;
       // It has at least twice the states, so after a long search it can't finish.
       const more = 2 * whole > workFor.aging ? 0 : 8 * whole;
-      return hasNoEnd(track) || track.work >= Math.min(workFor.aging, workFor.halfTick + more);
+      return (
+        hasNoEnd(portfolio) || portfolio.work >= Math.min(workFor.aging, workFor.halfTick + more)
+      );
     },
   },
 ];
@@ -227,13 +231,13 @@ function firstHorizon({
   model: { time },
   options: { checkpoint },
   settings,
-  tracks,
-}: TurnLoop): number | undefined {
+  portfolios,
+}: Scheduler): number | undefined {
   if (time.timeouts !== 'timed' || time.horizon !== undefined) return undefined;
   return (
     settings.horizon ??
     (checkpoint?.saved && savedHorizon(checkpoint.saved)) ??
-    tracks[0]?.notes.horizon
+    portfolios[0]?.notes.horizon
   );
 }
 
@@ -241,58 +245,57 @@ function aged(model: Model): Model {
   return { ...model, clocks: { ages: firstAges(model) } };
 }
 
-/** Whether data keeps growing, or messages do and no attempt is left that can handle them. */
-function hasNoEnd(track: TimeTrack): boolean {
-  const { growth, running, first } = track;
+/** Whether data keeps growing, or messages do and no search is left that can handle them. */
+function hasNoEnd(portfolio: Portfolio): boolean {
+  const { growth, running, first } = portfolio;
   return (
     growth !== undefined &&
-    !choosesBound(track) &&
+    !choosesBound(portfolio) &&
     (!growth.isOfMessages || running.every((one) => one === first))
   );
 }
 
 /** Whether the default horizon gives up after aging has: it can't pass, or it is far from its end in a model that grows or waits long. */
-function isHopeless(track: TimeTrack): boolean {
-  const { check, work, reached, running, isShared } = track;
-  const { isOpen, growth } = trackOf(check, 'aging')!;
-  const isBusy = running.some(({ standing }) => standing.hasFinding) || choosesBound(track);
+function isOutOfReach(portfolio: Portfolio): boolean {
+  const { check, work, reached, running, isShared } = portfolio;
+  const { isOpen, growth } = portfolioOf(check, 'aging')!;
+  const isBusy = running.some(({ standing }) => standing.hasFinding) || choosesBound(portfolio);
   if (isOpen || !isShared || isBusy || work < workFor.hopelessHorizon) return false;
   const isLarge = growth !== undefined || (reached.longestWait?.ticks ?? 0) >= longWaitTicks;
   const isFar =
-    work > workFor.aging || (work > 2 * workFor.hopelessHorizon && !isEndInSight(track));
-  return outlastsHorizon(track) || (isLarge && isFar);
+    work > workFor.aging || (work > 2 * workFor.hopelessHorizon && !isEndInSight(portfolio));
+  return outlastsHorizon(portfolio) || (isLarge && isFar);
 }
 
-function isSettled(check: TurnLoop): boolean {
-  return trackOf(check, 'aging')!.decided !== undefined || isRefutedInTime(check);
+function isSettled(check: Scheduler): boolean {
+  return portfolioOf(check, 'aging')!.decided !== undefined || isRefutedInTime(check);
 }
 
 /** Whether the caller takes the decision of aging as it is. */
-function isProved(check: TurnLoop): boolean {
-  return check.options.agesFirst === true && isExact(trackOf(check, 'aging')!);
+function isProved(check: Scheduler): boolean {
+  return check.options.agesFirst === true && isExact(portfolioOf(check, 'aging')!);
 }
 
-function doublingWork(check: TurnLoop): number {
-  return tracksOf(check, 'longer horizon').reduce((sum, { work }) => sum + work, 0);
+function doublingWork(check: Scheduler): number {
+  return portfoliosOf(check, 'longer horizon').reduce((sum, { work }) => sum + work, 0);
 }
 
 /** Whether a property counts ticks or steps, so that it would mean something else with shorter ticks. */
 function readsTicks({ model, knownSteps }: SearchOutcome): boolean {
-  const asked = knownSteps.flatMap(({ tables }) =>
-    tables.queries.flatMap((query) => [...query.asked.keys()]),
+  const countsTicks = knownSteps.some(
+    ({ tables }) =>
+      tables.isTimerRead || (tables.areFaultsRead && model.faults.drift !== undefined),
   );
-  const isCounted = (key: string) =>
-    /^\d+ ticks /.test(key) || (key.endsWith(' faults') && model.faults.drift !== undefined);
-  return asked.some(isCounted) || Object.values(model.properties).some(countsSteps);
+  return countsTicks || Object.values(model.properties).some(countsSteps);
 }
 
-/** Opens a track. */
-export function newTrack(
-  check: TurnLoop,
+/** Opens a portfolio. */
+export function newPortfolio(
+  check: Scheduler,
   timing: Timing,
   model: Model,
   notes: TimeNotes = {},
-): TimeTrack {
+): Portfolio {
   const { options } = check;
   if (!timing.isFurther) {
     const { checkpoint } = options;
@@ -301,25 +304,25 @@ export function newTrack(
       checkpoint?.saved &&
       savedHorizon(checkpoint.saved) !== model.time.horizon;
     const own = hasGrown ? { ...options, checkpoint: withoutSaved(checkpoint) } : options;
-    return new TimeTrack(check, { timing, model, options: own, notes });
+    return new Portfolio(check, { timing, model, options: own, notes });
   }
   const { depthMax, bytesMax, keepGoing, compareAll, ignored, isPauseDue, mutant } = options;
   const ages = model.clocks?.ages;
   const limits: AsyncCheckOptions = {
     search: options.agesFirst === true ? 'auto' : undefined,
-    // The other tracks end within seconds anyway. A limit on their states would only keep the check from passing.
+    // The other portfolios end within seconds anyway. A limit on their states would only keep the check from passing.
     statesMax: ages && options.statesMax,
     eventsMax: options.eventsMax,
     ...{ depthMax, bytesMax, keepGoing, compareAll, ignored, isPauseDue, mutant },
   };
-  if (timing.only) return new TimeTrack(check, { timing, model, options: limits, notes });
+  if (timing.only) return new Portfolio(check, { timing, model, options: limits, notes });
   const onBetweenTicks = (what: string) => void (notes.betweenTicks ??= what);
   // Only its counterexamples are reported, and no search with a quarter of the tick follows.
   const clocks =
     timing.name === 'half tick'
       ? { ages, skipsWaits: options.eventsMax === undefined }
       : { ages, onBetweenTicks };
-  return new TimeTrack(check, {
+  return new Portfolio(check, {
     timing,
     model: { ...model, clocks },
     options: limits,
@@ -327,9 +330,9 @@ export function newTrack(
   });
 }
 
-/** Whether an error only shows that a track has to treat time in another way. */
+/** Whether an error only shows that a portfolio has to treat time in another way. */
 export function isAboutTime(
-  { model: { time, clocks }, timing }: TimeTrack,
+  { model: { time, clocks }, timing }: Portfolio,
   error: unknown,
 ): error is Error {
   if (error instanceof AgesTooCoarse || error instanceof CannotAge) return true;
@@ -337,11 +340,11 @@ export function isAboutTime(
   return time.timeouts === 'timed' && (horizonAskedBy(error) ?? 0) > (time.horizon ?? 0);
 }
 
-/** What follows such an error: a new track with more exact ages or a longer horizon, or the same track with a note. */
-export function trackAfter(check: TurnLoop, track: TimeTrack, error: Error): TimeTrack {
-  const { model, timing, notes, work, longRun } = track;
+/** What follows such an error: a new portfolio with more exact ages or a longer horizon, or the same portfolio with a note. */
+export function portfolioAfter(check: Scheduler, portfolio: Portfolio, error: Error): Portfolio {
+  const { model, timing, notes, work, climb } = portfolio;
   if (timing.name === 'horizon')
-    return newTrack(check, timing, withGrowingHorizon(model, horizonAskedBy(error)!));
+    return newPortfolio(check, timing, withGrowingHorizon(model, horizonAskedBy(error)!));
   if (timing.name === 'declared') notes.horizon = horizonAskedBy(error)!;
   else if (error instanceof AgesTooCoarse) {
     const { ages } = error;
@@ -351,9 +354,9 @@ export function trackAfter(check: TurnLoop, track: TimeTrack, error: Error): Tim
       !isRounded ||
       !Object.values(model.properties).some((one) => hasTrait(one, 'readsDeadlocks'))
     )
-      return Object.assign(newTrack(check, timing, { ...model, clocks: { ages } }, notes), {
+      return Object.assign(newPortfolio(check, timing, { ...model, clocks: { ages } }, notes), {
         work,
-        longRun,
+        climb,
       });
     notes.why = 'a chart rounds the time to seconds, and a deadlock needs ticks of whole seconds';
   } else if (error instanceof FaultlineError) {
@@ -361,26 +364,26 @@ export function trackAfter(check: TurnLoop, track: TimeTrack, error: Error): Tim
     notes.horizon = Math.max(8, steps.filter(({ action }) => action.kind === 'tick').length + 1);
     notes.why = `the search for all time has met an error (${error.problem.replace(/\.$/, '')})`;
   } else notes.why = error.message;
-  return track;
+  return portfolio;
 }
 
-/** Notes the longest wait in the tables of an attempt, before these are freed. */
-export function noteWaits({ notes }: TimeTrack, stateSlots: StateSlots): void {
+/** Notes the longest wait in the tables of a search, before these are freed. */
+export function noteWaits({ notes }: Portfolio, stateSlots: StateSlots): void {
   const wait = longestWaitIn(stateSlots);
   if (wait !== undefined && wait.ticks > (notes.longestWait?.ticks ?? 0)) notes.longestWait = wait;
 }
 
-/** The outcome of a track, with real times in its traces. What explains it later can no longer change the timing. */
-export function finishedInTime(track: TimeTrack, outcome: SearchOutcome): SearchOutcome {
-  const { clocks, ...model } = track.model;
+/** The outcome of a portfolio, with real times in its traces. What explains it later can no longer change the timing. */
+export function finishedInTime(portfolio: Portfolio, outcome: SearchOutcome): SearchOutcome {
+  const { clocks, ...model } = portfolio.model;
   fixHorizon(model);
   if (clocks?.ages === undefined) return outcome;
-  const open = track.evidence.withinBound.find(({ verdict }) => verdict === 'unknown');
+  const open = portfolio.evidence.withinBound.find(({ verdict }) => verdict === 'unknown');
   if (outcome.bound?.isChosen === true && isUnviolated(outcome))
-    track.notes.why = whyEndless(track.growth!);
+    portfolio.notes.why = whyEndless(portfolio.growth!);
   else if (open && isUnviolated(outcome))
-    track.notes.why = `a bound on copies can't decide ${open.name} for all time`;
-  const system = outcome.run?.system ?? new System(track.model);
+    portfolio.notes.why = `a bound on copies can't decide ${open.name} for all time`;
+  const system = outcome.run?.system ?? new System(portfolio.model);
   const properties = outcome.properties.map((property) => inRealTime(system, property, judges));
   // The premises may need more exact ages than their properties.
   const hasPremises = Object.values(model.properties).some((one) => premisesOf(one).length > 0);

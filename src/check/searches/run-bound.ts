@@ -1,48 +1,39 @@
-import { LongRun, type ConfirmedGrowth } from '../../coverage/long-run.ts';
+import { Climb, type ConfirmedGrowth } from '../../climb/climb.ts';
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import { newInference } from '../../engine/system/live-messages.ts';
 import type { StateSlots } from '../../engine/system/state-slots.ts';
-import { suspectedLivelock } from '../../engine/verdict/liveness.ts';
 import { countedEventsOf, countsToward, type RunBound } from '../../engine/verdict/run-bound.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
-import {
-  endsSearch,
-  verdictOn,
-  type CheckProgress,
-  type PropertyResult,
-} from '../../engine/verdict/verdict.ts';
+import { endsSearch, verdictOn, type CheckProgress } from '../../engine/verdict/verdict.ts';
 import type { Model } from '../../protocol/model.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
 import type { AsyncCheckOptions } from '../check.ts';
 import { isCutShort, type SearchOutcome } from '../search.ts';
 import { shortenInSlices } from '../walk/shorten.ts';
-import type { CompletedBound, EarlyTrace, SearchAttempt, Standing } from './attempt.ts';
-import { ExplicitAttempt } from './explicit.ts';
+import type { CompletedBound, EarlyTrace, SlicedSearch, Standing } from './sliced-search.ts';
+import { ExplicitSearch } from './explicit.ts';
 import { Reached } from './reached.ts';
-import { workOf } from './work.ts';
+import { ownWorkOf, workOf } from './work.ts';
 
 /** Liveness is decided at each bound up to `boundMax`, and from then on whenever the states have grown by `factor`. */
 const decided = { boundMax: 10, factor: 1.5 };
-/** Once a bound has taken `workMin`, a long run gets `share` of the work, to find out whether that bound can be completed. */
+/** Once a bound has taken `workMin`, a climb gets `share` of the work, to find out whether that bound can be completed. */
 const doubted = { workMin: 200_000, share: 0.08 };
 
 /**
  * Checks every run with at most k timeouts and stimuli, for rising k: up to `eventsMax`, or for as long as it gets turns. If
  * messages or faults alone drive the growth, some k has infinitely many states. Unless the bound was set, it then counts all steps.
  */
-export class CheapestAttempt implements SearchAttempt {
+export class RunBoundSearch implements SlicedSearch {
   work = 0;
   localSteps = 0;
   readonly #model: Model;
   readonly #options: AsyncCheckOptions;
-  readonly #reached: Reached;
   readonly #rest = this.#raiseBound();
   /** The shortened traces, and those that the loop hasn't got yet. */
   readonly #traces = new Map<string, Trace>();
   readonly #newTraces: EarlyTrace[] = [];
-  /** The first run that looks like a livelock is the shortest one. */
-  readonly #suspects = new Map<string, PropertyResult>();
-  #search!: ExplicitAttempt;
+  #search!: ExplicitSearch;
   #counts!: RunBound['counts'];
   /** What the present search has reached within its bound. */
   #within!: Reached;
@@ -53,11 +44,9 @@ export class CheapestAttempt implements SearchAttempt {
   /** What grows within the bound that was set. */
   #growth: ConfirmedGrowth | undefined;
 
-  /** @param reached - Gets what the calm runs reach beyond the bound. */
-  constructor(model: Model, options: AsyncCheckOptions, reached: Reached) {
+  constructor(model: Model, options: AsyncCheckOptions) {
     this.#model = model;
     this.#options = options;
-    this.#reached = reached;
     this.#begin(countedEventsOf(model));
   }
 
@@ -79,8 +68,8 @@ export class CheapestAttempt implements SearchAttempt {
       this.#options.search !== 'breadth-first' && processes.every(({ obsolete }) => !obsolete);
     this.#counts = counts;
     this.#completed = undefined;
-    this.#within = new Reached(this.#model);
-    this.#search = new ExplicitAttempt(this.#model, {
+    this.#within = new Reached();
+    this.#search = new ExplicitSearch(this.#model, {
       ...this.#options,
       // An inference of its own gives the same counts whether the bound was set or chosen.
       inference: infers ? newInference(processes.length) : undefined,
@@ -125,7 +114,7 @@ export class CheapestAttempt implements SearchAttempt {
   /** Runs the search up to its next end. Returns early with what grows, if it can never get there. */
   *#completeBound(): Pausable<ConfirmedGrowth | undefined> {
     const search = this.#search;
-    let doubt: { max: number; since: number; run?: LongRun } | undefined;
+    let doubt: { max: number; since: number; climb?: Climb } | undefined;
     for (let hasMore = true; hasMore;) {
       const { work, localSteps } = search;
       hasMore = search.advance();
@@ -136,41 +125,38 @@ export class CheapestAttempt implements SearchAttempt {
       for (const { name, trace } of search.newTraces()) yield* this.#shorten(name, trace);
       const { cheapest, ending } = search.run.search;
       if (this.#counts === 'steps' || ending !== undefined) continue;
-      const done = search.work + search.localSteps * workOf.computedStep;
+      const done = ownWorkOf(search);
       if (cheapest!.max > (doubt?.max ?? -1)) doubt = { max: cheapest!.max, since: done };
       const { max: eventsMax, since } = doubt!;
       if (done - since < doubted.workMin) continue;
-      const run = (doubt!.run ??= new LongRun(this.#model, { eventsMax }));
-      while (!run.isSure && (run.isRising || run.work < doubted.share * (done - since))) {
-        run.advance(workOf.slice);
+      const climb = (doubt!.climb ??= new Climb(this.#model, { only: 'growth', eventsMax }));
+      while (
+        !climb.isDone &&
+        (climb.isRising || climb.growth || climb.work < doubted.share * (done - since))
+      ) {
+        climb.advance(workOf.slice);
         this.work += workOf.slice;
-        // The loop has a long run of its own, which looks for a ceiling.
-        if (run.growth !== undefined && this.#options.eventsMax === undefined) return run.growth;
+        // The portfolio has a climb of its own, which looks for a ceiling.
+        if (climb.growth !== undefined && this.#options.eventsMax === undefined) break;
         yield;
       }
-      if (run.isSure) return run.growth;
+      if (climb.growth !== undefined) return climb.growth;
     }
     return undefined;
   }
 
   #complete(outcome: SearchOutcome, bound: RunBound): void {
-    const { run } = this.#search;
-    const beyond = run.systemBeyond;
     // The tables also have the counted steps that leave the bound.
     this.#within.addSteps(this.tables, (kind) => !countsToward(bound.counts, kind));
-    if (this.#options.eventsMax === undefined) this.#within.addStates(run);
-    if (beyond !== undefined) {
-      this.#reached.addSteps(beyond.stateSlots);
-      this.localSteps += beyond.localSteps;
-      this.work += bound.states * workOf.livenessState + beyond.computed * workOf.calmEntry;
-    }
-    for (const property of outcome.properties)
-      if (property.why !== suspectedLivelock) this.#suspects.delete(property.name);
-      else if (!this.#suspects.has(property.name)) this.#suspects.set(property.name, property);
+    this.work +=
+      outcome.properties.filter(({ cutOff }) => cutOff).length *
+      bound.states *
+      workOf.livenessState;
     this.#completed = {
       bound,
       outcome: this.#withFindings(outcome),
-      reached: new Set(this.#within.names),
+      reached: new Set(this.#within.transitions),
+      work: ownWorkOf(this),
       factor: bound.states / (this.#completed?.bound.states ?? 1),
     };
   }
@@ -191,8 +177,7 @@ export class CheapestAttempt implements SearchAttempt {
   #withFindings(outcome: SearchOutcome): SearchOutcome {
     const properties = outcome.properties.map((own) => {
       const trace = this.#traces.get(own.name) ?? own.trace;
-      if (trace === undefined)
-        return own.verdict === 'unknown' ? (this.#suspects.get(own.name) ?? own) : own;
+      if (trace === undefined) return own;
       const property = this.#model.properties[own.name]!;
       const verdict = verdictOn(property, true, { complete: false, bounded: true });
       return { ...own, trace, verdict };

@@ -1,22 +1,21 @@
-/** Combines the outcomes of the tracks into the outcome of the check. Nothing here starts a search. */
+/** Combines the outcomes of the portfolios into the outcome of the check. Nothing here starts a search. */
 import type { ProcessTable } from '../../engine/system/process-table.ts';
 import type { StartedWait } from '../../engine/system/time/clock-reads.ts';
-import type { ConfirmedGrowth } from '../../coverage/long-run.ts';
-import { suspectedLivelock } from '../../engine/verdict/liveness.ts';
+import type { ConfirmedGrowth } from '../../climb/climb.ts';
 import type { AgingResult, PropertyResult } from '../../engine/verdict/verdict.ts';
 import { hasTrait, showsWitness } from '../../protocol/property-scopes.ts';
 import { isLiveness } from '../../protocol/property.ts';
 import { verdictOnProperties } from '../conclude.ts';
 import { endlessWait, shortTick, type Doubt } from '../doubts.ts';
 import { isCutShort, type SearchOutcome } from '../search.ts';
-import type { TurnLoop } from './loop.ts';
+import type { Scheduler } from './scheduler.ts';
 import type { Timing } from './timings.ts';
-import type { TimeTrack } from './track.ts';
+import type { Portfolio } from './portfolio.ts';
 
 const tooManyStates = 'the search for all time has too many states';
 
-/** The outcome of a check whose tracks are all closed. */
-export function outcomeForAllTime(check: TurnLoop): SearchOutcome {
+/** The outcome of a check whose portfolios are all closed. */
+export function outcomeForAllTime(check: Scheduler): SearchOutcome {
   const outcome = withLongWalks(check, unlessBoundIsBetter(check, combined(check)));
   const isUnfinished = outcome.isTooShort === true || isCutShort(outcome.ending);
   if (!isUnfinished || verdictOnProperties(outcome) === 'violated') return outcome;
@@ -29,8 +28,8 @@ export function outcomeForAllTime(check: TurnLoop): SearchOutcome {
 }
 
 /** Adds the counterexamples of the walks beyond the horizon. */
-function withLongWalks(check: TurnLoop, found: SearchOutcome): SearchOutcome {
-  const walks = trackOf(check, 'long walks');
+function withLongWalks(check: Scheduler, found: SearchOutcome): SearchOutcome {
+  const walks = portfolioOf(check, 'long walks');
   const outcome = withViolationsOf(walks && { properties: walks.evidence.results }, found);
   if (walks === undefined || outcome === found) return found;
   const { hasGivenUp, searches = [], ...rest } = outcome;
@@ -50,18 +49,17 @@ function withLongWalks(check: TurnLoop, found: SearchOutcome): SearchOutcome {
   };
 }
 
-/** Prefers a bound on runs with aging to a horizon that has no result, or that hides a likely livelock. */
-function unlessBoundIsBetter(check: TurnLoop, outcome: SearchOutcome): SearchOutcome {
-  const aged = trackOf(check, 'aging')?.outcome;
+/** Prefers a bound on runs with aging to a horizon that has no result. */
+function unlessBoundIsBetter(check: Scheduler, outcome: SearchOutcome): SearchOutcome {
+  const aged = portfolioOf(check, 'aging')?.outcome;
   if (aged?.bound?.isChosen !== true || verdictOnProperties(outcome) === 'violated') return outcome;
-  const isLivelock = aged.properties.some(({ why }) => why === suspectedLivelock);
-  if (!isLivelock && outcome.isTooShort !== true) return outcome;
-  return check.tracks.reduce(unlessCut, withViolationsOf(outcome, aged));
+  if (outcome.isTooShort !== true) return outcome;
+  return check.portfolios.reduce(unlessCut, withViolationsOf(outcome, aged));
 }
 
-function combined(check: TurnLoop): SearchOutcome {
-  const [aging, bounded] = [trackOf(check, 'aging'), trackOf(check, 'horizon')?.outcome];
-  if (aging === undefined) return check.tracks[0]!.outcome!;
+function combined(check: Scheduler): SearchOutcome {
+  const [aging, bounded] = [portfolioOf(check, 'aging'), portfolioOf(check, 'horizon')?.outcome];
+  if (aging === undefined) return check.portfolios[0]!.outcome!;
   const { decided, outcome, notes, growth, cutBy } = aging;
   if (decided === undefined && bounded === undefined) return outcome!;
   if (isRefutedInTime(check) && (decided ?? notes.why ?? growth ?? cutBy) === undefined)
@@ -73,14 +71,17 @@ function combined(check: TurnLoop): SearchOutcome {
   return check.options.agesFirst === true ? best : corrected(bounded!, best);
 }
 
-/** The tracks of a timing, in the order in which they have opened. */
-export function tracksOf({ tracks }: TurnLoop, name: Timing['name']): readonly TimeTrack[] {
-  return tracks.filter(({ timing }) => timing.name === name);
+/** The portfolios of a timing, in the order in which they have opened. */
+export function portfoliosOf(
+  { portfolios }: Scheduler,
+  name: Timing['name'],
+): readonly Portfolio[] {
+  return portfolios.filter(({ timing }) => timing.name === name);
 }
 
-/** The last track of a timing. */
-export function trackOf(check: TurnLoop, name: Timing['name']): TimeTrack | undefined {
-  return tracksOf(check, name).at(-1);
+/** The last portfolio of a timing. */
+export function portfolioOf(check: Scheduler, name: Timing['name']): Portfolio | undefined {
+  return portfoliosOf(check, name).at(-1);
 }
 
 /** Whether a search is complete, and has found no unexpected violation. */
@@ -89,41 +90,43 @@ export function isUnviolated(outcome: SearchOutcome | undefined): boolean {
 }
 
 /** Whether aging has decided without a bound on copies. A search up to a horizon can go beyond that bound. */
-export function isExact({ decided, evidence }: TimeTrack): boolean {
+export function isExact({ decided, evidence }: Portfolio): boolean {
   return decided !== undefined && !(isUnviolated(decided) && evidence.withinBound.length > 0);
 }
 
 /** Whether the default horizon or a long walk has stopped at a violation of safety. A cycle may only be due to the horizon. */
-export function isRefutedInTime(check: TurnLoop): boolean {
-  const track = trackOf(check, 'horizon');
+export function isRefutedInTime(check: Scheduler): boolean {
+  const portfolio = portfolioOf(check, 'horizon');
   const isSafety = ({ name }: PropertyResult) => !isLiveness(check.model.properties[name]!);
-  const walked = trackOf(check, 'long walks')?.evidence.finalViolations ?? [];
+  const walked = portfolioOf(check, 'long walks')?.evidence.finalViolations ?? [];
   if (check.options.keepGoing !== true && walked.some(isSafety)) return true;
-  return track?.outcome?.ending === 'stopped' && track.evidence.finalViolations.some(isSafety);
-}
-
-/** The best outcome with whole ticks, if it would pass although a track has met a step that needs half the tick. */
-export function betweenTicks(
-  check: TurnLoop,
-): { track: TimeTrack; found: SearchOutcome } | undefined {
-  const aging = trackOf(check, 'aging');
-  const tracks = aging?.decided === undefined ? tracksOf(check, 'longer horizon') : [aging];
-  const track = tracks.find(({ notes }) => notes.betweenTicks !== undefined);
-  if (track === undefined || tracks.some(({ isOpen }) => isOpen)) return undefined;
-  const found = aging?.decided ?? longestOf(check);
-  return isUnviolated(found) ? { track, found } : undefined;
-}
-
-/** The outcome with the longest horizon that was searched to its end. */
-function longestOf(check: TurnLoop): SearchOutcome {
-  return tracksOf(check, 'longer horizon').reduce(
-    (longest, { decided, outcome }) => decided ?? withViolationsOf(outcome, longest),
-    trackOf(check, 'horizon')!.outcome!,
+  return (
+    portfolio?.outcome?.ending === 'stopped' && portfolio.evidence.finalViolations.some(isSafety)
   );
 }
 
-function forAllTime(check: TurnLoop, aging: TimeTrack): SearchOutcome {
-  const outcome = (isExact(aging) ? [] : check.tracks).reduce(
+/** The best outcome with whole ticks, if it would pass although a portfolio has met a step that needs half the tick. */
+export function betweenTicks(
+  check: Scheduler,
+): { portfolio: Portfolio; found: SearchOutcome } | undefined {
+  const aging = portfolioOf(check, 'aging');
+  const portfolios = aging?.decided === undefined ? portfoliosOf(check, 'longer horizon') : [aging];
+  const portfolio = portfolios.find(({ notes }) => notes.betweenTicks !== undefined);
+  if (portfolio === undefined || portfolios.some(({ isOpen }) => isOpen)) return undefined;
+  const found = aging?.decided ?? longestOf(check);
+  return isUnviolated(found) ? { portfolio, found } : undefined;
+}
+
+/** The outcome with the longest horizon that was searched to its end. */
+function longestOf(check: Scheduler): SearchOutcome {
+  return portfoliosOf(check, 'longer horizon').reduce(
+    (longest, { decided, outcome }) => decided ?? withViolationsOf(outcome, longest),
+    portfolioOf(check, 'horizon')!.outcome!,
+  );
+}
+
+function forAllTime(check: Scheduler, aging: Portfolio): SearchOutcome {
+  const outcome = (isExact(aging) ? [] : check.portfolios).reduce(
     unlessCut,
     withHalfTick(check, aging.decided!),
   );
@@ -132,17 +135,17 @@ function forAllTime(check: TurnLoop, aging: TimeTrack): SearchOutcome {
 }
 
 /** The outcome if aging has failed. */
-function upToHorizon(check: TurnLoop, aging: TimeTrack): SearchOutcome {
+function upToHorizon(check: Scheduler, aging: Portfolio): SearchOutcome {
   const longest = longestOf(check);
   const found = withViolationsOf(aging.outcome, withHalfTick(check, longest));
   const horizon = longest.model.time.horizon!;
   return {
-    ...unlessTooShort(found, [aging, ...tracksOf(check, 'longer horizon')]),
+    ...unlessTooShort(found, [aging, ...portfoliosOf(check, 'longer horizon')]),
     aging: { ...reportOf(aging), verdict: 'unknown', why: whyUndecided(aging), horizon },
   };
 }
 
-function whyUndecided({ notes, growth, cutBy, decided }: TimeTrack): string {
+function whyUndecided({ notes, growth, cutBy, decided }: Portfolio): string {
   if (decided !== undefined) return 'the search for all time needs a bound on copies';
   const cut = cutBy === 'interrupted' ? 'was interrupted' : 'was stopped by a limit';
   if (cutBy !== undefined) return notes.why ?? `the search for all time ${cut}`;
@@ -154,13 +157,13 @@ export function whyEndless({ what, most }: ConfirmedGrowth): string {
   return `the search for all time has no end in sight (${what} reached ${most})`;
 }
 
-function reportOf({ outcome, model }: TimeTrack): Omit<AgingResult, 'verdict'> {
+function reportOf({ outcome, model }: Portfolio): Omit<AgingResult, 'verdict'> {
   const { exactAgeMs, exactGapMs } = model.clocks!.ages!;
   return { states: outcome?.distinctStates ?? 0, exactAgeMs, exactGapMs };
 }
 
 /** Keeps a search up to a default horizon from passing if a wait outlasts it, or if a limit has ended a longer search. */
-function unlessTooShort(outcome: SearchOutcome, others: readonly TimeTrack[]): SearchOutcome {
+function unlessTooShort(outcome: SearchOutcome, others: readonly Portfolio[]): SearchOutcome {
   const { model, waits, knownSteps, doubts = [] } = outcome;
   const fromStart = [waits?.longest, ...others.map(({ notes }) => notes.longestWait)].flatMap(
     (one) => (one === undefined ? [] : { ...one, from: 0 }),
@@ -191,7 +194,7 @@ function reachesHorizon(table: ProcessTable): boolean {
 }
 
 /** Keeps an outcome from passing if a limit has ended a search that might have found a violation. */
-function unlessCut(outcome: SearchOutcome, { cutBy }: TimeTrack): SearchOutcome {
+function unlessCut(outcome: SearchOutcome, { cutBy }: Portfolio): SearchOutcome {
   if (cutBy === undefined) return outcome;
   const isCause =
     verdictOnProperties(outcome) !== 'violated' &&
@@ -200,10 +203,10 @@ function unlessCut(outcome: SearchOutcome, { cutBy }: TimeTrack): SearchOutcome 
 }
 
 /** Adds what the search with half the tick has found, or the doubt that it is missing. */
-function withHalfTick(check: TurnLoop, found: SearchOutcome): SearchOutcome {
+function withHalfTick(check: Scheduler, found: SearchOutcome): SearchOutcome {
   const [what, halved] = [
-    betweenTicks(check)?.track.notes.betweenTicks,
-    trackOf(check, 'half tick'),
+    betweenTicks(check)?.portfolio.notes.betweenTicks,
+    portfolioOf(check, 'half tick'),
   ];
   const outcome = withViolationsOf(halved?.outcome, found);
   if (what === undefined || (outcome === found && halved?.decided !== undefined)) return found;

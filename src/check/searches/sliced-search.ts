@@ -7,7 +7,7 @@ import type { CheckRun } from '../check-run.ts';
 import type { EarlyEnding, SearchOutcome } from '../search.ts';
 
 /** A search of one model that advances in slices, so that it can take turns with other searches. */
-export interface SearchAttempt {
+export interface SlicedSearch {
   /** Its work so far, without local steps: see `workOf`. */
   readonly work: number;
   /** The number of local steps that it has asked for. */
@@ -32,7 +32,7 @@ export interface SearchAttempt {
   outcome(ending?: SearchOutcome['ending']): SearchOutcome | undefined;
 }
 
-/** How far an attempt has come. */
+/** How far a search has come. */
 export interface Standing {
   /** The number of states that it has found. For random walks, the number of steps. */
   readonly states: number;
@@ -60,10 +60,12 @@ export interface Standing {
 export interface CompletedBound {
   readonly bound: RunBound;
   readonly outcome: SearchOutcome;
-  /** The transitions, premises and goals in these runs: see `Reached`. */
+  /** The transitions in these runs: see `Reached`. */
   readonly reached: ReadonlySet<string>;
   /** By how much the states have grown since the bound before. */
   readonly factor: number;
+  /** The work up to this bound: see `ownWorkOf`. */
+  readonly work: number;
 }
 
 /** A counterexample or witness that a search has found before its end. */
@@ -73,7 +75,7 @@ export interface EarlyTrace {
   readonly isShortest: boolean;
 }
 
-/** The progress of an attempt that has no states. */
+/** The progress of a search that has no states. */
 export const noProgress: CheckProgress = {
   distinct: 0,
   generated: 0,
@@ -83,8 +85,8 @@ export const noProgress: CheckProgress = {
   liveness: undefined,
 };
 
-/** An attempt whose outcome is known from the start. */
-export function finishedAttempt(outcome: SearchOutcome): SearchAttempt {
+/** A search whose outcome is known from the start. */
+export function finishedSearch(outcome: SearchOutcome): SlicedSearch {
   return {
     work: 0,
     localSteps: 0,

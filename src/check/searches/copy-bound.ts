@@ -20,12 +20,12 @@ import type { AsyncCheckOptions } from '../check.ts';
 import {
   askingOnly,
   noProgress,
-  type SearchAttempt,
+  type SlicedSearch,
   type EarlyTrace,
   type Standing,
-} from './attempt.ts';
+} from './sliced-search.ts';
 import { workOfCovering } from './covering.ts';
-import { ExplicitAttempt } from './explicit.ts';
+import { ExplicitSearch } from './explicit.ts';
 import { workOf } from './work.ts';
 import { isCutShort, once, type EarlyEnding, type SearchOutcome } from '../search.ts';
 
@@ -55,7 +55,7 @@ interface BoundedOptions extends AsyncCheckOptions {
  * resends forever to a process that is down, because no state repeats. So the second search loses the surplus copies instead,
  * which closes such cycles. Its counterexamples count only if the protocol, which loses nothing, has them too.
  */
-export class BoundedAttempt implements SearchAttempt {
+export class CopyBoundSearch implements SlicedSearch {
   work = 0;
   localSteps = 0;
   readonly #model: Model;
@@ -64,7 +64,7 @@ export class BoundedAttempt implements SearchAttempt {
   readonly #steps: Pausable<void>;
   /** The best result so far for each property. */
   readonly #results = new Map<string, PropertyResult>();
-  #search: ExplicitAttempt | undefined;
+  #search: ExplicitSearch | undefined;
   /** The work at which it gives up a search. */
   #workEnd = Infinity;
   /** Whether it has tried all the bounds that its own work allows. Until then, a higher bound may find a violation. */
@@ -76,7 +76,7 @@ export class BoundedAttempt implements SearchAttempt {
 
   /**
    * @param model - Has only the properties to decide.
-   * @param scale - See `TurnSettings`.
+   * @param scale - See `SchedulerSettings`.
    */
   constructor(model: Model, options: BoundedOptions, scale = 1) {
     this.#model = model;
@@ -89,7 +89,7 @@ export class BoundedAttempt implements SearchAttempt {
     return this.#search?.tables;
   }
 
-  /** Whether times age in messages. No search can then lose surplus copies, so this attempt only looks for violations. */
+  /** Whether times age in messages. No search can then lose surplus copies, so this search only looks for violations. */
   get #hasStamps(): boolean {
     return this.tables?.aging?.hasStampedMessages === true;
   }
@@ -184,7 +184,7 @@ export class BoundedAttempt implements SearchAttempt {
     // The higher bounds end within seconds anyway. A limit on their states would only keep the check from passing.
     const statesMax = this.#workEnd === Infinity ? this.#options.statesMax : undefined;
     const options = { ...this.#options, statesMax, copies, keepGoing: true };
-    const search = new ExplicitAttempt(askingOnly(this.#model, names), options);
+    const search = new ExplicitSearch(askingOnly(this.#model, names), options);
     this.#search = search;
     const { work: workBefore, localSteps: stepsBefore } = this;
     for (let slices = 0; search.advance();) {

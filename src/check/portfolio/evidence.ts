@@ -16,18 +16,19 @@ import {
   type KnownSteps,
   type SearchOutcome,
 } from '../search.ts';
-import type { EarlyTrace } from '../searches/attempt.ts';
-import type { AttemptRow } from './attempts.ts';
+import type { EarlyTrace } from '../searches/sliced-search.ts';
+import type { SearchKind } from './search-kinds.ts';
 import { longWork } from './shares.ts';
-import type { Entrant, TimeTrack } from './track.ts';
+import type { Member, Portfolio } from './portfolio.ts';
 
 /**
  * The searches that can take turns. `reduced` is the explicit search without the messages that it infers to be obsolete.
  * `symmetric` also merges states that differ only by a permutation of symmetric processes. `covering` decides safety for any
  * number of equal messages, and `bounded` decides the other properties with a bound on these copies. If something keeps
- * growing, `cheapest` checks all runs up to a bound on timeouts and stimuli, and the `long run` looks for a ceiling.
+ * growing, `cheapest` checks all runs up to a bound on timeouts and stimuli, and the `climb` samples longer runs. No result has a
+ * `long run`: that name remains for programs that mention it.
  */
-export type SearchName = (typeof searchNames)[number];
+export type SearchName = (typeof searchNames)[number] | 'long run';
 
 /** In the order of a result's `searches`. */
 const searchNames = [
@@ -38,7 +39,7 @@ const searchNames = [
   'covering',
   'bounded',
   'cheapest',
-  'long run',
+  'climb',
   'walks',
 ] as const;
 
@@ -59,7 +60,7 @@ export interface SearchReport {
 
 interface Decision {
   readonly result: PropertyResult;
-  readonly by: AttemptRow;
+  readonly by: SearchKind;
   /** False if its trace may not be a shortest one. */
   readonly isShortest: boolean;
   /** The steps of the search, if it has visited every state. */
@@ -70,8 +71,8 @@ interface Decision {
 export class Evidence {
   readonly #model: Model;
   readonly #decisions = new Map<string, Decision>();
-  /** The outcomes of the attempts that have ended, in that order. */
-  readonly #ended: { outcome: SearchOutcome; readonly row: AttemptRow }[] = [];
+  /** The outcomes of the searches that have ended, in that order. */
+  readonly #ended: { outcome: SearchOutcome; readonly kind: SearchKind }[] = [];
 
   constructor(model: Model) {
     this.#model = model;
@@ -138,31 +139,31 @@ export class Evidence {
   get explored(): SearchOutcome | undefined {
     const { covered } = this;
     const others = this.#ended.filter(({ outcome }) => outcome.isExplored && outcome !== covered);
-    const exact = others.filter(({ row }) => row.proves === 'all states');
+    const exact = others.filter(({ kind }) => kind.proves === 'all states');
     const { outcome } =
       exact.findLast((one) => one.outcome.ending === 'complete') ??
       exact[0] ??
-      others.find(({ row }) => covered ?? !this.needs((one) => !row.decides(one))) ??
+      others.find(({ kind }) => covered ?? !this.needs((one) => !kind.decides(one))) ??
       {};
     return covered && outcome ? withDeadlocksOf(covered, outcome) : (covered ?? outcome);
   }
 
-  /** The outcome of the last attempt, if that one has decided the model by itself. */
+  /** The outcome of the last search, if that one has decided the model by itself. */
   get final(): SearchOutcome | undefined {
-    const { outcome, row } = this.#ended.at(-1) ?? {};
-    const isWhole = row?.proves === 'all states' && outcome?.covering === undefined;
+    const { outcome, kind } = this.#ended.at(-1) ?? {};
+    const isWhole = kind?.proves === 'all states' && outcome?.covering === undefined;
     const isDecided =
       outcome?.ending === 'stopped' || (outcome?.ending === 'complete' && this.open.length === 0);
     return isWhole && isDecided ? outcome : undefined;
   }
 
-  /** How a track ends if it has all the verdicts that it needs. Without an end, `keepGoing` only waits for open properties. */
+  /** How a portfolio ends if it has all the verdicts that it needs. Without an end, `keepGoing` only waits for open properties. */
   endingByVerdicts({
     options,
     growth,
     first,
     work,
-  }: TimeTrack): SearchOutcome['ending'] | undefined {
+  }: Portfolio): SearchOutcome['ending'] | undefined {
     const isDecided = this.open.length === 0;
     if (this.final !== undefined) return this.final.ending;
     const isRefuted = this.finalViolations.length > 0;
@@ -180,7 +181,7 @@ export class Evidence {
   }
 
   /** Takes a trace of a search that goes on. */
-  addTrace({ name, trace, isShortest }: EarlyTrace, by: AttemptRow): void {
+  addTrace({ name, trace, isShortest }: EarlyTrace, by: SearchKind): void {
     const property = this.#model.properties[name]!;
     const verdict = verdictOn(property, true, { complete: false, bounded: false });
     const { kind, says, source, expected } = this.resultOf(name);
@@ -199,9 +200,9 @@ export class Evidence {
   }
 
   /** Takes all that a search has decided by its end. */
-  addOutcome(outcome: SearchOutcome, by: AttemptRow): void {
+  addOutcome(outcome: SearchOutcome, by: SearchKind): void {
     const { properties, ending, traces, knownSteps } = outcome;
-    this.#ended.push({ outcome, row: by });
+    this.#ended.push({ outcome, kind: by });
     for (const result of properties) {
       const isLeft =
         result.verdict === 'unknown' && (ending !== 'complete' || this.#isLeft(result, by));
@@ -213,9 +214,11 @@ export class Evidence {
   }
 
   /** Whether another search may decide what a complete one hasn't. Otherwise the model is the reason, such as its constraint. */
-  #isLeft({ name, why }: PropertyResult, by: AttemptRow): boolean {
-    if (why?.startsWith('the symbolic search') === true) return true;
-    return !by.decides(this.#model.properties[name]!);
+  #isLeft(result: PropertyResult, by: SearchKind): boolean {
+    // Diagrams follow fewer states beyond the constraint than an explicit search does.
+    const isTooMany =
+      by.name === 'symbolic' && hasTrait(result, 'needsGoalSearch') && !result.cutOff;
+    return isTooMany || !by.decides(this.#model.properties[result.name]!);
   }
 
   /** The first decision stands, unless the new one has a better trace, or needs no bound. */
@@ -224,12 +227,14 @@ export class Evidence {
     const known = this.#decisions.get(name);
     const isBetter =
       trace !== undefined &&
-      (known?.result.trace === undefined || (decision.isShortest && !known.isShortest));
+      (known?.result.trace === undefined ||
+        (!known.isShortest &&
+          (decision.isShortest || trace.steps.length < known.result.trace.steps.length)));
     const isExact = known?.result.copiesMax !== undefined && decision.result.verdict === 'holds';
     if (known === undefined || isBetter || isExact) this.#decisions.set(name, decision);
   }
 
-  /** Frees the states of the attempts that have ended, because others need the memory. A limit on states has left enough. */
+  /** Frees the states of the searches that have ended, because others need the memory. A limit on states has left enough. */
   freeStates(needsCoverage: boolean): void {
     for (const ended of this.#ended) {
       const { outcome } = ended;
@@ -244,13 +249,13 @@ export class Evidence {
     }
   }
 
-  /** The outcome of all attempts together, with the counts of the one that has come furthest. */
-  outcomeOf({ entrants }: TimeTrack, ending: SearchOutcome['ending']): SearchOutcome {
-    const explicit = this.#ended.filter(({ row }) => row.stateCost !== undefined);
+  /** The outcome of all searches together, with the counts of the one that has come furthest. */
+  outcomeOf({ members }: Portfolio, ending: SearchOutcome['ending']): SearchOutcome {
+    const explicit = this.#ended.filter(({ kind }) => kind.stateCost !== undefined);
     const cut = explicit.find((one) => one.outcome.ending === ending) ?? explicit[0];
     const main =
       (this.final?.isExplored ? this.final : this.explored) ?? this.final ?? cut!.outcome;
-    if (entrants.length === 1) return { ...main, ending };
+    if (members.length === 1) return { ...main, ending };
     const names = Object.keys(this.#model.properties);
     const decisions = names.flatMap((name) => this.#decisions.get(name) ?? []);
     const properties = names.map((name) => {
@@ -275,12 +280,12 @@ export class Evidence {
       })),
       traces: decisions.every(({ isShortest }) => isShortest) ? 'shortest' : 'as found',
       searches: searchNames.flatMap((name) => {
-        const entrant = entrants.find(({ row }) => row.name === name);
-        return entrant === undefined
+        const member = members.find(({ kind }) => kind.name === name);
+        return member === undefined
           ? []
           : reportOf(
-              entrant,
-              decisions.filter(({ by }) => by === entrant.row),
+              member,
+              decisions.filter(({ by }) => by === member.kind),
             );
       }),
     };
@@ -288,12 +293,12 @@ export class Evidence {
 }
 
 function reportOf(
-  { row, standing: { states, unsuited }, refusal }: Entrant,
+  { kind, standing: { states, unsuited }, refusal }: Member,
   own: readonly Decision[],
 ): SearchReport | [] {
   if (states === 0 && (refusal ?? unsuited) === undefined) return [];
   return {
-    name: row.name,
+    name: kind.name,
     states,
     ...(unsuited !== undefined && { unsuited }),
     ...(refusal !== undefined && { refusal }),
@@ -302,7 +307,7 @@ function reportOf(
   };
 }
 
-function deliversObsolete(property: PropertyResult, by: AttemptRow): boolean {
+function deliversObsolete(property: PropertyResult, by: SearchKind): boolean {
   return hasTrait(property, 'readsDeadlocks') && by.dropsObsolete === true;
 }
 

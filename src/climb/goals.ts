@@ -1,0 +1,135 @@
+import { acceptsLasso, sureStates } from '../engine/explore/liveness/find-lasso.ts';
+import { AutomatonMoves } from '../engine/explore/liveness/product.ts';
+import { packedState, type SystemStep } from '../engine/system/steps.ts';
+import type { System } from '../engine/system/system.ts';
+import { ActionClasses } from '../engine/verdict/fairness.ts';
+import type { CompiledLiveness } from '../engine/verdict/liveness.ts';
+import { compileLiveness } from '../engine/verdict/property-kinds.ts';
+import { getOrMake } from '../maps.ts';
+import { hasTrait } from '../protocol/property-scopes.ts';
+
+/** How long a run has waited for a goal. A *fair round* is over when each fair action of its start was taken or disabled. */
+export interface Wait {
+  readonly goal: Goal;
+  readonly rounds: number;
+  /** The states of the automaton on the paths that have waited since the beginning. */
+  readonly places: readonly number[];
+  /** Those of them whose path has passed an accepting state in this round. */
+  readonly accepted: readonly number[];
+  /** The fair classes that this round still has to take. */
+  readonly owed: readonly number[];
+  /** For each strongly fair class, the round since which it was passed over. */
+  readonly passedOver: ReadonlyMap<number, number>;
+}
+
+/** The liveness properties of a system that a single run can violate. */
+export function goalsOf(system: System): readonly Goal[] {
+  return Object.entries(system.stateSlots.model.properties).flatMap(([name, property]) =>
+    hasTrait(property, 'hasLasso')
+      ? new Goal(system, name, compileLiveness(system, name, property))
+      : [],
+  );
+}
+
+/** A wait forgets the oldest classes beyond this number. They are mostly messages that no longer exist. */
+const passedOverMax = 64;
+
+/** Follows the automaton of a liveness property along runs. A run waits while the automaton keeps passing accepting states. */
+export class Goal {
+  readonly name: string;
+  readonly fair: ActionClasses;
+  readonly #system: System;
+  readonly #property: CompiledLiveness;
+  readonly #moves: AutomatonMoves;
+  readonly #isSure: readonly boolean[];
+  readonly #acceptsStay = new Map<string, boolean>();
+
+  constructor(system: System, name: string, property: CompiledLiveness) {
+    this.name = name;
+    this.fair = new ActionClasses(system, property.fairness);
+    this.#system = system;
+    this.#property = property;
+    this.#moves = new AutomatonMoves(property.violations);
+    this.#isSure = sureStates(property.violations);
+  }
+
+  /** The states of the automaton after it has read one more state. `places` is undefined before the first one. */
+  placesAfter(places: readonly number[] | undefined, words: Int32Array): readonly number[] {
+    const before = places ?? this.#property.violations.initial;
+    if (before.length === 0) return before;
+    const moves = this.#moves.after(this.#property.read(words, 0));
+    if (before.length === 1) return moves[before[0]!]!;
+    return [...new Set(before.flatMap((place) => moves[place]!))];
+  }
+
+  /** Whether the property is violated however the run goes on. */
+  isLost(places: readonly number[]): boolean {
+    return places.some((place) => this.#isSure[place]);
+  }
+
+  /** Whether fairness lets a run stay in a state forever, and the property is then violated. */
+  mayStayWithout(
+    places: readonly number[],
+    slots: Int32Array,
+    steps: readonly SystemStep[],
+  ): boolean {
+    if (places.length === 0 || this.#demanded(slots, steps).size > 0) return false;
+    const { violations, read } = this.#property;
+    const label = read(packedState(this.#system, slots), 0);
+    return getOrMake(this.#acceptsStay, `${label} ${places.join()}`, () =>
+      acceptsLasso({ ...violations, initial: places }, [label], 0),
+    );
+  }
+
+  /** The wait that begins in a state. Undefined if the run doesn't wait there. */
+  waitAt(all: readonly number[]): Wait | undefined {
+    const places = this.#accepting(all);
+    if (places.length === 0) return undefined;
+    return { goal: this, rounds: 0, places, accepted: [], owed: [], passedOver: new Map() };
+  }
+
+  /** A wait in a state with these steps. A new round owes all fair classes, and a weak class that is disabled is no longer owed. */
+  waitAmong(wait: Wait, slots: Int32Array, steps: readonly SystemStep[]): Wait {
+    const { isStrong } = this.fair;
+    const enabled = this.#demanded(slots, steps);
+    const passedOver = new Map([...wait.passedOver].slice(-passedOverMax));
+    const owed = new Set(wait.owed.length === 0 ? enabled : wait.owed);
+    for (const one of enabled)
+      if (isStrong[one]! && getOrMake(passedOver, one, () => wait.rounds) < wait.rounds) {
+        // Once a strong class comes back in a later round, disabling it no longer helps.
+        passedOver.set(one, -1);
+        owed.add(one);
+      }
+    const isOwed = (one: number) => enabled.has(one) || passedOver.get(one) === -1;
+    return { ...wait, owed: [...owed].filter(isOwed), passedOver };
+  }
+
+  /** The result of {@link waitAmong} after one of the steps. Undefined if that step reaches the goal. */
+  waitAfter(wait: Wait, { id, slots }: SystemStep): Wait | undefined {
+    const words = packedState(this.#system, slots);
+    const places = this.placesAfter(wait.places, words);
+    if (places.length === 0) return undefined;
+    const accepted = [
+      ...new Set([...this.placesAfter(wait.accepted, words), ...this.#accepting(places)]),
+    ];
+    const served = this.fair.served(id);
+    const owed = wait.owed.filter((one) => !served.includes(one));
+    const passedOver = new Map([...wait.passedOver].filter(([one]) => !served.includes(one)));
+    return owed.length > 0 || accepted.length === 0
+      ? { goal: this, rounds: wait.rounds, places, accepted, owed, passedOver }
+      : { goal: this, rounds: wait.rounds + 1, places: accepted, accepted: [], owed, passedOver };
+  }
+
+  #accepting(places: readonly number[]): readonly number[] {
+    return places.filter((place) => this.#property.violations.accepting[place]);
+  }
+
+  /** The enabled fair classes, without those that a run can take without a change. */
+  #demanded(slots: Int32Array, steps: readonly SystemStep[]): ReadonlySet<number> {
+    const classes = new Set<number>();
+    for (const { id } of steps) for (const one of this.fair.of(id)) classes.add(one);
+    for (const step of steps)
+      if (step.slots === slots) for (const one of this.fair.served(step.id)) classes.delete(one);
+    return classes;
+  }
+}

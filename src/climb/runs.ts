@@ -1,0 +1,328 @@
+import { Checker } from '../engine/explore/checks.ts';
+import { pathTo } from '../engine/explore/graph-search.ts';
+import {
+  expandSlots,
+  sameSlots,
+  slotsAt,
+  Successors,
+} from '../engine/explore/transition-system.ts';
+import { judges } from '../engine/refinement.ts';
+import { actionShape, actionType, type Action } from '../engine/system/action.ts';
+import { compileStatePredicate } from '../engine/system/predicate.ts';
+import { initialStates, packedState, slotsNow, type SystemStep } from '../engine/system/steps.ts';
+import { System } from '../engine/system/system.ts';
+import { constraintOf } from '../engine/system/time/horizon.ts';
+import {
+  checkOf,
+  safetyOf,
+  testPathEnd,
+  violatingCycle,
+} from '../engine/verdict/property-kinds.ts';
+import { countedEventsOf, countsToward } from '../engine/verdict/run-bound.ts';
+import { traceAlong, type Trace, type TraceCycle } from '../engine/verdict/trace.ts';
+import { FaultlineError } from '../errors.ts';
+import { hasClocks, type Model } from '../protocol/model.ts';
+import { combinedHash, hashText } from '../random.ts';
+import { goalsOf, type Goal, type Wait } from './goals.ts';
+import { Measures, type Measure } from './measures.ts';
+
+/** A run, given by its last state. Runs share their beginnings. */
+export interface Run {
+  readonly slots: Int32Array;
+  readonly before: Run | undefined;
+  /** The number of its last action. */
+  readonly action: number;
+  readonly length: number;
+  /** The number of its timeouts and stimuli. */
+  readonly events: number;
+  /** Whether it has left the constraint or the user's bound. Only a wait for a goal is followed there. */
+  readonly isOutside: boolean;
+  /** For each goal, the states of its automaton. */
+  readonly places: readonly (readonly number[])[];
+  readonly handicap: Handicap | undefined;
+  /** For each measure, how often it has fallen since it last rose. */
+  falls: ReadonlyMap<Measure, number>;
+  wait: Wait | undefined;
+}
+
+/** What sets a run apart from those in which all goes well: it has spent a fault, or holds some steps back. */
+export interface Handicap {
+  /** Runs compete for records only with those whose handicap has the same name. */
+  readonly name: string;
+  /** The state in which it began. Records count from there. */
+  readonly since: Int32Array;
+  readonly isHeld?: (step: SystemStep) => boolean;
+  /** The handicap once the held steps are released. */
+  readonly released?: Handicap | undefined;
+}
+
+/** A counterexample or witness of a property, by name, or an error in the spec. */
+export interface ClimbFinding {
+  readonly about: string | FaultlineError;
+  /** Takes time, because the run may have many thousand steps. */
+  readonly trace: () => Trace;
+}
+
+/** Hashes of an action. */
+export interface ActionHashes {
+  /** Without its data. */
+  readonly type: number;
+  /** Without the numbers in its data. */
+  readonly shape: number;
+}
+
+/** No run goes on from a state with more values. A list that doubles would fill the memory. */
+export const sizeMax = 50_000;
+
+/** The directory of the tables grows with the messages times the local states, although a long run passes each only once. */
+const directoryBytesMax = 2 ** 24;
+
+/** Extends runs by single steps, and checks the properties in every step that they could take. */
+export class Runs {
+  readonly system: System;
+  readonly measures: Measures;
+  readonly goals: readonly Goal[];
+  /** The first finding about each property, and the first error. */
+  readonly findings: ClimbFinding[] = [];
+  stepCount = 0;
+  #successorCount = 0;
+  readonly #model: Model;
+  readonly #eventsMax: number;
+  readonly #names: readonly string[];
+  readonly #checker: Checker;
+  readonly #isInside: ((words: Int32Array, offset: number) => boolean) | undefined;
+  readonly #sink = new Successors();
+  readonly #hashes: ActionHashes[] = [];
+  readonly #found = new Set<string | typeof FaultlineError>();
+  /** The kinds of states in which only the clock advances, and that were tested with aging times. */
+  readonly #quietKinds = new Set<number>();
+
+  constructor(model: Model, eventsMax = Infinity) {
+    this.#model = model;
+    this.#eventsMax = eventsMax;
+    // The search repeats the first steps to see that they are pure. A run only adds its sample.
+    const system = (this.system = new System(model, { recheckFirst: 0 }));
+    const [constraint, safety] = [constraintOf(model), safetyOf(model)];
+    this.measures = new Measures(system.stateSlots);
+    this.goals = goalsOf(system);
+    this.#names = safety.map(([name]) => name);
+    this.#checker = new Checker(safety.map((entry) => checkOf(system, entry, judges)));
+    this.#isInside = constraint && compileStatePredicate(system, 'constraint', constraint);
+  }
+
+  /** About the microseconds that it has taken. */
+  get work(): number {
+    const { localSteps, computed, stateSlots } = this.system;
+    const { piledItems, queueFaults } = stateSlots.inboxes.sizes;
+    const calls = stateSlots.queries.reduce((sum, { runCount }) => sum + runCount, 0);
+    return (
+      50 * localSteps +
+      20 * calls +
+      10 * computed +
+      6 * this.stepCount +
+      this.#successorCount +
+      0.5 * this.measures.visited +
+      0.2 * piledItems +
+      3 * queueFaults
+    );
+  }
+
+  /** The runs without a step, in the order of the initial states. */
+  starts(): readonly (Run | undefined)[] {
+    return initialStates(this.system).map((slots) => this.extend(undefined, { id: -1, slots }));
+  }
+
+  /** A run with one more step. Undefined if a property throws an error there. */
+  extend(
+    before: Run | undefined,
+    { id, slots }: Pick<SystemStep, 'id' | 'slots'>,
+    handicap = before?.handicap,
+  ): Run | undefined {
+    const words = packedState(this.system, slots);
+    const events = before === undefined ? 0 : before.events + Number(this.#isEvent(id));
+    try {
+      return {
+        slots,
+        before,
+        action: id,
+        length: (before?.length ?? -1) + 1,
+        events,
+        isOutside:
+          before?.isOutside === true ||
+          events > this.#eventsMax ||
+          this.#isInside?.(words, 0) === false,
+        places: this.goals.map((goal, at) => goal.placesAfter(before?.places[at], words)),
+        handicap,
+        falls: before?.falls ?? new Map(),
+        wait: undefined,
+      };
+    } catch (error) {
+      this.#reportError(error, before && { ...before, before, action: id, slots });
+      return undefined;
+    }
+  }
+
+  /** The steps that a run can take, with those that change nothing. None after an error. */
+  stepsFrom(run: Run): readonly SystemStep[] {
+    const { system } = this;
+    const [sink, steps]: [Successors, SystemStep[]] = [this.#sink, []];
+    const last = () => ({
+      ...run,
+      before: run,
+      action: steps.at(-1)!.id,
+      slots: steps.at(-1)!.slots,
+    });
+    this.stepCount += 1;
+    if (this.sizeOf(run) > sizeMax) return [];
+    const { tables } = system.stateSlots;
+    if (tables.directory.byteLength > directoryBytesMax) tables.forgetResults();
+    let tested = () => run;
+    try {
+      const words = expandSlots(system, run.slots, sink);
+      const { layout } = system;
+      tested = last;
+      this.#successorCount += sink.count;
+      for (let item = 0; item < sink.count; item += 1) {
+        const [id, offset] = [sink.actions[item]!, item * layout.wordCount];
+        const slots = slotsAt(layout, sink.words, offset);
+        const isSame = sameSlots(slots, run.slots);
+        steps.push({ id, action: system.action(id), slots: isSame ? run.slots : slots });
+        if (!isSame && !run.isOutside) this.#checkStep(words, offset, last);
+      }
+      for (const id of sink.generated > sink.count
+        ? system.stutterNumbers(slotsNow(system, run.slots))
+        : [])
+        steps.push({ id, action: system.action(id), slots: run.slots });
+      tested = () => run;
+      if (!run.isOutside) this.#checkEnd(run, steps);
+      return steps;
+    } catch (error) {
+      this.#reportError(error, tested());
+      return [];
+    }
+  }
+
+  #checkStep(before: Int32Array, offset: number, end: () => Run): void {
+    const [checker, { words }] = [this.#checker, this.#sink];
+    for (const check of checker.find('step', before, 0, words, offset)) this.#close(check, end());
+    for (const check of checker.find('state', words, offset)) this.#close(check, end());
+  }
+
+  /** Checks whether a run may end here: in a deadlock, or while it waits for a goal. */
+  #checkEnd(run: Run, all: readonly SystemStep[]): void {
+    const { system } = this;
+    const steps = this.#isNewlyQuiet(run, all)
+      ? all.filter(({ action }) => action.kind !== 'tick')
+      : all;
+    for (const [at, goal] of this.goals.entries()) {
+      if (this.hasFound(goal.name)) continue;
+      if (goal.isLost(run.places[at]!)) this.report(goal.name, run);
+      else if (goal.mayStayWithout(run.places[at]!, run.slots, steps))
+        this.checkCycle(goal, run, run.length);
+    }
+    if (steps.some(({ id }) => system.roleOf(id) === 'progress')) return;
+    for (const check of this.#checker.find('deadlock', packedState(system, run.slots), 0)) {
+      const name = this.#names[check]!;
+      const isShown = testPathEnd(system, name, this.#model.properties[name]!, judges);
+      const path = hasClocks(this.#model) ? pathTo(run) : [run];
+      if (isShown(path.map(({ slots }) => slots))) this.#close(check, run);
+    }
+  }
+
+  /** A clock that advances makes each tick a change. Only a costly test with aging times tells whether anything else will happen. */
+  #isNewlyQuiet(run: Run, steps: readonly SystemStep[]): boolean {
+    if (!hasClocks(this.#model) || steps.some(({ action }) => action.kind === 'deliver'))
+      return false;
+    const { stateSlots } = this.system;
+    const hasTimer = stateSlots.processes.some((process, slot) => {
+      const { alive, state } = process.local(stateSlots.pair(slot, run.slots[slot]!).local);
+      return alive && state.timers.length > 0;
+    });
+    const kind = steps.reduce(
+      (sum, { id }) => combinedHash(sum, this.hashesOf(id).type),
+      this.kindOf(run),
+    );
+    return !hasTimer && this.#quietKinds.size < this.#quietKinds.add(kind).size;
+  }
+
+  /** Reports a run if it violates a goal by repeating its steps from `cycleStart` on. */
+  checkCycle({ name }: Goal, run: Run, cycleStart: number): void {
+    const lasso = { ...this.#pathOf(run), cycleStart };
+    const cycle = violatingCycle(this.system, name, this.#model.properties[name]!, lasso);
+    this.#successorCount += run.length;
+    if (cycle !== undefined) this.report(name, run, cycle);
+  }
+
+  #close(check: number, end: Run): void {
+    this.#checker.close(check);
+    this.report(this.#names[check]!, end);
+  }
+
+  #reportError(error: unknown, end: Run | undefined): void {
+    if (!(error instanceof FaultlineError)) throw error;
+    if (end?.isOutside === false) this.report(error, end);
+  }
+
+  report(about: ClimbFinding['about'], end: Run, cycle?: TraceCycle): void {
+    const key = typeof about === 'string' ? about : FaultlineError;
+    if (this.#found.has(key)) return;
+    this.#found.add(key);
+    this.findings.push({ about, trace: () => ({ ...this.traceOf(end), ...(cycle && { cycle }) }) });
+  }
+
+  hasFound(name: string): boolean {
+    return this.#found.has(name);
+  }
+
+  traceOf(run: Run): Trace {
+    const { path, actions } = this.#pathOf(run);
+    return traceAlong(this.#model, this.system, path, actions);
+  }
+
+  #pathOf(run: Run): { path: readonly Int32Array[]; actions: readonly Action[] } {
+    const runs = pathTo(run);
+    return {
+      path: runs.map(({ slots }) => slots),
+      actions: runs.slice(1).map(({ action }) => this.system.action(action)),
+    };
+  }
+
+  #isEvent(id: number): boolean {
+    return countsToward(countedEventsOf(this.#model), this.system.action(id).kind);
+  }
+
+  hashesOf(id: number): ActionHashes {
+    return (this.#hashes[id] ??= {
+      type: hashText(actionType(this.system.action(id))),
+      shape: hashText(actionShape(this.system.action(id))),
+    });
+  }
+
+  /** A hash that is the same for states that differ only in their numbers. */
+  kindOf({ slots, places }: Run): number {
+    let kind = 0;
+    for (let slot = 0; slot < slots.length; slot += 1) {
+      const own =
+        this.measures.dataIn(slots, slot).kind ^ this.measures.messagesIn(slots, slot).kind;
+      if (own !== 0) kind = combinedHash(kind + slot, own);
+    }
+    for (const some of places) for (const place of some) kind = combinedHash(kind, place);
+    return kind;
+  }
+
+  /** The number of values and messages in the last state. */
+  sizeOf(run: Run): number {
+    let size = this.inFlight(run);
+    for (let slot = 0; slot < run.slots.length; slot += 1)
+      size += this.measures.dataIn(run.slots, slot).size;
+    return size;
+  }
+
+  /** The number of messages in the last state. */
+  inFlight({ slots }: Run): number {
+    let count = 0;
+    for (let slot = 0; slot < slots.length; slot += 1)
+      count += this.measures.messagesIn(slots, slot).size;
+    return count;
+  }
+}

@@ -1,0 +1,179 @@
+import type { SystemStep } from '../engine/system/steps.ts';
+import { handledEvent } from '../engine/verdict/trace.ts';
+import { drawFraction, type Random } from '../random.ts';
+import type { Wait } from './goals.ts';
+import type { Handicap, Run, Runs } from './runs.ts';
+
+/** How a short run chooses its steps. */
+export interface Tactic {
+  /** Gives each type of action its weight. */
+  readonly seed: number;
+  /** The chance of a fault in each step. */
+  readonly faults: number;
+  /** Whether it delivers messages first when many are in flight. */
+  readonly isTidy: boolean;
+  /** The shapes of the actions to repeat, as far as they are enabled. */
+  readonly script: readonly number[];
+  /** The next index in the script. */
+  position: number;
+}
+
+/** With more messages in flight, a tidy run delivers some. Each of them makes every step slower. */
+const inFlightPerProcess = 4;
+
+/**
+ * Takes random steps. Each tactic avoids some types of actions, because one action, such as a success, can undo a long streak.
+ *
+ * Source: Groce et al., "Swarm Testing", ISSTA 2012.
+ */
+export class Tactics {
+  readonly #runs: Runs;
+  readonly #random: Random;
+
+  constructor(runs: Runs, random: Random) {
+    this.#runs = runs;
+    this.#random = random;
+  }
+
+  random(faults: number, script: readonly number[] = []): Tactic {
+    const isTidy = this.#random.fraction() < 0.75;
+    return { seed: this.#random.next(), faults, isTidy, script, position: 0 };
+  }
+
+  /** Repeats the steps since a run was last in a state of the same kind, or some of them. That keeps up a streak of bad timing. */
+  repeating(end: Run, stepsMax: number): Tactic {
+    const [runs, random] = [this.#runs, this.#random];
+    const kind = runs.kindOf(end);
+    const shapes: number[] = [];
+    for (let run = end; run.before !== undefined && shapes.length < stepsMax; run = run.before) {
+      shapes.push(runs.hashesOf(run.action).shape);
+      const isLike = run.before.length > 0 && runs.hashesOf(run.before.action).shape === shapes[0];
+      if (isLike && random.fraction() < (runs.kindOf(run.before) === kind ? 0.8 : 0.4)) break;
+    }
+    const skipped = shapes[1 + Math.floor(random.fraction() * 2 * shapes.length)];
+    return this.random(0, shapes.filter((shape) => shape !== skipped).reverse());
+  }
+
+  /**
+   * Extends a run by one of its steps. A run that waits avoids its goal. Undefined if no step is left.
+   *
+   * @param maySpend - Whether it may take a fault that has a budget.
+   */
+  step(run: Run, all: readonly SystemStep[], tactic: Tactic, maySpend: boolean): Run | undefined {
+    const wait = run.wait?.goal.waitAmong(run.wait, run.slots, all);
+    const steps = all.filter(
+      (step) =>
+        step.slots !== run.slots &&
+        run.handicap?.isHeld?.(step) !== true &&
+        (maySpend || !this.#spends(run, step)),
+    );
+    while (steps.length > 0) {
+      const step = this.#choose(run, steps, tactic, wait);
+      const next = this.take(run, step);
+      if (wait === undefined && next?.isOutside === false) return next;
+      // Beyond the user's bounds, only what has to happen may prolong a wait.
+      if (wait && next && (!next.isOutside || wait.goal.fair.of(step.id).length > 0)) {
+        next.wait = wait.goal.waitAfter(wait, step);
+        if (next.wait !== undefined) return next;
+      }
+      steps.splice(steps.indexOf(step), 1);
+    }
+    return undefined;
+  }
+
+  /** Extends a run by a step. Its first fault with a budget becomes its handicap. */
+  take(run: Run, step: SystemStep): Run | undefined {
+    if (run.handicap !== undefined || !this.#spends(run, step)) return this.#runs.extend(run, step);
+    const name = `${step.action.kind} ${this.#roleIn(step)}`;
+    return this.#runs.extend(run, step, { name, since: step.slots });
+  }
+
+  /** A run that holds back one message, one type of action, or a whole process. */
+  holding(run: Run): Run | undefined {
+    const runs = this.#runs;
+    const steps = runs.stepsFrom(run).filter(({ id }) => runs.system.processOf(id) !== undefined);
+    const held = steps[Math.floor(this.#random.fraction() * steps.length)];
+    if (held === undefined) return undefined;
+    const { action, id } = held;
+    const hold = (what: string, isHeld: NonNullable<Handicap['isHeld']>): Run => {
+      const name = `${what} at ${this.#roleIn(held)}${run.handicap ? ' after a fault' : ''}`;
+      return { ...run, handicap: { name, since: run.slots, isHeld, released: run.handicap } };
+    };
+    const process = runs.system.processOf(id);
+    if (this.#random.fraction() < 0.25)
+      return hold('all', (step) => runs.system.processOf(step.id) === process);
+    if (action.kind === 'deliver')
+      return hold(action.message.type, (step) => step.action === action);
+    return hold(
+      handledEvent(action)?.type ?? action.kind,
+      (step) => runs.hashesOf(step.id).type === runs.hashesOf(id).type,
+    );
+  }
+
+  #roleIn({ action }: SystemStep): string | undefined {
+    const { processes } = this.#runs.system.stateSlots.model;
+    return processes.find(({ id }) => 'process' in action && id === action.process)?.role;
+  }
+
+  /** The environment's slot counts the faults that have a budget. */
+  #spends({ slots }: Run, step: SystemStep): boolean {
+    const { system } = this.#runs;
+    const slot = system.stateSlots.environmentSlot;
+    return system.roleOf(step.id) === 'fault' && step.slots[slot] !== slots[slot];
+  }
+
+  #choose(run: Run, steps: readonly SystemStep[], tactic: Tactic, wait?: Wait): SystemStep {
+    const [runs, random] = [this.#runs, this.#random];
+    const among = (isWanted: (step: SystemStep) => boolean) =>
+      this.#draw(steps.filter(isWanted), tactic);
+    const crowd = inFlightPerProcess * runs.system.stateSlots.processes.length;
+    const isFault = ({ id }: SystemStep) => runs.system.roleOf(id) === 'fault';
+    const isOwed = ({ id }: SystemStep) =>
+      wait!.goal.fair.of(id).some((one) => wait!.owed.includes(one));
+    // Behind a queue that keeps growing, a short wait would look endless.
+    const isCrowded = (tactic.isTidy || wait !== undefined) && runs.inFlight(run) > crowd;
+    return (
+      (random.fraction() < tactic.faults ? among(isFault) : undefined) ??
+      (isCrowded ? among(({ action }) => action.kind === 'deliver') : undefined) ??
+      this.#scripted(steps, tactic) ??
+      (wait && random.fraction() < drawFraction(tactic.seed, 0) ? among(isOwed) : undefined) ??
+      among((step) => !isFault(step)) ??
+      among(isFault)!
+    );
+  }
+
+  #scripted(steps: readonly SystemStep[], tactic: Tactic): SystemStep | undefined {
+    const { script } = tactic;
+    for (let tries = 0; tries < script.length; tries += 1) {
+      const shape = script[tactic.position % script.length];
+      tactic.position += 1;
+      const alike = steps.filter(({ id }) => this.#runs.hashesOf(id).shape === shape);
+      if (alike.length > 0) return alike.at(tactic.seed % 2 === 0 ? 0 : -1);
+    }
+    return undefined;
+  }
+
+  #draw(steps: readonly SystemStep[], { seed }: Tactic): SystemStep | undefined {
+    if (steps.length < 2) return steps[0];
+    let chosen: SystemStep | undefined;
+    let total = 0;
+    for (const step of steps) {
+      const { type, shape } = this.#runs.hashesOf(step.id);
+      const chance = drawFraction(seed, type);
+      const isMessage = step.action.kind === 'deliver';
+      const isAvoided = chance < (isMessage ? 0.1 : 0.25);
+      const weight = isAvoided
+        ? 1e-3
+        : (isMessage ? 4 : 1) * 10 ** (chance + drawFraction(seed, shape));
+      total += weight;
+      if (this.#random.fraction() * total < weight) chosen = step;
+    }
+    return chosen;
+  }
+}
+
+/** A run that holds nothing back, and follows no wait. */
+export function released(run: Run): Run {
+  const { handicap } = run;
+  return { ...run, wait: undefined, handicap: handicap?.isHeld ? handicap.released : handicap };
+}

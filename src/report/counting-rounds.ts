@@ -1,0 +1,93 @@
+import { actionType, roleOf } from '../engine/system/action.ts';
+import {
+  changesBetween,
+  type Change,
+  type Trace,
+  type TraceStep,
+} from '../engine/verdict/trace.ts';
+import { groupedBy } from '../maps.ts';
+import { isObject } from '../protocol/records.ts';
+import type { Fold } from './idle-rounds.ts';
+import { counted, onOneLine } from './text-layout.ts';
+import { valueText } from './value-text.ts';
+
+/** A step is routine if a trace has this many like it. In a short bug of order, each id matters. */
+const repeatsMin = 8;
+/** A fold has at least this many rows. The last steps of a trace are always shown. */
+const [rowsMin, lastStepsShown] = [10, 2];
+
+/**
+ * Finds the rounds that differ only in their ids and counts, such as the hundred writes before a snapshot.
+ *
+ * @param roundStart - The number of steps before the round of a livelock, which is never folded.
+ * @param idle - The folds without effect. Their steps don't count.
+ */
+export function countingFolds(
+  trace: Trace,
+  roundStart: number | undefined,
+  idle: readonly Fold[],
+): readonly Fold[] {
+  const { steps, cycle } = trace;
+  const keys = steps.map(stepShape);
+  const isRow = steps.map(({ action }) => action.kind !== 'tick');
+  for (const { from, until } of idle) isRow.fill(false, from - 1, until);
+  const places = groupedBy(
+    [...keys.keys()].filter((at) => isRow[at]),
+    (at) => keys[at],
+  );
+  const end = Math.min(roundStart ?? cycle?.start ?? Infinity, steps.length) - lastStepsShown;
+  const folds: Fold[] = [];
+  for (let [first, at] = [0, 0]; at <= end; at += 1) {
+    const alike = places.get(keys[at]) ?? [];
+    const isQuiet = !isRow[at] && roleOf(steps[at]!.action) !== 'fault';
+    if (at < end && (isQuiet || (alike.length >= repeatsMin && alike[0] !== at))) continue;
+    if (isRow.slice(first, at).filter(Boolean).length >= rowsMin)
+      folds.push({ from: first + 1, until: at, text: foldText(trace, first, at) });
+    first = at + 1;
+  }
+  return folds;
+}
+
+/** The same for steps that change the same fields in the same direction, and send the same types of messages. */
+function stepShape({ action, changes }: TraceStep): string {
+  const shapes = changes.map((change) => {
+    if ('message' in change) return `${change.kind} ${change.message.type} ${change.message.to}`;
+    if (change.kind === 'process' && change.field === 'ticks') return '';
+    if (!isOfContext(change)) return JSON.stringify(change.after);
+    const [before, after] = [amountOf(change.before), amountOf(change.after)];
+    return after === undefined ? '' : `${change.field} ${Math.sign(after - (before ?? 0))}`;
+  });
+  return [actionType(action), ...new Set(shapes.filter(Boolean))].join();
+}
+
+function isOfContext(
+  change: Change,
+): change is Change & { readonly kind: 'process'; readonly field: `context.${string}` } {
+  return change.kind === 'process' && change.field.startsWith('context.');
+}
+
+/** A number, or the number of items. */
+function amountOf(value: unknown): number | undefined {
+  if (typeof value === 'number') return value;
+  return isObject(value) ? Object.keys(value).length : undefined;
+}
+
+/** A longer value is given by its number of items. */
+const valueWidthMax = 60;
+
+/** `294 steps repeat, until client has sent=99; store has log=99 items`. */
+function foldText({ start, steps }: Trace, first: number, end: number): string {
+  const changes = changesBetween(steps[first - 1]?.state ?? start, steps[end - 1]!.state);
+  const owners = [...groupedBy(changes.filter(isOfContext), ({ process }) => process)].map(
+    ([id, own]) => {
+      const fields = own.map(({ field, after }) => {
+        const text = after === undefined ? 'undefined' : valueText(after);
+        const isLong = text.length > valueWidthMax && isObject(after);
+        return `${field.slice('context.'.length)}=${isLong ? counted(amountOf(after)!, 'item') : text}`;
+      });
+      return `${id} has ${fields.join(', ')}`;
+    },
+  );
+  const until = owners.length === 0 ? '' : `, until ${owners.join('; ')}`;
+  return onOneLine(`${counted(end - first, 'step')} repeat${until}`);
+}
