@@ -90,4 +90,6 @@ it('estimates the remaining states', () => {
   expect(progressText({ ...progress, remaining }, 60)).toContain('  20 000 to 100 000 left  ');
   const growing = { min: 23_456, max: Infinity };
   expect(progressText({ ...progress, remaining: growing }, 60)).toContain('  over 20 000 left  ');
+  const endless = { min: Infinity, max: Infinity };
+  expect(progressText({ ...progress, remaining: endless }, 60)).toBe(progressText(progress, 60));
 });

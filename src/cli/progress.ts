@@ -94,7 +94,9 @@ function countsText(progress: CheckProgress, seconds: number): string {
   }
   return [
     `${grouped(distinct)} distinct`,
-    ...(remaining === undefined ? [] : [remainingText(remaining)]),
+    ...(remaining !== undefined && Number.isFinite(remaining.min)
+      ? [remainingText(remaining)]
+      : []),
     `${grouped(generated)} generated`,
     `${grouped(frontier)} frontier`,
     `depth ${grouped(depth)}`,
