@@ -478,7 +478,9 @@ describe('timers', () => {
     );
     expect(() => walk(chart)).toThrow(
       `[FL212] Chart "odd", while starting, starts a timer with the invalid delay ${String(delay)}.\n` +
-        '  Fix: use a number of 0 or more as the delay.',
+        (delay === Infinity
+          ? '  Fix: cap the delay where it grows, as in Math.min(2 * delay, 30_000).'
+          : '  Fix: use a number of 0 or more as the delay.'),
     );
   });
 

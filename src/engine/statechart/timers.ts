@@ -29,7 +29,7 @@ export function withTimer(
     throw new FaultlineError(
       'FL212',
       `${placeText(place)} starts a timer with the invalid delay ${String(delay)}.`,
-      'use a number of 0 or more as the delay.',
+      delay === Infinity ? capDelayFix : 'use a number of 0 or more as the delay.',
     );
   }
   const id = timerId(raised);
@@ -57,3 +57,7 @@ function duplicateTimer(place: Place, type: string): FaultlineError {
     `give it an id, and cancel it first: [cancel('${type}'), raise({ type: '${type}' }, { delay, id: '${type}' })].`,
   );
 }
+
+/** The fix for a delay that is too long to check. */
+export const capDelayFix =
+  'cap the delay where it grows, as in Math.min(2 * delay, 30_000). To wait forever, start no timer.';

@@ -156,6 +156,12 @@ describe('ProcessTable', () => {
       expect([remaining(table, fast), remaining(table, slow)]).toEqual([[3], [5]]);
     });
 
+    it('refuses a delay with too many ticks to count down', () => {
+      expect(() => tableOf({ timeouts: 'timed', tick: 2 ** -60 }).start(0)).toThrow(
+        /FL212.*too long to count in ticks.*\n {2}Fix: cap the delay/,
+      );
+    });
+
     it("refuses a delay that isn't a whole number of ticks", () => {
       expect(() => tableOf({ timeouts: 'timed', tick: 2 }).start(0)).toThrow(
         expect.objectContaining({

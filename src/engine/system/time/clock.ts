@@ -1,4 +1,5 @@
 import { FaultlineError } from '../../../errors.ts';
+import { capDelayFix } from '../../statechart/timers.ts';
 import { canFail, type Time } from '../../../protocol/faults.ts';
 import { hasClocks, type Model } from '../../../protocol/model.ts';
 import { timerNameEnd } from '../../statechart/chart.ts';
@@ -157,14 +158,23 @@ export function aheadOf({ gained, lost, reading }: Clock): number {
 /**
  * The duration of a timer in ticks.
  *
- * @throws FaultlineError `FL213` when the delay is not a whole number of ticks.
+ * @throws FaultlineError `FL213` when the delay is not a whole number of ticks, `FL212` when it is 2^53 ticks or more.
  */
 export function ticksOf({ id, delay }: Timer, { tick = 1 }: Time): number {
   const ticks = delay / tick;
+  const subject = () => `The timer "${id.split(timerNameEnd, 1)[0]!}" has the delay ${delay}`;
+  // A tick would leave such a number unchanged, so the timer would never fire.
+  if (ticks > Number.MAX_SAFE_INTEGER) {
+    throw new FaultlineError(
+      'FL212',
+      `${subject()}, which is too long to count in ticks of ${tick}.`,
+      capDelayFix,
+    );
+  }
   if (Number.isInteger(ticks)) return ticks;
   throw new FaultlineError(
     'FL213',
-    `The timer "${id.split(timerNameEnd, 1)[0]!}" has the delay ${delay}, which is not a whole number of ticks of ${tick}.`,
+    `${subject()}, which is not a whole number of ticks of ${tick}.`,
     'choose a time.tick that divides the delays of all charts.',
   );
 }
