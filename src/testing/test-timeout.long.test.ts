@@ -1,7 +1,16 @@
 /* eslint-disable no-restricted-syntax -- Concurrent tests are the subject here, and each uses its own `expect`. */
 import { spawnSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { beforeAll, describe, expect, it, type TestContext } from 'vitest';
+import {
+  aroundEach,
+  beforeAll,
+  beforeEach,
+  describe,
+  expect,
+  it,
+  vi,
+  type TestContext,
+} from 'vitest';
 import { currentTimeout } from './test-timeout.ts';
 
 /** Reads the timeout at the start, in a callback, and after other tests have started or ended. */
@@ -43,4 +52,42 @@ it('tells the concurrent tests of node:test apart', () => {
     });`;
   const argv = ['--import', 'tsx', '--input-type=module', '--eval', script];
   expect(spawnSync(process.execPath, argv, { encoding: 'utf8' }).stdout).toContain('pass 3');
+});
+
+describe('the time that is left', () => {
+  const timeout = 100_000;
+  let seconds = 0;
+  const spend = () => void (seconds += 3);
+  const expectSetupCounts = (test: TestContext) => {
+    spend();
+    test.expect(currentTimeout()?.leftMs).toBe(97_000);
+  };
+  beforeAll(() => {
+    const clock = vi.spyOn(process, 'uptime').mockImplementation(() => seconds);
+    return () => clock.mockRestore();
+  });
+
+  describe.each([false, true])('with slow hooks: %s', (hasHooks) => {
+    if (hasHooks) {
+      beforeEach(spend);
+      aroundEach((run) => {
+        spend();
+        return run();
+      });
+    }
+    it('excludes the setup in each repetition', { timeout, repeats: 1 }, expectSetupCounts);
+    it('starts again in a retry', { timeout, retry: 1 }, (test) => {
+      expectSetupCounts(test);
+      expect(test.task.result?.retryCount).toBe(1);
+    });
+    it('passes under fake timers, for a new copy of the module', { timeout }, async (test) => {
+      vi.useFakeTimers().resetModules();
+      test.onTestFinished(() => void vi.useRealTimers());
+      spend();
+      vi.advanceTimersByTime(50_000);
+      expect((await import('./test-timeout.ts')).currentTimeout()?.leftMs).toBe(97_000);
+    });
+    it.concurrent('excludes the setup of a concurrent test', { timeout }, expectSetupCounts);
+    it.concurrent('ignores the wait for another test', { timeout }, expectSetupCounts);
+  });
 });

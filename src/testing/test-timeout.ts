@@ -73,15 +73,25 @@ function lastArgumentFix(ms: number): string {
 }
 
 /** The time in milliseconds, even while a test fakes its timers. */
-export const realNow = performance.now.bind(performance);
-/** When each attempt of a test has first asked for its timeout. */
-const firstAsked = new WeakMap<object, { readonly attempt: unknown; readonly at: number }>();
+export const realNow = (): number => 1000 * process.uptime();
+/** With this key, all copies of this module share the times. */
+const startsKey = Symbol.for('faultline.testStarts');
+/** When each attempt of a test has started. If that is unknown, when it has first asked for its timeout. */
+const starts = ((globalThis as { [startsKey]?: WeakMap<object, Start> })[startsKey] ??= new WeakMap<
+  object,
+  Start
+>());
+
+interface Start {
+  readonly attempt: unknown;
+  readonly at: number;
+}
 
 /** A test may run several searches, which share its time. */
 function timeLeft(test: object, attempt: unknown, ms: number): number {
-  const known = firstAsked.get(test);
+  const known = starts.get(test);
   if (known !== undefined && known.attempt === attempt) return ms - (realNow() - known.at);
-  firstAsked.set(test, { attempt, at: realNow() });
+  starts.set(test, { attempt, at: realNow() });
   return ms;
 }
 
@@ -102,7 +112,9 @@ interface VitestTask {
   readonly suite?: VitestTask;
   readonly file?: VitestTask;
   readonly tasks?: readonly VitestTask[];
+  readonly context?: { readonly signal?: AbortSignal };
   readonly result?: {
+    readonly hooks?: { readonly beforeEach?: string; readonly afterEach?: string };
     readonly retryCount?: number;
     readonly repeatCount?: number;
     /** Set after the last attempt and its hooks. */
@@ -128,16 +140,62 @@ function followVitest(): VitestWorker | undefined {
   const worker = Reflect.get(globalThis, '__vitest_worker__') as VitestWorker | undefined;
   if (worker === undefined || worker[storageKey] !== undefined) return worker;
   worker[storageKey] = concurrentTask;
-  let { current } = worker;
-  return Object.defineProperty(worker, 'current', {
+  onAssignment(worker, 'current', (task) => {
+    if (task?.type === 'test' && task.result === undefined) followTimer(task);
+    if (isConcurrent(task)) concurrentTask.enterWith(task);
+    // Before Node 24, an enabled storage slows down every promise.
+    else if (task?.type === 'test') concurrentTask.disable();
+  });
+  return worker;
+}
+
+/**
+ * Notes when Vitest starts the timer of a test: in each attempt, after the `beforeEach` hooks. Hooks have their own timers.
+ *
+ * Source: `runTest`, `withTimeout` and `withCancel` in @vitest/runner 4.1.
+ */
+function followTimer(test: VitestTask): void {
+  const start = () => timeLeft(test, attemptOf(test), 0);
+  const restart = () => {
+    starts.delete(test);
+    if (!isConcurrent(test)) start();
+  };
+  onAssignment(test, 'result', (result) => {
+    onAssignment(result, 'repeatCount', restart);
+    onAssignment(result, 'hooks', (hooks) => {
+      onAssignment(hooks, 'beforeEach', restart);
+      onAssignment(hooks, 'afterEach', restart);
+    });
+  });
+  // A concurrent test may still wait for others after its hooks. Vitest listens to its signal as soon as the timer runs.
+  const signal = test.context?.signal;
+  if (signal === undefined || !isConcurrent(test)) return;
+  const listen = signal.addEventListener.bind(signal);
+  signal.addEventListener = (...given: Parameters<typeof listen>) => {
+    start();
+    listen(...given);
+  };
+}
+
+function attemptOf({ result }: VitestTask): string {
+  return `${result?.retryCount} ${result?.repeatCount}`;
+}
+
+/** Calls a function after each assignment to a property. A missing property stays hidden until the first one. */
+function onAssignment<Owner extends object, Key extends keyof Owner>(
+  owner: Owner | undefined,
+  key: Key,
+  notify: (value: Owner[Key]) => void,
+): void {
+  if (owner === undefined) return;
+  let value = owner[key];
+  Object.defineProperty(owner, key, {
     configurable: true,
-    enumerable: true,
-    get: () => current,
-    set: (task: VitestTask | undefined) => {
-      current = task;
-      if (isConcurrent(task)) concurrentTask.enterWith(task);
-      // Before Node 24, an enabled storage slows down every promise.
-      else if (task?.type === 'test') concurrentTask.disable();
+    get: () => value,
+    set: (next: Owner[Key]) => {
+      value = next;
+      Object.defineProperty(owner, key, { enumerable: true });
+      notify(next);
     },
   });
 }
@@ -173,12 +231,11 @@ function vitestTimeout(): TestTimeout | undefined {
   const test = findLongest(callers, ({ timeout }) => timeout);
   const ms = test?.timeout ?? worker?.config?.testTimeout;
   if (test === undefined || ms === undefined) return undefined;
-  const attempt = `${test.result?.retryCount} ${test.result?.repeatCount}`;
   // The versions that don't tell the timeout of a test don't enforce it after a synchronous test either.
   const isStrict = test.timeout !== undefined;
   return {
     ms,
-    leftMs: timeLeft(test, attempt, ms),
+    leftMs: timeLeft(test, attemptOf(test), ms),
     isCertain: callers.length === 1,
     isStrict,
     fix: lastArgumentFix(ms),
