@@ -9,7 +9,8 @@ import type { AsyncCheckOptions, CheckResult } from './check.ts';
 import { conclude } from './conclude.ts';
 import { explainCheck, type ExplainedCheck, type Shown } from './explain.ts';
 import { skippingHardHistories } from './hard-histories.ts';
-import type { SearchOutcome, Search } from './search.ts';
+import { heapTest } from './memory.ts';
+import { unknownCoverage, type SearchOutcome, type Search } from './search.ts';
 import { perform, wait, type Waiting } from './waiting.ts';
 
 /** What the caller of a check can do. */
@@ -67,7 +68,8 @@ function* decide(
   options: AsyncCheckOptions,
   abilities: Abilities,
 ): Waiting<CheckResult> {
-  const search = () => abilities.search(model, options);
+  const { isShortOfMemory = heapTest() } = options;
+  const search = () => abilities.search(model, { ...options, isShortOfMemory });
   let searched;
   try {
     searched = yield* watchingVariables(model, abilities, search);
@@ -77,7 +79,11 @@ function* decide(
     return yield* decide(skippingHardHistories(model, error), options, abilities);
   }
   const { outcome, variables } = searched;
-  const result = conclude(outcome, auditOutcome(outcome, options, variables), options);
+  // A result keeps the whole search in memory for its coverage. If memory is full, that leaves none for the next check.
+  const isFull =
+    outcome.ending === 'bytesMax' && (options.bytesMax ?? options.isShortOfMemory) === undefined;
+  const kept = isFull ? { ...outcome, measureCoverage: unknownCoverage } : outcome;
+  const result = conclude(kept, auditOutcome(outcome, options, variables), options);
   const revised = abilities.revise?.(result);
   if (revised === undefined) return result;
   return yield* decide(revised, options, { ...abilities, variables: undefined });

@@ -9,6 +9,7 @@ import { runPortfolios } from '../check/portfolio/scheduler.ts';
 import type { AsyncCheckOptions, CheckResult } from '../check/check.ts';
 import { searchKinds } from '../check/portfolio/search-kinds.ts';
 import { explainCheck } from '../check/explain.ts';
+import { heapTest } from '../check/memory.ts';
 import { runCheck, type Abilities } from '../check/plan.ts';
 import type { Search } from '../check/search.ts';
 import type { SearchRun } from '../engine/verdict/search-run.ts';
@@ -324,7 +325,7 @@ async function checkForPage(
   question: Question,
   options: StudyOptions,
 ) {
-  const { onProgress, signal, isPauseDue, pause, isShortOfMemory, bytesMax } = options;
+  const { onProgress, signal, isPauseDue, pause, isShortOfMemory = heapTest(), bytesMax } = options;
   const keepGoing = model.mutation === undefined;
   const limits: AsyncCheckOptions = {
     signal,

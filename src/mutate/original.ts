@@ -2,6 +2,7 @@ import type { AsyncCheckOptions } from '../check/check.ts';
 import { verdictsOf } from '../check/conclude.ts';
 import type { SearchOutcome } from '../check/search.ts';
 import { searchKinds } from '../check/portfolio/search-kinds.ts';
+import { heapTest } from '../check/memory.ts';
 import { Scheduler, type SchedulerSettings } from '../check/portfolio/scheduler.ts';
 import type { Pausable } from '../engine/explore/pausable.ts';
 import { nodesOf } from '../engine/statechart/chart.ts';
@@ -121,9 +122,12 @@ export class Original {
       ...deciders.map((one) => one.states),
     );
     const statesMax = Math.max(statesMaxLeast, symbolic ? 0 : growthMax * states);
-    this.#limits = { ...limits, statesMax: limits.statesMax ?? statesMax };
-    this.#workMax =
-      symbolic && growthMax * scheduler.portfolios.reduce((sum, { work }) => sum + work, 0);
+    this.#limits = {
+      ...limits,
+      isShortOfMemory: limits.isShortOfMemory ?? heapTest(),
+      statesMax: limits.statesMax ?? statesMax,
+    };
+    this.#workMax = symbolic && growthMax * scheduler.portfolios.reduce((sum, { work }) => sum + work, 0);
     this.#largest = Math.max(
       0,
       ...knownSteps.map(({ tables }) => new DataMeter().measure(tables).largest),
@@ -353,7 +357,7 @@ function hasRepeats({ covering, obsolete, model }: SearchResult): boolean {
 /** Runs the loop of a check, and pauses whenever that does. */
 function* search(
   model: Model,
-  { statesMax, bytesMax, isPauseDue, isShortOfMemory }: SearchLimits,
+  { statesMax, bytesMax, isPauseDue, isShortOfMemory = heapTest() }: SearchLimits,
   own: AsyncCheckOptions,
   settings: Omit<SchedulerSettings, 'kinds'>,
 ): Pausable<{ scheduler: Scheduler; outcome: SearchOutcome }, StatesFound> {

@@ -1,7 +1,5 @@
-import { totalmem } from 'node:os';
-import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import type { CheckResult } from '../../check/check.ts';
+import { availableMemory, heapTest } from '../../check/memory.ts';
 import { FaultlineError } from '../../errors.ts';
 import { exitCodes, type ExitCode } from '../../exit.ts';
 
@@ -135,19 +133,6 @@ export function exitCodeOf({ ending, verdict }: Pick<CheckResult, 'ending' | 've
   return verdict === 'unknown' ? exitCodes.unknown : exitCodes.holds;
 }
 
-/**
- * Above this share, V8 spends its time on garbage collection and finally crashes. The rest of a container's memory is
- * needed at the end of a check, to reconstruct and print the traces.
- */
-const fullShare = 0.8;
-
-/** The memory available to this process, in bytes: that of the container (cgroup v1 or v2) or the machine. */
-export function availableMemory(): number {
-  // Without a limit, this is 0 or more than the machine has.
-  const limit = process.constrainedMemory();
-  return limit > 0 ? Math.min(limit, totalmem()) : totalmem();
-}
-
 /** The rest is for XState, the tables and other programs. */
 const shareOfStates = 0.6;
 
@@ -160,50 +145,10 @@ function memoryLimit(given: CommandInput<{ memoryMax: number }>): number {
 
 /** Beyond `--memory-max`, the process may use this share of that limit, and this much for Node, the spec and garbage. */
 const overhead = { share: 0.2, bytes: 250 * 2 ** 20 };
-/** A collection of garbage takes up to a second, so it has to make this much room. */
-const collectedBytesMin = 2 ** 25;
 
 /** The limits on memory of a search. It only estimates its own memory, so that of the process is watched, too. */
 export function memoryOptions(given: CommandInput<{ memoryMax: number }>) {
   const bytesMax = memoryLimit(given);
   const allowed = given.options.memoryMax && (1 + overhead.share) * bytesMax + overhead.bytes;
   return { bytesMax, isShortOfMemory: heapTest(availableMemory(), allowed) };
-}
-
-/** The memory of the process without its garbage. The second collection waits until the first has freed its pages. */
-function memoryInUse(): number {
-  setFlagsFromString('--expose-gc');
-  runInNewContext('gc(); gc()');
-  return process.memoryUsage.rss();
-}
-
-/** From 80% of its heap on, V8 ends the process if a few collections in a row free little. */
-const fullHeapShare = 0.7;
-
-/** The heap can't grow much in this time. */
-const heapTestMs = 25;
-
-/**
- * Creates a function that reports whether memory is low: V8's heap, or all memory of the process.
- *
- * States and tables are outside the heap, but the results of XState are in it, and a context may grow forever. Together
- * they can exceed the limit of a container, which would kill the process.
- */
-export function heapTest(available = availableMemory(), allowed = Infinity): () => boolean {
-  let youngMax = 0;
-  let last = -Infinity;
-  return () => {
-    // To ask the operating system takes as long as to expand a hundred states.
-    const now = performance.now();
-    if (now < last + heapTestMs) return false;
-    last = now;
-    const resident = process.memoryUsage.rss();
-    if (resident > fullShare * available) return true;
-    if (resident > allowed && memoryInUse() > allowed - collectedBytesMin) return true;
-    const { heap_size_limit: limit, used_heap_size: used } = getHeapStatistics();
-    const young = getHeapSpaceStatistics().find(({ space_name: name }) => name === 'new_space');
-    // The limit includes young objects: both halves of their space, and half as much for large ones.
-    youngMax = Math.max(youngMax, 1.5 * (young?.space_size ?? 0));
-    return used - (young?.space_used_size ?? 0) > fullHeapShare * (limit - youngMax);
-  };
 }

@@ -1,0 +1,116 @@
+/** What this file needs from Node. It imports nothing, so that it also loads and compiles for a browser. */
+declare const process: {
+  readonly versions: { readonly bun?: string; readonly deno?: string };
+  readonly memoryUsage: { rss(): number };
+  uptime(): number;
+  constrainedMemory(): number;
+  getBuiltinModule(name: 'node:fs'): { readFileSync(path: string, encoding: 'utf8'): string };
+  getBuiltinModule(name: 'node:os'): { totalmem(): number };
+  getBuiltinModule(name: 'node:vm'): { runInNewContext(code: string): unknown };
+  getBuiltinModule(name: 'node:v8'): {
+    getHeapStatistics(): { heap_size_limit: number; used_heap_size: number };
+    getHeapSpaceStatistics(): { space_name: string; space_size: number; space_used_size: number }[];
+    setFlagsFromString(flags: string): void;
+  };
+};
+
+/** Bun and Deno imitate Node's modules, but not all of V8's statistics and flags. */
+const isNode =
+  typeof process === 'object' &&
+  'getBuiltinModule' in process &&
+  (process.versions.bun ?? process.versions.deno) === undefined;
+
+/** The rest of a container's memory is needed at the end of a check, to reconstruct and print the traces. */
+const fullShare = 0.8;
+/** From 80% of its heap on, V8 ends the process if a few collections in a row free little. */
+const fullHeapShare = 0.7;
+/** A collection of garbage takes up to a second, so it has to make this much room: in the process, and in the heap. */
+const collectedMin = { bytes: 2 ** 25, heapShare: 0.07 };
+/** The heap can't grow much in this time. */
+const heapTestMs = 25;
+
+/**
+ * Creates a function that reports whether memory is low: V8's heap, or all memory of the process. Garbage doesn't count.
+ * Outside Node, the function always returns false.
+ *
+ * States and tables are outside the heap, but the results of XState are in it, and a context may grow forever. Together
+ * they can exceed the limit of a container, which would kill the process.
+ *
+ * @param available - In bytes. Default: {@link availableMemory}.
+ * @param allowed - A further limit on the bytes of the process.
+ */
+export function heapTest(available?: number, allowed = Infinity): () => boolean {
+  if (!isNode) return () => false;
+  const residentMax = Math.min(fullShare * (available ?? availableMemory()), allowed);
+  let lastMs = -Infinity;
+  return () => {
+    // To ask the operating system takes as long as to expand a hundred states. Fake timers leave `uptime` alone.
+    const nowMs = 1000 * process.uptime();
+    if (nowMs < lastMs + heapTestMs) return false;
+    lastMs = nowMs;
+    if (process.memoryUsage.rss() <= residentMax && usedHeapShare() <= fullHeapShare) return false;
+    collectGarbage();
+    return (
+      process.memoryUsage.rss() > residentMax - collectedMin.bytes ||
+      usedHeapShare() > fullHeapShare - collectedMin.heapShare
+    );
+  };
+}
+
+/** The most that young objects have reserved of the heap. Their space shrinks between checks. */
+let youngBytesMax = 0;
+
+/** How full the heap for old objects is, from 0 to 1. */
+function usedHeapShare(): number {
+  const v8 = process.getBuiltinModule('node:v8');
+  const { heap_size_limit: limit, used_heap_size: used } = v8.getHeapStatistics();
+  const young = v8.getHeapSpaceStatistics().find(({ space_name: name }) => name === 'new_space');
+  // The limit includes young objects: both halves of their space, and half as much for large ones.
+  youngBytesMax = Math.max(youngBytesMax, 1.5 * (young?.space_size ?? 0));
+  return (used - (young?.space_used_size ?? 0)) / (limit - youngBytesMax);
+}
+
+/** The second collection waits until the first has freed its pages. */
+function collectGarbage(): void {
+  process.getBuiltinModule('node:v8').setFlagsFromString('--expose-gc');
+  process.getBuiltinModule('node:vm').runInNewContext('gc(); gc()');
+}
+
+/** The memory available to this process, in bytes: that of the container (cgroup v1 or v2) or the machine. Needs Node. */
+export function availableMemory(read = readIfPossible): number {
+  const total = process.getBuiltinModule('node:os').totalmem();
+  // Without a limit, a value is 0, NaN or more than the machine has.
+  const limits = [process.constrainedMemory(), ...cgroupLimits(read)];
+  return Math.min(total, ...limits.filter((limit) => limit > 0));
+}
+
+/**
+ * The limits of the process's cgroup and of its ancestors. Node 20 reads only the former.
+ *
+ * A container may have its own cgroup mounted as the root. Then the longer paths don't exist.
+ */
+function cgroupLimits(read: (path: string) => string): readonly number[] {
+  const groups = [...read('/proc/self/cgroup').matchAll(/^\d+:([^:\n]*):(\/.*)$/gm)];
+  return groups.flatMap(([, controllers = '', path = '']) => {
+    const isV1 = controllers.split(',').includes('memory');
+    const names = path.split('/').filter((name) => name !== '');
+    // With "..", the process is outside the mounted tree.
+    if ((!isV1 && controllers !== '') || names.includes('..')) return [];
+    const parts = [isV1 ? '/sys/fs/cgroup/memory' : '/sys/fs/cgroup', ...names];
+    return parts.flatMap((_, index) => {
+      const textOf = (file: string) => read([...parts.slice(0, index + 1), file].join('/'));
+      if (!isV1) return [textOf('memory.max'), textOf('memory.high')].map(Number);
+      // This figure includes the ancestors that a container can't see.
+      const inherited = /^hierarchical_memory_limit (\d+)$/m.exec(textOf('memory.stat'))?.[1];
+      return [textOf('memory.limit_in_bytes'), inherited].map(Number);
+    });
+  });
+}
+
+function readIfPossible(path: string): string {
+  try {
+    return process.getBuiltinModule('node:fs').readFileSync(path, 'utf8');
+  } catch {
+    return '';
+  }
+}
