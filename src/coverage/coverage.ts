@@ -226,19 +226,27 @@ function declareFaults(model: Model, log: CoverageLog): void {
   if (model.time.timeouts === 'timed') declare('tick', null);
 }
 
+/** The value of an open move that stands for all moves with its action. */
+const anyValue = -1;
+
 /** A move that may not have been taken, and the parts that it exercises. */
 interface Open {
   readonly move: KnownMove;
   readonly marks: readonly CoverageMark[];
 }
 
-/** The values that each slot has in the expanded states. */
-function expandedValues({ store, expandedCount }: Explored): readonly ReadonlySet<number>[] {
-  const slots = new Int32Array(store.layout.slotCount);
-  const values = Array.from(slots, () => new Set<number>());
+/** For each slot and each of its values, 1 if an expanded state has the value. */
+function expandedValues(system: System, { store, expandedCount }: Explored): readonly Uint8Array[] {
+  const { slotCount, wordOf, shiftOf, maskOf } = store.layout;
+  const values = Array.from(
+    { length: slotCount },
+    (_, slot) => new Uint8Array(system.valueCount(slot)),
+  );
   for (let state = 0; state < expandedCount; state += 1) {
-    store.layout.unpack(store.segmentOf(state), store.offsetOf(state), slots);
-    for (let slot = 0; slot < slots.length; slot += 1) values[slot]!.add(slots[slot]!);
+    const words = store.segmentOf(state);
+    const offset = store.offsetOf(state);
+    for (let slot = 0; slot < slotCount; slot += 1)
+      values[slot]![(words[offset + wordOf[slot]!]! >>> shiftOf[slot]!) & maskOf[slot]!] = 1;
   }
   return values;
 }
@@ -247,14 +255,21 @@ function expandedValues({ store, expandedCount }: Explored): readonly ReadonlySe
 function markCertain(system: System, log: CoverageLog, search: BreadthFirst): readonly Open[] {
   // The tables also have the moves of states at the border, and those that would exceed a bound.
   const { hasProbedBorder, explored, cheapest } = search;
-  const expanded = hasProbedBorder ? expandedValues(explored) : undefined;
-  const raised = cheapest && expandedValues({ ...explored, expandedCount: cheapest.start });
+  const expanded = hasProbedBorder ? expandedValues(system, explored) : undefined;
+  const raised = cheapest && expandedValues(system, { ...explored, expandedCount: cheapest.start });
   const exercises = new Exercises(system);
+  const processCount = system.stateSlots.processes.length;
+  const listed = new Set<number>();
   const uncertain = knownMoves(
     system,
     (slot, value, id, isCertain) => {
-      if (expanded?.[slot]?.has(value) === false) return false;
-      if (cheapest?.isCounted(id) === true && !raised![slot]?.has(value)) return false;
+      if (expanded?.[slot]?.[value] === 0) return false;
+      if (cheapest?.isCounted(id) === true && raised![slot]?.[value] !== 1) return false;
+      // Outside processes, the marks depend only on the action, and a channel can have a million values.
+      if (slot >= processCount && !isCertain) {
+        if (listed.has(id)) return false;
+        listed.add(id);
+      }
       const exercise = exercises.of(slot, value, id);
       if (isCertain && !exercise.isMarked) {
         exercise.isMarked = true;
@@ -267,7 +282,9 @@ function markCertain(system: System, log: CoverageLog, search: BreadthFirst): re
   for (const exercise of exercises.all) exercise.isMarked ||= isSettled(exercise, log);
   return uncertain.flatMap((move) => {
     const { marks, isMarked } = exercises.of(move.slot, move.value, move.id);
-    return isMarked ? [] : [{ move, marks }];
+    return isMarked
+      ? []
+      : [{ move: move.slot < processCount ? move : { ...move, value: anyValue }, marks }];
   });
 }
 
@@ -358,7 +375,7 @@ function markTaken(search: BreadthFirst, log: CoverageLog, open: readonly Open[]
     for (const action of steps.actions.subarray(0, steps.count)) {
       if (cheapest?.isCounted(action) === true && state >= cheapest.start) continue;
       for (const { slot, byValue } of waiting.get(action) ?? []) {
-        const met = byValue.get(slots[slot] as number);
+        const met = byValue.get(slots[slot] as number) ?? byValue.get(anyValue);
         if (met === undefined || !unsettled.has(met.marks)) continue;
         met.marks.forEach((mark) => log.mark(mark));
         unsettled = new Set([...unsettled].filter((marks) => !isSettled({ marks }, log)));

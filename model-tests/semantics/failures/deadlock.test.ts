@@ -143,6 +143,21 @@ describe('A deadlock at the bounds of a search', () => {
     expect(outcome(protocol, { symmetry: true })).toEqual(['violated', 4]);
   });
 
+  it.each([0, 1])('is found after many batches of independent steps, with %i crashes', (max) => {
+    const protocol = defineProtocol({
+      id: 'jobs',
+      roles: () => ({ job: role(job, { count: 8, stimuli: ['next'] }) }),
+      faults: { crash: { max, processes: ['job1'] } },
+      constraint: (view) => !view.all('job').every((one) => one.matches('stuck')),
+      properties: ({ deadlockFree }) => ({
+        free: deadlockFree('they never all get stuck', {
+          ends: (view) => !view.all('job').every((one) => one.matches('stuck')),
+        }),
+      }),
+    });
+    expect(outcome(protocol, { search: 'breadth-first' })).toEqual(['violated', 16]);
+  });
+
   it('is shown if it is nearer than one within them', () => {
     expect(outcome(bounded(['stuck']))).toEqual(['violated', 2]);
   });

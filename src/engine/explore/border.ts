@@ -1,9 +1,10 @@
 import { FaultlineError } from '../../errors.ts';
-import type { Finding, StateTest, StepTest } from './checks.ts';
-import type { Expander } from './expander.ts';
+import type { Finding, StepTest } from './checks.ts';
+import { batchSuccessorsMin, type Expander } from './expander.ts';
+import { OUTSIDE, SOURCE_MASK } from './kernel/fields.ts';
 import { withFewestFaults, type SearchedLevels } from './paths.ts';
 import type { StoredChecks } from './stored-checks.ts';
-import { slotsAt, Successors } from './transition-system.ts';
+import { Successors } from './transition-system.ts';
 
 /** What {@link DeadlockChecks} need from their search. */
 interface DeadlockSearch {
@@ -33,6 +34,7 @@ export class DeadlockChecks {
   #newFindings: { readonly at: number; readonly finds: StepTest }[] = [];
   /** The remaining deadlocks at the border, once all states are found. */
   #border: Iterator<BorderState | undefined, void> | undefined;
+  #outside: OutsideStates | undefined;
 
   constructor(expander: Expander, checks: StoredChecks, search: DeadlockSearch) {
     this.#expander = expander;
@@ -126,8 +128,9 @@ export class DeadlockChecks {
 
   #probe(expandedEnd: number, end: number) {
     this.hasProbedBorder = true;
-    const includes = this.#search.hasRejected() ? this.#checks.constraint?.includes : undefined;
-    return deadlocksAt({ includes, expandedEnd, end }, this.#expander);
+    if (this.#search.hasRejected())
+      this.#outside ??= new OutsideStates(this.#expander, this.#checks);
+    return deadlocksAt({ outside: this.#outside, expandedEnd, end }, this.#expander);
   }
 }
 
@@ -136,8 +139,8 @@ type BorderState = Omit<Finding, 'check'>;
 
 /** The border of a bounded search. */
 interface Border {
-  /** The constraint, if it has rejected a state. */
-  readonly includes: StateTest | undefined;
+  /** Present if the constraint has rejected a state. */
+  readonly outside: OutsideStates | undefined;
   /** Successors outside the constraint are those of the states before this index. -1 stands for the start. */
   readonly expandedEnd: number;
   /** The states from `expandedEnd` to this index are at the maximum depth. */
@@ -154,33 +157,100 @@ const statesPerPart = 512;
  * Cost: at most one expansion of each of these states and, with a constraint, one more of each stored state.
  */
 function* deadlocksAt(
-  { includes, expandedEnd, end }: Border,
+  { outside, expandedEnd, end }: Border,
   expander: Expander,
 ): Generator<BorderState | undefined, void> {
-  const { system, store } = expander;
-  const sink = new Successors(system.memory);
-  for (let from = -1; from < expandedEnd; from += 1) {
-    if (includes === undefined) break;
-    const { layout } = store;
-    sink.clear();
-    if (from < 0) system.initial(sink);
-    else {
-      system.expand(store.segmentOf(from), store.offsetOf(from), sink);
-      system.represent?.(sink, 0);
+  for (let first = -1; first < expandedEnd;) {
+    if (outside === undefined) break;
+    const partEnd = statesPerPart * (Math.floor(first / statesPerPart) + 1);
+    const { next, byParent } = outside.find(first, Math.min(partEnd, expandedEnd));
+    for (const [from, states] of byParent) {
+      // The earlier states of the batch may have added steps to the tables.
+      const open = states.filter((slots) => expander.system.hasKnownProgress?.(slots) !== true);
+      for (const slots of open) if (isDeadlockedAtBorder(expander, slots)) yield { from, slots };
     }
-    const outside: Int32Array[] = [];
-    for (let offset = 0; offset < sink.count * layout.wordCount; offset += layout.wordCount) {
-      if (includes(sink.words, offset)) continue;
-      const slots = slotsAt(layout, sink.words, offset);
-      // Usually, one process has crossed the border, and another can go on as before.
-      if (system.hasKnownProgress?.(slots) !== true) outside.push(slots);
-    }
-    for (const slots of outside) if (isDeadlockedAtBorder(expander, slots)) yield { from, slots };
-    if ((from + 1) % statesPerPart === 0) yield;
+    first = next;
+    if (next === partEnd) yield;
   }
   for (let from = expandedEnd; from < end; from += 1) {
     if (isDeadlockedAtBorder(expander, from)) yield { from, slots: undefined };
     if ((from + 1) % statesPerPart === 0) yield;
+  }
+}
+
+/** Finds the successors of stored states that are outside the constraint and may be deadlocked. */
+class OutsideStates {
+  readonly #expander: Expander;
+  readonly #checks: StoredChecks;
+  readonly #sink: Successors;
+
+  constructor(expander: Expander, checks: StoredChecks) {
+    this.#expander = expander;
+    this.#checks = checks;
+    this.#sink = new Successors(expander.system.memory);
+  }
+
+  /** Looks at one batch of the stored states from `first` to `end`. The batch ends before `next`. */
+  find(first: number, end: number) {
+    const { system, store } = this.#expander;
+    const { memory } = system;
+    const { layout } = store;
+    const sink = this.#sink;
+    const next = this.#expand(first, end);
+    const tests = this.#checks.results.states;
+    const address = memory.addressOf(sink.words);
+    const slots = new Int32Array(layout.slotCount);
+    const byParent = new Map<number, Int32Array[]>();
+    if (tests === 0) store.indicesOf(sink);
+    for (let item = 0; item < sink.count; item += 1) {
+      // A stored state is inside.
+      if (tests === 0 && sink.indices[item]! >= 0) continue;
+      if (first >= 0 && system.isTable === true && this.#keepsProgress(item)) continue;
+      const offset = item * layout.wordCount;
+      const result = tests === 0 ? 0 : memory.kernel.resultAt(tests, address + 4 * offset);
+      if (result !== 0 && result !== OUTSIDE) continue;
+      layout.unpack(sink.words, offset, slots);
+      // Usually, one process has crossed the border, and another can go on as before.
+      if (system.hasKnownProgress?.(slots) === true) continue;
+      if (result === 0 && this.#checks.constraint!.includes(sink.words, offset)) continue;
+      const from = sink.parents[item]!;
+      if (!byParent.has(from)) byParent.set(from, []);
+      byParent.get(from)!.push(slots.slice());
+    }
+    return { next, byParent };
+  }
+
+  /**
+   * Whether a neighbor in the buffer shows that a successor enables progress: both come from the same state, and their steps
+   * have no slot in common. The neighbor's step is then still enabled. False says nothing.
+   */
+  #keepsProgress(item: number): boolean {
+    const { origins, parents, actions, count } = this.#sink;
+    const other = item + 1 < count && parents[item + 1] === parents[item] ? item + 1 : item - 1;
+    if (other < 0 || parents[other] !== parents[item]) return false;
+    // An origin of 0 is unknown.
+    if (origins[item] === 0 || origins[other] === 0) return false;
+    if ((origins[item]! & origins[other]! & ~SOURCE_MASK) !== 0) return false;
+    return this.#expander.isProgress(actions[other]!);
+  }
+
+  /** Fills the buffer, and returns the first state that is left. The search has taken these steps, so the layout stays. */
+  #expand(first: number, end: number): number {
+    const { system, store, isTable } = this.#expander;
+    const sink = this.#sink;
+    sink.clear();
+    sink.reserve(2 * batchSuccessorsMin, store.layout.wordCount);
+    let next = first;
+    if (first >= 0 && isTable)
+      next = store.expandAll(sink, { first, end, enough: batchSuccessorsMin });
+    if (next === first) {
+      if (first < 0) system.initial(sink);
+      else system.expand(store.segmentOf(first), store.offsetOf(first), sink);
+      sink.parents.fill(first, 0, sink.count);
+      next += 1;
+    }
+    if (first >= 0) system.represent?.(sink, 0);
+    return next;
   }
 }
 

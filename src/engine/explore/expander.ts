@@ -95,6 +95,11 @@ export class Expander {
     );
   }
 
+  /** Whether the action with this number prevents a deadlock. */
+  isProgress(action: number): boolean {
+    return this.#deadlocks.roleOf(action) === 'progress';
+  }
+
   /** Whether a state is deadlocked, without its successors. It is given by its index or by its slots. */
   isDeadlocked(state: number | Int32Array): boolean {
     const { computed } = this.system;

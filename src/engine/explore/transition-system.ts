@@ -318,7 +318,7 @@ export class Deadlocks {
    */
   hasProgress({ actions, count }: Successors, first: number): boolean {
     for (let item = first; item < count; item += 1) {
-      if (this.#roleOf(actions[item]!) === 'progress') return true;
+      if (this.roleOf(actions[item]!) === 'progress') return true;
     }
     return false;
   }
@@ -352,7 +352,7 @@ export class Deadlocks {
     if (sink.generated > sink.count && this.#hasIdleProgress(slots)) return undefined;
     const repaired: Int32Array[] = [];
     for (let item = 0; item < sink.count; item += 1) {
-      if (this.#roleOf(sink.actions[item]!) !== 'repair') continue;
+      if (this.roleOf(sink.actions[item]!) !== 'repair') continue;
       repaired.push(slotsAt(layout, sink.words, item * layout.wordCount));
     }
     return repaired;
@@ -360,10 +360,11 @@ export class Deadlocks {
 
   #hasIdleProgress(slots: Int32Array): boolean {
     const idle = this.#system.stutterNumbers?.(slots);
-    return idle === undefined || idle.some((action) => this.#roleOf(action) === 'progress');
+    return idle === undefined || idle.some((action) => this.roleOf(action) === 'progress');
   }
 
-  #roleOf(action: number): ActionRole {
+  /** The role of the action with this number, from a cache. */
+  roleOf(action: number): ActionRole {
     return (this.#roles[action] ??= this.#system.roleOf?.(action) ?? 'progress');
   }
 

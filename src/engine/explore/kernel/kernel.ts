@@ -17,4 +17,4 @@ export { expand, expandAll, dropRecent } from './expand.ts';
 export { arrive, countNew, numberNew } from './rounds.ts';
 export { hashOf, stateAt } from './state.ts';
 export { add, find, findAll, index, insert, moveTable, readAhead, sumOfHashes } from './table.ts';
-export { areQuiet, nextOpen, nextOpenIn, removeOutside } from './tests.ts';
+export { areQuiet, nextOpen, nextOpenIn, removeOutside, resultAt } from './tests.ts';
