@@ -125,7 +125,7 @@ export interface CheckResult extends Omit<SearchResult, 'isBounded'> {
   readonly profile?: StateProfile;
   /**
    * Which parts of the spec were exercised. It is computed on first access. Until then, the result keeps all
-   * states in memory.
+   * states in memory. It is empty if the check has ended because the heap was almost full.
    *
    * @throws SpecError for an error in the premise of a property.
    */

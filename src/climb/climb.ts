@@ -52,6 +52,7 @@ const followed = {
   wide: { workMin: 500_000, rungs: 5100, workMax: 2_500_000 },
   narrow: { workMin: 500_000, rungs: 66_000, workMax: 14_000_000 },
 };
+const followedBytesMax = 2 ** 27;
 /** A number that multiplies is about to overflow at this size. */
 const hugeValue = 1e300;
 
@@ -92,6 +93,8 @@ export class Climb {
   #task: Task;
   /** The ladder whose ceiling it looks for, with the work for that. */
   #leader: { readonly ladder: MeasureLadder; work: number } | undefined;
+  /** Whether the tables are small enough to follow the leader further. */
+  #hasRoom = true;
   #growing: MeasureLadder | undefined;
   /** The goals for which it is following a wait, and the waits that it still has to follow. */
   readonly #waits = new Set<Goal>();
@@ -398,7 +401,7 @@ export class Climb {
     if (ladder.isStuck) return false;
     const { workMin, rungs, workMax } = followed[this.#options.isNarrow ? 'narrow' : 'wide'];
     const height = ladder.rungs.length;
-    const isCheap = height < rungs && work / height < workMax / rungs;
+    const isCheap = height < rungs && work / height < workMax / rungs && this.#hasRoom;
     return ladder.failures > 0 || work < workMin || isCheap;
   }
 
@@ -408,6 +411,7 @@ export class Climb {
     const { ladder } = leader;
     this.#task.isUrgent = this.#growing === undefined || leader.work > followed.wide.workMin;
     leader.work += yield* this.#raise(ladder);
+    this.#hasRoom &&= this.runs.system.bytes < followedBytesMax;
     const needed =
       leader.work < heights.work ? 'certain' : leader.work < 10 * heights.work ? 'likely' : 'high';
     if (

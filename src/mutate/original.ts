@@ -127,7 +127,8 @@ export class Original {
       isShortOfMemory: limits.isShortOfMemory ?? heapTest(),
       statesMax: limits.statesMax ?? statesMax,
     };
-    this.#workMax = symbolic && growthMax * scheduler.portfolios.reduce((sum, { work }) => sum + work, 0);
+    this.#workMax =
+      symbolic && growthMax * scheduler.portfolios.reduce((sum, { work }) => sum + work, 0);
     this.#largest = Math.max(
       0,
       ...knownSteps.map(({ tables }) => new DataMeter().measure(tables).largest),

@@ -39,9 +39,8 @@ import {
   isDoomed,
   isEndInSight,
   longWork,
-  pilesUp,
+  isOnTrial,
   shares,
-  trialWork,
 } from './shares.ts';
 import {
   finishedInTime,
@@ -461,14 +460,6 @@ function noteStanding(member: Member): void {
   // A wrong inference has tried deliveries that may be impossible.
   if (tables !== undefined && tables.obsolete?.wrong === undefined)
     portfolio.reached.addSteps(tables);
-}
-
-/** A search gets a trial if it could decide all open properties for all states. If messages pile up, only covering can. */
-function isOnTrial({ kind, work, portfolio }: Member): boolean {
-  if (work >= trialWork || kind === portfolio.first.kind || kind.proves !== 'all states')
-    return false;
-  if (pilesUp(portfolio)) return kind.name === 'covering';
-  return !portfolio.evidence.needs((property) => !kind.decides(property));
 }
 
 function isFutile(member: Member): boolean {

@@ -5,9 +5,11 @@ import type { Member, Portfolio } from './portfolio.ts';
 /** A search that is behind keeps a small share, because it may still overtake. */
 export const shares = { favorite: 1, walks: 0.25, rest: 0.05 };
 /** The work in which a new search shows what it can do. */
-export const trialWork = 300_000;
+const trialWork = 200_000;
 /** A search that has done this much work has taken long. */
 export const longWork = 15_000_000;
+/** With more states, the plain search takes minutes and gigabytes. */
+const plainStatesMax = 50_000_000;
 /** The symbolic search is ahead if it finds this many times the states for the same work. Its last states cost most. */
 const symbolicLead = 8;
 
@@ -15,17 +17,41 @@ const symbolicLead = 8;
 export function isAhead(member: Member): boolean {
   const { portfolio, kind } = member;
   const [symbolic, covering] = [portfolio.member('symbolic'), portfolio.member('covering')];
-  if (pilesUp(portfolio) && (covering ?? portfolio.member('bounded')))
-    return member === covering || kind.name === 'bounded';
+  if (symbolic?.standing.hasVerdicts === true) return member === symbolic;
+  if (favorsCovering(portfolio)) return member === covering || kind.name === 'bounded';
   const leader = leaderOf(portfolio);
-  if (symbolic === undefined || leader === undefined)
+  if (!symbolic || !leadsBy(symbolicLead, symbolic))
     return member === (leader ?? symbolic ?? covering);
-  const { states, hasVerdicts = false } = symbolic.standing;
   // The states of a reduced search stand for an unknown number of others, so it keeps its share.
-  const { first } = portfolio;
-  const isFaster = states * first.work > symbolicLead * first.standing.states * symbolic.work;
-  if (member === symbolic) return hasVerdicts || isFaster;
-  return member === leader && !hasVerdicts && (!isFaster || leader !== first);
+  return member === symbolic || (member === leader && leader !== portfolio.first);
+}
+
+/** A search gets a trial if it could decide all open properties for all states. That of the symbolic one lasts longer while it leads. */
+export function isOnTrial(member: Member): boolean {
+  const { kind, work, portfolio } = member;
+  const trials = kind.name === 'symbolic' && leadsBy(2, member) ? symbolicLead : 1;
+  if (work >= trials * trialWork || member === portfolio.first || kind.proves !== 'all states')
+    return false;
+  if (pilesUp(portfolio)) return kind.name === 'covering';
+  return !portfolio.evidence.needs((property) => !kind.decides(property));
+}
+
+/** Whether a search has more states than the plain one, and some times as many for the same work. */
+function leadsBy(factor: number, { standing, work, portfolio: { first } }: Member): boolean {
+  return standing.states > first.standing.states * Math.max(1, (factor * work) / first.work);
+}
+
+/** Each state of the covering search costs as much as thirty of the plain search, so it waits until that one can't finish. */
+function favorsCovering(portfolio: Portfolio): boolean {
+  const covering = portfolio.member('covering');
+  if (pilesUp(portfolio)) return (covering ?? portfolio.member('bounded')) !== undefined;
+  const suits = covering?.standing.hasRepeats === true && !needsEveryState(portfolio);
+  // In a finite model, it may have as many controls as the others have states.
+  return (
+    suits &&
+    portfolio.statesMin > plainStatesMax &&
+    covering.work < Math.max(longWork, portfolio.work / 4)
+  );
 }
 
 /** The best breadth-first search among those that can decide all open properties. */
