@@ -12,7 +12,7 @@ import { counted, onOneLine } from './text-layout.ts';
 import { valueText } from './value-text.ts';
 
 /** A step is routine if a trace has this many like it. In a short bug of order, each id matters. */
-const repeatsMin = 8;
+const repeatsMin = 10;
 /** A fold has at least this many rows. The last steps of a trace are always shown. */
 const [rowsMin, lastStepsShown] = [10, 2];
 

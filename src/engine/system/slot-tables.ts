@@ -60,6 +60,9 @@ export class SlotTables {
    */
   cells: Int32Array;
 
+  /** For each operator, true if it is known to apply to every value. */
+  readonly isTotal: boolean[] = [];
+
   readonly #counts: number[] = [];
   readonly #capacities: number[] = [];
   readonly #zeroIsNothing: boolean[] = [];
@@ -116,6 +119,7 @@ export class SlotTables {
   addOperator(slot: number, apply: Operator): number {
     const operator = this.#operators.push({ slot, apply }) - 1;
     this.#disabling.push(false);
+    this.isTotal.push(false);
     this.#pageCounts.push(0);
     if (operator >= this.operatorBase.length) this.#allocateDirectory();
     return operator;
@@ -562,9 +566,12 @@ export class Arena {
     for (let at = run + runLength; at < cells[run]!;) {
       const end = at + moveLength + 2 * effectCount(cells, at);
       // If a move changes one slot twice, its second effect doesn't get the value in `slots`.
-      let isEnabled = (cells[at + 2]! & 1) === 1 && cells[at + 4] !== allBits;
+      const isPlain = cells[at + 4] !== allBits;
+      let isEnabled = (cells[at + 2]! & 1) === 1;
       for (at += moveLength; at < end; at += 2)
-        isEnabled &&= tables.known(cells[at + 1]!, slots[cells[at]!] ?? 0) >= 0;
+        isEnabled &&=
+          tables.isTotal[cells[at + 1]!]! ||
+          (isPlain && tables.known(cells[at + 1]!, slots[cells[at]!] ?? 0) >= 0);
       if (isEnabled) return true;
     }
     return false;

@@ -523,11 +523,13 @@ export class StateSlots {
       model.network.order === 'set' &&
       last !== undefined &&
       messageTable.messageOf(last) === messageTable.messageOf(item);
-    return this.effect(`push ${item}`, slot, (value) => {
+    const effect = this.effect(`push ${item}`, slot, (value) => {
       const isLost = channel.isCut(value) && this.#dropsAcross;
       if (isLost || isRepeated(channel.items(value).at(-1))) return value;
       return this.queueValue(slot, channel.push(value, item));
     });
+    this.tables.isTotal[effect.operator] = true;
+    return effect;
   }
 
   get #dropsAcross(): boolean {
