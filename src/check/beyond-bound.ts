@@ -26,9 +26,9 @@ export function climbForWaits(
 }
 
 /** Withholds the pass from each property whose wait had no ceiling. The other waits that the bound has cut off are then settled. */
-export function withLivelocks(outcome: SearchOutcome, { livelocks }: Climb): SearchOutcome {
+export function withLivelocks(outcome: SearchOutcome, climb: Climb): SearchOutcome {
   const properties = outcome.properties.map((own): PropertyResult => {
-    const found = livelocks.get(own.name);
+    const found = climb.livelockOf(own.name);
     if (found === undefined || own.trace !== undefined || own.verdict === 'holds') {
       const { cutOff, ...settled } = own;
       return cutOff?.suspects === undefined ? own : settled;

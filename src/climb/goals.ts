@@ -9,8 +9,8 @@ import { getOrMake } from '../maps.ts';
 import { hasTrait } from '../protocol/property-scopes.ts';
 
 /** How long a run has waited for a goal. A *fair round* is over when each fair action of its start was taken or disabled. */
-export interface Wait {
-  readonly goal: Goal;
+export interface GoalWait {
+  readonly goal: RunGoal;
   readonly rounds: number;
   /** The states of the automaton on the paths that have waited since the beginning. */
   readonly places: readonly number[];
@@ -23,10 +23,10 @@ export interface Wait {
 }
 
 /** The liveness properties of a system that a single run can violate. */
-export function goalsOf(system: System): readonly Goal[] {
+export function goalsOf(system: System): readonly RunGoal[] {
   return Object.entries(system.stateSlots.model.properties).flatMap(([name, property]) =>
     hasTrait(property, 'hasLasso')
-      ? new Goal(system, name, compileLiveness(system, name, property))
+      ? new RunGoal(system, name, compileLiveness(system, name, property))
       : [],
   );
 }
@@ -35,7 +35,7 @@ export function goalsOf(system: System): readonly Goal[] {
 const passedOverMax = 64;
 
 /** Follows the automaton of a liveness property along runs. A run waits while the automaton keeps passing accepting states. */
-export class Goal {
+export class RunGoal {
   readonly name: string;
   readonly fair: ActionClasses;
   readonly #system: System;
@@ -82,14 +82,14 @@ export class Goal {
   }
 
   /** The wait that begins in a state. Undefined if the run doesn't wait there. */
-  waitAt(all: readonly number[]): Wait | undefined {
+  waitAt(all: readonly number[]): GoalWait | undefined {
     const places = this.#accepting(all);
     if (places.length === 0) return undefined;
     return { goal: this, rounds: 0, places, accepted: [], owed: [], passedOver: new Map() };
   }
 
   /** A wait in a state with these steps. A new round owes all fair classes, and a weak class that is disabled is no longer owed. */
-  waitAmong(wait: Wait, slots: Int32Array, steps: readonly SystemStep[]): Wait {
+  waitAmong(wait: GoalWait, slots: Int32Array, steps: readonly SystemStep[]): GoalWait {
     const { isStrong } = this.fair;
     const enabled = this.#demanded(slots, steps);
     const passedOver = new Map([...wait.passedOver].slice(-passedOverMax));
@@ -105,7 +105,7 @@ export class Goal {
   }
 
   /** The result of {@link waitAmong} after one of the steps. Undefined if that step reaches the goal. */
-  waitAfter(wait: Wait, { id, slots }: SystemStep): Wait | undefined {
+  waitAfter(wait: GoalWait, { id, slots }: SystemStep): GoalWait | undefined {
     const words = packedState(this.#system, slots);
     const places = this.placesAfter(wait.places, words);
     if (places.length === 0) return undefined;

@@ -1,19 +1,107 @@
 import { pathTo } from '../engine/explore/graph-search.ts';
-import { slotKey } from '../engine/system/steps.ts';
+import type { Pausable } from '../engine/explore/pausable.ts';
+import { jsonKey, slotKey } from '../engine/system/steps.ts';
 import { longestWaitIn } from '../engine/verdict/time.ts';
-import type { CutOff, Livelock } from '../engine/verdict/verdict.ts';
+import type { CutOff, Livelock, ActionPath } from '../engine/verdict/verdict.ts';
+import { withoutTimes } from '../protocol/stored-times.ts';
+import type { Climber } from './climber.ts';
+import type { RunGoal } from './goals.ts';
+import { Ladder } from './ladders.ts';
 import type { Measure } from './measures.ts';
-import type { Run, Runs } from './runs.ts';
+import type { LinkedRun, CheckedRuns } from './runs.ts';
+import { released } from './tactics.ts';
+
+/** The work after which a wait that still rises counts as endless, and the work for all the waits that a search has cut off. */
+const workFor = { wait: 3_000_000, suspects: 1_000_000 };
+
+/** Keeps runs waiting for a goal, one after the other. Each wait has its own ladder, so that a long job hides no livelock. */
+export class LivelockSearch {
+  readonly goal: RunGoal;
+  /** The paths to the waits that it has to follow before any other. */
+  readonly suspects: ActionPath[] = [];
+  /** One round of a wait that had no ceiling. */
+  found: CutOff | undefined;
+  readonly #climber: Climber;
+  #ladder: Ladder | undefined;
+  #suspectsWork = 0;
+  /** The most rounds of a wait that has met its ceiling, or a usual number of them. */
+  #roundsMax = 64;
+
+  constructor(climber: Climber, goal: RunGoal) {
+    this.#climber = climber;
+    this.goal = goal;
+  }
+
+  get isOpen(): boolean {
+    return this.found === undefined && !this.#climber.runs.hasFound(this.goal.name);
+  }
+
+  /** Whether it needs more work, even if the rest of the climb has ended. */
+  get isBusy(): boolean {
+    return (
+      this.#ladder !== undefined ||
+      (this.suspects.length > 0 && this.#suspectsWork < workFor.suspects)
+    );
+  }
+
+  /** Whether the present wait is far longer than all before it. */
+  get isUnusual(): boolean {
+    return (this.#ladder?.rungs.length ?? 0) > 2 * this.#roundsMax;
+  }
+
+  /** Prolongs one wait, until it meets a ceiling or counts as endless. */
+  *prolongOne(): Pausable<void> {
+    const { runs, regions, random } = this.#climber;
+    const waitIn = ({ places }: LinkedRun) =>
+      this.goal.waitAt(places[runs.goals.indexOf(this.goal)]!);
+    const suspect = this.suspects.shift();
+    const start = suspect
+      ? this.#replay(suspect)
+      : regions.any().draw(random, (run) => !!waitIn(run));
+    const wait = start && waitIn(start);
+    if (wait === undefined) return;
+    const ladder = (this.#ladder = new Ladder((run) => run.wait!.rounds));
+    ladder.offer({ ...released(start!), wait }, runs);
+    let checkedHeight = 10;
+    while (!ladder.isStuck && (ladder.work < workFor.wait || ladder.failures > 0)) {
+      yield* this.#climber.raise(ladder, true);
+      yield;
+      if (ladder.rungs.length < checkedHeight) continue;
+      checkForCycle(runs, ladder.top.run);
+      checkedHeight *= 2;
+    }
+    const hang = runs.hangs.get(this.goal);
+    this.found = hang
+      ? hangOf(runs, hang)
+      : ladder.isStuck
+        ? undefined
+        : oneRoundOf(runs, ladder.top.run);
+    if (suspect) this.#suspectsWork += ladder.work;
+    this.#roundsMax = Math.max(this.#roundsMax, ladder.rungs.length);
+    this.#ladder = undefined;
+  }
+
+  /** The path may be from a search in which times age. */
+  #replay({ initial, actions }: ActionPath): LinkedRun | undefined {
+    const { runs, tactics, starts } = this.#climber;
+    return actions.reduce((run, action) => {
+      const key = jsonKey(withoutTimes(action));
+      const step =
+        run && runs.stepsFrom(run).find((one) => jsonKey(withoutTimes(one.action)) === key);
+      return step && tactics.take(run, step);
+    }, starts[initial]);
+  }
+}
 
 /** The runs at which the fair rounds of a wait end, in order. */
-function roundEnds(end: Run): readonly Run[] {
+function roundEnds(end: LinkedRun): readonly LinkedRun[] {
   return pathTo(end).filter(({ wait, before }) => wait && wait.rounds !== before?.wait?.rounds);
 }
 
 /** Reports a wait that has returned to one of its states, because that proves it endless. */
-export function checkForCycle(runs: Runs, end: Run): void {
+function checkForCycle(runs: CheckedRuns, end: LinkedRun): void {
   const firstVisits = new Map<string, number>();
-  let cycle: readonly [end: Run, start: number] | undefined;
+  let cycle: readonly [end: LinkedRun, start: number] | undefined;
   for (const run of roundEnds(end).filter(({ isOutside }) => !isOutside)) {
     const start = firstVisits.get(slotKey(run.slots));
     if (start === undefined) firstVisits.set(slotKey(run.slots), run.length);
@@ -23,7 +111,7 @@ export function checkForCycle(runs: Runs, end: Run): void {
 }
 
 /** A wait beyond the user's bounds in which nothing more has to happen. */
-export function hangOf(runs: Runs, end: Run): CutOff {
+function hangOf(runs: CheckedRuns, end: LinkedRun): CutOff {
   const livelock = { start: end.length, steps: end.length, mayEnd: false, rising: [] };
   return { trace: runs.traceOf(end), stepsToBounds: undefined, livelock };
 }
@@ -32,14 +120,14 @@ export function hangOf(runs: Runs, end: Run): CutOff {
 const roundsMax = 200;
 
 /** Cuts a long wait off after the first round that is like its last ones, and names the numbers that keep changing. */
-export function livelockOf(runs: Runs, end: Run): CutOff {
+function oneRoundOf(runs: CheckedRuns, end: LinkedRun): CutOff {
   const path = pathTo(end);
   const ends = roundEnds(end);
   const middle = ends[ends.length >> 1]!;
-  const typeOf = ({ action }: Run) => runs.hashesOf(action).type;
+  const typeOf = ({ action }: LinkedRun) => runs.hashesOf(action).type;
   const lateTypes = new Set(path.slice(middle.length + 1).map(typeOf));
   const settled = path.findLast((run) => run.length === 0 || !lateTypes.has(typeOf(run)))!;
-  const changeOf = (measure: Measure, from: Run, to: Run) =>
+  const changeOf = (measure: Measure, from: LinkedRun, to: LinkedRun) =>
     runs.measures.valueIn(to.slots, measure) - runs.measures.valueIn(from.slots, measure);
   const late = ends[(3 * ends.length) >> 2]!;
   const drifting = [...end.slots.keys()]
@@ -55,7 +143,7 @@ export function livelockOf(runs: Runs, end: Run): CutOff {
     )
     .filter(([from, to]) => drifting.every((measure) => changeOf(measure, from, to) !== 0));
   const [from, to] = rounds.find(([one, other]) => runs.kindOf(one) === runs.kindOf(other)) ??
-    rounds[0] ?? [early[0]!, early[1] ?? end];
+    rounds[0] ?? [early[0] ?? middle, early[1] ?? end];
   const countsDown = (measure: Measure) =>
     changeOf(measure, late, end) < 0 && runs.measures.valueIn(end.slots, measure) > 0;
   const rising = drifting.map((measure): Livelock['rising'][number] => ({

@@ -2,7 +2,7 @@ import { contextAt } from '../audit/found-values.ts';
 import { hasActors } from '../engine/statechart/chart.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
 import { getOrMake } from '../maps.ts';
-import { latestTimeIn } from '../protocol/clock-time.ts';
+import { latestTimeIn, sinceStart } from '../protocol/clock-time.ts';
 import { hasClocks } from '../protocol/model.ts';
 import { isCollection, isPlain, membersOf } from '../protocol/plain-data.ts';
 import { combinedHash, hashText } from '../random.ts';
@@ -23,12 +23,14 @@ export interface Measure {
 }
 
 /** The measures of a chart's data, or of the messages in an inbox or a channel. */
-export interface Reading {
+export interface Measurement {
   readonly values: Map<Measure, { min: number; max: number }>;
   /** A hash of everything but the numbers and lengths. */
   kind: number;
   /** The number of values or messages. */
   size: number;
+  /** The latest time among the values, or 0. */
+  time: number;
 }
 
 /** Whether a name stands for the number of messages in flight to a role. */
@@ -39,7 +41,7 @@ export function isMessageCount(what: string): boolean {
 /** In a model with clocks, a number from here on is a time, in seconds or milliseconds. */
 const timeMin = 1e9;
 /** Beyond so many keys of a record, or so many levels, values share their measures. Otherwise, each id would get its own. */
-const [keysMax, levelsMax] = [16, 6];
+const [keysMax, levelsMax] = [16, 8];
 
 /** A path in the data of one slot. */
 interface Place {
@@ -49,9 +51,10 @@ interface Place {
   readonly number: Measure;
   readonly length: Measure;
   readonly children: Map<string, Place>;
+  readonly words: Words;
 }
 
-const noReading: Reading = { values: new Map(), kind: 0, size: 0 };
+const noReading: Measurement = { values: new Map(), kind: 0, size: 0, time: 0 };
 
 /**
  * Reads the numbers and lengths in states. Digits in a text or a key count as a number. Times don't count, because they always rise.
@@ -65,9 +68,9 @@ export class Measures {
   readonly #hasClocks: boolean;
   readonly #roots = new Map<string, Place>();
   /** By slot and local state, by slot and its value, and by message. */
-  readonly #data: Reading[][] = [];
-  readonly #inFlight: Reading[][] = [];
-  readonly #contents: Reading[] = [];
+  readonly #data: Measurement[][] = [];
+  readonly #inFlight: Measurement[][] = [];
+  readonly #contents: Measurement[] = [];
   /** The hashes that make up the kind of the reading in progress. */
   readonly #facts = new Set<number>();
 
@@ -84,7 +87,7 @@ export class Measures {
   }
 
   /** The data of the process or monitor in a slot. */
-  dataIn(slots: Int32Array, slot: number): Reading {
+  dataIn(slots: Int32Array, slot: number): Measurement {
     const value = slots[slot] ?? 0;
     const isProcess = slot < this.#stateSlots.processes.length;
     const local = isProcess ? this.#stateSlots.pair(slot, value).local : value;
@@ -92,12 +95,12 @@ export class Measures {
   }
 
   /** The messages in flight in a slot: their number, and the content of the newest one. */
-  messagesIn(slots: Int32Array, slot: number): Reading {
+  messagesIn(slots: Int32Array, slot: number): Measurement {
     const value = slots[slot] ?? 0;
     return ((this.#inFlight[slot] ??= [])[value] ??= this.#readMessages(slot, value));
   }
 
-  #readData(slot: number, value: number, local: number): Reading {
+  #readData(slot: number, value: number, local: number): Measurement {
     const stateSlots = this.#stateSlots;
     const process = stateSlots.processes[slot];
     const monitor = stateSlots.monitors[slot - stateSlots.monitorSlot(0)];
@@ -117,7 +120,7 @@ export class Measures {
     );
   }
 
-  #readMessages(slot: number, value: number): Reading {
+  #readMessages(slot: number, value: number): Measurement {
     const { messageTable, model } = this.#stateSlots;
     const items = this.#stateSlots.itemsAt(slot, value);
     if (items.length === 0) return noReading;
@@ -132,10 +135,10 @@ export class Measures {
     const count = this.#root(slot, 'count', `messages to ${role}`, '').number;
     const size = items.length;
     const values = new Map(this.#contents[newest]!.values).set(count, { min: size, max: size });
-    return { values, kind: hashOfSet(kinds), size };
+    return { values, kind: hashOfSet(kinds), size, time: 0 };
   }
 
-  #readContent(slot: number, message: number): Reading {
+  #readContent(slot: number, message: number): Measurement {
     const { type, from: _, ...fields } = this.#stateSlots.messageTable.message(message).event;
     const placeOf = (key: string) => this.#root(slot, 'content', key, ` of ${type} messages`);
     return this.#read(
@@ -150,8 +153,8 @@ export class Measures {
     );
   }
 
-  #read(control: string, fields: readonly (readonly [Place, unknown])[]): Reading {
-    const reading: Reading = { values: new Map(), kind: 0, size: 0 };
+  #read(control: string, fields: readonly (readonly [Place, unknown])[]): Measurement {
+    const reading: Measurement = { values: new Map(), kind: 0, size: 0, time: 0 };
     this.#facts.clear();
     for (const [place, data] of fields) this.#add(reading, place, data);
     reading.kind = combinedHash(hashText(control), hashOfSet(this.#facts));
@@ -159,10 +162,12 @@ export class Measures {
     return reading;
   }
 
-  #add(reading: Reading, place: Place, data: unknown): void {
+  #add(reading: Measurement, place: Place, data: unknown): void {
     reading.size += 1;
     if (typeof data === 'number' || typeof data === 'bigint') {
       const number = Number(data);
+      if (this.#hasClocks && sinceStart(number) !== undefined)
+        reading.time = Math.max(reading.time, number);
       // The largest numbers stand for "no limit", and would hide all other values.
       const isSkipped = this.#hasClocks ? number >= timeMin : number === Number.MAX_SAFE_INTEGER;
       if (Math.abs(number) < Number.MAX_VALUE && !isSkipped) note(reading, place.number, number);
@@ -179,10 +184,11 @@ export class Measures {
         this.#add(reading, childOf(place, isNumbered ? '[]' : key), data[key]);
       }
     }
-    if (place.level === levelsMax) note(reading, place.length, reading.size);
+    if (place.level === levelsMax && typeof data === 'object')
+      note(reading, place.length, reading.size);
   }
 
-  #addItems(reading: Reading, place: Place, list: object): void {
+  #addItems(reading: Measurement, place: Place, list: object): void {
     const isMap = list instanceof Map;
     const items: readonly unknown[] = isMap ? [...list.values()] : membersOf(list);
     note(reading, place.length, items.length);
@@ -192,18 +198,42 @@ export class Measures {
     if (isMap) for (const key of list.keys()) this.#add(reading, childOf(place, ' (keys)'), key);
   }
 
-  #addText(reading: Reading, place: Place, text: string): void {
+  #addText(reading: Measurement, place: Place, text: string): void {
     if (this.#hasClocks && latestTimeIn(text) !== undefined) return;
     reading.size += text.length >> 4;
     const numbers = text.match(/\d{1,15}/g);
     const letters = numbers === null ? text : text.replace(/\d+/g, '');
-    for (const digits of numbers ?? []) note(reading, place.number, Number(digits));
-    note(reading, place.length, numbers?.[1] === undefined ? letters.length : text.length);
-    this.#facts.add(combinedHash(place.number.hash, hashText(letters.slice(0, 16))));
+    const word = place.words.numberOf(letters);
+    this.#facts.add(combinedHash(place.number.hash, word));
+    // The words of a field differ in length, too. Only a text that may be growing needs a ladder.
+    if (place.words.areIds || text.length > 12) note(reading, place.length, text.length);
+    if (place.words.areIds) note(reading, place.number, place.words.indexOf(text));
+    else for (const digits of numbers ?? []) note(reading, place.number, Number(digits));
   }
 }
 
-function note({ values }: Reading, measure: Measure, value: number): void {
+/** Tells the few words that a field can have, such as `paid` and `refunded`, from ids that are made of letters. */
+export class Words {
+  readonly #indices = new Map<string, number>();
+
+  get areIds(): boolean {
+    return this.#indices.size > 12;
+  }
+
+  /** The number of different texts that came before this one. */
+  indexOf(text: string): number {
+    return getOrMake(this.#indices, text, () => this.#indices.size);
+  }
+
+  /** A hash of a word, and 0 for all ids. */
+  numberOf(text: string): number {
+    if (this.areIds) return 0;
+    this.indexOf(text);
+    return hashText(text);
+  }
+}
+
+function note({ values }: Measurement, measure: Measure, value: number): void {
   const range = values.get(measure);
   if (range === undefined) values.set(measure, { min: value, max: value });
   else if (value > range.max) range.max = value;
@@ -228,7 +258,7 @@ function newPlace(
   const what = path + owner;
   const number = { what, field, source, isLength: false, slot, hash: hashText(what) };
   const length = { ...number, isLength: true, hash: number.hash + 1 };
-  return { path, owner, level, number, length, children: new Map() };
+  return { path, owner, level, number, length, children: new Map(), words: new Words() };
 }
 
 function hashOfSet(hashes: ReadonlySet<number>): number {

@@ -1,13 +1,16 @@
 import { absent, PairMap } from '../engine/explore/pair-map.ts';
-import { shapeOf } from '../engine/system/action.ts';
+import { eventShape } from '../engine/system/action.ts';
 import type { SystemStep } from '../engine/system/steps.ts';
+import { timeAfter } from '../engine/system/time/horizon.ts';
 import { getOrMake } from '../maps.ts';
 import { combinedHash, hashText, type Random } from '../random.ts';
-import type { Run, Runs } from './runs.ts';
+import { cheapestOf } from './ladders.ts';
+import { Words, type Measurement } from './measures.ts';
+import type { LinkedRun, CheckedRuns } from './runs.ts';
 
 /** The shortest run to one kind of state, and how often the climb has gone on from there. */
 interface Cell {
-  run: Run;
+  run: LinkedRun;
   visits: number;
 }
 
@@ -15,16 +18,18 @@ interface Cell {
 export class Region {
   /** The work of the runs that began in it. */
   work = 0;
-  /** The fewest steps in which a run has got here. */
-  depth: number;
+  /** The work of the runs that have approached it again. */
+  approachWork = 0;
+  /** The shortest run to the threshold. Undefined for the start. */
+  approach: LinkedRun | undefined;
   readonly #cells: Cell[] = [];
   readonly #byKind = new Map<number, Cell>();
 
-  constructor(depth: number) {
-    this.depth = depth;
+  get depth(): number {
+    return this.approach?.length ?? 0;
   }
 
-  add(run: Run, kindOfState: number): void {
+  add(run: LinkedRun, kindOfState: number): void {
     const kind = run.handicap
       ? combinedHash(kindOfState, hashText(run.handicap.name))
       : kindOfState;
@@ -39,7 +44,7 @@ export class Region {
   }
 
   /** Draws a few runs, and returns the one to the rarest kind of state. */
-  draw(random: Random, isWanted: (run: Run) => boolean = () => true): Run | undefined {
+  draw(random: Random, isWanted: (run: LinkedRun) => boolean = () => true): LinkedRun | undefined {
     let rarest: Cell | undefined;
     for (let [tries, found] = [0, 0]; tries < 32 && found < 3; tries += 1) {
       const cell = this.#cells[Math.floor(random.fraction() ** 2 * this.#cells.length)];
@@ -60,13 +65,17 @@ const depthMin = 10;
  * transition, or empties a list that has only grown so far. The states around such a step are explored as if they were all new.
  */
 export class Regions {
-  readonly start = new Region(0);
-  readonly #runs: Runs;
+  readonly start = new Region();
+  readonly #runs: CheckedRuns;
+  readonly #random: Random;
   /** For each local state and action, the hash of the step's effects. */
   readonly #effects = new PairMap();
+  readonly #shapes = new Map<string, Words>();
+  readonly #byRun = new WeakMap<LinkedRun, Region>();
   readonly #byEffects = new Map<number, Region>();
 
-  constructor(runs: Runs) {
+  constructor(runs: CheckedRuns, random: Random) {
+    this.#random = random;
     this.#runs = runs;
   }
 
@@ -74,8 +83,40 @@ export class Regions {
     return [...this.#byEffects.values()].filter(({ depth }) => depth >= depthMin);
   }
 
+  /** The region to explore next. A step that needs a long run is more likely a threshold than a rare order. */
+  neediest(): Region {
+    return (
+      cheapestOf(this.behindThresholds, ({ work, depth }) => work / Math.min(depth, 50) ** 2) ??
+      this.start
+    );
+  }
+
+  /** A random region. Half of the time, it is that of the start. */
+  any(): Region {
+    const regions = this.behindThresholds;
+    return regions[Math.floor(this.#random.fraction() * 2 * regions.length)] ?? this.start;
+  }
+
+  /** The region that begins at the end of a run. */
+  around(approach: LinkedRun): Region {
+    return getOrMake(this.#byRun, approach, () => Object.assign(new Region(), { approach }));
+  }
+
+  /** Adds a run to a region. Its kind includes which numbers are below or above their values at the threshold. */
+  add(region: Region, run: LinkedRun): void {
+    const { measures } = this.#runs;
+    const atThreshold = region.approach?.slots ?? new Int32Array(0);
+    let kind = this.#runs.kindOf(run);
+    for (let slot = 0; slot < atThreshold.length; slot += 1)
+      kind = combinedHash(
+        kind,
+        hashOfChanges(measures.dataIn(atThreshold, slot), measures.dataIn(run.slots, slot)),
+      );
+    region.add(run, kind);
+  }
+
   /** Looks at the steps that a run could take. */
-  note(run: Run, steps: readonly SystemStep[]): void {
+  note(run: LinkedRun, steps: readonly SystemStep[]): void {
     const runs = this.#runs;
     const { system } = runs;
     for (const step of steps) {
@@ -85,31 +126,46 @@ export class Regions {
       let effects = this.#effects.get(local, step.id);
       if (effects === absent)
         this.#effects.set(local, step.id, (effects = this.#effectsOf(run, step, slot)));
-      const region = getOrMake(this.#byEffects, effects, () => new Region(run.length));
-      region.depth = Math.min(region.depth, run.length);
+      const region = getOrMake(this.#byEffects, effects, () => new Region());
+      if (run.length < (region.approach?.length ?? Infinity)) region.approach = run;
       const after = region.depth < depthMin ? undefined : runs.extend(run, step);
       if (after === undefined || after.isOutside) continue;
-      region.add(after, runs.kindOf(after));
+      this.add(region, after);
       // The bad moment may have to come shortly before the threshold.
       let earlier = run;
       for (let back = runs.stepCount % 8; back > 0; back -= 1) earlier = earlier.before!;
-      region.add(earlier, ~runs.kindOf(earlier));
+      this.add(region, earlier);
     }
   }
 
-  /** A hash of the transitions and the messages of a step, and of which measures rise and fall. */
-  #effectsOf({ slots }: Run, step: SystemStep, slot: number): number {
+  /** A hash of the transitions, the messages and the rough durations of a step, and of which measures rise and fall. */
+  #effectsOf({ slots, ticks }: LinkedRun, step: SystemStep, slot: number): number {
     const { system, measures } = this.#runs;
-    const { visited, emissions } = system.stepIn(step.id, slots)!;
+    const { visited, emissions, next } = system.stepIn(step.id, slots)!;
     const [before, after] = [measures.dataIn(slots, slot), measures.dataIn(step.slots, slot)];
     let hash = visited.length === 0 ? this.#runs.hashesOf(step.id).type : 0;
     for (const { name } of visited) hash = combinedHash(hash, hashText(name));
-    for (const shape of new Set(emissions.map(({ event }) => shapeOf(event))))
-      hash += hashText(shape);
-    for (const [measure, { max }] of after.values) {
-      const change = Math.sign(max - (before.values.get(measure)?.max ?? max));
-      if (change !== 0) hash += combinedHash(measure.hash, change);
-    }
+    const shapes = emissions.map(
+      ({ event }) =>
+        hashText(event.type) +
+        getOrMake(this.#shapes, event.type, () => new Words()).numberOf(eventShape(event)),
+    );
+    for (const shape of new Set(shapes)) hash += shape;
+    const { isTimed, model } = system.stateSlots;
+    const deadline = after.time > before.time ? after.time - timeAfter(ticks, model.time) : 0;
+    for (const ms of isTimed ? [deadline, ...new Set(next.timers.map(({ delay }) => delay))] : [])
+      hash = combinedHash(hash, Math.round(2 * Math.log2(Math.max(1, ms))));
+    hash += hashOfChanges(before, after);
     return combinedHash(hash, Number(before.kind === after.kind)) >>> 1;
   }
+}
+
+/** A hash of which measures have risen, and which have fallen. */
+function hashOfChanges(before: Measurement, after: Measurement): number {
+  let hash = 0;
+  for (const [measure, { max }] of after.values) {
+    const change = Math.sign(max - (before.values.get(measure)?.max ?? max));
+    if (change !== 0) hash += combinedHash(measure.hash, change);
+  }
+  return hash;
 }

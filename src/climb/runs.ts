@@ -11,7 +11,7 @@ import { actionShape, actionType, type Action } from '../engine/system/action.ts
 import { compileStatePredicate } from '../engine/system/predicate.ts';
 import { initialStates, packedState, slotsNow, type SystemStep } from '../engine/system/steps.ts';
 import { System } from '../engine/system/system.ts';
-import { constraintOf } from '../engine/system/time/horizon.ts';
+import { constraintOf, timeAfter } from '../engine/system/time/horizon.ts';
 import {
   checkOf,
   safetyOf,
@@ -21,20 +21,22 @@ import {
 import { countedEventsOf, countsToward } from '../engine/verdict/run-bound.ts';
 import { traceAlong, type Trace, type TraceCycle } from '../engine/verdict/trace.ts';
 import { FaultlineError } from '../errors.ts';
+import { getOrMake } from '../maps.ts';
 import { hasClocks, type Model } from '../protocol/model.ts';
 import { combinedHash, hashText } from '../random.ts';
-import { goalsOf, type Goal, type Wait } from './goals.ts';
-import { Measures, type Measure } from './measures.ts';
+import { goalsOf, type RunGoal, type GoalWait } from './goals.ts';
+import { Measures, Words, type Measure } from './measures.ts';
 
 /** A run, given by its last state. Runs share their beginnings. */
-export interface Run {
+export interface LinkedRun {
   readonly slots: Int32Array;
-  readonly before: Run | undefined;
+  readonly before: LinkedRun | undefined;
   /** The number of its last action. */
   readonly action: number;
   readonly length: number;
   /** The number of its timeouts and stimuli. */
   readonly events: number;
+  readonly ticks: number;
   /** Whether it has left the constraint or the user's bound. Only a wait for a goal is followed there. */
   readonly isOutside: boolean;
   /** For each goal, the states of its automaton. */
@@ -42,7 +44,7 @@ export interface Run {
   readonly handicap: Handicap | undefined;
   /** For each measure, how often it has fallen since it last rose. */
   falls: ReadonlyMap<Measure, number>;
-  wait: Wait | undefined;
+  wait: GoalWait | undefined;
 }
 
 /** What sets a run apart from those in which all goes well: it has spent a fault, or holds some steps back. */
@@ -51,6 +53,7 @@ export interface Handicap {
   readonly name: string;
   /** The state in which it began. Records count from there. */
   readonly since: Int32Array;
+  readonly fault?: Action['kind'];
   readonly isHeld?: (step: SystemStep) => boolean;
   /** The handicap once the held steps are released. */
   readonly released?: Handicap | undefined;
@@ -78,12 +81,14 @@ export const sizeMax = 50_000;
 const directoryBytesMax = 2 ** 24;
 
 /** Extends runs by single steps, and checks the properties in every step that they could take. */
-export class Runs {
+export class CheckedRuns {
   readonly system: System;
   readonly measures: Measures;
-  readonly goals: readonly Goal[];
+  readonly goals: readonly RunGoal[];
   /** The first finding about each property, and the first error. */
   readonly findings: ClimbFinding[] = [];
+  /** For each goal, a run that may stay without it, but only beyond the user's bounds. */
+  readonly hangs = new Map<RunGoal, LinkedRun>();
   stepCount = 0;
   #successorCount = 0;
   readonly #model: Model;
@@ -93,6 +98,7 @@ export class Runs {
   readonly #isInside: ((words: Int32Array, offset: number) => boolean) | undefined;
   readonly #sink = new Successors();
   readonly #hashes: ActionHashes[] = [];
+  readonly #shapes = new Map<number, Words>();
   readonly #found = new Set<string | typeof FaultlineError>();
   /** The kinds of states in which only the clock advances, and that were tested with aging times. */
   readonly #quietKinds = new Set<number>();
@@ -128,16 +134,16 @@ export class Runs {
   }
 
   /** The runs without a step, in the order of the initial states. */
-  starts(): readonly (Run | undefined)[] {
+  starts(): readonly (LinkedRun | undefined)[] {
     return initialStates(this.system).map((slots) => this.extend(undefined, { id: -1, slots }));
   }
 
   /** A run with one more step. Undefined if a property throws an error there. */
   extend(
-    before: Run | undefined,
+    before: LinkedRun | undefined,
     { id, slots }: Pick<SystemStep, 'id' | 'slots'>,
     handicap = before?.handicap,
-  ): Run | undefined {
+  ): LinkedRun | undefined {
     const words = packedState(this.system, slots);
     const events = before === undefined ? 0 : before.events + Number(this.#isEvent(id));
     try {
@@ -147,6 +153,7 @@ export class Runs {
         action: id,
         length: (before?.length ?? -1) + 1,
         events,
+        ticks: before ? before.ticks + Number(this.system.action(id).kind === 'tick') : 0,
         isOutside:
           before?.isOutside === true ||
           events > this.#eventsMax ||
@@ -163,7 +170,7 @@ export class Runs {
   }
 
   /** The steps that a run can take, with those that change nothing. None after an error. */
-  stepsFrom(run: Run): readonly SystemStep[] {
+  stepsFrom(run: LinkedRun): readonly SystemStep[] {
     const { system } = this;
     const [sink, steps]: [Successors, SystemStep[]] = [this.#sink, []];
     const last = () => ({
@@ -195,6 +202,8 @@ export class Runs {
         steps.push({ id, action: system.action(id), slots: run.slots });
       tested = () => run;
       if (!run.isOutside) this.#checkEnd(run, steps);
+      else if (run.wait?.goal.mayStayWithout(run.wait.places, run.slots, steps))
+        this.hangs.set(run.wait.goal, run);
       return steps;
     } catch (error) {
       this.#reportError(error, tested());
@@ -202,14 +211,14 @@ export class Runs {
     }
   }
 
-  #checkStep(before: Int32Array, offset: number, end: () => Run): void {
+  #checkStep(before: Int32Array, offset: number, end: () => LinkedRun): void {
     const [checker, { words }] = [this.#checker, this.#sink];
     for (const check of checker.find('step', before, 0, words, offset)) this.#close(check, end());
     for (const check of checker.find('state', words, offset)) this.#close(check, end());
   }
 
   /** Checks whether a run may end here: in a deadlock, or while it waits for a goal. */
-  #checkEnd(run: Run, all: readonly SystemStep[]): void {
+  #checkEnd(run: LinkedRun, all: readonly SystemStep[]): void {
     const { system } = this;
     const steps = this.#isNewlyQuiet(run, all)
       ? all.filter(({ action }) => action.kind !== 'tick')
@@ -230,7 +239,7 @@ export class Runs {
   }
 
   /** A clock that advances makes each tick a change. Only a costly test with aging times tells whether anything else will happen. */
-  #isNewlyQuiet(run: Run, steps: readonly SystemStep[]): boolean {
+  #isNewlyQuiet(run: LinkedRun, steps: readonly SystemStep[]): boolean {
     if (!hasClocks(this.#model) || steps.some(({ action }) => action.kind === 'deliver'))
       return false;
     const { stateSlots } = this.system;
@@ -246,24 +255,24 @@ export class Runs {
   }
 
   /** Reports a run if it violates a goal by repeating its steps from `cycleStart` on. */
-  checkCycle({ name }: Goal, run: Run, cycleStart: number): void {
+  checkCycle({ name }: RunGoal, run: LinkedRun, cycleStart: number): void {
     const lasso = { ...this.#pathOf(run), cycleStart };
     const cycle = violatingCycle(this.system, name, this.#model.properties[name]!, lasso);
     this.#successorCount += run.length;
     if (cycle !== undefined) this.report(name, run, cycle);
   }
 
-  #close(check: number, end: Run): void {
+  #close(check: number, end: LinkedRun): void {
     this.#checker.close(check);
     this.report(this.#names[check]!, end);
   }
 
-  #reportError(error: unknown, end: Run | undefined): void {
+  #reportError(error: unknown, end: LinkedRun | undefined): void {
     if (!(error instanceof FaultlineError)) throw error;
     if (end?.isOutside === false) this.report(error, end);
   }
 
-  report(about: ClimbFinding['about'], end: Run, cycle?: TraceCycle): void {
+  report(about: ClimbFinding['about'], end: LinkedRun, cycle?: TraceCycle): void {
     const key = typeof about === 'string' ? about : FaultlineError;
     if (this.#found.has(key)) return;
     this.#found.add(key);
@@ -274,12 +283,12 @@ export class Runs {
     return this.#found.has(name);
   }
 
-  traceOf(run: Run): Trace {
+  traceOf(run: LinkedRun): Trace {
     const { path, actions } = this.#pathOf(run);
     return traceAlong(this.#model, this.system, path, actions);
   }
 
-  #pathOf(run: Run): { path: readonly Int32Array[]; actions: readonly Action[] } {
+  #pathOf(run: LinkedRun): { path: readonly Int32Array[]; actions: readonly Action[] } {
     const runs = pathTo(run);
     return {
       path: runs.map(({ slots }) => slots),
@@ -292,18 +301,29 @@ export class Runs {
   }
 
   hashesOf(id: number): ActionHashes {
-    return (this.#hashes[id] ??= {
-      type: hashText(actionType(this.system.action(id))),
-      shape: hashText(actionShape(this.system.action(id))),
-    });
+    const known = this.#hashes[id];
+    if (known !== undefined) return known;
+    const action = this.system.action(id);
+    const type = hashText(actionType(action));
+    const words = getOrMake(this.#shapes, type, () => new Words());
+    const hadIds = words.areIds;
+    const shape = combinedHash(type, words.numberOf(actionShape(action)));
+    // The earlier shapes of this type were ids, too.
+    if (words.areIds && !hadIds) this.#hashes.length = 0;
+    return (this.#hashes[id] = { type, shape });
   }
 
-  /** A hash that is the same for states that differ only in their numbers. */
-  kindOf({ slots, places }: Run): number {
+  /** A hash that is the same for states that differ only in their numbers, and in deadlines that aren't near. */
+  kindOf({ slots, places, ticks }: LinkedRun): number {
+    const { time } = this.#model;
     let kind = 0;
     for (let slot = 0; slot < slots.length; slot += 1) {
-      const own =
-        this.measures.dataIn(slots, slot).kind ^ this.measures.messagesIn(slots, slot).kind;
+      const data = this.measures.dataIn(slots, slot);
+      const ticksLeft = Math.min(
+        8,
+        Math.max(0, (data.time - timeAfter(ticks, time)) / (time.tick ?? 1)),
+      );
+      const own = (data.kind + ticksLeft) ^ this.measures.messagesIn(slots, slot).kind;
       if (own !== 0) kind = combinedHash(kind + slot, own);
     }
     for (const some of places) for (const place of some) kind = combinedHash(kind, place);
@@ -311,7 +331,7 @@ export class Runs {
   }
 
   /** The number of values and messages in the last state. */
-  sizeOf(run: Run): number {
+  sizeOf(run: LinkedRun): number {
     let size = this.inFlight(run);
     for (let slot = 0; slot < run.slots.length; slot += 1)
       size += this.measures.dataIn(run.slots, slot).size;
@@ -319,7 +339,7 @@ export class Runs {
   }
 
   /** The number of messages in the last state. */
-  inFlight({ slots }: Run): number {
+  inFlight({ slots }: LinkedRun): number {
     let count = 0;
     for (let slot = 0; slot < slots.length; slot += 1)
       count += this.measures.messagesIn(slots, slot).size;

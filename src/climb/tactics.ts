@@ -1,8 +1,9 @@
+import { pathTo } from '../engine/explore/graph-search.ts';
 import type { SystemStep } from '../engine/system/steps.ts';
 import { handledEvent } from '../engine/verdict/trace.ts';
 import { drawFraction, type Random } from '../random.ts';
-import type { Wait } from './goals.ts';
-import type { Handicap, Run, Runs } from './runs.ts';
+import type { GoalWait } from './goals.ts';
+import type { Handicap, LinkedRun, CheckedRuns } from './runs.ts';
 
 /** How a short run chooses its steps. */
 export interface Tactic {
@@ -27,10 +28,10 @@ const inFlightPerProcess = 4;
  * Source: Groce et al., "Swarm Testing", ISSTA 2012.
  */
 export class Tactics {
-  readonly #runs: Runs;
+  readonly #runs: CheckedRuns;
   readonly #random: Random;
 
-  constructor(runs: Runs, random: Random) {
+  constructor(runs: CheckedRuns, random: Random) {
     this.#runs = runs;
     this.#random = random;
   }
@@ -41,7 +42,7 @@ export class Tactics {
   }
 
   /** Repeats the steps since a run was last in a state of the same kind, or some of them. That keeps up a streak of bad timing. */
-  repeating(end: Run, stepsMax: number): Tactic {
+  repeating(end: LinkedRun, stepsMax: number): Tactic {
     const [runs, random] = [this.#runs, this.#random];
     const kind = runs.kindOf(end);
     const shapes: number[] = [];
@@ -54,12 +55,25 @@ export class Tactics {
     return this.random(0, shapes.filter((shape) => shape !== skipped).reverse());
   }
 
+  /** Repeats a whole run, from whatever state. */
+  imitating(model: LinkedRun): Tactic {
+    const script = pathTo(model)
+      .slice(1)
+      .map(({ action }) => this.#runs.hashesOf(action).shape);
+    return { ...this.random(0, script), isTidy: false };
+  }
+
   /**
    * Extends a run by one of its steps. A run that waits avoids its goal. Undefined if no step is left.
    *
    * @param maySpend - Whether it may take a fault that has a budget.
    */
-  step(run: Run, all: readonly SystemStep[], tactic: Tactic, maySpend: boolean): Run | undefined {
+  step(
+    run: LinkedRun,
+    all: readonly SystemStep[],
+    tactic: Tactic,
+    maySpend: boolean,
+  ): LinkedRun | undefined {
     const wait = run.wait?.goal.waitAmong(run.wait, run.slots, all);
     const steps = all.filter(
       (step) =>
@@ -82,25 +96,32 @@ export class Tactics {
   }
 
   /** Extends a run by a step. Its first fault with a budget becomes its handicap. */
-  take(run: Run, step: SystemStep): Run | undefined {
+  take(run: LinkedRun, step: SystemStep): LinkedRun | undefined {
     if (run.handicap !== undefined || !this.#spends(run, step)) return this.#runs.extend(run, step);
     const name = `${step.action.kind} ${this.#roleIn(step)}`;
-    return this.#runs.extend(run, step, { name, since: step.slots });
+    return this.#runs.extend(run, step, { name, since: step.slots, fault: step.action.kind });
   }
 
-  /** A run that holds back one message, one type of action, or a whole process. */
-  holding(run: Run): Run | undefined {
+  /** A run that holds back one message, one type of action, a whole process, or the repair of its fault. */
+  holding(run: LinkedRun): LinkedRun | undefined {
     const runs = this.#runs;
-    const steps = runs.stepsFrom(run).filter(({ id }) => runs.system.processOf(id) !== undefined);
+    const isRepair = ({ id }: SystemStep) => runs.system.roleOf(id) === 'repair';
+    const all = runs.stepsFrom(run);
+    // Each handicap needs its own ladders. So of all faults, only a duplicate is combined with a late message.
+    const isLate = ({ id, action }: SystemStep) =>
+      run.handicap
+        ? run.handicap.fault === 'duplicate' && action.kind === 'deliver'
+        : runs.system.processOf(id) !== undefined;
+    const steps = all.filter(all.some(isRepair) ? isRepair : isLate);
     const held = steps[Math.floor(this.#random.fraction() * steps.length)];
     if (held === undefined) return undefined;
     const { action, id } = held;
-    const hold = (what: string, isHeld: NonNullable<Handicap['isHeld']>): Run => {
+    const hold = (what: string, isHeld: NonNullable<Handicap['isHeld']>): LinkedRun => {
       const name = `${what} at ${this.#roleIn(held)}${run.handicap ? ' after a fault' : ''}`;
       return { ...run, handicap: { name, since: run.slots, isHeld, released: run.handicap } };
     };
     const process = runs.system.processOf(id);
-    if (this.#random.fraction() < 0.25)
+    if (process !== undefined && !run.handicap && this.#random.fraction() < 0.25)
       return hold('all', (step) => runs.system.processOf(step.id) === process);
     if (action.kind === 'deliver')
       return hold(action.message.type, (step) => step.action === action);
@@ -116,13 +137,18 @@ export class Tactics {
   }
 
   /** The environment's slot counts the faults that have a budget. */
-  #spends({ slots }: Run, step: SystemStep): boolean {
+  #spends({ slots }: LinkedRun, step: SystemStep): boolean {
     const { system } = this.#runs;
     const slot = system.stateSlots.environmentSlot;
     return system.roleOf(step.id) === 'fault' && step.slots[slot] !== slots[slot];
   }
 
-  #choose(run: Run, steps: readonly SystemStep[], tactic: Tactic, wait?: Wait): SystemStep {
+  #choose(
+    run: LinkedRun,
+    steps: readonly SystemStep[],
+    tactic: Tactic,
+    wait?: GoalWait,
+  ): SystemStep {
     const [runs, random] = [this.#runs, this.#random];
     const among = (isWanted: (step: SystemStep) => boolean) =>
       this.#draw(steps.filter(isWanted), tactic);
@@ -173,7 +199,7 @@ export class Tactics {
 }
 
 /** A run that holds nothing back, and follows no wait. */
-export function released(run: Run): Run {
+export function released(run: LinkedRun): LinkedRun {
   const { handicap } = run;
   return { ...run, wait: undefined, handicap: handicap?.isHeld ? handicap.released : handicap };
 }

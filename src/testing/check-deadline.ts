@@ -68,7 +68,7 @@ export class CheckDeadline {
     const cause = `${late} ${capitalized(keepsGrowingText(growth[0].what))}`;
     return [
       this.#isAlone
-        ? `${cause}, so this search may never end.\n  Fix: leave out the options that name or limit a search.`
+        ? `${cause}, so this search may never end.\n  Fix: leave out the options that name or limit a search, and ${fix}.`
         : `${cause}, and a pass then needs a timeout of up to a minute.\n  Fix: ${fix}.`,
     ];
   }

@@ -343,7 +343,10 @@ export class Scheduler {
     const isChosen =
       (eventsMax ?? depthMax ?? mutant) === undefined &&
       (aging ? !aging.decided : outcome.bound?.isChosen);
-    if (outcome.ending !== 'complete')
+    if (
+      outcome.ending !== 'complete' ||
+      (outcome.isTooShort && this.options.search === 'breadth-first')
+    )
       return portfolio.climb && isChosen ? withLivelocks(outcome, portfolio.climb) : outcome;
     const climb = isChosen ? climbOf(portfolio) : climbForWaits(outcome, aging !== undefined);
     if (climb === undefined) return outcome;

@@ -3,7 +3,7 @@ import type { Pausable } from '../../engine/explore/pausable.ts';
 import { newInference } from '../../engine/system/live-messages.ts';
 import type { StateSlots } from '../../engine/system/state-slots.ts';
 import { countedEventsOf, countsToward, type RunBound } from '../../engine/verdict/run-bound.ts';
-import type { Trace } from '../../engine/verdict/trace.ts';
+import { piledUpIn, type Trace } from '../../engine/verdict/trace.ts';
 import { endsSearch, verdictOn, type CheckProgress } from '../../engine/verdict/verdict.ts';
 import type { Model } from '../../protocol/model.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
@@ -161,11 +161,14 @@ export class RunBoundSearch implements SlicedSearch {
     };
   }
 
-  /** A cheapest path may have needless free steps. Traces with ages lose theirs when they get real times. */
+  /** A cheapest path may have needless free steps. Traces with ages lose theirs when they get real times, and a cycle that piles up messages keeps them. */
   *#shorten(name: string, found: Trace): Pausable<void> {
     if (this.#traces.has(name)) return;
     const { clocks, properties } = this.#model;
-    const isFinal = clocks?.ages !== undefined || hasTrait(properties[name], 'needsGoalSearch');
+    const isFinal =
+      piledUpIn(found).length > 0 ||
+      clocks?.ages !== undefined ||
+      hasTrait(properties[name], 'needsGoalSearch');
     this.#traces.set(name, found);
     this.#isShortening = true;
     const trace = isFinal ? found : yield* shortenInSlices(found, name);

@@ -103,15 +103,15 @@ export function actionType(action: Action): string {
   return `${action.kind} ${action.process} ${event?.type} ${detail}`;
 }
 
-/** A text that is the same for actions that differ only in their ids: see {@link shapeOf}. */
+/** A text that is the same for actions that differ only in their ids: see {@link eventShape}. */
 export function actionShape(action: Action): string {
   const data = 'message' in action ? action.message : 'event' in action ? action.event : action;
   const [process, from] = ['process' in action && action.process, 'from' in action && action.from];
-  return `${action.kind} ${process} ${from} ${shapeOf(data)}`;
+  return `${action.kind} ${process} ${from} ${eventShape(data)}`;
 }
 
 /** The texts and booleans among the fields of an event, without their digits. */
-export function shapeOf(event: object): string {
+export function eventShape(event: object): string {
   return Object.values(event)
     .filter((value) => typeof value === 'string' || typeof value === 'boolean')
     .join()

@@ -103,7 +103,7 @@ export interface CutOff {
   /** Present if the trace ends with one round of a wait that seems endless. */
   readonly livelock?: Livelock;
   /** With a bound on runs: paths to some states that can reach the goal only beyond it. The climb goes on from there. @internal */
-  readonly suspects?: readonly Way[];
+  readonly suspects?: readonly ActionPath[];
 }
 
 /** A fair run that still waited for its goal when the work for it ended. No state repeats in it, so it isn't proved endless. */
@@ -119,7 +119,7 @@ export interface Livelock {
 }
 
 /** The actions of a run, from the initial state with an index. @internal */
-export interface Way {
+export interface ActionPath {
   readonly initial: number;
   readonly actions: readonly Action[];
 }

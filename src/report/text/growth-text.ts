@@ -31,7 +31,9 @@ export function climbedText({ climbed = [] }: Bounded): string {
 }
 
 /** Some numbers with their last values: "`id` of client to 3 429, `tries` of client to 25". */
-export function valuesText(values: NonNullable<Bounded['climbed']>): string {
+export function valuesText(all: NonNullable<Bounded['climbed']>): string {
+  // Equal values are usually copies.
+  const values = all.filter((one) => one === all.find(({ most }) => most === one.most));
   // The lowest number tells which thresholds may be out of reach.
   const named =
     values.length > growthMax ? [...values.slice(0, growthMax - 1), values.at(-1)!] : values;
