@@ -115,6 +115,25 @@ const growing = (
   runsMax: 1,
 });
 
+/** A design whose bug lies behind a threshold, and its fix. Their goals are multiples of the yardstick's time. */
+const deep = (
+  spec: string,
+  options: readonly string[] = [],
+  bugFactor = 2,
+): readonly BenchModel[] =>
+  [false, true].map((isFixed) => ({
+    name: `threshold: ${[spec.split('#')[1], ...options].join(' ')}, ${isFixed ? 'fixed' : 'bug'}`,
+    command: [
+      `model-tests/searches/bounds/thresholds/${spec}`,
+      ...options,
+      ...(isFixed ? ['--fixed'] : []),
+    ],
+    keepsGrowing: true,
+    goal: [isFixed ? 4 : bugFactor, yardstick.name],
+    peakRssBytesMax: 2 ** 30,
+    runsMax: 1,
+  }));
+
 /** A fixed design within its author's bounds, checked as that author would. */
 const design = (name: string): BenchModel => ({
   name: `design: ${name}`,
@@ -244,4 +263,15 @@ export const benchModels: readonly BenchModel[] = [
   growing('jobs', 'bug', 4),
   growing('jobs', 'fixed', 6),
   growing('short-poll-long-lease', 'bug', 2),
+  ...deep('counts.js#give-up'),
+  ...deep('counts.js#snapshot'),
+  ...deep('counts.js#snapshot', ['--every', '100']),
+  ...deep('counts.js#snapshot', ['--every', '100', '--clients', '2']),
+  ...deep('counts.js#outbox', ['--keys', '1']),
+  ...deep('counts.js#outbox', [], 5),
+  ...deep('counts.js#upload'),
+  ...deep('elections.js#old-term'),
+  ...deep('elections.js#split-votes'),
+  ...deep('elections.js#refused-votes'),
+  ...deep('elections.js#dueling-proposers', [], 5),
 ];

@@ -74,7 +74,10 @@ function shown(result: CheckResult): unknown {
   if (searches !== undefined) return [json.verdict, json.assumed, json.doubts];
   return [
     json,
-    checkText(result, { ...about, columns: 100, unicode: true, palette: plainPalette }),
+    checkText(
+      { ...result, bytes: 0 },
+      { ...about, columns: 100, unicode: true, palette: plainPalette },
+    ),
   ];
 }
 

@@ -35,10 +35,16 @@ export function withLivelocks(outcome: SearchOutcome, climb: Climb): SearchOutco
     }
     const why = found.livelock!.mayEnd
       ? "a long, fair run hasn't reached the goal yet, although it may be counting down to it"
-      : "a long, fair run doesn't reach the goal, which looks like a livelock";
+      : "a long, fair run doesn't reach the goal, which looks like a livelock, unless it is an even longer job";
     return { ...own, verdict: 'unknown', why, cutOff: found };
   });
-  return { ...outcome, properties };
+  const searches = outcome.searches?.map((one) => ({
+    ...one,
+    decided: one.decided.filter(
+      (name) => !properties.some((own) => own.name === name && own.cutOff?.livelock),
+    ),
+  }));
+  return { ...outcome, properties, ...(searches && { searches }) };
 }
 
 /** An outcome with a counterexample or witness that only the climb has found. */

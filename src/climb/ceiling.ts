@@ -61,7 +61,8 @@ export class CeilingSearch {
 
   /** Messages often grow because data does, and they carry copies of it. So the data of a chart is preferred. */
   chooseLeader(ladders: readonly MeasureLadder[]): void {
-    const isOpen = (one: Ladder) => (one.isHigh && !one.isStuck) || this.#overflows(one);
+    const isOpen = (one: Ladder) =>
+      ((one.isHigh || one.isSlow) && !one.isStuck) || this.#overflows(one);
     const rankOf = ({ measure }: MeasureLadder) =>
       ['data', 'content', 'count'].indexOf(measure.source);
     if (this.growing && !isOpen(this.growing)) this.growing = undefined;
@@ -73,6 +74,24 @@ export class CeilingSearch {
       (one) => 2 * rankOf(one) + Number(one.hasHandicap) + 1 / one.rungs.length,
     );
     if (ladder !== undefined) this.#leader = { ladder, work: 0 };
+  }
+
+  /** Gives the ladders whose rungs lie far apart another chance, with longer tries. */
+  admitSlow(): void {
+    const { ladders, patience } = this.#climber;
+    for (const ladder of ladders.all) {
+      const { isSlow, hasHandicap, measure, top, rungs } = ladder;
+      if (
+        isSlow ||
+        hasHandicap ||
+        measure.source !== 'data' ||
+        top.run.length < 4 * patience * rungs.length
+      )
+        continue;
+      ladder.isSlow = true;
+      ladder.failures = 0;
+    }
+    this.chooseLeader(ladders.all);
   }
 
   #overflows({ top, rungs }: Ladder): boolean {

@@ -196,6 +196,11 @@ export class Climb {
       suspects.push(...(results.find(({ name }) => name === goal.name)?.cutOff?.suspects ?? []));
   }
 
+  /** Also looks for growth in numbers that rise only once in hundreds of steps. It may not reach the ceiling of such a number. */
+  admitSlowGrowth(): void {
+    if (this.#ceiling.growing === undefined) this.#ceiling.admitSlow();
+  }
+
   get #hasWork(): boolean {
     const { only } = this.#options;
     const isAnswered =

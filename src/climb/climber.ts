@@ -16,6 +16,9 @@ interface WalkOptions {
   readonly maySpend?: boolean;
 }
 
+/** "Eventually always" is never settled. So this many steps of fair rounds in which the goal holds have to do. */
+const quietStepsMax = 2500;
+
 /** Takes the short runs of a climb, and notes their records and their new kinds of states. Each method returns its work. */
 export class Climber {
   readonly runs: CheckedRuns;
@@ -44,7 +47,7 @@ export class Climber {
     return 12 + 4 * stateSlots.processes.length + 4 * ticks;
   }
 
-  *walk(start: Run, tactic: Tactic, options: WalkOptions): Pausable<number> {
+  *walk(start: LinkedRun, tactic: Tactic, options: WalkOptions): Pausable<number> {
     const { runs, regions } = this;
     const { goesOn, region = regions.start, maySpend = !start.handicap?.isHeld } = options;
     let [work, before] = [0, runs.work];
@@ -83,17 +86,23 @@ export class Climber {
     const height = rungs.length;
     const back = Math.floor(2 ** (random.fraction() * Math.min(failures / 2, 8))) - 1;
     let { run: last, value } = rungs[Math.max(0, height - 1 - back)]!;
-    const patience = this.patience * (1 + (random.fraction() * Math.min(failures, 32)) / 8);
+    const usual = this.patience * (1 + (random.fraction() * Math.min(failures, 32)) / 8);
+    const gap = last.length - (rungs[height - 2 - back]?.run.length ?? 0);
+    const patience = ladder.isSlow ? usual + 2 * Math.min(gap, 10 * quietStepsMax) : usual;
     const tactic = best && random.fraction() < 0.75 ? best.tactic : this.#newTactic(last, patience);
     const goesOn = (run: LinkedRun) => {
       if (ladder.valueOf(run) > value) {
         [last, value] = [run, ladder.valueOf(run)];
         if (isWait) ladder.offer(run, runs);
       }
-      // A fair round has to deliver all messages.
-      const stepsMax = patience + (isWait ? 2 * runs.inFlight(last) : 0);
+      if (rungs.length >= height + Math.min(8 + height / 4, ladder.isSlow ? 1 : 64)) return false;
+      const idle = run.length - last.length;
+      if (run.wait === undefined) return idle < patience;
+      const idleMax = failures === 0 ? quietStepsMax : patience + 2 * gap;
       return (
-        run.length - last.length < stepsMax && rungs.length < height + Math.min(8 + height / 4, 64)
+        run.wait.stalled < patience + 2 * runs.inFlight(run) &&
+        idle - run.wait.age < idleMax &&
+        run.wait.age < 10 * quietStepsMax
       );
     };
     const maySpend = isWait || last.handicap?.fault !== undefined;

@@ -18,7 +18,10 @@ export interface GoalWait {
   readonly accepted: readonly number[];
   /** The fair classes that this round still has to take. */
   readonly owed: readonly number[];
-  /** For each strongly fair class, the round since which it was passed over. */
+  /** The steps in this round, and those since the last owed class was taken. */
+  readonly age: number;
+  readonly stalled: number;
+  /** For each strongly fair class, in how many states it was enabled since it was last taken. */
   readonly passedOver: ReadonlyMap<number, number>;
 }
 
@@ -33,6 +36,8 @@ export function goalsOf(system: System): readonly RunGoal[] {
 
 /** A wait forgets the oldest classes beyond this number. They are mostly messages that no longer exist. */
 const passedOverMax = 64;
+/** A strong class that was passed over this often has to be taken. Until then, it may still be disabled for good. */
+const passesMax = 64;
 
 /** Follows the automaton of a liveness property along runs. A run waits while the automaton keeps passing accepting states. */
 export class RunGoal {
@@ -85,7 +90,16 @@ export class RunGoal {
   waitAt(all: readonly number[]): GoalWait | undefined {
     const places = this.#accepting(all);
     if (places.length === 0) return undefined;
-    return { goal: this, rounds: 0, places, accepted: [], owed: [], passedOver: new Map() };
+    return {
+      goal: this,
+      rounds: 0,
+      places,
+      accepted: [],
+      owed: [],
+      age: 0,
+      stalled: 0,
+      passedOver: new Map(),
+    };
   }
 
   /** A wait in a state with these steps. A new round owes all fair classes, and a weak class that is disabled is no longer owed. */
@@ -94,13 +108,12 @@ export class RunGoal {
     const enabled = this.#demanded(slots, steps);
     const passedOver = new Map([...wait.passedOver].slice(-passedOverMax));
     const owed = new Set(wait.owed.length === 0 ? enabled : wait.owed);
-    for (const one of enabled)
-      if (isStrong[one]! && getOrMake(passedOver, one, () => wait.rounds) < wait.rounds) {
-        // Once a strong class comes back in a later round, disabling it no longer helps.
-        passedOver.set(one, -1);
-        owed.add(one);
-      }
-    const isOwed = (one: number) => enabled.has(one) || passedOver.get(one) === -1;
+    const isOverdue = (one: number) => (passedOver.get(one) ?? 0) > passesMax;
+    for (const one of enabled) {
+      if (isStrong[one]!) passedOver.set(one, (passedOver.get(one) ?? 0) + 1);
+      if (isOverdue(one)) owed.add(one);
+    }
+    const isOwed = (one: number) => enabled.has(one) || isOverdue(one);
     return { ...wait, owed: [...owed].filter(isOwed), passedOver };
   }
 
@@ -115,9 +128,11 @@ export class RunGoal {
     const served = this.fair.served(id);
     const owed = wait.owed.filter((one) => !served.includes(one));
     const passedOver = new Map([...wait.passedOver].filter(([one]) => !served.includes(one)));
-    return owed.length > 0 || accepted.length === 0
-      ? { goal: this, rounds: wait.rounds, places, accepted, owed, passedOver }
-      : { goal: this, rounds: wait.rounds + 1, places: accepted, accepted: [], owed, passedOver };
+    const age = owed.length === 0 ? 0 : wait.age + 1;
+    const stalled = owed.length > 0 && owed.length === wait.owed.length ? wait.stalled + 1 : 0;
+    const next = { ...wait, places, accepted, owed, age, stalled, passedOver };
+    if (owed.length > 0 || accepted.length === 0) return next;
+    return { ...next, rounds: wait.rounds + 1, places: accepted, accepted: [] };
   }
 
   #accepting(places: readonly number[]): readonly number[] {

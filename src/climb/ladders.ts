@@ -23,6 +23,8 @@ export class Ladder {
   work = 0;
   /** The number of tries since its last record. */
   failures = 0;
+  /** Whether a try may take as long as the last rung has, because the number rises only once in a whole job. */
+  isSlow = false;
   /** The number of side trips from its rungs, and their work. */
   readonly trips = { count: 0, work: 0 };
   /** The tactic that has gained the most rungs for its work. */

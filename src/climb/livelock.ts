@@ -63,19 +63,19 @@ export class LivelockSearch {
     const ladder = (this.#ladder = new Ladder((run) => run.wait!.rounds));
     ladder.offer({ ...released(start!), wait }, runs);
     let checkedHeight = 10;
-    while (!ladder.isStuck && (ladder.work < workFor.wait || ladder.failures > 0)) {
+    while (
+      !ladder.isStuck &&
+      !runs.unfinished.has(this.goal) &&
+      (ladder.work < workFor.wait || ladder.failures > 0)
+    ) {
       yield* this.#climber.raise(ladder, true);
       yield;
       if (ladder.rungs.length < checkedHeight) continue;
       checkForCycle(runs, ladder.top.run);
       checkedHeight *= 2;
     }
-    const hang = runs.hangs.get(this.goal);
-    this.found = hang
-      ? hangOf(runs, hang)
-      : ladder.isStuck
-        ? undefined
-        : oneRoundOf(runs, ladder.top.run);
+    const end = runs.unfinished.get(this.goal) ?? (ladder.isStuck ? undefined : ladder.top.run);
+    this.found = end && oneRoundOf(runs, end);
     if (suspect) this.#suspectsWork += ladder.work;
     this.#roundsMax = Math.max(this.#roundsMax, ladder.rungs.length);
     this.#ladder = undefined;
@@ -110,19 +110,19 @@ function checkForCycle(runs: CheckedRuns, end: LinkedRun): void {
   if (cycle !== undefined) runs.checkCycle(end.wait!.goal, ...cycle);
 }
 
-/** A wait beyond the user's bounds in which nothing more has to happen. */
-function hangOf(runs: CheckedRuns, end: LinkedRun): CutOff {
-  const livelock = { start: end.length, steps: end.length, mayEnd: false, rising: [] };
-  return { trace: runs.traceOf(end), stepsToBounds: undefined, livelock };
-}
-
 /** The round to show is looked for among this many fair rounds. */
 const roundsMax = 200;
+/** A wait with fewer rounds is shown in full. */
+const roundsMin = 30;
 
 /** Cuts a long wait off after the first round that is like its last ones, and names the numbers that keep changing. */
 function oneRoundOf(runs: CheckedRuns, end: LinkedRun): CutOff {
   const path = pathTo(end);
   const ends = roundEnds(end);
+  if (ends.length < roundsMin) {
+    const livelock = { start: end.length, steps: end.length, mayEnd: false, rising: [] };
+    return { trace: runs.traceOf(end), stepsToBounds: undefined, livelock };
+  }
   const middle = ends[ends.length >> 1]!;
   const typeOf = ({ action }: LinkedRun) => runs.hashesOf(action).type;
   const lateTypes = new Set(path.slice(middle.length + 1).map(typeOf));

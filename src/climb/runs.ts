@@ -87,8 +87,8 @@ export class CheckedRuns {
   readonly goals: readonly RunGoal[];
   /** The first finding about each property, and the first error. */
   readonly findings: ClimbFinding[] = [];
-  /** For each goal, a run that may stay without it, but only beyond the user's bounds. */
-  readonly hangs = new Map<RunGoal, LinkedRun>();
+  /** For each goal, a wait that can't be followed further: it may stay beyond the user's bounds, meets an error, or gets too large. */
+  readonly unfinished = new Map<RunGoal, LinkedRun>();
   stepCount = 0;
   #successorCount = 0;
   readonly #model: Model;
@@ -180,7 +180,7 @@ export class CheckedRuns {
       slots: steps.at(-1)!.slots,
     });
     this.stepCount += 1;
-    if (this.sizeOf(run) > sizeMax) return [];
+    if (this.sizeOf(run) > sizeMax) return this.#giveUp(run);
     const { tables } = system.stateSlots;
     if (tables.directory.byteLength > directoryBytesMax) tables.forgetResults();
     let tested = () => run;
@@ -202,13 +202,17 @@ export class CheckedRuns {
         steps.push({ id, action: system.action(id), slots: run.slots });
       tested = () => run;
       if (!run.isOutside) this.#checkEnd(run, steps);
-      else if (run.wait?.goal.mayStayWithout(run.wait.places, run.slots, steps))
-        this.hangs.set(run.wait.goal, run);
+      else if (run.wait?.goal.mayStayWithout(run.wait.places, run.slots, steps)) this.#giveUp(run);
       return steps;
     } catch (error) {
       this.#reportError(error, tested());
-      return [];
+      return this.#giveUp(run);
     }
+  }
+
+  #giveUp(run: LinkedRun): [] {
+    if (run.wait !== undefined) this.unfinished.set(run.wait.goal, run);
+    return [];
   }
 
   #checkStep(before: Int32Array, offset: number, end: () => LinkedRun): void {
@@ -330,9 +334,9 @@ export class CheckedRuns {
     return kind;
   }
 
-  /** The number of values and messages in the last state. */
+  /** The number of values in the last state. A message counts as twenty, because each one is a step to check. */
   sizeOf(run: LinkedRun): number {
-    let size = this.inFlight(run);
+    let size = 20 * this.inFlight(run);
     for (let slot = 0; slot < run.slots.length; slot += 1)
       size += this.measures.dataIn(run.slots, slot).size;
     return size;

@@ -158,7 +158,10 @@ export class Tactics {
       wait!.goal.fair.of(id).some((one) => wait!.owed.includes(one));
     // Behind a queue that keeps growing, a short wait would look endless.
     const isCrowded = (tactic.isTidy || wait !== undefined) && runs.inFlight(run) > crowd;
+    // A wait must end because of its goal, and never because a tactic doesn't finish the round.
+    const isLate = wait !== undefined && wait.age > crowd + 2 * runs.inFlight(run);
     return (
+      (isLate ? among(isOwed) : undefined) ??
       (random.fraction() < tactic.faults ? among(isFault) : undefined) ??
       (isCrowded ? among(({ action }) => action.kind === 'deliver') : undefined) ??
       this.#scripted(steps, tactic) ??

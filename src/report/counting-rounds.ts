@@ -13,7 +13,7 @@ import { valueText } from './value-text.ts';
 
 /** A step is routine if a trace has this many like it. In a short bug of order, each id matters. */
 const repeatsMin = 10;
-/** A fold has at least this many rows. The last steps of a trace are always shown. */
+/** A fold has more than two rounds, or at least this many rows. The last steps of a trace are always shown. */
 const [rowsMin, lastStepsShown] = [10, 2];
 
 /**
@@ -28,20 +28,22 @@ export function countingFolds(
   idle: readonly Fold[],
 ): readonly Fold[] {
   const { steps, cycle } = trace;
-  const keys = steps.map(stepShape);
+  // A cycle shows each of its kinds of steps again.
+  const keys = steps.map((step, at) => `${at >= (cycle?.start ?? 0)} ${stepShape(step)}`);
   const isRow = steps.map(({ action }) => action.kind !== 'tick');
   for (const { from, until } of idle) isRow.fill(false, from - 1, until);
   const places = groupedBy(
     [...keys.keys()].filter((at) => isRow[at]),
     (at) => keys[at],
   );
-  const end = Math.min(roundStart ?? cycle?.start ?? Infinity, steps.length) - lastStepsShown;
+  const end = (roundStart ?? steps.length) - lastStepsShown;
   const folds: Fold[] = [];
   for (let [first, at] = [0, 0]; at <= end; at += 1) {
     const alike = places.get(keys[at]) ?? [];
-    const isQuiet = !isRow[at] && roleOf(steps[at]!.action) !== 'fault';
+    const isQuiet = !isRow[at] && at !== cycle?.start && roleOf(steps[at]!.action) !== 'fault';
     if (at < end && (isQuiet || (alike.length >= repeatsMin && alike[0] !== at))) continue;
-    if (isRow.slice(first, at).filter(Boolean).length >= rowsMin)
+    const rows = keys.slice(first, at).filter((_, index) => isRow[first + index]);
+    if (rows.length >= Math.min(rowsMin, 1 + 2 * new Set(rows).size))
       folds.push({ from: first + 1, until: at, text: foldText(trace, first, at) });
     first = at + 1;
   }

@@ -42,16 +42,31 @@ describe('expectHolds in a test with a timeout', () => {
   it.each([true, false])('says what grows, if the runner is strict: %s', (isStrict) => {
     giveTime(3000, isStrict);
     expect(() => expectHolds(counting(Infinity, 2), { search: 'breadth-first' })).toThrow(
-      /didn't finish within the timeout of this test, which is 3000 ms[^]*Grew during the search: count of counter/,
+      /didn't finish within the timeout of this test, which is 3000 ms\. `count` of counter keeps growing/,
     );
   });
 
-  it('chooses a lower bound for a short timeout, however much time is left', () => {
-    const timeout = { ms: 5000, leftMs: 600_000, isCertain: true, isStrict: true, fix: '' };
-    vi.mocked(currentTimeout).mockReturnValue(timeout);
-    const { max } = expectHolds(counting(Infinity, 6)).bound!;
+  it('gives no pass before the climb has ended, and names the timeout that it needs', () => {
     giveTime(600_000, true);
-    expect(expectHolds(counting(Infinity, 6)).bound!.max).toBeGreaterThan(max);
+    const signal = { aborted: false };
+    const onProgress = ({ search }: { search: string }) => (signal.aborted ||= search === 'climb');
+    expect(() => expectHolds(counting(Infinity, 6), { signal, onProgress } as object)).toThrow(
+      /^It is not known .* needs a timeout of up to a minute\.\n {2}Fix: give it more time\.$/,
+    );
+  });
+
+  it('prints the bound of a pass in one line', () => {
+    giveTime(600_000, true);
+    const info = vi.spyOn(console, 'info').mockImplementation(() => {});
+    const { max } = expectHolds(counting(Infinity, 6)).bound!;
+    expect(info.mock.calls).toEqual([
+      [
+        expect.stringMatching(
+          `^"counters" holds in every run with up to ${max} .* took .count. of counter to .*$`,
+        ),
+      ],
+    ]);
+    info.mockRestore();
   });
 
   it('goes on with a finite model where a late test passes', () => {

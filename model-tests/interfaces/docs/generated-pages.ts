@@ -9,7 +9,6 @@ import { lessonPage } from './lesson-page.ts';
 import { ordersPage } from './orders-page.ts';
 import { picturePages } from './picture-pages.ts';
 import { protocolPage } from './protocol-page.ts';
-import { attemptsPage } from './attempts-page.ts';
 import { searchModesPage } from './search-modes-page.ts';
 import { withShownOutput } from './shown-output.ts';
 import { specPages } from './spec-pages.ts';
@@ -44,7 +43,6 @@ export const generatedPages: readonly GeneratedPage[] = [
   glossaryPage,
   commandPage,
   searchModesPage,
-  attemptsPage,
   layerPage,
   lessonPage,
   protocolPage,

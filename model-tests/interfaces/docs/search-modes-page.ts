@@ -25,7 +25,7 @@ function table(): string {
 }
 
 /** A table in Markdown. */
-export function tableOfRows(head: readonly string[], rows: readonly (readonly string[])[]): string {
+function tableOfRows(head: readonly string[], rows: readonly (readonly string[])[]): string {
   return [head, head.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`).join('\n');
 }
 

@@ -41,7 +41,7 @@ describe('A bound that Faultline chooses', { timeout }, () => {
   it('passes without a warning about livelocks, and names what grows', async () => {
     const { code, text } = await command('numbered-attempts', '--fixed');
     expect(text).toMatch(
-      /Holds in every run with up to \d+ timeouts and stimuli \([\d ]+ states\)\. There are longer runs, because `id` of client keeps growing\./,
+      /Holds in every run with up to [\d ]+ timeouts and stimuli \([\d ]+ states\)\. There are longer runs, because `id` of client keeps growing\./,
     );
     expect(text).not.toContain('livelock');
     expect(code).toBe(0);
@@ -63,7 +63,7 @@ describe('A bound that Faultline chooses', { timeout }, () => {
     const lab = await checkModel(protocol, settingsFor('spec', 'only'), usualSearch, {});
     expect([lab.verdict, lab.repeats]).toEqual([
       'holds in bounds',
-      expect.stringMatching(/^Every run with up to \d+ timeouts/),
+      expect.stringMatching(/^Every run with up to [\d\s]+ timeouts/),
     ]);
     expect(checkSync(protocol, { eventsMax: result.bound!.max }).bound).toEqual({
       ...result.bound,
@@ -79,12 +79,12 @@ describe('A bound that Faultline chooses', { timeout }, () => {
   });
 
   it.each([
-    ['transition', 'the transition on.write[0] of writer'],
-    ['premise', 'the premise of fits'],
-  ])("doesn't pass if only a longer run reaches a %s", { tags: ['slow'] }, (surprise, name) => {
+    ['transition', 'beyond the bound took these transitions: on.write[0] of writer'],
+    ['premise', 'The premise of fits is never true within the bound'],
+  ])('names a %s that only a longer run reaches', { tags: ['slow'] }, (surprise, says) => {
     const result = checkSync(lateSurprise, { parameters: { surprise } });
-    expect(result.verdict).toBe('unknown');
-    expect(doubtsOf(result)).toContain(`only a longer run reaches ${name}`);
+    expect(result.verdict).toBe('holds in bounds');
+    expect(doubtsOf(result)).toContain(says);
   });
 
   it('finds a violation and an error far beyond the bound', () => {

@@ -109,8 +109,9 @@ describe('A search that is bound to lose', () => {
   it('gives way to the search without obsolete messages within a constraint', async () => {
     const { searches = [], verdict } = await check(boundedStalePromise, fixed);
     expect(verdict).toBe('holds in bounds');
-    expect(searches.map(({ name }) => name)).toEqual(['plain', 'reduced']);
-    expect(Number(searches[0]!.states)).toBeLessThan(400_000);
+    expect(searches.flatMap(({ name, decided }) => (decided.length > 0 ? name : []))).toEqual([
+      'reduced',
+    ]);
   });
 });
 

@@ -97,16 +97,8 @@ export class Evidence {
   resultOf(name: string): PropertyResult {
     const { kind, says, source } = this.#model.properties[name]!;
     const expected = expectedOf(this.#model, name);
-    const unknown = {
-      name,
-      kind,
-      says,
-      source,
-      verdict: 'unknown',
-      expected,
-      trace: undefined,
-    } as const;
-    return this.#decisions.get(name)?.result ?? unknown;
+    const about = { name, kind, says, source, verdict: 'unknown', expected } as const;
+    return this.#decisions.get(name)?.result ?? { ...about, trace: undefined };
   }
 
   /** Whether a counterexample may not be a shortest one. */
@@ -187,15 +179,8 @@ export class Evidence {
     const { kind, says, source, expected } = this.resultOf(name);
     // A run may have gone beyond the horizon, or have real times.
     const { time, clocks } = trace.model;
-    const result = {
-      name,
-      kind,
-      says,
-      source,
-      verdict,
-      expected,
-      trace: { ...trace, model: { ...this.#model, time, ...(clocks && { clocks }) } },
-    };
+    const model = { ...this.#model, time, ...(clocks && { clocks }) };
+    const result = { name, kind, says, source, verdict, expected, trace: { ...trace, model } };
     this.#add({ result, by, isShortest: isShortest && !deliversObsolete(result, by) });
   }
 
@@ -281,12 +266,8 @@ export class Evidence {
       traces: decisions.every(({ isShortest }) => isShortest) ? 'shortest' : 'as found',
       searches: searchNames.flatMap((name) => {
         const member = members.find(({ kind }) => kind.name === name);
-        return member === undefined
-          ? []
-          : reportOf(
-              member,
-              decisions.filter(({ by }) => by === member.kind),
-            );
+        const own = decisions.filter(({ by }) => by === member?.kind);
+        return member === undefined ? [] : reportOf(member, own);
       }),
     };
   }

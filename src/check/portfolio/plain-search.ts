@@ -12,8 +12,6 @@ import type { Portfolio } from './portfolio.ts';
 /** The first of the `searchKinds`. It is apart from the others, because the lab loads those only if it needs them. */
 export const plainSearch: SearchKind = {
   name: 'plain',
-  does: 'Stores every state.',
-  when: 'always, and at first alone',
   proves: 'all states',
   decides: () => true,
   ages: true,

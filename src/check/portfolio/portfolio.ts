@@ -16,7 +16,7 @@ export interface Member {
   readonly kind: SearchKind;
   readonly portfolio: Portfolio;
   /** Undefined once it has left, which frees its memory. */
-  search: SlicedSearch | undefined;
+  search?: SlicedSearch | undefined;
   /** How far it had come after its last turn. */
   standing: Standing;
   /** Its work so far, with its local steps. */

@@ -1,23 +1,20 @@
-import { Climb } from '../../climb/climb.ts';
 import { growthUntil } from '../../coverage/growth.ts';
 import { largestParts } from '../../coverage/value-counts.ts';
 import { SharedSteps } from '../../engine/system/shared-steps.ts';
 import type { StateSlots } from '../../engine/system/state-slots.ts';
-import { endsSearch } from '../../engine/verdict/verdict.ts';
+import type { CheckProgress } from '../../engine/verdict/verdict.ts';
 import { FaultlineError } from '../../errors.ts';
 import { hasClocks, type Model } from '../../protocol/model.ts';
-import { climbForWaits, withClimbedTrace, withLivelocks } from '../beyond-bound.ts';
 import type { AsyncCheckOptions } from '../check.ts';
 import { isCutShort, type EarlyEnding, type SearchOutcome } from '../search.ts';
 import { eventsMaxOf } from '../search-modes.ts';
-import { ClimbSearch } from '../searches/climb.ts';
+import { finishClimb, lookForGrowth } from '../climbing.ts';
 import { Reached } from '../searches/reached.ts';
 import { workOf } from '../searches/work.ts';
 import { perform, wait, type Waiting } from '../waiting.ts';
-import { outcomeForAllTime, portfolioOf } from './all-time.ts';
+import { outcomeForAllTime } from './all-time.ts';
 import type { SearchKind } from './search-kinds.ts';
 import {
-  mayShare,
   runBoundOf,
   choosesBound,
   endsAtBound,
@@ -90,8 +87,6 @@ const turnWork = 100_000;
 const sharedBytesShare = 0.7;
 /** The number of states after which the caller first hears what grows. */
 const growthAfter = 10_000;
-/** The climb starts after this much work, so that a small model does without it. */
-const workBeforeClimb = 600_000;
 
 /**
  * The loop of every check. It gives out work and memory, and leaves all that is special about a search to the tables
@@ -106,7 +101,7 @@ export class Scheduler {
   #kinds: readonly SearchKind[] | undefined;
   #steps: SharedSteps | undefined;
   /** Once the caller has stopped the check, each portfolio ends like this, also one that only opens then. */
-  #stop: EarlyEnding | undefined;
+  stop: EarlyEnding | undefined;
   #growthAt = growthAfter;
 
   constructor(model: Model, options: AsyncCheckOptions, settings: SchedulerSettings) {
@@ -122,7 +117,7 @@ export class Scheduler {
   *run(): Waiting<SearchOutcome> {
     try {
       for (;;) {
-        if (this.options.signal?.aborted === true) this.#stop ??= 'interrupted';
+        if (this.options.signal?.aborted === true) this.stop ??= 'interrupted';
         for (const timing of timings) {
           const model = timing.modelIfDue(this);
           if (model !== undefined) this.portfolios.push(newPortfolio(this, timing, model));
@@ -136,7 +131,7 @@ export class Scheduler {
       }
       for (const portfolio of this.portfolios)
         portfolio.outcome &&= unlessShortBound(portfolio, portfolio.outcome);
-      return yield* this.#finishClimb(outcomeForAllTime(this));
+      return yield* finishClimb(this, outcomeForAllTime(this));
     } finally {
       for (const member of this.#running) leave(member);
       if (this.#steps !== this.settings.steps) this.#steps?.release();
@@ -167,14 +162,16 @@ export class Scheduler {
   *#review(portfolio: Portfolio): Waiting<void> {
     const { evidence, timing, options } = portfolio;
     if (portfolio.members.length === 0) this.#enter(portfolio, yield* this.#firstKind(portfolio));
-    portfolio.isShared ||= !this.#stop && needsHelp(portfolio);
+    portfolio.isShared ||= !this.stop && needsHelp(portfolio);
     portfolio.running.forEach(takeTraces);
-    const verdicts = endingOf(portfolio);
-    if ((this.#stop ?? verdicts) === undefined && endsAtBound(portfolio))
+    // A single search keeps its limit as its ending, even if it has found a cycle afterward.
+    const ownLimit = portfolio.isShared ? undefined : portfolio.limit;
+    const verdicts = ownLimit ?? evidence.endingByVerdicts(portfolio);
+    if ((this.stop ?? verdicts) === undefined && endsAtBound(portfolio))
       return closeAtBound(portfolio);
     const isSettled = (verdicts ?? portfolio.error) !== undefined || this.#isSpent(portfolio);
-    if (this.#stop ?? (isSettled && !isAwaited(portfolio)))
-      return closePortfolio(portfolio, verdicts ?? this.#stop ?? 'statesMax');
+    if (this.stop ?? (isSettled && !isAwaited(portfolio)))
+      return closePortfolio(portfolio, verdicts ?? this.stop ?? 'statesMax');
     if (portfolio.isShared) yield* this.#changeMembers(portfolio, isSettled);
     if (isLost(portfolio)) closePortfolio(portfolio, verdicts ?? portfolio.limit ?? 'bytesMax');
     else if (timing.givesUp(portfolio, this)) closePortfolio(portfolio, verdicts);
@@ -209,14 +206,10 @@ export class Scheduler {
     members.filter((one) => !stays(one)).forEach(leave);
     // A table without the first kind lets the other searches decide whatever they can.
     if (members.length === 1 && first.search && !kinds.includes(first.kind)) postpone(first);
+    const isEndless = portfolio.growth?.isOfMessages === false && choosesBound(portfolio);
     for (const kind of kinds) {
       if (portfolio.running.some(isOnTrial)) return;
-      if (
-        kind.proves === 'all states' &&
-        portfolio.growth?.isOfMessages === false &&
-        choosesBound(portfolio)
-      )
-        continue;
+      if (kind.proves === 'all states' && isEndless) continue;
       const isSound = kind.ages || model.clocks?.ages === undefined;
       const isNew = members.every((member) => member.kind !== kind);
       if (isNew && isSound && isUseful(kind) && kind.isDue(portfolio)) this.#enter(portfolio, kind);
@@ -231,7 +224,6 @@ export class Scheduler {
     const member: Member = {
       kind,
       portfolio,
-      search: undefined,
       standing: { states: 0 },
       work: 0,
       share: 0,
@@ -249,17 +241,14 @@ export class Scheduler {
 
   /** Sets the shares, and returns a member on trial, or else the one that has waited longest for its share. */
   #chooseNext(): Member | undefined {
-    const postponed = this.portfolios.flatMap(({ members }) =>
-      members.filter((one) => one.isPostponed),
-    );
-    if (!this.#running.some(canProve))
-      for (const one of postponed)
-        this.#enter(one.portfolio, one.kind, one.portfolio.members.indexOf(one));
-    for (const { running, timing } of this.portfolios) {
-      const own = running.map(shareOf);
-      const total = own.reduce((sum, share) => sum + share, 0);
-      for (const [at, member] of running.entries())
-        member.share = total && ((timing.share?.(this) ?? 1) * own[at]!) / total;
+    const hasProver = this.#running.some(canProve);
+    for (const portfolio of this.portfolios) {
+      for (const [at, { isPostponed, kind }] of portfolio.members.entries())
+        if (isPostponed && !hasProver) this.#enter(portfolio, kind, at);
+      const { running, timing } = portfolio;
+      for (const member of running) member.share = shareOf(member);
+      const part = (timing.share?.(this) ?? shares.favorite) / (totalShare(running) || 1);
+      for (const member of running) member.share *= part;
     }
     this.#freeMemory();
     const claim = ({ credit, share }: Member) =>
@@ -292,6 +281,7 @@ export class Scheduler {
       search.localSteps * workOf.computedStep -
       (this.#steps?.reused ?? 0) * (workOf.computedStep - workOf.reusedStep);
     const counted = count();
+    const progress = () => ({ ...search.progress(), search: member.kind.name });
     try {
       for (let isOver = false; !isOver;) {
         const isCut = search.tables !== undefined && isOutgrown?.(search.tables) === true;
@@ -301,17 +291,17 @@ export class Scheduler {
         // A search that has all its states keeps the turn. What is left is bounded by what it has done.
         const isFinishing = search.run?.search.ending !== undefined;
         if (isFinishing) this.#freeMemory(member);
-        yield* this.#pause(member);
+        yield* this.pause(portfolio, progress);
         // Each caller gets the same bound, wherever its turns end.
         if (member.kind.isDone !== undefined) member.standing = search.standing();
         const isDue =
           isResting(member) ||
           member.work >= workBefore + turnWork ||
           (!portfolio.isShared && search.run?.isEndless() === true);
-        isOver = this.#stop !== undefined || (isDue && !isFinishing && search.isInSlice !== true);
+        isOver = this.stop !== undefined || (isDue && !isFinishing && search.isInSlice !== true);
       }
       noteStanding(member);
-      yield* this.#lookForGrowth(member);
+      yield* lookForGrowth(portfolio, progress);
     } catch (error) {
       fail(member, error);
     } finally {
@@ -319,94 +309,35 @@ export class Scheduler {
     }
   }
 
-  /** Gives the climb its share until it is a member. In a finite model, all of that work is lost. */
-  *#lookForGrowth(member: Member): Waiting<void> {
-    const { portfolio } = member;
-    const { model, options, work, reached } = portfolio;
-    const isAged = model.clocks?.ages !== undefined && options.eventsMax === undefined;
-    if (work < workBeforeClimb || portfolio.member('climb') || !(isAged || mayShare(portfolio)))
-      return;
-    const climb = climbOf(portfolio);
-    const workMax = () => shares[climb.isRising ? 'favorite' : 'rest'] * work;
-    while (this.#stop === undefined && !climb.isDone && climb.work < workMax()) {
-      climb.advance(workOf.slice);
-      reached.addSteps(climb.runs.system.stateSlots);
-      yield* this.#pause(member);
-    }
-  }
-
-  /** No bound on runs and no default horizon passes before the climb has ended, and has followed the waits that the bound cuts off. */
-  *#finishClimb(outcome: SearchOutcome): Waiting<SearchOutcome> {
-    const { eventsMax, depthMax, mutant, keepGoing } = this.options;
-    const aging = portfolioOf(this, 'aging');
-    const portfolio = aging ?? this.portfolios[0]!;
-    const isChosen =
-      (eventsMax ?? depthMax ?? mutant) === undefined &&
-      (aging ? !aging.decided : outcome.bound?.isChosen);
-    if (
-      outcome.ending !== 'complete' ||
-      (outcome.isTooShort && this.options.search === 'breadth-first')
-    )
-      return portfolio.climb && isChosen ? withLivelocks(outcome, portfolio.climb) : outcome;
-    const climb = isChosen ? climbOf(portfolio) : climbForWaits(outcome, aging !== undefined);
-    if (climb === undefined) return outcome;
-    for (const one of this.portfolios) climb.addSuspects(one.outcome?.properties ?? []);
-    const open = () =>
-      outcome.properties.flatMap(({ name, trace, verdict }) =>
-        trace || verdict === 'holds' ? [] : name,
-      );
-    const search = new ClimbSearch(climb, this.reached, open);
-    while (!(climb.isDone || climb.isFlat) || search.standing().hasFinding) {
-      if (this.#stop !== undefined) return { ...outcome, ending: this.#stop, isTooShort: true };
-      search.advance();
-      for (const early of search.newTraces()) {
-        outcome = withClimbedTrace(outcome, early, climb);
-        if (!keepGoing && endsSearch(this.model, early.name))
-          return { ...outcome, isTooShort: true };
-      }
-      yield* this.#pause({ search, kind: { name: 'climb' }, portfolio });
-    }
-    return { ...withLivelocks(outcome, climb), ...(isChosen && { climbed: climb.reach }) };
-  }
-
   #charge(member: Member, work: number): void {
-    const { portfolio, standing } = member;
-    const isExempt =
-      member === portfolio.first &&
-      (isAsked(portfolio) || portfolio.timing.isFurther) &&
-      !standing.hasRepeats;
+    const { portfolio, standing, kind } = member;
+    const { first, timing, members } = portfolio;
+    const isWanted = member === first && (isAsked(portfolio) || timing.isFurther);
     portfolio.work += work;
-    if (!isExempt && member.kind.name !== 'climb') portfolio.limitedWork += work;
-    const able = portfolio.members.filter(
-      (one) => one === member || (one.search ?? one.isPostponed),
-    );
+    if ((!isWanted || standing.hasRepeats) && kind.name !== 'climb') portfolio.limitedWork += work;
+    const able = members.filter((one) => one === member || (one.search ?? one.isPostponed));
     if (able.some(canProve)) portfolio.workAtLast.prover = portfolio.work;
     if (deepestOf(able) !== undefined) portfolio.workAtLast.explicit = portfolio.work;
     if (member.share === 0 || member.search === undefined) return;
-    const total = this.#running.reduce((sum, { share }) => sum + share, 0);
+    const total = totalShare(this.#running);
     for (const other of this.#running) other.credit += (work * other.share) / total;
     member.credit -= work;
   }
 
   /** Tells the caller the progress, lets other tasks run, and notes whether the caller stops the check. */
-  *#pause({
-    search,
-    kind,
-    portfolio,
-  }: Pick<Member, 'search' | 'portfolio'> & { kind: { name: string } }): Waiting<void> {
+  *pause(portfolio: Portfolio, progress: () => CheckProgress): Waiting<void> {
     const { signal, pause, isShortOfMemory, isOutOfTime, onProgress } = this.options;
-    if (isShortOfMemory?.() === true) this.#stop ??= 'bytesMax';
-    else if (isOutOfTime?.() === true) this.#stop ??= 'statesMax';
+    if (isShortOfMemory?.() === true) this.stop ??= 'bytesMax';
+    else if (isOutOfTime?.() === true) this.stop ??= 'statesMax';
     onProgress?.({
-      ...search!.progress(),
+      ...progress(),
       ...(portfolio.growth && { remaining: undefined }),
       bytes: this.#bytes,
-      search: kind.name,
       timing: portfolio.timing.name,
     });
     this.#offerHints(portfolio);
     yield* wait(pause?.());
-    if (signal?.aborted === true) this.#stop ??= 'interrupted';
+    if (signal?.aborted === true) this.stop ??= 'interrupted';
   }
 
   #offerHints(portfolio: Portfolio): void {
@@ -423,33 +354,19 @@ export class Scheduler {
   }
 }
 
-/** A single search keeps its limit as its ending, even if it has found a cycle afterward. */
-function endingOf(portfolio: Portfolio): SearchOutcome['ending'] | undefined {
-  return (
-    (portfolio.isShared ? undefined : portfolio.limit) ??
-    portfolio.evidence.endingByVerdicts(portfolio)
-  );
-}
-
-/** The climb of a portfolio. Bugs are left to the one that has the declared tick and no default horizon. */
-function climbOf(portfolio: Portfolio): Climb {
-  const { model, timing, first, options } = portfolio;
-  const { states, statesBefore: levels = [] } = first.standing;
-  const isWhole = ['declared', 'aging'].includes(timing.name) && options.mutant === undefined;
-  return (portfolio.climb ??= new Climb(model, {
-    only: isWhole ? undefined : 'growth',
-    isNarrow: !hasClocks(model) && states < 100 * levels.length,
-  }));
-}
-
 function shareOf(member: Member): number {
   const { kind, portfolio, standing } = member;
   if (isOnTrial(member) || isResting(member)) return 0;
-  if (standing.hasFinding === true) return shares.favorite;
+  if (standing.hasFinding || (kind.name === 'climb' && portfolio.climb!.isRising))
+    return shares.favorite;
   if (needsBound(portfolio)) return shares[kind.isDone ? 'favorite' : 'rest'];
   if (isFavored(portfolio)) return shares[member === portfolio.first ? 'favorite' : 'rest'];
   if (kind.name === 'walks' && !isEndInSight(portfolio)) return shares.walks;
   return shares[isAhead(member) ? 'favorite' : 'rest'];
+}
+
+function totalShare(members: readonly Member[]): number {
+  return members.reduce((sum, { share }) => sum + share, 0);
 }
 
 function isResting(member: Member): boolean {
@@ -475,15 +392,10 @@ function canProve({ kind }: Member): boolean {
 
 /** Whether limits have ended the best searches. Walks never end, and diagrams in little memory may take arbitrarily long. */
 function isLost(portfolio: Portfolio): boolean {
-  const {
-    members,
-    work,
-    growth,
-    workAtLast: { prover, explicit },
-  } = portfolio;
+  const { members, work, growth, limit, check } = portfolio;
+  const { prover, explicit } = portfolio.workAtLast;
   // A caller that limits the work has chosen the limit on states itself.
-  if (needsBound(portfolio) && portfolio.limit === 'statesMax' && !portfolio.check.settings.workMax)
-    return true;
+  if (needsBound(portfolio) && limit === 'statesMax' && !check.settings.workMax) return true;
   if (choosesBound(portfolio) && portfolio.member('cheapest')) return false;
   const able = members.filter(({ search, isPostponed }) => search ?? isPostponed);
   if (able.length === 0 || (!able.some(canProve) && work > 1.1 * prover)) return true;
@@ -566,20 +478,18 @@ function closePortfolio(portfolio: Portfolio, ending: SearchOutcome['ending'] | 
     return seal(portfolio, evidence.outcomeOf(portfolio, ending!));
   if (ending !== undefined && isCutShort(ending)) portfolio.limit = ending;
   const counting = isAsked(portfolio) && first.search ? first : deepestOf(running);
-  if (ending === undefined) findLastCycles(counting);
-  const growth = growthBesideCovering(counting, ending ?? 'stopped');
+  // A long search that its timing gives up may have a cycle among its states.
+  if (!ending && portfolio.timing.isFurther && counting && counting.work >= longWork)
+    counting.search!.run?.findCyclesSoFar();
+  // The covering search has the counts, but only a search of single states can tell what grows.
+  const tables = evidence.covered && counting?.search?.tables;
+  const growth = tables && { growth: growthUntil(ending ?? 'stopped', tables) };
   for (const one of running)
     if (one.standing.hasVerdicts === true || (one === counting && !evidence.explored))
       finish(one, ending ?? 'stopped');
   const outcome = { ...earlyOutcome(portfolio, ending), ...growth };
   const hasBound = isCutShort(outcome.ending) && choosesBound(portfolio);
   seal(portfolio, hasBound ? withChosenBound(portfolio, outcome) : outcome);
-}
-
-/** A long search that its timing gives up may have a cycle among its states. */
-function findLastCycles(member: Member | undefined): void {
-  if (member?.portfolio.timing.isFurther === true && member.work >= longWork)
-    member.search!.run?.findCyclesSoFar();
 }
 
 function earlyOutcome(
@@ -592,12 +502,6 @@ function earlyOutcome(
     return evidence.outcomeOf(portfolio, 'stopped');
   const outcome = evidence.outcomeOf(portfolio, ending ?? 'statesMax');
   return ending === undefined ? { ...outcome, hasGivenUp: true } : outcome;
-}
-
-/** The covering search has the counts, but only a search of single states can tell what grows. */
-function growthBesideCovering(member: Member | undefined, ending: SearchOutcome['ending']) {
-  const tables = member?.portfolio.evidence.covered && member.search?.tables;
-  return tables && { growth: growthUntil(ending, tables) };
 }
 
 function seal(portfolio: Portfolio, outcome: SearchOutcome): void {

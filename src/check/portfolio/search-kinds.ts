@@ -20,9 +20,6 @@ import type { Member, Portfolio } from './portfolio.ts';
 /** When a search runs, and what it can prove. Work is about microseconds: see `workOf`. */
 export interface SearchKind {
   readonly name: SearchName;
-  /** What it does and when it runs, for the manual. */
-  readonly does: string;
-  readonly when: string;
   readonly proves: 'all states' | 'within a bound' | 'nothing';
   readonly decides: (property: Property) => boolean;
   /** Whether it is sound while times age. */
@@ -43,13 +40,11 @@ export interface SearchKind {
   readonly isDone?: (member: Member) => boolean;
 }
 
-/** Every search, in the order of the trials. The table in the manual comes from here. */
+/** Every search, in the order of the trials. See `docs/how-it-works/12-choosing-searches.md`. */
 export const searchKinds: readonly SearchKind[] = [
   plainSearch,
   {
     name: 'covering',
-    does: 'Stores only the states that no state with more messages covers.',
-    when: 'if more messages in flight disable no step',
     proves: 'all states',
     decides: isCoverable,
     ages: true,
@@ -62,8 +57,6 @@ export const searchKinds: readonly SearchKind[] = [
   },
   {
     name: 'symbolic',
-    does: 'Stores whole sets of states as decision diagrams.',
-    when: 'with several processes, unless messages pile up or states are limited',
     proves: 'all states',
     decides: () => true,
     ages: false,
@@ -72,24 +65,23 @@ export const searchKinds: readonly SearchKind[] = [
     isDue: ({ model, options, first }) =>
       model.processes.length > 1 && options.statesMax === undefined && !first.standing.hasRepeats,
     isFutile: ({ portfolio }) => pilesUp(portfolio),
-    start: (portfolio) => {
+    start: ({ model, options, evidence }) => {
       // Its slices must not depend on the clock. That it has the function tells it to end at once after an interruption.
-      const options = {
-        ...inOneThread(portfolio),
-        isPauseDue: portfolio.options.isPauseDue && (() => false),
+      const own = {
+        ...options,
+        workers: undefined,
+        isPauseDue: options.isPauseDue && (() => false),
       };
       return new SymbolicSearch(
-        portfolio.model,
-        options,
+        model,
+        own,
         { explicitStatesMax: 0 },
-        () => portfolio.evidence.shortestTraces,
+        () => evidence.shortestTraces,
       );
     },
   },
   {
     name: 'reduced',
-    does: 'Drops the messages that can no longer have an effect.',
-    when: 'if no property, queue or timer notices such messages',
     proves: 'all states',
     decides: () => true,
     ages: false,
@@ -105,8 +97,6 @@ export const searchKinds: readonly SearchKind[] = [
   },
   {
     name: 'symmetric',
-    does: 'Also merges the states in which symmetric processes have swapped places.',
-    when: 'if a role with several processes is `symmetric`',
     proves: 'all states',
     decides: (property) => !isLiveness(property),
     ages: false,
@@ -119,8 +109,6 @@ export const searchKinds: readonly SearchKind[] = [
   },
   {
     name: 'bounded',
-    does: 'Limits the copies of each message in flight, and raises that bound.',
-    when: 'if messages pile up, once safety is decided or has taken long',
     proves: 'within a bound',
     decides: (property) => !isCoverable(property),
     ages: true,
@@ -147,8 +135,6 @@ export const searchKinds: readonly SearchKind[] = [
   },
   {
     name: 'cheapest',
-    does: 'Checks every run with at most k timeouts and stimuli, and raises k.',
-    when: 'if something keeps growing, and alone if `eventsMax` is set',
     proves: 'within a bound',
     decides: () => true,
     ages: true,
@@ -160,8 +146,6 @@ export const searchKinds: readonly SearchKind[] = [
   },
   {
     name: 'climb',
-    does: 'Raises each number and length in random runs, and tries faults and delays on the way.',
-    when: 'with a small share, until it shows that something keeps growing',
     proves: 'nothing',
     decides: () => true,
     ages: true,
@@ -175,8 +159,6 @@ export const searchKinds: readonly SearchKind[] = [
   },
   {
     name: 'walks',
-    does: 'Tries random runs.',
-    when: 'after about two seconds, or if something keeps growing',
     proves: 'nothing',
     decides: () => true,
     ages: false,

@@ -34,16 +34,13 @@ import {
   whyEndless,
 } from './all-time.ts';
 import { choosesBound, mayShare, outlastsHorizon } from './chosen-bound.ts';
-import { isEndInSight } from './shares.ts';
+import { isEndInSight, shares } from './shares.ts';
 import type { Scheduler } from './scheduler.ts';
 import { Portfolio } from './portfolio.ts';
 
 /** When searches treat time in one way, and for how long. Work is about microseconds: see `workOf`. */
 export interface Timing {
   readonly name: 'declared' | 'aging' | 'horizon' | 'longer horizon' | 'long walks' | 'half tick';
-  /** How time passes and when the portfolio opens, for the manual. */
-  readonly does: string;
-  readonly when: string;
   /** Whether it goes beyond the search that the options describe, so that only their limits apply. */
   readonly isFurther: boolean;
   /** The only search of its portfolios. By default, they begin with the plain search. */
@@ -84,12 +81,10 @@ const workFor = {
 /** The default horizon also joins after this share of the caller's time. */
 const firstTimeShare = 0.2;
 
-/** Every timing. The table in the manual comes from here. */
+/** Every timing. See `docs/how-it-works/12-choosing-searches.md`. */
 export const timings: readonly Timing[] = [
   {
     name: 'declared',
-    does: 'Time passes as the protocol says.',
-    when: 'first, until a step reads the clock and no horizon is declared',
     isFurther: false,
     modelIfDue: (check) =>
       check.portfolios.length > 0 || firstHorizon(check) ? undefined : check.model,
@@ -97,8 +92,6 @@ export const timings: readonly Timing[] = [
   },
   {
     name: 'aging',
-    does: 'The clock stands still, and stored times age.',
-    when: 'from then on, for about 30 seconds',
     isFurther: true,
     modelIfDue: (check) =>
       portfolioOf(check, 'aging') || !firstHorizon(check) ? undefined : aged(check.model),
@@ -109,12 +102,12 @@ export const timings: readonly Timing[] = [
       return hasNoEnd(portfolio) || portfolio.work >= workMax || isRefutedInTime(check);
     },
     share: (check) =>
-      check.options.agesFirst === true || outlastsHorizon(portfolioOf(check, 'aging')!) ? 1 : 0.25,
+      check.options.agesFirst === true || outlastsHorizon(portfolioOf(check, 'aging')!)
+        ? shares.favorite
+        : shares.walks,
   },
   {
     name: 'horizon',
-    does: 'The clock advances up to the default horizon.',
-    when: 'unless aging decides exactly within about two seconds, and always for the library and `--json`',
     isFurther: false,
     modelIfDue: (check) => {
       const aging = portfolioOf(check, 'aging');
@@ -148,14 +141,12 @@ export const timings: readonly Timing[] = [
       );
     },
     share: (check) => {
-      if (portfolioOf(check, 'half tick')?.isOpen === true) return 0.1;
-      return outlastsHorizon(portfolioOf(check, 'horizon')!) ? 0.2 : 1;
+      if (portfolioOf(check, 'half tick')?.isOpen === true) return shares.rest;
+      return outlastsHorizon(portfolioOf(check, 'horizon')!) ? shares.walks : shares.favorite;
     },
   },
   {
     name: 'longer horizon',
-    does: 'The horizon doubles.',
-    when: 'if aging has failed or needed a bound on copies, for about a second',
     isFurther: true,
     modelIfDue: (check) => {
       const [aging, last] = [portfolioOf(check, 'aging'), portfolioOf(check, 'longer horizon')];
@@ -179,8 +170,6 @@ export const timings: readonly Timing[] = [
   },
   {
     name: 'long walks',
-    does: 'Random walks last beyond the longest wait.',
-    when: 'if a wait outlasts the default horizon, for a few seconds or until aging decides',
     isFurther: true,
     only: 'walks',
     modelIfDue: (check) => {
@@ -195,16 +184,13 @@ export const timings: readonly Timing[] = [
     },
     givesUp: ({ work, first }, check) =>
       isSettled(check) || (work >= workFor.longWalks && first.standing.hasFinding !== true),
-    share: (check) => {
-      const { first, reached } = portfolioOf(check, 'long walks')!;
-      // The longer the wait, the less can be expected of aging.
-      return first.standing.hasFinding ? 10 : Math.min(2, (reached.longestWait!.ticks / 500) ** 2);
-    },
+    share: (check) =>
+      portfolioOf(check, 'long walks')!.first.standing.hasFinding
+        ? 1 / shares.rest
+        : shares.favorite,
   },
   {
     name: 'half tick',
-    does: 'Ticks have half the length.',
-    when: 'last, if a step or property can tell the moments between two ticks from the ticks',
     isFurther: true,
     modelIfDue: (check) => {
       const { portfolio, found } =

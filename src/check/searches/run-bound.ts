@@ -3,8 +3,9 @@ import type { Pausable } from '../../engine/explore/pausable.ts';
 import { newInference } from '../../engine/system/live-messages.ts';
 import type { StateSlots } from '../../engine/system/state-slots.ts';
 import { countedEventsOf, countsToward, type RunBound } from '../../engine/verdict/run-bound.ts';
-import { piledUpIn, type Trace } from '../../engine/verdict/trace.ts';
+import type { Trace } from '../../engine/verdict/trace.ts';
 import { endsSearch, verdictOn, type CheckProgress } from '../../engine/verdict/verdict.ts';
+import { FaultlineError } from '../../errors.ts';
 import type { Model } from '../../protocol/model.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
 import type { AsyncCheckOptions } from '../check.ts';
@@ -161,17 +162,20 @@ export class RunBoundSearch implements SlicedSearch {
     };
   }
 
-  /** A cheapest path may have needless free steps. Traces with ages lose theirs when they get real times, and a cycle that piles up messages keeps them. */
+  /** A cheapest path may have needless free steps. Traces with ages lose theirs when they get real times. */
   *#shorten(name: string, found: Trace): Pausable<void> {
     if (this.#traces.has(name)) return;
     const { clocks, properties } = this.#model;
-    const isFinal =
-      piledUpIn(found).length > 0 ||
-      clocks?.ages !== undefined ||
-      hasTrait(properties[name], 'needsGoalSearch');
+    const isFinal = clocks?.ages !== undefined || hasTrait(properties[name], 'needsGoalSearch');
     this.#traces.set(name, found);
     this.#isShortening = true;
-    const trace = isFinal ? found : yield* shortenInSlices(found, name);
+    let trace = found;
+    try {
+      if (!isFinal) trace = yield* shortenInSlices(found, name);
+    } catch (error) {
+      // The trace was replayed already. But its cycle may close only if equal data is merged, which shortening doesn't do.
+      if (!(error instanceof FaultlineError) || error.code !== 'FL503') throw error;
+    }
     this.#isShortening = false;
     this.#traces.set(name, trace);
     this.#newTraces.push({ name, trace, isShortest: false });

@@ -274,7 +274,7 @@ export function trapLines(
 }
 
 function roundText({ start, steps, rising }: Livelock, end: number): string {
-  if (start === end) return 'Nothing more has to happen.';
+  if (start === end) return 'The run ends here without the goal.';
   const round = start + 1 === end ? `Step ${end} is` : `Steps ${start + 1} to ${end} are`;
   const numbers = rising.length === 0 ? '' : `, and took ${valuesText(rising)}`;
   return `${round} one round. Such rounds went on for ${counted(steps, 'step')}${numbers}.`;
