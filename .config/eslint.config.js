@@ -168,6 +168,7 @@ const pureHelpers = [
   ...['milestoneProperty', 'milestoneText', 'mutationEntry', 'mutationName', 'SpecError'],
   ...['areOverlapping', 'changesBetween', 'distinctParts', 'endOf', 'startInputs', 'stepsOf'],
   ...['traceFileOf', 'trafficKey', 'piledUpIn', 'whyMessagesHinder', 'withoutWords'],
+  ...['actionType', 'roleOf', 'hasLongerRuns', 'suggestedEvents'],
 ];
 
 /** The getters of a `Step` that run its model. */

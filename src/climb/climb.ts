@@ -89,12 +89,14 @@ export class Climb {
     const [isDue, ceiling] = [() => this.#hasWork, this.#ceiling];
     return [
       { share: 1, isDue, once: () => this.#explore(this.#climber.regions.start) },
-      { share: 2, isDue, once: () => this.#raiseCheapest(false) },
+      { share: 3, isDue, once: () => this.#raiseCheapest(false) },
       { share: 3, isDue, once: () => this.#raiseCheapest(true) },
       {
         share: 2,
         once: () => ceiling.raiseLeader(),
-        isDue: () => ceiling.isFollowing || (ceiling.isRising && (!ceiling.growing || isDue())),
+        isDue: () =>
+          (ceiling.isFollowing && !this.#isAbsorbed && !this.hasOnlyLivelocks) ||
+          (ceiling.isRising && (!ceiling.growing || isDue())),
         isUrgent: () => true,
       },
       ...this.#waits.map((wait) => ({
@@ -201,11 +203,22 @@ export class Climb {
     if (this.#ceiling.growing === undefined) this.#ceiling.admitSlow();
   }
 
+  /** Whether every property looks like a livelock, so that nothing can pass. */
+  get hasOnlyLivelocks(): boolean {
+    return this.#hasOnlyGoals && this.#waits.every(({ found }) => found);
+  }
+
+  /** Whether the other tasks rest until an unusually long wait is judged. */
+  get #isAbsorbed(): boolean {
+    return (
+      this.#ceiling.growing !== undefined && this.#waits.some((one) => one.isUnusual && one.isOpen)
+    );
+  }
+
   get #hasWork(): boolean {
     const { only } = this.#options;
-    const isAnswered =
-      only === 'growth' || (this.#hasOnlyGoals && this.#waits.every(({ found }) => found));
-    if (isAnswered && this.#ceiling.growing !== undefined) return false;
+    const isAnswered = only === 'growth' || this.hasOnlyLivelocks;
+    if (this.#isAbsorbed || (isAnswered && this.#ceiling.growing !== undefined)) return false;
     return this.#countedWork < workFor[only === 'livelocks' ? 'flat' : 'whole'];
   }
 
@@ -234,8 +247,10 @@ export class Climb {
 
   /** Releases what a rung holds back, and tries the faults there: in turn from the lowest rung up, and near the top. */
   *#takeSideTrip(): Pausable<void> {
-    const high = this.#ladders.filter(({ isHigh }) => isHigh);
-    const ladder = cheapestOf(high, ({ trips, hasHandicap }) => trips.work * (hasHandicap ? 4 : 1));
+    const high = this.#ladders.filter(
+      ({ isHigh, measure }) => isHigh && measure.source !== 'content',
+    );
+    const ladder = cheapestOf(high, ({ trips, hasHandicap }) => trips.work * (hasHandicap ? 6 : 1));
     if (ladder === undefined) return yield* this.#explore();
     const { rungs, trips } = ladder;
     trips.count += 1;
@@ -267,11 +282,15 @@ export class Climb {
     const ladder = cheapestOf(
       this.#ladders.filter(
         (one) =>
-          one.isHigh && one.failures > 3 && !one.hasHandicap && one.measure.source === 'data',
+          one.isHigh &&
+          one.failures > 3 &&
+          one.top.run.length < 100 * one.rungs.length &&
+          !one.hasHandicap &&
+          one.measure.source === 'data',
       ),
       ({ top }) => (regions.around(top.run).work + 1000) * top.run.length,
     );
-    if (ladder === undefined) return yield* this.#explore();
+    if (ladder === undefined) return yield* this.#takeSideTrip();
     const { run: top, value } = ladder.top;
     const region = regions.around(top);
     const isFull = (run: LinkedRun) => ladder.valueOf({ ...run, handicap: undefined }) >= value;

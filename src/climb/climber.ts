@@ -71,6 +71,8 @@ export class Climber {
   wander(start: LinkedRun, { region, goesOn }: Partial<WalkOptions> = {}): Pausable<number> {
     const { random } = this;
     const tactic = this.tactics.random([0, 0.05, 0.2][random.next() % 3]!);
+    // The bad moment is often right here, and the repair has to follow before the moment has passed.
+    tactic.isFaultDue = random.fraction() < 0.3;
     const usual = this.patience * (region?.approach ? random.fraction() : 1);
     const end = start.length + usual + random.fraction() ** 16 * Math.min(start.length, 1000);
     return this.walk(start, tactic, {
@@ -100,7 +102,7 @@ export class Climber {
       if (run.wait === undefined) return idle < patience;
       const idleMax = failures === 0 ? quietStepsMax : patience + 2 * gap;
       return (
-        run.wait.stalled < patience + 2 * runs.inFlight(run) &&
+        run.wait.stalled < patience + 2 * run.wait.backlog &&
         idle - run.wait.age < idleMax &&
         run.wait.age < 10 * quietStepsMax
       );

@@ -21,6 +21,8 @@ export interface GoalWait {
   /** The steps in this round, and those since the last owed class was taken. */
   readonly age: number;
   readonly stalled: number;
+  /** The number of messages in flight when this round began. */
+  readonly backlog: number;
   /** For each strongly fair class, in how many states it was enabled since it was last taken. */
   readonly passedOver: ReadonlyMap<number, number>;
 }
@@ -98,6 +100,7 @@ export class RunGoal {
       owed: [],
       age: 0,
       stalled: 0,
+      backlog: 0,
       passedOver: new Map(),
     };
   }

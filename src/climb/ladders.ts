@@ -118,13 +118,17 @@ export class Ladders {
       if (max > (old?.max ?? 0) || (max < 0 && measure.source === 'content'))
         this.#offer(run, measure, 'up');
       if (old && max < old.max && run.handicap === undefined) this.#fallen.add(measure);
-      if (measure.source !== 'data' || measure.isLength || min === old?.min) continue;
-      const falls = old && min < old.min ? (run.falls.get(measure) ?? 0) + 1 : 0;
-      if (falls !== (run.falls.get(measure) ?? 0))
-        run.falls = new Map(run.falls).set(measure, falls);
-      // A single fall is usually a reset.
-      if (falls > 1) this.#offer(run, measure, 'down');
+      if (measure.source === 'data' && !measure.isLength && min !== old?.min)
+        this.#countFalls(run, measure, min < (old?.min ?? min));
     }
+  }
+
+  #countFalls(run: LinkedRun, measure: Measure, hasFallen: boolean): void {
+    const before = run.falls.get(measure) ?? 0;
+    const falls = hasFallen ? before + 1 : 0;
+    if (falls !== before) run.falls = new Map(run.falls).set(measure, falls);
+    // A single fall is usually a reset.
+    if (falls > 1) this.#offer(run, measure, 'down');
   }
 
   #offer(run: LinkedRun, measure: Measure, direction: Direction): void {

@@ -8,11 +8,11 @@ import type { Climber } from './climber.ts';
 import type { RunGoal } from './goals.ts';
 import { Ladder } from './ladders.ts';
 import type { Measure } from './measures.ts';
-import type { LinkedRun, CheckedRuns } from './runs.ts';
+import { sizeMax, type CheckedRuns, type LinkedRun } from './runs.ts';
 import { released } from './tactics.ts';
 
 /** The work after which a wait that still rises counts as endless, and the work for all the waits that a search has cut off. */
-const workFor = { wait: 3_000_000, suspects: 1_000_000 };
+const workFor = { wait: 2_500_000, suspects: 1_000_000 };
 
 /** Keeps runs waiting for a goal, one after the other. Each wait has its own ladder, so that a long job hides no livelock. */
 export class LivelockSearch {
@@ -54,10 +54,9 @@ export class LivelockSearch {
     const { runs, regions, random } = this.#climber;
     const waitIn = ({ places }: LinkedRun) =>
       this.goal.waitAt(places[runs.goals.indexOf(this.goal)]!);
+    const isStart = (run: LinkedRun) => waitIn(run) !== undefined && runs.sizeOf(run) < sizeMax / 8;
     const suspect = this.suspects.shift();
-    const start = suspect
-      ? this.#replay(suspect)
-      : regions.any().draw(random, (run) => !!waitIn(run));
+    const start = suspect ? this.#replay(suspect) : regions.any().draw(random, isStart);
     const wait = start && waitIn(start);
     if (wait === undefined) return;
     const ladder = (this.#ladder = new Ladder((run) => run.wait!.rounds));

@@ -180,7 +180,8 @@ export class CheckedRuns {
       slots: steps.at(-1)!.slots,
     });
     this.stepCount += 1;
-    if (this.sizeOf(run) > sizeMax) return this.#giveUp(run);
+    // One round can be drawn out until the state is huge. That says nothing about the wait.
+    if (this.sizeOf(run) > sizeMax) return (run.wait?.rounds ?? 0) < 10 ? [] : this.#giveUp(run);
     const { tables } = system.stateSlots;
     if (tables.directory.byteLength > directoryBytesMax) tables.forgetResults();
     let tested = () => run;

@@ -17,6 +17,8 @@ export interface Tactic {
   readonly script: readonly number[];
   /** The next index in the script. */
   position: number;
+  /** Whether it takes the next fault or repair that is possible. */
+  isFaultDue?: boolean;
 }
 
 /** With more messages in flight, a tidy run delivers some. Each of them makes every step slower. */
@@ -74,7 +76,8 @@ export class Tactics {
     tactic: Tactic,
     maySpend: boolean,
   ): LinkedRun | undefined {
-    const wait = run.wait?.goal.waitAmong(run.wait, run.slots, all);
+    const backlog = run.wait?.age === 0 && { backlog: this.#runs.inFlight(run) };
+    const wait = run.wait?.goal.waitAmong({ ...run.wait, ...backlog }, run.slots, all);
     const steps = all.filter(
       (step) =>
         step.slots !== run.slots &&
@@ -158,8 +161,13 @@ export class Tactics {
       wait!.goal.fair.of(id).some((one) => wait!.owed.includes(one));
     // Behind a queue that keeps growing, a short wait would look endless.
     const isCrowded = (tactic.isTidy || wait !== undefined) && runs.inFlight(run) > crowd;
+    const sudden = tactic.isFaultDue && among(({ id }) => runs.system.roleOf(id) !== 'progress');
+    if (sudden) {
+      tactic.isFaultDue = isFault(sudden) && random.fraction() < 0.7;
+      return sudden;
+    }
     // A wait must end because of its goal, and never because a tactic doesn't finish the round.
-    const isLate = wait !== undefined && wait.age > crowd + 2 * runs.inFlight(run);
+    const isLate = wait !== undefined && wait.age > crowd + 2 * wait.backlog;
     return (
       (isLate ? among(isOwed) : undefined) ??
       (random.fraction() < tactic.faults ? among(isFault) : undefined) ??

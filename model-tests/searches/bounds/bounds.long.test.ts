@@ -17,7 +17,14 @@ import { usualSearch } from '../../../src/lab/state/worker-messages.ts';
 import { settingsFor } from '../../../src/traces/files/link.ts';
 import { faultline } from '../../interfaces/cli/support/faultline.ts';
 import { growing } from '../turns/protocols.ts';
-import { hangingEditor, lateSurprise, numberedAttempts, rally, staleCache } from './protocols.ts';
+import {
+  awkwardWait,
+  hangingEditor,
+  lateSurprise,
+  numberedAttempts,
+  rally,
+  staleCache,
+} from './protocols.ts';
 
 const timeout = 300_000;
 const verdictsOf = ({ properties }: CheckResult) => properties.map(({ verdict }) => verdict);
@@ -199,6 +206,17 @@ describe('eventsMax', { timeout }, () => {
     expect(doubtsOf(result)).toContain('keeps growing without further timeouts and stimuli');
   });
 
+  it.each(['crowd', 'timers', 'overflow', 'flapping'])('passes no endless wait: %s', (trouble) => {
+    const { verdict, properties } = checkSync(awkwardWait, {
+      parameters: { trouble },
+      eventsMax: 2,
+    });
+    expect([verdict, properties[0]!.cutOff?.livelock?.rising[0]?.what]).toEqual([
+      'unknown',
+      'tries of client',
+    ]);
+  });
+
   it('bounds the mutants, too', async () => {
     const protocol = { ...withOnly(hangingEditor, 'ends'), eventsMaxFor: () => 2 };
     const kinds = (await mutate(protocol)).mutants.map(({ outcome }) => outcome.kind);
@@ -238,6 +256,18 @@ describe('Real durations', { timeout }, () => {
   it('are outlasted by walks, unless these have a depth', () => {
     expect(walkSync(staleCache).verdict).toBe('violated');
     expect(walkSync(staleCache, { depth: 100 }).verdict).toBe('no violation found');
+  });
+
+  it('get no bound suggested that ends before the longest wait', () => {
+    const time = { timeouts: 'timed', tick: 50 } as const;
+    const options = {
+      parameters: { fixed: true },
+      time,
+      search: 'breadth-first',
+      statesMax: 20_000,
+    } as const;
+    // The timer has 20 ticks.
+    expect(checkSync(numberedAttempts, options).growth[0]?.bound).toBe('eventsMax: 24');
   });
 
   it('get advice that works', () => {

@@ -184,3 +184,49 @@ export const staleCache = defineProtocol({
     fresh: invariant('it is never stale', (view) => !view.process('cache').matches('stale')),
   }),
 });
+
+/** A client retries forever, in a way that makes its wait hard to follow. */
+export const awkwardWait = defineProtocol({
+  id: 'awkward-wait',
+  parameters: {
+    trouble: choice(['crowd', 'timers', 'overflow', 'flapping'], { default: 'crowd' }),
+  },
+  roles: ({ trouble }) => {
+    const ask = send('server', { type: 'ask' });
+    const count = assign(({ context }) => ({ tries: Number(context.tries) + 1 }));
+    const loop = {
+      initial: 'on',
+      states: { on: { after: { pause: { target: 'on', reenter: true, actions: count } } } },
+    };
+    const loops = Array.from(
+      { length: trouble === 'timers' ? 30 : 1 },
+      (_, at) => [`loop${at}`, loop] as const,
+    );
+    const client = createMachine(
+      {
+        context: { tries: 0 },
+        entry: Array.from({ length: trouble === 'crowd' ? 12 : 0 }, () => ask),
+        on: { busy: { actions: ask } },
+        type: 'parallel',
+        states: Object.fromEntries(loops),
+      } as never,
+      {
+        delays: {
+          pause: ({ context }) => (trouble === 'overflow' ? 2 ** Number(context.tries) : 1),
+        },
+      },
+    );
+    return {
+      client: role(client),
+      server: role(createMachine({ on: { ask: { actions: reply({ type: 'busy' }) } } })),
+    };
+  },
+  properties: ({ eventuallyAlways }) => ({
+    settles: eventuallyAlways(
+      'it settles',
+      (view) =>
+        view.parameters.trouble === 'flapping' &&
+        Number(view.process('client').context.tries) % 100 !== 1,
+    ),
+  }),
+});

@@ -49,6 +49,7 @@ export function hasFinalBound({ portfolio, standing, search }: Member): boolean 
   if (search === undefined) return true;
   const [{ check, options, evidence }, work] = [portfolio, ownWorkOf(search)];
   if (standing.completed === undefined) return work >= raisingWork.short;
+  if (portfolio.climb?.hasOnlyLivelocks && work >= raisingWork.passing) return true;
   const { bound, factor, outcome, work: workAtBound } = standing.completed;
   const least = leastBound(portfolio, bound);
   const states = Math.max(standing.states, bound.states * factor);

@@ -150,12 +150,10 @@ export class Evidence {
   }
 
   /** How a portfolio ends if it has all the verdicts that it needs. Without an end, `keepGoing` only waits for open properties. */
-  endingByVerdicts({
-    options,
-    growth,
-    first,
-    work,
-  }: Portfolio): SearchOutcome['ending'] | undefined {
+  endingByVerdicts(portfolio: Portfolio): SearchOutcome['ending'] | undefined {
+    const { options, growth, first, work, isShared, limit } = portfolio;
+    // A single search keeps its limit as its ending, even if it has found a cycle afterward.
+    if (!isShared && limit !== undefined) return limit;
     const isDecided = this.open.length === 0;
     if (this.final !== undefined) return this.final.ending;
     const isRefuted = this.finalViolations.length > 0;

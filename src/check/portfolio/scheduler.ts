@@ -164,9 +164,7 @@ export class Scheduler {
     if (portfolio.members.length === 0) this.#enter(portfolio, yield* this.#firstKind(portfolio));
     portfolio.isShared ||= !this.stop && needsHelp(portfolio);
     portfolio.running.forEach(takeTraces);
-    // A single search keeps its limit as its ending, even if it has found a cycle afterward.
-    const ownLimit = portfolio.isShared ? undefined : portfolio.limit;
-    const verdicts = ownLimit ?? evidence.endingByVerdicts(portfolio);
+    const verdicts = evidence.endingByVerdicts(portfolio);
     if ((this.stop ?? verdicts) === undefined && endsAtBound(portfolio))
       return closeAtBound(portfolio);
     const isSettled = (verdicts ?? portfolio.error) !== undefined || this.#isSpent(portfolio);
@@ -469,7 +467,7 @@ function closeAtBound(portfolio: Portfolio): void {
 
 /** Gives a portfolio its outcome. Without an ending, its timing has given up, and no limit of the caller is to blame. */
 function closePortfolio(portfolio: Portfolio, ending: SearchOutcome['ending'] | undefined): void {
-  const { evidence, running, first } = portfolio;
+  const { evidence, running } = portfolio;
   if (portfolio.error !== undefined) throw portfolio.error;
   portfolio.isOpen = false;
   // Walks have no outcome. Their traces are in the evidence.
@@ -477,6 +475,15 @@ function closePortfolio(portfolio: Portfolio, ending: SearchOutcome['ending'] | 
   if (ending === 'complete' || evidence.final)
     return seal(portfolio, evidence.outcomeOf(portfolio, ending!));
   if (ending !== undefined && isCutShort(ending)) portfolio.limit = ending;
+  const growth = stopMembers(portfolio, ending);
+  const outcome = { ...earlyOutcome(portfolio, ending), ...growth };
+  const hasBound = isCutShort(outcome.ending) && choosesBound(portfolio);
+  seal(portfolio, hasBound ? withChosenBound(portfolio, outcome) : outcome);
+}
+
+/** Takes the outcomes of the members that have verdicts or counts, and returns the growth that these outcomes lack. */
+function stopMembers(portfolio: Portfolio, ending: SearchOutcome['ending'] | undefined) {
+  const { evidence, running, first } = portfolio;
   const counting = isAsked(portfolio) && first.search ? first : deepestOf(running);
   // A long search that its timing gives up may have a cycle among its states.
   if (!ending && portfolio.timing.isFurther && counting && counting.work >= longWork)
@@ -487,9 +494,7 @@ function closePortfolio(portfolio: Portfolio, ending: SearchOutcome['ending'] | 
   for (const one of running)
     if (one.standing.hasVerdicts === true || (one === counting && !evidence.explored))
       finish(one, ending ?? 'stopped');
-  const outcome = { ...earlyOutcome(portfolio, ending), ...growth };
-  const hasBound = isCutShort(outcome.ending) && choosesBound(portfolio);
-  seal(portfolio, hasBound ? withChosenBound(portfolio, outcome) : outcome);
+  return growth;
 }
 
 function earlyOutcome(

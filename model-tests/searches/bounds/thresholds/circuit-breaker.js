@@ -64,7 +64,7 @@ const proxy = createMachine({
 const admits = (view) =>
   view.process('proxy').hasTag('admits') || view.process('proxy').context.permit;
 
-export default defineProtocol({
+export const circuitBreaker = defineProtocol({
   id: 'circuit-breaker',
   parameters: {
     fixed: boolean({ default: false }),

@@ -57,7 +57,7 @@ const sender = createMachine({
   },
 });
 
-export default defineProtocol({
+export const creditWindow = defineProtocol({
   id: 'credit-window',
   parameters: {
     fixed: boolean({ default: false }),

@@ -69,7 +69,7 @@ const writer = createMachine({
   },
 });
 
-export default defineProtocol({
+export const lockEscalation = defineProtocol({
   id: 'lock-escalation',
   parameters: {
     fixed: boolean({ default: false }),

@@ -59,7 +59,7 @@ const shipper = createMachine({
   },
 });
 
-export default defineProtocol({
+export const logShipper = defineProtocol({
   id: 'log-shipper',
   parameters: {
     fixed: boolean({ default: false }),

@@ -110,7 +110,7 @@ const catalog = createMachine({
   },
 });
 
-export default defineProtocol({
+export const multipartResume = defineProtocol({
   id: 'multipart-resume',
   parameters: {
     fixed: boolean({ default: false }),

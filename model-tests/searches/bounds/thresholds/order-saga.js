@@ -67,7 +67,7 @@ const saga = createMachine({
   },
 });
 
-export default defineProtocol({
+export const orderSaga = defineProtocol({
   id: 'order-saga',
   parameters: {
     fixed: boolean({ default: false }),

@@ -56,7 +56,7 @@ const ledger = observer(
   },
 );
 
-export default defineProtocol({
+export const paymentDedup = defineProtocol({
   id: 'payment-dedup',
   parameters: {
     fixed: boolean({ default: false }),

@@ -44,7 +44,7 @@ const replica = createMachine({
   },
 });
 
-export default defineProtocol({
+export const replicaSnapshot = defineProtocol({
   id: 'replica-snapshot',
   parameters: {
     fixed: boolean({ default: false }),

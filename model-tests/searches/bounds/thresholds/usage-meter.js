@@ -49,7 +49,7 @@ const biller = createMachine({
   },
 });
 
-export default defineProtocol({
+export const usageMeter = defineProtocol({
   id: 'usage-meter',
   parameters: {
     fixed: boolean({ default: false }),

@@ -51,7 +51,7 @@ const writer = createMachine({
   },
 });
 
-export default defineProtocol({
+export const walSegments = defineProtocol({
   id: 'wal-segments',
   parameters: {
     fixed: boolean({ default: false }),
