@@ -266,7 +266,8 @@ export class Climb {
     const region = cheapestOf(far, ({ approachWork }) => approachWork);
     const drawn = regions.any().draw(random);
     if (region === undefined || drawn === undefined) return yield* this.#raiseCheapest(false);
-    let last = (random.fraction() < 0.3 && tactics.holding(released(drawn))) || released(drawn);
+    let last = released(drawn);
+    if (random.fraction() < 0.3) last = tactics.holding(last) ?? last;
     const end = last.length + region.depth * (1 + random.fraction() / 2);
     const goesOn = (run: LinkedRun) => (last = run).length < end;
     region.approachWork += yield* climber.walk(last, tactics.imitating(region.approach!), {

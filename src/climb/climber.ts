@@ -100,6 +100,8 @@ export class Climber {
       if (rungs.length >= height + Math.min(8 + height / 4, ladder.isSlow ? 1 : 64)) return false;
       const idle = run.length - last.length;
       if (run.wait === undefined) return idle < patience;
+      // In a storm of retries, each round costs a multiple of the last. The caller has to see that work.
+      if (rungs.length > height && run.wait.backlog > usual) return false;
       const idleMax = failures === 0 ? quietStepsMax : patience + 2 * gap;
       return (
         run.wait.stalled < patience + 2 * run.wait.backlog &&

@@ -112,8 +112,10 @@ export class RunGoal {
     const passedOver = new Map([...wait.passedOver].slice(-passedOverMax));
     const owed = new Set(wait.owed.length === 0 ? enabled : wait.owed);
     const isOverdue = (one: number) => (passedOver.get(one) ?? 0) > passesMax;
+    // Late passes count more, so that a class that is rarely enabled is overdue before the work ends.
+    const passes = Math.min(16, 1 + wait.rounds / 50);
     for (const one of enabled) {
-      if (isStrong[one]!) passedOver.set(one, (passedOver.get(one) ?? 0) + 1);
+      if (isStrong[one]!) passedOver.set(one, (passedOver.get(one) ?? 0) + passes);
       if (isOverdue(one)) owed.add(one);
     }
     const isOwed = (one: number) => enabled.has(one) || isOverdue(one);

@@ -133,8 +133,8 @@ export class Ladders {
 
   #offer(run: LinkedRun, measure: Measure, direction: Direction): void {
     const own = getOrMake(this.#byHandicap, run.handicap?.name, () => ({
-      up: new Map(),
-      down: new Map(),
+      up: new Map<Measure, Ladder>(),
+      down: new Map<Measure, Ladder>(),
     }));
     const ladder = getOrMake(own[direction], measure, () => {
       const made = new Ladder((one) => this.#valueOf(one, measure, direction));

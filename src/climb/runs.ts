@@ -181,7 +181,7 @@ export class CheckedRuns {
     });
     this.stepCount += 1;
     // One round can be drawn out until the state is huge. That says nothing about the wait.
-    if (this.sizeOf(run) > sizeMax) return (run.wait?.rounds ?? 0) < 10 ? [] : this.#giveUp(run);
+    if (this.sizeOf(run) > sizeMax) return (run.wait?.rounds ?? 0) < 3 ? [] : this.#giveUp(run);
     const { tables } = system.stateSlots;
     if (tables.directory.byteLength > directoryBytesMax) tables.forgetResults();
     let tested = () => run;

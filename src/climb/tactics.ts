@@ -157,8 +157,8 @@ export class Tactics {
       this.#draw(steps.filter(isWanted), tactic);
     const crowd = inFlightPerProcess * runs.system.stateSlots.processes.length;
     const isFault = ({ id }: SystemStep) => runs.system.roleOf(id) === 'fault';
-    const isOwed = ({ id }: SystemStep) =>
-      wait!.goal.fair.of(id).some((one) => wait!.owed.includes(one));
+    const owed = wait && new Set(wait.owed);
+    const isOwed = ({ id }: SystemStep) => wait!.goal.fair.of(id).some((one) => owed!.has(one));
     // Behind a queue that keeps growing, a short wait would look endless.
     const isCrowded = (tactic.isTidy || wait !== undefined) && runs.inFlight(run) > crowd;
     const sudden = tactic.isFaultDue && among(({ id }) => runs.system.roleOf(id) !== 'progress');
