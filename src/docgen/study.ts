@@ -317,7 +317,7 @@ const workMax = 10_000_000;
  * Runs the plan for the steps that a page counts. If that plain search doesn't finish, the plan runs again with all searches.
  * It explains neither result, because a page shows only some of them.
  *
- * @returns `further` only if those searches finish or find a first bug, and the plain search's search as `run`.
+ * @returns `further` only if those searches finish or find a first bug, and the plain search as `run`.
  */
 async function checkForPage(
   model: Model,

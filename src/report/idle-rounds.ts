@@ -22,21 +22,17 @@ export interface Fold {
 
 /** Fewer steps are easier to read than a sentence about them. */
 const foldedMin = 4;
-/** A longer trace is folded even without a property, such as the way to an overflow. */
-const unfoldedMax = 1000;
 
 /**
  * Finds the rounds that repeat, without effect or with other numbers. Only steps that the reader has seen before are folded.
  *
- * @returns Nothing for a short trace without a property, in which any step may matter, and for a run of programs, whose variables
+ * @returns Nothing for a trace without a property, in which any step may matter, and for a run of programs, whose variables
  * are not in the trace.
  *
  * Cost: linear in the size of the trace.
  */
 export function foldsOf(trace: Trace, reasons: Reasons): readonly Fold[] {
-  if (trace.recording !== undefined) return [];
-  if (!reasons.hasProperty)
-    return trace.steps.length > unfoldedMax ? countingFolds(trace, undefined, []) : [];
+  if (!reasons.hasProperty || trace.recording !== undefined) return [];
   const idle = idleFolds(trace, reasons);
   const counting = countingFolds(trace, reasons.roundStart, idle);
   const isApart = (one: Fold) =>
