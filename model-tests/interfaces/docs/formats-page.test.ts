@@ -127,6 +127,7 @@ describe('the reference of the JSON output', () => {
         ofMutation,
         machine,
         { symbolic: {}, covering: {}, aging: {}, bound: {}, obsolete: {}, searches: [] },
+        { climbed: [] },
       ],
     ],
     ['### A property of a check', () => check.properties],
