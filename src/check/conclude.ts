@@ -1,13 +1,12 @@
 import type { SpecCoverage } from '../coverage/coverage.ts';
 import {
-  declaredOf,
   worstViolation,
   type PropertyResult,
   type SearchResult,
   type Verdict,
 } from '../engine/verdict/verdict.ts';
 import type { FindingOptions, MachineFindings } from '../machine/finding.ts';
-import { notAskedIn } from '../protocol/model.ts';
+import { declaredOf, notAskedIn } from '../protocol/model.ts';
 import { showsWitness } from '../protocol/property-scopes.ts';
 import type { AuditedOutcome } from './audited.ts';
 import type { CheckResult } from './check.ts';

@@ -9,6 +9,7 @@ import { counted } from '../report/text-layout.ts';
 import {
   choicesOf,
   linkedBudgets,
+  linkedSettings,
   linkIn,
   settingsFor,
   type Settings,
@@ -97,21 +98,29 @@ async function chartOf(name: string, { protocol, study, keep }: FigureSources) {
 }
 
 /** Reads the options of `check` that choose a model. As on the command line, a parameter wins over a kind of fault. */
-function settingsIn(protocol: Protocol, argv: readonly string[]): Settings {
+export function settingsIn(protocol: Protocol, argv: readonly string[]): Settings {
   const options = ` ${argv.join(' ')}`.split(' --').slice(1);
   return options.reduce(
     (settings: Settings, option) => {
-      const [flag = '', value = 'true'] = option.split(/[ =]/);
+      const [flag = '', value = String(!option.startsWith('no-'))] = option
+        .replace(/^no-/, '')
+        .split(/[ =]/);
       const name = flag.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
       if (Object.hasOwn(protocol.parameters, name)) {
         return { ...settings, parameters: { ...settings.parameters, [name]: value } };
       }
       if (name === 'size' || name === 'mutation') return { ...settings, [name]: value };
-      const budget = linkedBudgets.find((one) =>
-        [one.name, faultKinds[one.kind].counter].some((word) => word === name),
-      );
-      if (budget !== undefined && /^\d+$/.test(value)) {
-        return { ...settings, budgets: { ...settings.budgets, [budget.name]: Number(value) } };
+      const budget =
+        linkedSettings.find((one) => one.name === name) ??
+        linkedBudgets.find((one) =>
+          [one.name, faultKinds[one.kind].counter].some((word) => word === name),
+        );
+      const count =
+        budget && 'isSwitch' in budget && budget.isSwitch
+          ? String(['false', 'true'].indexOf(value))
+          : value;
+      if (budget !== undefined && /^\d+$/.test(count)) {
+        return { ...settings, budgets: { ...settings.budgets, [budget.name]: Number(count) } };
       }
       throw undrawable(
         `A figure can't have the option "--${option}".`,

@@ -104,6 +104,8 @@ export interface PartitionFault extends FaultScope {
   readonly messages?: 'held' | 'dropped';
   /** Whether a partition can heal. True by default. */
   readonly heal?: boolean;
+  /** Whether every liveness property assumes that a partition eventually heals. False by default: it may last forever. */
+  readonly mustHeal?: boolean;
 }
 
 /**
@@ -227,6 +229,7 @@ const partitionKeys: Keys<PartitionFault> = {
   shapes: true,
   messages: true,
   heal: true,
+  mustHeal: true,
 };
 const driftKeys: Keys<DriftFault> = { ...scopeKeys, ticks: true, max: true };
 

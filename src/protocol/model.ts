@@ -1,9 +1,8 @@
 import type { AnyStateMachine } from 'xstate';
-import { FaultlineError, requireKeys, requireKind, type Keys } from '../errors.ts';
+import { FaultlineError, type Keys } from '../errors.ts';
 import { memoize } from '../maps.ts';
 import {
   countedFaults,
-  faultsKeys,
   isInScope,
   type Faults,
   type Network,
@@ -33,7 +32,8 @@ import {
   validateProcesses,
   validateRoles,
 } from './validation.ts';
-import type { CountedFaults } from './view.ts';
+import { chosenFaults, withoutIncluded, type FaultChoices } from './chosen-faults.ts';
+import { whyRuledOut } from './premises.ts';
 import { withoutClock } from './without-clock.ts';
 import type { ServerTraits } from './server.ts';
 import { strictPolicy, type ProcessPolicy } from './policy.ts';
@@ -97,8 +97,12 @@ export interface Model {
   /** For each initial state, the index of each process's input. The last one varies fastest. */
   readonly starts: readonly (readonly number[])[];
   readonly monitors: readonly MonitorDeclaration[];
-  /** The protocol's properties that apply to these parameters. */
+  /** The protocol's properties that apply to these parameters and faults. */
   readonly properties: Protocol['properties'];
+  /** The properties that the faults rule out, each with the reason. Present only if there are some. */
+  readonly ruledOut?: readonly { readonly name: string; readonly why: string }[];
+  /** A sentence about each chosen fault that the model includes anyway. Present only if there are some. */
+  readonly included?: readonly string[];
   readonly network: Network;
   readonly faults: Faults;
   readonly time: Time;
@@ -162,11 +166,6 @@ export const choiceKeys: Keys<ModelChoices> = {
   time: true,
 };
 
-/** Changes to the declared faults. */
-export type FaultChoices = {
-  readonly [Fault in Exclude<keyof Faults, 'total'>]?: Partial<NonNullable<Faults[Fault]>>;
-} & { readonly total?: number | undefined };
-
 /**
  * Makes a model of a protocol: chooses parameters, mutation, network, faults and time.
  *
@@ -205,25 +204,27 @@ export function modelForRuns(protocol: Protocol, choices: ModelChoices = {}): Mo
     ...find('FL103', 'size', choices.size, protocol.sizes),
     ...choices.parameters,
   });
-  const network = {
-    ...(mutation?.network ?? protocol.networkFor(parameters)),
-    ...choices.network,
+  const wanted = {
+    network: { ...(mutation?.network ?? protocol.networkFor(parameters)), ...choices.network },
+    faults: chosenFaults(mutation?.faults ?? protocol.faultsFor(parameters), choices.faults ?? {}),
   };
-  const faults = chosenFaults(
-    mutation?.faults ?? protocol.faultsFor(parameters),
-    choices.faults ?? {},
-  );
   const time = { ...(mutation?.time ?? protocol.timeFor(parameters)), ...choices.time };
   const roles = rolesOf(protocol, parameters);
   validateRoles(roles);
   validateCounts(roles);
-  validateExpectations(protocol.expectationsFor(parameters), protocol.properties);
   if (choices.mutation !== undefined) {
     validateMutation(choices.mutation, { ...mutation?.charts, ...mutation?.durable }, roles);
   }
   const processes = Object.entries(roles).flatMap(([name, role]) =>
     processesOf(name, role, mutation),
   );
+  const { network, faults, included } = withoutIncluded({
+    ...wanted,
+    time,
+    hasConnections: processes.some(({ server }) => server?.isOrdered),
+    isDriftChosen: choices.faults?.drift !== undefined,
+  });
+  validateExpectations(declaredOf({ protocol, parameters, network, faults }), protocol.properties);
   validateProcesses(processes, faults);
   validateFailures({ roles: Object.keys(roles), processes, network, faults, time });
   validateLimits({ processes, network, faults, time });
@@ -240,7 +241,8 @@ export function modelForRuns(protocol: Protocol, choices: ModelChoices = {}): Mo
       input,
       policy: strictPolicy(),
     })),
-    properties: askedWith(protocol, parameters, countedFaults({ network, faults })),
+    ...askedIn({ protocol, parameters, processes, network, faults }),
+    ...(included.length > 0 && { included }),
     network,
     faults,
     time,
@@ -335,40 +337,35 @@ export function notAskedIn({ protocol, properties }: Model): readonly string[] {
   return Object.keys(protocol.properties).filter((name) => !Object.hasOwn(properties, name));
 }
 
-function askedWith(
-  { properties }: Protocol,
-  parameters: ParameterValues,
-  counted: CountedFaults,
-): Model['properties'] {
-  return Object.fromEntries(
-    Object.entries(properties).filter(([, { asked }]) => asked?.(parameters, counted) ?? true),
+/** The properties that apply to a model, and the reasons for those that its faults rule out. */
+function askedIn(
+  model: Pick<Model, 'protocol' | 'parameters' | 'processes' | 'network' | 'faults'>,
+): Pick<Model, 'properties' | 'ruledOut'> {
+  const { protocol, parameters } = model;
+  const counted = countedFaults(model);
+  const expected = declaredOf(model);
+  const asked = Object.entries(protocol.properties).filter(
+    ([, property]) => property.asked?.(parameters, counted) ?? true,
   );
+  const ruledOut = asked.flatMap(([name, property]) => {
+    const isUnreachable = property.kind === 'reachable' && expected[name] === 'violated';
+    const why = isUnreachable ? undefined : whyRuledOut(property, model);
+    return why === undefined ? [] : { name, why };
+  });
+  const kept = asked.filter(([name]) => ruledOut.every((one) => one.name !== name));
+  return { properties: Object.fromEntries(kept), ...(ruledOut.length > 0 && { ruledOut }) };
 }
 
-/**
- * The starting point for an option that changes a fault that the protocol doesn't declare: a fault that never
- * occurs.
- */
-const absentFaults = {
-  crash: { max: 0 },
-  pause: { max: 0 },
-  partition: { max: 0 },
-  drift: { ticks: 0 },
-} as const satisfies Required<Omit<Faults, 'total'>>;
-
-/** The declared faults with the chosen changes. */
-function chosenFaults(declared: Faults, chosen: FaultChoices): Faults {
-  requireKeys('The record of faults', { ...declared, ...chosen }, faultsKeys);
-  const names = Object.keys(absentFaults) as (keyof typeof absentFaults)[];
-  const faults = names
-    .filter((name) => (declared[name] ?? chosen[name]) !== undefined)
-    .map((name) => {
-      const fault = declared[name] ?? absentFaults[name];
-      requireKind(`faults.${name}`, fault, `${name}: { ${name === 'drift' ? 'ticks' : 'max'}: 1 }`);
-      return [name, { ...fault, ...chosen[name] }] as const;
-    });
-  const total = chosen.total ?? declared.total;
-  return { ...Object.fromEntries(faults), ...(total !== undefined && { total }) };
+/** The properties that the protocol is known to violate. @internal */
+export function declaredOf({
+  protocol,
+  parameters,
+  network,
+  faults,
+}: Pick<Model, 'protocol' | 'parameters' | 'network' | 'faults'>): Readonly<
+  Partial<Record<string, 'violated'>>
+> {
+  return protocol.expectationsFor(parameters, { network, faults });
 }
 
 /** All initial states: every combination of inputs that the protocol allows. */

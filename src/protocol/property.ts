@@ -1,3 +1,5 @@
+import type { RepairKind } from './faults.ts';
+import { excused, requirePremises, type Premises, type UnlessFault } from './premises.ts';
 import { FaultlineError, requireKeys, requireKind, type Keys } from '../errors.ts';
 import { formulaOver, type LtlFormula } from './ltl.ts';
 import type { ParameterValues } from './parameters.ts';
@@ -17,7 +19,7 @@ export type StatePredicate<V> = (view: V) => boolean;
 /** A condition on one step, given the states before and after it. */
 export type StepPredicate<V> = (before: V, after: V) => boolean;
 
-interface Stated {
+interface Stated extends Premises {
   /** The property as a sentence. */
   readonly says: string;
   /** What a violation means, in a few words. */
@@ -29,14 +31,14 @@ interface Stated {
 }
 
 /** A condition that is true in every reachable state. */
-export interface Invariant extends Stated {
+export interface Invariant extends Stated, UnlessFault {
   readonly kind: 'invariant';
   readonly holds: StatePredicate<View>;
   /** The premise. `holds` is true wherever this is false. */
   readonly when?: StatePredicate<View>;
 }
 /** A condition that is true of every step that changes the state. */
-export interface StepInvariant extends Stated {
+export interface StepInvariant extends Stated, UnlessFault {
   readonly kind: 'stepInvariant';
   readonly holds: StepPredicate<View>;
 }
@@ -46,7 +48,7 @@ export interface Reachable extends Stated {
   readonly holds: StatePredicate<View>;
 }
 /** No reachable state is deadlocked, except where `ends` is true. */
-export interface DeadlockFree extends Stated {
+export interface DeadlockFree extends Stated, UnlessFault {
   readonly kind: 'deadlockFree';
   readonly ends: StatePredicate<View>;
 }
@@ -66,25 +68,25 @@ interface StatedOfBehaviors extends Stated {
 }
 
 /** A condition that becomes true at least once in every fair behavior. */
-export interface Eventually extends StatedOfBehaviors {
+export interface Eventually extends StatedOfBehaviors, UnlessFault {
   readonly kind: 'eventually';
   readonly holds: StatePredicate<View>;
 }
 /** In every fair behavior, `holds` is true at or after every state in which `whenever` is true. */
-export interface LeadsTo extends StatedOfBehaviors {
+export interface LeadsTo extends StatedOfBehaviors, UnlessFault {
   readonly kind: 'leadsTo';
   readonly whenever: StatePredicate<View>;
   readonly holds: StatePredicate<View>;
 }
 /** A condition that is true infinitely often in every fair behavior. */
-export interface AlwaysEventually extends StatedOfBehaviors {
+export interface AlwaysEventually extends StatedOfBehaviors, UnlessFault {
   readonly kind: 'alwaysEventually';
   readonly holds: StatePredicate<View>;
   /** If this changes between two states, `holds` was true in between. @internal */
   readonly phase?: StatePredicate<View>;
 }
 /** A condition that is true from some point on in every fair behavior. */
-export interface EventuallyAlways extends StatedOfBehaviors {
+export interface EventuallyAlways extends StatedOfBehaviors, UnlessFault {
   readonly kind: 'eventuallyAlways';
   readonly holds: StatePredicate<View>;
 }
@@ -111,20 +113,27 @@ export type Property = SafetyProperty | LivenessProperty;
 /** The name of a kind of property. */
 export type PropertyKind = Property['kind'];
 
-const statedKeys = { kind: true, says: true, harm: true, source: true, asked: true } as const;
+const commonNoteKeys = {
+  harm: true,
+  source: true,
+  asked: true,
+  needs: true,
+  assumes: true,
+} as const;
+const statedKeys = { kind: true, says: true, ...commonNoteKeys } as const;
 const behaviorKeys = { ...statedKeys, fairness: true } as const;
 
 /** The keys that each kind of property can have. */
 const propertyKeys = {
-  invariant: { ...statedKeys, holds: true, when: true },
-  stepInvariant: { ...statedKeys, holds: true },
+  invariant: { ...statedKeys, holds: true, when: true, unlessFault: true },
+  stepInvariant: { ...statedKeys, holds: true, unlessFault: true },
   reachable: { ...statedKeys, holds: true },
-  deadlockFree: { ...statedKeys, ends: true },
+  deadlockFree: { ...statedKeys, ends: true, unlessFault: true },
   refines: { ...statedKeys, abstract: true, mapping: true, parameters: true },
-  eventually: { ...behaviorKeys, holds: true },
-  leadsTo: { ...behaviorKeys, whenever: true, holds: true },
-  alwaysEventually: { ...behaviorKeys, holds: true, phase: true },
-  eventuallyAlways: { ...behaviorKeys, holds: true },
+  eventually: { ...behaviorKeys, holds: true, unlessFault: true },
+  leadsTo: { ...behaviorKeys, whenever: true, holds: true, unlessFault: true },
+  alwaysEventually: { ...behaviorKeys, holds: true, phase: true, unlessFault: true },
+  eventuallyAlways: { ...behaviorKeys, holds: true, unlessFault: true },
   alwaysReachable: { ...statedKeys, holds: true },
   ltl: { ...behaviorKeys, formula: true, where: true },
 } satisfies { [Kind in PropertyKind]: Keys<Extract<Property, { readonly kind: Kind }>> };
@@ -145,6 +154,7 @@ export function requirePropertyKeys(name: string, property: Property): void {
   const { harm = '' }: { readonly harm?: unknown } = property;
   requireKind(`The harm of "${name}"`, harm, "harm: 'a change is lost'", typeof harm === 'string');
   requireKeys(`The property "${name}"`, property, propertyKeys[property.kind]);
+  requirePremises(name, property);
 }
 
 /** The functions that make properties, typed for the roles of one protocol. */
@@ -156,13 +166,14 @@ export interface PropertyTools<Roles extends RoleRecord, Parameters extends Para
   readonly invariant: (
     says: string,
     holds: StatePredicate<View<Roles, Parameters>>,
-    notes?: PropertyNotes<Parameters> & { readonly when?: StatePredicate<View<Roles, Parameters>> },
+    notes?: PropertyNotes<Parameters> &
+      UnlessFault & { readonly when?: StatePredicate<View<Roles, Parameters>> },
   ) => Invariant;
   /** A condition that must be true of every step that changes the state (safety). */
   readonly stepInvariant: (
     says: string,
     holds: StepPredicate<View<Roles, Parameters>>,
-    notes?: PropertyNotes<Parameters>,
+    notes?: PropertyNotes<Parameters> & UnlessFault,
   ) => StepInvariant;
   /**
    * A condition that must be true in at least one reachable state. Use it to show that a spec isn't vacuous.
@@ -181,7 +192,8 @@ export interface PropertyTools<Roles extends RoleRecord, Parameters extends Para
    */
   readonly deadlockFree: (
     says: string,
-    notes?: PropertyNotes<Parameters> & { readonly ends?: StatePredicate<View<Roles, Parameters>> },
+    notes?: PropertyNotes<Parameters> &
+      UnlessFault & { readonly ends?: StatePredicate<View<Roles, Parameters>> },
   ) => DeadlockFree;
   /**
    * Requires that this protocol refines a more abstract one: each initial state maps to an initial state of
@@ -218,7 +230,7 @@ export interface PropertyTools<Roles extends RoleRecord, Parameters extends Para
   readonly eventually: (
     says: string,
     holds: StatePredicate<View<Roles, Parameters>>,
-    notes?: LivenessNotes<Parameters>,
+    notes?: LivenessNotes<Parameters> & UnlessFault,
   ) => Eventually;
   /** Requires that whenever one condition is true, another is true then or later (liveness). */
   readonly leadsTo: (
@@ -227,19 +239,19 @@ export interface PropertyTools<Roles extends RoleRecord, Parameters extends Para
       readonly whenever: StatePredicate<View<Roles, Parameters>>;
       readonly eventually: StatePredicate<View<Roles, Parameters>>;
     },
-    notes?: LivenessNotes<Parameters>,
+    notes?: LivenessNotes<Parameters> & UnlessFault,
   ) => LeadsTo;
   /** A condition that must be true infinitely often in every fair behavior (liveness). */
   readonly alwaysEventually: (
     says: string,
     holds: StatePredicate<View<Roles, Parameters>>,
-    notes?: LivenessNotes<Parameters>,
+    notes?: LivenessNotes<Parameters> & UnlessFault,
   ) => AlwaysEventually;
   /** A condition that must be true from some point on, forever (liveness). */
   readonly eventuallyAlways: (
     says: string,
     holds: StatePredicate<View<Roles, Parameters>>,
-    notes?: LivenessNotes<Parameters>,
+    notes?: LivenessNotes<Parameters> & UnlessFault,
   ) => EventuallyAlways;
   /**
    * A goal that must still be reachable from every reachable state (`AG EF` in CTL). It needs no fairness, and its
@@ -287,7 +299,9 @@ export interface PropertyTools<Roles extends RoleRecord, Parameters extends Para
 }
 
 /** Optional details of a property. */
-export interface PropertyNotes<Parameters extends ParameterValues = ParameterValues> {
+export interface PropertyNotes<
+  Parameters extends ParameterValues = ParameterValues,
+> extends Premises {
   /** What a violation means, in a few words: `two clients hold the lock`. The lab makes it the headline. */
   readonly harm?: string;
   readonly source?: string;
@@ -298,8 +312,8 @@ export interface PropertyNotes<Parameters extends ParameterValues = ParameterVal
    *
    * @example
    * const { reachable } = propertiesFor<typeof roles>();
-   * reachable('the coordinator is down', (view) => !view.process('coordinator').alive, {
-   *   asked: ({ crashes }) => crashes > 0,
+   * reachable('a second participant is uncertain', (view) => view.process('participant2').hasTag('uncertain'), {
+   *   asked: ({ participants }) => participants > 1,
    * });
    */
   readonly asked?: (parameters: Parameters, counted: CountedFaults) => boolean;
@@ -347,11 +361,21 @@ const tools: PropertyTools<RoleRecord, ParameterValues> = {
         // A premise that is no boolean is passed on, so that it is refused like such a result.
         return premise === false || (premise === true ? holds(view) : (premise as boolean));
       });
-    return { kind: 'invariant', says, holds: presumed ?? holds, ...notes };
+    return { kind: 'invariant', says, holds: excused(presumed ?? holds, notes), ...notes };
   },
-  stepInvariant: (says, holds, notes) => ({ kind: 'stepInvariant', says, holds, ...notes }),
+  stepInvariant: (says, holds, notes) => ({
+    kind: 'stepInvariant',
+    says,
+    holds: excused(holds, notes),
+    ...notes,
+  }),
   reachable: (says, holds, notes) => ({ kind: 'reachable', says, holds, ...notes }),
-  deadlockFree: (says, notes) => ({ kind: 'deadlockFree', says, ends: allFinal, ...notes }),
+  deadlockFree: (says, notes) => ({
+    kind: 'deadlockFree',
+    says,
+    ...notes,
+    ends: excused(notes?.ends ?? allFinal, notes),
+  }),
   refines: (says, abstract, mapping, notes) => ({
     kind: 'refines',
     says,
@@ -359,17 +383,22 @@ const tools: PropertyTools<RoleRecord, ParameterValues> = {
     mapping,
     ...notes,
   }),
-  eventually: (says, holds, notes) => ({ kind: 'eventually', says, holds, ...fair(says, notes) }),
+  eventually: (says, holds, notes) => ({
+    kind: 'eventually',
+    says,
+    holds: excused(holds, notes),
+    ...fair(says, notes),
+  }),
   leadsTo: (says, tests, notes) => {
     requireKeys(`The second argument of "${says}"`, tests, { whenever: true, eventually: true });
     const { whenever, eventually: holds } = tests;
-    return { kind: 'leadsTo', says, whenever, holds, ...fair(says, notes) };
+    return { kind: 'leadsTo', says, whenever, holds: excused(holds, notes), ...fair(says, notes) };
   },
   alwaysEventually: (says, holds, notes) => {
-    return { kind: 'alwaysEventually', says, holds, ...fair(says, notes) };
+    return { kind: 'alwaysEventually', says, holds: excused(holds, notes), ...fair(says, notes) };
   },
   eventuallyAlways: (says, holds, notes) => {
-    return { kind: 'eventuallyAlways', says, holds, ...fair(says, notes) };
+    return { kind: 'eventuallyAlways', says, holds: excused(holds, notes), ...fair(says, notes) };
   },
   alwaysReachable: (says, holds, notes) => ({ kind: 'alwaysReachable', says, holds, ...notes }),
   ltl: (says, claim, notes) => {
@@ -379,13 +408,40 @@ const tools: PropertyTools<RoleRecord, ParameterValues> = {
   },
 };
 
-const noteKeys: Keys<LivenessNotes> = { harm: true, source: true, asked: true, fairness: true };
+/** The keys that the last argument of a liveness property can have. @internal */
+export const livenessNoteKeys: Keys<LivenessNotes & UnlessFault> = {
+  ...commonNoteKeys,
+  unlessFault: true,
+  fairness: true,
+};
 
 function fair(says: string, notes: LivenessNotes = {}) {
-  requireKeys(`The last argument of "${says}"`, notes, noteKeys);
-  const { fairness = defaultFairness } = notes;
+  requireKeys(`The last argument of "${says}"`, notes, livenessNoteKeys);
+  return { ...notes, fairness: fairnessIn(says, notes) };
+}
+
+/**
+ * The fairness that the notes of a property declare, with the repairs that they assume.
+ *
+ * @throws FaultlineError `FL108` or `FL303` for invalid notes.
+ * @internal
+ */
+export function fairnessIn(says: string, notes: LivenessNotes): readonly Fairness[] {
+  const { fairness = defaultFairness, assumes = [] } = notes;
   requireFairness(says, fairness);
-  return { ...notes, fairness };
+  requirePremises(says, notes);
+  return withFairRepairs(fairness, assumes);
+}
+
+/** Adds the assumption that these repairs eventually occur, unless it is made already. @internal */
+export function withFairRepairs(
+  fairness: readonly Fairness[],
+  repairs: readonly RepairKind[],
+): readonly Fairness[] {
+  const missing = repairs.filter(
+    (kind) => !fairness.some(({ of }) => of.kind === kind && !('process' in of)),
+  );
+  return missing.length === 0 ? fairness : [...fairness, ...missing.map((kind) => weak(kind))];
 }
 
 /** Whether every process that is up has reached a final state of its chart. */
@@ -575,9 +631,8 @@ function classOf(of: FairKind | ActionClass, extra?: unknown): ActionClass {
  * Checks a `fairness` list, because specs are loaded without type checks.
  *
  * @throws FaultlineError `FL303` unless it is a list made by `weak` and `strong`.
- * @internal
  */
-export function requireFairness(says: string, fairness: unknown): void {
+function requireFairness(says: string, fairness: unknown): void {
   const isFairness = (one: unknown) =>
     typeof one === 'object' && one !== null && 'of' in one && 'kind' in one;
   if (Array.isArray(fairness) && fairness.every(isFairness)) {

@@ -1,7 +1,14 @@
 import type { AnyStateMachine } from 'xstate';
 import { FaultlineError, requireKeys, requireKind, type Keys } from '../errors.ts';
 import { changedChart, type ChartChange } from './chart-change.ts';
-import { reliable, untimed, type Faults, type Network, type Time } from './faults.ts';
+import {
+  reliable,
+  untimed,
+  type AllowedFaults,
+  type Faults,
+  type Network,
+  type Time,
+} from './faults.ts';
 import type { SingleMachine } from './machine.ts';
 import { monitorRules } from './observer.ts';
 import {
@@ -11,9 +18,9 @@ import {
   type ValuesOf,
 } from './parameters.ts';
 import {
-  defaultFairness,
+  fairnessIn,
+  livenessNoteKeys,
   propertiesFor,
-  requireFairness,
   requirePropertyKeys,
   type Fairness,
   type LivenessNotes,
@@ -21,6 +28,7 @@ import {
   type PropertyTools,
 } from './property.ts';
 import type { ChartOf, ParametersIn, RoleRecord, RolesFunction, RolesIn, StartOf } from './role.ts';
+import { excused, type Premises, type UnlessFault } from './premises.ts';
 import { validateDeclaration } from './validation.ts';
 import type {
   LooksOf,
@@ -36,6 +44,10 @@ import type { Fixed } from './records.ts';
 
 /** A value, or a function that returns it for the parameters of a check. */
 export type ByParameters<Parameters, Value> = Value | ((parameters: Parameters) => Value);
+
+/** A value, or a function that returns it for the parameters of a check and for the faults that the check allows. */
+type ByModel<Parameters, Value> =
+  Value | ((parameters: Parameters, allowed: AllowedFaults) => Value);
 
 /** A deliberate bug in a protocol. The checker must find it. */
 export interface Mutation<
@@ -184,10 +196,15 @@ export interface ProtocolDeclaration<
     Record<string, SituationSteps | ((view: View<Roles, ValuesOf<Parameters>>) => SituationSteps)>
   >;
   /** The properties that this protocol is known to violate. All others are expected to hold. */
-  readonly expectations?: ByParameters<
+  readonly expectations?: ByModel<
     ValuesOf<Parameters>,
     Readonly<Partial<Record<keyof Fixed<Properties> | Watched<MonitorName>, 'violated'>>>
   >;
+  /**
+   * A sentence that the result shows if the faults of a check need an explanation, such as which variant of the protocol
+   * handles them. It changes no verdict.
+   */
+  readonly faultNote?: ByModel<ValuesOf<Parameters>, string | undefined>;
   /** The main guarantees with their conditions, in the order in which a page lists them. */
   readonly promises?: readonly Promises[];
   /** The properties that the protocol gives up by design. Where their violation is expected, the lab doesn't call it harm. */
@@ -253,9 +270,15 @@ export interface Protocol {
   /** The properties that monitors define come last. */
   readonly properties: Readonly<Record<string, Property>>;
   readonly monitorsFor: (parameters: ParameterValues) => Readonly<Record<string, Monitor>>;
+  /** By default, for the faults that the protocol declares with these parameters. */
   readonly expectationsFor: (
     parameters: ParameterValues,
+    allowed?: AllowedFaults,
   ) => Readonly<Partial<Record<string, 'violated'>>>;
+  readonly faultNoteFor?: (
+    parameters: ParameterValues,
+    allowed: AllowedFaults,
+  ) => string | undefined;
   readonly promises?: readonly Promises[] | undefined;
   readonly tradeOffs?: readonly string[] | undefined;
   readonly mutations: Readonly<Record<string, Mutation>>;
@@ -291,6 +314,7 @@ const declarationKeys: Keys<ProtocolDeclaration<never, never, never>> = {
   properties: true,
   monitors: true,
   expectations: true,
+  faultNote: true,
   promises: true,
   tradeOffs: true,
   mutations: true,
@@ -358,6 +382,21 @@ export function defineProtocol<
   requireKind('What "properties" returns', properties, example);
   const defaults = resolveParameters(declaration.parameters ?? {}, {}) as ValuesOf<Parameters>;
   const monitored = monitorProperties(valueFor(declaration.monitors, defaults) ?? {});
+  const networkFor = (parameters: ValuesOf<Parameters>) => ({
+    ...reliable,
+    ...valueFor(declaration.network, parameters),
+  });
+  const faultsFor = (parameters: ValuesOf<Parameters>) =>
+    valueFor(declaration.faults, parameters) ?? {};
+  // A protocol may reject some parameters in these two functions, and most expectations read neither.
+  const declaredWith = (parameters: ValuesOf<Parameters>): AllowedFaults => ({
+    get network() {
+      return networkFor(parameters);
+    },
+    get faults() {
+      return faultsFor(parameters);
+    },
+  });
   const protocol = {
     kind: 'protocol',
     id: declaration.id,
@@ -369,11 +408,8 @@ export function defineProtocol<
     sizeDescriptions: ownRecord(declaration.sizeDescriptions),
     rolesFor: roles,
     initially: declaration.initially,
-    networkFor: (parameters: ValuesOf<Parameters>) => ({
-      ...reliable,
-      ...valueFor(declaration.network, parameters),
-    }),
-    faultsFor: (parameters: ValuesOf<Parameters>) => valueFor(declaration.faults, parameters) ?? {},
+    networkFor,
+    faultsFor,
     timeFor: (parameters: ValuesOf<Parameters>) =>
       valueFor(declaration.time, parameters) ?? untimed,
     constraint: declaration.constraint,
@@ -381,8 +417,10 @@ export function defineProtocol<
     properties: ownRecord(joined(properties, monitored)),
     monitorsFor: (parameters: ValuesOf<Parameters>) =>
       watchedBy(monitored, ownRecord(valueFor(declaration.monitors, parameters))),
-    expectationsFor: (parameters: ValuesOf<Parameters>) =>
-      ownRecord(onlyViolated(valueFor(declaration.expectations, parameters) ?? {})),
+    expectationsFor: (parameters: ValuesOf<Parameters>, allowed = declaredWith(parameters)) =>
+      ownRecord(onlyViolated(valueFor(declaration.expectations, parameters, allowed) ?? {})),
+    faultNoteFor: (parameters: ValuesOf<Parameters>, allowed: AllowedFaults) =>
+      valueFor(declaration.faultNote, parameters, allowed),
     mutations: ownRecord(mapped(declaration.mutations ?? {}, withFunctions)),
     promises: declaration.promises,
     tradeOffs: declaration.tradeOffs,
@@ -466,13 +504,11 @@ function joined(
   );
 }
 
-function valueFor<Parameters, Value>(
-  given: ByParameters<Parameters, Value> | undefined,
-  parameters: Parameters,
+function valueFor<Arguments extends unknown[], Value>(
+  given: Value | ((...all: Arguments) => Value) | undefined,
+  ...all: Arguments
 ): Value | undefined {
-  return typeof given === 'function'
-    ? (given as (parameters: Parameters) => Value)(parameters)
-    : given;
+  return typeof given === 'function' ? (given as (...all: Arguments) => Value)(...all) : given;
 }
 
 /**
@@ -481,7 +517,7 @@ function valueFor<Parameters, Value>(
  * Source: Desai, Gupta, Jackson, Qadeer, Rajamani & Zufferey, "P: safe asynchronous event-driven
  * programming", PLDI 2013 (monitors).
  */
-export interface Monitor {
+export interface Monitor extends Premises, UnlessFault {
   readonly kind: 'monitor';
   readonly says: string;
   readonly chart: AnyStateMachine;
@@ -493,18 +529,12 @@ export interface Monitor {
 }
 
 /** Optional details of a monitor. */
-export interface MonitorNotes extends LivenessNotes {
+export interface MonitorNotes extends LivenessNotes, UnlessFault {
   /** The input of the chart. */
   readonly input?: unknown;
 }
 
-const noteKeys: Keys<MonitorNotes> = {
-  input: true,
-  harm: true,
-  source: true,
-  asked: true,
-  fairness: true,
-};
+const noteKeys: Keys<MonitorNotes> = { input: true, ...livenessNoteKeys };
 
 /**
  * Declares a monitor: a chart that receives every event that a process emits without `to`. The event has an
@@ -528,17 +558,13 @@ const noteKeys: Keys<MonitorNotes> = {
  */
 export function monitor(says: string, chart: AnyStateMachine, notes: MonitorNotes = {}): Monitor {
   requireKeys(`The monitor "${says}"`, notes, noteKeys);
-  const { input, fairness = defaultFairness, harm, source, asked } = notes;
-  requireFairness(says, fairness);
   return {
     kind: 'monitor',
     says,
     chart,
-    input,
-    fairness,
-    ...(harm !== undefined && { harm }),
-    ...(source !== undefined && { source }),
-    ...(asked && { asked }),
+    input: undefined,
+    ...notes,
+    fairness: fairnessIn(says, notes),
   };
 }
 
@@ -549,7 +575,7 @@ export function withProperties(protocol: Protocol, names: readonly string[]): Pr
   return {
     ...protocol,
     properties: asked(protocol.properties),
-    expectationsFor: (parameters) => asked(protocol.expectationsFor(parameters)),
+    expectationsFor: (...model) => asked(protocol.expectationsFor(...model)),
   };
 }
 
@@ -566,11 +592,13 @@ function monitorProperties(
   return Object.fromEntries(
     Object.entries(monitors).flatMap(([name, declared]) => {
       requireWrapped(name, declared);
-      const { kind, says, chart, harm, source, asked, fairness } = declared;
+      const { kind, says, chart, harm, fairness } = declared;
       const isMonitor = (kind as unknown) === 'monitor' && 'root' in ((chart as object) ?? {});
       requireKind(`The monitor "${name}"`, declared, "monitor('…', chart)", isMonitor);
       const tags = tagsOf(chart.root);
-      const noted = { ...(source !== undefined && { source }), ...(asked && { asked }) };
+      const noted = Object.fromEntries(
+        sharedNotes.flatMap((key) => (declared[key] === undefined ? [] : [[key, declared[key]]])),
+      ) as Pick<LivenessNotes & UnlessFault, (typeof sharedNotes)[number]>;
       // Of a monitor with both tags, the harm is that of its invariant.
       const harmed = harm === undefined ? {} : { harm };
       const found: [string, Property][] = [];
@@ -580,7 +608,7 @@ function monitorProperties(
           {
             kind: 'invariant',
             says,
-            holds: (view) => !view.monitor(name).hasTag('violation'),
+            holds: excused((view: View) => !view.monitor(name).hasTag('violation'), declared),
             ...noted,
             ...harmed,
           },
@@ -592,7 +620,7 @@ function monitorProperties(
           {
             kind: 'alwaysEventually',
             says: `${says} (the monitor does not stay in a hot state)`,
-            holds: (view) => !view.monitor(name).hasTag('hot'),
+            holds: excused((view: View) => !view.monitor(name).hasTag('hot'), declared),
             phase: (view) => view.monitor(name).phase === 1,
             fairness,
             ...noted,
@@ -609,6 +637,9 @@ function monitorProperties(
     }),
   );
 }
+
+/** The notes of a monitor that apply to both of its properties. */
+const sharedNotes = ['source', 'asked', 'needs', 'assumes', 'unlessFault'] as const;
 
 /** @throws FaultlineError `FL108` for a chart that stands in place of a monitor. */
 function requireWrapped(name: string, declared: unknown): void {

@@ -78,7 +78,7 @@ function checkNetwork(declared: DeclaredFailures): void {
   if (keeps && needing('consumes').some(isDeclared)) {
     refuse(
       `${needing('consumes').join(' or ')} with delivery "keeps"`,
-      'leave them out: "keeps" already includes loss and duplication.',
+      'use delivery "consumes": "keeps" includes neither fault on ordered connections, and no loss that an accurate timer notices.',
     );
   }
   if (keeps && faults.partition?.messages === 'dropped') {
@@ -90,10 +90,7 @@ function checkNetwork(declared: DeclaredFailures): void {
   checkIgnored(declared);
   const ofQueues = needing('fifo').find(isDeclared);
   if (ofQueues !== undefined && order !== 'fifo') {
-    refuse(
-      `${ofQueues} with order "${order}"`,
-      'use order "fifo": the other networks already deliver messages in any order.',
-    );
+    refuse(`${ofQueues} with order "${order}"`, 'leave it out: connections keep their order.');
   }
 }
 
@@ -149,6 +146,9 @@ function checkCrash(crash: CrashFault): void {
 
 function checkPartition(partition: PartitionFault, { processes }: DeclaredFailures): void {
   checkSettings('faults.partition', partition, settingShapes.partition);
+  if (partition.mustHeal === true && partition.heal === false) {
+    refuse("a partition that must heal, but can't", 'leave out one of the two settings.');
+  }
   for (const form of partition.shapes ?? []) {
     if (typeof form === 'string') {
       if (['isolated', 'halves', 'oneWay', 'bridge'].includes(form)) continue;
@@ -218,7 +218,7 @@ const settingShapes = {
   },
   faults: { total: optionalWhole(0, 255) },
   crash: { restart: faultSwitch, cutsBroadcast: faultSwitch, atOnce: optionalWhole(1) },
-  partition: { messages: shape.optional(shape.oneOf('held', 'dropped')) },
+  partition: { messages: shape.optional(shape.oneOf('held', 'dropped')), mustHeal: faultSwitch },
   drift: { ticks: shape.whole(0, 1000), max: shape.optional(faultCount) },
   budget: { max: faultCount, maxEach: optionalWhole(0, 255) },
 };

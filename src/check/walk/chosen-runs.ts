@@ -1,13 +1,13 @@
 import type { WalkFinding } from './random-walk.ts';
 import type { Chooser } from './choosers.ts';
-import type { Model } from '../../protocol/model.ts';
+import { declaredOf, type Model } from '../../protocol/model.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import { fullLabelOf, isFault, type Action } from '../../engine/system/action.ts';
 import type { System } from '../../engine/system/system.ts';
 import type { VisitedParts } from '../../coverage/coverage-record.ts';
 import { shortenTrace } from './shorten.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
-import { declaredOf, endsSearch } from '../../engine/verdict/verdict.ts';
+import { endsSearch } from '../../engine/verdict/verdict.ts';
 import { WalkedModel } from './walk.ts';
 import { drawWait, hashText } from '../../random.ts';
 

@@ -10,7 +10,13 @@ import {
 } from './random-walk.ts';
 import { anyBehavior } from '../../engine/explore/liveness/find-lasso.ts';
 import type { Walked } from '../../engine/explore/transition-system.ts';
-import { choiceKeys, modelOf, type Model, type ModelChoices } from '../../protocol/model.ts';
+import {
+  declaredOf,
+  choiceKeys,
+  modelOf,
+  type Model,
+  type ModelChoices,
+} from '../../protocol/model.ts';
 import { isLiveness, type LivenessProperty, type Property } from '../../protocol/property.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import type { FaultCounts } from '../../protocol/view.ts';
@@ -27,7 +33,6 @@ import type { SliceOptions } from '../../engine/verdict/slices.ts';
 import { lassoInTime } from '../../engine/verdict/time.ts';
 import { SpecError, traceAlong, verifyTrace, type Trace } from '../../engine/verdict/trace.ts';
 import {
-  declaredOf,
   expectedOf,
   endsSearch,
   type PropertyResult,

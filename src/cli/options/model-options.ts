@@ -9,7 +9,8 @@ import {
   type Faults,
   type Time,
 } from '../../protocol/faults.ts';
-import { modelOf, type FaultChoices, type Model, type ModelChoices } from '../../protocol/model.ts';
+import type { FaultChoices } from '../../protocol/chosen-faults.ts';
+import { modelOf, type Model, type ModelChoices } from '../../protocol/model.ts';
 import { rangeOf, type Parameter } from '../../protocol/parameters.ts';
 import type { SectionValues } from './declaration.ts';
 import { findSpec, type FoundSpec } from '../../load/specs.ts';
@@ -149,7 +150,7 @@ const needs: readonly {
     fix: 'add --crashes unbounded, or a number of crashes.',
   },
   {
-    names: ['partitionShapes', 'partitionMessages', 'heal'],
+    names: ['partitionShapes', 'partitionMessages', 'heal', 'mustHeal'],
     isMet: ({ faults }) => limitOf(faults.partition) > 0,
     why: 'the network is never partitioned',
     fix: 'add --partitions 1.',
@@ -163,7 +164,9 @@ const needs: readonly {
   },
   {
     names: ['faultsMax'],
-    isMet: (model) => allFaultKinds.some((kind) => limitOf(budgetOf(model, kind)) > 0),
+    isMet: (model) =>
+      model.included !== undefined ||
+      allFaultKinds.some((kind) => limitOf(budgetOf(model, kind)) > 0),
     why: 'no fault can occur',
     fix: 'add a fault, such as --crashes 1.',
   },
@@ -218,6 +221,7 @@ function faultChoices(given: ModelInput): FaultChoices {
     shapes: given.options.partitionShapes,
     messages: given.options.partitionMessages,
     heal: given.options.heal,
+    mustHeal: given.options.mustHeal,
   });
   const drift = chosen({ ticks: given.options.drift });
   const total = given.options.faultsMax;

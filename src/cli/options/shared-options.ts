@@ -106,6 +106,7 @@ const optionsByFault = {
       'whether messages across a partition are "held" or "dropped"',
     ),
     heal: switchOption('whether partitions may heal', '[no-]'),
+    mustHeal: switchOption('whether every partition eventually heals', '[no-]'),
   },
   drift: {
     drift: wholeOption(

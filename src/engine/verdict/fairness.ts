@@ -3,7 +3,12 @@ import { FairnessJudge, type FairClasses } from '../explore/liveness/fairness.ts
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
 import { canonical } from '../../protocol/plain-data.ts';
-import { isFairKind, type ActionClass, type Fairness } from '../../protocol/property.ts';
+import {
+  isFairKind,
+  withFairRepairs,
+  type ActionClass,
+  type Fairness,
+} from '../../protocol/property.ts';
 import { hasActors, matchesType } from '../statechart/chart.ts';
 import { timerNamesIn, timersCalled } from '../statechart/names.ts';
 import {
@@ -27,7 +32,7 @@ export interface ProcessFairness {
 }
 
 /**
- * Splits the fairness assumptions of a property by process.
+ * Splits the fairness assumptions of a property by process, and adds that of a partition that must heal.
  *
  * @throws FaultlineError `FL303` for a process that the model doesn't have, or a message or event that no
  * chart receives.
@@ -37,7 +42,8 @@ export function fairnessByProcess(
   fairness: readonly Fairness[],
 ): readonly ProcessFairness[] {
   const ids = model.processes.map(({ id }) => id);
-  return fairness.flatMap(({ kind, of }): readonly ProcessFairness[] => {
+  const repairs = model.faults.partition?.mustHeal === true ? (['heal'] as const) : [];
+  return withFairRepairs(fairness, repairs).flatMap(({ kind, of }): readonly ProcessFairness[] => {
     // Where time goes on, no clock allows endless pauses or crashes at one instant.
     if (of.kind === 'tick') return model.time.timeouts === 'timed' ? [{ kind: 'strong', of }] : [];
     if (of.kind === 'heal') return model.faults.partition === undefined ? [] : [{ kind, of }];

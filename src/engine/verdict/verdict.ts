@@ -3,7 +3,7 @@ import type { Ending, Progress } from '../explore/breadth-first.ts';
 import type { CostOrder } from '../explore/cheapest-first.ts';
 import type { Workers } from '../explore/workers.ts';
 import type { StoreShape } from '../explore/state-store.ts';
-import type { Model } from '../../protocol/model.ts';
+import { declaredOf, type Model } from '../../protocol/model.ts';
 import type { Property, PropertyKind } from '../../protocol/property.ts';
 import type { Action } from '../system/action.ts';
 import type { Wait } from '../system/time/clock-reads.ts';
@@ -139,14 +139,6 @@ export function expectedOf(model: Model, name: string): PropertyResult['expected
   const { protocol, mutation } = model;
   const isBroken = mutation !== undefined && protocol.mutations[mutation]?.violates === name;
   return isBroken ? 'violated' : (declaredOf(model)[name] ?? 'holds');
-}
-
-/** The properties that the protocol is known to violate. @internal */
-export function declaredOf({
-  protocol,
-  parameters,
-}: Model): Readonly<Partial<Record<string, 'violated'>>> {
-  return protocol.expectationsFor(parameters);
 }
 
 /**

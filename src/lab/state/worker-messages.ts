@@ -4,7 +4,7 @@ import { faultKinds } from '../../protocol/faults.ts';
 import type { PropertyKind } from '../../protocol/property.ts';
 import type { WordedDoubt } from '../../report/text/doubts.ts';
 import { shellWord } from '../../report/text-layout.ts';
-import { linkedBudgets, type Settings } from '../../traces/files/link.ts';
+import { linkedBudgets, linkedSettings, type Settings } from '../../traces/files/link.ts';
 import type { TraceFile } from '../../traces/files/trace-file.ts';
 import type { NearestViolation } from '../../traces/simulation/nearest-violation.ts';
 import type { StateGraph } from '../../traces/simulation/state-graph.ts';
@@ -250,6 +250,11 @@ export function commandFor(
     const max = budgets[name];
     return max === undefined ? [] : [[faultKinds[kind].counter, String(max)] as const];
   });
+  const others = linkedSettings.flatMap(({ name, isSwitch }) => {
+    const [flag, value] = [name.replace(/[A-Z]/g, '-$&').toLowerCase(), budgets[name]];
+    if (value === undefined) return [];
+    return isSwitch ? `--${value > 0 ? '' : 'no-'}${flag}` : `--${flag}=${value}`;
+  });
   const argv = [
     'npx',
     'faultline',
@@ -258,6 +263,7 @@ export function commandFor(
     ...(size === undefined ? [] : ['--size', size]),
     ...(mutation === undefined ? [] : ['--mutation', mutation]),
     ...[...Object.entries(parameters), ...counted].map(([name, value]) => `--${name}=${value}`),
+    ...others,
     ...(search === 'depth-first' ? ['--low-memory'] : []),
     ...(symmetry ? ['--symmetry'] : []),
     ...(depthMax === undefined ? [] : [`--depth-max=${depthMax}`]),

@@ -1,3 +1,4 @@
+import { modelNotes } from '../text/model-text.ts';
 import type { Faults, Network, Time } from '../../protocol/faults.ts';
 import { notAskedIn, type Model } from '../../protocol/model.ts';
 import type { ParameterValues } from '../../protocol/parameters.ts';
@@ -55,12 +56,22 @@ interface Checked extends ModelJson {
   readonly spec: string;
   /** How long it took. */
   readonly seconds: number;
-  /** The names of the properties that are not asked with these parameters. */
+  /** The names of the properties that are not asked with these parameters and faults. */
   readonly notAsked: readonly string[];
+  /** Sentences about the faults, such as which properties they rule out, and why. Present only if there are some. */
+  readonly notes?: readonly string[];
 }
 
 function checkedJson(model: Model, { spec, seconds }: AboutCheck): Checked {
-  return { schemaVersion: 1, spec, ...modelJson(model), seconds, notAsked: notAskedIn(model) };
+  const notes = modelNotes(model);
+  return {
+    schemaVersion: 1,
+    spec,
+    ...modelJson(model),
+    seconds,
+    notAsked: notAskedIn(model),
+    ...(notes.length > 0 && { notes }),
+  };
 }
 
 /** The fields of a result that its JSON form has, too, in order. */

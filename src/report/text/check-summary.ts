@@ -23,6 +23,7 @@ import { coveredText, coveringStatesText } from './covering-text.ts';
 import { neverText } from './unexercised-text.ts';
 import { doubtLines, doubtsOf } from './doubts.ts';
 import { growthLines } from './growth-text.ts';
+import { modelNotes } from './model-text.ts';
 import { largestLines } from './profile-text.ts';
 import { costlyText, exactStates } from './symbolic-text.ts';
 import { turnLines } from './turns-text.ts';
@@ -54,6 +55,7 @@ export function checkSummary(result: ExplainedCheck, options: SummaryOptions): s
     ...(broken === undefined
       ? []
       : hang('  ', onOneLine(`${mutation}: ${broken}`), columns).map(palette.warn)),
+    ...modelNotes(model).flatMap((note) => hang('  ', onOneLine(note), columns)),
   ];
   if (verdict !== 'violated' || worst?.trace === undefined) {
     const odd = result.properties.filter(isSurprising);

@@ -17,7 +17,7 @@ import {
 } from './growth-text.ts';
 import { largestLines } from './profile-text.ts';
 import { machineText } from './machine-text.ts';
-import { failureTexts, networkText, parametersText } from './model-text.ts';
+import { failureTexts, modelNotes, networkText, parametersText } from './model-text.ts';
 import {
   counted,
   durationText,
@@ -75,7 +75,7 @@ export function headLines(
     ...wrap(onOneLine(title), columns).map(palette.strong),
     ...(parameters === '' ? [] : hang('  ', parameters, columns)),
     ...hang('  ', networkText(network), columns),
-    ...failureTexts(model).flatMap((text) => hang('  ', text, columns)),
+    ...[...failureTexts(model), ...modelNotes(model)].flatMap((text) => hang('  ', text, columns)),
     ...(broken === undefined
       ? []
       : hang('  ', onOneLine(`Mutation ${mutation}: ${broken}`), columns).map(palette.warn)),
@@ -106,7 +106,9 @@ export function propertyLines<Result extends PropertyResult>(
       ...hang('      ', says, columns).map(palette.dim),
     ];
   });
-  const left = notAskedIn(model);
+  const left = notAskedIn(model).filter(
+    (name) => !model.ruledOut?.some((one) => one.name === name),
+  );
   const says = onOneLine(`Not checked with these parameters: ${left.join(', ')}.`);
   return left.length === 0 ? results : [...results, ...hang('  ', says, columns).map(palette.dim)];
 }

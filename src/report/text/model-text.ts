@@ -1,6 +1,8 @@
 import {
   allFaultKinds,
   budgetOf,
+  canFail,
+  faultKinds,
   faultKindsOn,
   limitOf,
   type Budget,
@@ -68,6 +70,32 @@ export function changedFaultTexts(model: Model): readonly string[] {
     time: protocol.timeFor(parameters),
   });
   return textsOf(model).filter((text) => !declared.includes(text));
+}
+
+/** What a reader must know about the faults of a model: those that add nothing or spare processes, and the spec's own note. */
+export function faultNotes(model: Model): readonly string[] {
+  const { protocol, parameters, network, faults, included = [] } = model;
+  const own = protocol.faultNoteFor?.(parameters, { network, faults });
+  return [...included, ...sparedTexts(model), ...(typeof own === 'string' ? [own] : [])];
+}
+
+/** An option that allows a fault keeps the declared scope, which the user may not know. */
+function sparedTexts(model: Model): readonly string[] {
+  const { protocol, parameters, network, processes, mutation } = model;
+  if (protocol.mutations[mutation ?? '']?.faults !== undefined) return [];
+  const declared = { network, faults: protocol.faultsFor(parameters) };
+  return (['crash', 'pause'] as const).flatMap((kind) => {
+    const isAdded = happens(budgetOf(model, kind)) && !happens(budgetOf(declared, kind));
+    const spared = processes.filter((one) => !canFail(model, kind, one)).map(({ id }) => id);
+    if (!isAdded || spared.length === 0) return [];
+    return `The spec allows no ${faultKinds[kind].noun[0]} of ${spared.join(', ')}.`;
+  });
+}
+
+/** The {@link faultNotes}, and why each property that the faults rule out isn't checked. */
+export function modelNotes(model: Model): readonly string[] {
+  const { ruledOut = [] } = model;
+  return [...faultNotes(model), ...ruledOut.map(({ name, why }) => `Not checked: ${name} ${why}.`)];
 }
 
 /** The effect of each kind of fault on messages, as in "up to 2 may be lost". */
@@ -143,11 +171,11 @@ function crashText(crash: CrashFault | undefined): string {
 }
 
 function partitionText(partition: PartitionFault): string {
-  const { shapes = ['isolated', 'halves'], messages = 'held', heal } = partition;
+  const { shapes = ['isolated', 'halves'], messages = 'held', heal, mustHeal } = partition;
   const names = shapes.map((shape) =>
     typeof shape === 'string' ? shape : shape.map((group) => group.join(' ')).join(' | '),
   );
-  const end = heal === false ? ', without healing' : '';
+  const end = heal === false ? ', without healing' : mustHeal === true ? ', which must heal' : '';
   return `${timesText(partition, 'partition', 'partitions')}${whoText(partition)} (${names.join(', ')})${end}; messages across the cut are ${messages}.`;
 }
 

@@ -48,7 +48,7 @@ export function linkText(link: Link): string {
   const values = {
     q: pairs(Object.entries(parameters).map(([name, text]) => `${name}:${text}`)),
     f: pairs(
-      linkedBudgets.flatMap(({ letter, name }) => {
+      linkedValues.flatMap(({ letter, name }) => {
         const max = budgets[name];
         return max === undefined ? [] : [`${letter}${max}`];
       }),
@@ -146,7 +146,7 @@ function parametersIn(text: string): Readonly<Record<string, string>> {
 
 function budgetsIn(text: string): Settings['budgets'] {
   const found = text.split(',').flatMap((part) => {
-    const name = linkedBudgets.find(({ letter }) => letter === part.charAt(0))?.name;
+    const name = linkedValues.find(({ letter }) => letter === part.charAt(0))?.name;
     const max = countIn(part.slice(1));
     return name === undefined || max === undefined ? [] : [[name, max] as const];
   });
@@ -173,6 +173,18 @@ export const linkedBudgets = allFaultKinds.flatMap((kind) => {
   return [{ kind, part, name, letter: entry.linkLetter }];
 });
 
+/** The other settings of faults that a link can hold, by the names of their options. A switch is 0 or 1. */
+export const linkedSettings = [
+  { name: 'restart', letter: 'r', fault: 'crash', key: 'restart', isSwitch: true },
+  { name: 'amnesia', letter: 'a', fault: 'crash', key: 'amnesia', isSwitch: false },
+  { name: 'cutBroadcasts', letter: 'b', fault: 'crash', key: 'cutsBroadcast', isSwitch: true },
+  { name: 'heal', letter: 'h', fault: 'partition', key: 'heal', isSwitch: true },
+  { name: 'mustHeal', letter: 'm', fault: 'partition', key: 'mustHeal', isSwitch: true },
+  { name: 'drift', letter: 'd', fault: 'drift', key: 'ticks', isSwitch: false },
+] as const;
+
+const linkedValues = [...linkedBudgets, ...linkedSettings];
+
 function countIn(text: string | undefined): number | undefined {
   return text !== undefined && /^\d{1,9}$/.test(text) ? Number(text) : undefined;
 }
@@ -193,8 +205,8 @@ export interface Settings {
   readonly size: string | undefined;
   /** Parameter values. They override those of the size. */
   readonly parameters: Readonly<Record<string, string>>;
-  /** The maximum number of faults of each kind. They override the protocol's limits. */
-  readonly budgets: Readonly<Partial<Record<BudgetName, number>>>;
+  /** The maximum number of faults of each kind, and the {@link linkedSettings}. They override those of the protocol. */
+  readonly budgets: Readonly<Partial<Record<(typeof linkedValues)[number]['name'], number>>>;
   /**
    * Partitions in addition to those that the protocol declares: for each, the ids of the processes on one side. Those that
    * the model doesn't have are ignored.
@@ -222,15 +234,21 @@ export function modelFor(protocol: Protocol, settings: Settings): Model {
 export function choicesOf(protocol: Protocol, settings: Settings): ModelChoices {
   const { size, parameters, budgets, walls = [], mutation } = settings;
   const plain = modelOf(protocol, { size, parameters: valuesOf(protocol, parameters), mutation });
+  const faults: Record<string, object> = {
+    ...budgetChoices(plain, 'faults', budgets),
+    ...(walls.length > 0 && { partition: partitionWith(plain, budgets.partition, walls) }),
+  };
+  for (const { name, fault, key, isSwitch } of linkedSettings) {
+    const value = budgets[name];
+    if (value !== undefined)
+      faults[fault] = { ...faults[fault], [key]: isSwitch ? value > 0 : value };
+  }
   return {
     size,
     mutation,
     parameters: valuesOf(protocol, parameters),
     network: budgetChoices(plain, 'network', budgets),
-    faults: {
-      ...budgetChoices(plain, 'faults', budgets),
-      ...(walls.length > 0 && { partition: partitionWith(plain, budgets.partition, walls) }),
-    },
+    faults,
   };
 }
 
@@ -247,7 +265,7 @@ function partitionWith(
       (sides) => sides.flat().length === ids.length && sides.every(({ length }) => length > 0),
     );
   const { shapes = ['isolated', 'halves'] } = partition ?? {};
-  return { ...partition, max: budget ?? partition?.max ?? 0, shapes: [...shapes, ...added] };
+  return { max: budget ?? partition?.max ?? 0, shapes: [...shapes, ...added] };
 }
 
 /**
@@ -287,9 +305,13 @@ export function settingsOf(
     .sort((one, other) => countOf(one.parameters) - countOf(other.parameters));
   const counted = Object.entries(budgetsOf(model)).filter(([, max]) => max !== 'unbounded');
   const budgets = Object.fromEntries(counted) as Settings['budgets'];
-  const exact = [...plain, ...plain.map((settings) => ({ ...settings, budgets }))].find(
-    (settings) => makes(settings, model),
-  );
+  const others = linkedSettings.flatMap(({ name, fault, key }) => {
+    const value = Number((model.faults[fault] as Record<string, unknown> | undefined)?.[key]);
+    return Number.isNaN(value) ? [] : [[name, value] as const];
+  });
+  const exact = [{}, budgets, { ...budgets, ...Object.fromEntries(others) }]
+    .flatMap((chosen) => plain.map((settings) => ({ ...settings, budgets: chosen })))
+    .find((settings) => makes(settings, model));
   return { settings: exact ?? (plain[0] as Settings), isExact: exact !== undefined };
 }
 
@@ -363,7 +385,8 @@ function budgetChoices(
     linkedBudgets.flatMap(({ kind, name, ...linked }) => {
       const max = budgets[name];
       if (linked.part !== part || max === undefined) return [];
-      return [[name, { ...budgetOf(plain, kind), max }]];
+      // A choice replaces a budget of the network, but is merged with any other.
+      return [[name, { ...(part === 'network' && budgetOf(plain, kind)), max }]];
     }),
   );
 }

@@ -1,9 +1,9 @@
+import { declaredOf } from '../../protocol/model.ts';
 import { judges } from '../../engine/refinement.ts';
 import { System } from '../../engine/system/system.ts';
 import { goalAfter, safetyOf, testPathEnd } from '../../engine/verdict/property-kinds.ts';
 import { initialStates } from '../../engine/system/steps.ts';
 import { retraceActions, type Trace } from '../../engine/verdict/trace.ts';
-import { declaredOf } from '../../engine/verdict/verdict.ts';
 import { hasTrait, showsWitness } from '../../protocol/property-scopes.ts';
 import { aboutProperty, type TraceProperty } from './trace-file.ts';
 

@@ -70,6 +70,7 @@ const partition = z.object({
   ),
   messages: z.exactOptional(z.enum(['held', 'dropped'])),
   heal: z.exactOptional(z.boolean()),
+  mustHeal: z.exactOptional(z.boolean()),
 });
 
 const drift = z.object({

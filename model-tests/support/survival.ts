@@ -1,0 +1,101 @@
+import { check, type CheckResult, type Protocol } from '#faultline';
+import { settingsIn } from '../../src/docgen/readme-figures.ts';
+import type { FaultKind } from '../../src/protocol/faults.ts';
+import { choicesOf } from '../../src/traces/files/link.ts';
+
+/** The rows of the table "What does it survive?": every fault that the command offers, with the usual options for it. */
+export const faultRows = {
+  none: { title: 'none', flags: '', kind: undefined },
+  crash: { title: 'a crash for good', flags: '--crashes 1 --no-restart', kind: 'crash' },
+  restart: { title: 'a crash and a restart', flags: '--crashes 1 --restart', kind: 'crash' },
+  cutBroadcast: {
+    title: 'a crash within a step, and a restart',
+    flags: '--crashes 1 --restart --cut-broadcasts',
+    kind: 'crash',
+  },
+  amnesia: { title: 'a lost disk', flags: '--crashes 1 --amnesia 1', kind: 'amnesia' },
+  pause: { title: 'a pause', flags: '--pauses 1', kind: 'pause' },
+  loss: { title: 'a lost message', flags: '--loss 1', kind: 'drop' },
+  duplication: { title: 'a duplicate', flags: '--duplication 1', kind: 'duplicate' },
+  reordering: { title: 'reordering', flags: '--reordering 1', kind: 'reorder' },
+  healedPartition: {
+    title: 'a partition that heals',
+    flags: '--partitions 1 --must-heal',
+    kind: 'partition',
+  },
+  lastingPartition: {
+    title: 'a partition for good',
+    flags: '--partitions 1 --no-heal',
+    kind: 'partition',
+  },
+  drift: { title: 'clock drift', flags: '--drift 1', kind: 'drift' },
+} as const satisfies Record<string, { title: string; flags: string; kind: FaultKind | undefined }>;
+
+/** The name of a row. */
+export type FaultRow = keyof typeof faultRows;
+
+/** What a protocol survives according to its sources. Each spec has one in `results/survival.ts`. */
+export interface Survival {
+  /** The options of `faultline check` for a small model without faults. Those of a row override them. */
+  readonly flags: string;
+  readonly rows: Readonly<Record<FaultRow, ExpectedRow | InapplicableRow>>;
+}
+
+/** What one fault does. */
+export interface ExpectedRow {
+  /** Replaces the usual options of the row. */
+  readonly flags?: string;
+  /** Replaces the usual title of the row. */
+  readonly title?: string;
+  /** The properties that are violated, besides those of the row `none`. All others hold. */
+  readonly breaks: readonly string[];
+  /** The reason, in a sentence or two. A violation needs one, with its source if there is one. */
+  readonly because?: string;
+}
+
+/** A fault that has no meaning for the spec. */
+interface InapplicableRow {
+  /** The reason, as a sentence. */
+  readonly inapplicable: string;
+}
+
+/** Loads the expected cells of a bundled spec. */
+export async function survivalOf({ id }: Protocol): Promise<Survival> {
+  const { href } = new URL(`../../specs/${id}/results/survival.ts`, import.meta.url);
+  return ((await import(href)) as { survival: Survival }).survival;
+}
+
+/** The options of `faultline check` for a row. An option that the row sets is left out of the common ones. */
+export function flagsOf(survival: Survival, name: FaultRow): string {
+  const { flags = faultRows[name].flags } = survival.rows[name] as ExpectedRow;
+  const options = ` ${survival.flags} ${flags}`.split(' --').slice(1);
+  const byName = new Map(options.map((one) => [one.replace(/^no-| .*/g, ''), `--${one.trim()}`]));
+  return [...byName.values()].join(' ');
+}
+
+/** Checks every property with these options, in the model that the lab makes of them. */
+export function checkWithFlags(protocol: Protocol, flags: string): Promise<CheckResult> {
+  const choices = choicesOf(protocol, settingsIn(protocol, flags.split(' ')));
+  return check(protocol, { ...choices, keepGoing: true, statesMax: 1_000_000 });
+}
+
+/** How the result of a row differs from what the sources say. A goal that would fail the check is a difference, too. */
+export function wrongCells(
+  { rows }: Survival,
+  name: FaultRow,
+  { properties }: CheckResult,
+): readonly string[] {
+  const { breaks, because } = rows[name] as ExpectedRow;
+  const broken = [...(rows.none as ExpectedRow).breaks, ...breaks];
+  const wrong = properties.filter(({ name: property, kind, verdict, expected }) => {
+    if (verdict === 'unknown') return true;
+    if (kind === 'reachable') return verdict === 'violated' && expected !== 'violated';
+    return (verdict === 'violated') !== broken.includes(property);
+  });
+  const unchecked = breaks.filter((one) => properties.every((property) => property.name !== one));
+  return [
+    ...wrong.map((property) => `${property.name}: ${property.verdict}`),
+    ...unchecked.map((property) => `${property}: not checked`),
+    ...(breaks.length > 0 && because === undefined ? ['no reason is given'] : []),
+  ];
+}

@@ -1,0 +1,115 @@
+import { requireKeys, requireKind } from '../errors.ts';
+import {
+  budgetOf,
+  faultKinds,
+  faultKindsOn,
+  faultsKeys,
+  limitOf,
+  networkKeyOf,
+  type AllowedFaults,
+  type Faults,
+  type Network,
+  type Time,
+} from './faults.ts';
+
+/** Changes to the declared faults. */
+export type FaultChoices = {
+  readonly [Fault in Exclude<keyof Faults, 'total'>]?: Partial<NonNullable<Faults[Fault]>>;
+} & { readonly total?: number | undefined };
+
+/**
+ * The starting point for an option that changes a fault that the protocol doesn't declare: a fault that never
+ * occurs.
+ */
+const absentFaults = {
+  crash: { max: 0 },
+  pause: { max: 0 },
+  partition: { max: 0 },
+  drift: { ticks: 0 },
+} as const satisfies Required<Omit<Faults, 'total'>>;
+
+/** The declared faults with the chosen changes. */
+export function chosenFaults(declared: Faults, chosen: FaultChoices): Faults {
+  requireKeys('The record of faults', { ...declared, ...chosen }, faultsKeys);
+  const names = Object.keys(absentFaults) as (keyof typeof absentFaults)[];
+  const implied = impliedBy(chosen, declared);
+  const faults = names
+    .filter((name) => (declared[name] ?? chosen[name]) !== undefined)
+    .map((name) => {
+      const fault = declared[name] ?? absentFaults[name];
+      requireKind(`faults.${name}`, fault, `${name}: { ${name === 'drift' ? 'ticks' : 'max'}: 1 }`);
+      return [name, { ...fault, ...implied[name], ...chosen[name] }] as const;
+    });
+  const total = chosen.total ?? declared.total;
+  return { ...Object.fromEntries(faults), ...(total !== undefined && { total }) };
+}
+
+/** The declared settings that give way to a choice, because they would contradict it. */
+function impliedBy({ crash = {}, partition = {} }: FaultChoices, declared: Faults): FaultChoices {
+  return {
+    crash: {
+      ...(Boolean(crash.amnesia) && { restart: true }),
+      ...(crash.restart === false && Boolean(declared.crash?.amnesia) && { amnesia: 0 }),
+    },
+    partition: {
+      ...(partition.mustHeal === true && declared.partition?.heal === false && { heal: true }),
+      ...(partition.heal === false && declared.partition?.mustHeal && { mustHeal: false }),
+    },
+  };
+}
+
+/** The faults of a model, without those that its network or its timing includes anyway. */
+export interface NeededFaults extends AllowedFaults {
+  /** A sentence about each fault that was left out. */
+  readonly included: readonly string[];
+}
+
+/** What decides whether a fault adds any behavior. */
+interface Setting extends AllowedFaults {
+  readonly time: Time;
+  /** Whether some connections keep their order and deliver each message once, whatever the network does. */
+  readonly hasConnections: boolean;
+  /** A declared drift without timed timeouts is more likely a mistake in the declaration, so it stays. */
+  readonly isDriftChosen: boolean;
+}
+
+/** Leaves out the faults that add no behavior, such as reordering in an unordered network. */
+export function withoutIncluded(setting: Setting): NeededFaults {
+  const { time, hasConnections, isDriftChosen } = setting;
+  const network: { -readonly [Key in keyof Network]: Network[Key] } = { ...setting.network };
+  const faults: { -readonly [Key in keyof Faults]: Faults[Key] } = { ...setting.faults };
+  const keeps = network.delivery === 'keeps' && !hasConnections;
+  const includes = {
+    // An accurate timer can tell a lost message from a late one.
+    drop: keeps && time.timeouts !== 'accurate',
+    duplicate: keeps,
+    reorder: ['unordered', 'set'].includes(network.order) && !hasConnections,
+  };
+  const included = new Set<keyof typeof includedTexts>();
+  for (const kind of faultKindsOn('message').filter((one) => includes[one])) {
+    requireKind(
+      faultKinds[kind].path,
+      budgetOf(setting, kind) ?? {},
+      `${networkKeyOf(kind)}: { max: 1 }`,
+    );
+    if (budgetOf(setting, kind) !== undefined) included.add(kind);
+    delete network[networkKeyOf(kind)];
+  }
+  if (includes.drop && faults.partition?.messages === 'dropped') {
+    included.add('drop');
+    faults.partition = { ...faults.partition, messages: 'held' };
+  }
+  const drifts = limitOf(budgetOf(setting, 'drift')) > 0;
+  if (drifts && isDriftChosen && time.timeouts === 'nondeterministic') {
+    included.add('drift');
+    delete faults.drift;
+  }
+  return { network, faults, included: [...included].map((kind) => includedTexts[kind]) };
+}
+
+const includedTexts = {
+  drop: 'The network already includes loss. Liveness assumes that messages are resent.',
+  duplicate: 'The network already includes duplication: a message can arrive many times.',
+  reorder: 'The network already includes reordering: messages arrive in any order.',
+  drift: 'The model already includes clock drift: timers can fire at any moment.',
+};

@@ -1,0 +1,137 @@
+import { FaultlineError } from '../errors.ts';
+import {
+  allFaultKinds,
+  budgetOf,
+  canFail,
+  faultKinds,
+  isCounted,
+  limitOf,
+  repairOf,
+  type AllowedFaults,
+  type FaultKind,
+} from './faults.ts';
+import type { ProcessId } from './role.ts';
+import type { View } from './view.ts';
+
+/** The repairs that a model can forbid, each with its fault. A paused process can always resume. */
+const repairs = {
+  restart: { fault: 'crash', noun: 'a restart', premise: 'crashed processes restart' },
+  heal: { fault: 'partition', noun: 'a partition that heals', premise: 'partitions heal' },
+} as const satisfies Record<string, { fault: FaultKind; noun: string; premise: string }>;
+
+type Repair = keyof typeof repairs;
+
+/** How a property depends on the faults of a model. If the faults rule it out, a check skips the property and says why. */
+export interface Premises {
+  /**
+   * The faults and repairs without which a goal can't be reached, such as `['restart']` or `['crash', 'crash']`. A goal that
+   * the protocol's `expectations` call unreachable is checked all the same.
+   */
+  readonly needs?: readonly (FaultKind | Repair)[];
+  /**
+   * The repairs that the property relies on, as in "provided that crashed processes restart". A liveness property assumes
+   * that they eventually occur. The property is skipped if the fault can occur, but its repair can't.
+   */
+  readonly assumes?: readonly Repair[];
+}
+
+/** The premise "unless there is a failure". */
+export interface UnlessFault {
+  /**
+   * The faults after which the property requires nothing: `true` for every kind, or a list such as `['crash']`. The
+   * property is skipped if one of them has no limit, because states don't record such faults.
+   */
+  readonly unlessFault?: boolean | readonly FaultKind[];
+}
+
+/** The faults of a model, and the processes that can have them. */
+interface FaultModel extends AllowedFaults {
+  readonly processes: readonly { readonly id: ProcessId; readonly role: string }[];
+}
+
+/** Why the faults of a model rule out a property, in words that follow its name. Undefined if they don't. */
+export function whyRuledOut(
+  property: Premises & UnlessFault,
+  model: FaultModel,
+): string | undefined {
+  const { needs = [], assumes = [] } = property;
+  const unmet = assumes
+    .map((repair) => repairs[repair])
+    .find(({ fault }) => mostOf(model, fault) > 0 && repairOf(model, fault) === undefined);
+  if (unmet !== undefined) return `assumes that ${unmet.premise}, but here they don't`;
+  const unrecorded = excusingFaults(property).find((kind) => !isCounted(model, kind));
+  if (unrecorded !== undefined) {
+    return `excuses ${faultKinds[unrecorded].noun[1]}, which are only recorded if they have a limit`;
+  }
+  const lacking = lackingOf(needs, model);
+  return lacking && `needs ${lacking}, which the chosen faults rule out`;
+}
+
+/** The first need that a model doesn't meet, in words. */
+function lackingOf(needs: NonNullable<Premises['needs']>, model: FaultModel): string | undefined {
+  const faults = needs.map((need) => (isRepair(need) ? repairs[need].fault : need));
+  for (const [index, need] of needs.entries()) {
+    const fault = faults[index]!;
+    const count = faults.filter((other) => other === fault).length;
+    const [one, many] = faultKinds[fault].noun;
+    if (mostOf(model, fault) < count) return count === 1 ? `a ${one}` : `${count} ${many}`;
+    if (isRepair(need) && repairOf(model, fault) === undefined) return repairs[need].noun;
+  }
+  return needs.length > (model.faults.total ?? Infinity) ? `${needs.length} faults` : undefined;
+}
+
+function isRepair(name: string): name is Repair {
+  return Object.hasOwn(repairs, name);
+}
+
+/** An upper bound on how often a fault occurs in one run. */
+export function mostOf(model: FaultModel, kind: FaultKind): number {
+  const budget = budgetOf(model, kind);
+  const { length } = model.processes.filter((process) => canFail(model, kind, process));
+  if (length === 0) return 0;
+  const { total = Infinity } = model.faults;
+  return Math.min(limitOf(budget), total, length * (budget?.maxEach ?? Infinity));
+}
+
+/** The kinds of faults after which a property requires nothing. */
+export function excusingFaults({ unlessFault = false }: UnlessFault): readonly FaultKind[] {
+  if (typeof unlessFault !== 'boolean') return unlessFault;
+  return unlessFault ? allFaultKinds : [];
+}
+
+/** A condition that is also true once one of the faults has occurred. For a step, the state after it decides. */
+export function excused<Views extends View[]>(
+  holds: (...views: Views) => boolean,
+  notes: UnlessFault | undefined,
+): (...views: Views) => boolean {
+  const kinds = excusingFaults(notes ?? {});
+  if (kinds.length === 0) return holds;
+  return (...views) => {
+    // A result that is no boolean is passed on, so that it is refused.
+    const result: unknown = holds(...views);
+    if (result !== false) return result as boolean;
+    const { faults } = views.at(-1)!;
+    return kinds.some((kind) => faults[faultKinds[kind].counter] > 0);
+  };
+}
+
+/**
+ * Checks the premises of a property, because specs are loaded without type checks.
+ *
+ * @throws FaultlineError `FL108`.
+ */
+export function requirePremises(name: string, property: Premises & UnlessFault): void {
+  const lists: readonly [key: string, given: unknown, known: readonly string[]][] = [
+    ['needs', property.needs, [...Object.keys(repairs), ...allFaultKinds]],
+    ['assumes', property.assumes, Object.keys(repairs)],
+    ['unlessFault', excusingFaults(property), allFaultKinds],
+  ];
+  for (const [key, given = [], known] of lists) {
+    if (Array.isArray(given) && given.every((one: string) => known.includes(one))) continue;
+    throw new FaultlineError(
+      'FL108',
+      `The property "${name}" has the invalid ${key}: ${JSON.stringify(given)}.`,
+      `write a list, such as ${key}: ['${known[0]}'], with any of ${known.join(', ')}.`,
+    );
+  }
+}
