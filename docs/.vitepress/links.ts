@@ -43,7 +43,10 @@ export function openInLab(md: MarkdownRenderer, base: string): void {
     const { tokens, Token } = state;
     const html = (content: string) => Object.assign(new Token('html_inline', '', 0), { content });
     for (const link of tokens.flatMap(({ children }) => children ?? [])) {
-      const run = runInReport(link.attrGet('href') ?? '', state.env as PageEnvironment);
+      const href = link.attrGet('href') ?? '';
+      const run =
+        /^http:\/\/localhost:4173\/(#.+)/.exec(href)?.[1] ??
+        runInReport(href, state.env as PageEnvironment);
       if (run !== undefined) Object.assign(link, html(linkTo(`${run}&s=0`)));
     }
     const linked = (title: readonly BlockToken[], address: string) => [

@@ -11,30 +11,14 @@ const sizes: Readonly<Record<string, string>> = {
   'two-phase-commit': 'tiny',
 };
 
-/**
- * These specs declare no crashes and no durable data, because a process stands for a whole replicated system or for what
- * it remembers. A crash would erase it, which says nothing about the protocol.
- */
-const withoutCrashes = [
-  'atomic-commit',
-  'consensus',
-  'etcd-watch',
-  'replicated-group',
-  'zookeeper',
-  'zookeeper-configuration',
-  // A real client would move to another server, and the servers would elect another leader.
-  'zookeeper-followers',
-];
-
 /** Checks whether a bundled protocol can go wrong, as the lab does. Its page opens with this answer. */
 export async function openingOf(protocol: Protocol) {
   const size = sizes[protocol.id];
-  const unmodeled = withoutCrashes.includes(protocol.id) ? ['crash'] : [];
-  const question = { statesMax: usualSearch.statesMax, unmodeled };
+  const question = { statesMax: usualSearch.statesMax };
   // A link with the name of a size would open the task about that size, too.
   const values = Object.entries(protocol.sizes[size ?? ''] ?? {});
   const parameters = Object.fromEntries(values.map(([name, value]) => [name, String(value)]));
   const settings = { ...settingsFor(protocol.id, undefined), parameters };
   const headline = await findAnswer(protocol, settings, question);
-  return { size, unmodeled, headline };
+  return { size, headline };
 }

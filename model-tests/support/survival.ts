@@ -38,6 +38,8 @@ export type FaultRow = keyof typeof faultRows;
 export interface Survival {
   /** The options of `faultline check` for a small model without faults. Those of a row override them. */
   readonly flags: string;
+  /** The options for a second check of each row, for the properties that the first one doesn't ask. */
+  readonly moreFlags?: string;
   readonly rows: Readonly<Record<FaultRow, ExpectedRow | InapplicableRow>>;
 }
 
@@ -66,31 +68,48 @@ export async function survivalOf({ id }: Protocol): Promise<Survival> {
 }
 
 /** The options of `faultline check` for a row. An option that the row sets is left out of the common ones. */
-export function flagsOf(survival: Survival, name: FaultRow): string {
+export function flagsOf(survival: Survival, name: FaultRow, moreFlags = ''): string {
   const { flags = faultRows[name].flags } = survival.rows[name] as ExpectedRow;
-  const options = ` ${survival.flags} ${flags}`.split(' --').slice(1);
+  const options = ` ${survival.flags} ${flags} ${moreFlags}`.split(' --').slice(1);
   const byName = new Map(options.map((one) => [one.replace(/^no-| .*/g, ''), `--${one.trim()}`]));
   return [...byName.values()].join(' ');
+}
+
+/** The result of a row. */
+export type CheckedRow = Pick<CheckResult, 'model' | 'properties'>;
+
+/** Checks a row that applies to the spec. */
+export async function checkRow(
+  protocol: Protocol,
+  survival: Survival,
+  name: FaultRow,
+): Promise<CheckedRow> {
+  const first = await checkWithFlags(protocol, flagsOf(survival, name));
+  if (survival.moreFlags === undefined) return first;
+  const { model, properties } = first;
+  const second = await checkWithFlags(protocol, flagsOf(survival, name, survival.moreFlags));
+  const more = second.properties.filter((one) => !Object.hasOwn(model.properties, one.name));
+  return { model, properties: [...properties, ...more] };
 }
 
 /** Checks every property with these options, in the model that the lab makes of them. */
 export function checkWithFlags(protocol: Protocol, flags: string): Promise<CheckResult> {
   const choices = choicesOf(protocol, settingsIn(protocol, flags.split(' ')));
-  return check(protocol, { ...choices, keepGoing: true, statesMax: 1_000_000 });
+  return check(protocol, { ...choices, keepGoing: true, statesMax: 5_000_000 });
 }
 
 /** How the result of a row differs from what the sources say. A goal that would fail the check is a difference, too. */
 export function wrongCells(
   { rows }: Survival,
   name: FaultRow,
-  { properties }: CheckResult,
+  { properties }: CheckedRow,
 ): readonly string[] {
   const { breaks, because } = rows[name] as ExpectedRow;
-  const broken = [...(rows.none as ExpectedRow).breaks, ...breaks];
+  const always = name === 'none' ? [] : (rows.none as ExpectedRow).breaks;
   const wrong = properties.filter(({ name: property, kind, verdict, expected }) => {
     if (verdict === 'unknown') return true;
     if (kind === 'reachable') return verdict === 'violated' && expected !== 'violated';
-    return (verdict === 'violated') !== broken.includes(property);
+    return !always.includes(property) && (verdict === 'violated') !== breaks.includes(property);
   });
   const unchecked = breaks.filter((one) => properties.every((property) => property.name !== one));
   return [

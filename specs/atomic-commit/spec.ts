@@ -89,7 +89,11 @@ export interface Transaction {
 
 /** The part of a view that is needed here. The charts of the processes have the tag `decided`. */
 interface Processes {
-  readonly processes: readonly { readonly alive: boolean; hasTag(tag: 'decided'): boolean }[];
+  readonly processes: readonly {
+    readonly alive: boolean;
+    readonly paused?: boolean;
+    hasTag(tag: 'decided'): boolean;
+  }[];
 }
 
 /** Whether any process has made this decision. */
@@ -102,9 +106,11 @@ export function allDecided(transaction: Transaction, decision: 'commit' | 'abort
   return decisionsOf(transaction).every((decided) => decided === decision);
 }
 
-/** Whether every process that is up knows the decision. */
+/** Whether every process that is up knows the decision. A paused one counts when it has resumed. */
 export function allUpDecided({ processes }: Processes): boolean {
-  return processes.every((process) => !process.alive || process.hasTag('decided'));
+  return processes.every(
+    (process) => !process.alive || process.hasTag('decided') || process.paused === true,
+  );
 }
 
 /** Whether every process that had decided still has the same decision. */
@@ -192,6 +198,12 @@ export const atomicCommit = defineProtocol({
     large: { participants: 8 },
   },
   roles,
+  // The process stands for all participants and their logs, so a crash would mean nothing.
+  faults: { crash: { roles: [], max: 0 } },
+  faultNote: (_, { faults }) =>
+    faults.crash?.max
+      ? 'This spec only states the problem. To try crashes, check two-phase-commit.'
+      : undefined,
   properties: ({ stepInvariant, deadlockFree, reachable }) => ({
     // The chart itself guarantees that all decisions are the same, because it has only one outcome.
     stability: stepInvariant(

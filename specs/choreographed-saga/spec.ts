@@ -82,10 +82,10 @@ export const roles = ({ services }: ValuesOf<typeof parameters>) => {
 
 type View = ViewOf<typeof roles>;
 
-/** Every message is eventually delivered, even if others are sent repeatedly, and crashed services restart. */
+/** Every message is eventually delivered, even if others are sent repeatedly, and pauses end. */
 const fair = [
   ...(['exec', 'comp'] as const).map((message) => strong({ kind: 'deliver', message })),
-  weak('restart'),
+  weak('resume'),
 ];
 
 function isOver(view: View): boolean {
@@ -129,9 +129,9 @@ export const choreographedSaga = defineProtocol({
     ),
 
     finishes: leadsTo(
-      'if some steps are in effect, eventually all or none are',
+      'if some steps are in effect, eventually all or none are, if crashed services restart',
       { whenever: (view) => !isOver(view), eventually: isOver },
-      { harm: 'a saga never finishes', source: 'GS', fairness: fair },
+      { harm: 'a saga never finishes', source: 'GS', fairness: fair, assumes: ['restart'] },
     ),
 
     // Not guaranteed: each service commits its step on its own.

@@ -100,13 +100,10 @@ const { invariant, stepInvariant, reachable, refines, deadlockFree, leadsTo } =
   propertiesFor<typeof roles>();
 
 /**
- * A message of each kind eventually arrives if it is sent repeatedly, and timers fire. There is no assumption about
+ * A message of each kind eventually arrives if it is sent repeatedly, timers fire, and pauses end. There is no assumption about
  * lost leaders.
  */
-const withoutElections = [...deliveries, weak('timeout')];
-
-/** As long as a majority of a group is up, it eventually has a leader again. */
-const withElections = [...withoutElections, weak('restart')];
+const fair = [...deliveries, weak('timeout'), weak('resume')];
 
 /**
  * What the database guarantees, and situations that can occur.
@@ -124,13 +121,14 @@ export const properties = {
     { harm: 'one commits, another aborts', source: 'BT AC1; BHG AC1' },
   ),
 
+  // The votes are read from the logs. After a lost disk, a missing vote proves nothing.
   commitValidity: invariant(
     'a process commits only if every participant has voted yes',
     (view) =>
       transactionsIn(view).every(
         (transaction) => !someDecided(transaction, 'commit') || allVotedYes(transaction),
       ),
-    { harm: 'a commit lacks a yes vote', source: 'BT AC2; BHG AC3' },
+    { harm: 'a commit lacks a yes vote', source: 'BT AC2; BHG AC3', unlessFault: ['amnesia'] },
   ),
 
   stability: stepInvariant(
@@ -174,7 +172,12 @@ export const properties = {
   neverBlocks: leadsTo(
     'a shard eventually releases its lock, whichever leader is lost, as long as groups elect new ones',
     { whenever: (view) => isLocked(view), eventually: (view) => !isLocked(view) },
-    { harm: 'a shard stays locked', source: 'Gray & Lamport 2006, §4', fairness: withElections },
+    {
+      harm: 'a shard stays locked',
+      source: 'Gray & Lamport 2006, §4',
+      fairness: fair,
+      assumes: ['restart'],
+    },
   ),
 
   // A group that loses its majority blocks two-phase commit forever.
@@ -184,7 +187,7 @@ export const properties = {
     {
       harm: 'without a majority, a shard stays locked',
       source: 'against BT AC5; BHG §7.4',
-      fairness: withoutElections,
+      fairness: fair,
     },
   ),
 
@@ -209,7 +212,7 @@ export const properties = {
   canWaitForLeader: reachable(
     'a coordinator has no leader, and every shard holds a lock and waits for the decision',
     (view) => areLeftWaiting(view, view.process('coordinator1'), view.all('shard')),
-    { source: 'BHG §7.4' },
+    { source: 'BHG §7.4', needs: ['crash'] },
   ),
 
   // All shards have voted. So a vote request that is still in flight comes from a newer leader without a decision.
@@ -218,6 +221,7 @@ export const properties = {
     (view) =>
       view.inFlight('prepare').length > 0 &&
       transactionsIn(view).every((transaction) => allDecided(transaction, 'commit')),
+    { needs: ['restart'] },
   ),
 
   canConflict: reachable(

@@ -46,7 +46,7 @@ export const properties = {
   ),
 
   actsUnderItsFence: invariant(
-    'a worker that holds the lock uses the fencing token of the lock, or none',
+    'without a crash or a duplicate, a worker that holds the lock uses the fencing token of the lock, or none',
     (view) => {
       const { holder, fence } = view.process('lock').context;
       return view
@@ -56,10 +56,9 @@ export const properties = {
         );
     },
     {
-      // A worker that has forgotten its request can be granted the lock twice.
       harm: 'a worker uses the wrong token',
-      when: (view) => view.faults.crashes === 0,
-      asked: (_, counted) => counted.crashes,
+      // A worker whose request arrives twice can be granted the lock twice.
+      unlessFault: ['crash', 'duplicate'],
       source: 'Kleppmann 2016, "Making the lock safe with fencing"',
     },
   ),

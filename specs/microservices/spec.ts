@@ -310,7 +310,10 @@ export const microservices = defineProtocol({
   properties,
   monitors,
   promises: [
-    { properties: ['sagaAtomicity', 'exactlyOnceEffect', 'reverseOrder', 'fencingSafety'] },
+    {
+      asLongAs: 'services keep their disks, and no message arrives twice',
+      properties: ['sagaAtomicity', 'exactlyOnceEffect', 'reverseOrder', 'fencingSafety'],
+    },
     {
       asLongAs: 'no message is lost, and the lock of a crashed worker expires',
       properties: ['finishes'],

@@ -108,6 +108,7 @@ const pinger = setup({
 /** A ponger. It replies to every ping, including duplicates. */
 const ponger = setup({
   types: {
+    input: {} as { readonly recovered?: { readonly last: number } } | undefined,
     context: {} as {
       /** The latest round it has received a ping for; 0 before the first. */
       readonly last: number;
@@ -123,7 +124,7 @@ const ponger = setup({
   },
 }).createMachine({
   id: 'ponger',
-  context: { last: 0 },
+  context: ({ input }) => ({ last: input?.recovered?.last ?? 0 }),
   initial: 'listening',
   states: {
     listening: {
@@ -211,13 +212,17 @@ export const pingPong = defineProtocol({
         view
           .all('ponger')
           .every(({ context }) => context.last >= view.process('pinger').context.over),
-      { harm: 'a round skips a ponger' },
+      // A ponger that has lost its disk can't tell what it has received.
+      { harm: 'a round skips a ponger', unlessFault: ['amnesia'] },
     ),
 
-    neverStuck: deadlockFree('the protocol stops only when the pinger has finished or given up', {
-      harm: 'the pinger is stuck',
-      ends: (view) => view.process('pinger').hasTag('end'),
-    }),
+    neverStuck: deadlockFree(
+      'the protocol stops only when the pinger has finished, given up or crashed',
+      {
+        harm: 'the pinger is stuck',
+        ends: (view) => view.process('pinger').hasTag('end') || !view.process('pinger').alive,
+      },
+    ),
 
     suspectsOnlyCrashed: invariant(
       'the pinger gives up only when a ponger has crashed',
@@ -229,7 +234,7 @@ export const pingPong = defineProtocol({
     endsWeakly: leadsTo(
       'a round that has started eventually ends (weak fairness: a message that stays deliverable is eventually delivered)',
       roundEnds,
-      { ...roundNotes, fairness: [weak('deliver'), weak('timeout')] },
+      { ...roundNotes, fairness: [weak('deliver'), weak('timeout'), weak('resume')] },
     ),
 
     endsStrongly: leadsTo(
@@ -241,6 +246,7 @@ export const pingPong = defineProtocol({
           strong({ kind: 'deliver', message: 'ping' }),
           strong({ kind: 'deliver', message: 'pong' }),
           weak('timeout'),
+          weak('resume'),
         ],
       },
     ),
@@ -256,13 +262,13 @@ export const pingPong = defineProtocol({
         // A patient pinger loses any number of messages, which aren't counted.
         view.parameters.patient !== true &&
         view.faults.drops > 0,
-      { asked: ({ patient }, counted) => patient || counted.drops },
+      { needs: ['drop'], asked: ({ patient }, counted) => patient || counted.drops },
     ),
 
     canSuspectCrashed: reachable(
       'the pinger has given up, and a ponger has crashed',
       (view) => view.process('pinger').matches('suspecting') && view.faults.crashes > 0,
-      { asked: (_, counted) => counted.crashes },
+      { needs: ['crash'], asked: (_, counted) => counted.crashes },
     ),
 
     canSuspectSlow: reachable(

@@ -13,6 +13,9 @@ const { invariant, stepInvariant, reachable, deadlockFree, leadsTo } =
  */
 const timeGoesOn = [weak('timeout'), weak('tick'), weak('restart'), weak('resume')];
 
+/** Messages arrive, and processes restart and resume. Time doesn't have to pass. */
+const messagesArrive = [weak('deliver'), weak('restart'), weak('resume')];
+
 /**
  * What a lock with a time to live guarantees, and situations that can occur.
  *
@@ -64,7 +67,7 @@ export const properties = {
     {
       harm: 'the holder’s write is refused',
       source: 'Kleppmann 2016, "Making the lock safe with fencing"',
-      fairness: [weak('deliver'), weak('restart')],
+      fairness: messagesArrive,
     },
   ),
 
@@ -89,7 +92,11 @@ export const properties = {
         const next = after.all('client')[index];
         const stops = client.matches({ trying: { holding: 'resting' } }) && next?.matches('idle');
         if (stops !== true || client.ticksUntil('validity') === 0) return true;
-        return releases(after, client.context.token) > 0;
+        // A partition can drop the release at once.
+        return (
+          releases(after, client.context.token) > 0 ||
+          !after.reaches(client.id as `client${number}`, 'server')
+        );
       }),
   ),
 
@@ -102,7 +109,7 @@ export const properties = {
       },
       eventually: (view) => view.process('server').context.key === null,
     },
-    { fairness: [weak('deliver'), weak('restart')] },
+    { fairness: messagesArrive },
   ),
 
   progress: leadsTo(
@@ -111,7 +118,7 @@ export const properties = {
       whenever: (view) => view.inFlight('set').length > 0,
       eventually: (view) => view.process('server').context.key !== null,
     },
-    { harm: 'no client ever gets the lock', fairness: [weak('deliver'), weak('restart')] },
+    { harm: 'no client ever gets the lock', fairness: messagesArrive },
   ),
 
   // There is no queue. A refused client has to try again, and can be refused forever.
@@ -127,7 +134,6 @@ export const properties = {
   endsFree: deadlockFree('the protocol stops only when the lock is free and no client waits', {
     ends: (view) =>
       view.process('server').context.key === null &&
-      view.messages.length === 0 &&
       view.all('client').every((client) => !client.alive || client.matches('idle')),
   }),
 

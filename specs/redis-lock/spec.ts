@@ -134,6 +134,8 @@ const client = setup({
     // The validity time starts with the request, not with the reply.
     trying: {
       initial: 'acquiring',
+      // A second copy of the grant isn't a late grant: the client still uses that key.
+      on: { ok: { guard: withEvent('isCurrent') } },
       after: {
         validity: [
           // The client lets the lock expire instead of releasing it, so that no other client gets it before the last

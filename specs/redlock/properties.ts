@@ -74,7 +74,8 @@ export const properties = {
     'a client without competition acquires the lock when it asks, even if a server is down',
     {
       whenever: isAsking,
-      eventually: (view) => view.process('client1').hasTag('holding'),
+      eventually: (view) =>
+        view.process('client1').hasTag('holding') || !view.process('client1').alive,
     },
     {
       harm: 'a free lock is refused',
@@ -103,9 +104,12 @@ export const properties = {
           (client, index) =>
             client.matches('idle') && before.all('client')[index]?.matches('idle') === false,
         );
-      return leaving.every(({ context: { token } }) => {
+      return leaving.every(({ id, context: { token } }) => {
+        // A partition can drop a release at once.
         const isLeftLocked = (node: Node) =>
-          isSame(node.context.key, token) && !isReleased(after, node);
+          isSame(node.context.key, token) &&
+          !isReleased(after, node) &&
+          after.reaches(id as `client${number}`, node.id as `node${number}`);
         return after.count('node', isLeftLocked) === 0;
       });
     },
@@ -132,25 +136,27 @@ export const properties = {
 
   // One client is enough to show it. Without this property, servers that only let keys expire would be correct.
   releaseFrees: leadsTo(
-    "a server deletes a released key and doesn't wait for it to expire, unless the network fails",
+    "a server deletes a released key and doesn't wait for it to expire, unless the server is down or the network fails",
     {
       whenever: (view) => isReleased(view, view.process('node1')),
       eventually: (view) =>
-        view.process('node1').context.key === null ||
-        view.faults.drops + view.faults.partitions > 0,
+        view.process('node1').context.key === null || !view.process('node1').alive,
     },
     {
-      asked: ({ clients }, counted) => clients === 1 && counted.drops && counted.partitions,
-      fairness: [weak('deliver'), weak('restart')],
+      asked: ({ clients }) => clients === 1,
+      unlessFault: ['drop', 'partition'],
+      fairness: [weak('deliver'), weak('resume')],
     },
   ),
 
-  endsFree: deadlockFree('the protocol stops only when no key is set and no client is waiting', {
-    ends: (view) =>
-      view.messages.length === 0 &&
-      view.all('node').every((node) => !node.alive || node.context.key === null) &&
-      view.all('client').every((client) => client.matches('idle')),
-  }),
+  endsFree: deadlockFree(
+    'the protocol stops only when no running server has a key and no client is waiting',
+    {
+      ends: (view) =>
+        view.all('node').every((node) => !node.alive || node.context.key === null) &&
+        view.all('client').every((client) => !client.alive || client.matches('idle')),
+    },
+  ),
 
   canHoldInTurn: reachable(
     'a client holds the lock after a majority had granted it to another client',
@@ -163,7 +169,7 @@ export const properties = {
     'a client holds the lock while a server is down',
     (view) =>
       withTag(view, 'client', 'holding').length > 0 && view.all('node').some((node) => !node.alive),
-    { source: 'Redis 2024, "Safety and Liveness Guarantees", property 3' },
+    { source: 'Redis 2024, "Safety and Liveness Guarantees", property 3', needs: ['crash'] },
   ),
 
   canHoldOn: reachable(

@@ -185,7 +185,7 @@ type View = ViewOf<typeof roles>;
 const { invariant, stepInvariant, reachable, leadsTo } = propertiesFor<typeof roles>();
 
 /**
- * Crashed processes restart, an orchestrator eventually gives up on a step, and repeated compensations are eventually
+ * Pauses end, an orchestrator eventually gives up on a step, and repeated compensations are eventually
  * received and confirmed, even if the network loses messages. Other steps don't have to arrive, because an orchestrator
  * can give up on them.
  */
@@ -193,7 +193,7 @@ const fair = [
   ...(['comp', 'compOk'] as const).map((message) => strong({ kind: 'deliver', message })),
   weak({ kind: 'timeout', timer: 'retryTimeout' }),
   weak({ kind: 'timeout', timer: 'stepTimeout' }),
-  weak('restart'),
+  weak('resume'),
 ];
 
 /** With a pivot, the steps from the pivot on have to arrive, too, because the orchestrator never gives up on them. */
@@ -241,7 +241,13 @@ export const properties = {
   finishes: leadsTo(
     'a saga that has started eventually finishes or aborts, if crashed processes restart',
     beginsAndEnds,
-    { harm: 'a saga never finishes', source: 'GS', fairness: fair, asked: withoutPivot },
+    {
+      harm: 'a saga never finishes',
+      source: 'GS',
+      fairness: fair,
+      assumes: ['restart'],
+      asked: withoutPivot,
+    },
   ),
 
   onlyForward: invariant(
@@ -259,9 +265,14 @@ export const properties = {
   ),
 
   finishesForward: leadsTo(
-    'a saga that has started eventually finishes, or aborts before its pivot, if repeated requests arrive',
+    'a saga that has started eventually finishes, or aborts before its pivot, if crashed processes restart and repeated requests arrive',
     beginsAndEnds,
-    { source: 'GS, forward recovery', fairness: fairToSteps, asked: withPivot },
+    {
+      source: 'GS, forward recovery',
+      fairness: fairToSteps,
+      assumes: ['restart'],
+      asked: withPivot,
+    },
   ),
 
   // Not guaranteed: with two or more steps, others can see the first one before the last one is executed.
@@ -323,7 +334,7 @@ export const properties = {
     'every process is up again after a crash, and every saga is done',
     (view) =>
       view.faults.crashes > 0 && view.processes.every(({ alive }) => alive) && allIn(view, 'done'),
-    { source: 'GS', asked: (_, counted) => counted.crashes },
+    { source: 'GS', needs: ['restart'], asked: (_, counted) => counted.crashes },
   ),
 };
 

@@ -355,6 +355,10 @@ export const saga = defineProtocol({
       ...(interrupts && { roles: ['orchestrator'], cutsBroadcast: true }),
     },
   }),
+  faultNote: (_, { faults: { crash } }) =>
+    crash?.cutsBroadcast === true && crash.roles === undefined
+      ? 'A crash within a step divides the local transaction of a service, which a saga assumes to be atomic. To spare the services, add --interrupts.'
+      : undefined,
   properties,
   monitors: (size: { readonly services: number }) => ({ ...monitors(size), noLostUpdate }),
   // Sagas are not isolated: others see their effects before they end, even if they are compensated later. Locks prevent

@@ -23,7 +23,7 @@ export const coordinator = setup({
     },
     events: {} as { type: 'begin' } | Received<Yes | No | Ack>,
     emitted: {} as Sent<CanCommit | PreCommit | Commit | Abort>,
-    tags: {} as 'decided',
+    tags: {} as 'decided' | 'announced',
   },
   guards: {
     allAnswered: ({ context }) => context.missing.length === 0,
@@ -75,9 +75,12 @@ export const coordinator = setup({
       },
     },
     // In these two states, the decision is logged before it is sent.
-    committed: { tags: 'decided', entry: [{ type: 'log', params: 'committed' }, 'sendCommit'] },
+    committed: {
+      tags: ['decided', 'announced'],
+      entry: [{ type: 'log', params: 'committed' }, 'sendCommit'],
+    },
     aborted: {
-      tags: 'decided',
+      tags: ['decided', 'announced'],
       entry: [{ type: 'log', params: 'aborted' }, 'suspectAll', 'sendAbort'],
     },
   },
@@ -119,7 +122,7 @@ const { createMachine, createStateConfig } = setup({
       | { type: 'chooseYes' }
       | { type: 'chooseNo' },
     emitted: {} as Sent<Yes | No | Ack | StateReport | Command>,
-    tags: {} as 'decided',
+    tags: {} as 'decided' | 'announced' | 'backup',
   },
   guards: {
     isAsked: ({ context }) => context.asker !== null,
@@ -228,6 +231,7 @@ const following = createStateConfig({
 
 /** The backup coordinator. Its timers wait for the first participant whose reply is missing. */
 const leading = createStateConfig({
+  tags: 'backup',
   initial: 'asking',
   states: {
     asking: {
@@ -291,7 +295,7 @@ const decided = (phase: 'committed' | 'aborted', tell: 'sendCommit' | 'sendAbort
         entry: 'suspectLeader',
         always: [{ guard: 'isFirst', target: 'leading' }, { target: 'following' }],
       },
-      leading: { entry: tell },
+      leading: { tags: 'announced', entry: tell },
     },
   });
 

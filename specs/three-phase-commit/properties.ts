@@ -32,10 +32,11 @@ export const properties = {
     { harm: 'one commits, another aborts', source: 'BT AC1; BHG AC1' },
   ),
 
+  // The votes are read from the logs. After a lost disk, a missing vote proves nothing.
   commitValidity: invariant(
     'a process commits only if every participant has voted yes',
     (view) => !someDecided(transactionIn(view), 'commit') || allVotedYes(transactionIn(view)),
-    { harm: 'a commit lacks a yes vote', source: 'BT AC2; BHG AC3' },
+    { harm: 'a commit lacks a yes vote', source: 'BT AC2; BHG AC3', unlessFault: ['amnesia'] },
   ),
 
   stability: stepInvariant(
@@ -46,11 +47,11 @@ export const properties = {
 
   abortValidity: invariant(
     'a process aborts only if a participant has voted no or a failure has occurred',
-    (view) => !someDecided(transactionIn(view), 'abort') || someVotedNo(view) || hasFailed(view),
+    (view) => !someDecided(transactionIn(view), 'abort') || someVotedNo(view),
     {
       harm: 'a transaction aborts without a reason',
       source: 'BT AC3; BHG AC4',
-      asked: (_, counted) => counted.crashes && counted.partitions,
+      unlessFault: true,
     },
   ),
 
@@ -123,14 +124,14 @@ export const properties = {
   commits: leadsTo(
     'if all participants vote yes, all eventually commit, unless there is a failure',
     {
-      whenever: (view) => allVotedYes(transactionIn(view)) && !hasFailed(view),
-      eventually: (view) => allDecided(transactionIn(view), 'commit') || hasFailed(view),
+      whenever: (view) => allVotedYes(transactionIn(view)),
+      eventually: (view) => allDecided(transactionIn(view), 'commit'),
     },
     {
       harm: 'all vote yes, yet not all commit',
       source: 'BT AC3; BHG AC4',
       fairness: fair,
-      asked: (_, counted) => counted.crashes && counted.partitions,
+      unlessFault: true,
     },
   ),
 
@@ -143,7 +144,7 @@ export const properties = {
   canCommitWithout: reachable(
     'the coordinator crashes before it decides, and every participant commits',
     (view) => isWithoutDecision(view) && participantsAre(view, 'committed'),
-    { source: 'Skeen 1981; BHG §7.5, TR4' },
+    { source: 'Skeen 1981; BHG §7.5, TR4', needs: ['crash'] },
   ),
 
   canAbortAfterYes: reachable(
@@ -152,7 +153,7 @@ export const properties = {
       isWithoutDecision(view) &&
       participantsAre(view, 'aborted') &&
       allVotedYes(transactionIn(view)),
-    { source: 'BHG §7.5, TR3' },
+    { source: 'BHG §7.5, TR3', needs: ['crash'] },
   ),
 
   // This situation blocks two-phase commit. Here, it is only temporary, as `neverBlocks` shows.
@@ -163,7 +164,7 @@ export const properties = {
       view.all('participant').every(({ alive }) => alive) &&
       participantsAre(view, 'waiting') &&
       (['preCommit', 'commit', 'abort'] as const).every((type) => view.inFlight(type).length === 0),
-    { source: 'BHG §7.4 and §7.5' },
+    { source: 'BHG §7.4 and §7.5', needs: ['crash'] },
   ),
 
   canFailTotally: reachable(
@@ -171,6 +172,7 @@ export const properties = {
     (view) => allProcesses(view).every((process) => isRecovering(view, process)),
     {
       source: 'BHG §7.5, total failure',
+      needs: ['restart', 'restart'],
       asked: ({ variant }) => variant === 'recovering',
     },
   ),
@@ -224,10 +226,6 @@ function isWithoutDecision(view: View): boolean {
 
 function someVotedNo(view: View): boolean {
   return view.all('participant').some(({ context }) => context.vote === 'no');
-}
-
-function hasFailed({ faults }: View): boolean {
-  return faults.crashes > 0 || faults.pauses > 0 || faults.partitions > 0;
 }
 
 /** The main guarantees, with their conditions. */

@@ -42,7 +42,7 @@ const parameters = {
  * The processes, and for each timer the processes it waits for: it fires if none of them can answer any more. When
  * replies are counted, it waits for one participant at a time.
  */
-export const roles = ({ participants, variant, aborts }: ValuesOf<typeof parameters>) => {
+export const roles = ({ participants, variant, aborts, freezes }: ValuesOf<typeof parameters>) => {
   const ids = processIds('participant', participants);
   const charts = {
     plain: { coordinator, participant },
@@ -61,6 +61,9 @@ export const roles = ({ participants, variant, aborts }: ValuesOf<typeof paramet
             participant: participantByQuorum(participant, ids.length + 1),
           },
   }[variant];
+  // After a wrong timeout, a process may decide or take over while another still waits for it. The size `paused` keeps
+  // the timers with which its count was published.
+  const giveUpOn = (...tags: string[]) => (variant === 'quorum' && freezes > 0 ? [] : tags);
   return {
     coordinator: role(charts.coordinator, {
       input: { participants: ids },
@@ -71,6 +74,7 @@ export const roles = ({ participants, variant, aborts }: ValuesOf<typeof paramet
         ackTimeout: ({ context }) => context.missing.slice(0, 1),
       },
       suspectsPaused: true,
+      givesUpOn: giveUpOn('decided', 'backup'),
     }),
     participant: role(charts.participant, {
       count: participants,
@@ -87,6 +91,7 @@ export const roles = ({ participants, variant, aborts }: ValuesOf<typeof paramet
         answerTimeout: ({ context }) => context.missing.slice(0, 1),
       },
       suspectsPaused: true,
+      givesUpOn: giveUpOn('announced'),
     }),
   };
 };
@@ -96,7 +101,7 @@ export const threePhaseCommit = defineProtocol({
   id: 'three-phase-commit',
   title: 'Three-phase commit',
   about:
-    "Three-phase commit lets participants end a transaction even if the coordinator crashes. Two-phase commit blocks in that case: participants that have voted yes can neither commit nor abort, because they don't know the decision. Three-phase commit adds a phase. If all votes are yes, the coordinator first announces the commit with a preCommit message. It commits when every running participant has acknowledged that message. So no process commits while a running participant is still uncertain, and the survivors of a crash can finish on their own. The protocol assumes that timeouts are never wrong. After a partition or a pause, one process may commit while another aborts. In a real system, one pause is enough for that. This model needs two pauses, because its timers never give up on a running process.",
+    "Three-phase commit lets participants end a transaction even if the coordinator crashes. Two-phase commit blocks in that case: participants that have voted yes can neither commit nor abort, because they don't know the decision. Three-phase commit adds a phase. If all votes are yes, the coordinator first announces the commit with a preCommit message. It commits when every running participant has acknowledged that message. So no process commits while a running participant is still uncertain, and the survivors of a crash can finish on their own. The protocol assumes that timeouts are never wrong. After a partition or a pause, one process may commit while another aborts.",
   source: 'Skeen 1981; Bernstein, Hadzilacos & Goodman 1987, §7.5',
   parameters,
   sizes: {
@@ -139,6 +144,10 @@ export const threePhaseCommit = defineProtocol({
   time: ({ asynchronous }) => ({ timeouts: asynchronous ? 'nondeterministic' : 'accurate' }),
   properties,
   expectations,
+  faultNote: ({ variant }, { faults: { crash } }) =>
+    variant === 'plain' && crash?.restart === true && crash.max !== 0
+      ? 'The plain protocol has no recovery, so a restarted process starts over. For restarts, add --variant recovering.'
+      : undefined,
   promises,
   mutations,
   survivors,

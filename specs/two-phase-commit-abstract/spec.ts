@@ -141,6 +141,12 @@ export const twoPhaseCommitAbstract = defineProtocol({
   },
   roles,
   network: { order: 'set', delivery: 'keeps' },
+  // Gray and Lamport keep each state on stable storage, so a crash is the same as a pause.
+  faults: { crash: { roles: [], max: 0 } },
+  faultNote: (_, { faults }) =>
+    faults.crash?.max
+      ? 'Every state is on stable storage, so a crash is only a delay, which the model includes. For logs and recovery, check two-phase-commit.'
+      : undefined,
   properties: ({ invariant, reachable }) => ({
     consistent: invariant(
       'no resource manager commits while another aborts',

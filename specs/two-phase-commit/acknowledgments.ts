@@ -10,10 +10,9 @@ export const acknowledged = {
   forgetsLast: invariant(
     'without a crash, the coordinator is done only when every participant has logged the decision',
     (view) =>
-      view.faults.crashes > 0 ||
       !view.process('coordinator').matches('done') ||
       view.all('participant').every(({ context }) => context.decision !== null),
-    { asked: ({ presumes }, counted) => presumes === 'nothing' && counted.crashes },
+    { asked: ({ presumes }) => presumes === 'nothing', unlessFault: ['crash'] },
   ),
 
   settles: deadlockFree(
@@ -21,11 +20,9 @@ export const acknowledged = {
     {
       ends: (view) => {
         const coordinator = view.process('coordinator');
-        const { crashes, drops, partitions } = view.faults;
-        const isWaiting = coordinator.matches('committed') || coordinator.matches('aborted');
-        return !isWaiting || crashes + drops + partitions > 0;
+        return !coordinator.matches('committed') && !coordinator.matches('aborted');
       },
-      asked: (_, counted) => counted.crashes && counted.drops && counted.partitions,
+      unlessFault: true,
     },
   ),
 
@@ -38,7 +35,8 @@ export const acknowledged = {
     {
       harm: 'a log entry is kept forever',
       source: 'Mohan, Lindsay & Obermarck 1986',
-      fairness: [...fair, strong({ kind: 'deliver', message: 'ack' }), weak('restart')],
+      fairness: [...fair, strong({ kind: 'deliver', message: 'ack' }), weak('resume')],
+      assumes: ['restart'],
       asked: ({ resends }) => resends,
     },
   ),

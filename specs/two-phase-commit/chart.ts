@@ -197,9 +197,10 @@ export const participant = setup({
     // either, so it ignores a decisionRequest.
     prepared: {
       tags: 'uncertain',
+      // It logs the decision first, because an acknowledgment lets the coordinator forget the transaction.
       on: {
-        commit: { target: 'committed', actions: 'acknowledge' },
-        abort: { target: 'aborted', actions: 'acknowledge' },
+        commit: { target: 'committed', actions: ['logCommit', 'acknowledge'] },
+        abort: { target: 'aborted', actions: ['logAbort', 'acknowledge'] },
       },
       // Reentering the state restarts the timer, so the participant repeats its request until it gets a reply.
       after: { decisionTimeout: { target: 'prepared', reenter: true, actions: 'requestDecision' } },

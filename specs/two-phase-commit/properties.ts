@@ -41,10 +41,11 @@ export const properties = {
     { harm: 'one commits, another aborts', source: 'BT AC1; BHG AC1' },
   ),
 
+  // The votes are read from the logs. After a lost disk, a missing vote proves nothing.
   commitValidity: invariant(
     'a process commits only if every participant has voted yes',
     (view) => !someDecided(transactionIn(view), 'commit') || allVotedYes(transactionIn(view)),
-    { harm: 'a commit lacks a yes vote', source: 'BT AC2; BHG AC3' },
+    { harm: 'a commit lacks a yes vote', source: 'BT AC2; BHG AC3', unlessFault: ['amnesia'] },
   ),
 
   stability: stepInvariant(
@@ -65,6 +66,7 @@ export const properties = {
     {
       harm: 'a process aborts without cause',
       when: (view) => view.process('coordinator').context.forgotten !== true,
+      unlessFault: ['amnesia'],
       source: 'BT AC3; BHG AC4',
     },
   ),
@@ -77,14 +79,13 @@ export const properties = {
       whenever: (view) => allVotedYes(transactionIn(view)),
       eventually: (view) =>
         allDecided(transactionIn(view), 'commit') ||
-        view.faults.crashes > 0 ||
         (!view.parameters.patient && someDecided(transactionIn(view), 'abort')),
     },
     {
       harm: 'all vote yes, yet not all commit',
       source: 'BT AC3; BHG AC4',
       fairness: fair,
-      asked: (_, counted) => counted.crashes,
+      unlessFault: true,
     },
   ),
 
@@ -114,10 +115,15 @@ export const properties = {
       whenever: isUnderWay,
       eventually: (view) => view.processes.every((process) => process.hasTag('decided')),
     },
-    { harm: 'a process never decides', source: 'BHG AC5', fairness: [...fair, weak('restart')] },
+    {
+      harm: 'a process never decides',
+      source: 'BHG AC5',
+      fairness: [...fair, weak('resume')],
+      assumes: ['restart'],
+    },
   ),
 
-  // Holds without crashes. With crashes, the protocol can block: see `canBlock`.
+  // The protocol can block for as long as the coordinator is down, paused or cut off: see `canBlock`.
   neverBlocks: leadsTo(
     'once a transaction has started, every process that is up eventually decides, even if others stay down',
     { whenever: isUnderWay, eventually: allUpDecided },
@@ -153,13 +159,13 @@ export const properties = {
   canBlock: reachable(
     'the coordinator is down, and every participant is up, has voted yes and is blocked',
     (view) => areLeftWaiting(view, view.process('coordinator'), view.all('participant')),
-    { source: 'against BT AC5; Skeen 1981; BHG §7.4' },
+    { source: 'against BT AC5; Skeen 1981; BHG §7.4', needs: ['crash'] },
   ),
 
   canRecover: reachable(
     'every process is up again after a crash, and has committed',
     (view) => hasRecovered(view) && allDecided(transactionIn(view), 'commit'),
-    { source: 'BHG AC5', asked: (_, counted) => counted.crashes },
+    { source: 'BHG AC5', needs: ['restart'], asked: (_, counted) => counted.crashes },
   ),
 
   canRecoverUndecided: reachable(
@@ -168,6 +174,6 @@ export const properties = {
       hasRecovered(view) &&
       allDecided(transactionIn(view), 'abort') &&
       allVotedYes(transactionIn(view)),
-    { source: 'BHG AC5', asked: (_, counted) => counted.crashes },
+    { source: 'BHG AC5', needs: ['restart'], asked: (_, counted) => counted.crashes },
   ),
 };

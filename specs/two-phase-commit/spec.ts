@@ -88,11 +88,11 @@ export const twoPhaseCommit = defineProtocol({
   }),
   faults: ({ crashes }) => ({ crash: { max: crashes, restart: true } }),
   properties,
-  // Without a crash, no process waits forever and none recovers. With one, a process can wait forever.
-  expectations: (options) => ({
+  // Blocking until a restart is the known price of the protocol. A coordinator that can't restart, or that hangs, fails the check.
+  expectations: (options, { faults }) => ({
     ...(options.crashes === 0
       ? { canBlock: 'violated', canRecover: 'violated', canRecoverUndecided: 'violated' }
-      : { neverBlocks: 'violated' }),
+      : faults.crash?.restart === true && !faults.pause?.max && { neverBlocks: 'violated' }),
     ...(options.patient && expectedIfPatient(options)),
   }),
   promises: [

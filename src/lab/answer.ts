@@ -30,6 +30,7 @@ import {
   headlineOf,
   isProven,
   mainProperty,
+  unmodeledFailures,
   worstFound,
   type Searched,
 } from './state/what-goes-wrong.ts';
@@ -69,7 +70,7 @@ const plain = { search: 'breadth-first', symmetry: false, depthMax: undefined } 
 export async function findAnswer(
   protocol: Protocol,
   own: Settings,
-  { statesMax, unmodeled }: AnswerLimits,
+  { statesMax }: AnswerLimits,
   onProgress?: (model: Model, progress: CheckProgress) => void,
 ): Promise<Headline> {
   const withBudgets = (budgets: Settings['budgets']) => ({
@@ -93,7 +94,7 @@ export async function findAnswer(
     return isHarmed() && (isMain || worstFound([whole])?.isEndless === false);
   };
   const isCut = whole.checked.ending !== 'complete';
-  const further = allowsFurther(whole) ? furtherFailures(whole.model, unmodeled) : [];
+  const further = allowsFurther(whole) ? furtherFailures(whole.model) : [];
   for (const settings of (isCut ? fewerFailures(whole.model) : further).map(withBudgets)) {
     if ((isCut ? isHarmed() : isSettled()) || !isPossible(protocol, settings)) continue;
     const fewer = () => search(protocol, settings, plainLimit);
@@ -110,8 +111,8 @@ export async function findAnswer(
     // The model has all runs with fewer failures.
     if (checked.ending === 'complete') others.length = 0;
   }
-  const headline = withUntried(headlineOf(whole, others), whole, further.length === 0, unmodeled);
-  const left = unmodeled.map(
+  const headline = withUntried(headlineOf(whole, others), whole, further.length === 0);
+  const left = unmodeledFailures(whole.model).map(
     (name) => ` A further ${name} wasn’t tried: the spec doesn’t model it.`,
   );
   const assumed = `A further pause or partition is assumed to end.${left.join('')}`;
@@ -143,14 +144,8 @@ function allowsFurther(whole: Searched & { readonly checked: CheckedModel }): bo
 }
 
 /** Says so if a model that was too large for the plain search holds, but further failures were not tried. */
-function withUntried(
-  headline: Headline,
-  whole: Searched,
-  isAlone: boolean,
-  unmodeled: readonly string[],
-): Headline {
-  const isUntried =
-    isAlone && isProven(whole) && furtherFailures(whole.model, unmodeled).length > 0;
+function withUntried(headline: Headline, whole: Searched, isAlone: boolean): Headline {
+  const isUntried = isAlone && isProven(whole) && furtherFailures(whole.model).length > 0;
   if (headline.word !== 'No' || !isUntried) return headline;
   return { ...headline, line: `${headline.line} Further failures weren’t checked.` };
 }

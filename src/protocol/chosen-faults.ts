@@ -1,4 +1,4 @@
-import { requireKeys, requireKind } from '../errors.ts';
+import { FaultlineError, requireKeys, requireKind } from '../errors.ts';
 import {
   budgetOf,
   faultKinds,
@@ -73,7 +73,11 @@ interface Setting extends AllowedFaults {
   readonly isDriftChosen: boolean;
 }
 
-/** Leaves out the faults that add no behavior, such as reordering in an unordered network. */
+/**
+ * Leaves out the faults that add no behavior, such as reordering in an unordered network.
+ *
+ * @throws FaultlineError `FL104` if drift is chosen for accurate timeouts.
+ */
 export function withoutIncluded(setting: Setting): NeededFaults {
   const { time, hasConnections, isDriftChosen } = setting;
   const network: { -readonly [Key in keyof Network]: Network[Key] } = { ...setting.network };
@@ -100,6 +104,13 @@ export function withoutIncluded(setting: Setting): NeededFaults {
     faults.partition = { ...faults.partition, messages: 'held' };
   }
   const drifts = limitOf(budgetOf(setting, 'drift')) > 0;
+  if (drifts && isDriftChosen && time.timeouts === 'accurate') {
+    throw new FaultlineError(
+      'FL104',
+      'Clocks cannot drift here: "accurate" timeouts are never wrong, and use no clock.',
+      'add --timeouts nondeterministic (in code, time: { timeouts: "nondeterministic" }). That includes every drift.',
+    );
+  }
   if (drifts && isDriftChosen && time.timeouts === 'nondeterministic') {
     included.add('drift');
     delete faults.drift;

@@ -1,5 +1,5 @@
 import type { AnyStateMachine } from 'xstate';
-import { FaultlineError, type Keys } from '../errors.ts';
+import { FaultlineError, requireKind, type Keys } from '../errors.ts';
 import { memoize } from '../maps.ts';
 import {
   countedFaults,
@@ -13,7 +13,7 @@ import type { RoleLogRules } from './log-rules.ts';
 import { didYouMean } from './nearest.ts';
 import { resolveParameters, type ParameterValues } from './parameters.ts';
 import type { Program } from './program.ts';
-import type { Mutation, Protocol } from './protocol.ts';
+import { tagsUnder, type Mutation, type Protocol } from './protocol.ts';
 import {
   processIds,
   type ActorAnswers,
@@ -33,7 +33,7 @@ import {
   validateRoles,
 } from './validation.ts';
 import { chosenFaults, withoutIncluded, type FaultChoices } from './chosen-faults.ts';
-import { whyRuledOut } from './premises.ts';
+import { mostOf, whyRuledOut } from './premises.ts';
 import { withoutClock } from './without-clock.ts';
 import type { ServerTraits } from './server.ts';
 import { strictPolicy, type ProcessPolicy } from './policy.ts';
@@ -61,6 +61,8 @@ export interface ProcessDeclaration {
   readonly awaits: Readonly<Record<string, AwaitedBy>>;
   /** Whether these timers treat a paused process as one that is down. */
   readonly suspectsPaused?: boolean;
+  /** The role's option. {@link silentTags} tells whether it applies. */
+  readonly givesUpOn?: readonly string[];
   /** The stimuli and timers that are never fair and don't end a deadlock. Undefined if there are none. */
   readonly failures?: readonly string[];
   /** For each type of message that it sends, the field whose items arrive in any order. */
@@ -135,6 +137,46 @@ export interface Ages {
 /** Whether the processes of a model can read the time. @internal */
 export function hasClocks({ time, clocks }: Pick<Model, 'time' | 'clocks'>): boolean {
   return time.horizon !== undefined || clocks !== undefined;
+}
+
+/**
+ * The tags by which the accurate timers of a process know that no answer will come. There are none if timers only give up on
+ * processes that are down or cut off for good, because no process then moves on while another can still wait for it.
+ *
+ * @internal
+ */
+export function silentTags(
+  model: Model,
+  { givesUpOn = [] }: ProcessDeclaration,
+): readonly string[] {
+  if (givesUpOn.length === 0) return givesUpOn;
+  const { heal, shapes = [] } = model.faults.partition ?? {};
+  const isPartial = heal !== false || shapes.some((one) => one === 'oneWay' || one === 'bridge');
+  const misleading = [
+    'drop',
+    'amnesia',
+    'pause',
+    ...(isPartial ? (['partition'] as const) : []),
+  ] as const;
+  return misleading.some((kind) => mostOf(model, kind) > 0) ? givesUpOn : [];
+}
+
+/** @throws FaultlineError `FL106` if `givesUpOn` has a tag that no chart has: the timers would silently fire less often. */
+function validateSilentTags(roles: RoleRecord): void {
+  for (const [name, { givesUpOn }] of Object.entries(roles)) {
+    if (givesUpOn === undefined) continue;
+    const owner = `The option "givesUpOn" of the role "${name}"`;
+    requireKind(owner, givesUpOn, "a list of tags, ['decided']", Array.isArray(givesUpOn));
+    const known = Object.values(roles).flatMap(({ chart }) => [...tagsUnder(chart.root)]);
+    const unknown = givesUpOn.find((tag) => !known.includes(tag));
+    if (unknown === undefined) continue;
+    const fix = didYouMean(unknown, known, `add tags: '${unknown}' to a state.`);
+    throw new FaultlineError(
+      'FL106',
+      `${owner} has the tag "${unknown}", which no chart has.`,
+      fix,
+    );
+  }
 }
 
 /** The options for making a model of a protocol. */
@@ -212,6 +254,7 @@ export function modelForRuns(protocol: Protocol, choices: ModelChoices = {}): Mo
   const roles = rolesOf(protocol, parameters);
   validateRoles(roles);
   validateCounts(roles);
+  validateSilentTags(roles);
   if (choices.mutation !== undefined) {
     validateMutation(choices.mutation, { ...mutation?.charts, ...mutation?.durable }, roles);
   }
@@ -418,6 +461,7 @@ function processesOf(name: string, role: Role, mutation: Mutation<RoleRecord> | 
       durable: mutation?.durable?.[name] ?? role.durable,
       awaits: role.awaits,
       ...(role.suspectsPaused === true && { suspectsPaused: true }),
+      ...(role.givesUpOn && { givesUpOn: role.givesUpOn }),
       ...(role.failures && { failures: role.failures }),
       ...(role.anyOrder && { anyOrder: role.anyOrder }),
       ...(role.obsolete && { obsolete: role.obsolete }),

@@ -595,7 +595,7 @@ function monitorProperties(
       const { kind, says, chart, harm, fairness } = declared;
       const isMonitor = (kind as unknown) === 'monitor' && 'root' in ((chart as object) ?? {});
       requireKind(`The monitor "${name}"`, declared, "monitor('…', chart)", isMonitor);
-      const tags = tagsOf(chart.root);
+      const tags = tagsUnder(chart.root);
       const noted = Object.fromEntries(
         sharedNotes.flatMap((key) => (declared[key] === undefined ? [] : [[key, declared[key]]])),
       ) as Pick<LivenessNotes & UnlessFault, (typeof sharedNotes)[number]>;
@@ -664,7 +664,7 @@ function requireWrapped(name: string, declared: unknown): void {
  */
 function watchedBy(properties: object, monitors: Readonly<Record<string, Monitor>>) {
   for (const [name, { chart }] of Object.entries(monitors)) {
-    const tags = tagsOf(chart.root);
+    const tags = tagsUnder(chart.root);
     const needed = [
       ...(tags.has('violation') ? [name] : []),
       ...(tags.has('hot') ? [`${name}-hot`] : []),
@@ -685,7 +685,8 @@ interface TaggedNode {
   readonly states: object;
 }
 
-function tagsOf({ tags, states }: TaggedNode): ReadonlySet<string> {
+/** The tags of a state and of all states inside it. @internal */
+export function tagsUnder({ tags, states }: TaggedNode): ReadonlySet<string> {
   const inside = Object.values(states as Readonly<Record<string, TaggedNode>>);
-  return new Set([...tags, ...inside.flatMap((node) => [...tagsOf(node)])]);
+  return new Set([...tags, ...inside.flatMap((node) => [...tagsUnder(node)])]);
 }

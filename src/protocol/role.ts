@@ -230,6 +230,12 @@ export interface RoleOptions<
    */
   readonly suspectsPaused?: boolean;
   /**
+   * The tags of states in which an awaited process has moved on and sends nothing unasked, such as `['decided']`. If the
+   * faults can make a timer give up on a running process, as a loss can, these timers also fire for a process with such a
+   * tag, once no message between the two is in flight. A real timer would, but an accurate one would wait forever.
+   */
+  readonly givesUpOn?: readonly string[];
+  /**
    * The stimuli and timers that stand for something going wrong, such as `['expire']`. They can occur, but needn't: they
    * aren't fair, and don't end a deadlock. A timer in `awaits` waits for heartbeats. It is an ordinary timer once its
    * processes have crashed, or while they are cut off.
@@ -271,6 +277,7 @@ export interface Role<
   readonly durable: readonly string[];
   readonly awaits: Readonly<Record<string, AwaitedBy>>;
   readonly suspectsPaused?: boolean;
+  readonly givesUpOn?: readonly string[] | undefined;
   readonly failures?: readonly string[] | undefined;
   readonly anyOrder?: RoleOptions<never, undefined>['anyOrder'] | undefined;
   readonly symmetric: boolean;
@@ -342,6 +349,7 @@ const optionKeys: Keys<RoleOptions<never, undefined>> = {
   actors: true,
   awaits: true,
   suspectsPaused: true,
+  givesUpOn: true,
   failures: true,
   anyOrder: true,
   symmetric: true,
@@ -405,6 +413,7 @@ export function role<
     durable,
     awaits,
     ...(options.suspectsPaused === true && { suspectsPaused: true }),
+    ...(options.givesUpOn && { givesUpOn: options.givesUpOn }),
     ...(failures.length > 0 && { failures }),
     ...(anyOrder && { anyOrder }),
     symmetric,

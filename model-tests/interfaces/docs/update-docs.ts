@@ -1,3 +1,4 @@
+import { withSection } from 'faultline/docgen';
 import { hashSentences } from '../../../src/docgen/recorded.ts';
 import { everySpec } from '../../support/every-spec.ts';
 import { recordMutants } from '../../support/mutants.ts';
@@ -6,12 +7,14 @@ import { hashWording, writeResults } from '../../support/results.ts';
 import { generatedPages } from './generated-pages.ts';
 import { measureSpec } from './measure-spec.ts';
 import { readPage, writePage } from './page-files.ts';
+import { survivalSection } from './survival-section.ts';
 
 // Updates every outdated generated page: `npm run docs:update`. With arguments, as in `npm run docs:update --
 // specs/raft`, only pages whose path contains one of them. With `--check`, it first checks these protocols in all of
 // their sizes and writes their `results.json`, from which the tables are made. With `--mutate`, it first runs their
 // mutants and writes their `mutants.json`. With `--answer` or `--check`, it records the answers with which their pages
 // in the lab open. `--check --only=tiny,small` checks only these sizes and what has no record yet; `--only=` names none.
+// With `--faults` or `--check`, it checks them under every fault for their tables "What does it survive?".
 const checks = process.argv.includes('--check');
 const only = process.argv
   .find((word) => word.startsWith('--only='))
@@ -19,6 +22,7 @@ const only = process.argv
   .split(',');
 const mutates = process.argv.includes('--mutate');
 const answers = (checks && only === undefined) || process.argv.includes('--answer');
+const triesFaults = (checks && only === undefined) || process.argv.includes('--faults');
 const words = process.argv.slice(2).filter((word) => !word.startsWith('--'));
 const chosen = generatedPages.filter(
   ({ path }) => words.length === 0 || words.some((word) => path.includes(word)),
@@ -33,6 +37,11 @@ for (const protocol of everySpec) {
       wordingHash: hashWording(protocol.id),
       sentencesHash: hashSentences(protocol),
     });
+  }
+  if (triesFaults && isChosen) {
+    const path = `specs/${protocol.id}/README.md`;
+    const section = await survivalSection(protocol);
+    writePage(path, withSection(readPage(path), 'survival', section));
   }
   if (mutates && isChosen) await recordMutants(protocol);
 }

@@ -49,7 +49,7 @@ async function expectOpening(protocol: Protocol): Promise<void> {
 }
 
 it('does not say No if its limit ends the search before a further failure does harm', async () => {
-  const question = { statesMax: 5000, unmodeled: ['crash', 'partition'] };
+  const question = { statesMax: 5000 };
   const answer = await findAnswer(redlock, settingsFor('redlock', undefined), question);
   expect(answer.details[0]).toMatch(/^All 2,784 states .*: no violation\.$/);
   expect(answer).toMatchObject({ word: 'Not known yet', hasMore: true });

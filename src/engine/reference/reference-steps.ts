@@ -9,7 +9,7 @@ import {
   type FaultKindOn,
   type Partition,
 } from '../../protocol/faults.ts';
-import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
+import { silentTags, type Model, type ProcessDeclaration } from '../../protocol/model.ts';
 import { emptyDisk, nonceType, restartInput } from '../../protocol/role.ts';
 import { vocabularyOf, type Vocabulary } from '../statechart/chart.ts';
 import { canonical, isSameData, jsonData, transportedCopy } from '../../protocol/plain-data.ts';
@@ -730,6 +730,7 @@ function mayTimeOut(
     (other) => other !== id,
   );
   const isFinal = model.faults.partition?.heal === false;
+  const tags = silentTags(model, process.declaration);
   const canAnswer = (other: string): boolean => {
     const isDown = state.processes.some(
       ({ declaration, wake, paused }) =>
@@ -739,7 +740,11 @@ function mayTimeOut(
     const isCutOff = isCut(state, other, id);
     const isHeld = isCut(state, id, other) && isInFlight(model, state, id, other);
     if (isDown || ((isCutOff || isHeld) && isFinal)) return false;
-    const isSuspect = isCutOff || process.suspects[timer.id]?.includes(other) === true;
+    const hasMovedOn = state.processes.some(
+      (one) => one.declaration.id === other && tags.some((tag) => one.state.snapshot.hasTag(tag)),
+    );
+    const isSuspect =
+      isCutOff || hasMovedOn || process.suspects[timer.id]?.includes(other) === true;
     return !isSuspect || isOnItsWay(model, state, id, other);
   };
   return (

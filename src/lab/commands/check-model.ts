@@ -153,24 +153,19 @@ function lookForAnswer(statesMax: number | undefined, settings: Settings): void 
   };
   const isQuick = statesMax === quickStatesMax;
   const stop = isQuick ? undefined : { word: 'Stop', take };
-  const { unmodeled = [] } = shown.entry.opening ?? {};
   stopLooking();
   tell(undefined, stop);
-  stopLooking = askWorker(
-    { ...shown, settings },
-    { kind: 'answer', statesMax, unmodeled },
-    (news) => {
-      if (news.kind === 'looking') tell(news.line, stop);
-      if (news.kind === 'failed')
-        tell('The check has ended with an error.', undefined, [news.problem]);
-      if (news.kind !== 'answer') return;
-      const { word, claim, line, hasMore } = news.headline;
-      const offer = again('Check more', isQuick ? usualSearch.statesMax : undefined);
-      verdict.value = { ...withWatch(shown, news.headline), ...(hasMore === true && { offer }) };
-      // A screen reader should not be interrupted by an answer that nobody has asked for.
-      if (!isQuick) announcement.value = `${word}. ${claim} ${line}`;
-    },
-  );
+  stopLooking = askWorker({ ...shown, settings }, { kind: 'answer', statesMax }, (news) => {
+    if (news.kind === 'looking') tell(news.line, stop);
+    if (news.kind === 'failed')
+      tell('The check has ended with an error.', undefined, [news.problem]);
+    if (news.kind !== 'answer') return;
+    const { word, claim, line, hasMore } = news.headline;
+    const offer = again('Check more', isQuick ? usualSearch.statesMax : undefined);
+    verdict.value = { ...withWatch(shown, news.headline), ...(hasMore === true && { offer }) };
+    // A screen reader should not be interrupted by an answer that nobody has asked for.
+    if (!isQuick) announcement.value = `${word}. ${claim} ${line}`;
+  });
 }
 
 /** An answer with the button that plays its run, in the model that allows the failures of the run. */

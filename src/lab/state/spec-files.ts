@@ -2,12 +2,10 @@ import type { ListedSpec } from '../session/served-specs.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { compareLessons, isLesson, type Lesson } from '../../lessons/lesson.ts';
 import type { EditorModule } from './code-editor.ts';
-import type { Headline, AnswerLimits } from './worker-messages.ts';
+import type { Headline } from './worker-messages.ts';
 
 /** An entry of `specs.json`, with the type of its recorded answer. */
-export type SpecEntry = ListedSpec<
-  Pick<AnswerLimits, 'unmodeled'> & { readonly size?: string; readonly headline: Headline }
->;
+export type SpecEntry = ListedSpec<{ readonly size?: string; readonly headline: Headline }>;
 
 /** Loads the list of specs. */
 export async function loadSpecs(): Promise<readonly SpecEntry[]> {

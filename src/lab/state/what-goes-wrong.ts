@@ -1,8 +1,9 @@
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import { linkedBudgets, type Settings } from '../../traces/files/link.ts';
 import type { Action } from '../../engine/system/action.ts';
-import { allFaultKinds, budgetOf, faultKinds } from '../../protocol/faults.ts';
-import type { Model } from '../../protocol/model.ts';
+import { allFaultKinds, budgetOf, faultKinds, isInScope } from '../../protocol/faults.ts';
+import { declaredOf, type Model } from '../../protocol/model.ts';
+import { modelNotes } from '../../report/text/model-text.ts';
 import { isLiveness } from '../../protocol/property.ts';
 import { capitalized, counted } from '../../report/text-layout.ts';
 import type { CheckedModel, CheckedProperty, Headline } from './worker-messages.ts';
@@ -21,15 +22,19 @@ export interface Searched {
 const furtherKinds = ['pause', 'crash', 'partition'] as const;
 
 /** Budgets for a model that holds: one pause, one crash and one partition, each alone, unless the model has it or leaves it out. */
-export function furtherFailures(
-  model: Model,
-  unmodeled: readonly string[] = [],
-): readonly Settings['budgets'][] {
+export function furtherFailures(model: Model): readonly Settings['budgets'][] {
   const allowed = linkedBudgets.filter(({ kind }) => (budgetOf(model, kind)?.max ?? 0) !== 0);
   const none = Object.fromEntries(allowed.map(({ name }) => [name, 0]));
   return furtherKinds
-    .filter((kind) => !(kind in none) && !unmodeled.includes(kind))
+    .filter((kind) => !(kind in none) && !unmodeledFailures(model).includes(kind))
     .map((kind) => ({ ...none, [kind]: 1 }));
+}
+
+/** The failures that the spec spares every process. */
+export function unmodeledFailures(model: Model): readonly string[] {
+  return furtherKinds.filter(
+    (kind) => !model.processes.some((process) => isInScope(budgetOf(model, kind) ?? {}, process)),
+  );
 }
 
 /** Budgets for a model that has too many states: each of its failures once, and alone. The model has these runs, too. */
@@ -65,10 +70,11 @@ export function worstFound<One extends Searched>(searches: readonly One[]) {
 }
 
 /** Whether the protocol gives up a property by design in this model, so that its violation is no harm. */
-export function isTradeOff({ protocol, parameters, mutation = '' }: Model, name: string): boolean {
+export function isTradeOff(model: Model, name: string): boolean {
+  const { protocol, mutation = '' } = model;
   return (
     protocol.tradeOffs?.includes(name) === true &&
-    protocol.expectationsFor(parameters)[name] === 'violated' &&
+    declaredOf(model)[name] === 'violated' &&
     protocol.mutations[mutation]?.violates !== name
   );
 }
@@ -194,7 +200,10 @@ function searchText(searched: Searched): string {
   const undecided = open.length === 0 ? '' : ` Undecided: ${list.format(open)}.`;
   const bounded = properties.some(({ verdict }) => verdict === 'holds in bounds');
   const bounds = bounded ? ' Runs were followed only within the bounds of the model.' : '';
-  return `${capitalized(statesText(searched))}: ${found}.${undecided}${bounds}`;
+  return [
+    `${capitalized(statesText(searched))}: ${found}.${undecided}${bounds}`,
+    ...modelNotes(model),
+  ].join(' ');
 }
 
 /** The states of a search, with the numbers that bound its model: `all 288 states with 3 servers and 1 crash`. */

@@ -45,8 +45,6 @@ type Path = { readonly initial: number; readonly choices: readonly number[] };
 export interface AnswerLimits {
   /** The most states of each search; undefined for as many as fit into memory. */
   readonly statesMax: number | undefined;
-  /** The failures that are not tried, because the spec doesn't say what they do to its processes. */
-  readonly unmodeled: readonly string[];
 }
 
 /** The answer to "Can it go wrong?", as the top of the page shows it. */

@@ -1,6 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { notAskedIn } from '../../protocol/model.ts';
+import { modelNotes } from '../../report/text/model-text.ts';
 import { selectedNode, tipOf } from '../../traces/simulation/run.ts';
 import { isToJudge } from '../commands/lesson.ts';
 import { goTo } from '../commands/steps.ts';
@@ -39,9 +40,15 @@ export function PropertiesPane({ shown }: { readonly shown: OpenProtocol }) {
       </ul>
       {left.length > 0 && (
         <p class="quiet">
-          Not checked with these parameters: <code>{left.join(', ')}</code>.
+          Not checked with these parameters{model.ruledOut && ' and faults'}:{' '}
+          <code>{left.join(', ')}</code>.
         </p>
       )}
+      {modelNotes(model).map((note) => (
+        <p key={note} class="quiet">
+          {note}
+        </p>
+      ))}
     </Pane>
   );
 }

@@ -112,6 +112,26 @@ export interface OpenedLink {
 
 /** Opens a link as far as the current version of the protocol allows. */
 export function openLink(protocol: Protocol, link: Link): OpenedLink {
+  const opened = openWithRoles(protocol, link);
+  const { crash, pause, partition } = link.settings.budgets;
+  if (opened.problems.length === 0 || (crash ?? pause ?? partition) === undefined) return opened;
+  const earlier = openWithRoles(withoutSparing(protocol), link);
+  return earlier.problems.length === 0 ? earlier : opened;
+}
+
+/** The protocol before it declared which processes a fault would spare. A link that added the fault could hit any process. */
+function withoutSparing(protocol: Protocol): Protocol {
+  const faultsFor: Protocol['faultsFor'] = (parameters) =>
+    Object.fromEntries(
+      Object.entries(protocol.faultsFor(parameters)).filter(
+        ([, fault]) => (fault as { readonly max?: unknown } | undefined)?.max !== 0,
+      ),
+    );
+  return { ...protocol, faultsFor };
+}
+
+/** Opens a link with the present parameters and roles, or else with earlier ones. */
+function openWithRoles(protocol: Protocol, link: Link): OpenedLink {
   const opened = runOfLink(protocol, link);
   const legacy = legacySettings(protocol, link.settings);
   if (opened.problems.length === 0) return opened;
@@ -119,6 +139,7 @@ export function openLink(protocol: Protocol, link: Link): OpenedLink {
   if (older?.problems.length === 0) return older;
   return (
     upToHorizon(protocol, link, opened) ??
+    withEarlierRoles(protocol, link, opened, withoutGivingUp) ??
     withEarlierRoles(protocol, link, opened, withoutSuspicion) ??
     withEarlierRoles(protocol, link, opened, withoutOrder) ??
     withEarlierRoles(protocol, link, opened, (role) => withoutOrder(withoutSuspicion(role))) ??
@@ -135,7 +156,11 @@ function upToHorizon(protocol: Protocol, link: Link, opened: OpenedLink): Opened
 }
 
 function withoutSuspicion(role: Role): Role {
-  return role.suspectsPaused === true ? { ...role, suspectsPaused: false } : role;
+  return role.suspectsPaused === true ? { ...withoutGivingUp(role), suspectsPaused: false } : role;
+}
+
+function withoutGivingUp(role: Role): Role {
+  return role.givesUpOn === undefined ? role : { ...role, givesUpOn: undefined };
 }
 
 /** Opens a link whose steps only an earlier version of a ready-made server takes. */
@@ -147,8 +172,8 @@ function onEarlierServers(link: Link, opened: OpenedLink): OpenedLink | undefine
 }
 
 /**
- * Opens a link that was made before the roles of its protocol had `suspectsPaused`, or connections that keep their order.
- * Both shift the indices of its steps.
+ * Opens a link that was made before the roles of its protocol had `suspectsPaused`, `givesUpOn`, or connections that keep
+ * their order. They all shift the indices of its steps.
  */
 function withEarlierRoles(
   protocol: Protocol,

@@ -1,4 +1,5 @@
 import { FaultlineError } from '../../../errors.ts';
+import { silentTags } from '../../../protocol/model.ts';
 import type { Timer } from '../../statechart/local-state.ts';
 import type { LocalStep } from '../../statechart/local-step.ts';
 import type { ProcessSteps } from '../process-steps.ts';
@@ -21,7 +22,7 @@ interface Waiting {
  * process suspects it and no message from the waiting process to it is on its way: since the wait began, it has crashed, a
  * message between the two was lost, or a partition blocks its messages. A partition that only blocks messages to it counts
  * once it drops one, or holds one forever: until then, the process has all that it needs to answer. For a role
- * with `suspectsPaused`, a paused process counts as down.
+ * with `suspectsPaused`, a paused process counts as down. A process with one of the `silentTags` counts as suspected.
  */
 export function accurateTimeout(
   steps: ProcessSteps,
@@ -89,6 +90,9 @@ function waitEndsIf(
   // Effects with the same words are shared.
   const stopped = suspectsPaused ? 'down or paused' : 'down';
   const mayBeLost = isSuspected || isCutOff;
+  const tags = mayBeLost ? [] : silentTags(stateSlots.model, steps.table(index).declaration);
+  const hasMovedOn = (value: number) =>
+    localAt(value).alive && tags.some((tag) => localAt(value).state.snapshot.hasTag(tag));
   const mayBeHeld = neverHeals && stateSlots.partitions.length > 0;
   const alternatives = () => {
     const isSilent = noneInFlight(stateSlots, other, index);
@@ -98,16 +102,19 @@ function waitEndsIf(
     const held = someInFlight(stateSlots, index, other).map((isAsked) => {
       return [isUp, only(`deaf to ${index}`, isDeaf, onlyLocal), ...isSilent, ...isAsked];
     });
-    return [down, ...(mayBeLost ? [lost] : []), ...(mayBeHeld ? held : [])];
+    const movedOn =
+      tags.length === 0 ? [] : [[only(`moved on for ${index}`, hasMovedOn, onlyLocal), ...lost]];
+    return [down, ...(mayBeLost ? [lost] : movedOn), ...(mayBeHeld ? held : [])];
   };
   if (stateSlots.channelsBetween(index, other).length > 0) return alternatives();
   // With inboxes, a single effect decides the same, and also knows which messages in flight are on their way.
   if (isOnItsWay(steps, index, { local, inbox }, other)) return [];
   const cannotAnswer = (value: number): boolean => {
     if (isStopped(value)) return true;
-    if (!mayBeLost && !isDeaf(value)) return false;
+    const isSuspect = mayBeLost || hasMovedOn(value);
+    if (!isSuspect && !isDeaf(value)) return false;
     const isAsked = isOnItsWay(steps, other, stateSlots.pair(other, value), index);
-    return isAsked ? isDeaf(value) : mayBeLost;
+    return isAsked ? isDeaf(value) : isSuspect;
   };
   const mayStay = network.delivery === 'keeps' || network.ignored === 'deferred';
   const parts = mayStay ? undefined : ({ kind: 'either', alternatives } as const);
