@@ -63,7 +63,8 @@ export const roles = ({ participants, variant, aborts, freezes }: ValuesOf<typeo
   }[variant];
   // After a wrong timeout, a process may decide or take over while another still waits for it. The size `paused` keeps
   // the timers with which its count was published.
-  const giveUpOn = (...tags: string[]) => (variant === 'quorum' && freezes > 0 ? [] : tags);
+  const givesUp = variant !== 'quorum' || freezes === 0;
+  const movedOn = ['decided', 'backup'];
   return {
     coordinator: role(charts.coordinator, {
       input: { participants: ids },
@@ -74,7 +75,7 @@ export const roles = ({ participants, variant, aborts, freezes }: ValuesOf<typeo
         ackTimeout: ({ context }) => context.missing.slice(0, 1),
       },
       suspectsPaused: true,
-      givesUpOn: giveUpOn('decided', 'backup'),
+      ...(givesUp && { givesUpOn: { voteTimeout: movedOn, ackTimeout: movedOn } }),
     }),
     participant: role(charts.participant, {
       count: participants,
@@ -91,7 +92,13 @@ export const roles = ({ participants, variant, aborts, freezes }: ValuesOf<typeo
         answerTimeout: ({ context }) => context.missing.slice(0, 1),
       },
       suspectsPaused: true,
-      givesUpOn: giveUpOn('announced'),
+      ...(givesUp && {
+        givesUpOn: {
+          canCommitTimeout: ['announced'],
+          leaderTimeout: ['announced'],
+          answerTimeout: movedOn,
+        },
+      }),
     }),
   };
 };

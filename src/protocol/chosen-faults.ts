@@ -7,6 +7,7 @@ import {
   limitOf,
   networkKeyOf,
   type AllowedFaults,
+  type FaultKind,
   type Faults,
   type Network,
   type Time,
@@ -64,9 +65,13 @@ export interface NeededFaults extends AllowedFaults {
   readonly included: readonly string[];
 }
 
-/** What decides whether a fault adds any behavior. */
-interface Setting extends AllowedFaults {
+/** The faults of a model, and its timing. */
+export interface TimedFaults extends AllowedFaults {
   readonly time: Time;
+}
+
+/** What decides whether a fault adds any behavior. */
+interface Setting extends TimedFaults {
   /** Whether some connections keep their order and deliver each message once, whatever the network does. */
   readonly hasConnections: boolean;
   /** A declared drift without timed timeouts is more likely a mistake in the declaration, so it stays. */
@@ -82,15 +87,9 @@ export function withoutIncluded(setting: Setting): NeededFaults {
   const { time, hasConnections, isDriftChosen } = setting;
   const network: { -readonly [Key in keyof Network]: Network[Key] } = { ...setting.network };
   const faults: { -readonly [Key in keyof Faults]: Faults[Key] } = { ...setting.faults };
-  const keeps = network.delivery === 'keeps' && !hasConnections;
-  const includes = {
-    // An accurate timer can tell a lost message from a late one.
-    drop: keeps && time.timeouts !== 'accurate',
-    duplicate: keeps,
-    reorder: ['unordered', 'set'].includes(network.order) && !hasConnections,
-  };
+  const includes = (kind: FaultKind) => isInherent(setting, kind) && !hasConnections;
   const included = new Set<keyof typeof includedTexts>();
-  for (const kind of faultKindsOn('message').filter((one) => includes[one])) {
+  for (const kind of faultKindsOn('message').filter(includes)) {
     requireKind(
       faultKinds[kind].path,
       budgetOf(setting, kind) ?? {},
@@ -99,7 +98,7 @@ export function withoutIncluded(setting: Setting): NeededFaults {
     if (budgetOf(setting, kind) !== undefined) included.add(kind);
     delete network[networkKeyOf(kind)];
   }
-  if (includes.drop && faults.partition?.messages === 'dropped') {
+  if (includes('drop') && faults.partition?.messages === 'dropped') {
     included.add('drop');
     faults.partition = { ...faults.partition, messages: 'held' };
   }
@@ -111,11 +110,26 @@ export function withoutIncluded(setting: Setting): NeededFaults {
       'add --timeouts nondeterministic (in code, time: { timeouts: "nondeterministic" }). That includes every drift.',
     );
   }
-  if (drifts && isDriftChosen && time.timeouts === 'nondeterministic') {
+  if (drifts && isDriftChosen && isInherent(setting, 'drift')) {
     included.add('drift');
     delete faults.drift;
   }
   return { network, faults, included: [...included].map((kind) => includedTexts[kind]) };
+}
+
+/** Whether the network or the timing has the effects of a fault without a budget for it. */
+export function isInherent(
+  { network: { order, delivery }, time }: TimedFaults,
+  kind: FaultKind,
+): boolean {
+  const inherent: Partial<Record<FaultKind, boolean>> = {
+    // An accurate timer can tell a lost message from a late one.
+    drop: delivery === 'keeps' && time.timeouts !== 'accurate',
+    duplicate: delivery === 'keeps',
+    reorder: order === 'unordered' || order === 'set',
+    drift: time.timeouts === 'nondeterministic',
+  };
+  return inherent[kind] ?? false;
 }
 
 const includedTexts = {

@@ -1,5 +1,5 @@
 import type { AnyStateMachine } from 'xstate';
-import { FaultlineError, requireKind, type Keys } from '../errors.ts';
+import { FaultlineError, type Keys } from '../errors.ts';
 import { memoize } from '../maps.ts';
 import {
   countedFaults,
@@ -13,7 +13,7 @@ import type { RoleLogRules } from './log-rules.ts';
 import { didYouMean } from './nearest.ts';
 import { resolveParameters, type ParameterValues } from './parameters.ts';
 import type { Program } from './program.ts';
-import { tagsUnder, type Mutation, type Protocol } from './protocol.ts';
+import type { Mutation, Protocol } from './protocol.ts';
 import {
   processIds,
   type ActorAnswers,
@@ -33,7 +33,8 @@ import {
   validateRoles,
 } from './validation.ts';
 import { chosenFaults, withoutIncluded, type FaultChoices } from './chosen-faults.ts';
-import { mostOf, whyRuledOut } from './premises.ts';
+import { whyRuledOut } from './premises.ts';
+import { validateSilentTags } from './silent-tags.ts';
 import { withoutClock } from './without-clock.ts';
 import type { ServerTraits } from './server.ts';
 import { strictPolicy, type ProcessPolicy } from './policy.ts';
@@ -61,8 +62,8 @@ export interface ProcessDeclaration {
   readonly awaits: Readonly<Record<string, AwaitedBy>>;
   /** Whether these timers treat a paused process as one that is down. */
   readonly suspectsPaused?: boolean;
-  /** The role's option. {@link silentTags} tells whether it applies. */
-  readonly givesUpOn?: readonly string[];
+  /** The role's option. `silentTags` tells whether it applies. */
+  readonly givesUpOn?: Role['givesUpOn'];
   /** The stimuli and timers that are never fair and don't end a deadlock. Undefined if there are none. */
   readonly failures?: readonly string[];
   /** For each type of message that it sends, the field whose items arrive in any order. */
@@ -137,46 +138,6 @@ export interface Ages {
 /** Whether the processes of a model can read the time. @internal */
 export function hasClocks({ time, clocks }: Pick<Model, 'time' | 'clocks'>): boolean {
   return time.horizon !== undefined || clocks !== undefined;
-}
-
-/**
- * The tags by which the accurate timers of a process know that no answer will come. There are none if timers only give up on
- * processes that are down or cut off for good, because no process then moves on while another can still wait for it.
- *
- * @internal
- */
-export function silentTags(
-  model: Model,
-  { givesUpOn = [] }: ProcessDeclaration,
-): readonly string[] {
-  if (givesUpOn.length === 0) return givesUpOn;
-  const { heal, shapes = [] } = model.faults.partition ?? {};
-  const isPartial = heal !== false || shapes.some((one) => one === 'oneWay' || one === 'bridge');
-  const misleading = [
-    'drop',
-    'amnesia',
-    'pause',
-    ...(isPartial ? (['partition'] as const) : []),
-  ] as const;
-  return misleading.some((kind) => mostOf(model, kind) > 0) ? givesUpOn : [];
-}
-
-/** @throws FaultlineError `FL106` if `givesUpOn` has a tag that no chart has: the timers would silently fire less often. */
-function validateSilentTags(roles: RoleRecord): void {
-  for (const [name, { givesUpOn }] of Object.entries(roles)) {
-    if (givesUpOn === undefined) continue;
-    const owner = `The option "givesUpOn" of the role "${name}"`;
-    requireKind(owner, givesUpOn, "a list of tags, ['decided']", Array.isArray(givesUpOn));
-    const known = Object.values(roles).flatMap(({ chart }) => [...tagsUnder(chart.root)]);
-    const unknown = givesUpOn.find((tag) => !known.includes(tag));
-    if (unknown === undefined) continue;
-    const fix = didYouMean(unknown, known, `add tags: '${unknown}' to a state.`);
-    throw new FaultlineError(
-      'FL106',
-      `${owner} has the tag "${unknown}", which no chart has.`,
-      fix,
-    );
-  }
 }
 
 /** The options for making a model of a protocol. */
@@ -284,7 +245,7 @@ export function modelForRuns(protocol: Protocol, choices: ModelChoices = {}): Mo
       input,
       policy: strictPolicy(),
     })),
-    ...askedIn({ protocol, parameters, processes, network, faults }),
+    ...askedIn({ protocol, parameters, processes, network, faults, time }),
     ...(included.length > 0 && { included }),
     network,
     faults,
@@ -382,7 +343,7 @@ export function notAskedIn({ protocol, properties }: Model): readonly string[] {
 
 /** The properties that apply to a model, and the reasons for those that its faults rule out. */
 function askedIn(
-  model: Pick<Model, 'protocol' | 'parameters' | 'processes' | 'network' | 'faults'>,
+  model: Pick<Model, 'protocol' | 'parameters' | 'processes' | 'network' | 'faults' | 'time'>,
 ): Pick<Model, 'properties' | 'ruledOut'> {
   const { protocol, parameters } = model;
   const counted = countedFaults(model);

@@ -1,4 +1,5 @@
 import { FaultlineError } from '../errors.ts';
+import { isInherent, type TimedFaults } from './chosen-faults.ts';
 import {
   allFaultKinds,
   budgetOf,
@@ -45,14 +46,14 @@ export interface UnlessFault {
 }
 
 /** The faults of a model, and the processes that can have them. */
-interface FaultModel extends AllowedFaults {
+export interface FaultModel extends AllowedFaults {
   readonly processes: readonly { readonly id: ProcessId; readonly role: string }[];
 }
 
 /** Why the faults of a model rule out a property, in words that follow its name. Undefined if they don't. */
 export function whyRuledOut(
   property: Premises & UnlessFault,
-  model: FaultModel,
+  model: FaultModel & TimedFaults,
 ): string | undefined {
   const { needs = [], assumes = [] } = property;
   const unmet = assumes
@@ -67,17 +68,22 @@ export function whyRuledOut(
   return lacking && `needs ${lacking}, which the chosen faults rule out`;
 }
 
-/** The first need that a model doesn't meet, in words. */
-function lackingOf(needs: NonNullable<Premises['needs']>, model: FaultModel): string | undefined {
-  const faults = needs.map((need) => (isRepair(need) ? repairs[need].fault : need));
-  for (const [index, need] of needs.entries()) {
-    const fault = faults[index]!;
-    const count = faults.filter((other) => other === fault).length;
-    const [one, many] = faultKinds[fault].noun;
-    if (mostOf(model, fault) < count) return count === 1 ? `a ${one}` : `${count} ${many}`;
-    if (isRepair(need) && repairOf(model, fault) === undefined) return repairs[need].noun;
+/** The first need that a model doesn't meet, in words. A repair needs its fault, whether or not that is listed, too. */
+function lackingOf(
+  needs: NonNullable<Premises['needs']>,
+  model: FaultModel & TimedFaults,
+): string | undefined {
+  const timesOf = (name: string) => needs.filter((need) => need === name).length;
+  let total = 0;
+  for (const kind of allFaultKinds.filter((one) => !isInherent(model, one))) {
+    const repair = needs.filter(isRepair).find((one) => repairs[one].fault === kind);
+    const count = Math.max(timesOf(kind), timesOf(repair ?? kind));
+    const [one, many] = faultKinds[kind].noun;
+    if (mostOf(model, kind) < count) return count === 1 ? `a ${one}` : `${count} ${many}`;
+    if (repair !== undefined && repairOf(model, kind) === undefined) return repairs[repair].noun;
+    total += count;
   }
-  return needs.length > (model.faults.total ?? Infinity) ? `${needs.length} faults` : undefined;
+  return total > (model.faults.total ?? Infinity) ? `${total} faults` : undefined;
 }
 
 function isRepair(name: string): name is Repair {

@@ -230,11 +230,11 @@ export interface RoleOptions<
    */
   readonly suspectsPaused?: boolean;
   /**
-   * The tags of states in which an awaited process has moved on and sends nothing unasked, such as `['decided']`. If the
-   * faults can make a timer give up on a running process, as a loss can, these timers also fire for a process with such a
-   * tag, once no message between the two is in flight. A real timer would, but an accurate one would wait forever.
+   * For timers in `awaits`: the tags of states in which an awaited process has moved on and won't answer, such as
+   * `{ voteTimeout: ['decided'] }`. If a fault such as a loss can mislead a running process, the timer also gives up on a
+   * process with such a tag, once no message between the two is in flight. Otherwise it would wait forever.
    */
-  readonly givesUpOn?: readonly string[];
+  readonly givesUpOn?: Readonly<Record<string, readonly string[]>>;
   /**
    * The stimuli and timers that stand for something going wrong, such as `['expire']`. They can occur, but needn't: they
    * aren't fair, and don't end a deadlock. A timer in `awaits` waits for heartbeats. It is an ordinary timer once its
@@ -277,7 +277,7 @@ export interface Role<
   readonly durable: readonly string[];
   readonly awaits: Readonly<Record<string, AwaitedBy>>;
   readonly suspectsPaused?: boolean;
-  readonly givesUpOn?: readonly string[] | undefined;
+  readonly givesUpOn?: Readonly<Record<string, readonly string[]>> | undefined;
   readonly failures?: readonly string[] | undefined;
   readonly anyOrder?: RoleOptions<never, undefined>['anyOrder'] | undefined;
   readonly symmetric: boolean;

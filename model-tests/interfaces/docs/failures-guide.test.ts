@@ -31,7 +31,7 @@ describe('The guide to failures', () => {
   it.each(commands)('shows a command with the documented result: %s', async (command) => {
     const { code, stdout } = await warmFaultline([...command.split(' ').slice(2), '--verbose']);
     expect(code).toBe(1);
-    expect(stdout).toMatch(/✗ decides +violated/);
+    expect(stdout).toMatch(/✗ neverBlocks +violated/);
     expect(stdout).toMatch(/✓ agreement +holds/);
   });
 });

@@ -26,6 +26,7 @@ export const survival: Survival = {
     duplication: { breaks: [], because: 'A client counts one reply of each server.' },
     reordering: { breaks: [] },
     healedPartition: {
+      flags: '--partitions 1 --must-heal --margin 2',
       breaks: ['servesLone'],
       because: 'An attempt fails while the client reaches no majority.',
     },

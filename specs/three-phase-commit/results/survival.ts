@@ -28,9 +28,11 @@ export const survival: Survival = {
         'committedBesideWaiting',
         'abortedBesidePreCommitted',
         'stability',
+        'termination',
+        'neverBlocks',
       ],
       because:
-        'Recovery relies on the log. A process without one starts over, so it can decide differently.',
+        'Recovery relies on the log. A process without one starts over, so it can decide differently, or wait for a vote that was cast long ago.',
     },
     pause: {
       breaks: [

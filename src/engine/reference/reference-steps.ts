@@ -1,3 +1,4 @@
+import { silentTags } from '../../protocol/silent-tags.ts';
 import {
   budgetOf,
   canFail,
@@ -9,7 +10,7 @@ import {
   type FaultKindOn,
   type Partition,
 } from '../../protocol/faults.ts';
-import { silentTags, type Model, type ProcessDeclaration } from '../../protocol/model.ts';
+import { type Model, type ProcessDeclaration } from '../../protocol/model.ts';
 import { emptyDisk, nonceType, restartInput } from '../../protocol/role.ts';
 import { vocabularyOf, type Vocabulary } from '../statechart/chart.ts';
 import { canonical, isSameData, jsonData, transportedCopy } from '../../protocol/plain-data.ts';
@@ -730,7 +731,11 @@ function mayTimeOut(
     (other) => other !== id,
   );
   const isFinal = model.faults.partition?.heal === false;
-  const tags = silentTags(model, process.declaration);
+  const tags = silentTags(
+    model,
+    process.declaration,
+    awaitingName(process.declaration, timer.name)!,
+  );
   const canAnswer = (other: string): boolean => {
     const isDown = state.processes.some(
       ({ declaration, wake, paused }) =>

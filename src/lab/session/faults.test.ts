@@ -42,7 +42,7 @@ describe('budgets', () => {
       for (const { name, whyNot } of budgets) {
         const allow = () => modelFor(protocol, { ...settings, budgets: { [name]: 1 } });
         if (whyNot === undefined) expect(allow().protocol).toBe(protocol);
-        else expect(allow).toThrow('FL104');
+        else expect(allow().included).toHaveLength(1);
       }
     },
   );

@@ -1,5 +1,5 @@
 import { FaultlineError } from '../../../errors.ts';
-import { silentTags } from '../../../protocol/model.ts';
+import { silentTags } from '../../../protocol/silent-tags.ts';
 import type { Timer } from '../../statechart/local-state.ts';
 import type { LocalStep } from '../../statechart/local-step.ts';
 import type { ProcessSteps } from '../process-steps.ts';
@@ -36,10 +36,11 @@ export function accurateTimeout(
   const suspected = suspects[state.timers.findIndex(({ id }) => id === timer.id)] ?? [];
   const awaited = awaitedBy(steps, waiting, timer);
   if (awaited.length === 0) return [];
+  const tags = silentTags(steps.stateSlots.model, table.declaration, name);
   return awaited.reduce<readonly (readonly Effect[])[]>(
     (before, other) =>
-      waitEndsIf(steps, waiting, other, suspected.includes(other)).flatMap((conditions) =>
-        before.map((effects) => [...effects, ...conditions]),
+      waitEndsIf(steps, waiting, other, { isSuspected: suspected.includes(other), tags }).flatMap(
+        (conditions) => before.map((effects) => [...effects, ...conditions]),
       ),
     [[]],
   );
@@ -72,7 +73,7 @@ function waitEndsIf(
   steps: ProcessSteps,
   { index, local, inbox }: Waiting,
   other: number,
-  isSuspected: boolean,
+  { isSuspected, tags }: { readonly isSuspected: boolean; readonly tags: readonly string[] },
 ): readonly (readonly Effect[])[] {
   const { stateSlots } = steps;
   const { network, faults } = stateSlots.model;
@@ -90,7 +91,6 @@ function waitEndsIf(
   // Effects with the same words are shared.
   const stopped = suspectsPaused ? 'down or paused' : 'down';
   const mayBeLost = isSuspected || isCutOff;
-  const tags = mayBeLost ? [] : silentTags(stateSlots.model, steps.table(index).declaration);
   const hasMovedOn = (value: number) =>
     localAt(value).alive && tags.some((tag) => localAt(value).state.snapshot.hasTag(tag));
   const mayBeHeld = neverHeals && stateSlots.partitions.length > 0;
@@ -103,7 +103,7 @@ function waitEndsIf(
       return [isUp, only(`deaf to ${index}`, isDeaf, onlyLocal), ...isSilent, ...isAsked];
     });
     const movedOn =
-      tags.length === 0 ? [] : [[only(`moved on for ${index}`, hasMovedOn, onlyLocal), ...lost]];
+      tags.length === 0 ? [] : [[only(`tagged ${tags.join()}`, hasMovedOn, onlyLocal), ...lost]];
     return [down, ...(mayBeLost ? [lost] : movedOn), ...(mayBeHeld ? held : [])];
   };
   if (stateSlots.channelsBetween(index, other).length > 0) return alternatives();
@@ -118,7 +118,8 @@ function waitEndsIf(
   };
   const mayStay = network.delivery === 'keeps' || network.ignored === 'deferred';
   const parts = mayStay ? undefined : ({ kind: 'either', alternatives } as const);
-  return [[only(`${mayBeLost ? 'suspect' : 'process'} silent for ${index}`, cannotAnswer, parts)]];
+  const whom = mayBeLost ? 'suspect' : ['process', ...tags].join(' ');
+  return [[only(`${whom} silent for ${index}`, cannotAnswer, parts)]];
 }
 
 /**

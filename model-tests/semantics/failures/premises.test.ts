@@ -1,0 +1,217 @@
+import {
+  check, checkJson,
+  checkSync,
+  defineProtocol,
+  modelOf,
+  monitor,
+  propertiesFor,
+  role,
+  type CheckOptions,
+} from '#faultline';
+import { describe, expect, it } from 'vitest';
+import { createMachine, emit } from 'xstate';
+import { allFaultKinds, faultKinds, type FaultKind } from '../../../src/protocol/faults.ts';
+import type { Property } from '../../../src/protocol/property.ts';
+import type { View } from '../../../src/protocol/view.ts';
+
+const sender = createMachine({
+  entry: [emit({ type: 'first', to: 'receiver' }), emit({ type: 'second', to: 'receiver' })],
+  after: { 2: {} },
+});
+const receiver = createMachine({
+  initial: 'waiting',
+  states: { waiting: { on: { second: 'served' } }, served: { entry: emit({ type: 'served' }) } },
+});
+const roles = () => ({ sender: role(sender), receiver: role(receiver) });
+const tools = propertiesFor<Record<string, ReturnType<typeof role>>>();
+const { invariant, stepInvariant, reachable, deadlockFree, eventually, leadsTo } = tools;
+const isServed = (view: Pick<View, 'processes'>) => view.processes[1]!.matches('served');
+
+function protocolWith(tested: Property, fields: object = {}) {
+  const properties = { tested, trivial: invariant('true', () => true) };
+  return defineProtocol({ id: 'premises', roles, properties, ...fields });
+}
+
+/** The verdict on a property, or the reason why it isn't checked. */
+function outcomeOf(tested: Property, options: CheckOptions, fields?: object) {
+  const { properties, model } = checkSync(protocolWith(tested, fields), options);
+  return properties.find(({ name }) => name === 'tested')?.verdict ?? model.ruledOut?.[0]?.why;
+}
+
+const once = { max: 1 };
+const withFault = {
+  drop: { network: { loss: once } },
+  duplicate: { network: { duplication: once } },
+  reorder: { network: { order: 'fifo', reordering: once } },
+  crash: { faults: { crash: once } },
+  amnesia: { faults: { crash: { max: 1, amnesia: 1 } } },
+  pause: { faults: { pause: once } },
+  partition: { faults: { partition: once } },
+  drift: { faults: { drift: { ticks: 1, max: 1 } }, time: { timeouts: 'timed' } },
+} as const satisfies Record<FaultKind, CheckOptions>;
+
+describe('unlessFault', () => {
+  it.each(allFaultKinds)('knows the fault %s, and excuses only the listed faults', (kind) => {
+    const other = kind === 'pause' ? 'drop' : 'pause';
+    const verdicts = ([true, [kind], [other], false] as const).map((unlessFault) => {
+      const isCalm = (view: Pick<View, 'faults'>) => view.faults[faultKinds[kind].counter] === 0;
+      return outcomeOf(invariant('calm', isCalm, { unlessFault }), withFault[kind]);
+    });
+    expect(verdicts).toEqual(['holds', 'holds', 'violated', 'violated']);
+  });
+
+  const notes = { unlessFault: true };
+  const kinds = (goal: typeof isServed) => [
+    deadlockFree('ends', { ends: goal, ...notes }),
+    eventually('once', goal, notes),
+    leadsTo('follows', { whenever: () => true, eventually: goal }, notes),
+    tools.alwaysEventually('recurs', goal, notes),
+    tools.eventuallyAlways('stays', goal, notes),
+    stepInvariant('progresses', (_, after) => after.messages.length > 0 || goal(after), notes),
+  ];
+
+  it.each(kinds(isServed))('excuses a $kind after a loss', (property) => {
+    expect(outcomeOf(property, withFault.drop)).toBe('holds');
+  });
+
+  it.each(kinds(() => false))('still refutes a $kind by a run without the fault', (property) => {
+    expect(outcomeOf(property, withFault.drop)).toBe('violated');
+  });
+
+  it('applies to a monitor', () => {
+    const chart = createMachine({
+      initial: 'open',
+      states: { open: { tags: 'hot', on: { served: 'done' } }, done: {} },
+    });
+    const verdicts = [true, false].map((unlessFault) => {
+      const monitors = { service: monitor('served', chart, { unlessFault }) };
+      return checkSync(defineProtocol({ id: 'watched', roles, monitors }), withFault.drop).verdict;
+    });
+    expect(verdicts).toEqual(['holds', 'violated']);
+  });
+
+  it('skips the property if states do not record the fault', () => {
+    const network = { loss: { max: 'unbounded' } } as const;
+    expect(outcomeOf(eventually('once', isServed, notes), { network })).toMatch(/^excuses dropped/);
+  });
+
+  it('is refused where a possible fault would always satisfy it', () => {
+    expect(() => protocolWith(tools.alwaysReachable('can', isServed, notes as object))).toThrow(
+      'FL108',
+    );
+  });
+});
+
+describe('needs', () => {
+  const unreachable = (needs: NonNullable<Property['needs']>) =>
+    reachable('never', () => false, { needs });
+
+  it.each([
+    [['restart'], { crash: once }, 'a restart'],
+    [['restart'], { crash: { max: 0, restart: true } }, 'a crash'],
+    [['crash'], { crash: once, total: 0 }, 'a crash'],
+    [['crash'], { crash: { max: 1, roles: [] } }, 'a crash'],
+    [['crash', 'crash'], { crash: once }, '2 crashes'],
+    [['crash', 'pause'], { crash: once, pause: once, total: 1 }, '2 faults'],
+    [['heal'], { partition: { max: 1, heal: false } }, 'a partition that heals'],
+  ] as const)('skips a goal that needs %j under %j', (needs, faults, what) => {
+    expect(outcomeOf(unreachable(needs), { faults })).toBe(
+      `needs ${what}, which the chosen faults rule out`,
+    );
+  });
+
+  it.each([[['restart']], [['crash', 'restart']]] as const)(
+    'fails a goal whose needs %j are met',
+    (needs) => {
+      const faults = { crash: { max: 1, restart: true }, total: 1 };
+      expect(outcomeOf(unreachable(needs), { faults })).toBe('violated');
+    },
+  );
+
+  it('is met by a fault that the network includes', () => {
+    const network = { order: 'set', delivery: 'keeps' } as const;
+    expect(outcomeOf(unreachable(['duplicate', 'reorder']), { network })).toBe('violated');
+  });
+
+  it('still checks a goal that is expected to be unreachable', () => {
+    expect(outcomeOf(unreachable(['crash']), {}, { expectations: { tested: 'violated' } })).toBe(
+      'violated',
+    );
+  });
+
+  it('gives no pass if every property is skipped', () => {
+    const properties = { only: unreachable(['crash']) };
+    expect(checkSync(defineProtocol({ id: 'empty', roles, properties })).verdict).toBe('unknown');
+  });
+
+  it.each([
+    { needs: ['loss'] },
+    { needs: 'crash' },
+    { assumes: ['crash'] },
+    { unlessFault: 'crash' },
+  ])('rejects %j', (notes) => {
+    expect(() => protocolWith(eventually('once', isServed, notes as object))).toThrow('FL108');
+  });
+});
+
+describe('A partition', () => {
+  it.each([
+    [{}, [], 'violated'],
+    [{ mustHeal: true }, [], 'holds'],
+    [{ mustHeal: true, messages: 'dropped' }, [], 'violated'],
+    [{}, ['heal'], 'holds'],
+    [{ max: 0, heal: false }, ['heal'], 'holds'],
+    [{ heal: false }, ['heal'], "assumes that partitions heal, but here they don't"],
+  ] as const)('with %j and the premise %j: %s', (partition, assumes, outcome) => {
+const options = { faults: { partition: { max: 1, ...partition } } };
+expect(outcomeOf(eventually('once', isServed, { assumes }), options)).toBe(outcome);
+});
+
+it.each([true, false])('with mustHeal: %s has the same verdict in the symbolic search', async (mustHeal) => {
+const options = { faults: { partition: { max: 1, mustHeal } }, symbolic: true };
+const { verdict } = await check(protocolWith(eventually('once', isServed)), options);
+expect(verdict).toBe(mustHeal ? 'holds' : 'violated');
+});
+
+  it('must heal on request, even if the protocol declares it permanent', () => {
+    const declared = { faults: { partition: { max: 1, heal: false } } };
+    const chosen = { faults: { partition: { mustHeal: true } } };
+    expect(outcomeOf(eventually('once', isServed), chosen, declared)).toBe('holds');
+  });
+});
+
+describe('The notes of a result', () => {
+  const goal = reachable('served', isServed);
+  const keeping = protocolWith(goal, { network: { order: 'set', delivery: 'keeps' } });
+  const jsonOf = (...what: Parameters<typeof checkSync>) =>
+    checkJson(checkSync(...what), { spec: 'premises', seconds: 0 });
+
+  it.each([
+    ['loss', withFault.drop],
+    ['duplication', withFault.duplicate],
+    ['reordering', { network: { reordering: once } }],
+    ['clock drift', { faults: { drift: { ticks: 1 } } }],
+  ])('say that the model includes %s', (fault, options) => {
+    expect(jsonOf(keeping, options)).toMatchObject({
+      distinctStates: jsonOf(keeping).distinctStates,
+      notes: [expect.stringContaining(`already includes ${fault}`)],
+    });
+  });
+
+  it('name the processes that an added fault spares, and quote the protocol', () => {
+    const sparing = protocolWith(goal, {
+      faults: { crash: { roles: ['sender'], max: 0 } },
+      faultNote: 'It is replicated.',
+    });
+    expect(jsonOf(sparing, withFault.crash).notes).toEqual([
+      'The spec allows no crash of receiver.',
+      'It is replicated.',
+    ]);
+  });
+
+  it('never claim to include a loss that an accurate timer would notice', () => {
+    expect(() => modelOf(keeping, { ...withFault.drop, time: { timeouts: 'accurate' } })).toThrow(
+      'with delivery "keeps"',
+    );
+  });
+});
