@@ -3,6 +3,7 @@ import type { AbstractState, ValuesOf, ViewOf } from '#faultline';
 import { assign, setup } from 'xstate';
 import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations/mutations.ts';
+import { isAllowed } from './possible-faults.ts';
 
 export { consensusMonitors } from './monitors.ts';
 
@@ -93,6 +94,11 @@ export const consensus = defineProtocol({
     large: { slots: 4, values: 3 },
   },
   roles,
+  faults: { crash: { roles: [], max: 0 } },
+  faultNote: (_, { faults }) =>
+    isAllowed(faults.crash)
+      ? 'The log only states the problem: to crash a server, check paxos or raft.'
+      : undefined,
   properties: ({ invariant, stepInvariant, deadlockFree, reachable }) => ({
     // The type of the log guarantees that a slot has at most one value.
     validity: invariant(
