@@ -1,6 +1,7 @@
 import { defineProtocol, integer, processIds, role } from '#faultline';
 import type { AbstractState, ValuesOf } from '#faultline';
 import { assign, setup } from 'xstate';
+import { isAllowed } from '../consensus/possible-faults.ts';
 import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 
@@ -156,6 +157,11 @@ export const replicatedGroup = defineProtocol({
     large: { entries: 3, values: 3 },
   },
   roles,
+  faults: { crash: { roles: [], max: 0 } },
+  faultNote: (_, { faults }) =>
+    isAllowed(faults.crash)
+      ? 'One process stands for the whole group, and its event "lose" is the crash of a leader.'
+      : undefined,
   // The properties of a replicated group.
   properties: ({ invariant, stepInvariant, reachable }) => ({
     leaderCompleteness: invariant(
