@@ -1,4 +1,5 @@
 import { defineProtocol, processIds, role, type ProcessId } from '#faultline';
+import { isAllowed, possibleCrashes } from '../consensus/possible-faults.ts';
 import { aliases, looks, sentences } from './lab/looks.ts';
 import { situations } from './lab/situations.ts';
 import { mutations } from './mutations/mutations.ts';
@@ -120,7 +121,8 @@ export const raft = defineProtocol({
   constraint: isWithinBounds,
   properties: { ...logProperties, ...furtherProperties },
   monitors,
-  expectations: (given) => {
+  expectations: (declared, { faults }) => {
+    const given = { ...declared, ...possibleCrashes(declared, faults) };
     const { once, stale, prevote, terms, crashes } = given;
     const candidates = candidateCount(given);
     const areSeveral = candidates > 1;
@@ -134,6 +136,10 @@ export const raft = defineProtocol({
       ...brokenByAmnesia(given),
     };
   },
+  faultNote: ({ once, timed, isolations }, { faults: { partition } }) =>
+    once && !timed && isolations === 0 && isAllowed(partition) && partition?.mustHeal !== true
+      ? "A server that stays cut off can't win or commit: size isolated checks that the majority goes on."
+      : undefined,
   promises: [
     {
       asLongAs: 'servers keep their disks',

@@ -71,8 +71,8 @@ const dependsOnOthers = (given: Given) =>
   given.isolations === 0;
 
 /**
- * Messages that are sent repeatedly arrive, candidates and leaders keep sending, and writes reach the disk. Servers
- * don't have to start elections.
+ * Messages that are sent repeatedly arrive, candidates and leaders keep sending, paused servers resume, and writes reach
+ * the disk. Servers don't have to start elections.
  */
 const fair = [
   ...(['requestVote', 'vote', 'appendEntries', 'installSnapshot', 'appended'] as const).map(
@@ -81,6 +81,7 @@ const fair = [
   weak({ kind: 'timeout', timer: 'heartbeat' }),
   weak({ kind: 'timeout', timer: 'retry' }),
   weak('restart'),
+  weak('resume'),
   weak({ kind: 'stimulus', event: 'fsync' }),
 ];
 
@@ -232,6 +233,7 @@ export const furtherProperties = {
       leadersIn(view).some(({ context }) => context.commitIndex > 0),
     {
       source: 'OO §5.5',
+      needs: ['restart'],
       asked: ({ crashes, restarts, entries }, counted) =>
         crashes > 0 && restarts && entries > 0 && counted.crashes,
     },

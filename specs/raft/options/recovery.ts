@@ -110,6 +110,7 @@ export const recovery = {
       ),
     {
       source: 'OO §5.4.2',
+      needs: ['crash'],
       asked: (given) =>
         given.timed &&
         hasNoop(given) &&
