@@ -3,7 +3,7 @@ import type { ProcessId, Received, ViewOf } from '#faultline';
 import { assign, setup } from 'xstate';
 import { isMajority } from '../consensus/majority.ts';
 import { chosenLog, consensus, valueNames } from '../consensus/spec.ts';
-import type { Observed } from './chart.ts';
+import type { Observed, Situation } from './chart.ts';
 import type { roles } from './spec.ts';
 import { isValueChosen, withVote, type Proposal, type Votes } from './votes.ts';
 
@@ -123,8 +123,11 @@ const learnedIn = (view: View) => view.all('learner').flatMap(({ context }) => c
 const haveAllLearned = (view: View) =>
   view.all('learner').every(({ context }) => context.learned.length > 0);
 
+const isLastBallot = ({ ballot, ballots }: Situation & { readonly ballot: number }) =>
+  ballot === (ballots.at(-1) ?? 0);
+
 const haveNoBallotLeft = (view: View) =>
-  view.all('proposer').every(({ context }) => context.ballot === (context.ballots.at(-1) ?? 0));
+  view.all('proposer').every(({ context }) => isLastBallot(context));
 
 const someTriesHighest = (view: View) => {
   const highest = view
@@ -141,7 +144,12 @@ export const properties = {
     'only proposed values are chosen',
     (view) =>
       chosenIn(view).every((value) =>
-        view.all('proposer').some(({ context }) => context.value === value && context.ballot > 0),
+        view.all('proposer').some(
+          ({ id, context }) =>
+            context.value === value &&
+            // A proposer that has lost its disk has forgotten its ballot, but its requests remain.
+            (context.ballot > 0 || view.inFlight('prepare').some(({ from }) => from === id)),
+        ),
       ),
     { source: 'Lamport 2001, §2.1' },
   ),
@@ -172,9 +180,14 @@ export const properties = {
     },
   ),
 
-  progress: deadlockFree('the protocol stops only when a value is learned or no ballot is left', {
-    ends: (view) => haveAllLearned(view) || haveNoBallotLeft(view),
-  }),
+  progress: deadlockFree(
+    'the protocol stops only when a value is learned or no proposer that is up has a ballot left',
+    {
+      ends: (view) =>
+        haveAllLearned(view) ||
+        view.all('proposer').every(({ alive, context }) => !alive || isLastBallot(context)),
+    },
+  ),
 
   // The distinguished proposer is the one with the highest ballot. Only a crash can stop it.
   termination: leadsTo(
@@ -193,6 +206,7 @@ export const properties = {
           weak({ kind: 'deliver', message }),
         ),
         weak('restart'),
+        weak('resume'),
       ],
     },
   ),
@@ -237,6 +251,6 @@ export const properties = {
     'a value is learned after a crash, and all processes are up',
     (view) =>
       view.faults.crashes > 0 && view.processes.every(({ alive }) => alive) && haveAllLearned(view),
-    { asked: (_, counted) => counted.crashes },
+    { needs: ['restart'], asked: (_, counted) => counted.crashes },
   ),
 };

@@ -1,4 +1,5 @@
 import { defineProtocol, integer, processIds, role, type ValuesOf } from '#faultline';
+import { isAllowed, possibleCrashes } from '../consensus/possible-faults.ts';
 import { valueNames } from '../consensus/spec.ts';
 import { acceptor, learner, proposer } from './chart.ts';
 import { ballotTable, looks, sentences } from './lab/looks.ts';
@@ -102,7 +103,9 @@ export const paxos = defineProtocol({
   }),
   properties,
   monitors,
-  expectations: ({ proposers, acceptors, ballots, crashes, amnesias }) => {
+  expectations: (given, { faults }) => {
+    const { proposers, acceptors, ballots } = given;
+    const { crashes, amnesias } = possibleCrashes(given, faults);
     const isOneValue = proposers === 1 || ballots === 1;
     const forgetful = Math.min(crashes, amnesias);
     // The minimum number of acceptors that two majorities share.
@@ -114,7 +117,7 @@ export const paxos = defineProtocol({
       ...(acceptors <= (forgetful > 0 ? 1 : 2) && { canSplit: 'violated' }),
       // A proposer without a ballot can't preempt another one.
       ...(ballots < proposers && { canDuel: 'violated' }),
-      ...(crashes === 0 && { canRecover: 'violated' }),
+      ...(!isAllowed(faults.crash) && { canRecover: 'violated' }),
       // An acceptor that has lost its data breaks its promises.
       ...(!isOneValue && forgetful > 0 && { safeProposals: 'violated' }),
       ...(!isOneValue &&
@@ -125,6 +128,10 @@ export const paxos = defineProtocol({
         }),
     };
   },
+  faultNote: (_, { faults }) =>
+    faults.crash?.cutsBroadcast === true
+      ? 'A reply that a crash cuts off is never resent, so such crashes of a majority can stop the last ballot.'
+      : undefined,
   promises: [
     {
       asLongAs: 'acceptors keep their disks',
