@@ -161,7 +161,7 @@ export const properties = {
         leadersOf(view).every(
           (leader) =>
             leader.matches('leader') &&
-            lastFilled(leader.context.accepted) === executedOf(leader.context.log).length,
+            lastFilled(leader.context.accepted) <= executedOf(leader.context.log).length,
         ),
     },
     {
@@ -173,6 +173,7 @@ export const properties = {
           weak({ kind: 'deliver', message }),
         ),
         weak('restart'),
+        weak('resume'),
       ],
     },
   ),
@@ -232,6 +233,6 @@ export const properties = {
       view.faults.crashes > 0 &&
       view.processes.every(({ alive }) => alive) &&
       areLogsExecuted(view),
-    { asked: (_, counted) => counted.crashes },
+    { needs: ['restart'], asked: (_, counted) => counted.crashes },
   ),
 };

@@ -11,6 +11,7 @@ import {
 import type { ProcessId, Received, Sent, ValuesOf } from '#faultline';
 import { assign, emit, enqueueActions, setup } from 'xstate';
 import { isMajority } from '../consensus/majority.ts';
+import { isAllowed } from '../consensus/possible-faults.ts';
 import { valueNames } from '../consensus/spec.ts';
 import type { Ballot, Proposal } from '../paxos/spec.ts';
 import { answerFor, callOf, type Client, type Served } from './clients.ts';
@@ -333,7 +334,7 @@ export const multiPaxos = defineProtocol({
   faults: ({ crashes }) => ({ crash: { max: crashes, restart: true } }),
   properties,
   monitors,
-  expectations: ({ replicas, slots, ballots, crashes, clients }) => ({
+  expectations: ({ replicas, slots, ballots, clients }, { faults }) => ({
     // This needs a second slot, or a second leader.
     ...(slots === 1 && { canPipeline: 'violated' }),
     ...((slots === 1 || ballots === 1) && { canShare: 'violated', canFillGap: 'violated' }),
@@ -349,8 +350,12 @@ export const multiPaxos = defineProtocol({
     ...(clients && slots > Math.min(ballots, 2) && { canFill: 'violated', canRecover: 'violated' }),
     // A read takes a slot, too.
     ...(clients && (slots === 1 || ballots === 1) && { canRead: 'violated' }),
-    ...(crashes === 0 && { canRecover: 'violated' }),
+    ...(!isAllowed(faults.crash) && { canRecover: 'violated' }),
   }),
+  faultNote: (_, { faults }) =>
+    faults.crash?.cutsBroadcast === true
+      ? 'A reply that a crash cuts off is never resent, so such crashes of a majority can stop the last ballot.'
+      : undefined,
   promises: [
     {
       asLongAs: 'replicas keep their disks',
