@@ -141,7 +141,11 @@ export const storeClient = setup({
       return { call: null, inheritedCount: inheritedCount - 1, isRepeated: false };
     }),
     observeSession: emit((_, { nonce }: NonceEvent) => ({ type: 'drew', nonce })),
-    observeCalled: emit(({ context: { call } }) => ({ type: 'called', call: call ?? { key: '' } })),
+    // A call is observed before it is stored. Otherwise, a crash in between would leave an answer without a call.
+    observeCalled: emit(({ context: { queue = [] }, event }) => {
+      const call = queue[0] ?? (event.type === 'call' ? event.call : { key: '' });
+      return { type: 'called', call };
+    }),
     observeRefused: emit((_, { call }: WithCall) => {
       return { type: 'refused', reason: refusalOf(call) ?? '' };
     }),
@@ -179,11 +183,11 @@ export const storeClient = setup({
     },
     awaitingNonce: { always: { guard: 'hasSession', target: 'starting' } },
     idle: {
-      always: { guard: 'hasQueued', target: 'waiting', actions: ['dequeue', 'observeCalled'] },
+      always: { guard: 'hasQueued', target: 'waiting', actions: ['observeCalled', 'dequeue'] },
       on: {
         call: [
           { guard: withEvent('isRefused'), actions: withEvent('observeRefused') },
-          { target: 'waiting', actions: [withEvent('storeCall'), 'observeCalled'] },
+          { target: 'waiting', actions: ['observeCalled', withEvent('storeCall')] },
         ],
       },
     },

@@ -235,7 +235,10 @@ export const replicatedStore = defineProtocol({
         view.all('server').some(({ context: { votedFor, catchUpTo, log } }) => {
           return votedFor === 'unknown' && catchUpTo === null && log.length > 0;
         }),
-      { asked: (given) => given.servers > 1 && given.crashes > 0 && canForget(given, 'server') },
+      {
+        needs: ['restart', 'amnesia'],
+        asked: (given) => given.servers > 1 && given.crashes > 0 && canForget(given, 'server'),
+      },
     ),
     canAnswer: reachable('every client has got an answer', (view) =>
       view.all('client').every(({ id }) => answersOf(view, id).length > 0),
@@ -277,6 +280,10 @@ export const replicatedStore = defineProtocol({
       ),
     }),
   }),
+  faultNote: ({ amnesias }, { faults }) =>
+    amnesias === 0 && (faults.crash?.amnesia ?? 0) !== 0
+      ? 'This model leaves out how the store recovers a lost log: use --amnesias 1 instead of --amnesia.'
+      : undefined,
   promises: [
     {
       asLongAs:
