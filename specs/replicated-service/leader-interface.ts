@@ -18,7 +18,7 @@ const leadership = setup({
       readonly leading: Readonly<Record<string, number>>;
     },
     events: {} as
-      | { type: 'becomeLeader'; readonly candidate: string; readonly epoch: number }
+      | { type: 'becomeLeader' | 'winAndCrash'; readonly candidate: string; readonly epoch: number }
       | { type: 'stepDown'; readonly candidate: string },
   },
   guards: {
@@ -54,6 +54,14 @@ const leadership = setup({
     open: {
       on: {
         becomeLeader: { guard: withEvent('isFree'), actions: withEvent('lead') },
+        // A crash within the winning step uses up the epoch, although no state has its leader.
+        winAndCrash: {
+          guard: withEvent('isFree'),
+          actions: [
+            withEvent('lead'),
+            { type: 'stepDown', params: ({ event }) => event.candidate },
+          ],
+        },
         stepDown: { actions: { type: 'stepDown', params: ({ event }) => event.candidate } },
       },
     },
@@ -76,9 +84,9 @@ export const leaderInterface = defineProtocol({
         input: { candidates: ids, epochs },
         stimuli: ids.flatMap((candidate) => [
           { type: 'stepDown' as const, candidate },
-          ...Array.from({ length: epochs }, (_, index) => {
-            return { type: 'becomeLeader' as const, candidate, epoch: index + 1 };
-          }),
+          ...(['becomeLeader', 'winAndCrash'] as const).flatMap((type) =>
+            Array.from({ length: epochs }, (_, index) => ({ type, candidate, epoch: index + 1 })),
+          ),
         ]),
       }),
     };

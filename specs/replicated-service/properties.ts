@@ -25,15 +25,22 @@ export function areFenced(before: Replicas, after: Replicas): boolean {
 
 /** The messages in flight, including those of the election. */
 interface Network {
-  readonly messages: readonly { readonly type: string; readonly epoch?: number }[];
+  readonly messages: readonly {
+    readonly type: string;
+    readonly to: string;
+    readonly epoch?: number;
+  }[];
 }
 
-/** Whether the elected replica may have crashed: there was a crash, and no replica is about to lead in this epoch. */
+/** Whether the elected replica may have crashed: there was a crash, and no replica that is up is about to lead in this epoch. */
 export function mayHaveLostLeader(view: Replicas & Network, epoch: number): boolean {
+  const isUp = (to: string) => view.all('replica').some(({ id, alive }) => id === to && alive);
   return (
     view.faults.crashes > 0 &&
     !view.all('replica').some((one) => one.matches('recovering') && one.context.epoch === epoch) &&
-    !view.messages.some((told) => told.type === 'becomeLeader' && told.epoch === epoch)
+    !view.messages.some(
+      (told) => told.type === 'becomeLeader' && told.epoch === epoch && isUp(told.to),
+    )
   );
 }
 
@@ -104,7 +111,7 @@ export const properties = {
   ),
 
   fencingSafety: stepInvariant(
-    'no replica accepts a write of an older leader after one of a newer leader',
+    'no replica accepts a write of an older leader after one of a newer leader, or loses its copy',
     areFenced,
     {
       harm: 'a former leader writes',
@@ -137,7 +144,7 @@ export const properties = {
     },
     {
       harm: 'no leader takes over',
-      fairness: [weak('deliver'), weak('restart')],
+      fairness: [weak('deliver'), weak('restart'), weak('resume')],
       asked: (_, counted) => counted.crashes,
     },
   ),
@@ -149,6 +156,7 @@ export const properties = {
   canCarryOver: reachable(
     'a leader has committed a request that an older leader received',
     hasCarriedOver,
+    { asked: ({ epochs }) => epochs > 1 },
   ),
 
   canLose: reachable(
@@ -165,7 +173,7 @@ export const properties = {
             ),
       ),
     // With two replicas, both are needed for a majority, so none can be left out.
-    { asked: ({ replicas }) => replicas > 2 },
+    { asked: (given) => given.replicas > 2 && hasRivals(given) },
   ),
 
   canBeRefused: reachable(
@@ -174,15 +182,20 @@ export const properties = {
       leadersAmong(view).some(({ id, context }) =>
         view.inFlight('refused').some(({ to, epoch }) => to === id && epoch === context.epoch),
       ),
-    { source: 'Kleppmann 2016, "Protecting a resource with a lock"' },
+    { source: 'Kleppmann 2016, "Protecting a resource with a lock"', asked: hasRivals },
   ),
 
   canRecover: reachable(
     'all replicas are up again after a crash, and a leader has committed an entry',
     haveRecovered,
-    { asked: ({ crashes }, counted) => crashes > 0 && counted.crashes },
+    { needs: ['restart'], asked: ({ crashes }, counted) => crashes > 0 && counted.crashes },
   ),
 };
+
+/** Whether one replica can replace another as the leader. */
+function hasRivals({ candidates, epochs }: View['parameters']): boolean {
+  return candidates > 1 && epochs > 1;
+}
 
 /** Whether a replica leads under the newest epoch. */
 function leads(view: View): boolean {

@@ -8,6 +8,8 @@ import {
   role,
   send,
   withEvent,
+  type Faults,
+  type Network,
   type ProcessId,
   type Received,
   type Sent,
@@ -15,6 +17,7 @@ import {
 } from '#faultline';
 import { assign, emit, raise, setup } from 'xstate';
 import { isMajority } from '../consensus/majority.ts';
+import { isAllowed } from '../consensus/possible-faults.ts';
 import type { FullLog, Observed } from '../raft/options/state.ts';
 import { logMonitors } from '../raft/monitors.ts';
 import { fencing, isFresh } from '../redis-lock/fencing.ts';
@@ -285,6 +288,21 @@ export function replicaRole(ids: readonly ProcessId[]) {
   });
 }
 
+/** Explains why a new leader can get stuck, if these faults lose messages or a majority of the replicas. */
+export function stuckLeaderNote(
+  replicas: number,
+  { network, faults: { crash, partition } }: { readonly network: Network; readonly faults: Faults },
+): string | undefined {
+  if (replicas === 2 && isAllowed(crash) && crash?.restart !== true) {
+    return 'A majority of two replicas needs both: to tolerate a crash for good, add --replicas 3.';
+  }
+  return isAllowed(network.loss) ||
+    partition?.messages === 'dropped' ||
+    crash?.cutsBroadcast === true
+    ? 'The model resends nothing, so a lost message can stop a new leader until the next election.'
+    : undefined;
+}
+
 /**
  * A replicated log with an external leader election. Epochs exclude leaders that don't know yet that they were
  * replaced.
@@ -318,6 +336,7 @@ export const replicatedService = defineProtocol({
   // With two replicas, both have to join, so the old leader learns about the new one in time.
   expectations: ({ replicas, candidates, epochs }) =>
     replicas > 2 && candidates > 1 && epochs > 1 ? { singleLeader: 'violated' } : {},
+  faultNote: ({ replicas }, allowed) => stuckLeaderNote(replicas, allowed),
   promises: [
     {
       asLongAs:
