@@ -11,6 +11,7 @@ import {
   type ValuesOf,
 } from '#faultline';
 import { emit } from 'xstate';
+import { isAllowed } from '../consensus/possible-faults.ts';
 import { candidate, store } from '../leader-lease/spec.ts';
 import { logMonitors } from '../raft/monitors.ts';
 import { leaderInterface } from '../replicated-service/leader-interface.ts';
@@ -23,7 +24,7 @@ import {
   leadersAmong,
   mayHaveLostLeader,
 } from '../replicated-service/properties.ts';
-import { replicaRole } from '../replicated-service/spec.ts';
+import { replicaRole, stuckLeaderNote } from '../replicated-service/spec.ts';
 import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 
@@ -49,6 +50,9 @@ const tellReplica = emit(({ context: { resource, epoch } }: { readonly context: 
 const candidateOfReplica = alterChart(candidate, {
   states: { leader: { entry: tellReplica } },
 });
+
+/** Enough for three candidates with two terms. The parameters give no bound, because a duplicate request can use an epoch, too. */
+const epochsMax = 6;
 
 /** The size of the model, its timing and its faults. */
 const parameters = {
@@ -108,7 +112,8 @@ export const replicatedServiceByLease = defineProtocol({
   network: { order: 'set' },
   faults: ({ crashes }) => ({ crash: { roles: ['replica'], max: crashes, restart: true } }),
   time: ({ timed }) => (timed ? { timeouts: 'timed', tick: 10 } : { timeouts: 'nondeterministic' }),
-  constraint: (view) => areWithin(view, view.parameters.entries),
+  constraint: (view) =>
+    view.process('store').context.epoch <= epochsMax && areWithin(view, view.parameters.entries),
   // What the service guarantees, and what the lease adds to it. The monitors of Raft check its log.
   properties: ({ invariant, stepInvariant, reachable, refines, leadsTo }) => ({
     refinesLeadership: refines(
@@ -116,14 +121,12 @@ export const replicatedServiceByLease = defineProtocol({
       leaderInterface,
       (view) =>
         asElected(view, {
-          epochs: view.parameters.candidates * view.parameters.terms,
+          epochs: epochsMax,
           elected: view.monitor('electionSafety').context.leaders,
         }),
       {
         harm: 'leadership changes wrongly',
-        parameters: ({ replicas, candidates, terms }) => {
-          return { candidates: replicas, epochs: candidates * terms };
-        },
+        parameters: ({ replicas }) => ({ candidates: replicas, epochs: epochsMax }),
         source: 'Ongaro & Ousterhout 2014, fig. 3',
       },
     ),
@@ -144,7 +147,7 @@ export const replicatedServiceByLease = defineProtocol({
     ),
 
     fencingSafety: stepInvariant(
-      'no replica accepts a write of an older leader after one of a newer leader',
+      'no replica accepts a write of an older leader after one of a newer leader, or loses its copy',
       areFenced,
       {
         harm: 'a former leader writes',
@@ -162,7 +165,7 @@ export const replicatedServiceByLease = defineProtocol({
       },
       {
         harm: 'no leader takes over',
-        fairness: [weak('deliver'), weak('restart')],
+        fairness: [weak('deliver'), weak('restart'), weak('resume')],
         asked: (_, counted) => counted.crashes,
       },
     ),
@@ -170,6 +173,7 @@ export const replicatedServiceByLease = defineProtocol({
     canCarryOver: reachable(
       'a leader has committed a request that an older leader received',
       hasCarriedOver,
+      { asked: ({ candidates, terms }) => candidates * terms > 1 },
     ),
 
     canLeadWithoutLease: reachable(
@@ -204,17 +208,20 @@ export const replicatedServiceByLease = defineProtocol({
     canRecover: reachable(
       'all replicas are up again after a crash, and a leader has committed an entry',
       haveRecovered,
-      { asked: ({ crashes }, counted) => crashes > 0 && counted.crashes },
+      { needs: ['restart'], asked: ({ crashes }, counted) => crashes > 0 && counted.crashes },
     ),
   }),
   monitors: logMonitors,
-  expectations: ({ replicas, candidates, terms, timed }) => ({
+  expectations: ({ replicas, candidates, timed }) => ({
     ...(!timed && candidates > 1 && { oneLease: 'violated' }),
     // With two replicas, both have to join, so the old leader learns about the new one in time.
     ...(replicas > 2 && candidates > 1 && { singleLeader: 'violated' }),
     ...(candidates === 1 && { canFollowWithLease: 'violated' }),
-    ...(candidates === 1 && terms === 1 && { canCarryOver: 'violated' }),
   }),
+  faultNote: ({ replicas }, allowed) =>
+    isAllowed(allowed.network.duplication)
+      ? 'The lease assumes one reply for each request, as on a TCP connection: after a duplicate, a candidate can take an old grant for a new one.'
+      : stuckLeaderNote(replicas, allowed),
   promises: [
     {
       asLongAs: 'replicas keep their disks',
