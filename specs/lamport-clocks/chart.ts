@@ -8,7 +8,7 @@ import { and, assign, emit, setup } from 'xstate';
  * Source: Lamport 1978, the implementation rules IR1 and IR2, and rules 1 to 5 of the algorithm. Receiving a request and
  * acknowledging it are one event.
  * Differs: rule 5(ii) accepts any later message from each other process. Here, only an acknowledgment counts, as in
- * Merz, LamportMutex.tla. It is always later than the request.
+ * Merz, LamportMutex.tla.
  */
 export const process = setup({
   types: {
@@ -57,9 +57,12 @@ export const process = setup({
     removeRequest: assign({
       queue: ({ context }, { from }: Received<Message>) => ({ ...context.queue, [from]: null }),
     }),
+    // Rule 5(ii): only a message that is later than the request counts. A duplicate can be earlier.
     recordAcknowledgement: assign({
-      acknowledged: ({ context }, { from }: Received<Message>) =>
-        context.processes.filter((id) => id === from || context.acknowledged.includes(id)),
+      acknowledged: ({ context }, { from, clock }: Received<Message>) =>
+        clock > (context.queue[context.self] ?? 0)
+          ? acknowledgedWith(context, from)
+          : context.acknowledged,
     }),
     sendRequest: broadcast(
       ({ context }) => othersOf(context),
@@ -129,6 +132,14 @@ export const process = setup({
     },
   },
 });
+
+/** The processes that have acknowledged a request, with one more. */
+export function acknowledgedWith(
+  { processes, acknowledged }: ProcessContext,
+  sender: ProcessId,
+): readonly ProcessId[] {
+  return processes.filter((id) => id === sender || acknowledged.includes(id));
+}
 
 function othersOf({ processes, self }: ProcessContext): readonly ProcessId[] {
   return processes.filter((id) => id !== self);

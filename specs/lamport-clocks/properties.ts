@@ -25,9 +25,13 @@ export const properties = {
 
   // Differs: the source allows three messages in a channel, one of each kind. This property is the reason.
   boundedNetwork: invariant(
-    'at most one message of each kind is in flight from one process to another',
+    'at most one message of each kind is in flight from one process to another, unless the network duplicates one',
     (view) => kinds.every((kind) => haveOwnChannels(view.inFlight(kind))),
-    { harm: 'messages pile up', source: 'Merz, LamportMutex.tla, BoundedNetwork' },
+    {
+      harm: 'messages pile up',
+      source: 'Merz, LamportMutex.tla, BoundedNetwork',
+      unlessFault: ['duplicate'],
+    },
   ),
 
   neverStuck: deadlockFree('the protocol stops only when no process waits', {
@@ -45,7 +49,7 @@ export const properties = {
     {
       harm: 'a process waits forever',
       source: 'Lamport 1978, condition III',
-      fairness: [weak('deliver'), weak({ kind: 'stimulus', event: 'exit' })],
+      fairness: [weak('deliver'), weak('resume'), weak({ kind: 'stimulus', event: 'exit' })],
     },
   ),
 

@@ -1,4 +1,5 @@
 import { defineProtocol, integer, processIds, role, type ValuesOf } from '#faultline';
+import { isAllowed } from '../consensus/possible-faults.ts';
 import { process } from './chart.ts';
 import { looks, printer, sentences } from './lab/looks.ts';
 import { mutations } from './mutations/mutations.ts';
@@ -51,6 +52,10 @@ export const lamportClocks = defineProtocol({
   // With two processes and one round, a process that has not received a request sends its own with the same timestamp.
   expectations: ({ processes, rounds }) =>
     processes === 2 && rounds === 1 ? { canDifferUnrelated: 'violated' } : {},
+  faultNote: (_, { network, faults }) =>
+    [network.loss, network.reordering, faults.crash].some(isAllowed)
+      ? "Lamport's algorithm assumes that no process fails, and that all messages arrive in order."
+      : undefined,
   promises: [
     { properties: ['clockCondition'] },
     { asLongAs: 'channels deliver in order', properties: ['mutex', 'inOrder'] },

@@ -1,5 +1,6 @@
 import { withEvent, type MutationsOf } from '#faultline';
 import { assign } from 'xstate';
+import { acknowledgedWith } from '../chart.ts';
 import type { roles } from '../spec.ts';
 
 /**
@@ -7,6 +8,9 @@ import type { roles } from '../spec.ts';
  *
  * The parameters are the smallest that show each bug. `steps` is the length of a shortest counterexample: a request, an
  * exit and a delivery are one step each. A process enters in the step that allows it to.
+ *
+ * With a broken clock, an acknowledgment needn't be later than its request. So the two mutations of the clock count every
+ * acknowledgment, as LamportMutex.tla does.
  */
 export const mutations = {
   'no-ack-wait': {
@@ -45,7 +49,14 @@ export const mutations = {
     steps: 2,
     parameters: { processes: 2, rounds: 1 },
     charts: {
-      process: { actions: { advanceClockPast: assign({}) } },
+      process: {
+        actions: {
+          advanceClockPast: assign({}),
+          recordAcknowledgement: assign({
+            acknowledged: ({ context }, { from }) => acknowledgedWith(context, from),
+          }),
+        },
+      },
     },
   },
   'merge-without-increment': {
@@ -57,6 +68,9 @@ export const mutations = {
       process: {
         actions: {
           advanceClock: assign({}),
+          recordAcknowledgement: assign({
+            acknowledged: ({ context }, { from }) => acknowledgedWith(context, from),
+          }),
           advanceClockPast: assign({
             clock: ({ context }, { clock }) => Math.max(context.clock, clock),
           }),
