@@ -52,8 +52,13 @@ export const properties = {
   ),
 
   // The other properties compare the events in the logs, so they say nothing about one that is missing there.
-  countsEvents: invariant("a process's own component is at most the number of its events", (view) =>
-    view.all('process').every(({ id, context: { clock, log } }) => (clock[id] ?? 0) <= log.length),
+  countsEvents: invariant(
+    "a process's own component is at most the number of its events, unless a log is lost",
+    (view) =>
+      view
+        .all('process')
+        .every(({ id, context: { clock, log } }) => (clock[id] ?? 0) <= log.length),
+    { unlessFault: ['amnesia'] },
   ),
 
   canBeConcurrent: reachable(
@@ -98,7 +103,7 @@ export const properties = {
       view
         .all('process')
         .every(({ alive, context }) => alive && context.log.some(({ sentBy }) => sentBy !== null)),
-    { asked: (_, counted) => counted.crashes },
+    { needs: ['restart'], asked: (_, counted) => counted.crashes },
   ),
 };
 
@@ -121,9 +126,15 @@ function eventsIn(logs: Logs): readonly EventName[] {
  * Source: Lamport 1978, the definition of "happened before".
  */
 function happenedBefore(logs: Logs, first: EventName, second: EventName): boolean {
-  return linkedTo(logs, second).some(
-    (link) => isSame(link, first) || happenedBefore(logs, first, link),
-  );
+  const earlier = [...linkedTo(logs, second)];
+  for (const event of earlier) {
+    if (isSame(event, first)) return true;
+    // A process that has lost its log reuses the names of events, so the links can form a cycle.
+    earlier.push(
+      ...linkedTo(logs, event).filter((link) => !earlier.some((known) => isSame(known, link))),
+    );
+  }
+  return false;
 }
 
 /** Whether one clock is smaller than another: no component is greater, and at least one is smaller. */

@@ -1,5 +1,6 @@
 import { boolean, choice, defineProtocol, integer, processIds, role } from '#faultline';
 import type { ValuesOf } from '#faultline';
+import { isAllowed } from '../consensus/possible-faults.ts';
 import { process, type VectorClock } from './chart.ts';
 import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations/mutations.ts';
@@ -74,12 +75,16 @@ export const vectorClocks = defineProtocol({
   network: { order: 'unordered' },
   faults: ({ crashes }) => ({ crash: { max: crashes, restart: true } }),
   properties: { ...properties, strongClockCondition },
-  expectations: ({ processes, rounds, crashes }) => ({
+  expectations: ({ processes, rounds }, { faults }) => ({
     // This needs a third process that relays a message.
     ...(processes === 2 && { canRelay: 'violated' }),
-    ...(crashes === 0 && { canGoOn: 'violated' }),
+    ...(!isAllowed(faults.crash) && { canGoOn: 'violated' }),
     ...(rounds === 1 && { canOvertake: 'violated' }),
   }),
+  faultNote: (_, { faults }) =>
+    (faults.crash?.amnesia ?? 0) !== 0
+      ? 'A lost disk also erases the events that the properties compare, so they miss violations. The mutation restart-reuses-id erases only the clock.'
+      : undefined,
   promises: [
     {
       asLongAs: 'processes keep their clocks through a crash',
