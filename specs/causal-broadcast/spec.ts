@@ -11,6 +11,7 @@ import {
 } from '#faultline';
 import type { ProcessId, Received, Sent, ValuesOf, ViewOf } from '#faultline';
 import { assign, emit, setup } from 'xstate';
+import { possibleCrashes } from '../consensus/possible-faults.ts';
 import type { VectorClock } from '../vector-clocks/spec.ts';
 import { counted, countOf, firstDeliverable, isCausallyNext, numberOf } from './delivery.ts';
 import type { Buffered } from './delivery.ts';
@@ -299,7 +300,7 @@ export const causalBroadcast = defineProtocol({
       {
         harm: 'a message is never delivered',
         source: 'Cachin, Guerraoui & Rodrigues 2011, §3.3, RB1 and RB4',
-        fairness: [weak('deliver')],
+        fairness: [weak('deliver'), weak('resume')],
       },
     ),
 
@@ -344,12 +345,18 @@ export const causalBroadcast = defineProtocol({
     ),
   }),
   monitors,
-  expectations: ({ processes, broadcasts, crashes }) => ({
+  expectations: ({ processes, broadcasts, crashes }, { faults }) => ({
     // No process forwards a message whose sender crashed during the broadcast.
-    ...(crashes > 0 && processes > 2 && { allDeliver: 'violated', endsClear: 'violated' }),
+    ...(possibleCrashes({ crashes }, faults).crashes > 0 &&
+      faults.crash?.cutsBroadcast === true &&
+      processes > 2 && { allDeliver: 'violated', endsClear: 'violated' }),
     ...(broadcasts === 1 && { canHoldForSender: 'violated' }),
     ...(processes === 2 && { canHoldForOther: 'violated' }),
   }),
+  faultNote: (_, { faults }) =>
+    faults.crash?.restart === true
+      ? 'The protocol assumes that crashes are permanent: a restarted process has lost its clock, and would have to join as a new member.'
+      : undefined,
   promises: [
     { properties: ['causalDelivery', 'deliveredOnce'] },
     {
