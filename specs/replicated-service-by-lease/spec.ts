@@ -51,8 +51,9 @@ const candidateOfReplica = alterChart(candidate, {
   states: { leader: { entry: tellReplica } },
 });
 
-/** Enough for three candidates with two terms. The parameters give no bound, because a duplicate request can use an epoch, too. */
-const epochsMax = 6;
+/** The highest epoch explored: one for each term, and one for a duplicate request. The interface has at most 6. */
+const epochsMax = ({ candidates, terms }: ValuesOf<typeof parameters>) =>
+  Math.min(candidates * terms + 1, 6);
 
 /** The size of the model, its timing and its faults. */
 const parameters = {
@@ -113,7 +114,8 @@ export const replicatedServiceByLease = defineProtocol({
   faults: ({ crashes }) => ({ crash: { roles: ['replica'], max: crashes, restart: true } }),
   time: ({ timed }) => (timed ? { timeouts: 'timed', tick: 10 } : { timeouts: 'nondeterministic' }),
   constraint: (view) =>
-    view.process('store').context.epoch <= epochsMax && areWithin(view, view.parameters.entries),
+    view.process('store').context.epoch <= epochsMax(view.parameters) &&
+    areWithin(view, view.parameters.entries),
   // What the service guarantees, and what the lease adds to it. The monitors of Raft check its log.
   properties: ({ invariant, stepInvariant, reachable, refines, leadsTo }) => ({
     refinesLeadership: refines(
@@ -121,12 +123,12 @@ export const replicatedServiceByLease = defineProtocol({
       leaderInterface,
       (view) =>
         asElected(view, {
-          epochs: epochsMax,
+          epochs: epochsMax(view.parameters),
           elected: view.monitor('electionSafety').context.leaders,
         }),
       {
         harm: 'leadership changes wrongly',
-        parameters: ({ replicas }) => ({ candidates: replicas, epochs: epochsMax }),
+        parameters: (given) => ({ candidates: given.replicas, epochs: epochsMax(given) }),
         source: 'Ongaro & Ousterhout 2014, fig. 3',
       },
     ),
