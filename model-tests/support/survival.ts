@@ -51,6 +51,8 @@ export interface ExpectedRow {
   readonly title?: string;
   /** The properties that are violated, besides those of the row `none`. All others hold. */
   readonly breaks: readonly string[];
+  /** The properties that the fault breaks only in a model that is too large for the table. They aren't listed as holding. */
+  readonly breaksLarger?: readonly string[];
   /** The reason, in a sentence or two. A violation needs one, with its source if there is one. */
   readonly because?: string;
 }

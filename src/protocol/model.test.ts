@@ -199,8 +199,11 @@ describe('modelOf', () => {
       '[FL104] The protocol is invalid: it has delivery "keeps" with order "unordered".\n  Fix: use order "set" with it.',
     ],
     [
-      { network: { order: 'set', delivery: 'keeps', loss: { max: 1 } } },
-      '[FL104] The protocol is invalid: it has loss or duplication with delivery "keeps".\n  Fix: leave them out: "keeps" already includes loss and duplication.',
+      {
+        network: { order: 'set', delivery: 'keeps', loss: { max: 1 } },
+        time: { timeouts: 'accurate' },
+      },
+      '[FL104] The protocol is invalid: it has loss or duplication with delivery "keeps".\n  Fix: use delivery "consumes": "keeps" includes neither fault on ordered connections, and no loss that an accurate timer notices.',
     ],
     [
       { network: { order: 'set', delivery: 'keeps', ignored: 'consumed' } },

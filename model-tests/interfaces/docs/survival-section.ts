@@ -48,11 +48,18 @@ async function cellsOf(protocol: Protocol, survival: Survival, name: FaultRow) {
   const checked = await checkRow(protocol, survival, name);
   const wrong = wrongCells(survival, name, checked);
   if (wrong.length > 0) throw new Error(`${protocol.id}, row "${name}": ${wrong.join('; ')}`);
-  const { because = checked.model.included?.join(' ') ?? '', breaks } = survival.rows[
-    name
-  ] as ExpectedRow;
+  const {
+    because = checked.model.included?.join(' ') ?? '',
+    breaks,
+    breaksLarger = [],
+  } = survival.rows[name] as ExpectedRow;
   const always = name === 'none' ? [] : (survival.rows.none as ExpectedRow).breaks;
-  const properties = checked.properties.filter((property) => !always.includes(property.name));
+  const unlisted = [
+    ...always,
+    ...breaksLarger,
+    ...((survival.rows.none as ExpectedRow).breaksLarger ?? []),
+  ];
+  const properties = checked.properties.filter((property) => !unlisted.includes(property.name));
   const links = properties
     .filter((property) => breaks.includes(property.name))
     .map(({ name: property, trace }) => {
@@ -61,8 +68,9 @@ async function cellsOf(protocol: Protocol, survival: Survival, name: FaultRow) {
         throw new Error(`${protocol.id}, row "${name}": ${property} has no link.`);
       return `[${code(property)}](${labAddress}${link})`;
     });
+  if (breaksLarger.length > 0) links.push(`in a larger model ${codes(breaksLarger)}`);
   const also = always.length === 0 ? '' : 'also ';
-  const nothing = always.length === 0 ? 'nothing' : 'nothing more';
+  const nothing = unlisted.length === 0 ? 'nothing' : 'nothing more';
   return [
     holdsCell(protocol, { model: checked.model, properties }),
     links.length === 0 ? nothing : also + links.join(', '),

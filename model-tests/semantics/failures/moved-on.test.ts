@@ -58,17 +58,24 @@ describe('An accurate timer with givesUpOn', () => {
     { network: { order: 'fifo', loss: { max: 1 } } },
     { faults: { pause: { max: 1 } } },
     { faults: { partition: { max: 1, mustHeal: true } } },
-  ])('lets three-phase commit terminate, in the same states in every search: %j', async (faults) => {
-    const options = { ...faults, parameters: { participants: 2, crashes: 0 } };
-    const result = checkSync(threePhaseCommit, { ...options, keepGoing: true });
-    const holding = result.properties
-      .filter(({ verdict }) => verdict === 'holds')
-      .map(({ name }) => name);
-    expect(holding).toEqual(
-      expect.arrayContaining(['termination', 'neverBlocks', 'abortValidity', 'commits']),
-    );
-    expect(countsOf(result)).toEqual(naiveCounts(threePhaseCommit, options));
-    const symbolic = await check(threePhaseCommit, { ...options, keepGoing: true, symbolic: true });
-    expect(symbolic.distinctStates).toBe(result.distinctStates);
-  });
+  ])(
+    'lets three-phase commit terminate, in the same states in every search: %j',
+    async (faults) => {
+      const options = { ...faults, parameters: { participants: 2, crashes: 0 } };
+      const result = checkSync(threePhaseCommit, { ...options, keepGoing: true });
+      const holding = result.properties
+        .filter(({ verdict }) => verdict === 'holds')
+        .map(({ name }) => name);
+      expect(holding).toEqual(
+        expect.arrayContaining(['termination', 'neverBlocks', 'abortValidity', 'commits']),
+      );
+      expect(countsOf(result)).toEqual(naiveCounts(threePhaseCommit, options));
+      const symbolic = await check(threePhaseCommit, {
+        ...options,
+        keepGoing: true,
+        symbolic: true,
+      });
+      expect(symbolic.distinctStates).toBe(result.distinctStates);
+    },
+  );
 });

@@ -1,5 +1,6 @@
 import {
-  check, checkJson,
+  check,
+  checkJson,
   checkSync,
   defineProtocol,
   modelOf,
@@ -163,15 +164,18 @@ describe('A partition', () => {
     [{ max: 0, heal: false }, ['heal'], 'holds'],
     [{ heal: false }, ['heal'], "assumes that partitions heal, but here they don't"],
   ] as const)('with %j and the premise %j: %s', (partition, assumes, outcome) => {
-const options = { faults: { partition: { max: 1, ...partition } } };
-expect(outcomeOf(eventually('once', isServed, { assumes }), options)).toBe(outcome);
-});
+    const options = { faults: { partition: { max: 1, ...partition } } };
+    expect(outcomeOf(eventually('once', isServed, { assumes }), options)).toBe(outcome);
+  });
 
-it.each([true, false])('with mustHeal: %s has the same verdict in the symbolic search', async (mustHeal) => {
-const options = { faults: { partition: { max: 1, mustHeal } }, symbolic: true };
-const { verdict } = await check(protocolWith(eventually('once', isServed)), options);
-expect(verdict).toBe(mustHeal ? 'holds' : 'violated');
-});
+  it.each([true, false])(
+    'with mustHeal: %s has the same verdict in the symbolic search',
+    async (mustHeal) => {
+      const options = { faults: { partition: { max: 1, mustHeal } }, symbolic: true };
+      const { verdict } = await check(protocolWith(eventually('once', isServed)), options);
+      expect(verdict).toBe(mustHeal ? 'holds' : 'violated');
+    },
+  );
 
   it('must heal on request, even if the protocol declares it permanent', () => {
     const declared = { faults: { partition: { max: 1, heal: false } } };

@@ -37,8 +37,9 @@ export const survival: Survival = {
         'electionSafety',
         'stateMachineSafety',
       ],
+      breaksLarger: ['leaderCompleteness'],
       because:
-        'A server votes twice in a term, and forgets entries that it has acknowledged. This model has one term; with two, `leaderCompleteness` breaks as well.',
+        'A server votes twice in a term, and forgets entries that it has acknowledged. In a second term, the new leader can lack them.',
     },
     pause: {
       breaks: [],

@@ -35,11 +35,12 @@ export const survival: Survival = {
       because: 'A client that reaches no majority never gets the lock.',
     },
     drift: {
+      breaksLarger: ['exclusionInTime'],
       flags: '--drifts 1 --crashes 1',
       title: 'clock drift, while a server is down',
       breaks: ['mutualExclusion'],
       because:
-        "A server's clock is fast by the whole margin, so its key expires early (Kleppmann 2016). With a greater drift (`--drift 1`), `exclusionInTime` breaks, too.",
+        "A server's clock is fast by the whole margin, so its key expires early (Kleppmann 2016). With more drift (`--drift 1`), even the clock of the first holder shows time left.",
     },
   },
 };
