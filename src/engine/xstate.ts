@@ -459,6 +459,7 @@ export const errorTexts = {
   missingActor: /Actor logic '(.+?)' not implemented/,
   endless: /Infinite loop detected/,
   noParent: /Unable to send event to actor '#_parent'/,
+  assertedEvent: /Expected event (\{.*\}) to have (?:one of )?types? /,
   assertedTypes: /^Expected event [^]* to have (?:one of )?types? (?:matching )?"(.*)"$/m,
   missingReceiver: /Unable to send event to actor '(.+?)' from machine/,
 } as const;

@@ -77,7 +77,11 @@ export function pathEvent(surroundings: FindingContext, action: Action): PathEve
     case 'answer': {
       // A callback sends the same events as the program.
       const { type = '' } = (action.outcome === 'sends' ? action.value : {}) as { type?: string };
-      const hasAnswers = Object.keys(machine.assumed.actors ?? {}).length > 0;
+      const { outcome, value } = action;
+      // An answer without a value is generated only if `undefined` is among the examples.
+      const hasAnswers = Object.values(machine.assumed.actors ?? {}).some(
+        (answers) => value !== undefined || answers[outcome]?.some((one) => one === undefined),
+      );
       // Perhaps only its parent sends this event to a child.
       const isForChild = action.outcome === 'receives';
       return { text, isAssumed: hasAnswers || isForChild || assumedTypes.has(type) };

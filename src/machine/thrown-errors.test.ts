@@ -1,4 +1,12 @@
-import { assign, createMachine, fromCallback, type AnyStateMachine } from 'xstate';
+import {
+  assertEvent,
+  assign,
+  createMachine,
+  fromCallback,
+  fromPromise,
+  raise,
+  type AnyStateMachine,
+} from 'xstate';
 import { describe, expect, test } from 'vitest';
 import type { MachineFinding } from './finding.ts';
 import { checked } from '../check/checked-machine.fixture.ts';
@@ -246,4 +254,57 @@ test('an error is not certain if there was no time to make up the payload', () =
   });
   const { verdict, of } = checked(machine, { isOutOfTime: () => true });
   expect([verdict, of('mayThrow').length]).toEqual(['holds', 1]);
+});
+
+describe('an action that expects another event', () => {
+  const keepName = assign(({ event }) => {
+    assertEvent(event, ['rename', 'create']);
+    return { name: (event.name as string).trim() };
+  });
+  const src = fromPromise(() => Promise.resolve({ id: 1 }));
+  const wrong = { target: 'idle', actions: keepName };
+  const guard = ({ event }: { event: { type: string } }) => {
+    assertEvent(event, 'rename');
+    return true;
+  };
+  const child = createMachine({ on: { poke: { actions: keepName } } } as never);
+  const verdictOf = (saving: object, more: object = {}) => {
+    const idle = { on: { rename: { target: 'saving', actions: keepName } } };
+    const config = { initial: 'idle', states: { idle, saving }, ...more };
+    const { verdict, of } = checked(createMachine(config as never) as AnyStateMachine);
+    return [verdict, of('throws').length, of('mayThrow').length];
+  };
+
+  test.each([
+    ['onError', { invoke: { src, onDone: 'idle', onError: wrong } }],
+    ['onDone', { invoke: { src, onDone: wrong, onError: 'idle' } }],
+    ['a timer', { after: { 100: wrong } }],
+    ['a plain event', { on: { cancel: wrong } }],
+    ['a raised event', { entry: raise({ type: 'saved' }), on: { saved: wrong } }],
+    ['a guard', { on: { cancel: { guard, target: 'idle' } } }],
+    ['a child machine', { invoke: { id: 'child', src: child }, on: { cancel: 'idle' } }],
+  ])('is an error in %s, even after a generated payload', (_, saving) => {
+    expect(verdictOf(saving)).toEqual(['violated', 1, 0]);
+  });
+
+  test('is an error at the start, even with a generated input', () => {
+    const context = ({ input }: { input: { name: string } }) => ({ name: input.name });
+    expect(verdictOf({}, { context, entry: keepName })).toEqual(['violated', 1, 0]);
+  });
+
+  test('is an error without assertEvent, even if the output of the same actor is generated', () => {
+    const onDone = {
+      actions: assign(({ event }) => ({ id: (event.output as { id: number }).id })),
+    };
+    const actions = assign(({ event }) => {
+      if (event.type !== 'rename') throw new Error('not a rename');
+      return {};
+    });
+    const saving = { invoke: { src, onDone, onError: { actions } } };
+    expect(verdictOf(saving, { initial: 'saving' })).toEqual(['violated', 1, 0]);
+  });
+
+  test('is not certain for a type that was guessed for a wildcard', () => {
+    expect(verdictOf({ on: { 'key.*': wrong } })).toEqual(['holds', 0, 1]);
+  });
 });

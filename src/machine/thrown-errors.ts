@@ -1,6 +1,10 @@
+import type { AnyStateMachine, EventObject } from 'xstate';
 import { FaultlineError } from '../errors.ts';
 import type { Model } from '../protocol/model.ts';
 import { stateText } from '../engine/statechart/chart.ts';
+import { chartOutline, relatedCharts } from '../engine/statechart/chart-outline.ts';
+import { errorTexts, isOwnType } from '../engine/xstate.ts';
+import { memoize } from '../maps.ts';
 import { leadsToUnguardedCycle } from './structure.ts';
 import { UndeclaredError } from '../engine/statechart/undeclared.ts';
 import type { ProcessTable } from '../engine/system/process-table.ts';
@@ -29,7 +33,7 @@ export function thrownErrors(surroundings: FindingContext): readonly MachineFind
   const isMadeUp = isAllMadeUp(machine) || readsBrowser(model);
   const failures = process.errors.map((failed) => {
     const event = pathEvent(surroundings, process.actionOn(failed.trigger));
-    const isCertain = isUnavoidable(failed);
+    const isCertain = isUnavoidable(failed) || assertsOtherEvent(failed.error, machine.chart);
     return { failed, event, isCertain, isAssumed: !isCertain && (isMadeUp || event.isAssumed) };
   });
   let pathCount = 0;
@@ -79,6 +83,33 @@ function isUnavoidable({ error, state, trigger }: ProcessTable['errors'][number]
   const type = trigger.kind === 'event' ? trigger.event.type : undefined;
   return leadsToUnguardedCycle(state.snapshot, type);
 }
+
+/**
+ * Whether `assertEvent` has rejected an event that XState or the chart names. It compares only the type, so no payload
+ * would pass. Any other type may be generated: for a wildcard, or as a part of a payload.
+ */
+function assertsOtherEvent(error: FaultlineError, chart: AnyStateMachine): boolean {
+  const json = errorTexts.assertedEvent.exec(causeOf(error).detail)?.[1];
+  if (json === undefined) return false;
+  try {
+    const { type } = JSON.parse(json) as EventObject;
+    return isOwnType(type) || namedEvents(chart).has(type);
+  } catch {
+    // The value has no type, or the message only looks like XState's.
+    return false;
+  }
+}
+
+/** The event types that a machine and its child machines handle without a wildcard. */
+const namedEvents = memoize((chart: AnyStateMachine): ReadonlySet<string> => {
+  const family = relatedCharts(new Map([[chart.id, chart]]), chartOutline);
+  const arrows = [...family.values()].flatMap(({ outline }) => outline.arrows);
+  return new Set(
+    arrows.flatMap(({ kind, trigger }) =>
+      kind === 'event' && !trigger.endsWith('*') ? trigger : [],
+    ),
+  );
+});
 
 /** Whether an error after generated payloads is probably real. A loop may only wait for a clock that stands still. */
 function isProbable(error: FaultlineError, model: Model): boolean {
@@ -143,6 +174,7 @@ const guardError =
 export function isFailedStart(error: unknown, model: Model): error is FaultlineError {
   const { machine } = model.protocol;
   if (!(error instanceof FaultlineError) || machine === undefined) return false;
+  if (assertsOtherEvent(error, machine.chart)) return true;
   return isReal(error) && !isAllMadeUp(machine) && !readsBrowser(model);
 }
 

@@ -119,7 +119,7 @@ function run(
     onEvent: (event, target) => {
       const given = standIns.watch(event);
       if (target === actors.root && event.type.startsWith(failed)) {
-        failure = { id: event.type.slice(failed.length), event: given };
+        failure = { id: event.type.slice(failed.length), error: standIns.errorIn(given) };
       }
       return given;
     },
@@ -187,12 +187,15 @@ const failed = actorEvents('').onError;
 /** The last failure of an actor that was reported to the root. */
 interface ActorFailure {
   readonly id: string;
-  readonly event: EventObject;
+  readonly error: unknown;
 }
 
 /** @throws FaultlineError `FL203` when the root has stopped because it doesn't handle the failure. */
-function requireHandled(place: Place, { id, event }: ActorFailure, { error }: AnyMachineSnapshot) {
-  const { error: given } = event as EventObject & { readonly error: unknown };
+function requireHandled(
+  place: Place,
+  { id, error: given }: ActorFailure,
+  { error }: AnyMachineSnapshot,
+) {
   if (error !== given) return;
   const message = given instanceof Error ? `: ${given.message}` : '';
   throw new FaultlineError(
@@ -280,6 +283,8 @@ class StandIns {
   readonly #read = new Map<StandIn, Undeclared>();
   /** The types of the events whose fields are undeclared. */
   readonly #types = new Map<StandIn, string>();
+  /** The stub in each event or snapshot that has one. */
+  readonly #hidden = new Map<object, StandIn>();
 
   /** Replaces an undeclared value in an event by a stub. */
   watch(event: EventObject): EventObject {
@@ -319,6 +324,11 @@ class StandIns {
     });
   }
 
+  /** The error in an event, or its stub. This doesn't count as a read by the chart. */
+  errorIn(event: EventObject): unknown {
+    return this.#hidden.get(event)?.value ?? Object.getOwnPropertyDescriptor(event, 'error')?.value;
+  }
+
   /** @throws UndeclaredError when the chart has read an undeclared value. */
   requireUnread(place: Place): void {
     const [first] = this.#read;
@@ -336,7 +346,9 @@ class StandIns {
       this.#read.set(standIn, undeclared);
       return standIn.value;
     };
-    return Object.defineProperty({ ...value }, key, { get, enumerable: true });
+    const hidden = Object.defineProperty({ ...value }, key, { get, enumerable: true });
+    this.#hidden.set(hidden, standIn);
+    return hidden;
   }
 }
 
