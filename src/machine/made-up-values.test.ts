@@ -1,4 +1,12 @@
-import { assertEvent, assign, createMachine, fromPromise, type AnyStateMachine } from 'xstate';
+import {
+  assertEvent,
+  assign,
+  createMachine,
+  fromCallback,
+  fromPromise,
+  sendTo,
+  type AnyStateMachine,
+} from 'xstate';
 import { describe, expect, test } from 'vitest';
 import { checked } from '../check/checked-machine.fixture.ts';
 import type { MachineNotes } from '../protocol/machine.ts';
@@ -107,7 +115,34 @@ describe('a list', () => {
     expect([kindsIn(queue(40)), checked(queue(40)).distinctStates]).toEqual([[], 2 * 40 + 2]);
   });
 
-  test('is cut off without one', () => {
+  const rows = Array.from({ length: 50 }, (_, index) => index);
+  const src = fromCallback(() => {});
+  const invoke = { id: 'view', systemId: 'view', src };
+  const draw = sendTo('view', { type: 'draw' });
+  const findView = assign(({ system }) => ({
+    rows,
+    viewId: (system.get('view') as { id: string }).id,
+  }));
+  const spawnRows = assign(({ spawn }) => ({
+    rows: rows.map((row) => spawn(src, { id: `row${row}` })),
+  }));
+
+  test.each([
+    ['a start that sends to a child', { entry: draw }, { rows }],
+    ['a start that finds a child in the system', { entry: findView }, {}],
+    ['a start that spawns its items', { entry: spawnRows }, {}],
+    ['a later step that sends to a child', { exit: [draw, assign({ rows })] }, { rows: [] }],
+  ])('can be long after %s', (_, open, context) => {
+    const states = {
+      open: { ...open, on: { flip: 'shut' } },
+      shut: { on: { end: 'done' } },
+      done: { type: 'final' },
+    };
+    const { distinctStates, of } = checked(machineOf({}, { context, invoke, states }));
+    expect([distinctStates, of('grows')]).toEqual([3, []]);
+  });
+
+  test('is cut off without a bound', () => {
     expect(kindsIn(queue(Infinity))).toEqual(['notReached', 'grows']);
   });
 });
@@ -118,4 +153,16 @@ test('a child machine gets its events, with payloads', () => {
   const { machine, of } = checked(machineOf({ invoke: { id: 'form', src, onDone: 'done' } }));
   expect([of('notReached'), machine?.reached.states]).toEqual([[], { count: 2, all: 2 }]);
   expect(machine?.assumed.actors?.form?.receives).toContainEqual({ type: 'redeem', code: 'FREE' });
+});
+
+test('a payload is generated for a state behind a step that sends to a child', () => {
+  const guard = ({ event }: Seen<{ code: string }>) => event.code === 'FREE';
+  const open = {
+    entry: sendTo('view', { type: 'draw' }),
+    on: { redeem: { guard, target: 'done' } },
+  };
+  const { machine } = checked(
+    machineOf(open, { invoke: { id: 'view', src: fromCallback(() => {}) } }),
+  );
+  expect(machine?.assumed.events).toContainEqual({ type: 'redeem', code: 'FREE' });
 });

@@ -1,3 +1,4 @@
+import * as xstate from 'xstate';
 import type { AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
 import type { MachineEvent, MachineNotes } from '../protocol/machine.ts';
 import {
@@ -339,8 +340,12 @@ interface Invocation {
   readonly logic: unknown;
 }
 
-/** Removes the invoked actors from a copy of a chart, and lists them by the id of their state. */
+/**
+ * Lists the invoked actors of a copy of a chart by the id of their state, and replaces them by actors that do nothing.
+ * Without any actor, a step that sends an event to one would fail.
+ */
 function takeInvocations(machine: AnyStateMachine): ReadonlyMap<string, readonly Invocation[]> {
+  const idle = xstate.fromTransition(() => undefined, undefined);
   return new Map(
     nodesOf(machine).map((node) => {
       const invoked = node.invoke.map(({ id, src, input }, index) => {
@@ -351,7 +356,9 @@ function takeInvocations(machine: AnyStateMachine): ReadonlyMap<string, readonly
           logic: invokedLogic(machine, node, index),
         };
       });
-      Object.defineProperty(node, 'invoke', { value: [] });
+      Object.defineProperty(node, 'invoke', {
+        value: invoked.map(({ id }) => ({ id, src: idle })),
+      });
       return [node.id, invoked];
     }),
   );

@@ -20,6 +20,7 @@ import { implementMissing } from './missing-names.ts';
 import { fitExamples } from './typed-examples.ts';
 import { MachinePolicy } from './machine-policy.ts';
 import { nodesOf } from '../engine/statechart/chart.ts';
+import { stepperOf } from '../engine/statechart/chart-stepper.ts';
 
 /**
  * Makes a protocol of a single machine, so that everything that takes a protocol takes the machine as it is.
@@ -168,8 +169,10 @@ function declareMachine(
   }) as RoleOptions<AnyStateMachine, undefined>;
   // A list may get many items at once, and grow by a few more, but not forever.
   const payloadMax = itemsIn([events, actors]);
-  const itemsMax = (part: string) => (sizes.get(part) ?? 0) + payloadMax + itemsToGrow;
   const makePolicy = () => new MachinePolicy(trial);
+  const first = initialSizes(machine, name, withFunctions({ input, actors }), makePolicy());
+  const itemsMax = (part: string) =>
+    Math.max(sizes.get(part) ?? 0, first.get(part) ?? 0) + payloadMax + itemsToGrow;
   const protocol = defineProtocol({
     id: protocolId(name),
     title: notes.name ?? machine.id,
@@ -196,6 +199,27 @@ function declareMachine(
       trial,
     },
   };
+}
+
+/**
+ * The number of items in each part of the context with which the check starts. The probe can count fewer: it doesn't
+ * run the machine's actors, and it fails to start a machine that needs them.
+ */
+function initialSizes(
+  machine: AnyStateMachine,
+  name: string,
+  { input, actors = {} }: Pick<MachineNotes, 'input' | 'actors'>,
+  policy: MachinePolicy,
+): ReadonlyMap<string, number> {
+  try {
+    const stepper = stepperOf(machine, { name }).as(name, { actors, policy });
+    const { snapshot } = stepper.once(undefined, { kind: 'start', input }).next;
+    const parts = Object.entries((snapshot.context ?? {}) as Context);
+    return new Map(parts.map(([part, value]) => [part, itemsIn(value)]));
+  } catch {
+    // The check takes the same step, and reports the error.
+    return new Map();
+  }
 }
 
 function requireHandled(machine: AnyStateMachine, type: string, named: readonly string[]): void {
