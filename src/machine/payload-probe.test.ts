@@ -383,3 +383,10 @@ test('a payload takes the value that a guard compares its parameter with', () =>
     screen: 'List',
   });
 });
+
+test('the output of an unnamed actor that the root invokes is generated', () => {
+  const actions = assign(({ event }) => ({ id: (event.output as { id: string }).id }));
+  const invoke = { src: fromPromise(() => Promise.resolve()), onDone: { actions } };
+  const { machine } = checked(createMachine({ id: 'shop', invoke } as never));
+  expect(machine?.assumed.actors).toEqual({ 'invoke in shop': { done: [{ id: 'id' }] } });
+});

@@ -184,7 +184,7 @@ export function keyOfInvoke(
   node: AnyStateNode,
 ): string {
   if (isNamed(src)) return src;
-  return id.endsWith(`.${node.id}`) ? `invoke in ${node.path.join('.')}` : id;
+  return id.endsWith(`.${node.id}`) ? `invoke in ${node.path.join('.') || node.key}` : id;
 }
 
 /** An invoked actor whose failure no state handles. */
