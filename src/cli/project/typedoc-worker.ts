@@ -20,10 +20,12 @@ export interface ShownFile {
 }
 
 /** A machine or a protocol of a file. */
-interface ShownChart {
+export interface ShownChart {
   readonly exports: readonly string[];
   /** The line of the file that makes the machine. */
   readonly line?: number | undefined;
+  /** The `description` of a machine, as Markdown. It continues the doc comment. */
+  readonly about: string;
   readonly parts: readonly ShownPart[];
 }
 
@@ -31,17 +33,20 @@ const folder = process.argv[2]!;
 const paths = (await json(process.stdin)) as readonly string[];
 const pictures = new Set<string>();
 
+/** What the author says about a machine, without the doc comment, which TypeDoc shows itself. */
+function descriptionOf(machine: MachineDescription): string {
+  return aboutMachine({ ...machine, notes: { ...machine.notes, about: undefined } });
+}
+
 async function partsOf(machine: MachineDescription, level: string): Promise<readonly ShownPart[]> {
   const svg = await machineSvg(machine);
-  // TypeDoc shows the doc comment itself.
-  const about = aboutMachine({ ...machine, notes: { ...machine.notes, about: undefined } });
   const tables = machineTables(machine, level);
-  if (svg === undefined) return [about, tables];
+  if (svg === undefined) return [tables];
   const name = `chart-${machine.title.replaceAll(/[^\w-]+/g, '-')}`;
   const picture = join(folder, `${pictures.has(name) ? `${name}-${pictures.size}` : name}.svg`);
   pictures.add(pictures.has(name) ? picture : name);
   writeFileSync(picture, svg);
-  return [about, { picture, alt: `The statechart of ${name.slice('chart-'.length)}` }, tables];
+  return [{ picture, alt: `The statechart of ${name.slice('chart-'.length)}` }, tables];
 }
 
 // TypeDoc can be set to fail on warnings, and these are none: the charts are drawn.
@@ -57,14 +62,14 @@ for (const { path, machines, protocols, problems } of files) {
     const line = file === resolve(path) ? machine.line : undefined;
     if (exports.length === 0 && line === undefined) continue;
     if (!drawn.has(key)) drawn.set(key, await partsOf(machine, '##'));
-    charts.push({ exports, line, parts: drawn.get(key)! });
+    charts.push({ exports, line, about: descriptionOf(machine), parts: drawn.get(key)! });
   }
   for (const protocol of protocols) {
     const parts: ShownPart[] = [];
     for (const [name, chart] of protocol.charts) {
-      parts.push(`## \`${name}\``, ...(await partsOf(chart, '###')));
+      parts.push(`## \`${name}\``, descriptionOf(chart), ...(await partsOf(chart, '###')));
     }
-    charts.push({ exports: protocol.exports, parts });
+    charts.push({ exports: protocol.exports, about: '', parts });
   }
   shown.push({ path, charts, problems });
 }

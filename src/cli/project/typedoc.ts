@@ -16,12 +16,13 @@ import type {
   Context,
   DeclarationReflection,
   ProjectReflection,
+  SomeType,
 } from 'typedoc';
 import { modulePath } from '../../package-files.ts';
 import { temporaryFolder } from '../../load/temporary-folder.ts';
 import { updateBuild } from '../../clone-build.ts';
 import { chooseXState } from '../../load/xstate-version.ts';
-import type { ShownFile, ShownPart } from './typedoc-worker.ts';
+import type { ShownChart, ShownFile, ShownPart } from './typedoc-worker.ts';
 
 /** An export that is a machine or a protocol, or a function that makes a machine. */
 interface Charted {
@@ -46,7 +47,7 @@ export async function load(app: Application): Promise<void> {
   }
   await chooseXState();
   await updateBuild('code', 'specs');
-  const { Converter } = typedoc;
+  const { Converter, JSX, PageEvent } = typedoc;
   const found: Charted[] = [];
   app.converter.on(Converter.EVENT_CREATE_DECLARATION, (context, reflection) => {
     found.push(...chartedAt(context, reflection));
@@ -57,7 +58,20 @@ export async function load(app: Application): Promise<void> {
     ({ project }) => addCharts(app, project, found.splice(0)),
     -1000,
   );
+  app.renderer.hooks.on('head.end', () =>
+    JSX.createElement('style', null, JSX.createElement(JSX.Raw, { html: signatureStyle })),
+  );
+  // A phone scales a chart down, so it links to its full size. Not in Markdown: site generators move pictures.
+  app.renderer.on(PageEvent.END, (page) => {
+    page.contents &&= page.contents.replaceAll(chartImage, '<a href="$1">$&</a>');
+  });
 }
+
+const chartImage = /<img src="([^"]+)" alt="The statechart of [^>]*>/g;
+
+/** A factory's parameters can fill a screen, so a signature above a chart scrolls. TypeDoc lists them again below. */
+const signatureStyle =
+  '.tsd-signature:has(+ * img[src*="media/chart-"]) { max-height: 6em; overflow-y: auto; }';
 
 function chartedAt(context: Context, reflection: DeclarationReflection): readonly Charted[] {
   const { ReflectionKind, TypeScript } = typedoc;
@@ -105,20 +119,73 @@ function addCharts(app: Application, project: ProjectReflection, found: readonly
   for (const { reflection, file, names, lines } of found) {
     const { charts, problems } = shown.find(({ path }) => path === file)!;
     // The call that makes a machine comes before those that make its actors.
-    const { parts } =
+    const chart =
       charts.find(({ exports }) => exports.some((name) => names.includes(name))) ??
       charts
         .filter(({ line = 0 }) => line >= lines[0] && line <= lines[1])
-        .toSorted((first, second) => first.line! - second.line!)[0] ??
-      {};
-    if (parts === undefined) {
+        .toSorted((first, second) => first.line! - second.line!)[0];
+    if (chart === undefined) {
       const why = problems.join(' ') || 'the machine is not created when its file loads.';
       app.logger.warn(`No chart for ${reflection.getFriendlyFullName()}: ${why}`);
       continue;
     }
     const owner = reflection.signatures?.[0] ?? reflection;
     owner.comment ??= new typedoc.Comment();
-    owner.comment.summary.push(...parts.flatMap((part) => displayParts(part, project)));
+    owner.comment.summary = withChart(owner.comment.summary, chart, project);
+    for (const { type } of reflection.signatures ?? [reflection]) shortenType(type, project);
+  }
+}
+
+/** Puts the first picture after the first paragraph of a comment, and everything else after the comment. */
+function withChart(
+  comment: readonly CommentDisplayPart[],
+  { about, parts }: ShownChart,
+  project: ProjectReflection,
+): CommentDisplayPart[] {
+  const text = comment.length === 0 ? about : `\n\n${about}`;
+  const [summary, details] = splitSummary([...comment, { kind: 'text', text }]);
+  const picture = parts.find((part) => typeof part !== 'string');
+  return [
+    ...summary,
+    ...displayParts(picture ?? '', project),
+    { kind: 'text', text: '\n\n' },
+    ...details,
+    ...parts.filter((part) => part !== picture).flatMap((part) => displayParts(part, project)),
+  ];
+}
+
+/** Matches an empty line, or the start of a list or a heading. */
+const paragraphEnd = /\n\s*(?:\n|(?:[-*+]|1\.|#+) )/;
+
+/** Splits a comment at the end of its first paragraph. */
+function splitSummary(
+  parts: readonly CommentDisplayPart[],
+): readonly [readonly CommentDisplayPart[], readonly CommentDisplayPart[]] {
+  for (const [index, { kind, text }] of parts.entries()) {
+    const before = parts.slice(0, index);
+    if (kind === 'code' && text.startsWith('```')) return [before, parts.slice(index)];
+    const end = kind === 'text' ? text.search(paragraphEnd) : -1;
+    if (end < 0) continue;
+    return [
+      [...before, { kind: 'text', text: text.slice(0, end) }],
+      [{ kind: 'text', text: text.slice(end) }, ...parts.slice(index + 1)],
+    ];
+  }
+  return [parts, []];
+}
+
+/** A type of this many characters fits on one line with the name of its export. */
+const typeLengthMax = 60;
+
+/** Shortens a long type to `StateMachine<…>`. XState infers hundreds of lines, which repeat the chart and its tables. */
+function shortenType(type: SomeType | undefined, project: ProjectReflection): void {
+  if (type?.type === 'union' || type?.type === 'intersection') {
+    for (const member of type.types) shortenType(member, project);
+  } else if (type?.type === 'reflection') {
+    for (const signature of type.declaration.signatures ?? []) shortenType(signature.type, project);
+  } else if (type?.type === 'reference' && type.toString().length > typeLengthMax) {
+    for (const argument of type.typeArguments ?? []) project.removeTypeReflections(argument);
+    type.typeArguments &&= [new typedoc.IntrinsicType('…')];
   }
 }
 
