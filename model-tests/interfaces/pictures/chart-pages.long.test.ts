@@ -82,6 +82,8 @@ describe('the pictures of a large chart', () => {
     const closed = Object.keys(regions).map((name) => `running.${name}`);
     expect(pages.map(({ inside }) => inside)).toEqual([undefined, ...closed]);
     expect(closed.map((name) => pages[0]!.pageOf({ kind: 'state', name }))).toEqual([1, 2, 3, 4]);
+    const { lines } = pages[0]!.layout.states.find(({ key }) => key === 'fan')!.content;
+    expect(lines.map(({ runs }) => runs[0]!.text)).toContain('on fan_went_on');
   });
 
   it('show an event from many states to one once, and run downward', async () => {

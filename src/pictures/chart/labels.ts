@@ -38,7 +38,14 @@ export function isBare({ states: [root], arrows }: ChartOutline): boolean {
 }
 
 /** The first lines of a state: its name and, where it shows nowhere else, what it is. */
-export function nameLines({ path, key, kind, hides, lists }: DrawnState): readonly Line[] {
+export function nameLines({
+  path,
+  key,
+  kind,
+  hides,
+  handles = [],
+  lists,
+}: DrawnState): readonly Line[] {
   if (lists !== undefined) return lists.flatMap((name) => linesOf('word', name));
   const lines = linesOf('name', key);
   if (hides !== undefined) {
@@ -49,6 +56,7 @@ export function nameLines({ path, key, kind, hides, lists }: DrawnState): readon
       ...lines,
       ...link.map((line) => ({ ...line, subchart })),
       ...(keys.length > 3 ? [] : keys),
+      ...linesOf('trigger', handles.join(', '), 'on '),
     ];
   }
   if (kind !== 'parallel') return lines;
@@ -125,6 +133,8 @@ export interface ArrowChoice {
 export interface DrawnState extends OutlineState {
   /** Of a closed state, whose inside has a picture of its own: the keys of its children. */
   readonly hides?: readonly string[];
+  /** Of a closed state: the events that it handles inside, and that no arrow out of it names. */
+  readonly handles?: readonly string[];
   /** Of a box that is no state, but stands for several that have the same arrow: their names. */
   readonly lists?: readonly string[];
 }

@@ -129,7 +129,7 @@ export function withoutLine(arrow: DrawnArrow, outline: ChartOutline): DrawnArro
 /**
  * An overview in which some states are closed. An arrow that crosses the border of one starts or ends there, and names the
  * state inside. Those that lead out of it on the same event to the same state become one. Their alternatives, and all other
- * arrows of a closed state, are left to {@link insideOf}.
+ * arrows of a closed state, are left to {@link insideOf}. The closed state lists their events.
  *
  * @param closed - The paths of states of which none is inside another.
  * @param notes - Arrows with a note keep their own labels.
@@ -145,8 +145,9 @@ export function withClosedStates(
     if (shown(path) !== path) return [];
     if (!closed.includes(path)) return [{ ...state, initial: initial && shown(initial) }];
     const hides = outline.states.flatMap(({ parent, key }) => (parent === path ? key : []));
+    const handles = eventsInside(outline, path);
     const words = { entry: [], exit: [], invokes: [] };
-    return [{ ...state, ...words, kind: 'atomic', initial: null, hides }];
+    return [{ ...state, ...words, kind: 'atomic', initial: null, hides, handles }];
   });
   const alike = new Map<string, DrawnArrow[]>();
   for (const arrow of outline.arrows) {
@@ -190,6 +191,22 @@ export function withClosedStates(
   const mainPath = outline.mainPath?.map(shown);
   return { ...outline, states, arrows, ...(mainPath && { mainPath }) };
 }
+
+/** The events that would vanish from the picture if a state were closed, apart from the results of its actors. */
+function eventsInside({ arrows }: DrawnOutline, path: string): readonly string[] {
+  const isInside = (other: string) => other === path || isWithin(other, path);
+  const own = arrows.filter(
+    ({ kind, name, source }) => kind === 'event' && isInside(source) && !actorKey.test(name),
+  );
+  const events = new Set(own.map(({ trigger }) => trigger));
+  for (const { trigger, targets } of own) if (!targets.every(isInside)) events.delete(trigger);
+  if (events.size <= innerEventsMax) return [...events];
+  const listed = [...events].slice(0, innerEventsMax - 1);
+  return [...listed, `and ${events.size - listed.length} more`];
+}
+
+/** A longer list of events would make a closed state as large as an open one. */
+const innerEventsMax = 8;
 
 /** Longer names of the states inside a closed one would make its arrows too wide. */
 const innerNamesLengthMax = 32;
