@@ -49,3 +49,27 @@ describe('The READMEs of the specs', () => {
     ).toEqual([]);
   });
 });
+
+describe('the charts in the README of a main protocol', () => {
+  /** The events in a picture. The name of a state or an action, such as `preCommitted`, doesn't count. */
+  const eventsIn = (path: string) =>
+    [...readPage(path).matchAll(/class="trigger"[^>]*>([^<]+)/g)].flatMap(([, text]) =>
+      text!.split(/\W+/),
+    );
+
+  // Raft's paper calls `vote` and `appended` the results of its two RPCs.
+  it.each([
+    ['two-phase-commit', 'prepare yes no commit abort decisionRequest ack'],
+    ['three-phase-commit', 'canCommit yes no preCommit ack commit abort stateRequest stateReport'],
+    ['paxos', 'prepare promise accept accepted'],
+    ['raft', 'requestVote vote appendEntries appended'],
+    ['redlock', 'set ok nil compareAndDelete'],
+    ['lamport-clocks', 'request acknowledgement release'],
+    ['vector-clocks', 'message'],
+  ])('show every message of %s without a click', (id, messages) => {
+    const visible = readPage(`specs/${id}/README.md`).replaceAll(/<details>[^]*?<\/details>/g, '');
+    const charts = [...visible.matchAll(/!\[The statechart .*\]\((.+)\)/g)];
+    const shown = charts.flatMap(([, path]) => eventsIn(`specs/${id}/${path}`));
+    expect(messages.split(' ').filter((message) => !shown.includes(message))).toEqual([]);
+  });
+});

@@ -7,6 +7,7 @@ import { outlinePages } from '../../../src/pictures/chart/subcharts.ts';
 import { clockRun } from '../../../src/pictures/spacetime/clock-events.ts';
 import { clockPicture } from '../../../src/pictures/spacetime/clock-picture.ts';
 import { pictureText } from '../../../src/pictures/svg.ts';
+import { modelOf } from '../../../src/protocol/model.ts';
 import type { View } from '../../../src/protocol/view.ts';
 import { endOf } from '../../../src/traces/simulation/step.ts';
 import { warmFaultline } from '../cli/support/warm.ts';
@@ -15,8 +16,9 @@ import type { GeneratedPage } from './generated-page.ts';
 /**
  * The pictures that the generated sections of a README link to. Each is drawn from the command of its section.
  *
- * With `draw`, `chart.svg` is the chart from `chart.ts`, and any other name is that of a closed state in this picture. With
- * `check` or `replay`, `clocks.svg` has the clock of each event, and any other picture is the usual space-time diagram.
+ * With `draw`, `chart.svg` or `<role>.svg` is the role's chart, from `chart.ts` if that file has it. Any other name is
+ * that of a closed state in this picture. With `check` or `replay`, `clocks.svg` has the clock of each event,
+ * and any other picture is the usual space-time diagram.
  */
 export function picturesIn(
   readme: string,
@@ -40,10 +42,17 @@ function compact(svg: string): string {
   return svg.replaceAll(/^ +/gm, '').replaceAll(/<title>[^<]*<\/title>\n?/g, '');
 }
 
-async function drawChart({ id }: Protocol, argv: readonly string[], name: string): Promise<string> {
+async function drawChart(
+  protocol: Protocol,
+  argv: readonly string[],
+  name: string,
+): Promise<string> {
+  const { id } = protocol;
+  const role = argv.at(-1)!;
   const charts = (await import(`../../../specs/${id}/chart.ts`)) as Record<string, AnyStateMachine>;
-  const pages = await outlinePages(outlineWithCode(charts[argv.at(-1)!]!), await loadEngine());
-  const page = pages.find(({ inside = 'chart' }) => inside === name);
+  const chart = charts[role] ?? modelOf(protocol).processes.find((one) => one.role === role)!.chart;
+  const pages = await outlinePages(outlineWithCode(chart), await loadEngine());
+  const page = name === role ? pages[0] : pages.find(({ inside = 'chart' }) => inside === name);
   if (page === undefined) throw new Error(`The chart of ${id} has no closed state "${name}".`);
   return pictureText(chartPicture(page.layout));
 }
