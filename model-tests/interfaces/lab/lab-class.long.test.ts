@@ -103,12 +103,12 @@ describe.skipIf(!hasBrowser)('the lessons in a class', () => {
     const page = await opened('#three-phase-commit?n=never-blocked.0&v=stage');
     const sentence = page.locator('.presenter .told');
     await sentence.filter({ hasText: 'Bank A is sending' }).waitFor();
-    for (const said of ['Both vote yes', 'the coordinator crashes']) {
+    for (const said of ['Both vote yes', 'first sends preCommit', 'Both banks acknowledge']) {
       await page.keyboard.press('PageDown');
       await sentence.filter({ hasText: said }).waitFor();
     }
     await page.keyboard.press('End');
-    await page.locator('.presenter .reached', { hasText: 'the story ends here' }).waitFor();
+    await page.locator('.presenter .reached', { hasText: 'the three phases' }).waitFor();
     await page.keyboard.press('PageDown');
     await expect
       .poll(() => page.locator('.presenter #lesson', { hasText: '2 of 6' }).isVisible())

@@ -46,29 +46,38 @@ export const neverBlocked = lesson<typeof roles>({
   stages: [
     {
       kind: 'tell',
-      say: 'Bank A is sending $100 to bank B again. In two-phase commit, one crash left both waiting. Watch the same crash here.',
+      say: 'Bank A is sending $100 to bank B again. In two-phase commit, one crash left both waiting. Three-phase commit adds a phase. First watch it without a crash.',
       parts: [
         {
-          say: 'The coordinator asks both banks. Both vote yes. Their votes have yet to reach it.',
-          steps: bothVoted,
+          say: 'The coordinator asks both banks. Both vote yes.',
+          steps: votesCounted,
         },
         {
-          say: 'Now the coordinator crashes. Neither bank knows whether it had decided.',
-          steps: ['crash coordinator'],
+          say: "The coordinator first sends preCommit. This message isn't a decision: it only says that all have voted yes.",
+          steps: [
+            'deliver preCommit coordinator → participant1',
+            'deliver preCommit coordinator → participant2',
+          ],
+        },
+        {
+          say: 'Both banks acknowledge the preCommit. Only now does the coordinator commit.',
+          steps: [
+            'deliver ack participant1 → coordinator',
+            'deliver ack participant2 → coordinator',
+            'deliver commit coordinator → participant1',
+            'deliver commit coordinator → participant2',
+          ],
         },
       ],
-      goal: ({ view }) =>
-        !view.process('coordinator').alive &&
-        view.all('participant').every((one) => one.matches({ following: 'waiting' })),
-      endsBadly: true,
+      goal: ({ view }) => view.all('participant').every((one) => one.matches('committed')),
       because:
-        'In two-phase commit, the story ends here: both banks have to wait until the coordinator is back.',
-      claims: [{ property: 'canBeUncertain', verdict: 'holds' }],
+        'These are the three phases: the votes, preCommit and commit. The extra phase pays off when the coordinator crashes.',
     },
     {
       kind: 'do',
       panes: ['actions'],
-      say: 'Three-phase commit has a way out. Let the two banks finish without the coordinator.',
+      say: 'This time, both banks have voted yes, and the coordinator has crashed. In two-phase commit, they would have to wait. Let the two banks finish without the coordinator.',
+      start: [...bothVoted, 'crash coordinator'],
       goal: ({ view }) => view.all('participant').every((one) => one.matches('aborted')),
       hints: [
         'Let bank A give up on the coordinator. It takes over.',
@@ -77,6 +86,7 @@ export const neverBlocked = lesson<typeof roles>({
       because:
         'No one has to wait for the coordinator. The model checker has confirmed this in all 2,587 states, even after a second crash.',
       claims: [
+        { property: 'canBeUncertain', verdict: 'holds' },
         { property: 'neverBlocks', verdict: 'holds', distinct: 2587 },
         { property: 'agreement', verdict: 'holds' },
       ],

@@ -25,27 +25,35 @@ export const noOneWaits = lesson<typeof roles>({
             'stimulus chooseYes at participant2',
           ],
         },
+        {
+          say: "The coordinator first sends preCommit. This message isn't a decision: it only says that all have voted yes.",
+          steps: [
+            'deliver yes participant1 → coordinator',
+            'deliver yes participant2 → coordinator',
+            'deliver preCommit coordinator → participant1',
+            'deliver preCommit coordinator → participant2',
+          ],
+        },
         { say: 'The coordinator crashes.', steps: ['crash coordinator'] },
         {
           say: 'Bank A takes over and asks bank B what it knows.',
           steps: [
             'timeout leaderTimeout at participant1',
             'deliver stateRequest participant1 → participant2',
+            'timeout leaderTimeout at participant2',
+            'deliver stateReport* participant2 → participant1',
           ],
         },
         {
-          say: 'Bank B has voted yes and has heard nothing since.',
-          steps: ['timeout leaderTimeout at participant2'],
-        },
-        {
-          say: "The coordinator sends both banks a preCommit before it commits. Neither has one, so it hasn't committed. Both can abort.",
+          say: 'Both banks have a preCommit, so they can commit. Bank A repeats the last two phases. Without any preCommit, they would abort.',
           steps: [
-            'deliver stateReport* participant2 → participant1',
-            'deliver abort participant1 → participant2',
+            'deliver preCommit participant1 → participant2',
+            'deliver ack participant2 → participant1',
+            'deliver commit participant1 → participant2',
           ],
         },
       ],
-      goal: ({ view }) => view.all('participant').every((one) => one.matches('aborted')),
+      goal: ({ view }) => view.all('participant').every((one) => one.matches('committed')),
       because:
         'preCommit is the extra phase, between the votes and the commit. Thanks to it, no crash blocks the others. But a process that is merely cut off looks crashed, too, and then three-phase commit can go wrong.',
     },
