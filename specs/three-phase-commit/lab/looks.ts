@@ -60,7 +60,7 @@ export const sentences: SentencesOf<typeof roles> = {
   coordinator: {
     ...coordinatorSentences,
     'stateRequest*': ({ process, event }) => `${event.from} asks ${process} how far it has got`,
-    'preCommit*': ({ process, event }) => `${event.from} tells ${process} that all have voted yes`,
+    'preCommit*': ({ process, event }) => `${event.from} sends preCommit to ${process}`,
     'commit*': ({ process, event }) => `${event.from} tells ${process} to commit`,
     'abort*': ({ process, event }) => `${event.from} tells ${process} to abort`,
     ack: ({ event }) => `${event.from} is ready to commit`,
@@ -71,7 +71,7 @@ export const sentences: SentencesOf<typeof roles> = {
     ...participantSentences,
     canCommit: ({ process, event }) => `${event.from} asks ${process} for its vote`,
     stateRequest: ({ process, event }) => `${event.from} asks ${process} how far it has got`,
-    preCommit: ({ process, event }) => `${event.from} tells ${process} that all have voted yes`,
+    preCommit: ({ process, event }) => `${event.from} sends preCommit to ${process}`,
     ack: ({ event }) => `${event.from} is ready to commit`,
     'preAbort*': ({ process, event }) =>
       event.type === 'preAbort'
