@@ -1,6 +1,7 @@
 import { send, sharedEffect, withEvent } from '#faultline';
 import type { ProcessId, Sent } from '#faultline';
 import { assign } from 'xstate';
+import { hasRestarted } from './faults.ts';
 import type * as api from './messages.ts';
 import type { Tree } from './tree.ts';
 
@@ -24,6 +25,11 @@ export const listIn =
   ({ context: { session } }: Of<Client>): api.GetChildren => {
     return { type: 'getChildren', session, directory, watch: false };
   };
+
+/** The notification that its session has ended. */
+export const sessionEndOf = ({ session }: Client): api.SessionExpired => {
+  return { type: 'sessionExpired', session };
+};
 
 /** Reconnects to the same session. */
 export const connectAgain = ({ context: { session } }: Of<Client>): api.Connect => {
@@ -88,7 +94,7 @@ const predecessorOf = ({ node }: Queued, { paths }: api.Children) =>
 
 /** Guards for replies and notifications. */
 export const guards = {
-  hasAttemptsLeft: ({ context }: Of<Queued>) => context.guids.length > 0,
+  hasAttemptsLeft: ({ context }: Of<Queued>) => context.guids.length > 0 && !hasRestarted(context),
   isCurrent: ({ context }: Of<Queued>, { session }: api.SessionExpired) =>
     session === context.session,
   isFirst: ({ context }: Of<Queued>, list: api.Children) =>
@@ -226,16 +232,25 @@ export const leavingFor = <const End extends string>(end: End) =>
 /** The part of a view that the properties of a queue need. */
 interface View {
   process(id: 'service'): { readonly context: Tree };
+  reaches(from: 'service', to: ProcessId): boolean;
   inFlight(type: 'nodeDeleted'): readonly { readonly to: ProcessId }[];
 }
 
 /** The processes whose sessions are open. */
-export function inSessions<One extends Of<Queued>>(
+export function inSessions<One extends Of<Client>>(
   view: View,
   all: readonly One[],
 ): readonly One[] {
   const { sessions } = view.process('service').context;
   return all.filter(({ context }) => sessions.some(({ id }) => id === context.session));
+}
+
+/** Whether the session of a client has ended, and a partition keeps the client from learning of it. */
+export function hasExpiredUnaware(
+  view: View,
+  client: Of<Client> & { readonly id: ProcessId },
+): boolean {
+  return !view.reaches('service', client.id) && inSessions(view, [client]).length === 0;
 }
 
 /** Whether each of these processes has the first node of the queue. */

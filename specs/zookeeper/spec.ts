@@ -10,10 +10,11 @@ import {
 } from '#faultline';
 import type { ProcessId, Received, Sent, ValuesOf, ViewOf } from '#faultline';
 import { assign, setup } from 'xstate';
+import { losingSession, sessionNote } from './faults.ts';
 import { looks, sentences } from './lab/looks.ts';
 import type * as api from './messages.ts';
 import { mutations } from './mutations/mutations.ts';
-import { inTurn, serviceOf, type Client } from './queue.ts';
+import { inTurn, serviceOf, sessionEndOf, type Client } from './queue.ts';
 import { service } from './service.ts';
 import { firstOf, isSame } from './tree.ts';
 
@@ -119,6 +120,8 @@ const client = setup({
   },
 });
 
+const crashable = losingSession(client, sessionEndOf);
+
 const parameters = {
   clients: integer({ min: 1, max: 4, default: 2, says: 'how many clients' }),
   requests: integer({ min: 1, max: 4, default: 2, says: 'how many requests each client sends' }),
@@ -147,7 +150,7 @@ export const roles = ({
       return { type: 'elect', epoch: before + 1 };
     }),
   }),
-  client: role(client, {
+  client: role(crashable, {
     count: clients,
     input: ({ index }) => ({ service: 'service', session: index + 1, requests }),
     stimuli: [...(['make', 'remove', 'look'] as const), ...(closes ? ['leave' as const] : [])],
@@ -171,6 +174,12 @@ const entriesOf = (view: View) =>
 
 const zxidOf = (view: View) => view.process('service').context.zxid;
 
+const requestsIn = (view: View) => view.messages.filter(({ to }) => to === 'service').length;
+
+/** Whether the service took a step. Otherwise a new notification is only a copy that the network has made. */
+const hasServed = (before: View, after: View) =>
+  zxidOf(before) !== zxidOf(after) || requestsIn(after) < requestsIn(before);
+
 /** ZooKeeper as its clients see it: sessions, ephemeral and sequential nodes, watches. */
 export const zookeeper = defineProtocol({
   id: 'zookeeper',
@@ -188,6 +197,9 @@ export const zookeeper = defineProtocol({
   roles,
   // A connection delivers messages in order. A session can end at any time.
   network: { order: 'fifo' },
+  // The service stands for an ensemble with a majority up, so it doesn't crash.
+  faults: { crash: { roles: ['client'], max: 0 } },
+  faultNote: sessionNote,
   // What ZooKeeper guarantees to its clients, and situations that can occur.
   properties: ({ invariant, stepInvariant, reachable }) => ({
     numbersDiffer: invariant(
@@ -231,7 +243,8 @@ export const zookeeper = defineProtocol({
       (before, after) =>
         after.all('client').every(({ id, context: { session } }) => {
           const told = eventsTo(after, id) - eventsTo(before, id);
-          return told <= 0 || (told === 1 && watches(before, session) && !watches(after, session));
+          if (told <= 0 || !hasServed(before, after)) return true;
+          return told === 1 && watches(before, session) && !watches(after, session);
         }),
       {
         harm: 'a watch fires twice',
