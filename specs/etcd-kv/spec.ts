@@ -4,7 +4,6 @@ import type { SequentialObject } from '#faultline/internal';
 import { emit, setup } from 'xstate';
 import type * as api from '../etcd/messages.ts';
 import { serverOf, nextCall, reads, type Calling } from '../etcd/requests.ts';
-import { restartable } from '../etcd/server.ts';
 import {
   execute,
   isLive,
@@ -16,8 +15,10 @@ import {
 } from '../etcd/store.ts';
 import type { Result, Store } from '../etcd/store.ts';
 import { alarmEffects, type Counted } from '../leader-lease/alarms.ts';
+import { connectionNote } from '../zookeeper/faults.ts';
 import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
+import { restartable, type Changing } from './server.ts';
 
 /** Under this path are two keys that are always written together. */
 const pair: api.Key = ['pair'];
@@ -206,16 +207,13 @@ const oneStore: SequentialObject<Store, Call, Answer> = {
   },
 };
 
-/** Changes of leases take no time, so call and reply are one event. */
+/** Changes of leases take no time, so the server reports call and reply in one step. */
 const heard = {
   called: ({ from, txn }: Received<Called>) => ({ client: from, call: txn }),
   answered: ({ from, result }: Received<Answered>) => ({ client: from, answer: result }),
-  granted: ({ from, lease }: Received<api.Granted>) => {
-    return { client: from, call: { type: 'granted', lease }, answer: null } as const;
-  },
-  expired: ({ from, lease }: Received<api.Expired>) => {
-    return { client: from, call: { type: 'expired', lease }, answer: null } as const;
-  },
+  changing: ({ from, change }: Received<Changing>) => ({ client: from, call: change }),
+  granted: ({ from }: Received<api.Granted>) => ({ client: from, answer: null }),
+  expired: ({ from }: Received<api.Expired>) => ({ client: from, answer: null }),
 };
 
 /** What transactions guarantee, even with failures. */
@@ -259,9 +257,10 @@ export const etcdKv = defineProtocol({
   roles,
   network: { order: 'set' },
   faults: ({ crashes, drifts }) => ({
-    ...(crashes > 0 && { crash: { roles: ['server'], max: crashes, restart: true } }),
+    crash: { roles: ['server'], max: crashes, restart: true },
     ...(drifts > 0 && { drift: { ticks: 1, max: drifts } }),
   }),
+  faultNote: connectionNote,
   time: { timeouts: 'timed', tick: 10 },
   // What etcd guarantees about revisions and leases, and situations that can occur.
   properties: ({ invariant, stepInvariant, reachable, leadsTo }) => ({
@@ -304,7 +303,7 @@ export const etcdKv = defineProtocol({
     ),
 
     expires: leadsTo(
-      "a lease that isn't kept alive expires",
+      "a lease that isn't kept alive expires, provided that a crashed server restarts",
       {
         whenever: (view) => isLive(view, 'keeper') && isLeft(view),
         eventually: (view) => !isLive(view, 'keeper'),
@@ -312,7 +311,8 @@ export const etcdKv = defineProtocol({
       {
         harm: 'a lease never expires',
         source: 'etcd 2024, "etcd API", "Lease API"',
-        fairness: [weak('deliver'), weak('timeout'), weak('tick'), weak('restart')],
+        fairness: [weak('deliver'), weak('timeout'), weak('tick'), weak('resume')],
+        assumes: ['restart'],
       },
     ),
 
@@ -335,9 +335,9 @@ export const etcdKv = defineProtocol({
     ),
   }),
   monitors,
-  expectations: ({ requests, drifts }) => ({
+  expectations: ({ requests, drifts }, { faults }) => ({
     ...(requests === 0 && { canGoTogether: 'violated', canBeRefused: 'violated' }),
-    ...(drifts > 0 && { knownAlive: 'violated' }),
+    ...(drifts > 0 && faults.total !== 0 && { knownAlive: 'violated' }),
   }),
   promises: [
     { properties: ['strictSerializability', 'oneRevisionEach', 'leaseSemantics'] },

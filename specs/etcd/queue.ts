@@ -1,6 +1,6 @@
 import { send, sharedEffect, withEvent, type ProcessId, type Sent } from '#faultline';
 import { assign } from 'xstate';
-import type { Key, LeaseId, Txn, TxnResponse, Watch, WatchResponse } from './messages.ts';
+import type { Key, KeyValue, LeaseId, Txn, TxnResponse, Watch, WatchResponse } from './messages.ts';
 import { serverOf, callGuards, guarded, nextCall, reads, unguarded } from './requests.ts';
 import type { Calling } from './requests.ts';
 
@@ -126,6 +126,19 @@ export function isRefused(
 ): boolean {
   return responses.some(
     ({ to, call, succeeded }) => to === id && call === context.calls && !succeeded,
+  );
+}
+
+/**
+ * Whether the first key of a queue belongs to a process that has crashed or lost its session. Its lease would expire, but a
+ * model limits the number of expirations.
+ */
+export function awaitsExpiry(
+  [first]: readonly KeyValue[],
+  all: readonly (About & { readonly alive: boolean; matches(state: 'lost'): boolean })[],
+): boolean {
+  return all.some(
+    (one) => one.context.lease === first?.lease && (!one.alive || one.matches('lost')),
   );
 }
 

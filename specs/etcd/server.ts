@@ -1,4 +1,4 @@
-import { alterChart, reply, send, withEvent } from '#faultline';
+import { reply, send, withEvent } from '#faultline';
 import type { ProcessId, Received, Sent } from '#faultline';
 import { assign, cancel, enqueueActions, raise, setup } from 'xstate';
 import type {
@@ -276,6 +276,3 @@ export const server = setup({
     },
   },
 });
-
-/** The same server with restarts. After a restart, each lease gets its full time to live again. */
-export const restartable = alterChart(server, { entry: 'startTimers' });
