@@ -19,6 +19,7 @@ import { serverOf, callGuards, guarded, nextCall, putsOrReads, reads } from '../
 import type { Calling } from '../etcd/requests.ts';
 import { server } from '../etcd/server.ts';
 import { isLive, keysIn } from '../etcd/store.ts';
+import { losingSession, sessionNote } from '../zookeeper/faults.ts';
 import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 
@@ -159,6 +160,8 @@ const observer = setup({
   },
 });
 
+const crashable = losingSession(candidate, () => ({ type: 'leaseExpired' }));
+
 const parameters = {
   candidates: integer({ min: 1, max: 4, default: 2, says: 'how many candidates' }),
   rounds: integer({ min: 1, max: 3, says: 'how often each candidate runs for leader' }),
@@ -181,7 +184,7 @@ export const roles = (given: ValuesOf<typeof parameters>) => {
       input: { leases, expiries, compactions: 0, progress: 0 },
       stimuli: leases.map((lease) => ({ type: 'expire', lease }) as const),
     }),
-    candidate: role(candidate, {
+    candidate: role(crashable, {
       count: candidates,
       input: ({ id }) => ({ id, server: 'server', rounds, retries }),
       stimuli: ['campaign', 'resign', ...(proclaims ? ['proclaim' as const] : [])],
@@ -196,8 +199,8 @@ export const roles = (given: ValuesOf<typeof parameters>) => {
 
 type View = ViewOf<typeof roles>;
 
-/** Messages arrive, and leaders resign. */
-const fair = [weak('deliver'), strong({ kind: 'stimulus', event: 'resign' })];
+/** Messages arrive, pauses end, and leaders resign. */
+const fair = [weak('deliver'), weak('resume'), strong({ kind: 'stimulus', event: 'resign' })];
 
 /** Whether a key was deleted while an older one still existed. */
 function wentBeforeItsTurn(view: View, revision: number): boolean {
@@ -210,6 +213,9 @@ function wentBeforeItsTurn(view: View, revision: number): boolean {
 }
 
 const candidatesIn = (view: View) => view.all('candidate');
+
+const awaitsExpiry = (view: View) =>
+  queue.awaitsExpiry(keysIn(view, election), view.all('candidate'));
 
 function isStanding(view: View): boolean {
   const candidate = view.process('candidate1');
@@ -236,6 +242,9 @@ export const etcdElection = defineProtocol({
   // Each call has its own stream, so messages can be reordered. A repeated request that is still in flight is not added
   // again.
   network: { order: 'set' },
+  // The server stands for a cluster with a majority up, so it doesn't crash.
+  faults: { crash: { roles: ['candidate'], max: 0 } },
+  faultNote: sessionNote,
   // What the election guarantees, what it doesn't, and situations that can occur.
   properties: ({ invariant, stepInvariant, reachable, deadlockFree, leadsTo }) => ({
     // Not guaranteed: a candidate learns later that its lease has expired.
@@ -318,8 +327,11 @@ export const etcdElection = defineProtocol({
     ),
 
     neverStarves: leadsTo(
-      'a candidate eventually leads, or loses its session',
-      { whenever: (view) => isStanding(view), eventually: (view) => !isStanding(view) },
+      'a candidate eventually leads, or loses its session, provided that the leases of crashed candidates expire',
+      {
+        whenever: (view) => isStanding(view),
+        eventually: (view) => !isStanding(view) || awaitsExpiry(view),
+      },
       {
         harm: 'a candidate waits forever',
         source: 'etcd 2024, `client/v3/concurrency`, `election.go`',
@@ -327,11 +339,17 @@ export const etcdElection = defineProtocol({
       },
     ),
 
-    endsFree: deadlockFree('the protocol stops only when no candidate leads or waits', {
-      ends: (view) =>
-        keysIn(view, election).length === 0 &&
-        candidatesIn(view).every((one) => one.matches('idle') || one.matches('lost')),
-    }),
+    endsFree: deadlockFree(
+      'the protocol stops only when no candidate leads or waits, provided that the leases of crashed candidates expire',
+      {
+        ends: (view) =>
+          awaitsExpiry(view) ||
+          (keysIn(view, election).length === 0 &&
+            candidatesIn(view).every(
+              (one) => !one.alive || one.matches('idle') || one.matches('lost'),
+            )),
+      },
+    ),
 
     canQueue: reachable(
       'a candidate leads, and all others wait for a key to be deleted',
