@@ -1,5 +1,6 @@
 import {
   boolean,
+  defaultFairness,
   defineProtocol,
   integer,
   monitor,
@@ -19,6 +20,7 @@ import type { Newcomer, Queued } from '../etcd/queue.ts';
 import { serverOf, guarded, putsUnlessThere, reads } from '../etcd/requests.ts';
 import { server } from '../etcd/server.ts';
 import { isLive, keyOf, keysIn } from '../etcd/store.ts';
+import { losingSession, sessionNote } from '../zookeeper/faults.ts';
 import { file, looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 
@@ -206,6 +208,8 @@ const monitors = {
   ),
 };
 
+const crashable = losingSession(client, () => ({ type: 'leaseExpired' }));
+
 const parameters = {
   clients: integer({ min: 1, max: 4, default: 2, says: 'how many clients' }),
   rounds: integer({ min: 1, max: 3, says: 'how often each client acquires the lock' }),
@@ -224,7 +228,7 @@ export const roles = (given: ValuesOf<typeof parameters>) => {
       input: { leases, expiries, compactions, progress: 0 },
       stimuli: [...leases.map((lease) => ({ type: 'expire', lease }) as const), 'compact'],
     }),
-    client: role(client, {
+    client: role(crashable, {
       count: clients,
       input: ({ id }) => ({ id, server: 'server', rounds, retries }),
       stimuli: ['lock', 'unlock', ...(writes ? ['work' as const] : [])],
@@ -235,8 +239,8 @@ export const roles = (given: ValuesOf<typeof parameters>) => {
 
 type View = ViewOf<typeof roles>;
 
-/** Messages arrive, and locks are released. */
-const fair = [weak('deliver'), strong({ kind: 'stimulus', event: 'unlock' })];
+/** Messages arrive, pauses end, and locks are released. */
+const fair = [weak('deliver'), weak('resume'), strong({ kind: 'stimulus', event: 'unlock' })];
 
 /** The lock holders with a valid lease that had to wait for the deletion of another key. */
 function holdersThatWaited(view: View) {
@@ -256,6 +260,8 @@ function written(view: View): number {
   const { keys } = view.process('server').context.store;
   return keys.find(({ key }) => key[0] === data[0])?.value ?? 0;
 }
+
+const awaitsExpiry = (view: View) => queue.awaitsExpiry(keysIn(view, lock), view.all('client'));
 
 function isSeeking(view: View): boolean {
   const client = view.process('client1');
@@ -288,6 +294,9 @@ export const etcdLock = defineProtocol({
   // Each call has its own stream, so messages can be reordered. A repeated request that is still in flight is not added
   // again.
   network: { order: 'set' },
+  // The server stands for a cluster with a majority up, so it doesn't crash.
+  faults: { crash: { roles: ['client'], max: 0 } },
+  faultNote: sessionNote,
   // What the lock guarantees, what it doesn't, and situations that can occur.
   properties: ({ invariant, stepInvariant, reachable, deadlockFree, leadsTo }) => ({
     // Not guaranteed: a client learns later that its lease has expired.
@@ -318,8 +327,11 @@ export const etcdLock = defineProtocol({
     ),
 
     neverStarves: leadsTo(
-      'a client that asks for the lock gets it, or loses its session',
-      { whenever: (view) => isSeeking(view), eventually: (view) => !isSeeking(view) },
+      'a client that asks for the lock gets it, or loses its session, provided that the leases of crashed clients expire',
+      {
+        whenever: (view) => isSeeking(view),
+        eventually: (view) => !isSeeking(view) || awaitsExpiry(view),
+      },
       {
         harm: 'a client waits forever',
         source: 'etcd 2024, `client/v3/concurrency`, `mutex.go`',
@@ -328,19 +340,30 @@ export const etcdLock = defineProtocol({
     ),
 
     noticesExpiry: leadsTo(
-      'a client whose lease has expired eventually learns of it, whatever the others do',
+      'a client whose lease has expired eventually learns of it, whatever the others do, unless it crashes',
       {
         whenever: (view) => !isLive(view, view.process('client1').context.lease),
-        eventually: (view) => view.process('client1').matches('lost'),
+        eventually: (view) =>
+          !view.process('client1').alive || view.process('client1').matches('lost'),
       },
-      { harm: 'a client misses its expiry', source: 'etcd issue 19597' },
+      {
+        harm: 'a client misses its expiry',
+        source: 'etcd issue 19597',
+        fairness: [...defaultFairness, weak('resume')],
+      },
     ),
 
-    endsFree: deadlockFree('the protocol stops only when the lock is free and no client waits', {
-      ends: (view) =>
-        keysIn(view, lock).length === 0 &&
-        clientsIn(view).every((client) => client.matches('idle') || client.matches('lost')),
-    }),
+    endsFree: deadlockFree(
+      'the protocol stops only when the lock is free and no client waits, provided that the leases of crashed clients expire',
+      {
+        ends: (view) =>
+          awaitsExpiry(view) ||
+          (keysIn(view, lock).length === 0 &&
+            clientsIn(view).every(
+              (client) => !client.alive || client.matches('idle') || client.matches('lost'),
+            )),
+      },
+    ),
 
     canQueue: reachable(
       'a client holds the lock, and all others wait for a key to be deleted',
