@@ -87,8 +87,8 @@ type WatcherView = ReturnType<typeof watchersOf>[number];
 const watchersOf = (view: View) => view.all('watcher');
 
 /** Whether the server has received the latest watch request of a watcher. */
-const isOpen = (view: View, { id, context }: WatcherView) =>
-  view.process('server').context.watchers[id]?.watch === context.calls;
+const isOpen = (view: View, { id, alive, context }: WatcherView) =>
+  alive && view.process('server').context.watchers[id]?.watch === context.calls;
 
 /** The messages in flight for the current watch of a watcher. */
 const streamOf = (view: View, { id, context }: WatcherView) =>
@@ -216,27 +216,30 @@ export const properties = {
   ),
 
   neverGoesBack: stepInvariant(
-    'a watcher never returns to an older revision',
+    'a watcher never returns to an older revision while it runs',
     (before, after) => {
       const later = watchersOf(after);
       return watchersOf(before).every(
-        ({ context }, index) => context.last <= (later[index]?.context.last ?? 0),
+        ({ context }, index) =>
+          later[index]?.alive !== true || context.last <= later[index].context.last,
       );
     },
     { source: 'etcd 2024, "KV API guarantees"' },
   ),
 
   catchesUp: leadsTo(
-    'every watcher eventually has the last change',
+    'every watcher that is up eventually has the last change',
     {
       whenever: (view) => isWritten(view),
       eventually: (view) =>
-        watchersOf(view).every(({ context: { cache } }) => isSame(cache, keysOf(view))),
+        watchersOf(view).every(
+          ({ alive, context: { cache } }) => !alive || isSame(cache, keysOf(view)),
+        ),
     },
     {
       harm: 'a watcher never catches up',
       source,
-      fairness: [weak('deliver'), weak({ kind: 'stimulus', event: 'catchUp' })],
+      fairness: [weak('deliver'), weak('resume'), weak({ kind: 'stimulus', event: 'catchUp' })],
     },
   ),
 

@@ -6,6 +6,7 @@ import { serverOf, callGuards, nextCall, reads, unguarded } from '../etcd/reques
 import type { Calling } from '../etcd/requests.ts';
 import { server } from '../etcd/server.ts';
 import { withChange } from '../etcd/store.ts';
+import { connectionNote, hasRestarted } from '../zookeeper/faults.ts';
 import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 import { monitors, properties, watched } from './properties.ts';
@@ -135,8 +136,11 @@ const watcher = setup({
 }).createMachine({
   id: 'watcher',
   meta: { faultline: { mainPath: ['following.watching'] } },
-  context: ({ input: { server, under, disconnects } }) => {
-    return { server, under, disconnectsLeft: disconnects, calls: 0, cache: [], last: 0 };
+  context: ({ input }) => {
+    const { server, under, disconnects } = input;
+    // A restarted watcher has a new connection, so no old reply may match the number of a new call.
+    const calls = hasRestarted(input) ? 100 : 0;
+    return { server, under, disconnectsLeft: disconnects, calls, cache: [], last: 0 };
   },
   initial: 'listing',
   states: {
@@ -244,6 +248,10 @@ export const etcdWatch = defineProtocol({
   roles,
   // A connection delivers messages in order.
   network: { order: 'fifo' },
+  // The server stands for a cluster with a majority up, so it doesn't crash. After a second restart, a watcher would
+  // reuse the numbers of its calls.
+  faults: { crash: { roles: ['watcher'], max: 0, maxEach: 1 } },
+  faultNote: connectionNote,
   properties,
   monitors,
   expectations: ({ writes, disconnects, compactions, bookmarks }) => ({
