@@ -11,8 +11,15 @@ import {
 } from '#faultline';
 import type { ProcessId, Received, Sent, ValuesOf, ViewOf } from '#faultline';
 import { assign, enqueueActions, setup } from 'xstate';
+import { allowsAny, hasRestarted, losingSession, sessionNote } from '../zookeeper/faults.ts';
 import type * as api from '../zookeeper/messages.ts';
-import { connectAgain, serviceOf, type Client } from '../zookeeper/queue.ts';
+import {
+  connectAgain,
+  hasExpiredUnaware,
+  serviceOf,
+  sessionEndOf,
+  type Client,
+} from '../zookeeper/queue.ts';
 import { ensemble } from '../zookeeper/role.ts';
 import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
@@ -47,7 +54,7 @@ const writer = setup({
     events: {} as { type: 'change' } | Received<api.DataSet | api.Created>,
     emitted: {} as Sent<api.SetData | api.Delete | api.Create>,
   },
-  guards: { hasMore: ({ context }) => context.values.length > 0 },
+  guards: { hasMore: ({ context }) => context.values.length > 0 && !hasRestarted(context) },
   actions: {
     setData: enqueueActions(({ context: { service, session, paths, values }, enqueue }) => {
       for (const path of paths) {
@@ -222,6 +229,9 @@ const readerOfParts = alterChart(reader, {
   },
 });
 
+const crashable = losingSession(reader, sessionEndOf);
+const crashableOfParts = losingSession(readerOfParts, sessionEndOf);
+
 const parameters = {
   readers: integer({ min: 1, max: 4, says: 'how many readers' }),
   writes: integer({ min: 1, max: 5, default: 3, says: 'how often the configuration changes' }),
@@ -252,7 +262,7 @@ export const roles = ({ readers, writes, parts }: ValuesOf<typeof parameters>) =
       input: { service: 'service', session: 1, paths, values: others },
       stimuli: ['change'],
     }),
-    reader: role(parts === 1 ? reader : readerOfParts, {
+    reader: role(parts === 1 ? crashable : crashableOfParts, {
       count: readers,
       input: ({ index }) => ({ service: 'service', session: index + 2, paths }),
       awaits: { noPong: () => ['service'] },
@@ -310,8 +320,11 @@ export const zookeeperConfiguration = defineProtocol({
   // A connection delivers messages in order.
   network: { order: 'fifo' },
   faults: ({ partitions }) => ({
+    // The service stands for an ensemble with a majority up, so it doesn't crash.
+    crash: { roles: ['writer', 'reader'], max: 0 },
     ...(partitions > 0 && { partition: { max: partitions, shapes: [[['reader1'], ['service']]] } }),
   }),
+  faultNote: sessionNote,
   time: ({ accurate }) => ({ timeouts: accurate ? 'accurate' : 'nondeterministic' }),
   // What a reader can rely on, and situations that can occur.
   properties: ({ invariant, stepInvariant, reachable, leadsTo }) => ({
@@ -349,30 +362,33 @@ export const zookeeperConfiguration = defineProtocol({
     ),
 
     neverGoesBack: stepInvariant(
-      'a reader never returns to an older configuration',
+      'a reader never returns to an older configuration while it runs',
       (before, after) =>
-        readersOf(before).every(
-          ({ context }, index) => context.zxid <= (readersOf(after)[index]?.context.zxid ?? 0),
+        readersOf(after).every(
+          ({ alive, context }, index) =>
+            !alive || (readersOf(before)[index]?.context.zxid ?? 0) <= context.zxid,
         ),
       { source: 'Apache ZooKeeper 2022, "Programmer\'s Guide", "Consistency Guarantees"' },
     ),
 
     catchesUp: leadsTo(
-      'every reader eventually has the last change, unless its session ends',
+      'every reader eventually has the last change, unless it crashes or its session ends',
       {
         whenever: (view) => view.process('writer').context.values.length === 0,
         eventually: (view) =>
           readersOf(view).every(
             (reader) =>
+              !reader.alive ||
               reader.matches('expired') ||
+              hasExpiredUnaware(view, reader) ||
               (reader.matches({ connected: 'watching' }) && isFresh(view, reader)),
           ),
       },
       {
         harm: 'a reader never catches up',
         source: 'Hunt et al. 2010, §2.4, "Configuration Management"',
-        // Messages arrive, timers fire when they can, and partitions end.
-        fairness: [weak('deliver'), weak('timeout'), weak('heal')],
+        // Messages arrive, timers fire when they can, and pauses and partitions end.
+        fairness: [weak('deliver'), weak('timeout'), weak('resume'), weak('heal')],
       },
     ),
 
@@ -433,12 +449,21 @@ export const zookeeperConfiguration = defineProtocol({
         ),
     ),
   }),
-  expectations: ({ writes, accurate, partitions }) => ({
+  expectations: ({ writes, accurate }, allowed) => ({
     ...(writes === 1 && { canSkip: 'violated' }),
     // A reader that times out too early, again and again, never gets further.
     ...(!accurate && { catchesUp: 'violated' }),
     // No connection is lost.
-    ...(accurate && partitions === 0 && { canMissEvent: 'violated', canExpire: 'violated' }),
+    ...(accurate &&
+      !allowsAny(allowed, 'partition', 'pause', 'loss') && {
+        canMissEvent: 'violated',
+        canMissReady: 'violated',
+        canExpire: 'violated',
+      }),
+    // A reader learns that its session has ended only when it reconnects.
+    ...(accurate &&
+      allowed.faults.partition?.heal === false &&
+      !allowsAny(allowed, 'pause', 'loss') && { canExpire: 'violated' }),
   }),
   promises: [
     { properties: ['neverMixed', 'neverGoesBack', 'quiescentFresh'] },
