@@ -10,8 +10,9 @@ import {
 } from '#faultline';
 import type { Received, Sent, ValuesOf, ViewOf } from '#faultline';
 import { assign, setup } from 'xstate';
+import { allowsAny, hasRestarted, losingSession, sessionNote } from '../zookeeper/faults.ts';
 import type * as api from '../zookeeper/messages.ts';
-import { connectAgain, listIn, serviceOf, type Client } from '../zookeeper/queue.ts';
+import { connectAgain, listIn, serviceOf, sessionEndOf, type Client } from '../zookeeper/queue.ts';
 import { ensemble } from '../zookeeper/role.ts';
 import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
@@ -42,7 +43,7 @@ const provider = setup({
     emitted: {} as Sent<api.Create | api.GetChildren | api.Connect | api.Open>,
   },
   guards: {
-    mayReopen: ({ context }) => context.reopenings > 0,
+    mayReopen: ({ context }) => context.reopenings > 0 && !hasRestarted(context),
     isReady: ({ context }) => context.isReady,
     isListed: ({ context: { address } }, { paths }: api.Children) =>
       paths.some(({ name }) => name === address),
@@ -193,6 +194,8 @@ const consumer = setup({
   },
 });
 
+const crashable = losingSession(provider, sessionEndOf);
+
 const parameters = {
   providers: integer({ min: 1, max: 4, default: 2, says: 'how many instances' }),
   reopenings: integer({ min: 0, max: 2, default: 1, says: 'how many new sessions each may open' }),
@@ -220,7 +223,7 @@ export const roles = ({ providers, reopenings }: ValuesOf<typeof parameters>) =>
       // No client restores a watch on a missing node.
       remembersWatches: false,
     }),
-    provider: role(provider, {
+    provider: role(crashable, {
       count: providers,
       input: ({ id, index }) => {
         return { service: 'service', session: index + 2, address: id, reopenings };
@@ -239,8 +242,8 @@ export const roles = ({ providers, reopenings }: ValuesOf<typeof parameters>) =>
 
 type View = ViewOf<typeof roles>;
 
-/** Messages arrive, timers fire when they can, and partitions end. */
-const fair = [weak('deliver'), weak('timeout'), weak('heal')];
+/** Messages arrive, timers fire when they can, and pauses end. */
+const fair = [weak('deliver'), weak('timeout'), weak('resume')];
 
 const knows = (view: View, address: string) =>
   view.process('consumer').context.addresses.includes(address);
@@ -284,7 +287,7 @@ export const zookeeperDiscovery = defineProtocol({
   // A connection delivers messages in order.
   network: { order: 'fifo' },
   faults: ({ crashes, partitions }) => ({
-    ...(crashes > 0 && { crash: { roles: ['provider'], max: crashes } }),
+    crash: { roles: ['provider'], max: crashes },
     ...(partitions > 0 && {
       partition: {
         max: partitions,
@@ -295,6 +298,7 @@ export const zookeeperDiscovery = defineProtocol({
       },
     }),
   }),
+  faultNote: sessionNote,
   time: ({ accurate }) => ({ timeouts: accurate ? 'accurate' : 'nondeterministic' }),
   // What a consumer can rely on, and situations that can occur.
   properties: ({ invariant, stepInvariant, reachable, leadsTo }) => ({
@@ -313,11 +317,14 @@ export const zookeeperDiscovery = defineProtocol({
     ),
 
     listedIsReady: invariant(
-      'an instance that is up and has a node is ready',
+      'an instance that has a node is ready, unless it has crashed',
       (view) =>
         view
           .all('provider')
-          .filter(({ alive, context }) => alive && registered(view).includes(context.address))
+          .filter(
+            ({ alive, context }) =>
+              alive && !hasRestarted(context) && registered(view).includes(context.address),
+          )
           .every(({ context }) => context.isReady),
       { harm: 'an instance is listed too early' },
     ),
@@ -341,7 +348,7 @@ export const zookeeperDiscovery = defineProtocol({
     ),
 
     readyIsListed: leadsTo(
-      'an instance that is ready is eventually discovered, unless it crashes',
+      'an instance that is ready is eventually discovered, unless it crashes, provided that partitions heal',
       {
         whenever: (view) => view.process('provider1').context.isReady,
         eventually: (view) => isOutOfPlay(view) || knows(view, 'provider1'),
@@ -350,11 +357,12 @@ export const zookeeperDiscovery = defineProtocol({
         harm: 'an instance is never found',
         source: 'Hunt et al. 2010, §2.4, "Group Membership"',
         fairness: fair,
+        assumes: ['heal'],
       },
     ),
 
     deadIsDropped: leadsTo(
-      'an instance that has crashed is eventually removed from the list',
+      'an instance that has crashed is eventually removed from the list, provided that partitions heal',
       {
         whenever: (view) => !view.process('provider1').alive,
         eventually: (view) =>
@@ -364,6 +372,7 @@ export const zookeeperDiscovery = defineProtocol({
         harm: 'a dead instance is never removed',
         source: 'Hunt et al. 2010, §2.4, "Group Membership"',
         fairness: fair,
+        assumes: ['heal'],
       },
     ),
 
@@ -398,15 +407,23 @@ export const zookeeperDiscovery = defineProtocol({
         knows(view, 'provider1'),
     ),
   }),
-  expectations: ({ reopenings, accurate, crashes, partitions }) => ({
-    // A client that times out too early, again and again, never gets further.
-    ...(!accurate && { readyIsListed: 'violated' }),
-    ...(!accurate && crashes > 0 && { deadIsDropped: 'violated' }),
-    ...(crashes === 0 && { canKnowDead: 'violated' }),
-    ...((crashes === 0 || (accurate && partitions === 0)) && { canBeOld: 'violated' }),
-    ...(accurate && crashes === 0 && partitions === 0 && { canVanish: 'violated' }),
-    ...((reopenings === 0 || (accurate && partitions === 0)) && { canComeBack: 'violated' }),
-  }),
+  expectations: ({ reopenings, accurate }, allowed) => {
+    const { partition, total = Infinity } = allowed.faults;
+    const crashes = allowsAny(allowed, 'crash');
+    const disconnects = !accurate || allowsAny(allowed, 'partition', 'pause', 'loss');
+    const reconnects =
+      disconnects &&
+      (!accurate || partition?.heal !== false || allowsAny(allowed, 'pause', 'loss'));
+    return {
+      // A client that times out too early, again and again, never gets further.
+      ...(!accurate && { readyIsListed: 'violated' }),
+      ...(!accurate && crashes && { deadIsDropped: 'violated' }),
+      ...(!crashes && { canKnowDead: 'violated' }),
+      ...((!crashes || !disconnects || (accurate && total < 2)) && { canBeOld: 'violated' }),
+      ...(!crashes && !disconnects && { canVanish: 'violated' }),
+      ...((reopenings === 0 || !reconnects) && { canComeBack: 'violated' }),
+    };
+  },
   promises: [
     { asLongAs: 'clients stop timing out', properties: ['readyIsListed', 'deadIsDropped'] },
     { properties: ['settledAccurate', 'listedIsReady'] },
