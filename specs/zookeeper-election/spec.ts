@@ -11,6 +11,7 @@ import {
 } from '#faultline';
 import type { Received, Sent, ValuesOf, ViewOf } from '#faultline';
 import { assign, setup } from 'xstate';
+import { allowsAny, losingSession, sessionNote } from '../zookeeper/faults.ts';
 import type { Data, DataSet, GetData, Path, SetData } from '../zookeeper/messages.ts';
 import * as queue from '../zookeeper/queue.ts';
 import type { Client, QueueAnswer, Queued, QueueRequest } from '../zookeeper/queue.ts';
@@ -101,6 +102,8 @@ const candidate = setup({
   },
 });
 
+const crashable = losingSession(candidate, queue.sessionEndOf);
+
 const parameters = {
   candidates: integer({ min: 1, max: 4, default: 2, says: 'how many candidates' }),
   sessions: integer({
@@ -128,7 +131,7 @@ export const roles = ({ candidates, sessions }: ValuesOf<typeof parameters>) => 
       remembersWatches: false,
       nodes: [{ path: state, data: '0', czxid: 0, mzxid: 0, ephemeralOwner: null }],
     }),
-    candidate: role(candidate, {
+    candidate: role(crashable, {
       count: candidates,
       input: ({ id, index }) => ({
         service: 'service',
@@ -172,11 +175,12 @@ export const zookeeperElection = defineProtocol({
   // A connection delivers messages in order.
   network: { order: 'fifo' },
   faults: ({ crashes, partitions }) => ({
-    ...(crashes > 0 && { crash: { roles: ['candidate'], max: crashes } }),
+    crash: { roles: ['candidate'], max: crashes },
     ...(partitions > 0 && {
       partition: { max: partitions, shapes: [[['candidate1'], ['service']]] },
     }),
   }),
+  faultNote: sessionNote,
   time: ({ accurate }) => ({ timeouts: accurate ? 'accurate' : 'nondeterministic' }),
   // What an election guarantees, and situations that can occur.
   //
@@ -265,13 +269,14 @@ export const zookeeperElection = defineProtocol({
         eventually: (view) =>
           liveLeaders(view).length > 0 ||
           !view.process('candidate1').alive ||
-          !view.process('candidate1').hasTag('queued'),
+          !view.process('candidate1').hasTag('queued') ||
+          queue.hasExpiredUnaware(view, view.process('candidate1')),
       },
       {
         harm: 'no leader takes over',
         source: 'Apache ZooKeeper 2022, "Recipes", "Leader Election"',
-        // Messages arrive, timers fire when they can, and partitions end.
-        fairness: [weak('deliver'), weak('timeout'), weak('heal')],
+        // Messages arrive, timers fire when they can, and pauses and partitions end.
+        fairness: [weak('deliver'), weak('timeout'), weak('resume'), weak('heal')],
       },
     ),
 
@@ -294,13 +299,16 @@ export const zookeeperElection = defineProtocol({
       (view) => view.all('candidate').some(({ alive }) => !alive) && hasSecond(view),
     ),
   }),
-  expectations: ({ candidates, accurate, crashes, partitions }) => ({
+  expectations: ({ candidates, accurate, partitions }, allowed) => ({
     // A leader that is considered dead still believes that it leads.
-    ...(candidates > 1 && (!accurate || partitions > 0) && { oneLeader: 'violated' }),
+    ...(candidates > 1 &&
+      (!accurate || (partitions > 0 && allowsAny(allowed, 'partition'))) && {
+        oneLeader: 'violated',
+      }),
     // A candidate that times out too early, again and again, never gets further.
     ...(!accurate && { newLeader: 'violated' }),
     ...(candidates === 1 && { canResign: 'violated' }),
-    ...((candidates === 1 || crashes === 0) && { canFollowDead: 'violated' }),
+    ...((candidates === 1 || !allowsAny(allowed, 'crash')) && { canFollowDead: 'violated' }),
   }),
   promises: [
     { properties: ['oneLeaderInSessions', 'oneLeaderPerEpoch', 'epochsGrow'] },
