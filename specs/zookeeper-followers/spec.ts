@@ -10,6 +10,7 @@ import {
 } from '#faultline';
 import type { ProcessId, Received, Sent, ValuesOf, ViewOf } from '#faultline';
 import { assign, emit, setup } from 'xstate';
+import { hasRestarted, sessionNote } from '../zookeeper/faults.ts';
 import { looks, sentences } from './lab/looks.ts';
 import { monitors } from './monitors.ts';
 import { mutations } from './mutations.ts';
@@ -113,7 +114,13 @@ const client = setup({
   },
 }).createMachine({
   id: 'client',
-  context: ({ input }) => ({ ...input, zxid: 0, known: null }),
+  // The guarantees apply to one session, and a restarted client has lost its session.
+  context: ({ input }) => ({
+    ...input,
+    ...(hasRestarted(input) && { requests: 0, moves: 0 }),
+    zxid: 0,
+    known: null,
+  }),
   initial: 'idle',
   // The connection is lost, so it is unknown whether the request was executed.
   on: { move: { guard: 'mayMove', target: '.connecting', actions: ['countMove', 'advance'] } },
@@ -231,6 +238,9 @@ export const zookeeperFollowers = defineProtocol({
   roles,
   // All connections deliver messages in order.
   network: { order: 'fifo' },
+  // Servers don't crash, because elections and the recovery of a server are left out.
+  faults: { crash: { roles: ['client'], max: 0 } },
+  faultNote: sessionNote,
   // What an ensemble guarantees although its servers can lag behind, and situations that can occur. Monitors check what
   // clients see.
   properties: ({ invariant, stepInvariant, reachable, leadsTo }) => ({
@@ -271,7 +281,7 @@ export const zookeeperFollowers = defineProtocol({
       // A server with a deposed leader would have to find the new one first, which is left out.
       {
         harm: 'a client never gets a reply',
-        fairness: [weak('deliver')],
+        fairness: [weak('deliver'), weak('resume')],
         asked: ({ deposed }) => !deposed,
       },
     ),
