@@ -14,6 +14,7 @@ import type { ProcessId, Received, Sent, ValuesOf, ViewOf } from '#faultline';
 import { assign, setup } from 'xstate';
 import { areFenced, comesLate, resource } from '../redis-lock/fencing.ts';
 import type { Ack, Stale, Write } from '../redis-lock/fencing.ts';
+import { allowsAny, losingSession, sessionNote } from '../zookeeper/faults.ts';
 import * as queue from '../zookeeper/queue.ts';
 import type { Client, QueueAnswer, Queued, QueueRequest } from '../zookeeper/queue.ts';
 import { ensemble } from '../zookeeper/role.ts';
@@ -101,6 +102,8 @@ const client = setup({
   },
 });
 
+const crashable = losingSession(client, queue.sessionEndOf);
+
 const parameters = {
   clients: integer({ min: 1, max: 4, default: 2, says: 'how many clients' }),
   attempts: integer({ min: 1, max: 3, says: 'how often each client tries to acquire the lock' }),
@@ -123,7 +126,7 @@ export const roles = ({ clients, attempts }: ValuesOf<typeof parameters>) => {
       // No client restores a watch on a missing node.
       remembersWatches: false,
     }),
-    client: role(client, {
+    client: role(crashable, {
       count: clients,
       input: ({ id, index }) => ({
         service: 'service',
@@ -168,9 +171,10 @@ export const zookeeperLock = defineProtocol({
   // A connection delivers messages in order, and loses none while it lasts.
   network: { order: 'fifo' },
   faults: ({ crashes, partitions }) => ({
-    ...(crashes > 0 && { crash: { roles: ['client'], max: crashes } }),
+    crash: { roles: ['client'], max: crashes },
     ...(partitions > 0 && { partition: { max: partitions, shapes: [[['client1'], ['service']]] } }),
   }),
+  faultNote: sessionNote,
   time: ({ accurate }) => ({ timeouts: accurate ? 'accurate' : 'nondeterministic' }),
   // What the lock guarantees, and situations that can occur.
   //
@@ -236,15 +240,18 @@ export const zookeeperLock = defineProtocol({
       {
         whenever: (view) => view.process('client1').hasTag('queued'),
         eventually: (view) =>
-          !view.process('client1').alive || !view.process('client1').hasTag('queued'),
+          !view.process('client1').alive ||
+          !view.process('client1').hasTag('queued') ||
+          queue.hasExpiredUnaware(view, view.process('client1')),
       },
       {
         harm: 'a client waits forever',
         source: 'Hunt et al. 2010, §2.4',
-        // Messages arrive, timers fire when they can, partitions end, and locks are released.
+        // Messages arrive, timers fire when they can, pauses and partitions end, and locks are released.
         fairness: [
           weak('deliver'),
           weak('timeout'),
+          weak('resume'),
           weak('heal'),
           strong({ kind: 'stimulus', event: 'release' }),
         ],
@@ -290,15 +297,16 @@ export const zookeeperLock = defineProtocol({
     // Only if a client that is alive is considered dead.
     canComeLate: reachable(...comesLate),
   }),
-  expectations: ({ clients, attempts, accurate, crashes, partitions }) => {
-    const isNeverLate = accurate && crashes === 0 && partitions === 0;
+  expectations: ({ clients, attempts, accurate, partitions }, allowed) => {
+    const isNeverLate = accurate && !allowsAny(allowed, 'crash', 'pause', 'partition', 'loss');
+    const isCutOff = partitions > 0 && allowsAny(allowed, 'partition');
     return {
       // A client that is considered dead still believes that it holds the lock.
-      ...(clients > 1 && (!accurate || partitions > 0) && { mutualExclusion: 'violated' }),
+      ...(clients > 1 && (!accurate || isCutOff) && { mutualExclusion: 'violated' }),
       // A client that times out too early, again and again, never gets further.
       ...(!accurate && { neverStarves: 'violated' }),
       ...(clients * attempts === 1 && { canHoldInTurn: 'violated' }),
-      ...((clients === 1 || crashes === 0) && { canInherit: 'violated' }),
+      ...((clients === 1 || !allowsAny(allowed, 'crash')) && { canInherit: 'violated' }),
       ...(clients === 1 && { canMissPredecessor: 'violated' }),
       ...((clients === 1 || isNeverLate) && { canComeLate: 'violated' }),
     };
