@@ -1,4 +1,5 @@
 import {
+  alterChart,
   boolean,
   defineProtocol,
   integer,
@@ -17,6 +18,7 @@ import type { ProcessId, Received, Sent, ValuesOf, ViewOf } from '#faultline';
 import { assign, cancel, emit, enqueueActions, setup } from 'xstate';
 import { areFenced, comesLate, resource } from '../redis-lock/fencing.ts';
 import type { Ack, Stale, Write } from '../redis-lock/fencing.ts';
+import { allowsAny, losingSession, sessionNote } from '../zookeeper/faults.ts';
 import { alarmEffects, type Counted } from './alarms.ts';
 import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
@@ -238,6 +240,17 @@ export const candidate = setup({
   },
 });
 
+/**
+ * The same candidate, which stops after a restart. A real one would join as a new candidate on a new connection, so it
+ * couldn't mistake an old reply for the answer to a new request.
+ */
+const crashable = losingSession(
+  alterChart(candidate, {
+    states: { follower: { on: { restarted: 'stopped' } }, stopped: { type: 'final' } },
+  }),
+  () => ({ type: 'restarted' }),
+);
+
 /** The size of the model, its timing and its faults. */
 const parameters = {
   candidates: integer({ min: 1, max: 4, default: 2, says: 'how many candidates' }),
@@ -251,9 +264,15 @@ const parameters = {
 };
 
 /** The store that grants the lease, the candidates, and the resource that the lease protects. */
-export const roles = ({ candidates, terms, diligent, writes }: ValuesOf<typeof parameters>) => ({
+export const roles = ({
+  candidates,
+  terms,
+  diligent,
+  writes,
+  crashes,
+}: ValuesOf<typeof parameters>) => ({
   store: role(store),
-  candidate: role(candidate, {
+  candidate: role(crashes > 0 ? crashable : candidate, {
     count: candidates,
     input: { store: 'store', resource: 'resource', terms, diligent },
     stimuli: [
@@ -296,8 +315,20 @@ const fair = [
 
 /** Whether any candidate can still acquire the lease. */
 function canStand(view: View): boolean {
-  return view.all('candidate').some(({ alive, context }) => alive && context.termsLeft > 0);
+  return view
+    .all('candidate')
+    .some(({ alive, done, context }) => alive && !done && context.termsLeft > 0);
 }
+
+/** Whether a leader has lost its lease. It may still wait for the reply to its renewal. */
+const hasDeposed = (view: View) =>
+  view
+    .all('candidate')
+    .some(
+      (one) =>
+        one.matches({ follower: 'deposed' }) ||
+        (one.matches('late') && one.context.asked !== one.context.leased),
+    );
 
 /** Leader election with a lease: the candidate that holds it leads until it expires. */
 export const leaderLease = defineProtocol({
@@ -328,10 +359,11 @@ export const leaderLease = defineProtocol({
   network: { order: 'set' },
   // Clock drift needs clocks.
   faults: ({ timed, pauses, crashes, drifts }) => ({
-    ...(pauses > 0 && { pause: { roles: ['candidate'], max: pauses } }),
-    ...(crashes > 0 && { crash: { roles: ['candidate'], max: crashes } }),
+    pause: { roles: ['candidate'], max: pauses },
+    crash: { roles: ['candidate'], max: crashes },
     ...(timed && drifts > 0 && { drift: { ticks: 1, max: drifts } }),
   }),
+  faultNote: sessionNote,
   time: ({ timed, diligent }) =>
     timed
       ? { timeouts: 'timed', tick: 10, ...(diligent && { delayMax: 0 }) }
@@ -355,12 +387,10 @@ export const leaderLease = defineProtocol({
     ),
 
     // Holds only if leaders renew continuously and messages arrive instantly.
-    stability: invariant(
-      'a leader leads until it steps down',
-      (view) =>
-        view.all('candidate').every((candidate) => !candidate.matches({ follower: 'deposed' })),
-      { harm: 'a leader loses its lease', source: 'Burrows 2006, §2.1' },
-    ),
+    stability: invariant('a leader leads until it steps down', (view) => !hasDeposed(view), {
+      harm: 'a leader loses its lease',
+      source: 'Burrows 2006, §2.1',
+    }),
 
     newLeader: leadsTo(
       'if no candidate leads, one eventually does, as long as a candidate may still acquire the lease',
@@ -378,7 +408,9 @@ export const leaderLease = defineProtocol({
           view.process('store').context.owner === null &&
           view
             .all('candidate')
-            .every((candidate) => !candidate.alive || candidate.matches('follower')),
+            .every(
+              (candidate) => !candidate.alive || candidate.done || candidate.matches('follower'),
+            ),
       },
     ),
 
@@ -420,12 +452,24 @@ export const leaderLease = defineProtocol({
     ),
   }),
   monitors,
-  expectations: ({ candidates, terms, timed, diligent, writes, pauses, crashes, drifts }) => ({
-    ...(candidates > 1 && (!timed || pauses > 0) && { singleLeader: 'violated' }),
-    ...((!timed || !diligent || pauses > 0 || drifts > 0) && { stability: 'violated' }),
+  expectations: ({ candidates, terms, timed, diligent, writes, pauses, drifts }, allowed) => ({
+    ...(candidates > 1 &&
+      (!timed || (pauses > 0 && allowsAny(allowed, 'pause'))) && { singleLeader: 'violated' }),
+    ...((!timed || !diligent || (pauses + drifts > 0 && allowed.faults.total !== 0)) && {
+      stability: 'violated',
+    }),
     ...(candidates === 1 && { canLeadInTurn: 'violated' }),
-    ...((candidates === 1 || crashes === 0) && { canFollowDead: 'violated' }),
-    ...(timed && diligent && pauses === 0 && { canBeLate: 'violated', canComeLate: 'violated' }),
+    ...((candidates === 1 || !allowsAny(allowed, 'crash')) && { canFollowDead: 'violated' }),
+    ...(timed &&
+      diligent &&
+      !allowsAny(allowed, 'pause', 'partition') && {
+        canBeLate: 'violated',
+        canComeLate: 'violated',
+      }),
+    ...(timed &&
+      diligent &&
+      !allowsAny(allowed, 'pause') &&
+      allowed.faults.partition?.heal === false && { canComeLate: 'violated' }),
     // A write can only be late if another candidate leads afterwards.
     ...((candidates * terms === 1 || !writes) && { canComeLate: 'violated' }),
   }),
