@@ -243,7 +243,7 @@ export const etcdElection = defineProtocol({
   // again.
   network: { order: 'set' },
   // The server stands for a cluster with a majority up, so it doesn't crash.
-  faults: { crash: { roles: ['candidate'], max: 0 } },
+  faults: { crash: { roles: ['candidate'], max: 0, diskless: true } },
   faultNote: sessionNote,
   // What the election guarantees, what it doesn't, and situations that can occur.
   properties: ({ invariant, stepInvariant, reachable, deadlockFree, leadsTo }) => ({

@@ -295,7 +295,7 @@ export const etcdLock = defineProtocol({
   // again.
   network: { order: 'set' },
   // The server stands for a cluster with a majority up, so it doesn't crash.
-  faults: { crash: { roles: ['client'], max: 0 } },
+  faults: { crash: { roles: ['client'], max: 0, diskless: true } },
   faultNote: sessionNote,
   // What the lock guarantees, what it doesn't, and situations that can occur.
   properties: ({ invariant, stepInvariant, reachable, deadlockFree, leadsTo }) => ({

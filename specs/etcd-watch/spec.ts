@@ -250,7 +250,7 @@ export const etcdWatch = defineProtocol({
   network: { order: 'fifo' },
   // The server stands for a cluster with a majority up, so it doesn't crash. After a second restart, a watcher would
   // reuse the numbers of its calls.
-  faults: { crash: { roles: ['watcher'], max: 0, maxEach: 1 } },
+  faults: { crash: { roles: ['watcher'], max: 0, maxEach: 1, diskless: true } },
   faultNote: connectionNote,
   properties,
   monitors,

@@ -360,7 +360,7 @@ export const leaderLease = defineProtocol({
   // Clock drift needs clocks.
   faults: ({ timed, pauses, crashes, drifts }) => ({
     pause: { roles: ['candidate'], max: pauses },
-    crash: { roles: ['candidate'], max: crashes },
+    crash: { roles: ['candidate'], max: crashes, diskless: true },
     ...(timed && drifts > 0 && { drift: { ticks: 1, max: drifts } }),
   }),
   faultNote: sessionNote,

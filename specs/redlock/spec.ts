@@ -122,7 +122,13 @@ export const redlock = defineProtocol({
     ...(pauses > 0 && { pause: { roles: ['client'], max: pauses } }),
     ...(crashes > 0 && {
       // A delayed server keeps nothing on disk, so it has nothing to lose.
-      crash: { roles: ['node'], max: crashes, restart: true, amnesia: delayed ? 0 : amnesias },
+      crash: {
+        roles: ['node'],
+        max: crashes,
+        restart: true,
+        amnesia: delayed ? 0 : amnesias,
+        diskless: delayed,
+      },
     }),
     ...(drifts > 0 && { drift: { roles: ['node'], ticks: 1, max: drifts } }),
   }),

@@ -321,7 +321,7 @@ export const zookeeperConfiguration = defineProtocol({
   network: { order: 'fifo' },
   faults: ({ partitions }) => ({
     // The service stands for an ensemble with a majority up, so it doesn't crash.
-    crash: { roles: ['writer', 'reader'], max: 0 },
+    crash: { roles: ['writer', 'reader'], max: 0, diskless: true },
     ...(partitions > 0 && { partition: { max: partitions, shapes: [[['reader1'], ['service']]] } }),
   }),
   faultNote: sessionNote,

@@ -287,7 +287,7 @@ export const zookeeperDiscovery = defineProtocol({
   // A connection delivers messages in order.
   network: { order: 'fifo' },
   faults: ({ crashes, partitions }) => ({
-    crash: { roles: ['provider'], max: crashes },
+    crash: { roles: ['provider'], max: crashes, diskless: true },
     ...(partitions > 0 && {
       partition: {
         max: partitions,

@@ -175,7 +175,7 @@ export const zookeeperElection = defineProtocol({
   // A connection delivers messages in order.
   network: { order: 'fifo' },
   faults: ({ crashes, partitions }) => ({
-    crash: { roles: ['candidate'], max: crashes },
+    crash: { roles: ['candidate'], max: crashes, diskless: true },
     ...(partitions > 0 && {
       partition: { max: partitions, shapes: [[['candidate1'], ['service']]] },
     }),

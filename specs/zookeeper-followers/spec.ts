@@ -239,7 +239,7 @@ export const zookeeperFollowers = defineProtocol({
   // All connections deliver messages in order.
   network: { order: 'fifo' },
   // Servers don't crash, because elections and the recovery of a server are left out.
-  faults: { crash: { roles: ['client'], max: 0 } },
+  faults: { crash: { roles: ['client'], max: 0, diskless: true } },
   faultNote: sessionNote,
   // What an ensemble guarantees although its servers can lag behind, and situations that can occur. Monitors check what
   // clients see.

@@ -171,7 +171,7 @@ export const zookeeperLock = defineProtocol({
   // A connection delivers messages in order, and loses none while it lasts.
   network: { order: 'fifo' },
   faults: ({ crashes, partitions }) => ({
-    crash: { roles: ['client'], max: crashes },
+    crash: { roles: ['client'], max: crashes, diskless: true },
     ...(partitions > 0 && { partition: { max: partitions, shapes: [[['client1'], ['service']]] } }),
   }),
   faultNote: sessionNote,

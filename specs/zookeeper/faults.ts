@@ -1,5 +1,6 @@
 import { alterChart, type Faults, type Network } from '#faultline';
 import { enqueueActions, type AnyStateMachine, type ContextFrom, type EventObject } from 'xstate';
+import { isAllowed } from '../consensus/possible-faults.ts';
 
 /** The faults that a check allows. */
 interface Allowed {
@@ -35,7 +36,7 @@ export function allowsAny(
   ...kinds: readonly ('crash' | 'pause' | 'partition' | 'loss' | 'duplication' | 'reordering')[]
 ): boolean {
   const budgets = { ...network, ...faults };
-  return faults.total !== 0 && kinds.some((kind) => (budgets[kind]?.max ?? 0) !== 0);
+  return faults.total !== 0 && kinds.some((kind) => isAllowed(budgets[kind]));
 }
 
 /** The `faultNote` of a spec whose messages travel over TCP connections. */

@@ -198,7 +198,7 @@ export const zookeeper = defineProtocol({
   // A connection delivers messages in order. A session can end at any time.
   network: { order: 'fifo' },
   // The service stands for an ensemble with a majority up, so it doesn't crash.
-  faults: { crash: { roles: ['client'], max: 0 } },
+  faults: { crash: { roles: ['client'], max: 0, diskless: true } },
   faultNote: sessionNote,
   // What ZooKeeper guarantees to its clients, and situations that can occur.
   properties: ({ invariant, stepInvariant, reachable }) => ({

@@ -102,6 +102,12 @@ export function withoutIncluded(setting: Setting): NeededFaults {
     included.add('drop');
     faults.partition = { ...faults.partition, messages: 'held' };
   }
+  if (faults.crash?.diskless !== undefined) {
+    const { diskless, ...crash } = faults.crash;
+    const isIncluded = diskless && Boolean(crash.amnesia);
+    if (isIncluded) included.add('amnesia');
+    faults.crash = isIncluded ? { ...crash, amnesia: 0 } : crash;
+  }
   const drifts = limitOf(budgetOf(setting, 'drift')) > 0;
   if (drifts && isDriftChosen && time.timeouts === 'accurate') {
     throw new FaultlineError(
@@ -136,5 +142,6 @@ const includedTexts = {
   drop: 'The network already includes loss. Liveness assumes that messages are resent.',
   duplicate: 'The network already includes duplication: a message can arrive many times.',
   reorder: 'The network already includes reordering: messages arrive in any order.',
+  amnesia: 'A restart already includes amnesia: the processes that crash have no disk.',
   drift: 'The model already includes clock drift: timers can fire at any moment.',
 };

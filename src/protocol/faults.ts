@@ -67,6 +67,11 @@ export interface CrashFault extends Budget {
    * default: a process crashes only between steps.
    */
   readonly cutsBroadcast?: boolean;
+  /**
+   * Whether these processes have no disk, and know of a restart in another way, such as by their new connection. `amnesia` then
+   * adds nothing, and `input.recovered` is defined after it. False by default.
+   */
+  readonly diskless?: boolean;
 }
 
 /**
@@ -222,6 +227,7 @@ const crashKeys: Keys<CrashFault> = {
   restart: true,
   amnesia: true,
   cutsBroadcast: true,
+  diskless: true,
 };
 const partitionKeys: Keys<PartitionFault> = {
   ...scopeKeys,
@@ -413,6 +419,13 @@ export function canFail(
 export function limitOf(budget: Budget | undefined): number {
   if (budget === undefined) return 0;
   return budget.max === 'unbounded' ? Infinity : budget.max;
+}
+
+/** The faults without those that have the maximum 0, and so only declare a scope. */
+export function withoutUnused(faults: Faults): Faults {
+  return Object.fromEntries(
+    Object.entries(faults).filter(([, fault]) => (fault as Partial<Budget> | undefined)?.max !== 0),
+  );
 }
 
 /** Whether the states count the faults of a kind. Without any limit, there would be endless states. */

@@ -229,7 +229,7 @@ export function modelForRuns(protocol: Protocol, choices: ModelChoices = {}): Mo
     isDriftChosen: choices.faults?.drift !== undefined,
   });
   validateExpectations(declaredOf({ protocol, parameters, network, faults }), protocol.properties);
-  validateProcesses(processes, faults);
+  validateProcesses(processes, wanted.faults);
   validateFailures({ roles: Object.keys(roles), processes, network, faults, time });
   validateLimits({ processes, network, faults, time });
   return {

@@ -409,6 +409,9 @@ export function validateProcesses(processes: readonly DeclaredProcess[], { crash
       );
     }
     const restarts = crash?.restart === true && crash.max !== 0 && isInScope(crash, process);
+    if (crash?.diskless && isInScope(crash, process) && durable.length > 0) {
+      refuse(`faults.crash.diskless, but durable data at "${id}"`, 'leave diskless out.');
+    }
     const canHoldRecovered = (input: unknown) => input === undefined || isRecord(input);
     if (restarts && durable.length > 0 && !inputs.every(canHoldRecovered)) {
       throw new FaultlineError(

@@ -25,6 +25,8 @@ it.each([
     1,
     'already includes clock drift',
   ],
+  ['zookeeper-lock --size tiny --amnesia 1', 0, 'A restart already includes amnesia'],
+  ['etcd-watch --size tiny --crashes 1 --amnesia 1', 0, 'The spec allows no crash of server'],
   ['redis-lock --duplication 1 --only mutualExclusion', 0, 'Holds'],
   ['redlock --size alone --partitions 1 --partition-messages dropped --only givesBack', 0, 'Holds'],
 ])('check %s exits with %i, and says "%s"', async (command, exitCode, text) => {

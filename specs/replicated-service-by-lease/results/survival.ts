@@ -6,8 +6,9 @@ export const survival: Survival = {
   rows: {
     none: {
       breaks: [],
+      breaksLarger: ['singleLeader'],
       because:
-        '`singleLeader` holds only because these models have two replicas or one candidate. Otherwise, an old leader may not know that it was replaced.',
+        'With three replicas and two candidates, an old leader may not know that it was replaced.',
     },
     crash: {
       flags: '--replicas 3 --candidates 1 --crashes 1 --no-restart',

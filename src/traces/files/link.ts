@@ -3,6 +3,7 @@ import {
   allFaultKinds,
   budgetOf,
   faultKinds,
+  withoutUnused,
   type Budget,
   type FaultKind,
   type PartitionFault,
@@ -336,7 +337,12 @@ function makes(settings: Settings, model: Model): boolean {
 /** A text that is the same for models with the same choices. */
 export function choicesKey({ parameters, network, faults, time }: Model): string {
   // A default horizon follows from the rest.
-  return JSON.stringify([parameters, network, faults, { ...time, horizon: undefined }]);
+  return JSON.stringify([
+    parameters,
+    network,
+    withoutUnused(faults),
+    { ...time, horizon: undefined },
+  ]);
 }
 
 function countOf(record: object): number {

@@ -1,5 +1,6 @@
 import { FaultlineError } from '../../errors.ts';
 import { withProbedClocks, withProbedHorizon } from '../../engine/system/time/clock-probe.ts';
+import { withoutUnused } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import {
@@ -121,13 +122,7 @@ export function openLink(protocol: Protocol, link: Link): OpenedLink {
 
 /** The protocol before it declared which processes a fault would spare. A link that added the fault could hit any process. */
 function withoutSparing(protocol: Protocol): Protocol {
-  const faultsFor: Protocol['faultsFor'] = (parameters) =>
-    Object.fromEntries(
-      Object.entries(protocol.faultsFor(parameters)).filter(
-        ([, fault]) => (fault as { readonly max?: unknown } | undefined)?.max !== 0,
-      ),
-    );
-  return { ...protocol, faultsFor };
+  return { ...protocol, faultsFor: (parameters) => withoutUnused(protocol.faultsFor(parameters)) };
 }
 
 /** Opens a link with the present parameters and roles, or else with earlier ones. */
