@@ -122,7 +122,7 @@ const { createMachine, createStateConfig } = setup({
       | { type: 'chooseYes' }
       | { type: 'chooseNo' },
     emitted: {} as Sent<Yes | No | Ack | StateReport | Command>,
-    tags: {} as 'decided' | 'announced' | 'backup',
+    tags: {} as 'decided' | 'announced' | 'follower' | 'backup',
   },
   guards: {
     isAsked: ({ context }) => context.asker !== null,
@@ -195,6 +195,7 @@ const initial = createStateConfig({
  * because a message of theirs could still change its phase.
  */
 const following = createStateConfig({
+  tags: 'follower',
   initial: 'waiting',
   on: {
     commit: 'committed',

@@ -301,8 +301,8 @@ function violatedWithQuorums({
   const canBeUnreachable = partitions + freezes > 0;
   // A backup doesn't poll the sites that it has given up on, even if they are up.
   const canLackQuorum = 2 * crashes > participants || (asynchronous && crashes + participants > 2);
-  // An accurate timer never gives up on a process that has resumed.
-  const canWaitForever = partitions > 0 || (freezes > 0 && !asynchronous);
+  const canPauseQuorum = freezes > 0 && (asynchronous || 2 * (crashes + freezes) > participants);
+  const canWaitForever = partitions > 0 || (canPauseQuorum && crashes > 0 && !asynchronous);
   return {
     // A single participant is never a majority.
     ...(participants === 1 && { canAbortAfterYes: violated }),
@@ -313,7 +313,9 @@ function violatedWithQuorums({
       (canBeUnreachable || asynchronous || restarts > 0) && {
         abortedBesidePreCommitted: violated,
       }),
-    ...((canBeUnreachable || canLackQuorum) && { neverBlocks: violated }),
+    ...((partitions > 0 || canLackQuorum || canPauseQuorum) && {
+      neverBlocks: violated,
+    }),
     ...((canWaitForever || (canLackQuorum && (!recovers || participants > 1))) && {
       termination: violated,
     }),

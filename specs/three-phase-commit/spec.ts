@@ -42,7 +42,13 @@ const parameters = {
  * The processes, and for each timer the processes it waits for: it fires if none of them can answer any more. When
  * replies are counted, it waits for one participant at a time.
  */
-export const roles = ({ participants, variant, aborts, freezes }: ValuesOf<typeof parameters>) => {
+export const roles = ({
+  participants,
+  variant,
+  aborts,
+  freezes,
+  partitions,
+}: ValuesOf<typeof parameters>) => {
   const ids = processIds('participant', participants);
   const charts = {
     plain: { coordinator, participant },
@@ -61,9 +67,9 @@ export const roles = ({ participants, variant, aborts, freezes }: ValuesOf<typeo
             participant: participantByQuorum(participant, ids.length + 1),
           },
   }[variant];
-  // After a wrong timeout, a process may decide or take over while another still waits for it. The size `paused` keeps
-  // the timers with which its count was published.
-  const givesUp = variant !== 'quorum' || freezes === 0;
+  // After a wrong timeout, a process may decide or take over while another still waits for it. With quorums and a
+  // partition, some wait forever anyway, so the size `paused` does without these timeouts and keeps its count.
+  const givesUp = variant !== 'quorum' || freezes === 0 || partitions === 0;
   const movedOn = ['decided', 'backup'];
   return {
     coordinator: role(charts.coordinator, {
@@ -75,7 +81,8 @@ export const roles = ({ participants, variant, aborts, freezes }: ValuesOf<typeo
         ackTimeout: ({ context }) => context.missing.slice(0, 1),
       },
       suspectsPaused: true,
-      ...(givesUp && { givesUpOn: { voteTimeout: movedOn, ackTimeout: movedOn } }),
+      // A follower acknowledges at once, so a missing ack was lost.
+      ...(givesUp && { givesUpOn: { voteTimeout: movedOn, ackTimeout: [...movedOn, 'follower'] } }),
     }),
     participant: role(charts.participant, {
       count: participants,

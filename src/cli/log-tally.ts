@@ -1,4 +1,4 @@
-import type { Model } from '../protocol/model.ts';
+import { declaredOf, type Model } from '../protocol/model.ts';
 import type { ProcessId } from '../protocol/role.ts';
 import { counted, onOneLine } from '../report/text-layout.ts';
 import { isCheckedInLogs } from '../traces/logs/explain-event.ts';
@@ -17,7 +17,7 @@ export class LogTally {
 
   constructor(model: Model) {
     this.#model = model;
-    this.#declared = model.protocol.expectationsFor(model.parameters);
+    this.#declared = declaredOf(model);
   }
 
   /** Counts an event. */

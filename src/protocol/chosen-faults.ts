@@ -90,11 +90,7 @@ export function withoutIncluded(setting: Setting): NeededFaults {
   const includes = (kind: FaultKind) => isInherent(setting, kind) && !hasConnections;
   const included = new Set<keyof typeof includedTexts>();
   for (const kind of faultKindsOn('message').filter(includes)) {
-    requireKind(
-      faultKinds[kind].path,
-      budgetOf(setting, kind) ?? {},
-      `${networkKeyOf(kind)}: { max: 1 }`,
-    );
+    requireKeys(faultKinds[kind].path, budgetOf(setting, kind) ?? {}, faultKinds[kind].keys);
     if (budgetOf(setting, kind) !== undefined) included.add(kind);
     delete network[networkKeyOf(kind)];
   }

@@ -3,7 +3,9 @@ import { FaultlineError, type Keys } from '../errors.ts';
 import { memoize } from '../maps.ts';
 import {
   countedFaults,
+  isCounted,
   isInScope,
+  type FaultKind,
   type Faults,
   type Network,
   type PartitionFault,
@@ -33,8 +35,8 @@ import {
   validateRoles,
 } from './validation.ts';
 import { chosenFaults, withoutIncluded, type FaultChoices } from './chosen-faults.ts';
-import { whyRuledOut } from './premises.ts';
-import { validateSilentTags } from './silent-tags.ts';
+import { uncountedExcuses, whyRuledOut } from './premises.ts';
+import { misleadingFaults, validateSilentTags } from './silent-tags.ts';
 import { withoutClock } from './without-clock.ts';
 import type { ServerTraits } from './server.ts';
 import { strictPolicy, type ProcessPolicy } from './policy.ts';
@@ -62,7 +64,7 @@ export interface ProcessDeclaration {
   readonly awaits: Readonly<Record<string, AwaitedBy>>;
   /** Whether these timers treat a paused process as one that is down. */
   readonly suspectsPaused?: boolean;
-  /** The role's option. `silentTags` tells whether it applies. */
+  /** For these timers, the tags of a process that won't answer. */
   readonly givesUpOn?: Role['givesUpOn'];
   /** The stimuli and timers that are never fair and don't end a deadlock. Undefined if there are none. */
   readonly failures?: readonly string[];
@@ -106,6 +108,8 @@ export interface Model {
   readonly ruledOut?: readonly { readonly name: string; readonly why: string }[];
   /** A sentence about each chosen fault that the model includes anyway. Present only if there are some. */
   readonly included?: readonly string[];
+  /** The faults without a limit for which states record whether one has occurred. @internal */
+  readonly flagged?: readonly FaultKind[];
   readonly network: Network;
   readonly faults: Faults;
   readonly time: Time;
@@ -232,7 +236,7 @@ export function modelForRuns(protocol: Protocol, choices: ModelChoices = {}): Mo
   validateProcesses(processes, wanted.faults);
   validateFailures({ roles: Object.keys(roles), processes, network, faults, time });
   validateLimits({ processes, network, faults, time });
-  return {
+  return withFlags({
     protocol,
     parameters,
     size: choices.size,
@@ -250,7 +254,21 @@ export function modelForRuns(protocol: Protocol, choices: ModelChoices = {}): Mo
     network,
     faults,
     time,
-  };
+  });
+}
+
+/** The model whose states record the faults that these properties excuse, or that its timers depend on. @internal */
+export function withFlags(
+  { flagged: _, ...model }: Model,
+  properties: readonly object[] = Object.values(model.properties),
+): Model {
+  const givesUp =
+    model.time.timeouts === 'accurate' && model.processes.some((one) => one.givesUpOn);
+  const flagged = new Set([
+    ...properties.flatMap((property) => uncountedExcuses(model, property)),
+    ...(givesUp ? misleadingFaults(model).filter((kind) => !isCounted(model, kind)) : []),
+  ]);
+  return flagged.size === 0 ? model : { ...model, flagged: [...flagged] };
 }
 
 /**

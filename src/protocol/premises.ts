@@ -12,7 +12,7 @@ import {
   type FaultKind,
 } from './faults.ts';
 import type { ProcessId } from './role.ts';
-import type { View } from './view.ts';
+import type { FaultCounts, View } from './view.ts';
 
 /** The repairs that a model can forbid, each with its fault. A paused process can always resume. */
 const repairs = {
@@ -39,8 +39,8 @@ export interface Premises {
 /** The premise "unless there is a failure". */
 export interface UnlessFault {
   /**
-   * The faults after which the property requires nothing: `true` for every kind, or a list such as `['crash']`. The
-   * property is skipped if one of them has no limit, because states don't record such faults.
+   * The faults after which the property requires nothing: `true` for every kind, or a list such as `['crash']`. A fault
+   * that the model includes without a budget, such as reordering in an unordered network, excuses nothing.
    */
   readonly unlessFault?: boolean | readonly FaultKind[];
 }
@@ -52,7 +52,7 @@ export interface FaultModel extends AllowedFaults {
 
 /** Why the faults of a model rule out a property, in words that follow its name. Undefined if they don't. */
 export function whyRuledOut(
-  property: Premises & UnlessFault,
+  property: Premises,
   model: FaultModel & TimedFaults,
 ): string | undefined {
   const { needs = [], assumes = [] } = property;
@@ -60,15 +60,11 @@ export function whyRuledOut(
     .map((repair) => repairs[repair])
     .find(({ fault }) => mostOf(model, fault) > 0 && repairOf(model, fault) === undefined);
   if (unmet !== undefined) return `assumes that ${unmet.premise}, but here they don't`;
-  const unrecorded = excusingFaults(property).find((kind) => !isCounted(model, kind));
-  if (unrecorded !== undefined) {
-    return `excuses ${faultKinds[unrecorded].noun[1]}, which are only recorded if they have a limit`;
-  }
   const lacking = lackingOf(needs, model);
   return lacking && `needs ${lacking}, which the chosen faults rule out`;
 }
 
-/** The first need that a model doesn't meet, in words. A repair needs its fault, whether or not that is listed, too. */
+/** The first need that a model doesn't meet, in words. A repair needs its fault and amnesia a crash, whether or not that is listed, too. */
 function lackingOf(
   needs: NonNullable<Premises['needs']>,
   model: FaultModel & TimedFaults,
@@ -77,7 +73,8 @@ function lackingOf(
   let total = 0;
   for (const kind of allFaultKinds.filter((one) => !isInherent(model, one))) {
     const repair = needs.filter(isRepair).find((one) => repairs[one].fault === kind);
-    const count = Math.max(timesOf(kind), timesOf(repair ?? kind));
+    const implied = kind === 'crash' ? timesOf('amnesia') : 0;
+    const count = Math.max(timesOf(kind), timesOf(repair ?? kind), implied);
     const [one, many] = faultKinds[kind].noun;
     if (mostOf(model, kind) < count) return count === 1 ? `a ${one}` : `${count} ${many}`;
     if (repair !== undefined && repairOf(model, kind) === undefined) return repairs[repair].noun;
@@ -105,6 +102,14 @@ export function excusingFaults({ unlessFault = false }: UnlessFault): readonly F
   return unlessFault ? allFaultKinds : [];
 }
 
+/** The faults without a limit that excuse a property. States don't count them, but have to record whether one has occurred. */
+export function uncountedExcuses(model: AllowedFaults, property: object): readonly FaultKind[] {
+  return excusingFaults(property).filter((kind) => !isCounted(model, kind));
+}
+
+/** Where `view.faults` has what the state records, if it refuses to show the number of some faults. */
+export const recordedFaults = Symbol.for('faultline.recordedFaults');
+
 /** A condition that is also true once one of the faults has occurred. For a step, the state after it decides. */
 export function excused<Views extends View[]>(
   holds: (...views: Views) => boolean,
@@ -116,7 +121,8 @@ export function excused<Views extends View[]>(
     // A result that is no boolean is passed on, so that it is refused.
     const result: unknown = holds(...views);
     if (result !== false) return result as boolean;
-    const { faults } = views.at(-1)!;
+    const shown: FaultCounts & { readonly [recordedFaults]?: FaultCounts } = views.at(-1)!.faults;
+    const faults = shown[recordedFaults] ?? shown;
     return kinds.some((kind) => faults[faultKinds[kind].counter] > 0);
   };
 }

@@ -662,22 +662,32 @@ function requireWrapped(name: string, declared: unknown): void {
  * @param properties - Those of the monitors for the default parameters, which are the only ones that the protocol has.
  * @throws FaultlineError `FL107` for a monitor whose violations would go unreported.
  */
-function watchedBy(properties: object, monitors: Readonly<Record<string, Monitor>>) {
-  for (const [name, { chart }] of Object.entries(monitors)) {
-    const tags = tagsUnder(chart.root);
+function watchedBy(
+  properties: Readonly<Record<string, Premises & UnlessFault>>,
+  monitors: Readonly<Record<string, Monitor>>,
+) {
+  for (const [name, declared] of Object.entries(monitors)) {
+    const tags = tagsUnder(declared.chart.root);
     const needed = [
       ...(tags.has('violation') ? [name] : []),
       ...(tags.has('hot') ? [`${name}-hot`] : []),
     ];
-    const missing = needed.find((one) => !Object.hasOwn(properties, one));
+    const missing = needed.find(
+      (one) =>
+        !Object.hasOwn(properties, one) || premisesOf(properties[one]!) !== premisesOf(declared),
+    );
     if (missing === undefined) continue;
     throw new FaultlineError(
       'FL107',
-      `The monitor "${name}" would not be checked: with the default parameters, "monitors" doesn't define the property "${missing}".`,
-      'return the monitor for all parameters, with the same tags, and say when to check it in its last argument: { asked: (parameters) => … }.',
+      `The monitor "${name}" would not be checked: with the default parameters, "monitors" doesn't define the property "${missing}"${Object.hasOwn(properties, missing) ? ' with these premises' : ''}.`,
+      'return the monitor for all parameters, with the same tags and premises, and say when to check it in its last argument: { asked: (parameters) => … }.',
     );
   }
   return monitors;
+}
+
+function premisesOf({ needs, assumes, unlessFault }: Premises & UnlessFault): string {
+  return JSON.stringify([needs, assumes, unlessFault]);
 }
 
 interface TaggedNode {

@@ -231,7 +231,7 @@ export interface RoleOptions<
   readonly suspectsPaused?: boolean;
   /**
    * For timers in `awaits`: the tags of states in which an awaited process has moved on and won't answer, such as
-   * `{ voteTimeout: ['decided'] }`. If a fault such as a loss can mislead a running process, the timer also gives up on a
+   * `{ voteTimeout: ['decided'] }`. After a fault that can mislead a running process, such as a loss, the timer also gives up on a
    * process with such a tag, once no message between the two is in flight. Otherwise it would wait forever.
    */
   readonly givesUpOn?: Readonly<Record<string, readonly string[]>>;

@@ -6,22 +6,25 @@ import { tagsUnder } from './protocol.ts';
 import type { Role, RoleRecord } from './role.ts';
 
 /**
- * The tags of an awaited process by which an accurate timer knows that no answer will come. There are none if processes
- * only crash or are cut off for good, because no process then moves on while another can still wait for it.
+ * The tags of an awaited process by which an accurate timer knows that no answer will come. They count once one of the
+ * {@link misleadingFaults} has occurred: before that, a missing answer is a bug.
  *
  * @param timer - Its key in `awaits`.
  */
 export function silentTags(
-  model: FaultModel,
   { givesUpOn = {} }: Pick<Role, 'givesUpOn'>,
   timer: string,
 ): readonly string[] {
-  if (!Object.hasOwn(givesUpOn, timer)) return [];
+  return Object.hasOwn(givesUpOn, timer) ? givesUpOn[timer]! : [];
+}
+
+/** The faults of a model after which a process can move on while another still waits for it. A crash or a permanent cut can't cause that. */
+export function misleadingFaults(model: FaultModel): readonly FaultKind[] {
   const { heal, shapes = [] } = model.faults.partition ?? {};
-  const misleading: FaultKind[] = ['drop', 'amnesia', 'pause'];
+  const kinds: FaultKind[] = ['drop', 'amnesia', 'pause'];
   if (heal !== false || shapes.includes('oneWay') || shapes.includes('bridge'))
-    misleading.push('partition');
-  return misleading.some((kind) => mostOf(model, kind) > 0) ? givesUpOn[timer]! : [];
+    kinds.push('partition');
+  return kinds.filter((kind) => mostOf(model, kind) > 0);
 }
 
 /**

@@ -8,6 +8,7 @@ import { SharedVariables } from '../closures/shared-variables.ts';
 import { checkText } from '../exports/reports.ts';
 import { shortestTrap, trapLines } from '../report/text/check-text.ts';
 import { doubtLines } from '../report/text/doubts.ts';
+import { ruledOutTexts } from '../report/text/model-text.ts';
 import { climbedText, runsText } from '../report/text/growth-text.ts';
 import { plainPalette, sectionsText } from '../report/text-layout.ts';
 import { CheckDeadline } from './check-deadline.ts';
@@ -121,7 +122,7 @@ function tellBound(result: CheckResult): void {
 
 function warnOfDoubts(result: ExplainedCheck): void {
   const { model, properties, ending } = result;
-  const lines = doubtLines(result, textOptions);
+  const lines = [...ruledOutTexts(model), ...doubtLines(result, textOptions)];
   if (lines.length === 0) return;
   const trapped = shortestTrap(properties);
   const path = trapped === undefined ? [] : trapLines(trapped, { ...textOptions, isBrief: true });

@@ -9,6 +9,7 @@ import {
   type Model,
   type ModelChoices,
 } from '../protocol/model.ts';
+import { ruledOutTexts } from '../report/text/model-text.ts';
 import { hasTrait, showsWitness } from '../protocol/property-scopes.ts';
 import { isLiveness, type Property } from '../protocol/property.ts';
 import type { Protocol } from '../protocol/protocol.ts';
@@ -97,6 +98,7 @@ export async function expectNoViolation(
   requireLimits('expectNoViolation', { runs, stepsMax, faultWeight }, 1);
   await keepingGlobals(async () => {
     const model = modelForRuns(protocol, options);
+    for (const text of ruledOutTexts(model)) console.warn(text);
     if (needsLiveRuns(model)) reportLiveRuns(await runLive(model, options), options.save);
     else await runToLimit(withProbedHorizon(model), { runs, stepsMax, faultWeight }, options);
   });

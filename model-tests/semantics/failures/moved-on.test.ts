@@ -1,4 +1,12 @@
-import { check, checkSync, defineProtocol, modelOf, role, type CheckOptions } from '#faultline';
+import {
+  alterChart,
+  check,
+  checkSync,
+  defineProtocol,
+  modelOf,
+  role,
+  type CheckOptions,
+} from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { createMachine, emit } from 'xstate';
 import { threePhaseCommit } from '../../../specs/three-phase-commit/spec.ts';
@@ -26,14 +34,14 @@ const server = createMachine({
   },
 });
 
-const session = (givesUpOn: Readonly<Record<string, readonly string[]>>) =>
+const session = (givesUpOn: Readonly<Record<string, readonly string[]>>, chart = server) =>
   defineProtocol({
     id: 'session',
     time: { timeouts: 'accurate' },
     faults: { pause: { roles: ['client'], max: 1 } },
     roles: () => ({
       client: role(client, { stimuli: ['ask'], awaits: { 10: () => ['server'] }, givesUpOn }),
-      server: role(server, { awaits: { 20: () => ['client'] }, suspectsPaused: true }),
+      server: role(chart, { awaits: { 20: () => ['client'] }, suspectsPaused: true }),
     }),
     properties: ({ deadlockFree }) => ({
       ends: deadlockFree('the wait ends', {
@@ -48,6 +56,13 @@ describe('An accurate timer with givesUpOn', () => {
     expect(checkSync(session({ 10: ['closed'] })).verdict).toBe('holds');
   });
 
+  it('hides no missing answer in a run without faults', () => {
+    const forgetful = alterChart(server, {
+      states: { open: { on: { request: { target: 'closed', actions: [] } } } },
+    });
+    expect(checkSync(session({ 10: ['closed'] }, forgetful)).verdict).toBe('violated');
+  });
+
   it('rejects an unknown tag or timer', () => {
     expect(() => modelOf(session({ 10: ['close'] }))).toThrow('FL106');
     expect(() => modelOf(session({ 11: ['closed'] }))).toThrow('FL108');
@@ -56,6 +71,7 @@ describe('An accurate timer with givesUpOn', () => {
   it.each<CheckOptions>([
     { network: { loss: { max: 1 } } },
     { network: { order: 'fifo', loss: { max: 1 } } },
+    { network: { loss: { max: 'unbounded' } } },
     { faults: { pause: { max: 1 } } },
     { faults: { partition: { max: 1, mustHeal: true } } },
   ])(

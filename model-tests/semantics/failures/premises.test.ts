@@ -1,4 +1,5 @@
 import {
+  boolean,
   check,
   checkJson,
   checkSync,
@@ -9,11 +10,14 @@ import {
   role,
   type CheckOptions,
 } from '#faultline';
-import { describe, expect, it } from 'vitest';
+import { expectHolds, expectNoViolation } from 'faultline/testing';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createMachine, emit } from 'xstate';
 import { allFaultKinds, faultKinds, type FaultKind } from '../../../src/protocol/faults.ts';
 import type { Property } from '../../../src/protocol/property.ts';
 import type { View } from '../../../src/protocol/view.ts';
+import { countsOf } from '../../compared-with/published-models/counts.ts';
+import { naiveCounts } from '../../compared-with/published-models/naive-search.ts';
 
 const sender = createMachine({
   entry: [emit({ type: 'first', to: 'receiver' }), emit({ type: 'second', to: 'receiver' })],
@@ -91,9 +95,29 @@ describe('unlessFault', () => {
     expect(verdicts).toEqual(['holds', 'violated']);
   });
 
-  it('skips the property if states do not record the fault', () => {
-    const network = { loss: { max: 'unbounded' } } as const;
-    expect(outcomeOf(eventually('once', isServed, notes), { network })).toMatch(/^excuses dropped/);
+  it.each(allFaultKinds)('still checks a property if the fault %s has no limit', (kind) => {
+    // Endless copies would pile up in any other network, and so would the messages of a restarted sender.
+    const declared = { network: { order: 'set' } };
+    const options = JSON.parse(
+      JSON.stringify(withFault[kind]).replaceAll(/("max"|"amnesia"):1/g, '$1:"unbounded"'),
+    ) as CheckOptions;
+    const bug = invariant('never served', (view) => !isServed(view), notes);
+    expect(outcomeOf(bug, options, declared)).toBe('violated');
+    const protocol = protocolWith(eventually('once', isServed, notes), declared);
+    const result = checkSync(protocol, options);
+    expect(result.verdict).toBe('holds');
+    expect(countsOf(result)).toEqual(naiveCounts(protocol, options));
+  });
+
+  it("is refused if a monitor's depends on the parameters", () => {
+    const chart = createMachine({ tags: 'hot' });
+    const protocol = defineProtocol({
+      id: 'varying',
+      roles,
+      parameters: { strict: boolean() },
+      monitors: ({ strict }) => ({ service: monitor('served', chart, { unlessFault: !strict }) }),
+    });
+    expect(() => modelOf(protocol, { parameters: { strict: true } })).toThrow('FL107');
   });
 
   it('is refused where a possible fault would always satisfy it', () => {
@@ -114,6 +138,7 @@ describe('needs', () => {
     [['crash'], { crash: { max: 1, roles: [] } }, 'a crash'],
     [['crash', 'crash'], { crash: once }, '2 crashes'],
     [['crash', 'pause'], { crash: once, pause: once, total: 1 }, '2 faults'],
+    [['amnesia'], { crash: { max: 1, amnesia: 1 }, total: 1 }, '2 faults'],
     [['heal'], { partition: { max: 1, heal: false } }, 'a partition that heals'],
   ] as const)('skips a goal that needs %j under %j', (needs, faults, what) => {
     expect(outcomeOf(unreachable(needs), { faults })).toBe(
@@ -138,6 +163,13 @@ describe('needs', () => {
     expect(outcomeOf(unreachable(['crash']), {}, { expectations: { tested: 'violated' } })).toBe(
       'violated',
     );
+  });
+
+  it.each([expectHolds, expectNoViolation])('is not silent in a test: $name', async (helper) => {
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
+    onTestFinished(() => warn.mockRestore());
+    await helper(protocolWith(unreachable(['crash'])));
+    expect(warn.mock.calls.join()).toContain('Not checked: tested needs a crash');
   });
 
   it('gives no pass if every property is skipped', () => {

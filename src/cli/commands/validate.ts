@@ -1,5 +1,6 @@
 import { FaultlineError } from '../../errors.ts';
 import { modelOf, notAskedIn } from '../../protocol/model.ts';
+import { ruledOutTexts } from '../../report/text/model-text.ts';
 import { counted, onOneLine } from '../../report/text-layout.ts';
 import { VisitedParts } from '../../coverage/coverage-record.ts';
 import { LogFollower, type Unexplained } from '../../traces/logs/follow-log.ts';
@@ -40,7 +41,7 @@ export const validateCommand: CommandRun<ValidateInput> = async (typed) => {
   const unlogged = optionalKinds.filter((kind) => !kinds.has(kind));
   const coverage = coverageFile(given);
   const silent = model.processes.map(({ id }) => id).filter((id) => !processes.has(id));
-  const notes = unreadLines(leftOut, overview);
+  const notes = [...unreadLines(leftOut, overview), ...ruledOutTexts(model)];
   const follow = async (isExact: boolean) => {
     const visited = VisitedParts.ofLog(model);
     const follower = new LogFollower(model, {

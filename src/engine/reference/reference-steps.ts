@@ -1,4 +1,4 @@
-import { silentTags } from '../../protocol/silent-tags.ts';
+import { misleadingFaults, silentTags } from '../../protocol/silent-tags.ts';
 import {
   budgetOf,
   canFail,
@@ -334,6 +334,7 @@ export function spendBudget(
     all: model.faults.total ?? Infinity,
   };
   const used: Record<string, number> = { ...state.used };
+  if (model.flagged?.includes(fault) && !isCounted(model, fault)) used[fault] = 1;
   for (const [name, limit] of Object.entries(limits)) {
     if (limit === Infinity) continue;
     used[name] = (used[name] ?? 0) + 1;
@@ -731,11 +732,12 @@ function mayTimeOut(
     (other) => other !== id,
   );
   const isFinal = model.faults.partition?.heal === false;
-  const tags = silentTags(
-    model,
-    process.declaration,
-    awaitingName(process.declaration, timer.name)!,
+  const isMisled = misleadingFaults(model).some((kind) =>
+    Object.keys(state.used).some((name) => name.startsWith(kind)),
   );
+  const tags = isMisled
+    ? silentTags(process.declaration, awaitingName(process.declaration, timer.name)!)
+    : [];
   const canAnswer = (other: string): boolean => {
     const isDown = state.processes.some(
       ({ declaration, wake, paused }) =>

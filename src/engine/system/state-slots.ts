@@ -3,6 +3,7 @@ import {
   allFaultKinds,
   budgetOf,
   faultCounts,
+  isCounted,
   isInScope,
   limitOf,
   partitionsOf,
@@ -568,6 +569,8 @@ interface Counter {
   /** The index of the process to which the limit applies; undefined for all processes together. */
   readonly process: number | undefined;
   readonly max: number;
+  /** Present if the count stays at its maximum, instead of ruling out more faults. */
+  readonly saturates?: true;
 }
 
 /** The faults so far, as far as a limit depends on them. */
@@ -584,7 +587,8 @@ interface FaultRecord {
  * Numbers the values of the fault record: the faults used from each budget, and the active
  * partition.
  *
- * Faults without a budget are not counted, because a count would split otherwise equal states.
+ * Faults without a budget are not counted, because a count would split otherwise equal states. Those that
+ * the model has `flagged` count up to 1.
  */
 export class FaultBudgets {
   readonly #records = new Interner<string, FaultRecord>();
@@ -638,9 +642,11 @@ export class FaultBudgets {
    */
   after(use: FaultUse, process: number | undefined, value: number): number {
     const before = this.#records.valueOf(value);
-    const counts = before.counts.map((count, at) =>
-      isCountedBy(this.counters[at] as Counter, use, process) ? count + 1 : count,
-    );
+    const counts = before.counts.map((count, at) => {
+      const counter = this.counters[at] as Counter;
+      if (!isCountedBy(counter, use, process)) return count;
+      return counter.saturates ? Math.min(count + 1, counter.max) : count + 1;
+    });
     const isOver = counts.some((count, at) => count > (this.counters[at] as Counter).max);
     const step = use === 'crash' ? 1 : use === 'restart' ? -1 : 0;
     const down = this.#atOnce === Infinity ? 0 : before.down + step;
@@ -676,6 +682,8 @@ function countersOf(model: Model): readonly Counter[] {
     const budget = budgetOf(model, use);
     const max = Math.min(limitOf(budget), total ?? Infinity);
     if (budget === undefined || max === 0) return [];
+    if (model.flagged?.includes(use) && !isCounted(model, use))
+      return [{ use, process: undefined, max: 1, saturates: true }];
     const { maxEach } = budget;
     const each = [...model.processes.entries()].filter(
       ([, process]) => maxEach !== undefined && isInScope(budget, process),

@@ -1,5 +1,6 @@
 import { FaultlineError } from '../../errors.ts';
 import { allFaultKinds, faultKinds, isCounted } from '../../protocol/faults.ts';
+import { recordedFaults } from '../../protocol/premises.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { FaultCounts, MonitorView, ProcessView, View } from '../../protocol/view.ts';
 import { isProvedPure } from '../functions/side-effects.ts';
@@ -202,7 +203,10 @@ function countedFaults(model: Model, counts: FaultCounts): FaultCounts {
     };
     return [counter, { get: refuse, enumerable: false }] as const;
   });
-  return Object.defineProperties({ ...counts }, Object.fromEntries(refusals));
+  return Object.defineProperties(
+    { ...counts },
+    { ...Object.fromEntries(refusals), [recordedFaults]: { value: counts } },
+  );
 }
 
 /** The faults so far. Cheaper than creating a whole view. */

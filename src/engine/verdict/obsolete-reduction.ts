@@ -154,7 +154,9 @@ export class ObsoleteReduction {
 /** Whether a fault of an obsolete message would be counted. */
 function countsMessageFaults(model: Model): boolean {
   return faultKindsOn('message').some(
-    (kind) => limitOf(budgetOf(model, kind)) > 0 && isCounted(model, kind),
+    (kind) =>
+      limitOf(budgetOf(model, kind)) > 0 &&
+      (isCounted(model, kind) || model.flagged?.includes(kind)),
   );
 }
 

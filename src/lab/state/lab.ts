@@ -73,14 +73,11 @@ const firstStageOf = memoizeLast((lesson: Lesson): LessonPlace => ({ lesson, sta
  *
  * @param place - The stage of a lesson, by default the one that the reader is in.
  */
-export function alarmsAt(
-  { model: { protocol, parameters }, violated }: Step,
-  place = lessonPlace.value,
-): readonly string[] {
+export function alarmsAt({ model, violated }: Step, place = lessonPlace.value): readonly string[] {
   if (place === undefined) return violated;
   // Such a lesson is about what clocks can't tell, so it may run a mutation on purpose.
   if (place.lesson.diagram !== undefined) return [];
-  const expected = protocol.expectationsFor(parameters);
+  const expected = model.protocol.expectationsFor(model.parameters, model);
   return violationsOfStage(place, violated, (name) => expected[name] === 'violated');
 }
 

@@ -72,11 +72,16 @@ export function changedFaultTexts(model: Model): readonly string[] {
   return textsOf(model).filter((text) => !declared.includes(text));
 }
 
-/** What a reader must know about the faults of a model: those that add nothing or spare processes, and the spec's own note. */
-export function faultNotes(model: Model): readonly string[] {
+/** What a reader must know about the faults of a model: those that add nothing or spare processes, the spec's own note, and the skipped properties. */
+export function modelNotes(model: Model): readonly string[] {
   const { protocol, parameters, network, faults, included = [] } = model;
   const own = protocol.faultNoteFor?.(parameters, { network, faults });
-  return [...included, ...sparedTexts(model), ...(typeof own === 'string' ? [own] : [])];
+  return [
+    ...included,
+    ...sparedTexts(model),
+    ...(typeof own === 'string' ? [own] : []),
+    ...ruledOutTexts(model),
+  ];
 }
 
 /** An option that allows a fault keeps the declared scope, which the user may not know. */
@@ -92,10 +97,9 @@ function sparedTexts(model: Model): readonly string[] {
   });
 }
 
-/** The {@link faultNotes}, and why each property that the faults rule out isn't checked. */
-export function modelNotes(model: Model): readonly string[] {
-  const { ruledOut = [] } = model;
-  return [...faultNotes(model), ...ruledOut.map(({ name, why }) => `Not checked: ${name} ${why}.`)];
+/** Why each property that the faults rule out isn't checked. */
+export function ruledOutTexts({ ruledOut = [] }: Model): readonly string[] {
+  return ruledOut.map(({ name, why }) => `Not checked: ${name} ${why}.`);
 }
 
 /** The effect of each kind of fault on messages, as in "up to 2 may be lost". */

@@ -22,7 +22,7 @@ import {
   type Glyphs,
   type TextOptions,
 } from '../text-layout.ts';
-import { effectiveParametersText } from './model-text.ts';
+import { effectiveParametersText, ruledOutTexts } from './model-text.ts';
 import type { TraceExplanation } from '../../traces/simulation/explain-trace.ts';
 import { wordTrace } from './trace-text.ts';
 
@@ -44,6 +44,7 @@ export function wordMutants(result: MutateResult, options: Options): string {
   const { columns, palette, hasEntries = false } = options;
   const headline = wrap(onOneLine(headlineOf(result)), columns).map(palette.strong);
   const notes = [
+    ...ruledOutTexts(result.model),
     ...originalTexts(result),
     ...(hasEntries ? [] : idleTexts(result)),
     ...retryTexts(result.retries),

@@ -1,7 +1,7 @@
 import { FaultlineError } from '../../errors.ts';
 import { Successors } from '../../engine/explore/transition-system.ts';
 import { untimed } from '../../protocol/faults.ts';
-import { modelOf, type Model } from '../../protocol/model.ts';
+import { modelOf, withFlags, type Model } from '../../protocol/model.ts';
 import { legacyValues } from '../../protocol/parameters.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import type { Property } from '../../protocol/property.ts';
@@ -143,7 +143,13 @@ function modelFor(protocol: Protocol, file: TraceFile): Model {
   const roles = Object.keys(protocol.rolesFor(model.parameters));
   validateFailures({ roles, processes: model.processes, network, faults, time });
   const hasOwnClocks = file.start.now !== undefined && time.horizon === undefined;
-  return { ...model, network, faults, time, ...(hasOwnClocks && { clocks: {} }) };
+  const described = { ...model, network, faults, time, ...(hasOwnClocks && { clocks: {} }) };
+  // A cycle with a fault needn't return to its state if another property makes states record that fault.
+  const own = protocol.properties[file.property?.name ?? ''] ?? {};
+  return withFlags(
+    described,
+    file.cycleStart === undefined ? Object.values(protocol.properties) : [own],
+  );
 }
 
 function startOf(system: System, { initial, start }: TraceFile): Path {

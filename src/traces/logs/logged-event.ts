@@ -5,7 +5,8 @@ import {
   type CrashFault,
   type FaultKindOn,
 } from '../../protocol/faults.ts';
-import { modelOf, type Model, type ModelChoices } from '../../protocol/model.ts';
+import { modelOf, withFlags, type Model, type ModelChoices } from '../../protocol/model.ts';
+import { uncountedExcuses } from '../../protocol/premises.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import type { ProcessId } from '../../protocol/role.ts';
 import type { EventData } from '../../engine/system/action.ts';
@@ -81,11 +82,16 @@ export function modelForLogs(protocol: Protocol, choices: ModelChoices = {}): Mo
     faults: { ...choices.faults, ...(mayRestart && { crash }) },
   });
   const { total: _, ...chosen } = model.faults;
-  return {
+  const real: Model = {
     ...model,
     faults: { ...chosen, ...(chosen.crash && { crash: withoutLimits(chosen.crash) }) },
     time: { timeouts: 'nondeterministic' },
   };
+  // A log needn't show the fault that would excuse a violation.
+  const judged = Object.entries(model.properties).filter(
+    ([, one]) => uncountedExcuses(real, one).length === 0,
+  );
+  return withFlags({ ...real, properties: Object.fromEntries(judged) });
 }
 
 /** A budget without the limits for each process and for faults at the same time. */

@@ -1,5 +1,6 @@
 import { FaultlineError } from '../../../errors.ts';
-import { silentTags } from '../../../protocol/silent-tags.ts';
+import { faultKinds } from '../../../protocol/faults.ts';
+import { misleadingFaults, silentTags } from '../../../protocol/silent-tags.ts';
 import type { Timer } from '../../statechart/local-state.ts';
 import type { LocalStep } from '../../statechart/local-step.ts';
 import type { ProcessSteps } from '../process-steps.ts';
@@ -36,14 +37,25 @@ export function accurateTimeout(
   const suspected = suspects[state.timers.findIndex(({ id }) => id === timer.id)] ?? [];
   const awaited = awaitedBy(steps, waiting, timer);
   if (awaited.length === 0) return [];
-  const tags = silentTags(steps.stateSlots.model, table.declaration, name);
-  return awaited.reduce<readonly (readonly Effect[])[]>(
-    (before, other) =>
-      waitEndsIf(steps, waiting, other, { isSuspected: suspected.includes(other), tags }).flatMap(
-        (conditions) => before.map((effects) => [...effects, ...conditions]),
-      ),
-    [[]],
-  );
+  const endsIf = (tags: readonly string[], first: readonly Effect[]) =>
+    awaited.reduce<readonly (readonly Effect[])[]>(
+      (before, other) =>
+        waitEndsIf(steps, waiting, other, { isSuspected: suspected.includes(other), tags }).flatMap(
+          (conditions) => before.map((effects) => [...effects, ...conditions]),
+        ),
+      [first],
+    );
+  const { stateSlots } = steps;
+  const tags = silentTags(table.declaration, name);
+  const kinds = tags.length === 0 ? [] : misleadingFaults(stateSlots.model);
+  if (kinds.length === 0) return endsIf([], []);
+  const isMisled = (value: number) =>
+    kinds.some((kind) => stateSlots.faults.counts(value)[faultKinds[kind].counter] > 0);
+  const onlyIf = (is: boolean) =>
+    stateSlots.effect(`only misled ${is}`, stateSlots.environmentSlot, (value) =>
+      isMisled(value) === is ? value : disabled,
+    );
+  return [...endsIf([], [onlyIf(false)]), ...endsIf(tags, [onlyIf(true)])];
 }
 
 /**
