@@ -29,7 +29,11 @@ export const survival: Survival = {
     loss: missing,
     duplication: { breaks: [], because: 'The clock shows that a message was delivered before.' },
     reordering: { breaks: [], because: 'An early message waits in the buffer.' },
-    healedPartition: { breaks: [] },
+    healedPartition: {
+      breaks: [],
+      because:
+        'This partition only delays messages. If it drops them, see the row for a lost message.',
+    },
     lastingPartition: missing,
     drift: { inapplicable: 'Logical clocks count events, not time.' },
   },

@@ -17,7 +17,7 @@ export const survival: Survival = {
     cutBroadcast: {
       breaks: ['sagaAtomicity', 'finishes', 'exactlyOnceEffect'],
       because:
-        'A step, its record and its message must be one transaction. Without a transactional outbox, a crash divides them (Richardson 2018).',
+        'A step, its record and its message must be one transaction. Without a transactional outbox, a crash can keep one and lose the others (Richardson 2018).',
     },
     amnesia: {
       breaks: ['sagaAtomicity', 'finishes', 'exactlyOnceEffect', 'reverseOrder'],
@@ -32,7 +32,11 @@ export const survival: Survival = {
     },
     duplication: { breaks: [], because: 'Steps and compensations are idempotent.' },
     reordering: { breaks: [] },
-    healedPartition: { breaks: [] },
+    healedPartition: {
+      breaks: [],
+      because:
+        'This partition only delays messages. If it drops them, see the row for a lost message.',
+    },
     lastingPartition: { breaks: ['finishes'], because: 'The next service never gets its message.' },
     drift: { inapplicable: 'The spec has no timers.' },
   },

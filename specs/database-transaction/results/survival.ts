@@ -2,7 +2,7 @@ import type { Survival } from '../../../model-tests/support/survival.ts';
 
 /** What two-phase commit over replicated groups survives, according to Gray & Lamport 2006. */
 export const survival: Survival = {
-  flags: '--size tiny --leader-changes 0',
+  flags: '--size reading --leader-changes 0',
   rows: {
     none: { breaks: [] },
     crash: {
@@ -33,9 +33,12 @@ export const survival: Survival = {
         'stability',
         'refinesAtomicCommit',
         'strictSerializability',
+        'freshReads',
         'neverBlocksWithoutMajority',
       ],
-      because: 'A group that forgets its vote or its decision can decide differently.',
+      breaksLarger: ['voteStability'],
+      because:
+        'A group that forgets its vote or its decision can vote or decide differently, and a read can miss a committed write.',
     },
     pause: { breaks: [] },
     loss: {
@@ -50,6 +53,10 @@ export const survival: Survival = {
       because:
         'A shard that has voted yes and is cut off from the whole coordinator group keeps its lock.',
     },
-    drift: { breaks: [] },
+    drift: {
+      breaks: [],
+      because:
+        "This model uses locks, not timestamps. Spanner's timestamps do need a bound on the clock error (Corbett et al. 2012).",
+    },
   },
 };

@@ -35,7 +35,11 @@ export const survival: Survival = {
         'A late copy of a request creates the key again after the candidate has deleted it, and that key blocks the queue. etcd relies on TCP to prevent this.',
     },
     reordering: { breaks: [] },
-    healedPartition: { breaks: [] },
+    healedPartition: {
+      breaks: [],
+      because:
+        'This partition only delays messages. If it drops them, see the row for a lost message.',
+    },
     lastingPartition: {
       breaks: ['neverStarves', 'endsFree'],
       because: 'A candidate that is cut off waits for etcd forever.',

@@ -48,7 +48,11 @@ export const survival: Survival = {
       because:
         'The watcher applies an older change after a newer one. etcd relies on TCP to prevent this.',
     },
-    healedPartition: { breaks: [] },
+    healedPartition: {
+      breaks: [],
+      because:
+        'This partition only delays messages. If it drops them, see the row for a lost message.',
+    },
     lastingPartition: {
       breaks: ['catchesUp'],
       because: 'A watcher that is cut off keeps its old copy.',

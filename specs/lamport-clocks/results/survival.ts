@@ -35,19 +35,23 @@ export const survival: Survival = {
     loss: {
       breaks: ['inOrder', 'neverStuck', 'noStarvation'],
       because:
-        'A lost request is overtaken, and its sender waits forever: Lamport 1978 assumes that every message arrives. `mutex` holds because only acknowledgments count here.',
+        'A lost request is overtaken, and its sender waits forever: Lamport 1978 assumes that every message arrives. `mutex` holds only because this model waits for acknowledgments, while the paper accepts any later message.',
     },
     duplication: {
       breaks: [],
       because:
-        'A repeated acknowledgment is older than the next request, so rule 5 ignores it (Lamport 1978).',
+        'A repeated acknowledgment is older than the next request, so rule 5 ignores it (Lamport 1978). The copy arrives right after the original: a request that arrived again after its release would block the queue.',
     },
     reordering: {
       breaks: ['mutex', 'inOrder', 'boundedNetwork'],
       because:
         'An acknowledgment overtakes an earlier request, or a request overtakes a release. Lamport 1978 assumes that messages arrive in order.',
     },
-    healedPartition: { breaks: [] },
+    healedPartition: {
+      breaks: [],
+      because:
+        'This partition only delays messages. If it drops them, see the row for a lost message.',
+    },
     lastingPartition: {
       breaks: ['neverStuck', 'noStarvation'],
       because: 'A process needs an acknowledgment from every other one.',

@@ -6,7 +6,9 @@ export const survival: Survival = {
   rows: {
     none: {
       breaks: ['oneAtWork'],
-      because: 'A lock can expire while its holder is still working (Kleppmann 2016).',
+      breaksLarger: ['noDirtyRead'],
+      because:
+        'A lock can expire while its holder is still working (Kleppmann 2016). A second saga can then build on its unfinished work.',
     },
     crash: {
       breaks: ['finishes'],

@@ -11,13 +11,22 @@ export const survival: Survival = {
   flags: '--size tiny',
   rows: {
     none: { breaks: [] },
-    crash: { breaks: [], because: 'Two of three acceptors are a majority.' },
+    crash: {
+      breaks: [],
+      because:
+        "Two of three acceptors are a majority. If a proposer crashes, another one must start a higher ballot, which `termination` doesn't require.",
+    },
     restart: {
       breaks: [],
       because:
         'An acceptor stores its promise and its vote before it replies (Lamport 2001, §2.5).',
     },
-    cutBroadcast: { flags: '--proposers 1 --crashes 1 --restart --cut-broadcasts', breaks: [] },
+    cutBroadcast: {
+      flags: '--proposers 1 --crashes 1 --restart --cut-broadcasts',
+      breaks: [],
+      because:
+        'A half-sent broadcast is the same as lost messages. This row has only one proposer.',
+    },
     amnesia: {
       flags: '--crashes 1 --amnesias 1',
       breaks: ['learnsOnce', 'refinesConsensus', 'agreement', 'safeProposals'],

@@ -15,7 +15,10 @@ export const survival: Survival = {
     crash: givesUp,
     restart: { breaks: [] },
     cutBroadcast: repeats,
-    amnesia: { breaks: [] },
+    amnesia: {
+      breaks: [],
+      because: 'The ponger forgets which pings it has received, but keeps answering.',
+    },
     pause: { breaks: [] },
     loss: repeats,
     duplication: { breaks: [], because: 'A reply carries the number of its round.' },

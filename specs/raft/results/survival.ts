@@ -3,7 +3,7 @@ import type { Survival } from '../../../model-tests/support/survival.ts';
 const included = {
   breaks: [],
   because:
-    'The model always includes these faults: a message can arrive late, repeatedly or never, and a timeout can occur at any moment.',
+    'The model always includes these faults: a message can arrive late, repeatedly or never, and a timeout can occur at any moment. This row checks only safety: progress needs timely messages.',
 };
 
 const stored = {
@@ -52,7 +52,7 @@ export const survival: Survival = {
       flags: `${timed} --servers 2 --prevote --partitions 1 --must-heal`,
       breaks: [],
       because:
-        'Neither of two servers has a majority alone. Both recover when the partition heals.',
+        'This row has only two servers, so neither side has a majority. They elect a leader once the partition heals.',
     },
     lastingPartition: {
       flags: `${timed} --no-noop --prevote --partitions 1 --no-heal`,

@@ -13,7 +13,11 @@ export const survival: Survival = {
       because:
         'The key of a dead client expires. But the server is a single point of failure (Redis 2024), and so is the resource.',
     },
-    restart: { breaks: [], because: 'The server has its key on disk.' },
+    restart: {
+      breaks: [],
+      because:
+        "The server writes its key to disk before it replies (`appendfsync always`). With Redis's default settings, a crash can lose the key, like a lost disk.",
+    },
     cutBroadcast: {
       breaks: ['holderWrites', 'releaseFrees', 'progress'],
       because: 'The crash loses a request, and no client repeats one. The key still expires.',
@@ -34,10 +38,16 @@ export const survival: Survival = {
     },
     duplication: {
       breaks: [],
-      because: 'A repeated command has no further effect, and the holder ignores a second `ok`.',
+      breaksLarger: ['mutualExclusion'],
+      because:
+        'The holder ignores a second `ok`. But with `--extensions 2`, it can mistake an old reply for a new one, and hold the lock too long. Redis relies on TCP to prevent that.',
     },
     reordering: { breaks: [] },
-    healedPartition: { breaks: [] },
+    healedPartition: {
+      breaks: [],
+      because:
+        'This partition only delays messages. If it drops them, see the row for a lost message.',
+    },
     lastingPartition: {
       breaks: ['holderWrites', 'releaseFrees', 'progress'],
       because: 'Requests across the cut never arrive. The key still expires.',

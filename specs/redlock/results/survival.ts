@@ -1,5 +1,11 @@
 import type { Survival } from '../../../model-tests/support/survival.ts';
 
+const stored = {
+  breaks: [],
+  because:
+    "The server writes its key to disk before it replies (`appendfsync always`). With Redis's default settings, a crash can lose the key, like a lost disk.",
+};
+
 /** What Redlock survives, according to Redis 2024, Kleppmann 2016 and Sanfilippo 2016. */
 export const survival: Survival = {
   flags: '--size tiny',
@@ -7,8 +13,8 @@ export const survival: Survival = {
   rows: {
     none: { breaks: [] },
     crash: { breaks: [], because: 'Two of three servers are a majority (Redis 2024).' },
-    restart: { breaks: [], because: 'The server has its key on disk.' },
-    cutBroadcast: { breaks: [], because: 'The server has its key on disk.' },
+    restart: stored,
+    cutBroadcast: stored,
     amnesia: {
       breaks: ['mutualExclusion', 'exclusionInTime'],
       because:
@@ -17,13 +23,13 @@ export const survival: Survival = {
     pause: {
       breaks: ['mutualExclusion', 'servesLone'],
       because:
-        'The keys of a paused holder expire (Kleppmann 2016). A client that is paused earlier runs out of time, and notices it (Sanfilippo 2016).',
+        'The keys of a paused holder expire (Kleppmann 2016). A client that is paused while it acquires the lock notices that its time is over, and gives up (Sanfilippo 2016).',
     },
     loss: {
       breaks: [],
       because: 'The other two servers are a majority, and a key that is left behind expires.',
     },
-    duplication: { breaks: [], because: 'A client counts one reply of each server.' },
+    duplication: { breaks: [], because: 'A client counts only one reply from each server.' },
     reordering: { breaks: [] },
     healedPartition: {
       flags: '--partitions 1 --must-heal --margin 2',
@@ -40,7 +46,7 @@ export const survival: Survival = {
       title: 'clock drift, while a server is down',
       breaks: ['mutualExclusion'],
       because:
-        "A server's clock is fast by the whole margin, so its key expires early (Kleppmann 2016). With more drift (`--drift 1`), even the clock of the first holder shows time left.",
+        "A server's clock runs fast, so its key expires early, and it joins a second majority (Kleppmann 2016). With repeated clock errors (`--drift 1`), no server needs to be down.",
     },
   },
 };

@@ -6,7 +6,9 @@ export const survival: Survival = {
   rows: {
     none: {
       breaks: ['isolation'],
-      because: 'A saga gives up isolation by design (Garcia-Molina & Salem 1987).',
+      breaksLarger: ['noDirtyRead', 'noLostUpdate'],
+      because:
+        'A saga gives up isolation by design (Garcia-Molina & Salem 1987). A second saga (`--sagas 2`) can read or overwrite its unfinished work.',
     },
     crash: {
       breaks: [],

@@ -13,7 +13,7 @@ export const survival: Survival = {
       flags: '--crashes 1 --variant recovering --no-cut-broadcasts',
       breaks: [],
       because:
-        'A restarted process asks the others for the decision. The plain variant has no recovery.',
+        'A restarted process asks the others for the decision. The plain variant has no recovery. If all processes crash, even this variant can block.',
     },
     cutBroadcast: {
       flags: '--crashes 1 --variant recovering',
@@ -87,7 +87,7 @@ export const survival: Survival = {
         'abortValidity',
         'commits',
       ],
-      because: 'A timer that fires too early takes a running process for crashed.',
+      because: 'A timer fires too early, so a running process is mistaken for a crashed one.',
     },
   },
 };

@@ -13,7 +13,7 @@ export const survival: Survival = {
     restart: {
       breaks: ['neverBlocks'],
       because:
-        'Participants are blocked for as long as the coordinator is down. After its restart, all decide (`decides`).',
+        "Participants that have voted yes are blocked while the coordinator is down, and `neverBlocks` doesn't assume that it returns. If it does, all decide (`decides`).",
     },
     cutBroadcast: {
       breaks: ['neverBlocks'],
@@ -22,7 +22,7 @@ export const survival: Survival = {
     amnesia: {
       breaks: ['agreement', 'stability', 'refinesAtomicCommit', 'decides', 'neverBlocks'],
       because:
-        'The protocol relies on its logs. A process that forgets its vote or its decision can decide differently, or wait for a coordinator that is done.',
+        'The protocol relies on its logs. A process that forgets its vote or its decision can decide differently, or wait for a coordinator that has already finished.',
     },
     pause: {
       breaks: ['neverBlocks'],
@@ -38,7 +38,8 @@ export const survival: Survival = {
     reordering: { breaks: [] },
     healedPartition: {
       breaks: [],
-      because: 'Participants keep asking, and learn the decision when the partition heals.',
+      because:
+        'A participant that has voted yes and is cut off is blocked until the partition heals. `neverBlocks` holds only because it must heal.',
     },
     lastingPartition: {
       breaks: ['decides', 'neverBlocks'],

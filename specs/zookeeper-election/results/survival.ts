@@ -43,8 +43,11 @@ export const survival: Survival = {
     healedPartition: silent,
     lastingPartition: silent,
     drift: {
-      inapplicable:
-        'The model has no clocks. In the size `asynchronous`, a session can end at any moment.',
+      title: 'clock drift, or slow messages',
+      flags: '--size asynchronous --crashes 0',
+      breaks: ['oneLeader', 'newLeader'],
+      because:
+        'A session can end while its client still believes that it leads. A client that keeps timing out too early gets no further.',
     },
   },
 };

@@ -46,8 +46,11 @@ export const survival: Survival = {
         'A holder that is cut off loses its session before it notices. It then waits forever to reconnect, while the other clients go on.',
     },
     drift: {
-      inapplicable:
-        'The model has no clocks. In the size `asynchronous`, a session can end at any moment.',
+      title: 'clock drift, or slow messages',
+      flags: '--size asynchronous --crashes 0',
+      breaks: ['mutualExclusion', 'neverStarves'],
+      because:
+        'A session can end while its client still believes that it holds the lock. A client that keeps timing out too early gets no further.',
     },
   },
 };

@@ -75,7 +75,10 @@ export function checkSummary(result: ExplainedCheck, options: SummaryOptions): s
     return fitted((rows) => [...above, '', ...path(rows), '', ...below], linesAfter);
   }
   const others = result.properties.filter(
-    (property) => property.verdict === 'violated' && property !== worst,
+    (property) =>
+      property.verdict === 'violated' &&
+      property !== worst &&
+      !(showsWitness(property.kind) && property.expected === 'violated'),
   );
   const also = `Also violated: ${others.map(({ name }) => name).join(', ')} (--verbose shows how).`;
   const unbroken = doubtsOf(result, 'uncaught mutation')[0]?.property;
