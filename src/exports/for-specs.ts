@@ -4,7 +4,7 @@ export { FaultlineError } from '../errors.ts';
 export { boolean, choice, integer } from '../protocol/parameters.ts';
 export { nonceType, processIds, role } from '../protocol/role.ts';
 export { monitor } from '../protocol/protocol.ts';
-export { propertiesFor, strong, weak } from '../protocol/property.ts';
+export { defaultFairness, propertiesFor, strong, weak } from '../protocol/property.ts';
 export { withTag } from '../protocol/view.ts';
 export { defineProtocol } from '../protocol/protocol.ts';
 export { withAnswer, withCall } from '../protocol/history.ts';

@@ -94,6 +94,12 @@ export function runBoundOf({ members }: Portfolio): Member | undefined {
   return members.find(({ kind }) => kind.name === 'cheapest');
 }
 
+/** Whether the best result to expect is a bound that is too short to pass. */
+export function hasShortBound(portfolio: Portfolio): boolean {
+  const { bound } = runBoundOf(portfolio)?.standing.completed ?? {};
+  return needsBound(portfolio) && bound !== undefined && bound.max < leastBound(portfolio, bound);
+}
+
 /** Adds the doubts about a chosen bound. Nothing passes if the bound is too short for the waits that all portfolios have met. */
 export function unlessShortBound(portfolio: Portfolio, outcome: SearchOutcome): SearchOutcome {
   const { bound, reached } = runBoundOf(portfolio)?.standing.completed ?? {};

@@ -5,7 +5,7 @@
 import { isLiveness } from '../../protocol/property.ts';
 import { startExplicit } from '../searches/explicit.ts';
 import type { SearchKind } from './search-kinds.ts';
-import { choosesBound, mayShare, needsBound } from './chosen-bound.ts';
+import { choosesBound, hasShortBound, mayShare, needsBound } from './chosen-bound.ts';
 import { longWork, workAtEnd } from './shares.ts';
 import type { Portfolio } from './portfolio.ts';
 
@@ -85,6 +85,16 @@ export function isAwaited(portfolio: Portfolio): boolean {
   // Only a violation can stop it.
   if (factor === undefined) return mayEnd && first.work < longWork;
   return first.work < longWork || bytes * factor < (options.bytesMax ?? usualBytesMax);
+}
+
+/** Whether a mutation would end as `unknown` before the caller's limit on states. It declares a bug, so the search goes on to that limit. */
+export function mayFindMutation(portfolio: Portfolio): boolean {
+  const { first, model, evidence, error, check, options } = portfolio;
+  const isOpen =
+    model.mutation !== undefined && evidence.finalViolations.length === 0 && error === undefined;
+  const hasRoom =
+    first.search !== undefined && options.statesMax !== undefined && !check.settings.workMax;
+  return isOpen && hasRoom && hasShortBound(portfolio);
 }
 
 /** Whether something keeps growing, or the trend of its levels is far beyond the memory and no violation is known to stop it. */

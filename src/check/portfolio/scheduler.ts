@@ -25,6 +25,7 @@ import {
 import {
   isAsked,
   isAwaited,
+  mayFindMutation,
   isFavored,
   needsHelp,
   plainSearch,
@@ -165,7 +166,11 @@ export class Scheduler {
     portfolio.isShared ||= !this.stop && needsHelp(portfolio);
     portfolio.running.forEach(takeTraces);
     const verdicts = evidence.endingByVerdicts(portfolio);
-    if ((this.stop ?? verdicts) === undefined && endsAtBound(portfolio))
+    if (
+      (this.stop ?? verdicts) === undefined &&
+      endsAtBound(portfolio) &&
+      !mayFindMutation(portfolio)
+    )
       return closeAtBound(portfolio);
     const isSettled = (verdicts ?? portfolio.error) !== undefined || this.#isSpent(portfolio);
     if (this.stop ?? (isSettled && !isAwaited(portfolio)))

@@ -196,13 +196,16 @@ function searchText(searched: Searched): string {
       (name) => `${harmOf(model, name)}${isTradeOff(model, name) ? ' (a trade-off)' : ''}`,
     ),
   );
+  const ruledOut = (model.ruledOut ?? []).filter(
+    ({ name }) => !showsWitness(model.protocol.properties[name]!.kind),
+  );
   const found = [...harms].join('; ') || 'no violation';
   const undecided = open.length === 0 ? '' : ` Undecided: ${list.format(open)}.`;
   const bounded = properties.some(({ verdict }) => verdict === 'holds in bounds');
   const bounds = bounded ? ' Runs were followed only within the bounds of the model.' : '';
   return [
     `${capitalized(statesText(searched))}: ${found}.${undecided}${bounds}`,
-    ...modelNotes(model),
+    ...modelNotes({ ...model, ruledOut }),
   ].join(' ');
 }
 
