@@ -330,6 +330,8 @@ const hasDeposed = (view: View) =>
         (one.matches('late') && one.context.asked !== one.context.leased),
     );
 
+const isPermanent = (partition?: { readonly heal?: boolean }) => partition?.heal === false;
+
 /** Leader election with a lease: the candidate that holds it leads until it expires. */
 export const leaderLease = defineProtocol({
   id: 'leader-lease',
@@ -462,14 +464,10 @@ export const leaderLease = defineProtocol({
     ...((candidates === 1 || !allowsAny(allowed, 'crash')) && { canFollowDead: 'violated' }),
     ...(timed &&
       diligent &&
-      !allowsAny(allowed, 'pause', 'partition') && {
-        canBeLate: 'violated',
-        canComeLate: 'violated',
+      !allowsAny(allowed, 'pause') && {
+        ...(!allowsAny(allowed, 'partition') && { canBeLate: 'violated', canComeLate: 'violated' }),
+        ...(isPermanent(allowed.faults.partition) && { canComeLate: 'violated' }),
       }),
-    ...(timed &&
-      diligent &&
-      !allowsAny(allowed, 'pause') &&
-      allowed.faults.partition?.heal === false && { canComeLate: 'violated' }),
     // A write can only be late if another candidate leads afterwards.
     ...((candidates * terms === 1 || !writes) && { canComeLate: 'violated' }),
   }),

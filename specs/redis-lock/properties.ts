@@ -1,8 +1,13 @@
-import { propertiesFor, weak, withTag, type ViewOf } from '#faultline';
+import { propertiesFor, weak, withTag, type ProcessId, type ViewOf } from '#faultline';
 import { areFenced, comesLate } from './fencing.ts';
 import type { roles, Token } from './spec.ts';
 
 type View = ViewOf<typeof roles>;
+
+/** A view that accepts the `id` of any process. */
+export interface Reaching {
+  reaches(from: ProcessId, to: ProcessId): boolean;
+}
 
 const { invariant, stepInvariant, reachable, deadlockFree, leadsTo } =
   propertiesFor<typeof roles>();
@@ -87,16 +92,13 @@ export const properties = {
   // Without these two, a lock that is only ever freed by its time to live would be correct.
   sendsRelease: stepInvariant(
     'a holder that stops using the lock before its validity time is over releases it',
-    (before, after) =>
+    (before, after: View & Reaching) =>
       before.all('client').every((client, index) => {
         const next = after.all('client')[index];
         const stops = client.matches({ trying: { holding: 'resting' } }) && next?.matches('idle');
         if (stops !== true || client.ticksUntil('validity') === 0) return true;
         // A partition can drop the release at once.
-        return (
-          releases(after, client.context.token) > 0 ||
-          !after.reaches(client.id as `client${number}`, 'server')
-        );
+        return releases(after, client.context.token) > 0 || !after.reaches(client.id, 'server');
       }),
   ),
 

@@ -1,5 +1,6 @@
 import { propertiesFor, weak, withTag, type ProcessId, type ViewOf } from '#faultline';
 import { isMajority } from '../consensus/majority.ts';
+import type { Reaching } from '../redis-lock/properties.ts';
 import { isSame } from '../redis-lock/server.ts';
 import type { roles } from './spec.ts';
 
@@ -97,7 +98,7 @@ export const properties = {
 
   givesBack: stepInvariant(
     'a client that fails to acquire the lock, or releases it, unlocks every server that has its key',
-    (before, after) => {
+    (before, after: View & Reaching) => {
       const leaving = after
         .all('client')
         .filter(
@@ -107,9 +108,7 @@ export const properties = {
       return leaving.every(({ id, context: { token } }) => {
         // A partition can drop a release at once.
         const isLeftLocked = (node: Node) =>
-          isSame(node.context.key, token) &&
-          !isReleased(after, node) &&
-          after.reaches(id as `client${number}`, node.id as `node${number}`);
+          isSame(node.context.key, token) && !isReleased(after, node) && after.reaches(id, node.id);
         return after.count('node', isLeftLocked) === 0;
       });
     },

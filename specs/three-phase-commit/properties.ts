@@ -289,20 +289,9 @@ function violatedWithoutQuorums({
   };
 }
 
-function violatedWithQuorums({
-  participants,
-  crashes,
-  partitions,
-  freezes,
-  recovers,
-  asynchronous,
-}: Chosen) {
+function violatedWithQuorums(chosen: Chosen) {
+  const { participants, crashes, partitions, freezes, recovers, asynchronous } = chosen;
   const restarts = recovers ? crashes : 0;
-  const canBeUnreachable = partitions + freezes > 0;
-  // A backup doesn't poll the sites that it has given up on, even if they are up.
-  const canLackQuorum = 2 * crashes > participants || (asynchronous && crashes + participants > 2);
-  const canPauseQuorum = freezes > 0 && (asynchronous || 2 * (crashes + freezes) > participants);
-  const canWaitForever = partitions > 0 || (canPauseQuorum && crashes > 0 && !asynchronous);
   return {
     // A single participant is never a majority.
     ...(participants === 1 && { canAbortAfterYes: violated }),
@@ -310,12 +299,27 @@ function violatedWithQuorums({
     // A majority doesn't wait for the other sites.
     ...(participants > 1 && { committedBesideWaiting: violated }),
     ...(participants > 1 &&
-      (canBeUnreachable || asynchronous || restarts > 0) && {
+      (partitions + freezes + restarts > 0 || asynchronous) && {
         abortedBesidePreCommitted: violated,
       }),
-    ...((partitions > 0 || canLackQuorum || canPauseQuorum) && {
-      neverBlocks: violated,
-    }),
+    ...blockedWithQuorums(chosen),
+  };
+}
+
+function blockedWithQuorums({
+  participants,
+  crashes,
+  partitions,
+  freezes,
+  recovers,
+  asynchronous,
+}: Chosen) {
+  // A backup doesn't poll the sites that it has given up on, even if they are up.
+  const canLackQuorum = 2 * crashes > participants || (asynchronous && crashes + participants > 2);
+  const canPauseQuorum = freezes > 0 && (asynchronous || 2 * (crashes + freezes) > participants);
+  const canWaitForever = partitions > 0 || (canPauseQuorum && crashes > 0 && !asynchronous);
+  return {
+    ...((partitions > 0 || canLackQuorum || canPauseQuorum) && { neverBlocks: violated }),
     ...((canWaitForever || (canLackQuorum && (!recovers || participants > 1))) && {
       termination: violated,
     }),

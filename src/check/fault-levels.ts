@@ -1,7 +1,7 @@
 import { allFaultKinds, budgetOf, limitOf } from '../protocol/faults.ts';
 import { declaredOf, type Model } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
-import { type PropertyResult, type Verdict } from '../engine/verdict/verdict.ts';
+import type { PropertyResult, Verdict } from '../engine/verdict/verdict.ts';
 import { auditOutcome } from './audited.ts';
 import { modelToCheck } from './check-run.ts';
 import { searchAsChosen, type AsyncCheckOptions, type CheckResult } from './check.ts';

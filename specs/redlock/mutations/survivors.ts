@@ -27,4 +27,9 @@ export const survivors: readonly AllowedSurvivors[] = [
       'Only a second attempt reads the old counts. With --attempts 2 --clients 1, canHoldInTurn catches it.',
     mutants: ['client:releasing.entry:without-resetRound'],
   },
+  {
+    because:
+      "A restarted server that doesn't know its key refuses all clients for a whole time to live. That is a delayed restart, which is safe.",
+    mutants: ['node:durable.key:forgotten'],
+  },
 ];

@@ -10,7 +10,7 @@ import {
   type FaultKindOn,
   type Partition,
 } from '../../protocol/faults.ts';
-import { type Model, type ProcessDeclaration } from '../../protocol/model.ts';
+import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { emptyDisk, nonceType, restartInput } from '../../protocol/role.ts';
 import { vocabularyOf, type Vocabulary } from '../statechart/chart.ts';
 import { canonical, isSameData, jsonData, transportedCopy } from '../../protocol/plain-data.ts';
