@@ -108,6 +108,7 @@ const pinger = setup({
 /** A ponger. It replies to every ping, including duplicates. */
 const ponger = setup({
   types: {
+    // oxlint-disable-next-line typescript/no-unnecessary-type-assertion -- XState infers the input from it.
     input: {} as { readonly recovered?: { readonly last: number } } | undefined,
     context: {} as {
       /** The latest round it has received a ping for; 0 before the first. */
