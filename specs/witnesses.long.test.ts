@@ -22,7 +22,7 @@ describe('A witness', () => {
       const { id, sizes } = protocol;
       const possible = onlyPossibilities(protocol);
       const asked = new Set(
-        Object.keys(sizes).flatMap((size) => Object.keys(modelOf(possible, { size }).properties)),
+        Object.keys(sizes).flatMap((size) => Object.keys(modelOf(protocol, { size }).properties)),
       );
       return Object.keys(possible.properties)
         .filter((name) => !asked.has(name))

@@ -136,7 +136,7 @@ describe('faultline check --json', () => {
       notAsked: [],
       mutation: null,
       network: { order: 'set', delivery: 'keeps' },
-      faults: {},
+      faults: { crash: { roles: [], max: 0 } },
       time: { timeouts: 'nondeterministic' },
       verdict: 'holds',
       search: 'breadth-first',

@@ -289,7 +289,8 @@ describe('Two-phase commit', () => {
   it.each([
     { lost: 1, twice: 0, counts: [21_779, 110_987, 21] },
     { lost: 0, twice: 1, counts: [34_975, 178_450, 20] },
-    { lost: 'unbounded', twice: 'unbounded', counts: [109_867, 1_467_058, 16] },
+    // For `commits` and `settles`, these states also record whether each of the two faults has occurred.
+    { lost: 'unbounded', twice: 'unbounded', counts: [196_395, 2_586_810, 21] },
   ] as const)('satisfies its properties with $lost lost and $twice duplicated messages', (row) => {
     const network = { loss: { max: row.lost }, duplication: { max: row.twice } };
     const result = checkSync(twoPhaseCommit, { size: 'tiny', network });

@@ -117,7 +117,8 @@ export function openLink(protocol: Protocol, link: Link): OpenedLink {
   const { crash, pause, partition } = link.settings.budgets;
   if (opened.problems.length === 0 || (crash ?? pause ?? partition) === undefined) return opened;
   const earlier = openWithRoles(withoutSparing(protocol), link);
-  return earlier.problems.length === 0 ? earlier : opened;
+  const isLonger = tipOf(earlier.session).depth > tipOf(opened.session).depth;
+  return earlier.problems.length === 0 || isLonger ? earlier : opened;
 }
 
 /** The protocol before it declared which processes a fault would spare. A link that added the fault could hit any process. */
