@@ -19,18 +19,18 @@ describe('Waiting for a leader', () => {
   /** The verdicts on waiting shards with these crashes of leaders. */
   function waitingWith(crash: object) {
     const faults = { crash: { roles: ['coordinator', 'shard'], max: 1, ...crash } };
-    const { neverBlocks, canWaitForLeader } = verdictsOf(
+    const { neverBlocks, neverBlocksWithoutMajority, canWaitForLeader } = verdictsOf(
       checkSync(databaseTransaction, { size: 'tiny', faults }),
     );
-    return [neverBlocks, canWaitForLeader];
+    return [neverBlocks, neverBlocksWithoutMajority, canWaitForLeader];
   }
 
   it('ends when groups elect leaders', () => {
-    expect(waitingWith({ restart: true })).toEqual(['holds', 'holds']);
+    expect(waitingWith({ restart: true })).toEqual(['holds', 'violated', 'holds']);
   });
 
   it('lasts forever, as in two-phase commit, if a group is a single machine', () => {
-    expect(waitingWith({ restart: false })).toEqual(['violated', 'holds']);
+    expect(waitingWith({ restart: false })).toEqual([undefined, 'violated', 'holds']);
   });
 });
 

@@ -105,16 +105,16 @@ describe('A partition', () => {
 describe('A pause', () => {
   const parameters = { participants: 1, crashes: 0 };
 
-  it('leaves the coordinator waiting, and a second one splits the decision', () => {
+  it('splits the decision, but blocks no process', () => {
     const faults = { pause: { max: 1 } };
     const result = checkSync(threePhaseCommit, { parameters, faults, keepGoing: true });
     expect(verdictsOf(result)).toMatchObject({
-      agreement: 'holds',
+      agreement: 'violated',
       committedBesideWaiting: 'violated',
-      neverBlocks: 'violated',
+      neverBlocks: 'holds',
     });
-    // Three steps up to the vote, the pause, the abort, the resume, the vote arrives, a second pause, and the commit.
-    expect(agreementOf({ parameters, faults: { pause: { max: 2 } } })).toEqual(['violated', 9]);
+    // Three steps up to the vote, the pause, the abort, the resume, the vote arrives, the ignored preCommit, and the commit.
+    expect(agreementOf({ parameters, faults })).toEqual(['violated', 9]);
   });
 });
 
