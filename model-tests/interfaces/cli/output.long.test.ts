@@ -146,7 +146,7 @@ describe('a counterexample of 30 000 steps', slow, () => {
   const spec = 'model-tests/sample-specs/long-count.ts';
   const traces = join(folder, 'long');
   const trace = join(traces, 'long-count.aboveZero.json');
-  const omitted = '… 29 940 steps omitted; a saved trace contains them all';
+  const omitted = '     2  ══ 29 997 steps repeat, until counter has left=2';
 
   it('is saved in full, but printed in part', async () => {
     const words = ['check', spec, '--save', traces, '--format', 'svg'];
