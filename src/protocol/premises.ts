@@ -39,7 +39,7 @@ export interface Premises {
 /** The premise "unless there is a failure". */
 export interface UnlessFault {
   /**
-   * The faults after which the property requires nothing: `true` for every kind, or a list such as `['crash']`. A fault
+   * The faults that excuse a violation: `true` for every kind, or a list such as `['crash']`. A fault
    * that the model includes without a budget, such as reordering in an unordered network, excuses nothing.
    */
   readonly unlessFault?: boolean | readonly FaultKind[];
@@ -96,7 +96,7 @@ export function mostOf(model: FaultModel, kind: FaultKind): number {
   return Math.min(limitOf(budget), total, length * (budget?.maxEach ?? Infinity));
 }
 
-/** The kinds of faults after which a property requires nothing. */
+/** The kinds of faults that excuse a violation of a property. */
 export function excusingFaults({ unlessFault = false }: UnlessFault): readonly FaultKind[] {
   if (typeof unlessFault !== 'boolean') return unlessFault;
   return unlessFault ? allFaultKinds : [];
