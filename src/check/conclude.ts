@@ -101,8 +101,18 @@ function verdictOf(outcome: SearchOutcome, { ignored }: FindingOptions): Verdict
     ignored === 'error' &&
     outcome.measureCoverage().items.some(({ ignoredIn = [] }) => ignoredIn.length > 0);
   if (isIgnored) return 'violated';
+  if (ofProperties !== 'violated' && skipsMutation(model)) return 'unknown';
   // The protocol has properties, but none for these parameters.
   return properties.length === 0 && notAskedIn(model).length > 0 ? 'unknown' : ofProperties;
+}
+
+/** Whether the faults rule out the property that the model's mutation should violate. */
+function skipsMutation({
+  protocol,
+  mutation = '',
+  ruledOut = [],
+}: SearchOutcome['model']): boolean {
+  return ruledOut.some(({ name }) => name === protocol.mutations[mutation]?.violates);
 }
 
 /**

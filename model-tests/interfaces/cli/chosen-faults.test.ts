@@ -27,6 +27,11 @@ it.each([
   ],
   ['zookeeper-lock --size tiny --amnesia 1', 0, 'A restart already includes amnesia'],
   ['etcd-watch --size tiny --crashes 1 --amnesia 1', 0, 'The spec allows no crash of server'],
+  [
+    'two-phase-commit --mutation coordinator-not-asked --crashes 1 --no-restart --only decides,agreement',
+    3,
+    'Not checked: decides',
+  ],
   ['redis-lock --duplication 1 --only mutualExclusion', 0, 'Holds'],
   ['redlock --size alone --partitions 1 --partition-messages dropped --only givesBack', 0, 'Holds'],
 ])('check %s exits with %i, and says "%s"', async (command, exitCode, text) => {

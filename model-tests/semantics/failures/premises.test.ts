@@ -172,6 +172,14 @@ describe('needs', () => {
     expect(warn.mock.calls.join()).toContain('Not checked: tested needs a crash');
   });
 
+  it('gives no pass to a mutation whose property is skipped', () => {
+    const tested = invariant('false', () => false, { needs: ['crash'] });
+    const protocol = protocolWith(tested, {
+      mutations: { bug: { says: 'a bug', violates: 'tested' } },
+    });
+    expect(checkSync(protocol, { mutation: 'bug' }).verdict).toBe('unknown');
+  });
+
   it('gives no pass if every property is skipped', () => {
     const properties = { only: unreachable(['crash']) };
     expect(checkSync(defineProtocol({ id: 'empty', roles, properties })).verdict).toBe('unknown');
