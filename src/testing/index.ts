@@ -21,18 +21,18 @@ export {
   type ConformanceOptions,
   type PathsOptions,
   type ProcessPaths,
-} from './expect-conforms.ts';
-export { expectRunsConform, type RunsConformanceOptions } from './expect-runs-conform.ts';
-export { ConformanceError, type RunsConformance } from './compared-runs.ts';
+} from './conformance/expect-conforms.ts';
+export { expectRunsConform, type RunsConformanceOptions } from './conformance/expect-runs-conform.ts';
+export { ConformanceError, type RunsConformance } from './conformance/compared-runs.ts';
 export {
   liveActor,
   type Implementation,
   type ImplementedProcess,
   type TestedProcess,
-} from './implementation.ts';
-export type { ServiceAnswer } from './handlers.ts';
-export type { Cause, ExpectedStep as ProcessStep } from './local-steps.ts';
-export type { PathTest, StepTests, TestModelClass } from './test-model.ts';
+} from './conformance/implementation.ts';
+export type { ServiceAnswer } from './conformance/handlers.ts';
+export type { Cause, ExpectedStep as ProcessStep } from './conformance/local-steps.ts';
+export type { PathTest, StepTests, TestModelClass } from './conformance/test-model.ts';
 
 // Find races in your own code.
 export {

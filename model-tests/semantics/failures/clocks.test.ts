@@ -353,7 +353,7 @@ describe('A lease in a message', () => {
     const faults = { drift: { ticks: 1, processes: ['holder'] }, crash: { max: 1, restart: true } };
     await expectConforms(lease, { faults });
     await expectRunsConform(lease, { runs: 10, seed: 1 });
-    const { liveActor } = await import('../../../src/testing/implementation.ts');
+    const { liveActor } = await import('../../../src/testing/conformance/implementation.ts');
     const offByOne = rivalWith(({ context }) => Date.now() > context.until);
     const wrong = { role: 'rival', implementation: () => liveActor(offByOne) };
     await expect(expectConforms(lease, wrong)).rejects.toThrow('"holding"');

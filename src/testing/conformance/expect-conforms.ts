@@ -1,9 +1,9 @@
-import { requireKeys, type Keys } from '../errors.ts';
-import { choiceKeys, modelOf } from '../protocol/model.ts';
-import type { Protocol } from '../protocol/protocol.ts';
-import type { ProcessId } from '../protocol/role.ts';
-import { xstateTestModel } from '../engine/reference/live-chart.ts';
-import { testCoverage } from './coverage-file.ts';
+import { requireKeys, type Keys } from '../../errors.ts';
+import { choiceKeys, modelOf } from '../../protocol/model.ts';
+import type { Protocol } from '../../protocol/protocol.ts';
+import type { ProcessId } from '../../protocol/role.ts';
+import { xstateTestModel } from '../../engine/reference/live-chart.ts';
+import { testCoverage } from '../coverage-file.ts';
 import { coverSteps, repeatSteps, shortcuts } from './cover-steps.ts';
 import {
   DrivenProcess,
@@ -21,7 +21,7 @@ import {
   type LocalStepGraph,
   type StepsOptions,
 } from './local-steps.ts';
-import { withinTimeout } from './test-timeout.ts';
+import { withinTimeout } from '../test-timeout.ts';
 import { pathTests, type PathTest, type TestModelClass } from './test-model.ts';
 
 /** The paths on which a process is tested. */

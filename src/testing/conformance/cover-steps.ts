@@ -1,5 +1,5 @@
-import { strongComponents } from '../engine/explore/liveness/strong-components.ts';
-import { finish } from '../engine/explore/pausable.ts';
+import { strongComponents } from '../../engine/explore/liveness/strong-components.ts';
+import { finish } from '../../engine/explore/pausable.ts';
 
 /** An edge between two places, both given by number. */
 export interface GraphStep {

@@ -1,28 +1,28 @@
 import { setImmediate } from 'node:timers/promises';
-import { FaultlineError } from '../errors.ts';
-import type { Model } from '../protocol/model.ts';
-import { isLiveness } from '../protocol/property.ts';
-import type { ProcessId } from '../protocol/role.ts';
-import { nothingInside } from '../engine/explore/stored-checks.ts';
-import { partsOf } from '../engine/statechart/parts.ts';
-import { fullLabelOf } from '../engine/system/action.ts';
-import { SpecError, traceAlong, type Trace } from '../engine/verdict/trace.ts';
-import type { VisitedParts } from '../coverage/coverage-record.ts';
-import { plainPalette } from '../report/text-layout.ts';
-import { traceText } from '../exports/reports.ts';
-import { ChosenRuns, type FoundInRun } from '../check/walk/chosen-runs.ts';
+import { FaultlineError } from '../../errors.ts';
+import type { Model } from '../../protocol/model.ts';
+import { isLiveness } from '../../protocol/property.ts';
+import type { ProcessId } from '../../protocol/role.ts';
+import { nothingInside } from '../../engine/explore/stored-checks.ts';
+import { partsOf } from '../../engine/statechart/parts.ts';
+import { fullLabelOf } from '../../engine/system/action.ts';
+import { SpecError, traceAlong, type Trace } from '../../engine/verdict/trace.ts';
+import type { VisitedParts } from '../../coverage/coverage-record.ts';
+import { plainPalette } from '../../report/text-layout.ts';
+import { traceText } from '../../exports/reports.ts';
+import { ChosenRuns, type FoundInRun } from '../../check/walk/chosen-runs.ts';
 import { DrivenProcess, warnOfAnswers, warnOfTimers } from './implementation.ts';
 import {
   dropLargeRefinements,
   StepEnumerator,
   type ProtocolRun,
   type RunStep,
-} from '../check/walk/step-enumerator.ts';
-import { shrinkRun } from '../check/walk/shrink-run.ts';
-import { Swarm } from '../check/walk/swarm.ts';
+} from '../../check/walk/step-enumerator.ts';
+import { shrinkRun } from '../../check/walk/shrink-run.ts';
+import { Swarm } from '../../check/walk/swarm.ts';
 import { describeCrash, expectedStepOf, findCause, type ExpectedStep } from './local-steps.ts';
-import type { ProcessTable } from '../engine/system/process-table.ts';
-import type { LocalStep } from '../engine/statechart/local-step.ts';
+import type { ProcessTable } from '../../engine/system/process-table.ts';
+import type { LocalStep } from '../../engine/statechart/local-step.ts';
 
 /** What random runs have covered. They prove nothing about other runs. */
 export interface RunsConformance {

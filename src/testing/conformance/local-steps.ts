@@ -1,31 +1,31 @@
-import { getOrMake } from '../maps.ts';
-import { Successors } from '../engine/explore/transition-system.ts';
-import { unreachable } from '../errors.ts';
-import { isMessageFault } from '../protocol/faults.ts';
+import { getOrMake } from '../../maps.ts';
+import { Successors } from '../../engine/explore/transition-system.ts';
+import { unreachable } from '../../errors.ts';
+import { isMessageFault } from '../../protocol/faults.ts';
 import {
   modelOf,
   type Model,
   type ModelChoices,
   type ProcessDeclaration,
-} from '../protocol/model.ts';
-import type { Protocol } from '../protocol/protocol.ts';
-import { restartInput, type ProcessId } from '../protocol/role.ts';
-import type { ChartState } from '../engine/reference/live-chart.ts';
-import { canonical } from '../protocol/plain-data.ts';
-import type { Timer } from '../engine/statechart/local-state.ts';
-import type { LocalStep } from '../engine/statechart/local-step.ts';
-import type { Trigger } from '../engine/statechart/trigger.ts';
-import { fullLabelOf, type Action, type EventData } from '../engine/system/action.ts';
-import type { ProcessState } from '../engine/system/process-states.ts';
-import type { ProcessTable } from '../engine/system/process-table.ts';
-import type { System } from '../engine/system/system.ts';
-import type { SearchRun } from '../engine/verdict/search-run.ts';
-import { searchedRun } from '../traces/simulation/state-graph.ts';
-import type { VisitedParts } from '../coverage/coverage-record.ts';
-import { jsonKey } from '../engine/system/steps.ts';
-import { storedSlots } from '../engine/verdict/trace.ts';
-import { listIgnored } from '../check/walk/step-enumerator.ts';
-import { withProbedHorizon } from '../engine/system/time/clock-probe.ts';
+} from '../../protocol/model.ts';
+import type { Protocol } from '../../protocol/protocol.ts';
+import { restartInput, type ProcessId } from '../../protocol/role.ts';
+import type { ChartState } from '../../engine/reference/live-chart.ts';
+import { canonical } from '../../protocol/plain-data.ts';
+import type { Timer } from '../../engine/statechart/local-state.ts';
+import type { LocalStep } from '../../engine/statechart/local-step.ts';
+import type { Trigger } from '../../engine/statechart/trigger.ts';
+import { fullLabelOf, type Action, type EventData } from '../../engine/system/action.ts';
+import type { ProcessState } from '../../engine/system/process-states.ts';
+import type { ProcessTable } from '../../engine/system/process-table.ts';
+import type { System } from '../../engine/system/system.ts';
+import type { SearchRun } from '../../engine/verdict/search-run.ts';
+import { searchedRun } from '../../traces/simulation/state-graph.ts';
+import type { VisitedParts } from '../../coverage/coverage-record.ts';
+import { jsonKey } from '../../engine/system/steps.ts';
+import { storedSlots } from '../../engine/verdict/trace.ts';
+import { listIgnored } from '../../check/walk/step-enumerator.ts';
+import { withProbedHorizon } from '../../engine/system/time/clock-probe.ts';
 
 /** An XState chart. */
 export type Chart = ProcessDeclaration['chart'];

@@ -1,23 +1,23 @@
 import type { AsyncCommand } from 'fast-check';
-import { checkProperty, needed } from './check-property.ts';
-import { FaultlineError, requireKeys, type Keys } from '../errors.ts';
-import { modelOf, type Model } from '../protocol/model.ts';
-import type { Protocol } from '../protocol/protocol.ts';
-import { VisitedParts } from '../coverage/coverage-record.ts';
-import { requireLimits } from '../check/walk/walk.ts';
-import { counted } from '../report/text-layout.ts';
-import { testCoverage } from './coverage-file.ts';
-import { reportViolation, type RunsOptions, runsOptionKeys } from './expect-no-violation.ts';
+import { checkProperty, needed } from '../check-property.ts';
+import { FaultlineError, requireKeys, type Keys } from '../../errors.ts';
+import { modelOf, type Model } from '../../protocol/model.ts';
+import type { Protocol } from '../../protocol/protocol.ts';
+import { VisitedParts } from '../../coverage/coverage-record.ts';
+import { requireLimits } from '../../check/walk/walk.ts';
+import { counted } from '../../report/text-layout.ts';
+import { testCoverage } from '../coverage-file.ts';
+import { reportViolation, type RunsOptions, runsOptionKeys } from '../expect-no-violation.ts';
 import { requireRole, type Implement } from './implementation.ts';
 import type { Chart as AnyChart } from './local-steps.ts';
-import { withinTimeout } from './test-timeout.ts';
+import { withinTimeout } from '../test-timeout.ts';
 import {
   idleStepsMax,
   ConformanceRunner,
   type OpenRun,
   type RunsConformance,
 } from './compared-runs.ts';
-import { withProbedHorizon } from '../engine/system/time/clock-probe.ts';
+import { withProbedHorizon } from '../../engine/system/time/clock-probe.ts';
 
 /** The implementation to test, and the options for random runs. */
 export interface RunsConformanceOptions<Chart extends AnyChart = never> extends RunsOptions {

@@ -1,7 +1,7 @@
 import { expectTypeOf, test } from 'vitest';
 import { setup } from 'xstate';
-import type { Protocol } from '../protocol/protocol.ts';
-import { expectConforms, expectRunsConform, type Implementation } from './index.ts';
+import type { Protocol } from '../../protocol/protocol.ts';
+import { expectConforms, expectRunsConform, type Implementation } from '../index.ts';
 
 const counter = setup({ types: { context: {} as { readonly count: number } } }).createMachine({
   context: { count: 0 },

@@ -9,10 +9,10 @@ import {
   send,
   type Received,
   type Sent,
-} from '../index.ts';
+} from '../../index.ts';
 import { coverSteps, type GraphStep } from './cover-steps.ts';
 import { Handlers } from './handlers.ts';
-import { expectConforms, liveActor, processPaths, type Implementation } from './index.ts';
+import { expectConforms, liveActor, processPaths, type Implementation } from '../index.ts';
 
 /** A box that counts its coins, keeps the count through crashes, and asks to be emptied. */
 const box = setup({

@@ -1,4 +1,4 @@
-import { stateText } from '../engine/statechart/chart.ts';
+import { stateText } from '../../engine/statechart/chart.ts';
 import type { ExpectedStep } from './local-steps.ts';
 
 /** Tests one step: takes it in the tested system, and compares the result. */

@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { setImmediate } from 'node:timers/promises';
-import type { EventData } from '../engine/system/action.ts';
+import type { EventData } from '../../engine/system/action.ts';
 
 /** A message from another process, with its fields. */
 export type ServiceAnswer = EventData & Readonly<Record<string, unknown>>;

@@ -13,7 +13,7 @@ import {
   setup,
   spawnChild,
 } from 'xstate';
-import { defineProtocol, integer, role, send, type Received, type Sent } from '../index.ts';
+import { defineProtocol, integer, role, send, type Received, type Sent } from '../../index.ts';
 import {
   ConformanceError,
   expectConforms,
@@ -21,7 +21,7 @@ import {
   expectRunsConform,
   type Implementation,
   type RunsConformanceOptions,
-} from './index.ts';
+} from '../index.ts';
 
 /** A lamp that counts how often it was switched on, and goes out by itself. */
 const lamp = setup({

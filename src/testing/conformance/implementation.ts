@@ -1,16 +1,16 @@
-import { FaultlineError } from '../errors.ts';
-import type { Model } from '../protocol/model.ts';
-import { didYouMean } from '../protocol/nearest.ts';
-import { canonical } from '../protocol/plain-data.ts';
-import type { ContextOf, ProcessId, ReceivedEvent, StartInput } from '../protocol/role.ts';
-import { LiveChart, type Inspector } from '../engine/reference/live-chart.ts';
-import { liveEvent } from '../engine/statechart/stimuli.ts';
-import type { ProcessDeclaration } from '../protocol/model.ts';
-import { WritableCopies } from '../engine/statechart/repeated-step.ts';
-import { isTimerCalled, type EventData } from '../engine/system/action.ts';
+import { FaultlineError } from '../../errors.ts';
+import type { Model } from '../../protocol/model.ts';
+import { didYouMean } from '../../protocol/nearest.ts';
+import { canonical } from '../../protocol/plain-data.ts';
+import type { ContextOf, ProcessId, ReceivedEvent, StartInput } from '../../protocol/role.ts';
+import { LiveChart, type Inspector } from '../../engine/reference/live-chart.ts';
+import { liveEvent } from '../../engine/statechart/stimuli.ts';
+import type { ProcessDeclaration } from '../../protocol/model.ts';
+import { WritableCopies } from '../../engine/statechart/repeated-step.ts';
+import { isTimerCalled, type EventData } from '../../engine/system/action.ts';
 import { Handlers, type ServiceAnswer } from './handlers.ts';
 import type { Chart as AnyChart, ExpectedStep } from './local-steps.ts';
-import { stopDateAt } from '../protocol/clock-time.ts';
+import { stopDateAt } from '../../protocol/clock-time.ts';
 
 /**
  * An implementation of a role. Each function may be asynchronous. The type of the chart, such as `typeof participant`,
