@@ -8,7 +8,7 @@ import {
   takeTick,
 } from '../races/node-internals.ts';
 import { runAs } from './globals.ts';
-import type { ProgramInstance } from './program-instance.ts';
+import type { SandboxedCode } from './sandboxed-code.ts';
 import { realTimers } from './sandbox.ts';
 import { isDebugged } from './watchdog.ts';
 import { stepMaxMs } from './watchdog-state.ts';
@@ -29,12 +29,15 @@ export interface Pending {
  */
 type Phase = 'timers' | 'poll' | 'check';
 
-interface ProgramTimer {
+/** A timer that the program has started. */
+export interface ProgramTimer {
   readonly timer: NodeTimer;
   readonly fire: () => void;
   dueMs: number;
   /** The number of the phase in which it was last started. */
   startedIn: number;
+  /** The signal of `AbortSignal.timeout` that it aborts. The garbage collector would cancel the timer at a random moment. */
+  signal?: unknown;
 }
 
 /** More callbacks of `setImmediate` and `process.nextTick` in one step are an endless loop. */
@@ -48,12 +51,11 @@ export class EventLoop {
   isAsync = false;
   /** Whether the program may use `AsyncLocalStorage`. From Node 24 on, the sandbox can't tell. */
   usesStorage = !('_enable' in AsyncLocalStorage.prototype);
-  readonly #program: ProgramInstance;
+  readonly #program: SandboxedCode;
   /** The running timers, in the order in which they were started. */
   readonly #timers = new Set<ProgramTimer>();
   /** They stay parked, because `refresh` can start them again. */
   readonly #fired: NodeTimer[] = [];
-  readonly #retained: unknown[] = [];
   /** The ticks of the running callback. Undefined outside of {@link run}, where Node runs ticks at the right time. */
   #ticks: (() => void)[] | undefined;
   #immediates: { readonly run: () => void; readonly isCleared: () => boolean }[] = [];
@@ -67,7 +69,7 @@ export class EventLoop {
   #callbackCount = 0;
   #turn: NodeJS.Immediate | undefined;
 
-  constructor(program: ProgramInstance) {
+  constructor(program: SandboxedCode) {
     this.#program = program;
   }
 
@@ -159,10 +161,16 @@ export class EventLoop {
     this.#timers.add(own);
   }
 
-  /** Keeps a value from the garbage collector for as long as the program runs. */
-  retain(value: unknown): unknown {
-    this.#retained.push(value);
-    return value;
+  /** Notes that the newest timer is that of `AbortSignal.timeout`. Returns the signal. */
+  keepSignal(signal: unknown): unknown {
+    const own = this.timers.at(-1);
+    if (own !== undefined) own.signal = signal;
+    return signal;
+  }
+
+  /** The running timers, in the order in which they were started. */
+  get timers(): readonly ProgramTimer[] {
+    return [...this.#timers].filter(({ timer }) => timer.isSet);
   }
 
   /** The timer that can fire next: the one that is due first, unless Node would run the waiting immediates before it. */
@@ -178,15 +186,10 @@ export class EventLoop {
 
   /** The longest delay among the running timers. */
   delayMaxMs(): number {
-    return [...this.#timers].reduce(
-      (ms, { timer }) => Math.max(ms, timer.isSet ? timer.delayMs : 0),
-      0,
-    );
+    return this.timers.reduce((ms, { timer }) => Math.max(ms, timer.delayMs), 0);
   }
 
-  fireTimer(): void {
-    const own = this.nextTimer();
-    if (own === undefined) throw this.#program.differ('another process has cleared its timer');
+  fireTimer(own: ProgramTimer): void {
     const { timer, fire } = own;
     this.enterPhase('timers');
     if (!timer.repeats) {

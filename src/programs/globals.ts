@@ -8,31 +8,31 @@ import { performance as nodePerformance } from 'node:perf_hooks';
 import { types } from 'node:util';
 import zlib from 'node:zlib';
 import { controlDate, wrapInvisibly, type DateClock } from '../global-wrappers.ts';
-import type { ProgramInstance } from './program-instance.ts';
+import type { SandboxedCode } from './sandboxed-code.ts';
 
 /** The key under which a promise or another asynchronous resource keeps the program that has made it. */
 export const ownerKey = Symbol('program');
 
 /** A promise or another asynchronous resource. */
 export interface OwnedResource {
-  [ownerKey]?: ProgramInstance;
+  [ownerKey]?: SandboxedCode;
 }
 
 /** The number of open sandboxes. Without one, no program runs. */
 export const sandboxes = { count: 0 };
 
 /** Null inside code that belongs to no program, although a program has called it. */
-let entered: ProgramInstance | null | undefined;
+let entered: SandboxedCode | null | undefined;
 
 /** The program whose code runs now. Undefined for the test runner's code, even in the middle of a step. */
-export function runningProgram(): ProgramInstance | undefined {
+export function runningProgram(): SandboxedCode | undefined {
   if (sandboxes.count === 0 || entered === null) return undefined;
   const program = entered ?? (executionAsyncResource() as OwnedResource)[ownerKey];
   return program?.isStopped === false ? program : undefined;
 }
 
 /** Runs code, and later its promises and callbacks, as a program. With null, the code gets the real globals. */
-export function runAs<Result>(program: ProgramInstance | null, code: () => Result): Result {
+export function runAs<Result>(program: SandboxedCode | null, code: () => Result): Result {
   const outer = entered;
   entered = program;
   try {
@@ -52,7 +52,7 @@ export type Override = readonly [
   holder: object,
   name: string,
   virtual: (
-    program: ProgramInstance,
+    program: SandboxedCode,
     given: unknown[],
     real: (...given: unknown[]) => unknown,
     self: unknown,
@@ -212,13 +212,13 @@ export function overrideWork(
   ]);
 }
 
-function readHrtime(program: ProgramInstance, [since = [0, 0]]: unknown[]) {
+function readHrtime(program: SandboxedCode, [since = [0, 0]]: unknown[]) {
   const [seconds, nanos] = since as readonly [number, number];
   const passed = Math.round(program.readUptime() * 1e6) - seconds * 1e9 - nanos;
   return [Math.floor(passed / 1e9), passed % 1e9];
 }
 
-function fillRandomly({ random }: ProgramInstance, given: unknown[]) {
+function fillRandomly({ random }: SandboxedCode, given: unknown[]) {
   const [target, offset = 0, size = Infinity] = given as [Uint8Array | ArrayBuffer, ...number[]];
   const view = ArrayBuffer.isView(target) ? target : new Uint8Array(target);
   const unit = view.BYTES_PER_ELEMENT ?? 1;
@@ -228,16 +228,16 @@ function fillRandomly({ random }: ProgramInstance, given: unknown[]) {
   return target;
 }
 
-function drawBytes(program: ProgramInstance, [size]: unknown[]): Buffer {
+function drawBytes(program: SandboxedCode, [size]: unknown[]): Buffer {
   return fillRandomly(program, [Buffer.alloc(size as number)]) as Buffer;
 }
 
-function drawUuid(program: ProgramInstance): string {
+function drawUuid(program: SandboxedCode): string {
   const digits = drawBytes(program, [16]).toString('hex');
   return digits.replace(/^(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-a$4-');
 }
 
-function drawInteger({ random }: ProgramInstance, range: unknown[]): number {
+function drawInteger({ random }: SandboxedCode, range: unknown[]): number {
   const [min, max] = (range.length === 1 ? [0, ...range] : range) as [number, number];
   return min + Math.floor(random.fraction() * (max - min));
 }
@@ -245,7 +245,7 @@ function drawInteger({ random }: ProgramInstance, range: unknown[]): number {
 /** A random function of `crypto` that passes its result to the last argument, if that is a callback. */
 function drawingLater(
   name: string,
-  draw: (program: ProgramInstance, given: unknown[]) => unknown,
+  draw: (program: SandboxedCode, given: unknown[]) => unknown,
 ): Override {
   const virtual: Override[2] = (program, given) => {
     const callback = given.at(-1);

@@ -7,9 +7,8 @@ import { monitorRules } from '../protocol/observer.ts';
 import type { Invariant } from '../protocol/property.ts';
 import type { ProcessId } from '../protocol/role.ts';
 import { FreshModules } from './fresh-modules.ts';
-import type { Instance } from './instance.ts';
 import { LiveMonitor } from './live-monitor.ts';
-import { realTimers } from './sandbox.ts';
+import { Supervisor } from './sandboxed-code.ts';
 
 /** The name of the property that an uncaught error violates. No declared property can have it. */
 export const errorProperty = 'program.noUncaughtError';
@@ -18,29 +17,21 @@ export const errorProperty = 'program.noUncaughtError';
 const runsPerTable = 100;
 
 /** What all live runs of a model share. */
-export class LiveModel {
+export class LiveModel extends Supervisor {
   /** With the property {@link errorProperty}, if a program can violate it. */
   readonly model: Model;
   readonly ids: readonly ProcessId[];
   readonly partitions: readonly Partition[];
   readonly monitors: readonly LiveMonitor[];
   readonly modules: FreshModules;
-  /** The programs that haven't been stopped. A Set's outgrown tables would keep whole runs alive until a full garbage collection. */
-  running: readonly Instance[] = [];
   /** The error of a program that has acted outside of its steps. The current run throws it. */
   strayError: FaultlineError | undefined;
-  /** The functions with which its programs have started real work. */
-  readonly workLabels = new Set<string>();
-  /** The kinds of real work during which no other step could happen, each with a line that starts it, or else ''. */
-  readonly atomicWork = new Map<string, string>();
-  /** How many promises its programs have made, and the next one at which to look for an `import()`. */
-  readonly promises = { count: 0, nextSample: 0 };
-  #reject: (error: Error) => void = () => undefined;
   readonly #steppers = new Map<object, Stepper>();
   #runCount = 0;
 
   /** @throws FaultlineError `FL110` for a network or timeouts that only searches over charts have. */
   constructor(model: Model, modules = new FreshModules()) {
+    super();
     requireSupported(model);
     const { processes, properties, faults } = model;
     const mayThrow = processes.some(({ program }) => program?.throws === 'violation');
@@ -52,27 +43,6 @@ export class LiveModel {
     this.partitions = faults.partition?.max ? partitionsOf(faults.partition, processes) : [];
     this.monitors = model.monitors.map((declaration) => new LiveMonitor(declaration));
     this.modules = modules;
-  }
-
-  /** Awaits some runs, and stops their programs. If the watchdog ends a step, the promise of `work` never settles. */
-  async supervise<Result>(work: () => Promise<Result>): Promise<Result> {
-    try {
-      return await new Promise((resolve, reject) => {
-        this.#reject = reject;
-        // In a turn of its own, the work has no caller on its stack that the watchdog would end, too.
-        realTimers.setImmediate(() => void Promise.resolve().then(work).then(resolve, reject));
-      });
-    } finally {
-      for (const instance of this.running) instance.stop();
-    }
-  }
-
-  /** Makes {@link supervise} reject, but only after the running code has been ended: that discards all microtasks. */
-  abandon(error: Error, onEnded: () => void): void {
-    realTimers.setTimeout(() => {
-      onEnded();
-      this.#reject(error);
-    });
   }
 
   /** Computes the steps of a chart. */

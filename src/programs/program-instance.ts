@@ -21,8 +21,8 @@ import type {
 import type { LiveModel } from './live-model.ts';
 import { copyData, findMessageType } from './messages.ts';
 import { ProgramWork } from './real-work.ts';
+import type { SandboxedCode } from './sandboxed-code.ts';
 import { countOpenSteps } from './watchdog.ts';
-import { stepMaxMs } from './watchdog-state.ts';
 
 /** All that the steps of a program may depend on, besides their inputs. */
 export interface ProgramSetup {
@@ -31,7 +31,6 @@ export interface ProgramSetup {
   readonly disk: Disk;
   /** Differs for each start in a run. */
   readonly seed: number;
-  /** Whether immediates and the results of real work get steps of their own. If not, the step that causes them runs them. */
   readonly isInterleaved: boolean;
   /** How far its `Date` is ahead of its clock. */
   readonly dateOffsetMs: number;
@@ -62,7 +61,7 @@ const handlerKeys: Keys<ProgramHandlers> = {
 };
 
 /** The user's code, from a start of its process to the next crash. It must run inside `inSandbox`. */
-export class ProgramInstance implements Instance {
+export class ProgramInstance implements Instance, SandboxedCode {
   readonly setup: ProgramSetup;
   readonly id: string;
   readonly mayLog: boolean;
@@ -70,13 +69,11 @@ export class ProgramInstance implements Instance {
   readonly loop = new EventLoop(this);
   readonly work = new ProgramWork(this);
   readonly datagrams: Datagrams;
-  /** They run when it stops. */
   readonly cleanups: (() => unknown)[] = [];
   readonly log: LoggedStep[] = [];
   clockMs = 0;
   hasReadClock = false;
   isStopped = false;
-  /** Why the runs can't go on. The program may have caught this error, so it is thrown again after the step. */
   error: FaultlineError | undefined;
   #handlers: ProgramHandlers | undefined;
   #input: InstanceInput = { kind: 'start' };
@@ -131,8 +128,11 @@ export class ProgramInstance implements Instance {
       }
       case 'deliver':
         return this.#receive(input.from, input.packet);
-      case 'timeout':
-        return this.loop.fireTimer();
+      case 'timeout': {
+        const timer = this.loop.nextTimer();
+        if (timer === undefined) throw this.differ('another process has cleared its timer');
+        return this.loop.fireTimer(timer);
+      }
       case 'stimulus':
         return this.#handlers!.stimuli![input.event.type]!(input.event.n as number);
       case 'answer':
@@ -202,7 +202,7 @@ export class ProgramInstance implements Instance {
     if (this.error !== undefined) throw this.error;
     // Messages wait for an asynchronous start anyway.
     if (this.#handlers === undefined) this.work.forgetAtomic();
-    this.work.endStep();
+    this.work.endStep((site) => listUserFrames(site, this.setup.live));
     const next = this.loop.nextTimer();
     const delayMs = Math.trunc(next?.timer.delayMs ?? 0);
     const pending = this.#listPending();
@@ -252,12 +252,10 @@ export class ProgramInstance implements Instance {
     return this.#handlers?.connected !== undefined;
   }
 
-  /** Whether an uncaught error or an error of the test has ended it. */
   get hasFailed(): boolean {
     return this.#thrown !== undefined || this.error !== undefined;
   }
 
-  /** Whether an asynchronous start waits for something that no step will bring, such as an `import()`. */
   isLoading(): boolean {
     if (this.#handlers !== undefined || this.#thrown !== undefined) return false;
     const awaited = this.#listPending().length + this.#requests.size + this.datagrams.sockets.size;
@@ -372,7 +370,6 @@ export class ProgramInstance implements Instance {
     this.#thrown ??= { error, isRejection };
   }
 
-  /** What `Date.now()` gives. */
   readDate(): number {
     this.hasReadClock = true;
     this.#clockReads += 1;
@@ -381,7 +378,6 @@ export class ProgramInstance implements Instance {
     throw this.stall('it keeps reading the clock');
   }
 
-  /** The milliseconds since this start. */
   readUptime(): number {
     this.readDate();
     return this.clockMs - (this.log[0]?.clockMs ?? this.clockMs);
@@ -403,19 +399,12 @@ export class ProgramInstance implements Instance {
     }
   }
 
-  /** The lines of a stack that are in the user's code or in a package. */
-  listUserFrames(site: Error): readonly string[] {
-    return listUserFrames(site, this.setup.live);
-  }
-
-  /** Makes the error for something real that the program uses. */
   refuse(what: string): FaultlineError {
     const fix =
       "give the code a transport that calls the program's `send` or `request`, and a disk that uses its `storage`.";
     return this.#fail('FL221', `it ${what}`, fix);
   }
 
-  /** Makes the error for a step that never ends. */
   stall(why: string): FaultlineError {
     const fix =
       'make the code wait with a timer: during a step, the clock stands still and no message arrives.';
@@ -427,12 +416,6 @@ export class ProgramInstance implements Instance {
     const fix =
       'if processes or runs share a variable or a file, declare it inside the program, or load its module with the program\'s `load`. If a library keeps the real clock or random numbers, import "faultline/testing" before it.';
     return this.#fail('FL220', how, fix);
-  }
-
-  /** Ends all runs, because the watchdog is about to end the running code. `onEnded` runs once it has. */
-  abandon(onEnded: () => void): void {
-    const why = `it has computed for ${stepMaxMs / 1000} seconds`;
-    runAs(null, () => this.setup.live.abandon(this.stall(why), onEnded));
   }
 
   #fail(code: ErrorCode, problem: string, fix: string, cause?: unknown): FaultlineError {

@@ -12,7 +12,7 @@ import {
 } from '../races/node-internals.ts';
 import type { Pending } from './event-loop.ts';
 import { overrideWork, runAs, wrapFunction } from './globals.ts';
-import type { ProgramInstance } from './program-instance.ts';
+import type { SandboxedCode } from './sandboxed-code.ts';
 
 type NodeFunction = (...given: unknown[]) => unknown;
 
@@ -52,7 +52,7 @@ const importFramesMax = 9;
 export class ProgramWork {
   /** The results that the program hasn't got yet, in the order in which their work was started. */
   results: readonly Pending[] = [];
-  readonly #program: ProgramInstance;
+  readonly #program: SandboxedCode;
   #runningCount = 0;
   /** By async id. */
   readonly #atomic = new Map<number, AtomicWork>();
@@ -68,7 +68,7 @@ export class ProgramWork {
   /** This hook slows down every promise, so it is enabled only once there is atomic work. */
   readonly #atomicEnds = createHook({ after: (id) => this.#endAtomic(id) });
 
-  constructor(program: ProgramInstance) {
+  constructor(program: SandboxedCode) {
     this.#program = program;
   }
 
@@ -206,14 +206,14 @@ export class ProgramWork {
   }
 
   /** Adds the atomic work of the step that ends to the result of the test. */
-  endStep(): void {
+  endStep(listUserFrames: (site: Error) => readonly string[]): void {
     this.#isImporting = false;
     if (this.#unreported.length === 0) return;
     const { live } = this.#program.setup;
     for (const { kind, site } of this.#unreported.splice(0)) {
       const what = atomicNames[kind];
       if (live.atomicWork.get(what)) continue;
-      const frames = this.#program.listUserFrames(site);
+      const frames = listUserFrames(site);
       const place = callSiteText({ ...site, stack: frames.join('\n') });
       live.atomicWork.set(what, place || (frames[0]?.replace(/^\s+at /, '') ?? ''));
     }

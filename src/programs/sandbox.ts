@@ -20,7 +20,7 @@ import {
   type OwnedResource,
   type Override,
 } from './globals.ts';
-import type { ProgramInstance } from './program-instance.ts';
+import type { SandboxedCode } from './sandboxed-code.ts';
 import { startWatchdog } from './watchdog.ts';
 
 /** Node's timers, even if the test has faked them since. */
@@ -38,10 +38,20 @@ let undo: readonly (() => void)[] = [];
  * @throws FaultlineError `FL221` if the real timers are out of reach.
  */
 export async function inSandbox<Result>(work: () => Promise<Result>): Promise<Result> {
+  const close = openSandbox();
+  // V8 would soon allocate some objects of runs as old ones. Even as garbage, these keep their whole run from young collections.
+  setFlagsFromString('--no-allocation-site-pretenuring');
+  try {
+    return await work();
+  } finally {
+    close();
+  }
+}
+
+/** Like {@link inSandbox}, until you call the function that it returns. */
+export function openSandbox(): () => void {
   if (sandboxes.count === 0) {
     requireRealTimers();
-    // V8 would soon allocate some objects of runs as old ones. Even as garbage, these keep their whole run from young collections.
-    setFlagsFromString('--no-allocation-site-pretenuring');
     undo = [
       wrapSources(),
       wrapFunctions([
@@ -58,12 +68,10 @@ export async function inSandbox<Result>(work: () => Promise<Result>): Promise<Re
     ];
   }
   sandboxes.count += 1;
-  try {
-    return await work();
-  } finally {
+  return () => {
     sandboxes.count -= 1;
     if (sandboxes.count === 0) for (const restore of undo.toReversed()) restore();
-  }
+  };
 }
 
 function requireRealTimers(): void {
@@ -138,13 +146,12 @@ function timerOverrides(): readonly Override[] {
       names.map((name): Override => [holder, name, use(realTimers[name])]),
     ),
     [process, 'nextTick', use(nextTick)],
-    // The garbage collector would cancel the timer at a random moment.
-    [AbortSignal, 'timeout', (program, given, real) => program.loop.retain(real(...given))],
+    [AbortSignal, 'timeout', (program, given, real) => program.loop.keepSignal(real(...given))],
   ];
 }
 
 /** The programs that use each `AsyncLocalStorage`, if a program was the first to use it. */
-const storageUsers = new WeakMap<object, Set<ProgramInstance>>();
+const storageUsers = new WeakMap<object, Set<SandboxedCode>>();
 
 /** Before version 24, Node copies each enabled storage to each new promise. So a storage is disabled with its last program. */
 const storageOverride: Override = [

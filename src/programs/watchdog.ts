@@ -5,7 +5,7 @@ import { watchdogScript } from '../embedded-scripts.ts';
 import { callers } from '../races/call-sites.ts';
 import { callsHooks, unwindAsyncStack } from '../races/node-internals.ts';
 import { leaveProgram, runAs, runningProgram } from './globals.ts';
-import { stallHandler, watchdogFields } from './watchdog-state.ts';
+import { stallHandler, stepMaxMs, watchdogFields } from './watchdog-state.ts';
 
 let state: Int32Array = new Int32Array(3);
 /** The program whose step was given up, until the event loop has turned. */
@@ -50,7 +50,8 @@ function abandonStep(heartbeats: number): boolean {
   if (abandoned === undefined) {
     abandoned = program;
     // A loop of promises can survive the inspector's attempt. So the step stays open, and watched, until a timer runs.
-    program.abandon(closeAbandonedStep);
+    const why = `it has computed for ${stepMaxMs / 1000} seconds`;
+    runAs(null, () => program.setup.live.abandon(program.stall(why), closeAbandonedStep));
   }
   runAs(program, unwindAsyncStack);
   leaveProgram();

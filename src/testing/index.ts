@@ -22,7 +22,10 @@ export {
   type PathsOptions,
   type ProcessPaths,
 } from './conformance/expect-conforms.ts';
-export { expectRunsConform, type RunsConformanceOptions } from './conformance/expect-runs-conform.ts';
+export {
+  expectRunsConform,
+  type RunsConformanceOptions,
+} from './conformance/expect-runs-conform.ts';
 export { ConformanceError, type RunsConformance } from './conformance/compared-runs.ts';
 export {
   liveActor,
@@ -30,6 +33,7 @@ export {
   type ImplementedProcess,
   type TestedProcess,
 } from './conformance/implementation.ts';
+export { adapt, type AdaptOptions, type Host, type HostedProcess } from './conformance/host.ts';
 export type { ServiceAnswer } from './conformance/handlers.ts';
 export type { Cause, ExpectedStep as ProcessStep } from './conformance/local-steps.ts';
 export type { PathTest, StepTests, TestModelClass } from './conformance/test-model.ts';

@@ -15,6 +15,7 @@ const testing = await import('./index.ts').catch((error: Error) => {
 
 /** The exports of `index.ts`. */
 export const {
+  adapt,
   ConformanceError,
   expectCaught,
   expectConforms,

@@ -5,6 +5,7 @@ import type * as testing from './index.ts';
 export const racesOnly = {
   expectEveryInterleaving,
   InterleavingError,
+  adapt: requireXState('adapt'),
   ConformanceError: requireXState('ConformanceError'),
   expectCaught: requireXState('expectCaught'),
   expectConforms: requireXState('expectConforms'),

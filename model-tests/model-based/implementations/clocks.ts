@@ -24,13 +24,13 @@ export class LamportProcess {
   readonly fields: { clock: number; rounds: number };
   readonly #self: string;
   readonly #peers: readonly string[];
-  readonly #host: Host<never>;
+  readonly #host: Host;
   readonly #bug: ClockBug | undefined;
   /** The timestamp of each process's open request. */
   readonly #requests = new Map<string, number>();
   readonly #acknowledged = new Set<string>();
 
-  constructor({ self, processes, rounds }: Input, host: Host<never>, bug?: ClockBug) {
+  constructor({ self, processes, rounds }: Input, host: Host, bug?: ClockBug) {
     this.fields = { clock: 0, rounds };
     this.#self = self;
     this.#peers = processes.filter((id) => id !== self);

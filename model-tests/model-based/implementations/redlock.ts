@@ -84,7 +84,7 @@ interface ClientOptions {
 /** A Redlock client as a plain class. */
 export class LockClient {
   readonly #options: ClientOptions;
-  readonly #host: Host<never>;
+  readonly #host: Host;
   readonly #bug: LockBug | undefined;
   #state: 'idle' | 'set' | 'compareAndExpire' | 'holding' = 'idle';
   #attempt = 0;
@@ -94,7 +94,7 @@ export class LockClient {
   #cancelValidity: (() => void) | undefined;
   #cancelRequest: (() => void) | undefined;
 
-  constructor(options: ClientOptions, host: Host<never>, bug?: LockBug) {
+  constructor(options: ClientOptions, host: Host, bug?: LockBug) {
     this.#options = options;
     this.#host = host;
     this.#bug = bug;

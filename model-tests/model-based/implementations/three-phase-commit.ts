@@ -17,14 +17,14 @@ type Phase = keyof typeof announcements;
 export class ThreePhaseCoordinator {
   readonly fields: { phase: Phase | 'initial' } = { phase: 'initial' };
   readonly #participants: readonly string[];
-  readonly #host: Host<never>;
+  readonly #host: Host;
   readonly #bug: ThreePhaseBug | undefined;
   #missing: readonly string[] = [];
   #cancel: (() => void) | undefined;
 
   constructor(
     { participants }: { readonly participants: readonly string[] },
-    host: Host<never>,
+    host: Host,
     bug?: ThreePhaseBug,
   ) {
     this.#participants = participants;

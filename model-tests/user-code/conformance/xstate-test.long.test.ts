@@ -1,6 +1,6 @@
-import type { Protocol } from '#faultline';
+import { modelOf, type Protocol } from '#faultline';
 import { TestModel } from '@xstate/test';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { fromTransition } from 'xstate';
 import { lamportClocks } from '../../../specs/lamport-clocks/spec.ts';
 import { raft } from '../../../specs/raft/spec.ts';
@@ -10,6 +10,7 @@ import { twoPhaseCommit } from '../../../specs/two-phase-commit/spec.ts';
 import { vectorClocks } from '../../../specs/vector-clocks/spec.ts';
 import { DrivenProcess } from '../../../src/testing/conformance/implementation.ts';
 import { expectConforms, type Implementation } from '../../../src/testing/index.ts';
+import { TestScope } from '../../../src/testing/conformance/test-scope.ts';
 import { localSteps, type LocalStepGraph } from '../../../src/testing/conformance/local-steps.ts';
 import { LamportProcess, VectorProcess } from '../../model-based/implementations/clocks.ts';
 import { adapt, type Host } from '../../model-based/implementations/host.ts';
@@ -36,14 +37,14 @@ const roles = [
 ];
 
 /** How a comparison fails, as opposed to a mistake in the test. */
-const difference = /deep-equal|timer too many|didn't start/;
+const difference = /deep-equal|timer too many|doesn't start/;
 
 describe.each(roles)(
   '@xstate/test and the $role of $protocol.id',
   ({ protocol, parameters, role, bug, correct, broken }) => {
     it(`finds its own paths, which fail only if the class ${bug}`, async () => {
-      const graph = localSteps(protocol, { size: 'tiny', parameters }).find(
-        (one) => one.role === role,
+      const graph = localSteps(modelOf(protocol, { size: 'tiny', parameters })).find(
+        (one) => one.declaration.role === role,
       )!;
       expect(graph.isComplete).toBe(true);
       expect(await driveShortestPaths(graph, correct)).toBe(graph.arrows.length);
@@ -73,7 +74,7 @@ describe.each(roles.filter(({ protocol }) => larger.includes(protocol)))(
 function implement<Bug extends string>(
   protocol: Protocol,
   role: string,
-  Class: new (input: never, host: Host<never>, bug?: Bug) => { receive(event: never): void },
+  Class: new (input: never, host: Host, bug?: Bug) => { receive(event: never): void },
   bug: NoInfer<Bug>,
 ) {
   return {
@@ -81,8 +82,8 @@ function implement<Bug extends string>(
     parameters: {},
     role,
     bug,
-    correct: () => adapt((input, host) => new Class(input, host)),
-    broken: () => adapt((input, host) => new Class(input, host, bug)),
+    correct: () => adapt((input: never, host) => new Class(input, host)),
+    broken: () => adapt((input: never, host) => new Class(input, host, bug)),
   };
 }
 
@@ -93,7 +94,7 @@ function implement<Bug extends string>(
  * @returns How many distinct steps were tested.
  */
 async function driveShortestPaths(
-  { process: id, role, chart, arrows }: LocalStepGraph,
+  { declaration, arrows }: LocalStepGraph,
   implementation: () => Implementation,
 ): Promise<number> {
   const events = arrows.map((_, index) => ({ type: 'step' as const, index }));
@@ -105,16 +106,16 @@ async function driveShortestPaths(
       return events.filter(({ index }) => arrows[index]!.from === place);
     },
   });
-  const subject = new DrivenProcess({ id, role, chart }, implementation);
+  const scope = new TestScope();
+  onTestFinished(() => scope.close());
+  const subject = new DrivenProcess(declaration, implementation, scope);
   const tested = new Set<number>();
   for (const path of model.getShortestPaths()) {
     await path.test({
       events: { step: ({ state }) => subject.take(arrows[state.context]!.step) },
       states: {
-        '*': async ({ context }) => {
-          if (context === -1) return;
-          await subject.compare(arrows[context]!.step);
-          tested.add(context);
+        '*': ({ context }) => {
+          if (context !== -1) tested.add(context);
         },
       },
     });

@@ -1,17 +1,16 @@
-import { setImmediate } from 'node:timers/promises';
 import { FaultlineError } from '../../errors.ts';
 import type { Model } from '../../protocol/model.ts';
 import { isLiveness } from '../../protocol/property.ts';
 import type { ProcessId } from '../../protocol/role.ts';
 import { nothingInside } from '../../engine/explore/stored-checks.ts';
-import { partsOf } from '../../engine/statechart/parts.ts';
 import { fullLabelOf } from '../../engine/system/action.ts';
 import { SpecError, traceAlong, type Trace } from '../../engine/verdict/trace.ts';
 import type { VisitedParts } from '../../coverage/coverage-record.ts';
 import { plainPalette } from '../../report/text-layout.ts';
 import { traceText } from '../../exports/reports.ts';
 import { ChosenRuns, type FoundInRun } from '../../check/walk/chosen-runs.ts';
-import { DrivenProcess, warnOfAnswers, warnOfTimers } from './implementation.ts';
+import type { ConformanceTest, ProcessFailure } from './conformance-test.ts';
+import { warnOfAnswers } from './implementation.ts';
 import {
   dropLargeRefinements,
   StepEnumerator,
@@ -28,12 +27,13 @@ import type { LocalStep } from '../../engine/statechart/local-step.ts';
 export interface RunsConformance {
   /** Pass it as `seed` to repeat the runs. */
   readonly seed: number;
+  /** The runs in the chosen size. Those in larger sizes and local walks don't count here, or in `steps` and `restarts`. */
   readonly runs: number;
   /** The steps that implementations took in all runs. Each was compared with the chart. */
   readonly steps: number;
   /** How many of them were restarts after a crash. */
   readonly restarts: number;
-  /** For each implemented role, the transitions of its chart that no run took, such as `prepared.on.commit`. */
+  /** For each implemented role, the transitions of its chart that no run or local walk took, such as `prepared.on.commit`. */
   readonly untaken: Readonly<Record<string, readonly string[]>>;
   /** The liveness properties that no run could judge, and the refinements of abstract protocols that are too large. */
   readonly unjudged: readonly string[];
@@ -87,10 +87,9 @@ interface Difference {
 }
 
 interface TestSettings {
-  readonly role: string | undefined;
-  readonly implementation: ConstructorParameters<typeof DrivenProcess>[1];
-  readonly visited: VisitedParts;
+  readonly visited?: VisitedParts | undefined;
   readonly faultWeight: number;
+  readonly skipsProperties?: boolean;
 }
 
 /** Takes runs in the charts and in the implementations. */
@@ -100,13 +99,9 @@ export class ConformanceRunner {
   violation: { readonly property: string; readonly trace: Trace } | undefined;
   /** The number of runs that have passed. */
   runCount = 0;
-  /** Set when the test has timed out. The implementations then get no further run. */
-  isCanceled = false;
+  readonly #test: ConformanceTest;
   readonly #model: Model;
   readonly #settings: TestSettings;
-  readonly #driven = new Map<ProcessId, DrivenProcess>();
-  /** The implementations that are running. */
-  readonly #up = new Set<DrivenProcess>();
   /** The properties that no run has judged. */
   readonly #open: Set<string>;
   /** The implemented processes that an invoked actor could have answered. */
@@ -115,7 +110,8 @@ export class ConformanceRunner {
   #chosen: ChosenRuns;
   #enumerator: StepEnumerator;
 
-  constructor(model: Model, settings: TestSettings) {
+  constructor(test: ConformanceTest, model: Model, settings: TestSettings) {
+    this.#test = test;
     this.#model = dropLargeRefinements(model);
     this.#open = new Set(
       Object.entries(model.properties).flatMap(([name, property]) =>
@@ -124,25 +120,13 @@ export class ConformanceRunner {
     );
     this.#settings = settings;
     [this.#chosen, this.#enumerator] = this.#compile();
-    for (const declaration of model.processes) {
-      const { id, role, chart } = declaration;
-      if (role !== (settings.role ?? role)) continue;
-      this.#driven.set(
-        id,
-        new DrivenProcess({ id, role, chart }, settings.implementation, declaration),
-      );
-    }
+    for (const process of model.processes.filter(test.isTested)) test.drive(process);
   }
 
   #compile(): [ChosenRuns, StepEnumerator] {
-    const { role, faultWeight } = this.#settings;
+    const { faultWeight } = this.#settings;
     const chosen = new ChosenRuns(this.#model, { stepsMax: Infinity, faultWeight });
-    return [chosen, new StepEnumerator(chosen.system, role)];
-  }
-
-  /** See `DrivenProcess`. */
-  get delayText(): string {
-    return [...this.#driven.values()].map(({ delayText }) => delayText).join('');
+    return [chosen, new StepEnumerator(chosen.system, this.#test.role)];
   }
 
   /**
@@ -165,7 +149,7 @@ export class ConformanceRunner {
     };
     await this.#whileStarted(run, () => takeSteps(run));
     for (const id of this.#enumerator.answered) this.#answered.add(id);
-    const found = this.#evaluate(run);
+    const found = this.#settings.skipsProperties ? undefined : this.#evaluate(run);
     if (found !== undefined) {
       this.violation = { property: found.property, trace: this.#chosen.traceTo(found) };
       throw new Error(`The run violates ${found.property}.`);
@@ -181,6 +165,7 @@ export class ConformanceRunner {
       return;
     }
     run.steps.push(step);
+    this.#test.noteAction(step.action);
     run.idleCount = step.id === undefined ? run.idleCount + 1 : 0;
     if (step.id !== undefined) run.enabled = undefined;
     await this.#compare(run, expectStep(this.#enumerator, step));
@@ -203,18 +188,15 @@ export class ConformanceRunner {
   }
 
   async #whileStarted({ initial }: ProtocolRun, work: () => Promise<void>): Promise<void> {
-    // Synchronous implementations would never let the timeout fire.
-    await setImmediate();
-    if (this.isCanceled) throw new Error('The test has timed out.');
+    const test = this.#test;
+    await test.yield();
     try {
       for (const start of expectStart(this.#enumerator, this.#enumerator.starts[initial]!)) {
         await this.#compare({ initial, steps: [] }, start);
       }
       await work();
     } finally {
-      const running = [...this.#up];
-      this.#up.clear();
-      for (const driven of running) await driven.stop();
+      for (const driven of test.driven) await driven.stop();
     }
   }
 
@@ -222,18 +204,16 @@ export class ConformanceRunner {
   async #compare(run: ProtocolRun, expectation: Expectation | undefined): Promise<void> {
     if (expectation === undefined) return;
     const { process, expected, step } = expectation;
-    const driven = this.#driven.get(process.declaration.id)!;
-    if (step !== undefined) this.#settings.visited.add(process.declaration, step);
+    if (step !== undefined) {
+      this.#test.noteStep(process.declaration, step);
+      this.#settings.visited?.add(process.declaration, step);
+    }
     if (run.steps.length > 0) {
       this.#counts.steps += 1;
       if (expected.cause.kind === 'start') this.#counts.restarts += 1;
     }
     try {
-      this.#up.delete(driven);
-      if (expected.cause.kind !== 'crash' && expected.cause.kind !== 'start') this.#up.add(driven);
-      await driven.take(expected);
-      if (expected.cause.kind === 'start') this.#up.add(driven);
-      await driven.compare(expected);
+      await this.#test.drive(process.declaration).take(expected);
     } catch (error) {
       this.difference = { run, expectation, error };
       throw error;
@@ -289,9 +269,18 @@ export class ConformanceRunner {
         run.steps.push(step);
         await this.#compare(run, expectStep(this.#enumerator, step));
       }
-    }).catch((error: unknown) => {
-      if (this.isCanceled) throw error;
-    });
+    }).catch(() => this.#test.yield());
+  }
+
+  /** `difference`, with only the steps of the process that differs. */
+  get failure(): ProcessFailure {
+    const { run, expectation, error } = this.difference!;
+    const enumerator = this.#enumerator;
+    const steps = [
+      ...expectStart(enumerator, enumerator.starts[run.initial]!),
+      ...run.steps.map((step) => expectStep(enumerator, step)),
+    ].flatMap((one) => (one?.process === expectation.process ? one.expected : []));
+    return { declaration: expectation.process.declaration, steps, error };
   }
 
   /**
@@ -306,7 +295,7 @@ export class ConformanceRunner {
     const where = run.steps.length === 0 ? 'when it starts' : `in step ${run.steps.length}`;
     const ignored = expectation.step?.taken === false ? ' The chart ignores this event.' : '';
     const message = [
-      `In "${this.#model.protocol.id}", ${id} differs from its chart ${where}:\n${error instanceof Error ? error.message : String(error)}`,
+      describeDifference(this.#model, id, where, error),
       traceText(trace, {
         columns: 100,
         unicode: true,
@@ -333,36 +322,31 @@ export class ConformanceRunner {
   }
 
   /**
-   * What the runs have covered. It warns about timers that weren't compared.
+   * What the runs have covered.
    *
    * @throws Error if no implementation took a step.
    */
-  summarize(): Omit<RunsConformance, 'seed' | 'runs'> {
-    const { protocol, processes } = this.#model;
+  summarize(): Pick<RunsConformance, 'steps' | 'restarts' | 'unjudged'> {
+    const { protocol } = this.#model;
     if (this.#counts.steps === 0) {
       throw new Error(
-        `There is nothing to test: in these runs, no ${this.#settings.role ?? 'process'} of "${protocol.id}" takes a step after its start.\n  Fix: give a role "stimuli", choose a size in which it acts, or raise "runs" and "stepsMax".`,
+        `There is nothing to test: in these runs, no ${this.#test.role ?? 'process'} of "${protocol.id}" takes a step after its start.\n  Fix: give a role "stimuli", choose a size in which it acts, or raise "runs" and "stepsMax".`,
       );
     }
-    const driven = [...this.#driven.values()];
-    warnOfTimers(driven);
     warnOfAnswers([...this.#answered]);
-    const { roles } = this.#settings.visited.record('tests', protocol.id);
-    const untaken = processes
-      .filter(({ id }) => this.#driven.has(id))
-      .map(({ role, chart }) => {
-        const names = partsOf(chart).flatMap(({ kind, name }) =>
-          kind === 'transition' ? name : [],
-        );
-        return [role, names.filter((name) => !roles[role]!.transitions.includes(name))] as const;
-      });
-    return {
-      ...this.#counts,
-      untaken: Object.fromEntries(untaken),
-      unjudged: [...this.#open],
-      timersCompared: driven.every(({ tellsTimers }) => tellsTimers),
-    };
+    return { ...this.#counts, unjudged: [...this.#open] };
   }
+}
+
+/** The first paragraph of a {@link ConformanceError}. */
+export function describeDifference(
+  { protocol }: Model,
+  id: ProcessId,
+  where: string,
+  error: unknown,
+): string {
+  const reason = error instanceof Error ? error.message : String(error);
+  return `In "${protocol.id}", ${id} differs from its chart ${where}:\n${reason.trimEnd()}`;
 }
 
 /** How the implemented processes get into an initial state. */

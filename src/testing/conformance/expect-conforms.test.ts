@@ -11,7 +11,6 @@ import {
   type Sent,
 } from '../../index.ts';
 import { coverSteps, type GraphStep } from './cover-steps.ts';
-import { Handlers } from './handlers.ts';
 import { expectConforms, liveActor, processPaths, type Implementation } from '../index.ts';
 
 /** A box that counts its coins, keeps the count through crashes, and asks to be emptied. */
@@ -370,14 +369,9 @@ describe('An implementation that never returns', () => {
         look: () => undefined,
       }),
     });
-    await expect(testing).rejects.toThrow(/has taken \d of 14 steps.* 200 ms\.\n {2}Fix: /);
-  });
-
-  it('is named', () => {
-    const handlers = new Handlers();
-    void handlers.run('stimulus order at shop', () => new Promise(() => undefined));
-    void handlers.run('stimulus pay at shop', () => handlers.answerFrom('bank').then());
-    expect(handlers.busy).toEqual(['stimulus order at shop']);
+    await expect(testing).rejects.toThrow(
+      /has taken \d of 14 steps. "stimulus order at shop" has not returned.* 200 ms\.\n {2}Fix: /,
+    );
   });
 });
 

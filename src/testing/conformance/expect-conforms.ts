@@ -1,12 +1,16 @@
 import { requireKeys, type Keys } from '../../errors.ts';
-import { choiceKeys, modelOf } from '../../protocol/model.ts';
+import { choiceKeys, modelOf, type Model, type ProcessDeclaration } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import type { ProcessId } from '../../protocol/role.ts';
 import { xstateTestModel } from '../../engine/reference/live-chart.ts';
+import type { Action } from '../../engine/system/action.ts';
+import { counted } from '../../report/text-layout.ts';
 import { testCoverage } from '../coverage-file.ts';
+import { ConformanceTest, describeUndeclared } from './conformance-test.ts';
+import { Continuations, type Continuation } from './continuations.ts';
 import { coverSteps, repeatSteps, shortcuts } from './cover-steps.ts';
 import {
-  DrivenProcess,
+  addToMessage,
   requireRole,
   warnOfAnswers,
   warnOfTimers,
@@ -21,8 +25,7 @@ import {
   type LocalStepGraph,
   type StepsOptions,
 } from './local-steps.ts';
-import { withinTimeout } from '../test-timeout.ts';
-import { pathTests, type PathTest, type TestModelClass } from './test-model.ts';
+import { describeSteps, pathTests, type PathTest, type TestModelClass } from './test-model.ts';
 
 /** The paths on which a process is tested. */
 export interface ProcessPaths extends TestedProcess {
@@ -47,6 +50,8 @@ export interface PathsOptions extends StepsOptions {
 export interface ConformanceOptions<Chart extends AnyChart = never> extends PathsOptions {
   /** Creates the implementation. Default: the chart itself, as a live actor. */
   readonly implementation?: Implement<Chart> | undefined;
+  /** False keeps the test within the model: a process with durable data then restarts only if the model lets it crash. */
+  readonly localWalks?: boolean | undefined;
 }
 
 /** The tested steps of a process. */
@@ -67,7 +72,8 @@ export interface Conformance {
 
 /**
  * Tests implementations against the charts of a protocol. Every step that a process takes in any reachable state is
- * repeated in the implementation, on few paths, and the results are compared.
+ * repeated in the implementation, on few paths, and the results are compared. Further paths go on after each transition, also
+ * through a crash and a restart, until a wrong state would show. A pass prints what it has left out.
  *
  * @param protocol - Made by `defineProtocol`.
  * @param options - The implementation, size, parameters and faults. A tiny size covers most steps of a chart.
@@ -86,69 +92,124 @@ export interface Conformance {
  */
 export async function expectConforms<Chart extends AnyChart = never>(
   protocol: Protocol,
-  { implementation, ...options }: ConformanceOptions<Chart> = {},
+  options: ConformanceOptions<Chart> = {},
 ): Promise<readonly Conformance[]> {
-  const driven: DrivenProcess[] = [];
-  let [taken, planned] = [0, 0];
-  let failure: unknown;
-  const progress = () => {
-    if (failure instanceof Error) return failure;
-    return `expectConforms has taken ${taken} of ${planned} steps.${driven.at(-1)?.delayText ?? ''}`;
-  };
-  return withinTimeout(progress, async () => {
-    const model = modelOf(protocol, options);
-    const coverage = testCoverage(model);
-    const tested: Conformance[] = [];
-    const processes = await plannedProcesses(protocol, options);
-    planned = processes
-      .flatMap(({ paths }) => paths.map(({ steps }) => steps.length))
-      .reduce((sum, count) => sum + count, 0);
-    for (const { paths, visit, shorter, complete, ...process } of processes) {
-      const declaration = model.processes.find(({ id }) => id === process.id)!;
-      const subject = new DrivenProcess(process, implementation, declaration);
-      driven.push(subject);
-      let count = 0;
-      const test = (path: PathTest) => {
-        count = 0;
-        return path.test({
-          happen: async (step) => {
-            count += 1;
-            await subject.take(step);
-            taken += 1;
-          },
-          look: (step) => subject.compare(step),
-        });
-      };
-      for (const path of paths) {
-        try {
-          await test(path);
-        } catch (error) {
-          failure = error;
-          for (const other of shorter(path.steps.slice(0, count))) await test(other);
-          throw error;
-        }
+  return ConformanceTest.run(chooseModel(protocol, options), options, async (test) => {
+    const processes = await planProcesses(test.model, options, (action) => test.noteAction(action));
+    await takePaths(test, processes);
+    const count = await takeContinuations(test, processes, options.localWalks ?? true);
+    const coverage = testCoverage(test.model);
+    const tested = processes.map(({ id, role, steps, paths, complete, graph }): Conformance => {
+      for (const step of graph.taken) {
+        test.noteStep(graph.declaration, step);
+        coverage?.visited.add(graph.declaration, step);
       }
-      await subject.stop();
-      if (coverage !== undefined) visit(coverage.visited);
-      const { id, role, steps } = process;
-      tested.push({
+      const result = {
         process: id,
         role,
         steps,
         paths: paths.length,
         ...(complete === false && { complete }),
-      });
-      if (!subject.tellsTimers) {
-        Object.defineProperty(tested.at(-1), 'timersCompared', { value: false });
-      }
-    }
+      };
+      if (test.drive(graph.declaration).tellsTimers) return result;
+      return Object.defineProperty(result, 'timersCompared', { value: false });
+    });
     coverage?.save();
-    warnOfTimers(driven);
+    warnOfTimers(test.driven);
+    const pathCount = tested.reduce((sum, { paths }) => sum + paths, 0);
+    console.info(
+      `"${protocol.id}": no difference on ${counted(pathCount, 'path')} and ${counted(count, 'continuation')}.\n  ${test.describeLeftOut()}`,
+    );
     return tested;
   });
 }
 
-function cutText({ title }: Protocol, { statesMax = statesMaxDefault }: StepsOptions): string {
+async function takePaths(
+  test: ConformanceTest,
+  processes: readonly PlannedProcess[],
+): Promise<void> {
+  let taken = 0;
+  test.progress = () => `expectConforms has taken ${taken} of ${countSteps(processes)} steps.`;
+  for (const { paths, shorter, graph } of processes) {
+    const subject = test.drive(graph.declaration);
+    let count = 0;
+    const follow = async (path: PathTest) => {
+      count = 0;
+      const happen = async (step: ExpectedStep) => {
+        count += 1;
+        await subject.take(step);
+        taken += 1;
+      };
+      await test.yield();
+      await path.test({ happen, look: () => undefined }).finally(() => subject.stop());
+    };
+    for (const path of paths) {
+      try {
+        await follow(path);
+      } catch (error) {
+        if (error instanceof Error) test.progress = () => error;
+        for (const other of shorter(path.steps.slice(0, count))) await follow(other);
+        throw error;
+      }
+    }
+  }
+}
+
+function countSteps(processes: readonly PlannedProcess[]): number {
+  return processes.flatMap(({ paths }) => paths).reduce((sum, { steps }) => sum + steps.length, 0);
+}
+
+/** Further rounds of continuations begin until they have taken as many steps as the paths, but at least this many. */
+const continuedStepsMin = 4000;
+
+/** Returns how many it has taken. */
+async function takeContinuations(
+  test: ConformanceTest,
+  processes: readonly PlannedProcess[],
+  mayLeaveModel: boolean,
+): Promise<number> {
+  let count = 0;
+  for (const process of processes) {
+    const { declaration } = process.graph;
+    let stepsLeft = Math.max(countSteps([process]), continuedStepsMin / processes.length);
+    for (const round of new Continuations(process.graph, test.model, mayLeaveModel).listRounds()) {
+      if (stepsLeft <= 0) {
+        test.omissions.add('some pairs of consecutive steps');
+        break;
+      }
+      for (const build of round) {
+        if (!test.hasTimeFor('continuations')) return count;
+        const continuation = build();
+        await takeContinuation(test, declaration, continuation);
+        stepsLeft -= continuation.steps.length;
+        count += 1;
+      }
+    }
+  }
+  return count;
+}
+
+async function takeContinuation(
+  test: ConformanceTest,
+  declaration: ProcessDeclaration,
+  { steps, undeclared }: Continuation,
+): Promise<void> {
+  const failure = await test.follow(declaration, steps);
+  if (failure !== undefined) {
+    addToMessage(failure.error, `\n\n${describeSteps(failure.steps)}`);
+    if (undeclared.length > 0 && failure.steps.length >= steps.length - undeclared.length) {
+      addToMessage(
+        failure.error,
+        `\n\n${describeUndeclared([`a crash and a restart of ${declaration.id}`])}`,
+      );
+    }
+    throw failure.error;
+  }
+  for (const step of undeclared) test.noteStep(declaration, step);
+  if (undeclared.length > 0) test.noteAction({ kind: 'restart', process: declaration.id });
+}
+
+function cutText({ title }: Protocol, statesMax: number): string {
   const states = statesMax.toLocaleString('en');
   return `Only the steps in the first ${states} states of ${title} are tested. To test all, choose a smaller size, or a higher "statesMax".`;
 }
@@ -165,11 +226,12 @@ export async function processPaths(
   protocol: Protocol,
   options: PathsOptions = {},
 ): Promise<readonly ProcessPaths[]> {
-  const processes = await plannedProcesses(protocol, options);
-  return processes.map(({ visit: _visit, shorter: _shorter, ...process }) => process);
+  const processes = await planProcesses(chooseModel(protocol, options), options);
+  return processes.map(({ graph: _graph, shorter: _shorter, ...process }) => process);
 }
 
-interface PlannedProcess extends ProcessPaths, Pick<LocalStepGraph, 'visit'> {
+interface PlannedProcess extends ProcessPaths {
+  readonly graph: LocalStepGraph;
   /** Shorter paths that end like a given one, the shortest first. They probably fail like it. */
   readonly shorter: (path: readonly ExpectedStep[]) => Iterable<PathTest>;
 }
@@ -177,21 +239,31 @@ interface PlannedProcess extends ProcessPaths, Pick<LocalStepGraph, 'visit'> {
 const optionKeys: Keys<ConformanceOptions> = {
   ...choiceKeys,
   implementation: true,
+  localWalks: true,
   role: true,
   statesMax: true,
   stepsMax: true,
   TestModel: true,
 };
 
-async function plannedProcesses(
-  protocol: Protocol,
-  { role, stepsMax = 50, TestModel, ...choices }: PathsOptions,
-): Promise<readonly PlannedProcess[]> {
+function chooseModel(protocol: Protocol, options: PathsOptions): Model {
   // With a misspelled `implementation`, the chart would be tested against itself.
-  requireKeys('What a conformance test is given', choices, optionKeys);
+  requireKeys('What a conformance test is given', options, optionKeys);
+  const model = modelOf(protocol, options);
+  requireRole(model, options.role);
+  return model;
+}
+
+async function planProcesses(
+  model: Model,
+  { role, stepsMax = 50, statesMax = statesMaxDefault, TestModel }: PathsOptions,
+  onAction?: (action: Action) => void,
+): Promise<readonly PlannedProcess[]> {
+  const { protocol } = model;
   const runner = TestModel ?? (await xstateTestModel());
-  requireRole(modelOf(protocol, choices), role);
-  const graphs = localSteps(protocol, choices).filter((one) => one.role === (role ?? one.role));
+  const graphs = localSteps(model, statesMax, onAction).filter(
+    ({ declaration }) => declaration.role === (role ?? declaration.role),
+  );
   const isCut = graphs.some(({ isComplete }) => !isComplete);
   if (graphs.every(isIdle)) {
     const fix = isCut
@@ -201,11 +273,13 @@ async function plannedProcesses(
       `There is nothing to test: no ${role ?? 'process'} of "${protocol.id}" takes a step after its start.\n  Fix: ${fix}.`,
     );
   }
-  if (isCut) console.warn(cutText(protocol, choices));
-  warnOfAnswers(graphs.filter(({ hasAnswers }) => hasAnswers).map(({ process }) => process));
+  if (isCut) console.warn(cutText(protocol, statesMax));
+  warnOfAnswers(
+    graphs.filter(({ hasAnswers }) => hasAnswers).map(({ declaration }) => declaration.id),
+  );
   return graphs.map((graph) => ({
     ...pathsOf(graph, stepsMax, runner),
-    visit: graph.visit,
+    graph,
     ...((isCut || graph.hasAnswers) && { complete: false as const }),
   }));
 }
@@ -219,10 +293,10 @@ function isIdle({ arrows, ignored }: LocalStepGraph): boolean {
 }
 
 function pathsOf(
-  { process: id, role, chart, arrows, ignored }: LocalStepGraph,
+  { declaration: { id, role, chart }, arrows, ignored }: LocalStepGraph,
   stepsMax: number,
   TestModel: TestModelClass,
-): Omit<PlannedProcess, 'visit'> {
+): Omit<PlannedProcess, 'graph'> {
   const all = [...arrows, ...ignored];
   const stepsOf = (path: readonly number[]) => path.map((index) => all[index]!.step);
   // A process remembers nothing across a start, except durable data.

@@ -1,16 +1,18 @@
 import type { AsyncCommand } from 'fast-check';
-import { checkProperty, needed } from '../check-property.ts';
+import { checkProperty, endlessStream, needed } from '../check-property.ts';
 import { FaultlineError, requireKeys, type Keys } from '../../errors.ts';
-import { modelOf, type Model } from '../../protocol/model.ts';
+import { modelOf } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
-import { VisitedParts } from '../../coverage/coverage-record.ts';
 import { requireLimits } from '../../check/walk/walk.ts';
 import { counted } from '../../report/text-layout.ts';
 import { testCoverage } from '../coverage-file.ts';
 import { reportViolation, type RunsOptions, runsOptionKeys } from '../expect-no-violation.ts';
-import { requireRole, type Implement } from './implementation.ts';
+import { requireRole, warnOfTimers, type Implement } from './implementation.ts';
 import type { Chart as AnyChart } from './local-steps.ts';
-import { withinTimeout } from '../test-timeout.ts';
+import { ConformanceTest } from './conformance-test.ts';
+import { LargerRuns } from './larger-runs.ts';
+import { LocalWalks } from './local-walks.ts';
+import { Sizes } from './sizes.ts';
 import {
   idleStepsMax,
   ConformanceRunner,
@@ -27,11 +29,16 @@ export interface RunsConformanceOptions<Chart extends AnyChart = never> extends 
   readonly implementation?: Implement<Chart> | undefined;
   /** The maximum number of steps in a run. Default: 400. */
   readonly stepsMax?: number | undefined;
+  /** Whether each process is also tested alone, with restarts, delays and duplicates that the model may not have. Default: true. */
+  readonly localWalks?: boolean | undefined;
 }
 
 /**
  * Tests implementations in random runs of the whole protocol, with its faults. Nothing is explored first, so the model can
  * have any size. fast-check chooses the steps. Each is compared with the chart, and all properties are evaluated.
+ *
+ * Local walks follow, in which each process is tested alone. Unless you pass `size`, `parameters` or `mutation`, some walks and
+ * further runs have larger sizes.
  *
  * Runs that pass prove nothing. What they covered is returned and printed. fast-check must be installed.
  *
@@ -47,47 +54,149 @@ export async function expectRunsConform<Chart extends AnyChart = never>(
 ): Promise<RunsConformance> {
   requireKeys('What expectRunsConform is given', options, optionKeys);
   requireLimits('expectRunsConform', { runs, stepsMax, faultWeight }, 1);
-  const { seed, path, save, spec, role, implementation, ...choices } = options;
-  const model = withProbedHorizon(modelOf(protocol, choices));
-  requireRole(model, role);
-  const coverage = testCoverage(model);
-  const visited = coverage?.visited ?? new VisitedParts(model);
-  const test = new ConformanceRunner(model, { role, implementation, visited, faultWeight });
-  let found = '';
-  const progress = () => {
-    test.isCanceled = true;
-    if (test.difference !== undefined && found !== '') return test.report(found);
-    return `expectRunsConform has finished ${test.runCount} of ${counted(runs, 'run')}.${test.delayText}`;
-  };
-  return withinTimeout(progress, async () => {
-    const details = await checkRuns(test, { runs, stepsMax, seed, path });
-    coverage?.save(spec);
-    const { numRuns, counterexamplePath, errorInstance } = details;
-    const again = `seed: ${details.seed}, path: '${counterexamplePath}'`;
-    if (test.difference !== undefined) {
-      found = `fast-check found it in run ${numRuns}. To repeat it, add the options { ${again} }.`;
-      if (!(await test.shrink())) found = describeUnsteady(numRuns, details.seed);
-      throw test.report(found);
-    }
-    if (test.violation !== undefined) {
-      throw reportViolation(model, test.violation, { save, spec, numRuns, again });
-    }
-    if (details.counterexample !== null) throw errorInstance;
-    // A path selects a single run.
-    if (numRuns < (path === undefined ? runs : 1)) {
-      throw new Error(
-        `fast-check stopped after ${numRuns} of ${counted(runs, 'run')} of "${protocol.id}".\n  Fix: raise the time limit that is configured for fast-check, or lower "runs".`,
+  const model = withProbedHorizon(modelOf(protocol, options));
+  requireRole(model, options.role);
+  return ConformanceTest.run(model, options, async (test) => {
+    // The path of a further sample has the index of its kind after a colon.
+    const [path, kind] = options.path?.split(/:(?=\d$)/) ?? [];
+    const sizes = new Sizes(test, options);
+    const walks = new LocalWalks(test, sizes, { stepsMax, faultWeight });
+    const larger = new LargerRuns(test, sizes, { stepsMax, faultWeight });
+    const further = [
+      { name: 'local walks', sampler: walks, count: options.localWalks === false ? 0 : runs },
+      {
+        name: 'runs in larger sizes',
+        sampler: larger,
+        count: sizes.isVaried ? Math.ceil(runs * largerShare) : 0,
+      },
+    ];
+    const repeated = further[Number(kind)];
+    if (repeated !== undefined && repeated.count > 0 && options.seed !== undefined) {
+      await takeSamples(
+        test,
+        { ...repeated, count: 1, kind: Number(kind) },
+        { seed: options.seed, path: path! },
       );
     }
-    const result = { seed: details.seed, runs: numRuns, ...test.summarize() };
-    console.info(describeRuns(model, result));
-    return result;
+    const taken = await takeRuns(test, { ...options, runs, stepsMax, faultWeight, path });
+    if (path === undefined) {
+      for (const [at, samples] of further.entries())
+        await takeSamples(test, { ...samples, kind: at }, { seed: taken.seed });
+    } else test.omissions.add('the runs and local walks that "path" skips');
+    if (taken.unjudged.length > 0)
+      test.omissions.add(`${taken.unjudged.join(', ')}, which no run could judge`);
+    warnOfTimers(test.driven);
+    const counts = [
+      `${counted(taken.runs, 'run')} with ${counted(taken.steps, 'step')} and ${counted(taken.restarts, 'restart')}`,
+      ...(larger.count > 0 ? [`${counted(larger.count, 'run')} in larger sizes`] : []),
+      ...(walks.count > 0 ? [counted(walks.count, 'local walk')] : []),
+    ];
+    console.info(
+      `"${protocol.id}": no difference in ${counts.join(', in ')} (seed: ${taken.seed}). This is a sample, not a proof.\n  ${test.describeLeftOut()}`,
+    );
+    return {
+      ...taken,
+      untaken: test.untaken,
+      timersCompared: test.driven.every(({ tellsTimers }) => tellsTimers),
+    };
   });
+}
+
+/** The runs in larger sizes for each run in the default size. One of them can cost as much as ten others. */
+const largerShare = 0.05;
+
+/** Takes the runs in the chosen size. */
+async function takeRuns(
+  test: ConformanceTest,
+  {
+    faultWeight,
+    save,
+    spec,
+    ...options
+  }: RunsOptions & Record<'runs' | 'stepsMax' | 'faultWeight', number>,
+): Promise<Omit<RunsConformance, 'untaken' | 'timersCompared'>> {
+  const { model } = test;
+  const { runs, path } = options;
+  const coverage = testCoverage(model);
+  const runner = new ConformanceRunner(test, model, { visited: coverage?.visited, faultWeight });
+  test.progress = () =>
+    `expectRunsConform has finished ${runner.runCount} of ${counted(runs, 'run')}.`;
+  const details = await checkRuns(runner, options);
+  coverage?.save(spec);
+  const { seed, numRuns, counterexamplePath, errorInstance } = details;
+  if (runner.difference !== undefined)
+    throw await shrinkAndReport(test, runner, { seed, numRuns, path: counterexamplePath! });
+  if (runner.violation !== undefined) {
+    const again = `seed: ${seed}, path: '${counterexamplePath}'`;
+    throw reportViolation(model, runner.violation, { save, spec, numRuns, again });
+  }
+  if (details.counterexample !== null) throw errorInstance;
+  // A path selects a single run.
+  if (numRuns < (path === undefined ? runs : 1)) {
+    throw new Error(
+      `fast-check stopped after ${numRuns} of ${counted(runs, 'run')} of "${model.protocol.id}".\n  Fix: raise the time limit that is configured for fast-check, or lower "runs".`,
+    );
+  }
+  return { seed, runs: numRuns, ...runner.summarize() };
+}
+
+/** Samples of one kind that follow the runs in the chosen size. */
+interface Samples {
+  readonly name: string;
+  readonly kind: number;
+  readonly count: number;
+  readonly sampler: LocalWalks | LargerRuns;
+}
+
+async function takeSamples(
+  test: ConformanceTest,
+  { name, kind, count, sampler }: Samples,
+  replay: { readonly seed: number; readonly path?: string },
+): Promise<void> {
+  if (count === 0) return;
+  const fc = await needed('fast-check', () => import('fast-check'));
+  const numbers = fc.noShrink(
+    endlessStream(fc, fc.noBias(fc.integer({ min: 0, max: 2 ** 31 - 1 }))),
+  );
+  const property = fc.asyncProperty(numbers, async (orders) => {
+    if (test.hasTimeFor(name)) await sampler.sample(() => orders.next().value as number);
+    return sampler.difference === undefined;
+  });
+  const details = await checkProperty(fc, property, {
+    ...replay,
+    numRuns: count,
+    endOnFailure: true,
+  });
+  const { seed, numRuns, counterexamplePath } = details;
+  if (sampler.difference !== undefined) {
+    throw await shrinkAndReport(test, sampler, {
+      seed,
+      numRuns,
+      path: `${counterexamplePath}:${kind}`,
+    });
+  }
+  if (details.counterexample !== null) throw details.errorInstance;
+  if (numRuns < count) test.omissions.add(`${name} beyond the time limit of fast-check`);
+}
+
+async function shrinkAndReport(
+  test: ConformanceTest,
+  finder: Pick<ConformanceRunner, 'shrink' | 'report'>,
+  {
+    seed,
+    numRuns,
+    path,
+  }: { readonly seed: number; readonly numRuns: number; readonly path: string },
+): Promise<Error> {
+  const found = `fast-check found it in run ${numRuns}. To repeat it, add the options { seed: ${seed}, path: '${path}' }.`;
+  test.progress = () => finder.report(found);
+  return finder.report((await finder.shrink()) ? found : describeUnsteady(numRuns, seed));
 }
 
 const optionKeys: Keys<RunsConformanceOptions> = {
   ...runsOptionKeys,
   implementation: true,
+  localWalks: true,
   role: true,
 };
 
@@ -134,20 +243,4 @@ async function checkRuns(
       ...(path !== undefined && { path }),
     },
   );
-}
-
-/** What passed runs have covered, as text. */
-function describeRuns({ protocol }: Model, result: RunsConformance): string {
-  const { seed, runs, steps, restarts, untaken, unjudged, timersCompared } = result;
-  const lines = Object.entries(untaken).map(([role, names]) =>
-    names.length === 0
-      ? `${role}: every transition was taken.`
-      : `${role}: never taken: ${names.join(', ')}.`,
-  );
-  if (!timersCompared) lines.push("Timers weren't compared.");
-  if (unjudged.length > 0) lines.push(`No run could judge ${unjudged.join(', ')}.`);
-  return [
-    `"${protocol.id}": no difference in ${counted(runs, 'run')} with ${counted(steps, 'step')} and ${counted(restarts, 'restart')} (seed: ${seed}). This is a sample, not a proof.`,
-    ...lines,
-  ].join('\n  ');
 }

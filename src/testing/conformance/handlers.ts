@@ -1,13 +1,18 @@
-import { AsyncLocalStorage } from 'node:async_hooks';
-import { setImmediate } from 'node:timers/promises';
 import type { EventData } from '../../engine/system/action.ts';
+import { runningProgram } from '../../programs/globals.ts';
+import { realTimers } from '../../programs/sandbox.ts';
+import { isDebugged } from '../../programs/watchdog.ts';
+import { realTime } from '../../races/activity.ts';
+import { isAtWork, NodeTimer, resourceKind } from '../../races/node-internals.ts';
+import { currentHandler, runHandler, type TestScope } from './test-scope.ts';
 
 /** A message from another process, with its fields. */
 export type ServiceAnswer = EventData & Readonly<Record<string, unknown>>;
 
-/** A call of the implementation that has not returned yet. */
-interface Handler {
+/** A call of the implementation. */
+export interface Handler {
   readonly name: string;
+  readonly owner: Handlers;
 }
 
 interface Question {
@@ -16,83 +21,238 @@ interface Question {
   readonly resolve: (answer: ServiceAnswer) => void;
 }
 
+/** A call that shows no sign of work for this long waits for a later step. It costs this time once in a test. */
+const graceMs = 1000;
+/** A call that hasn't returned after this long never will. */
+const stallMs = 10_000;
+/** How often to look at work that doesn't report its end. */
+const pollMs = 10;
+/** Work that no call awaits, and that outlasts so many turns of the event loop, is a loop in the background. */
+const turnsMax = 300;
+
 /**
- * Runs the functions of an implementation. Each may wait for an answer of another process, which is a later step of the
- * test.
+ * Runs the functions of an implementation, and tells when a step is over: when only a later step can make the code go on.
+ *
+ * This only watches the code, which may use real sockets or the fake timers of the test. `adapt` also takes over its timers.
  */
 export class Handlers {
-  readonly #current = new AsyncLocalStorage<Handler>();
+  readonly scope: TestScope;
+  /** How many promises have settled as the first of a `Promise.race`, and how many too late. */
+  readonly races = { won: 0, lost: 0 };
+  /** The processes whose answers the code has ever awaited. */
+  readonly asked = new Set<string>();
+  /** Whether the code has ever used a promise or a callback. If not, its steps needn't wait for Node's event loop. */
+  isAsync = false;
+  /** What the clock of the process shows, in a model that reads clocks. */
+  now: number | undefined;
+  /** Whether the chart runs a timer after the present step. A call may await it. */
+  hasTimers = false;
   readonly #running = new Set<Handler>();
+  /** The running calls that wait for a later step without `answerFrom`. */
+  readonly #suspended = new Set<Handler>();
+  /** The work that will soon end by itself, each with a test of whether it is still under way. */
+  readonly #work = new Map<object, () => boolean>();
+  /** The real timers that the code has started since the process has. */
+  #timers: NodeTimer[] = [];
   #questions: Question[] = [];
+  /** The process whose message an `answerFrom` has taken in the present step. */
+  #answeredBy: string | undefined;
+  /** Whether the code talks to something outside, which takes any time without a sign of work. */
+  #isConnected = false;
+  #hasBackgroundLoop = false;
   #failure: { readonly error: unknown } | undefined;
   #notify: () => void = () => undefined;
+
+  constructor(scope: TestScope) {
+    this.scope = scope;
+  }
 
   /** Waits for the next message from a process. */
   readonly answerFrom = (asked: string): Promise<ServiceAnswer> =>
     new Promise((resolve) => {
-      this.#questions.push({ asked, by: this.#current.getStore(), resolve });
+      this.asked.add(asked);
+      this.#questions.push({ asked, by: currentHandler(), resolve });
       this.#notify();
     });
 
-  /** What hasn't returned and doesn't wait for an answer either. */
-  get busy(): readonly string[] {
-    const waiting = new Set(this.#questions.map(({ by }) => by));
-    return [...this.#running].filter((one) => !waiting.has(one)).map(({ name }) => name);
+  /**
+   * Takes a step. Returns undefined if the step is over already.
+   *
+   * @param name - Names the call in errors.
+   * @throws The error of any call that fails meanwhile.
+   */
+  run(name: string, call: () => unknown): Promise<void> | undefined {
+    this.#answeredBy = undefined;
+    this.#start(name, call);
+    return this.isAsync ? this.#settle(true) : undefined;
+  }
+
+  /** Like {@link run}, for a call that must return without a further step. */
+  finish(name: string, call: () => unknown): Promise<void> | undefined {
+    return this.#start(name, call) ? this.#settle(false) : undefined;
+  }
+
+  /** Returns whether the call is still running. */
+  #start(name: string, call: () => unknown): boolean {
+    const handler = { name, owner: this };
+    const returned = runHandler(handler, call);
+    if (typeof (returned as Partial<Promise<void>> | undefined)?.then !== 'function') return false;
+    const end = (failure?: { readonly error: unknown }) => {
+      // A call from before a crash is no part of the process that runs now.
+      if (this.#running.delete(handler)) this.#failure ??= failure;
+      this.#suspended.delete(handler);
+      this.#notify();
+    };
+    this.#running.add(handler);
+    Promise.resolve(returned).then(
+      () => end(),
+      (error: unknown) => end({ error }),
+    );
+    this.isAsync = true;
+    return true;
+  }
+
+  /** Whether an `answerFrom` waits for a message. */
+  awaits({ from }: EventData): boolean {
+    return this.#questions.some(({ asked }) => asked === from);
   }
 
   /**
-   * Calls a function, until it returns or waits for an answer.
+   * Passes a message to the oldest `answerFrom` that waits for it.
    *
-   * @param name - Names the call in errors.
-   * @throws The error of the function.
+   * @param isAccepted - Whether the chart reacts to it. If so, a call that has lost its race passes it on to the next one.
    */
-  async run(name: string, call: () => void | Promise<void>): Promise<void> {
-    const handler = { name };
-    const returned = this.#current.run(handler, call);
-    if (returned !== undefined) {
-      this.#running.add(handler);
-      void Promise.resolve(returned)
-        .catch((error: unknown) => {
-          // A call from before a crash is no part of the process that runs now.
-          if (this.#running.has(handler)) this.#failure ??= { error };
-        })
-        .finally(() => {
-          this.#running.delete(handler);
-          this.#notify();
-        });
+  async answer(message: EventData, isAccepted: boolean): Promise<void> {
+    for (const question of this.#questions.filter(({ asked }) => asked === message.from)) {
+      const { won, lost } = this.races;
+      this.#questions = this.#questions.filter((one) => one !== question);
+      this.#answeredBy = question.asked;
+      question.resolve(message);
+      await this.#settle(true);
+      if (!isAccepted || this.races.lost === lost || this.races.won > won) return;
     }
-    await this.#settled();
-  }
-
-  /** Passes a message to the function that waits for it. Returns whether there is one. */
-  async answer(message: EventData): Promise<boolean> {
-    const answer = message as ServiceAnswer;
-    const question = this.#questions.find(({ asked }) => asked === answer.from);
-    if (question === undefined) return false;
-    this.#questions = this.#questions.filter((one) => one !== question);
-    question.resolve(answer);
-    // The function that asked may have returned without awaiting the answer.
-    await setImmediate();
-    await this.#settled();
-    return true;
   }
 
   /** Forgets everything that runs: the process has crashed. */
   forget(): void {
     this.#running.clear();
+    this.#suspended.clear();
+    this.#timers = [];
     this.#questions = [];
     this.#failure = undefined;
   }
 
-  async #settled(): Promise<void> {
-    while (this.#running.size > 0) {
-      // Let every function continue until its next await.
-      await setImmediate();
-      if (this.busy.length === 0) break;
-      await new Promise<void>((resolve) => (this.#notify = resolve));
+  /** Notes a new resource of the code. An async hook calls this, so it must not throw. */
+  adopt(type: string, resource: object): void {
+    this.isAsync = true;
+    if (type === 'PROMISE' || runningProgram() !== undefined) return;
+    const kind = resourceKind(type, resource);
+    const timer = kind === 'timer' ? NodeTimer.of(resource) : undefined;
+    if (timer?.repeats === false) {
+      if (timer.delayMs <= 1) this.#work.set(resource, () => timer.isSet);
+      else this.#timers.push(timer);
+    } else if (kind === 'immediate') {
+      this.#work.set(resource, () => (resource as NodeJS.Immediate).hasRef());
+    } else if (kind === 'file' || kind === 'crypto' || kind === 'zlib') {
+      this.#work.set(resource, () => isAtWork(kind, resource));
+    } else if (/TCP|UDP|PIPE|HTTP|PROCESS|WORKER/.test(type)) this.#isConnected = true;
+  }
+
+  /** Notes that the callback of a resource has run. */
+  release(resource: object): void {
+    if (this.#work.size > 0 && this.#work.delete(resource)) this.#notify();
+  }
+
+  /** The calls that haven't returned, and aren't known to wait for a later step. */
+  #listBusy(): readonly Handler[] {
+    return [...this.#running].filter(
+      (one) => !this.#suspended.has(one) && this.#questions.every(({ by }) => by !== one),
+    );
+  }
+
+  #hasWork(): boolean {
+    for (const [resource, isBusy] of this.#work) if (!isBusy()) this.#work.delete(resource);
+    return this.#work.size > 0 && !this.#hasBackgroundLoop;
+  }
+
+  async #settle(maySuspend: boolean): Promise<void> {
+    const wait = { maySuspend, since: realTime(), idleSince: Infinity, turnCount: 0 };
+    // Let every function continue until its next await.
+    await nextTurn();
+    while (!this.scope.isClosed && this.#failure === undefined && this.#goesOn(wait)) {
+      let timer: NodeJS.Timeout | undefined;
+      await new Promise<void>((resolve) => {
+        this.#notify = resolve;
+        timer = realTimers.setTimeout(resolve, pollMs);
+      });
+      realTimers.clearTimeout(timer);
+      await nextTurn();
     }
     const failure = this.#failure;
     this.#failure = undefined;
     if (failure !== undefined) throw failure.error;
   }
+
+  /** Whether to keep waiting for the end of a step. */
+  #goesOn(wait: Wait): boolean {
+    const busy = this.#listBusy();
+    const hasWork = this.#hasWork();
+    if (busy.length === 0) {
+      this.#isConnected ||= wait.idleSince < Infinity && wait.maySuspend;
+      this.#hasBackgroundLoop ||= (wait.turnCount += 1) > turnsMax;
+      return hasWork;
+    }
+    const now = realTime();
+    const isIdle = !hasWork && !this.#timers.some(({ isSet }) => isSet);
+    wait.idleSince = isIdle ? Math.min(wait.idleSince, now) : Infinity;
+    if (wait.maySuspend && this.#awaitsLaterStep(now - wait.idleSince)) {
+      this.scope.hasWaitingCalls = true;
+      for (const handler of busy) this.#suspended.add(handler);
+      return false;
+    }
+    if (now - wait.since < (this.scope.hasStalled ? pollMs : stallMs) || isDebugged()) return true;
+    if (!this.#isConnected) {
+      this.scope.hasStalled = true;
+      throw new Error(`A call has not returned within ${stallMs / 1000} seconds.`);
+    }
+    console.warn(this.notes.join(' '));
+    wait.since = Infinity;
+    return true;
+  }
+
+  #awaitsLaterStep(idleMs: number): boolean {
+    const canResume = this.hasTimers || this.#questions.length > 0;
+    return canResume && !this.#isConnected && idleMs >= (this.scope.hasWaitingCalls ? 0 : graceMs);
+  }
+
+  /** Sentences about asynchronous code that may explain why the present step fails, or takes so long. */
+  get notes(): readonly string[] {
+    const [busy] = this.#listBusy();
+    const [suspended] = this.#suspended;
+    const timer = this.#timers.at(-1);
+    const from = this.#answeredBy;
+    return [
+      busy &&
+        `"${busy.name}" has not returned yet: if it waits for another process, let it await answerFrom(…).`,
+      suspended &&
+        `"${suspended.name}" has not returned: the test assumes that it waits for a timer, or for another call.`,
+      timer &&
+        `Your code has started a real timer of ${timer.delayMs} ms. To let the test fire real timers, wrap your class in adapt(…) from "faultline/testing".`,
+      from &&
+        `The message went to the oldest open call of answerFrom('${from}'), and not to receive. To give up a call, let it lose a Promise.race: a later call then gets the message, too.`,
+    ].filter((note) => note !== undefined);
+  }
+}
+
+/** The wait for the end of one step. Times are those of `realTime`. */
+interface Wait {
+  readonly maySuspend: boolean;
+  since: number;
+  /** Infinity unless a call hasn't returned, and shows no sign of work. */
+  idleSince: number;
+  turnCount: number;
+}
+
+function nextTurn(): Promise<void> {
+  return new Promise((resolve) => realTimers.setImmediate(resolve));
 }

@@ -1,7 +1,7 @@
 import { FaultlineError } from '../../errors.ts';
 import type { Model } from '../../protocol/model.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
-import { canonical } from '../../protocol/plain-data.ts';
+import { canonical, isAlike } from '../../protocol/plain-data.ts';
 import type { ContextOf, ProcessId, ReceivedEvent, StartInput } from '../../protocol/role.ts';
 import { LiveChart, type Inspector } from '../../engine/reference/live-chart.ts';
 import { liveEvent } from '../../engine/statechart/stimuli.ts';
@@ -9,7 +9,9 @@ import type { ProcessDeclaration } from '../../protocol/model.ts';
 import { WritableCopies } from '../../engine/statechart/repeated-step.ts';
 import { isTimerCalled, type EventData } from '../../engine/system/action.ts';
 import { Handlers, type ServiceAnswer } from './handlers.ts';
-import type { Chart as AnyChart, ExpectedStep } from './local-steps.ts';
+import { isObject, isPlainObject } from '../../protocol/records.ts';
+import { describeCrash, type Chart as AnyChart, type ExpectedStep } from './local-steps.ts';
+import type { TestScope } from './test-scope.ts';
 import { stopDateAt } from '../../protocol/clock-time.ts';
 
 /**
@@ -56,7 +58,7 @@ type EventIn<Chart extends AnyChart> = [Chart] extends [never]
   ? EventData
   : ReceivedEvent<Chart> & EventData;
 
-/** Creates the implementation of a process. It is called once for each process. */
+/** Creates the implementation of a process. It is called once for each process, and again if another size has another chart. */
 export type Implement<Chart extends AnyChart = never> = (
   process: ImplementedProcess,
 ) => Implementation<Chart>;
@@ -81,23 +83,29 @@ export interface ImplementedProcess extends TestedProcess {
 /** Takes the steps of a chart in its implementation, and compares the two. */
 export class DrivenProcess {
   readonly role: string;
+  readonly handlers: Handlers;
   /** Whether the chart has started a timer, and the implementation can't tell its own. */
   hasUncomparedTimers = false;
-  readonly #handlers = new Handlers();
+  /** If present, it receives the names of the input's fields that the implementation reads. */
+  readFields: Set<string> | undefined;
   readonly #implementation: Implementation;
+  #state: ExpectedStep['state'];
+  #isUp = false;
 
   /** @param implement - Default: the chart itself, as a live actor. */
   constructor(
-    process: TestedProcess,
-    implement: ((process: ImplementedProcess) => object) | undefined,
-    declaration?: ProcessDeclaration,
+    declaration: ProcessDeclaration,
+    implement: AnyImplement | undefined,
+    scope: TestScope,
   ) {
-    this.role = process.role;
-    const { answerFrom } = this.#handlers;
+    const { id, role, chart } = declaration;
+    this.role = role;
+    this.handlers = new Handlers(scope);
+    const { answerFrom } = this.handlers;
     this.#implementation =
       implement === undefined
-        ? implementationOf(new LiveChart(process.chart, undefined, process.id), declaration)
-        : (implement({ ...process, answerFrom }) as Implementation);
+        ? implementationOf(new LiveChart(chart, undefined, id), declaration)
+        : (implement({ id, role, chart, answerFrom }) as Implementation);
   }
 
   /** Whether the implementation has `runningTimers`. */
@@ -105,63 +113,114 @@ export class DrivenProcess {
     return this.#implementation.runningTimers !== undefined;
   }
 
-  /** A sentence about a call that holds up the test, after a space. Empty if there is none. */
-  get delayText(): string {
-    const [busy] = this.#handlers.busy;
-    if (busy === undefined) return '';
-    return ` "${busy}" has not returned yet: if it waits for another process, let it await answerFrom(…).`;
-  }
-
-  /** Applies a step to the implementation. If the model has clocks, `Date` shows that of the process meanwhile. */
+  /**
+   * Takes a step in the implementation, and compares it with the chart. If the model has clocks, `Date` shows that of the
+   * process during the step.
+   *
+   * @throws The error of the implementation, or an error about the timers.
+   */
   async take(step: ExpectedStep): Promise<void> {
+    const { handlers } = this;
+    if (handlers.scope.isClosed) throw new Error('The test has timed out.');
+    const timers = Object.keys(step.state?.timers ?? {});
+    handlers.now = step.now;
+    handlers.hasTimers = timers.length > 0;
     const restore = step.now === undefined ? undefined : stopDateAt(step.now);
     try {
-      await this.#apply(step);
-    } finally {
+      // Each `await` takes longer than a synchronous step.
+      const applied = this.#apply(step);
+      if (applied) await applied;
       restore?.();
+      this.#isUp = step.state !== undefined;
+      this.#state = step.state;
+      if (step.cause === unseenCrash) return;
+      const looked = handlers.finish('look', () => this.#implementation.look(step));
+      if (looked) await looked;
+      const counted =
+        step.state && handlers.finish('runningTimers', () => this.#compareTimers(timers));
+      if (counted) await counted;
+    } catch (error) {
+      restore?.();
+      const { notes } = handlers;
+      if (notes.length > 0) addToMessage(error, `\n${notes.join('\n')}`);
+      throw error;
     }
   }
 
-  async #apply({ cause, label }: ExpectedStep): Promise<void> {
-    const [implementation, handlers] = [this.#implementation, this.#handlers];
+  #apply({ cause, label, emitted, started, state }: ExpectedStep): Promise<void> | undefined {
+    const [implementation, handlers] = [this.#implementation, this.handlers];
     switch (cause.kind) {
       // As from a disk or a socket, the data belongs to the implementation, which may change it.
-      case 'start':
+      case 'start': {
+        const input = watchFields(copyData(cause.input), this.readFields);
         handlers.forget();
-        return handlers.run(label, () => implementation.start(copyData(cause.input)));
+        return handlers.run(label, () => implementation.start(input));
+      }
       case 'receive': {
         const event = copyData(cause.event);
-        if (await handlers.answer(event)) return undefined;
-        return handlers.run(label, () => implementation.receive(event));
+        if (!handlers.awaits(event))
+          return handlers.run(label, () => implementation.receive(event));
+        return handlers.answer(
+          event,
+          emitted.length + started.length > 0 || !isAlike(state, this.#state),
+        );
       }
       case 'fire':
         return handlers.run(label, () => implementation.fire(cause.timer));
       case 'crash':
-        handlers.forget();
-        return handlers.run(label, () => implementation.crash());
+        return this.stop();
     }
   }
 
-  /**
-   * Compares the implementation with the chart after a step.
-   *
-   * @throws The error of `look`, or an error about the timers.
-   */
-  async compare(step: ExpectedStep): Promise<void> {
-    const implementation = this.#implementation;
-    await implementation.look(step);
-    if (step.state === undefined) return;
-    const expected = Object.keys(step.state.timers);
-    if (implementation.runningTimers === undefined)
-      this.hasUncomparedTimers ||= expected.length > 0;
-    else requireTimers([...(await implementation.runningTimers())], expected);
+  #compareTimers(expected: readonly string[]): void | Promise<void> {
+    const running = this.#implementation.runningTimers?.();
+    if (!this.tellsTimers) this.hasUncomparedTimers ||= expected.length > 0;
+    else if (!('then' in running!)) requireTimers([...running!], expected);
+    else return running.then((names) => requireTimers([...names], expected));
   }
 
-  /** Stops the implementation at the end of a path or run. */
-  async stop(): Promise<void> {
-    this.#handlers.forget();
-    await this.#implementation.crash();
+  /** Crashes the implementation, if it is running. */
+  stop(): Promise<void> | undefined {
+    if (!this.#isUp) return undefined;
+    this.#isUp = false;
+    this.handlers.forget();
+    return this.handlers.finish('crash', () => this.#implementation.crash());
   }
+}
+
+/** {@link Implement} for any chart. */
+export type AnyImplement = (process: ImplementedProcess) => object;
+
+/** A crash that the model doesn't have. `look` doesn't get it, because it may rely on every step having a state. */
+export function describeUnseenCrash(process: ProcessId): ExpectedStep {
+  return { ...describeCrash(`crash ${process}`), cause: unseenCrash };
+}
+
+const unseenCrash = { kind: 'crash' } as const;
+
+/** Appends a text to an error. Node prints the message that is in the stack, and test runners print the other one. */
+export function addToMessage(error: unknown, text: string): void {
+  if (!isObject(error) || typeof error.message !== 'string') return;
+  const { message, stack } = error;
+  Reflect.set(error, 'message', message + text);
+  if (typeof stack === 'string')
+    Reflect.set(
+      error,
+      'stack',
+      stack.replace(message, () => message + text),
+    );
+}
+
+function watchFields(input: unknown, read: Set<string> | undefined): unknown {
+  if (read === undefined || !isPlainObject(input)) return input;
+  for (const [name, given] of Object.entries(input)) {
+    let value = given;
+    Object.defineProperty(input, name, {
+      get: () => (read.add(name), value),
+      set: (next) => (value = next),
+    });
+  }
+  return input;
 }
 
 /** A deep copy that keeps functions and objects of classes, such as a logger in an input. */
@@ -169,16 +228,28 @@ function copyData<Value>(value: Value): Value {
   return new WritableCopies().read({ value }).value;
 }
 
-function requireTimers(running: readonly string[], expected: readonly string[]): void {
+/**
+ * Compares the timers that an implementation runs, or has started in a step, with those of the chart.
+ *
+ * @throws If they differ.
+ */
+export function requireTimers(
+  actual: readonly string[],
+  expected: readonly string[],
+  verb: 'run' | 'start' = 'run',
+): void {
   const missing = [...expected];
-  const chartText = `The chart runs ${expected.map((name) => `"${name}"`).join(' and ') || 'no timer'}.`;
+  const fail = (problem: string) =>
+    new Error(
+      `${problem} The chart ${verb}s ${expected.map((name) => `"${name}"`).join(' and ') || 'no timer'}.`,
+    );
   // A name with its state must get its timer before a name without one takes it.
-  for (const name of running.map(String).sort((first, second) => second.length - first.length)) {
+  for (const name of actual.map(String).sort((first, second) => second.length - first.length)) {
     const at = missing.findIndex((timer) => isTimerCalled(timer, name));
-    if (at < 0) throw new Error(`It runs a timer too many: "${name}". ${chartText}`);
+    if (at < 0) throw fail(`It ${verb}s a timer too many: "${name}".`);
     missing.splice(at, 1);
   }
-  if (missing.length > 0) throw new Error(`It doesn't run the timer "${missing[0]}". ${chartText}`);
+  if (missing.length > 0) throw fail(`It doesn't ${verb} the timer "${missing[0]}".`);
 }
 
 /** Warns on the console about the roles whose timers weren't compared. */
@@ -246,7 +317,7 @@ function implementationOf(live: LiveChart, declaration?: ProcessDeclaration): Im
 }
 
 /** The emitted events, in order for each receiver, because a broadcast to the keys of a record has no other order. */
-function byReceiver(emitted: readonly EventData[]): readonly EventData[] {
+export function byReceiver(emitted: readonly EventData[]): readonly EventData[] {
   const receiverOf = ({ to }: EventData) => (typeof to === 'string' ? to : '');
   const receivers = [...new Set(emitted.map(receiverOf))].sort();
   return receivers.flatMap((receiver) => emitted.filter((event) => receiverOf(event) === receiver));

@@ -2,14 +2,8 @@ import { getOrMake } from '../../maps.ts';
 import { Successors } from '../../engine/explore/transition-system.ts';
 import { unreachable } from '../../errors.ts';
 import { isMessageFault } from '../../protocol/faults.ts';
-import {
-  modelOf,
-  type Model,
-  type ModelChoices,
-  type ProcessDeclaration,
-} from '../../protocol/model.ts';
-import type { Protocol } from '../../protocol/protocol.ts';
-import { restartInput, type ProcessId } from '../../protocol/role.ts';
+import type { Model, ModelChoices, ProcessDeclaration } from '../../protocol/model.ts';
+import { restartInput } from '../../protocol/role.ts';
 import type { ChartState } from '../../engine/reference/live-chart.ts';
 import { canonical } from '../../protocol/plain-data.ts';
 import type { Timer } from '../../engine/statechart/local-state.ts';
@@ -21,7 +15,6 @@ import type { ProcessTable } from '../../engine/system/process-table.ts';
 import type { System } from '../../engine/system/system.ts';
 import type { SearchRun } from '../../engine/verdict/search-run.ts';
 import { searchedRun } from '../../traces/simulation/state-graph.ts';
-import type { VisitedParts } from '../../coverage/coverage-record.ts';
 import { jsonKey } from '../../engine/system/steps.ts';
 import { storedSlots } from '../../engine/verdict/trace.ts';
 import { listIgnored } from '../../check/walk/step-enumerator.ts';
@@ -69,15 +62,13 @@ export interface Arrow {
 
 /** The steps of one process, as edges between its local states. */
 export interface LocalStepGraph {
-  readonly process: ProcessId;
-  readonly role: string;
-  readonly chart: Chart;
+  readonly declaration: ProcessDeclaration;
   /** Place 0 is before the process starts. The others are its local states. */
   readonly arrows: readonly Arrow[];
   /** What the chart ignores in each local state, if `arrows` doesn't contain it. */
   readonly ignored: readonly Arrow[];
-  /** Adds the visited states and transitions. */
-  readonly visit: (visited: VisitedParts) => void;
+  /** The steps of the chart behind the arrows. */
+  readonly taken: ReadonlySet<LocalStep>;
   /** Whether invoked actors answer the process. An implementation can't be made to take these steps, so they are no arrows. */
   readonly hasAnswers: boolean;
   /** Whether the steps are those of all reachable states. If not, the search was cut. */
@@ -97,23 +88,24 @@ export interface StepsOptions extends ModelChoices {
  * Explores a protocol and lists the steps of each process in all reachable states, once per local state. What the chart
  * ignores is a step too, which changes nothing: any message in flight, and any stimulus.
  *
+ * @param onAction - Called once with each action of the model.
  * @returns By process, in the order of the model.
- * @throws FaultlineError for an invalid choice (`FL1xx`); SpecError for an error in a chart.
+ * @throws SpecError for an error in a chart.
  *
  * Cost: the search, and a second expansion of each state.
  */
 export function localSteps(
-  protocol: Protocol,
-  { statesMax = statesMaxDefault, ...choices }: StepsOptions,
+  model: Model,
+  statesMax = statesMaxDefault,
+  onAction: (action: Action) => void = () => undefined,
 ): readonly LocalStepGraph[] {
-  const model = withProbedHorizon(modelOf(protocol, choices));
-  const run = searchedRun(model, statesMax);
+  const run = searchedRun(withProbedHorizon(model), statesMax);
   const { stateSlots } = run.system;
   const collectors = stateSlots.processes.map(
     (process, slot) => new Collector(model, process, slot),
   );
   const pairs = collectors.map(() => new Set<number>());
-  for (const { slot, id, before, after } of processSteps(run, pairs)) {
+  for (const { slot, id, before, after } of processSteps(run, pairs, onAction)) {
     const localIn = (slots: Int32Array) =>
       stateSlots.processes[slot]!.local(stateSlots.pair(slot, slots[slot]!).local);
     const step = run.system.stepIn(id, before);
@@ -155,9 +147,10 @@ interface SystemStep {
 function* processSteps(
   { system, search }: SearchRun,
   pairs: readonly Set<number>[],
+  onAction: (action: Action) => void,
 ): Generator<SystemStep> {
   const { distinct, frontier } = search.progress();
-  const slotOf = slotsOfActions(system);
+  const slotOf = slotsOfActions(system, onAction);
   const seen = new Map<number, Set<number>>();
   const isNew = (id: number, value: number): boolean => {
     const values = seen.get(id) ?? new Set();
@@ -188,7 +181,10 @@ function* processSteps(
 }
 
 /** Finds the slot of the process that acts. Undefined if there is none. */
-function slotsOfActions(system: System): (id: number) => number | undefined {
+function slotsOfActions(
+  system: System,
+  onAction: (action: Action) => void,
+): (id: number) => number | undefined {
   const slots = new Map(
     system.stateSlots.processes.map(({ declaration: { id } }, slot) => [id, slot]),
   );
@@ -196,6 +192,7 @@ function slotsOfActions(system: System): (id: number) => number | undefined {
   return (id) => {
     if (known.has(id)) return known.get(id);
     const action = system.action(id);
+    onAction(action);
     const isOne = 'process' in action && !isMessageFault(action.kind);
     known.set(id, isOne ? slots.get(action.process) : undefined);
     return known.get(id);
@@ -258,17 +255,11 @@ class Collector {
   /** The collected steps. */
   steps(): Omit<LocalStepGraph, 'isComplete'> {
     const { declaration } = this.#process;
-    const { id, role, chart } = declaration;
-    const visit = (visited: VisitedParts) => {
-      for (const step of this.#taken) visited.add(declaration, step);
-    };
     const steps = { arrows: [...this.#arrows.values()], ignored: [...this.#ignored.values()] };
     return {
-      process: id,
-      role,
-      chart,
+      declaration,
       ...inOrderOfTime(steps, this.#places.size),
-      visit,
+      taken: this.#taken,
       hasAnswers: this.#hasAnswers,
     };
   }
@@ -362,13 +353,17 @@ export function findCause(
 
 /** A step of a chart, as an implementation is compared with it. */
 export function expectedStepOf(
-  { vocabulary }: ProcessTable,
+  { vocabulary }: Pick<ProcessTable, 'vocabulary'>,
   { label, cause, now }: Occasion,
-  { next, emissions, timersBefore }: LocalStep,
+  { next, emissions, timersBefore, timersStarted }: LocalStep,
 ): ExpectedStep {
   const { value, context, status } = next.snapshot as unknown as ChartState;
   const nameOf = (timer: Timer) => vocabulary.timerName(timer);
-  const timers = Object.fromEntries(next.timers.map((timer) => [nameOf(timer), timer.delay]));
+  // `adapt` tells real timers with equal delays apart by the order of their starts.
+  const inOrder = next.timers.toSorted(
+    (one, other) => timersStarted.indexOf(one.id) - timersStarted.indexOf(other.id),
+  );
+  const timers = Object.fromEntries(inOrder.map((timer) => [nameOf(timer), timer.delay]));
   return {
     label,
     cause,

@@ -1,4 +1,5 @@
 import { stateText } from '../../engine/statechart/chart.ts';
+import { addToMessage } from './implementation.ts';
 import type { ExpectedStep } from './local-steps.ts';
 
 /** Tests one step: takes it in the tested system, and compares the result. */
@@ -98,7 +99,8 @@ export function pathTests(
           // `TestModel` lists each state before the event that leads to it.
           if (error instanceof Error) {
             const [message = ''] = error.message.split('\nPath:\n');
-            error.message = `${message}\n\nThe last of these steps differs:\n${taken.map(stepLine).join('\n')}`;
+            error.message = message;
+            addToMessage(error, `\n\n${describeSteps(taken)}`);
           }
           throw error;
         }
@@ -108,6 +110,11 @@ export function pathTests(
 
 /** `TestModel` doesn't use its logic if the paths are given. */
 const logic = {};
+
+/** The steps of a process, up to one that differs. */
+export function describeSteps(steps: readonly ExpectedStep[]): string {
+  return `The last of these steps differs:\n${steps.map(stepLine).join('\n')}`;
+}
 
 /** A step and the expected state after it, as in the counterexamples of a check. */
 function stepLine({ label, state }: ExpectedStep, index: number): string {

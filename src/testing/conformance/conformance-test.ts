@@ -1,0 +1,192 @@
+import { setImmediate } from 'node:timers/promises';
+import type { LocalStep } from '../../engine/statechart/local-step.ts';
+import { partsOf } from '../../engine/statechart/parts.ts';
+import { faultOf, type Action } from '../../engine/system/action.ts';
+import { getOrMake } from '../../maps.ts';
+import { isInherent } from '../../protocol/chosen-faults.ts';
+import { allFaultKinds, faultKinds, type FaultKind } from '../../protocol/faults.ts';
+import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
+import { currentTimeout, realNow, withinTimeout } from '../test-timeout.ts';
+import { DrivenProcess, type AnyImplement } from './implementation.ts';
+import type { ExpectedStep } from './local-steps.ts';
+import { TestScope } from './test-scope.ts';
+
+/** The steps of one process, of which the last differs from its chart. */
+export interface ProcessFailure {
+  readonly declaration: ProcessDeclaration;
+  readonly steps: readonly ExpectedStep[];
+  readonly error: unknown;
+}
+
+interface TestSubject {
+  readonly role?: string | undefined;
+  readonly implementation?: AnyImplement | undefined;
+}
+
+/** The implementations of one test, and what it has tried on them. */
+export class ConformanceTest {
+  /** The model that the user has chosen. */
+  readonly model: Model;
+  readonly role: string | undefined;
+  readonly driven: DrivenProcess[] = [];
+  /** Further things that a pass must say it has left out. */
+  readonly omissions = new Set<string>();
+  /** How far the test is, as a sentence; or the failure that is being shrunk. */
+  progress: () => string | Error = () => 'The test has taken no step yet.';
+  readonly #implementation: AnyImplement | undefined;
+  readonly #scope = new TestScope();
+  readonly #byChart = new Map<object, Map<string, DrivenProcess>>();
+  /** The names of the transitions that were taken, by role. */
+  readonly #taken = new Map<string, Set<string>>();
+  readonly #tried = new Set<FaultKind | 'restart'>();
+  readonly #timeout = currentTimeout();
+  readonly #timeoutAt = realNow() + (this.#timeout?.leftMs ?? Infinity);
+  #extrasEndAt: number | undefined;
+
+  /** Runs a test, and then switches off all that it has switched on. It fails shortly before the test runner's timeout. */
+  static async run<Result>(
+    model: Model,
+    subject: TestSubject,
+    work: (test: ConformanceTest) => Promise<Result>,
+  ): Promise<Result> {
+    const test = new ConformanceTest(model, subject);
+    const describe = () => {
+      const reached = test.progress();
+      const notes = new Set(test.driven.flatMap(({ handlers }) => handlers.notes));
+      return typeof reached === 'string' ? [reached, ...notes].join(' ') : reached;
+    };
+    try {
+      return await withinTimeout(
+        describe,
+        () => test.#scope.supervise(() => work(test)),
+        test.#timeout,
+      );
+    } finally {
+      test.#scope.close();
+    }
+  }
+
+  private constructor(model: Model, { role, implementation }: TestSubject) {
+    this.model = model;
+    this.role = role;
+    this.#implementation = implementation;
+  }
+
+  /** Whether a process is implemented. */
+  readonly isTested = ({ role }: Pick<ProcessDeclaration, 'role'>): boolean =>
+    role === (this.role ?? role);
+
+  /** The implementation of a process of any size. */
+  drive(declaration: ProcessDeclaration): DrivenProcess {
+    // A live actor also depends on the stimuli of its size.
+    const key = this.#implementation === undefined ? declaration : declaration.chart;
+    const byId = getOrMake(this.#byChart, key, () => new Map<string, DrivenProcess>());
+    return getOrMake(byId, declaration.id, () => {
+      const driven = new DrivenProcess(declaration, this.#implementation, this.#scope);
+      this.driven.push(driven);
+      return driven;
+    });
+  }
+
+  /**
+   * Lets timers fire, which synchronous implementations never would.
+   *
+   * @throws If the test has timed out.
+   */
+  async yield(): Promise<void> {
+    await setImmediate();
+    if (this.#scope.isClosed) throw new Error('The test has timed out.');
+  }
+
+  /** Takes the steps of one process from its start, until one differs. */
+  async follow(
+    declaration: ProcessDeclaration,
+    steps: readonly ExpectedStep[],
+  ): Promise<ProcessFailure | undefined> {
+    await this.yield();
+    const driven = this.drive(declaration);
+    let count = 0;
+    try {
+      while (count < steps.length) await driven.take(steps[count++]!);
+      return undefined;
+    } catch (error) {
+      return { declaration, steps: steps.slice(0, count), error };
+    } finally {
+      await driven.stop();
+    }
+  }
+
+  /** Like {@link follow}, after a failure. A failed `look` may leave something behind, such as messages, and fail the next start. */
+  async followAgain(
+    declaration: ProcessDeclaration,
+    steps: readonly ExpectedStep[],
+  ): Promise<ProcessFailure | undefined> {
+    const failure = await this.follow(declaration, steps);
+    return failure?.steps.length === 1 ? this.follow(declaration, steps) : failure;
+  }
+
+  /**
+   * Whether there is time for more than the steps of the model. Such extras may take three quarters of the time that those
+   * steps have left, so they don't make a test of slow code time out.
+   */
+  hasTimeFor(extras: string): boolean {
+    this.#extrasEndAt ??= realNow() + 0.75 * (this.#timeoutAt - realNow());
+    if (realNow() < this.#extrasEndAt) return true;
+    this.omissions.add(`${extras} that need a longer timeout`);
+    return false;
+  }
+
+  /** Notes the transitions of a step that an implementation takes. */
+  noteStep({ role }: Pick<ProcessDeclaration, 'role'>, { visited }: LocalStep): void {
+    const taken = getOrMake(this.#taken, role, () => new Set<string>());
+    for (const { kind, name } of visited) if (kind === 'transition') taken.add(name);
+  }
+
+  /** Notes an action, if it is a fault. A fault of a process counts only if that process is implemented. */
+  noteAction(action: Action): void {
+    const kind = faultOf(action) ?? (action.kind === 'restart' ? 'restart' : undefined);
+    if (kind === undefined || this.#tried.has(kind)) return;
+    if ('process' in action && kind !== 'drop') {
+      const process = this.model.processes.find(({ id }) => id === action.process);
+      if (process === undefined || !this.isTested(process)) return;
+    }
+    this.#tried.add(kind);
+    if (kind === 'restart') this.#tried.add('crash');
+  }
+
+  /** For each implemented role, the transitions that no step took. */
+  get untaken(): Readonly<Record<string, readonly string[]>> {
+    return Object.fromEntries(
+      this.model.processes
+        .filter(this.isTested)
+        .map(({ role, chart }) => [
+          role,
+          partsOf(chart).flatMap(({ kind, name }) =>
+            kind === 'transition' && !this.#taken.get(role)?.has(name) ? name : [],
+          ),
+        ]),
+    );
+  }
+
+  /** One line about the transitions that no step took, the faults that didn't occur, and the other omissions. */
+  describeLeftOut(): string {
+    const untaken = Object.entries(this.untaken).flatMap(([role, names]) =>
+      names.length === 0 ? [] : `${names.join(', ')} of ${role}`,
+    );
+    const untried = allFaultKinds.flatMap((kind) => [
+      ...(this.#tried.has(kind) || isInherent(this.model, kind) ? [] : [faultKinds[kind].noun[1]]),
+      ...(kind === 'crash' && !this.#tried.has('restart') ? ['restarts'] : []),
+    ]);
+    return [
+      `Transitions never taken: ${untaken.join('; ') || 'none'}.`,
+      `Faults not tried: ${untried.join(', ') || 'none'}.`,
+      ...(this.driven.every(({ tellsTimers }) => tellsTimers) ? [] : ["Timers weren't compared."]),
+      ...(this.omissions.size > 0 ? [`Also left out: ${[...this.omissions].join('; ')}.`] : []),
+    ].join(' ');
+  }
+}
+
+/** Tells that a failure needs more than the model allows. */
+export function describeUndeclared(faults: Iterable<string>): string {
+  return `This failure needs a fault that the model doesn't declare: ${[...faults].join('; ')}. If your system rules that out, add the option { localWalks: false }.`;
+}

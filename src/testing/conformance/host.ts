@@ -1,0 +1,169 @@
+/* eslint-disable @typescript-eslint/no-explicit-any -- Each class has its own types, and a test shouldn't need casts. */
+import { deepStrictEqual } from 'node:assert';
+import type { EventData } from '../../engine/system/action.ts';
+import { requireKeys, type Keys } from '../../errors.ts';
+import { openSandbox } from '../../programs/sandbox.ts';
+import { Supervisor } from '../../programs/sandboxed-code.ts';
+import { startTime } from '../../protocol/clock-time.ts';
+import { hashText } from '../../random.ts';
+import { HostTimers, type Delays } from './host-timers.ts';
+import { HostedCode } from './hosted-code.ts';
+import { byReceiver, type Implementation } from './implementation.ts';
+import type { ExpectedStep } from './local-steps.ts';
+import { currentHandler } from './test-scope.ts';
+
+/** The network, the disk and the named timers of one process. After a crash, it ignores the calls of the old object. */
+export interface Host<Saved = any> {
+  /** Sends a message to the process in its field `to`. The message is copied as JSON. */
+  readonly send: (
+    message: { readonly type: string; readonly to: string } & Record<string, any>,
+  ) => void;
+  /** Replaces the content of the disk with a JSON copy of the data. */
+  readonly save: (saved: Saved) => void;
+  /** A copy of the data that was last saved. Undefined if the disk is empty. */
+  readonly disk: Saved | undefined;
+  /** Starts the timer that has this name in the chart. Returns the function that cancels it. You can use `setTimeout` instead. */
+  readonly startTimer: (name: string, callback: () => unknown) => () => void;
+}
+
+/** What {@link adapt} needs of your object. */
+export interface HostedProcess {
+  /** Handles a stimulus, or a message with its sender in `from`. It may be asynchronous. */
+  receive(event: any): unknown;
+  /** Values that must equal the fields with the same names in the chart's context. */
+  readonly fields?: object;
+  /** Compares anything else after each step, and throws if it differs. */
+  look?(expected: ExpectedStep<any>): unknown;
+}
+
+/** The options of {@link adapt}. */
+export interface AdaptOptions {
+  /** The milliseconds that your code passes to `setTimeout` for a timer, or their range. Default: the chart's delay. */
+  readonly delays?: Delays | undefined;
+}
+
+const optionKeys: Keys<AdaptOptions> = { delays: true };
+
+/**
+ * Connects a class to `expectConforms` and `expectRunsConform`. After each step, it must have sent the chart's messages,
+ * and have started and canceled exactly the chart's timers. It restarts from its own disk, so a forgotten write fails the test.
+ *
+ * The class runs on the event loop of programs: the test fires its real timers, and sets its clock and its random numbers.
+ *
+ * @param create - Makes a new object for each start and restart. It may be asynchronous.
+ *
+ * @example
+ * const implementation = () =>
+ *   adapt((_input, host) => ({ receive: ({ from }) => host.send({ type: 'pong', to: from }) }));
+ */
+export function adapt<Input = any, Saved = any>(
+  create: (input: Input, host: Host<Saved>) => HostedProcess | Promise<HostedProcess>,
+  options: AdaptOptions = {},
+): Implementation {
+  requireKeys('What adapt is given', options, optionKeys);
+  let life: Life | undefined;
+  return {
+    start: (input) => {
+      life?.code.stop();
+      const isRestart = (input as { recovered?: unknown } | undefined)?.recovered !== undefined;
+      life = new Life(isRestart ? life : undefined, options);
+      life.start((host) => create(input as Input, host));
+    },
+    receive: (event) => life!.receive(event),
+    fire: (timer) => life!.timers.fire(timer),
+    crash: () => life?.code.stop(),
+    runningTimers: () => life!.timers.names,
+    look: (step) => (step.state === undefined ? undefined : life!.look(step)),
+  };
+}
+
+/** A process from a start to the next crash. */
+class Life {
+  readonly code: HostedCode;
+  readonly timers: HostTimers;
+  /** As JSON. */
+  #disk: string | undefined;
+  readonly #sent: EventData[] = [];
+  #process: HostedProcess | undefined;
+
+  /** @param before - Leaves its disk and its clock to this one. */
+  constructor(before: Life | undefined, { delays = {} }: AdaptOptions) {
+    const handler = currentHandler();
+    const handlers = handler?.owner;
+    // With `processPaths`, the caller runs the test.
+    const close = handlers === undefined ? openSandbox() : undefined;
+    handlers?.scope.useSandbox();
+    const clock = { ms: before?.code.clockMs ?? startTime, readModel: () => handlers?.now };
+    const seed = before?.code.random.next() ?? hashText(handler?.name ?? '') >>> 0;
+    this.code = new HostedCode(handlers?.scope ?? new Supervisor(), clock, seed);
+    if (close !== undefined) this.code.cleanups.push(close);
+    this.timers = new HostTimers(this.code, delays, handlers?.races);
+    this.#disk = before === undefined ? undefined : before.#disk;
+  }
+
+  start(create: (host: Host) => HostedProcess | Promise<HostedProcess>): void {
+    const { code } = this;
+    const readDisk = (): unknown => this.#disk && JSON.parse(this.#disk);
+    const host: Host = {
+      send: (message) => void this.#sent.push(copyJson(message)),
+      save: (saved) => {
+        if (!code.isStopped) this.#disk = JSON.stringify(saved);
+      },
+      get disk() {
+        return readDisk();
+      },
+      startTimer: (name, callback) => this.timers.start(name, callback),
+    };
+    const keep = (made: HostedProcess | undefined) => {
+      code.isStarting = false;
+      this.#process = made;
+      if (typeof made?.receive === 'function') return;
+      throw new TypeError(
+        'The function that you pass to adapt must return an object with a method receive(event).',
+      );
+    };
+    code.isStarting = true;
+    code.run(() => {
+      const made = create(host);
+      return 'then' in Object(made)
+        ? Promise.resolve(made).then(keep)
+        : keep(made as HostedProcess);
+    });
+  }
+
+  receive(event: EventData): void {
+    this.code.run(() => this.#process!.receive(event));
+  }
+
+  look(step: ExpectedStep): void | Promise<void> {
+    const { loop } = this.code;
+    if (!loop.isAsync && loop.timers.length === 0) return this.#compare(step);
+    return this.timers.settle(step).then(() => this.#compare(step));
+  }
+
+  #compare(step: ExpectedStep): void | Promise<void> {
+    this.timers.compare(step);
+    const process = this.#process;
+    if (process === undefined) {
+      throw new Error(
+        'The function that you pass to adapt waits for a timer of the chart.\n  Fix: return the object first, and let it wait without being awaited.',
+      );
+    }
+    const messages = step.emitted.filter((event) => 'to' in event);
+    if (messages.length + this.#sent.length > 0) {
+      deepStrictEqual(
+        { sent: byReceiver(this.#sent.splice(0)) },
+        { sent: byReceiver(copyJson(messages)) },
+      );
+    }
+    const context = step.state!.context as Readonly<Record<string, unknown>>;
+    for (const [name, value] of Object.entries<unknown>({ ...process.fields })) {
+      if (value !== context[name]) deepStrictEqual({ [name]: value }, { [name]: context[name] });
+    }
+    return process.look?.(step) as void | Promise<void>;
+  }
+}
+
+function copyJson<Value>(value: Value): Value {
+  return JSON.parse(JSON.stringify(value)) as Value;
+}

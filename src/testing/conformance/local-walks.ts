@@ -1,0 +1,209 @@
+import { removeSteps } from '../../check/walk/shrink-run.ts';
+import type { Stepper } from '../../engine/statechart/chart-stepper.ts';
+import { getOrMake } from '../../maps.ts';
+import type { Model } from '../../protocol/model.ts';
+import { drawFraction } from '../../random.ts';
+import { ConformanceError, describeDifference } from './compared-runs.ts';
+import {
+  describeUndeclared,
+  type ConformanceTest,
+  type ProcessFailure,
+} from './conformance-test.ts';
+import type { Chart } from './local-steps.ts';
+import { LoneChart } from './lone-chart.ts';
+import { LooseRun, type LooseAction } from './loose-run.ts';
+import { LooseSwarm } from './loose-swarm.ts';
+import type { Sizes } from './sizes.ts';
+import { describeSteps } from './test-model.ts';
+
+/** A walk that differs, with the loose run that leads to it. */
+interface WalkFailure extends ProcessFailure {
+  readonly model: Model;
+  readonly initial: number;
+  readonly actions: readonly LooseAction[];
+}
+
+/** The share of walks in the default size, where long histories are cheapest. */
+const defaultSizeShare = 0.5;
+/** The maximum number of actions in all attempts to shrink a walk. */
+const shrinkingActionsMax = 40_000;
+/** After so many actions, the values that the charts have numbered are forgotten, to limit memory. */
+const actionsPerTable = 200_000;
+
+/**
+ * Walks each implemented process alone beside its chart, with restarts, and with late and repeated messages. Its events
+ * are those that it gets in a {@link LooseRun}.
+ */
+export class LocalWalks {
+  /** The number of walks that have passed. */
+  count = 0;
+  /** The shortest walk so far that differs. */
+  difference: WalkFailure | undefined;
+  readonly #test: ConformanceTest;
+  readonly #sizes: Sizes;
+  readonly #limits: Record<'stepsMax' | 'faultWeight', number>;
+  readonly #steppers = new Map<Chart, Stepper>();
+  readonly #charts = new Map<Model, readonly LoneChart[]>();
+  #actionCount = 0;
+
+  constructor(
+    test: ConformanceTest,
+    sizes: Sizes,
+    limits: Record<'stepsMax' | 'faultWeight', number>,
+  ) {
+    this.#test = test;
+    this.#sizes = sizes;
+    this.#limits = limits;
+  }
+
+  /**
+   * Takes walks with about as many steps as a run has: many for a protocol that ends soon.
+   *
+   * @param draw - Gives the random numbers of fast-check.
+   */
+  async sample(draw: () => number): Promise<void> {
+    const lengthMax = Math.ceil(this.#limits.stepsMax / 2);
+    for (let length = 0; length < lengthMax * 0.75 && this.difference === undefined;) {
+      const seed = draw();
+      for (const model of this.#listSizes(seed)) {
+        const initial = seed % model.starts.length;
+        const run = this.#begin(model, initial);
+        const swarm = new LooseSwarm(run, seed, this.#test.isTested, this.#limits.faultWeight);
+        let count = 1;
+        while (swarm.advance(draw()) && count < lengthMax) count += 1;
+        length += count;
+        this.#actionCount += count;
+        const failure = await this.#walkEach(run, initial);
+        if (failure !== undefined && (await this.#sizes.isBuiltIn(model, failure))) continue;
+        this.difference = failure;
+        break;
+      }
+    }
+  }
+
+  *#listSizes(seed: number): Generator<Model> {
+    if (drawFraction(seed, 3) >= defaultSizeShare) yield* this.#sizes.listLarger(seed + 1);
+    yield this.#test.model;
+  }
+
+  #begin(model: Model, initial: number): LooseRun {
+    if (this.#actionCount > actionsPerTable) {
+      this.#actionCount = 0;
+      this.#steppers.clear();
+      this.#charts.clear();
+    }
+    const charts = getOrMake(this.#charts, model, () =>
+      model.processes.map((process) => new LoneChart(process, this.#steppers)),
+    );
+    return new LooseRun(model, charts, initial);
+  }
+
+  async #walkEach(run: LooseRun, initial: number): Promise<WalkFailure | undefined> {
+    const test = this.#test;
+    for (const process of run.processes.values()) {
+      const { declaration } = process.chart;
+      if (!test.isTested(declaration)) continue;
+      const found = await test.follow(declaration, run.listSteps(process));
+      if (found === undefined) {
+        for (const { step } of process.history) if (step) test.noteStep(declaration, step);
+        this.count += 1;
+        continue;
+      }
+      const failure = locate(found, run, initial);
+      if (!failure.actions.some(this.#repeatsAnswer(failure))) return failure;
+      test.omissions.add('repeated answers to answerFrom');
+      const without = await this.#attempt(failure, run.actions);
+      if (without !== undefined) return without;
+    }
+    for (const action of run.actions) test.noteAction(action);
+    return undefined;
+  }
+
+  /** Code that awaits answers leaves it to its transport to deliver each of them once. */
+  #repeatsAnswer({ declaration }: WalkFailure): (action: LooseAction) => boolean {
+    const { asked } = this.#test.drive(declaration).handlers;
+    return (action) =>
+      action.kind === 'duplicate' &&
+      (asked.has(action.process) || (action.process === declaration.id && asked.has(action.from)));
+  }
+
+  #retake(failure: WalkFailure, actions: readonly LooseAction[]): LooseRun {
+    const run = this.#begin(failure.model, failure.initial);
+    const isLeftOut = this.#repeatsAnswer(failure);
+    for (const action of actions) if (!isLeftOut(action)) run.retake(action);
+    return run;
+  }
+
+  /** Walks the process of a failure through the actions that are possible. */
+  async #attempt(
+    failure: WalkFailure,
+    actions: readonly LooseAction[],
+  ): Promise<WalkFailure | undefined> {
+    const { declaration, initial } = failure;
+    const run = this.#retake(failure, actions);
+    const found = await this.#test.followAgain(
+      declaration,
+      run.listSteps(run.processes.get(declaration.id)!),
+    );
+    return found && locate(found, run, initial);
+  }
+
+  /**
+   * Shortens `difference`. See `shrinkRun` for why this removes actions, and not fast-check's random numbers.
+   *
+   * @returns Whether its steps fail again when they are repeated.
+   */
+  async shrink(): Promise<boolean> {
+    const { declaration, steps, model } = this.difference!;
+    if ((await this.#test.followAgain(declaration, steps)) === undefined) return false;
+    let actionsLeft = shrinkingActionsMax;
+    const remove = async (isRemoved: (action: LooseAction, at: number) => boolean) => {
+      const best = this.difference!;
+      const actions = best.actions.filter((action, at) => !isRemoved(action, at));
+      if (actions.length === best.actions.length || actionsLeft <= 0) return;
+      actionsLeft -= actions.length;
+      const shorter = await this.#attempt(best, actions);
+      if (shorter && !(await this.#sizes.isBuiltIn(model, shorter))) this.difference = shorter;
+    };
+    const removeGroups = async () => {
+      for (const kind of ['duplicate', 'restart', 'tick'])
+        await remove((action) => action.kind === kind);
+      for (const { id } of model.processes)
+        await remove((action) => 'process' in action && action.process === id);
+    };
+    await removeSteps(() => this.difference!.actions.length, remove, removeGroups, 1);
+    return true;
+  }
+
+  /**
+   * The error that shows `difference`.
+   *
+   * @param found - How it was found, and how to repeat it.
+   */
+  report(found: string): ConformanceError {
+    const { model, declaration, steps, actions, error } = this.difference!;
+    const { undeclared } = this.#retake(this.difference!, actions);
+    const beyond = model.protocol.constraint === undefined ? [] : [beyondText];
+    const message = [
+      describeDifference(model, declaration.id, 'in a local walk', error),
+      describeSteps(steps),
+      ...(undeclared.size > 0 ? [describeUndeclared(undeclared)] : beyond),
+      ...this.#sizes.explain(model),
+      `${found}\n`,
+    ].join('\n\n');
+    const labels = steps.slice(1).map(({ label }) => label);
+    return new ConformanceError(message, { process: declaration.id, steps: labels, cause: error });
+  }
+}
+
+const beyondText =
+  "A local walk can go beyond the protocol's constraint. If your code relies on the constraint, add the option { localWalks: false }.";
+
+function locate(
+  found: ProcessFailure,
+  { model, processes, actions }: LooseRun,
+  initial: number,
+): WalkFailure {
+  const { actionCount } = processes.get(found.declaration.id)!.history[found.steps.length - 1]!;
+  return { ...found, model, initial, actions: actions.slice(0, actionCount) };
+}

@@ -1,0 +1,86 @@
+import { stepperOf, type Stepper } from '../../engine/statechart/chart-stepper.ts';
+import { vocabularyOf, type Vocabulary } from '../../engine/statechart/chart.ts';
+import type { LocalState } from '../../engine/statechart/local-state.ts';
+import type { LocalStep } from '../../engine/statechart/local-step.ts';
+import { ClockRead } from '../../engine/statechart/sandbox.ts';
+import { stimuliIn } from '../../engine/statechart/stimuli.ts';
+import type { Trigger } from '../../engine/statechart/trigger.ts';
+import type { EventData } from '../../engine/system/action.ts';
+import { FaultlineError } from '../../errors.ts';
+import { getOrMake } from '../../maps.ts';
+import { canFail } from '../../protocol/faults.ts';
+import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
+import { transportedCopy } from '../../protocol/plain-data.ts';
+import { durablePart, restartInput } from '../../protocol/role.ts';
+import type { Cause, Chart } from './local-steps.ts';
+
+/** Computes single steps of a process, whether or not the model has them. Nothing is cached. */
+export class LoneChart {
+  readonly declaration: ProcessDeclaration;
+  readonly vocabulary: Vocabulary;
+  readonly #stepper: Stepper;
+
+  /** @param steppers - Lets processes share the preparation of their chart. */
+  constructor(declaration: ProcessDeclaration, steppers = new Map<Chart, Stepper>()) {
+    const { id, role, chart } = declaration;
+    this.declaration = declaration;
+    this.vocabulary = vocabularyOf(chart, role);
+    this.#stepper = getOrMake(steppers, chart, () => stepperOf(chart, { name: role })).as(
+      id,
+      declaration,
+    );
+  }
+
+  /** Undefined for a crash, for a timer that isn't running, and if the chart throws: it was not written for this step. */
+  take(from: LocalState | undefined, cause: Cause, now: number | undefined): LocalStep | undefined {
+    const trigger = this.#findTrigger(from, cause);
+    if (trigger === undefined) return undefined;
+    const state = cause.kind === 'start' ? undefined : from;
+    return unlessRejected(() =>
+      this.#stepper.once(state, now === undefined ? trigger : { ...trigger, now }),
+    );
+  }
+
+  #findTrigger(from: LocalState | undefined, cause: Cause): Trigger | undefined {
+    if (cause.kind === 'start') return cause;
+    if (cause.kind === 'crash' || from === undefined) return undefined;
+    if (cause.kind === 'receive') return { kind: 'event', event: cause.event };
+    const timer = from.timers.find((one) => this.vocabulary.timerName(one) === cause.timer);
+    return timer && { kind: 'timer', id: timer.id };
+  }
+
+  /** The chart may ignore them. */
+  listStimuli({ snapshot }: LocalState): readonly EventData[] {
+    return (
+      unlessRejected(() => stimuliIn(this.declaration, snapshot) as readonly EventData[]) ?? []
+    );
+  }
+
+  /** The restart after a crash in a state with this context. */
+  describeRestart(input: unknown, context: unknown): Cause {
+    const recovered = durablePart(context as Record<string, unknown>, this.declaration.durable);
+    return { kind: 'start', input: restartInput(input, transportedCopy(recovered)) };
+  }
+}
+
+function unlessRejected<Result>(compute: () => Result): Result | undefined {
+  try {
+    return compute();
+  } catch (error) {
+    if (error instanceof FaultlineError || error instanceof ClockRead) return undefined;
+    throw error;
+  }
+}
+
+/**
+ * Whether a process restarts: `declared` if the model says so, and `implied` if it only has durable data, which would be
+ * useless otherwise.
+ */
+export function findRestarts(
+  model: Model,
+  process: ProcessDeclaration,
+): 'declared' | 'implied' | 'never' {
+  const { restart } = model.faults.crash ?? {};
+  if (canFail(model, 'crash', process)) return restart === true ? 'declared' : 'never';
+  return process.durable.length > 0 && restart !== false ? 'implied' : 'never';
+}

@@ -1,0 +1,284 @@
+import type { LocalState } from '../../engine/statechart/local-state.ts';
+import type { LocalStep } from '../../engine/statechart/local-step.ts';
+import { fullLabelOf, type Action, type EventData } from '../../engine/system/action.ts';
+import { awaitingName } from '../../engine/system/declared-names.ts';
+import { isInherent } from '../../protocol/chosen-faults.ts';
+import { startTime } from '../../protocol/clock-time.ts';
+import { budgetOf, canFail, limitOf } from '../../protocol/faults.ts';
+import { hasClocks, type Model } from '../../protocol/model.ts';
+import { isAlike, transportedCopy } from '../../protocol/plain-data.ts';
+import type { ProcessId } from '../../protocol/role.ts';
+import { networkBetween } from '../../protocol/server.ts';
+import { describeUnseenCrash } from './implementation.ts';
+import { describeCrash, expectedStepOf, type Cause, type ExpectedStep } from './local-steps.ts';
+import { findRestarts, type LoneChart } from './lone-chart.ts';
+
+/** An action of a loose run. A duplicate arrives at once, and a restart includes its crash. */
+export type LooseAction = Action & {
+  readonly kind: 'deliver' | 'duplicate' | 'timeout' | 'stimulus' | 'restart' | 'tick';
+};
+
+/** A message that was sent, as the action that delivers it. */
+export interface LooseMessage {
+  readonly kind: 'deliver';
+  readonly process: ProcessId;
+  readonly from: ProcessId;
+  readonly message: EventData;
+  readonly isOrdered: boolean;
+  readonly sentMs: number;
+}
+
+/** One process of a loose run. */
+export interface LooseProcess {
+  readonly id: ProcessId;
+  readonly chart: LoneChart;
+  readonly input: unknown;
+  /** Undefined if the chart has thrown in its start. */
+  state: LocalState | undefined;
+  /** In the order in which they were started. */
+  timers: readonly { readonly id: string; readonly name: string; readonly dueMs: number }[];
+  /** The distinct messages that it has received and that may arrive again, the newest last. */
+  readonly received: LooseMessage[];
+  readonly history: TakenStep[];
+}
+
+interface TakenStep {
+  /** How many actions the run had after it. */
+  readonly actionCount: number;
+  readonly cause: Cause;
+  readonly now: number | undefined;
+  /** Undefined for a crash. */
+  readonly step: LocalStep | undefined;
+}
+
+/**
+ * The source of local walks: a run of the charts without the model's budgets, bounds and properties. Any message can be
+ * late, and a message on an unordered link can arrive again at any time.
+ *
+ * A process still gets only messages that its peers have sent, in order where the network keeps it. With timed
+ * timeouts, timers fire in the order of their deadlines. Correct code may rely on all of this.
+ *
+ * Cost: one step of a chart per action. A transition system computes all possible steps in each state, which takes
+ * about twenty times as long for five Raft servers.
+ */
+export class LooseRun {
+  readonly model: Model;
+  readonly processes: ReadonlyMap<ProcessId, LooseProcess>;
+  readonly actions: LooseAction[] = [];
+  /** What has happened although the model rules it out, in words. */
+  readonly undeclared = new Set<string>();
+  readonly isTimed: boolean;
+  readonly #inFlight: LooseMessage[] = [];
+  readonly #faultCounts = { crash: 0, duplicate: 0 };
+  #ms = 0;
+
+  /** @param initial - An index into the model's `starts`. */
+  constructor(model: Model, charts: readonly LoneChart[], initial: number) {
+    this.model = model;
+    this.isTimed = model.time.timeouts === 'timed';
+    this.processes = new Map(
+      charts.map((chart, slot) => {
+        const { id, inputs } = chart.declaration;
+        const input = inputs[model.starts[initial]![slot]!];
+        return [id, { id, chart, input, state: undefined, timers: [], received: [], history: [] }];
+      }),
+    );
+    for (const process of this.processes.values()) {
+      const cause = { kind: 'start', input: process.input } as const;
+      const step = process.chart.take(undefined, cause, this.#dateAt(0));
+      if (step !== undefined) this.#apply(process, cause, step);
+    }
+  }
+
+  /** The messages that can arrive next for the first time. */
+  listArrivals(): readonly LooseMessage[] {
+    const queues = new Set<string>();
+    return this.#inFlight.filter(
+      ({ isOrdered, from, process }) =>
+        !isOrdered || queues.size < queues.add(`${from} ${process}`).size,
+    );
+  }
+
+  /** The timers that can fire next. */
+  listTimeouts(): readonly (LooseAction & { readonly kind: 'timeout' })[] {
+    const nextMs = this.isTimed ? this.#findNextDeadline() : undefined;
+    return [...this.processes.values()].flatMap(({ id: process, timers }) => {
+      const due = this.isTimed
+        ? timers.filter(({ dueMs }) => dueMs === nextMs).slice(0, 1)
+        : timers;
+      return due.map(({ name }) => ({ kind: 'timeout' as const, process, timer: name }));
+    });
+  }
+
+  #findNextDeadline(): number {
+    return Math.min(
+      ...[...this.processes.values()].flatMap(({ timers }) => timers.map(({ dueMs }) => dueMs)),
+    );
+  }
+
+  /** Takes an action of another run, if it is possible here. A message may have another payload now, such as a lower term. */
+  retake(action: LooseAction): void {
+    const found = this.#findLike(action);
+    if (found !== undefined) this.take(found);
+  }
+
+  #findLike(action: LooseAction): LooseAction | undefined {
+    if (action.kind === 'tick' || action.kind === 'restart') return action;
+    if (action.kind === 'timeout')
+      return this.listTimeouts().find((other) => isAlike(other, action));
+    const { id, chart, state, received } = this.processes.get(action.process)!;
+    if (action.kind === 'stimulus') {
+      return state && chart.listStimuli(state).some((event) => isAlike(event, action.event))
+        ? action
+        : undefined;
+    }
+    // A first delivery is simpler than a duplicate.
+    const similar = [
+      ...(action.kind === 'duplicate' ? received : []),
+      ...this.listArrivals(),
+    ].filter(
+      ({ process, from, message }) =>
+        process === id && from === action.from && message.type === action.message.type,
+    );
+    const found =
+      similar.findLast(({ message }) => isAlike(message, action.message)) ?? similar.at(-1);
+    return found && received.includes(found) ? { ...found, kind: 'duplicate' } : found;
+  }
+
+  /** Takes a possible action. Returns the step of the chart, or undefined if there is none. */
+  take(action: LooseAction): LocalStep | undefined {
+    if (action.kind === 'tick') return this.#tick(action);
+    const process = this.processes.get(action.process)!;
+    if (process.state === undefined) return undefined;
+    const ms = action.kind === 'timeout' && this.isTimed ? this.#findNextDeadline() : this.#ms;
+    const cause = describeCause(process, action);
+    const step = process.chart.take(process.state, cause, this.#dateAt(ms));
+    if (step === undefined) return undefined;
+    if ('from' in action && !step.taken && this.#defers(action)) return undefined;
+    this.actions.push(action);
+    this.#passTime(ms);
+    this.#noteUndeclared(process, action);
+    if (action.kind === 'deliver') this.#remove(process, action as LooseMessage);
+    if (action.kind === 'restart') this.#record(process, { kind: 'crash' }, undefined);
+    this.#apply(process, cause, step);
+    return step;
+  }
+
+  #defers({ from, process: to }: Pick<LooseMessage, 'from' | 'process'>): boolean {
+    return networkBetween(this.model, { from, to }).ignored === 'deferred';
+  }
+
+  #tick(action: LooseAction): undefined {
+    const ms = this.#ms + (this.model.time.tick ?? 1);
+    if (ms > this.#findNextDeadline()) return;
+    this.actions.push(action);
+    this.#passTime(ms);
+  }
+
+  #passTime(ms: number): void {
+    const { tick = 1, delayMax = Infinity } = this.model.time;
+    this.#ms = ms;
+    if (ms - (this.#inFlight[0]?.sentMs ?? ms) > tick * delayMax) {
+      this.undeclared.add('a message that takes longer than "delayMax"');
+    }
+  }
+
+  #dateAt(ms: number): number | undefined {
+    return hasClocks(this.model) ? startTime + ms : undefined;
+  }
+
+  #noteUndeclared({ id, chart: { declaration } }: LooseProcess, action: LooseAction): void {
+    const { model } = this;
+    const count = (kind: 'crash' | 'duplicate', one: string, many: string) => {
+      this.#faultCounts[kind] += 1;
+      if (isInherent(model, kind)) return;
+      if (!canFail(model, kind, declaration)) this.undeclared.add(one);
+      else if (this.#faultCounts[kind] > limitOf(budgetOf(model, kind)))
+        this.undeclared.add(`more ${many} than it allows`);
+    };
+    if (action.kind === 'restart') count('crash', `a crash and a restart of ${id}`, 'crashes');
+    if (action.kind === 'duplicate')
+      count('duplicate', 'a duplicated message', 'duplicated messages');
+    const isAccurate = action.kind === 'timeout' && model.time.timeouts === 'accurate';
+    if (isAccurate && awaitingName(declaration, action.timer) !== undefined) {
+      this.undeclared.add('a timeout for a process that is only slow');
+    }
+  }
+
+  #remove({ received }: LooseProcess, delivered: LooseMessage): void {
+    this.#inFlight.splice(this.#inFlight.indexOf(delivered), 1);
+    // A message to the sender itself crosses no network.
+    if (delivered.isOrdered || delivered.from === delivered.process) return;
+    if (!received.some((other) => isSameMessage(other, delivered))) received.push(delivered);
+  }
+
+  #record({ history }: LooseProcess, cause: Cause, step: LocalStep | undefined): void {
+    history.push({ actionCount: this.actions.length, cause, now: this.#dateAt(this.#ms), step });
+  }
+
+  #apply(process: LooseProcess, cause: Cause, step: LocalStep): void {
+    const { next, emissions, timersBefore, timersStarted } = step;
+    this.#record(process, cause, step);
+    if (!step.taken && cause.kind === 'receive') return;
+    process.state = next;
+    // A timer that goes on may have another id after the step.
+    const kept = process.timers.map(
+      ({ id, dueMs }) => [next.timers[timersBefore.indexOf(id)], dueMs] as const,
+    );
+    const started = timersStarted.map(
+      (id) => [next.timers.find((timer) => timer.id === id)] as const,
+    );
+    process.timers = [...kept, ...started].flatMap(([timer, dueMs]) =>
+      timer === undefined
+        ? []
+        : {
+            id: timer.id,
+            name: process.chart.vocabulary.timerName(timer),
+            dueMs: dueMs ?? this.#ms + timer.delay,
+          },
+    );
+    for (const { event } of emissions) if ('to' in event) this.#send(process.id, event);
+  }
+
+  #send(from: ProcessId, { to, from: _, ...message }: EventData): void {
+    if (typeof to !== 'string' || !this.processes.has(to)) return;
+    const { order } = networkBetween(this.model, { from, to });
+    const sent = {
+      kind: 'deliver',
+      process: to,
+      from,
+      message,
+      isOrdered: order === 'fifo',
+      sentMs: this.#ms,
+    } as const;
+    if (order !== 'set' || !this.#inFlight.some((other) => isSameMessage(other, sent)))
+      this.#inFlight.push(sent);
+  }
+
+  /** The local walk of a process: its own steps, one for each entry of its history. */
+  listSteps({ id, chart, history }: LooseProcess): readonly ExpectedStep[] {
+    const mayCrash = findRestarts(this.model, chart.declaration) === 'declared';
+    return history.map(({ actionCount, cause, now, step }) => {
+      if (step === undefined)
+        return mayCrash ? describeCrash(`crash ${id}`, now) : describeUnseenCrash(id);
+      const label = actionCount === 0 ? `start ${id}` : fullLabelOf(this.actions[actionCount - 1]!);
+      return expectedStepOf(chart, { label, cause, now }, step);
+    });
+  }
+}
+
+function describeCause(
+  { chart, input, state }: LooseProcess,
+  action: Exclude<LooseAction, { readonly kind: 'tick' }>,
+): Cause {
+  if (action.kind === 'restart') return chart.describeRestart(input, state!.snapshot.context);
+  if (action.kind === 'timeout') return { kind: 'fire', timer: action.timer };
+  if (action.kind === 'stimulus') return { kind: 'receive', event: action.event };
+  return { kind: 'receive', event: transportedCopy({ ...action.message, from: action.from }) };
+}
+
+function isSameMessage(one: LooseMessage, other: LooseMessage): boolean {
+  return (
+    one.process === other.process && one.from === other.from && isAlike(one.message, other.message)
+  );
+}

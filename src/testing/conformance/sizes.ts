@@ -1,0 +1,157 @@
+import type { LocalState } from '../../engine/statechart/local-state.ts';
+import { hasClocks, modelOf, type Model, type ModelChoices } from '../../protocol/model.ts';
+import { isAlike } from '../../protocol/plain-data.ts';
+import { isPlainObject } from '../../protocol/records.ts';
+import { drawFraction, hashText } from '../../random.ts';
+import type { ConformanceTest, ProcessFailure } from './conformance-test.ts';
+import { expectedStepOf, type ExpectedStep } from './local-steps.ts';
+import { LoneChart } from './lone-chart.ts';
+
+/** A larger default is a duration or an amount, which a step of one or two doesn't vary. */
+const countMax = 9;
+
+/**
+ * The sizes in which a test runs, if its user has named none: the default, and larger ones.
+ *
+ * Only counts grow. A switch, a choice, a count that is 0 by default and a parameter with a `group` select optional features.
+ */
+export class Sizes {
+  readonly #test: ConformanceTest;
+  readonly #choices: ModelChoices;
+  readonly #counts: readonly {
+    readonly name: string;
+    readonly min: number;
+    readonly max: number;
+  }[];
+  readonly #models = new Map<string, Model | undefined>();
+
+  constructor(test: ConformanceTest, choices: ModelChoices) {
+    const isNamed = (choices.size ?? choices.parameters ?? choices.mutation) !== undefined;
+    this.#test = test;
+    this.#choices = choices;
+    this.#counts = Object.entries(isNamed ? {} : test.model.protocol.parameters).flatMap(
+      ([name, one]) => {
+        if (one.kind !== 'integer' || one.group !== undefined) return [];
+        const { default: min, max } = one;
+        return min > 0 && min <= countMax && min < max ? { name, min, max } : [];
+      },
+    );
+  }
+
+  get isVaried(): boolean {
+    return this.#counts.length > 0;
+  }
+
+  /** A random size, and then smaller ones to fall back on, without the default. Counts grow by one or two, so both parities occur. */
+  *listLarger(order: number): Generator<Model> {
+    const growth = drawFraction(order, 1) < 0.5 ? 1 : 2;
+    const rank = ({ name }: { readonly name: string }) => drawFraction(order, hashText(name));
+    const counts = this.#counts.toSorted((first, second) => rank(first) - rank(second));
+    for (; counts.length > 0; counts.pop()) {
+      const grown = this.#counts.filter((count) => counts.includes(count));
+      const parameters = Object.fromEntries(
+        grown.map(({ name, min, max }) => [name, Math.min(max, min + growth)]),
+      );
+      const key = JSON.stringify(parameters);
+      if (!this.#models.has(key)) this.#models.set(key, this.#makeModel(parameters));
+      const model = this.#models.get(key);
+      if (model !== undefined) yield model;
+    }
+  }
+
+  /** The protocol may promise nothing for this size, so the model has no properties. */
+  #makeModel(parameters: ModelChoices['parameters']): Model | undefined {
+    const test = this.#test;
+    try {
+      const model = modelOf(test.model.protocol, { ...this.#choices, parameters });
+      for (const process of model.processes.filter(test.isTested)) test.drive(process);
+      const time = hasClocks(test.model)
+        ? { horizon: test.model.time.horizon!, ...model.time }
+        : model.time;
+      return { ...model, time, properties: {} };
+    } catch {
+      // The user's functions can reject a size with any error.
+      this.noteRejected();
+      return undefined;
+    }
+  }
+
+  /** Notes that a larger size has caused an error before any implementation could differ. */
+  noteRejected(): void {
+    this.#test.omissions.add('larger sizes that the protocol or "implementation" rejects');
+  }
+
+  /** The counts that differ from the default, as code: `{ servers: 4 }`. */
+  describe({ parameters }: Model): string {
+    const grown = this.#counts.filter(({ name, min }) => parameters[name] !== min);
+    return `{ ${grown.map(({ name }) => `${name}: ${parameters[name]}`).join(', ')} }`;
+  }
+
+  /** The paragraphs that a failure gets for its size. */
+  explain(model: Model): readonly string[] {
+    if (model === this.#test.model) return [];
+    return [
+      `The test has varied the size, and chosen the parameters ${this.describe(model)}. If your code is only meant for the default size, add the option { parameters: {} }.`,
+    ];
+  }
+
+  /**
+   * Whether a failure only shows that the code has a default value built in. That is no bug if the code was never told the new
+   * value: the value is part of the chart, or of a field of the input that the code doesn't read. The code must then pass
+   * the same steps beside the chart of the default size.
+   */
+  async isBuiltIn(model: Model, failure: ProcessFailure): Promise<boolean> {
+    if (model === this.#test.model || !(await this.#followsDefault(failure))) return false;
+    this.#test.omissions.add(
+      "larger values of parameters that your code doesn't take from its input",
+    );
+    return true;
+  }
+
+  async #followsDefault({ declaration, steps }: ProcessFailure): Promise<boolean> {
+    const test = this.#test;
+    const peers = test.model.processes.filter(({ role }) => role === declaration.role);
+    const same = peers.find(({ id }) => id === declaration.id);
+    // The code may not know a process that only this size has.
+    if (peers.length === 0 || (same === undefined && steps.length === 1)) return true;
+    const { chart, inputs } = same ?? peers.at(-1)!;
+    const driven = test.drive(declaration);
+    const read = (driven.readFields = new Set(['recovered']));
+    await test.followAgain(declaration, steps);
+    driven.readFields = undefined;
+    const lone = new LoneChart({ ...declaration, chart });
+    for (const defaults of [undefined, ...inputs]) {
+      const unread = Object.entries(isPlainObject(defaults) ? defaults : {}).filter(
+        ([name]) => !read.has(name),
+      );
+      const expected = retakeSteps(lone, steps, Object.fromEntries(unread));
+      const isSame = (step: ExpectedStep, at: number) =>
+        isAlike({ ...step, cause: 0 }, { ...expected[at], cause: 0 });
+      if (expected.length === 0 || steps.every(isSame)) continue;
+      if ((await test.followAgain(declaration, expected)) === undefined) return true;
+    }
+    return false;
+  }
+}
+
+/** What another chart does in the same steps, up to the first that it can't take. */
+function retakeSteps(
+  chart: LoneChart,
+  steps: readonly ExpectedStep[],
+  fields: object,
+): readonly ExpectedStep[] {
+  const retaken: ExpectedStep[] = [];
+  let state: LocalState | undefined;
+  for (const given of steps) {
+    const { cause, now } = given;
+    const own =
+      cause.kind === 'start' && isPlainObject(cause.input)
+        ? { ...cause, input: { ...cause.input, ...fields } }
+        : cause;
+    const step = chart.take(state, own, now);
+    if (step === undefined && cause.kind !== 'crash') break;
+    retaken.push(step === undefined ? given : expectedStepOf(chart, given, step));
+    state = step?.next;
+  }
+  return retaken;
+}

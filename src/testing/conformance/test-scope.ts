@@ -1,0 +1,111 @@
+import { createHook, executionAsyncResource } from 'node:async_hooks';
+import { wrapInvisibly } from '../../global-wrappers.ts';
+import { openSandbox } from '../../programs/sandbox.ts';
+import { Supervisor } from '../../programs/sandboxed-code.ts';
+import type { Handler } from './handlers.ts';
+
+/** All that a conformance test switches on. It is switched off when the test ends, in whichever way. */
+export class TestScope extends Supervisor {
+  /** Whether a call of an implementation has been seen to wait for a later step. */
+  hasWaitingCalls = false;
+  /** Whether a call has never returned. While the failure is shrunk, the test doesn't wait as long again. */
+  hasStalled = false;
+  isClosed = false;
+  #closeSandbox: (() => void) | undefined;
+
+  constructor() {
+    super();
+    if (openCount === 0) stopFollowing = followHandlers();
+    openCount += 1;
+  }
+
+  /** Opens the sandbox of programs for the rest of the test. */
+  useSandbox(): void {
+    this.#closeSandbox ??= runHandler(null, openSandbox);
+  }
+
+  close(): void {
+    this.isClosed = true;
+    for (const code of this.running) code.stop();
+    this.#closeSandbox?.();
+    // The watchdog ends code without running its `finally` blocks.
+    entered = undefined;
+    openCount -= 1;
+    if (openCount === 0) stopFollowing();
+  }
+}
+
+let openCount = 0;
+let stopFollowing: () => void;
+let entered: Handler | null | undefined;
+
+const handlerKey = Symbol('handler');
+
+interface HandlerResource {
+  [handlerKey]?: Handler;
+}
+
+/** The call of an implementation that has led to the running code, however many `await`s ago. */
+export function currentHandler(): Handler | undefined {
+  if (openCount === 0 || entered === null) return undefined;
+  return entered ?? (executionAsyncResource() as HandlerResource)[handlerKey];
+}
+
+/** Runs code, and later its promises and callbacks, as part of a call. With null, the code is the test's own. */
+export function runHandler<Result>(handler: Handler | null, code: () => Result): Result {
+  const outer = entered;
+  entered = handler;
+  try {
+    return code();
+  } finally {
+    entered = outer;
+  }
+}
+
+/** Tells each call what its code starts. Returns a function that ends this, because the hook slows down every promise. */
+function followHandlers(): () => void {
+  const hook = createHook({
+    init(_id, type, _trigger, resource: HandlerResource) {
+      const handler = currentHandler();
+      if (handler === undefined) return;
+      resource[handlerKey] = handler;
+      handler.owner.adopt(type, resource);
+    },
+    promiseResolve() {
+      if (entered) entered.owner.isAsync = true;
+    },
+    after() {
+      const resource: HandlerResource = executionAsyncResource();
+      resource[handlerKey]?.owner.release(resource);
+    },
+  }).enable();
+  const unwrap = (['race', 'any'] as const).map(countRaces);
+  return () => {
+    hook.disable();
+    for (const restore of unwrap) restore();
+  };
+}
+
+/** Counts the promises that win or lose a race. Nothing else shows that code has stopped waiting for a promise. */
+function countRaces(name: 'race' | 'any'): () => void {
+  const original = Reflect.get(Promise, name) as (runners: unknown) => unknown;
+  const wrapper = wrapInvisibly(original, {
+    apply: (_, self, [given]) => {
+      const races = currentHandler()?.owner.races;
+      if (races === undefined || !Array.isArray(given)) return original.call(self, given);
+      let isOver = false;
+      const finish = () => {
+        races[isOver ? 'lost' : 'won'] += 1;
+        isOver = true;
+      };
+      const runners = given.map((runner: unknown) => Promise.resolve(runner));
+      for (const runner of runners)
+        runner.then(finish, () => (name === 'race' || isOver) && finish());
+      return original.call(self, runners);
+    },
+  });
+  Reflect.set(Promise, name, wrapper);
+  return () => {
+    if (Reflect.get(Promise, name) === wrapper) Reflect.set(Promise, name, original);
+  };
+}
