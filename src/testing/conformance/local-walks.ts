@@ -1,7 +1,9 @@
 import { removeSteps } from '../../check/walk/shrink-run.ts';
 import type { Stepper } from '../../engine/statechart/chart-stepper.ts';
+import type { LocalStep } from '../../engine/statechart/local-step.ts';
 import { getOrMake } from '../../maps.ts';
-import type { Model } from '../../protocol/model.ts';
+import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
+import { isAlike } from '../../protocol/plain-data.ts';
 import { drawFraction } from '../../random.ts';
 import { ConformanceError, describeDifference } from './compared-runs.ts';
 import {
@@ -10,7 +12,7 @@ import {
   type ProcessFailure,
 } from './conformance-test.ts';
 import type { Chart } from './local-steps.ts';
-import { LoneChart } from './lone-chart.ts';
+import { findRestarts, LoneChart } from './lone-chart.ts';
 import { LooseRun, type LooseAction } from './loose-run.ts';
 import { LooseSwarm } from './loose-swarm.ts';
 import type { Sizes } from './sizes.ts';
@@ -23,8 +25,12 @@ interface WalkFailure extends ProcessFailure {
   readonly actions: readonly LooseAction[];
 }
 
+type WalkStart = Pick<WalkFailure, 'model' | 'initial' | 'declaration'>;
+
 /** The share of walks in the default size, where long histories are cheapest. */
 const defaultSizeShare = 0.5;
+/** How many writes of each kind get a crash of their own, and how many actions follow the restart. */
+const [crashesPerWrite, actionsAfterCrash] = [3, 30];
 /** The maximum number of actions in all attempts to shrink a walk. */
 const shrinkingActionsMax = 40_000;
 /** After so many actions, the values that the charts have numbered are forgotten, to limit memory. */
@@ -44,6 +50,8 @@ export class LocalWalks {
   readonly #limits: Record<'stepsMax' | 'faultWeight', number>;
   readonly #steppers = new Map<Chart, Stepper>();
   readonly #charts = new Map<Model, readonly LoneChart[]>();
+  /** How often each kind of write was followed by a crash. */
+  readonly #crashCounts = new Map<string, number>();
   #actionCount = 0;
 
   constructor(
@@ -73,7 +81,8 @@ export class LocalWalks {
         while (swarm.advance(draw()) && count < lengthMax) count += 1;
         length += count;
         this.#actionCount += count;
-        const failure = await this.#walkEach(run, initial);
+        const failure =
+          (await this.#walkEach(run, initial)) ?? (await this.#crashAfterWrites(run, initial));
         if (failure !== undefined && (await this.#sizes.isBuiltIn(model, failure))) continue;
         this.difference = failure;
         break;
@@ -119,28 +128,54 @@ export class LocalWalks {
     return undefined;
   }
 
+  /** Repeats the run with a crash right after each rare kind of write. By chance, a later write would usually come first. */
+  async #crashAfterWrites(
+    { model, processes, actions }: LooseRun,
+    initial: number,
+  ): Promise<WalkFailure | undefined> {
+    if (this.#limits.faultWeight === 0) return undefined;
+    for (const { id, chart, history } of processes.values()) {
+      const { declaration } = chart;
+      if (!this.#test.isTested(declaration) || findRestarts(model, declaration) === 'never')
+        continue;
+      for (const [at, { step, actionCount }] of history.entries()) {
+        const kind = classifyWrite(declaration, history[at - 1]?.step, step);
+        const count = this.#crashCounts.get(kind) ?? 0;
+        if (kind === '' || count >= crashesPerWrite) continue;
+        this.#crashCounts.set(kind, count + 1);
+        const crashing = actions
+          .slice(0, actionCount + actionsAfterCrash)
+          .toSpliced(actionCount, 0, { kind: 'restart', process: id });
+        const failure = await this.#attempt({ model, initial, declaration }, crashing);
+        if (failure !== undefined) return failure;
+        this.#test.noteAction(crashing[actionCount]!);
+      }
+    }
+    return undefined;
+  }
+
   /** Code that awaits answers leaves it to its transport to deliver each of them once. */
-  #repeatsAnswer({ declaration }: WalkFailure): (action: LooseAction) => boolean {
+  #repeatsAnswer({ declaration }: WalkStart): (action: LooseAction) => boolean {
     const { asked } = this.#test.drive(declaration).handlers;
     return (action) =>
       action.kind === 'duplicate' &&
       (asked.has(action.process) || (action.process === declaration.id && asked.has(action.from)));
   }
 
-  #retake(failure: WalkFailure, actions: readonly LooseAction[]): LooseRun {
-    const run = this.#begin(failure.model, failure.initial);
-    const isLeftOut = this.#repeatsAnswer(failure);
+  #retake(start: WalkStart, actions: readonly LooseAction[]): LooseRun {
+    const run = this.#begin(start.model, start.initial);
+    const isLeftOut = this.#repeatsAnswer(start);
     for (const action of actions) if (!isLeftOut(action)) run.retake(action);
     return run;
   }
 
-  /** Walks the process of a failure through the actions that are possible. */
+  /** Walks one process through the actions that are possible. */
   async #attempt(
-    failure: WalkFailure,
+    start: WalkStart,
     actions: readonly LooseAction[],
   ): Promise<WalkFailure | undefined> {
-    const { declaration, initial } = failure;
-    const run = this.#retake(failure, actions);
+    const { declaration, initial } = start;
+    const run = this.#retake(start, actions);
     const found = await this.#test.followAgain(
       declaration,
       run.listSteps(run.processes.get(declaration.id)!),
@@ -206,4 +241,23 @@ function locate(
 ): WalkFailure {
   const { actionCount } = processes.get(found.declaration.id)!.history[found.steps.length - 1]!;
   return { ...found, model, initial, actions: actions.slice(0, actionCount) };
+}
+
+/** The transitions of a step, and which durable fields it grows, shrinks or replaces. Empty if it changes none. */
+function classifyWrite(
+  { role, durable }: ProcessDeclaration,
+  before: LocalStep | undefined,
+  step: LocalStep | undefined,
+): string {
+  if (before === undefined || step?.taken !== true) return '';
+  const read = ({ next }: LocalStep, name: string) =>
+    (next.snapshot.context as Record<string, unknown>)[name];
+  const sizeOf = (value: unknown) =>
+    typeof value === 'object' ? Object.keys(value ?? {}).length : 1;
+  const changes = durable
+    .filter((name) => !isAlike(read(before, name), read(step, name)))
+    .map((name) => `${name} ${Math.sign(sizeOf(read(step, name)) - sizeOf(read(before, name)))}`);
+  return changes.length === 0
+    ? ''
+    : [role, ...changes, ...step.visited.map(({ name }) => name)].join();
 }

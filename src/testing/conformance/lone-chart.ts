@@ -14,11 +14,13 @@ import { transportedCopy } from '../../protocol/plain-data.ts';
 import { durablePart, restartInput } from '../../protocol/role.ts';
 import type { Cause, Chart } from './local-steps.ts';
 
-/** Computes single steps of a process, whether or not the model has them. Nothing is cached. */
+/** Computes single steps of a process, whether or not the model has them. */
 export class LoneChart {
   readonly declaration: ProcessDeclaration;
   readonly vocabulary: Vocabulary;
   readonly #stepper: Stepper;
+  /** By the form of a state, and the key of a cause. */
+  readonly #known = new Map<number | undefined, Map<unknown, LocalStep | undefined>>();
 
   /** @param steppers - Lets processes share the preparation of their chart. */
   constructor(declaration: ProcessDeclaration, steppers = new Map<Chart, Stepper>()) {
@@ -39,6 +41,22 @@ export class LoneChart {
     return unlessRejected(() =>
       this.#stepper.once(state, now === undefined ? trigger : { ...trigger, now }),
     );
+  }
+
+  /** Like {@link take}, but it computes each step only once. Causes with the same key must be equal. */
+  takeCached(
+    from: LocalState | undefined,
+    cause: Cause,
+    now: number | undefined,
+    key: unknown,
+  ): LocalStep | undefined {
+    if (now !== undefined) return this.take(from, cause, now);
+    const steps = getOrMake(
+      this.#known,
+      from?.form,
+      () => new Map<unknown, LocalStep | undefined>(),
+    );
+    return getOrMake(steps, key, () => this.take(from, cause, now));
   }
 
   #findTrigger(from: LocalState | undefined, cause: Cause): Trigger | undefined {

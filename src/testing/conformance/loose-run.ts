@@ -2,6 +2,7 @@ import type { LocalState } from '../../engine/statechart/local-state.ts';
 import type { LocalStep } from '../../engine/statechart/local-step.ts';
 import { fullLabelOf, type Action, type EventData } from '../../engine/system/action.ts';
 import { awaitingName } from '../../engine/system/declared-names.ts';
+import { memoize } from '../../maps.ts';
 import { isInherent } from '../../protocol/chosen-faults.ts';
 import { startTime } from '../../protocol/clock-time.ts';
 import { budgetOf, canFail, limitOf } from '../../protocol/faults.ts';
@@ -13,17 +14,18 @@ import { describeUnseenCrash } from './implementation.ts';
 import { describeCrash, expectedStepOf, type Cause, type ExpectedStep } from './local-steps.ts';
 import { findRestarts, type LoneChart } from './lone-chart.ts';
 
-/** An action of a loose run. A duplicate arrives at once, and a restart includes its crash. */
-export type LooseAction = Action & {
-  readonly kind: 'deliver' | 'duplicate' | 'timeout' | 'stimulus' | 'restart' | 'tick';
-};
+/** An action of a loose run. A restart includes its crash. */
+export type LooseAction =
+  LooseMessage | Extract<Action, { readonly kind: 'timeout' | 'stimulus' | 'restart' | 'tick' }>;
 
-/** A message that was sent, as the action that delivers it. */
-export interface LooseMessage {
-  readonly kind: 'deliver';
+/** A message that was sent, as the action that delivers it for the first time, or again. */
+interface LooseMessage {
+  readonly kind: 'deliver' | 'duplicate';
   readonly process: ProcessId;
   readonly from: ProcessId;
   readonly message: EventData;
+  /** Equal for equal messages between the same processes. */
+  readonly key: string;
   readonly isOrdered: boolean;
   readonly sentMs: number;
 }
@@ -85,7 +87,7 @@ export class LooseRun {
     );
     for (const process of this.processes.values()) {
       const cause = { kind: 'start', input: process.input } as const;
-      const step = process.chart.take(undefined, cause, this.#dateAt(0));
+      const step = process.chart.takeCached(undefined, cause, this.#dateAt(0), process.input);
       if (step !== undefined) this.#apply(process, cause, step);
     }
   }
@@ -100,20 +102,25 @@ export class LooseRun {
   }
 
   /** The timers that can fire next. */
-  listTimeouts(): readonly (LooseAction & { readonly kind: 'timeout' })[] {
+  listTimeouts(): readonly LooseAction[] {
     const nextMs = this.isTimed ? this.#findNextDeadline() : undefined;
-    return [...this.processes.values()].flatMap(({ id: process, timers }) => {
-      const due = this.isTimed
-        ? timers.filter(({ dueMs }) => dueMs === nextMs).slice(0, 1)
-        : timers;
-      return due.map(({ name }) => ({ kind: 'timeout' as const, process, timer: name }));
-    });
+    const actions: LooseAction[] = [];
+    for (const { id: process, timers } of this.processes.values()) {
+      const next = timers.find(({ dueMs }) => dueMs === nextMs);
+      for (const timer of timers) {
+        if (!this.isTimed || timer === next)
+          actions.push({ kind: 'timeout', process, timer: timer.name });
+      }
+    }
+    return actions;
   }
 
   #findNextDeadline(): number {
-    return Math.min(
-      ...[...this.processes.values()].flatMap(({ timers }) => timers.map(({ dueMs }) => dueMs)),
-    );
+    let nextMs = Infinity;
+    for (const { timers } of this.processes.values()) {
+      for (const { dueMs } of timers) nextMs = Math.min(nextMs, dueMs);
+    }
+    return nextMs;
   }
 
   /** Takes an action of another run, if it is possible here. A message may have another payload now, such as a lower term. */
@@ -140,8 +147,7 @@ export class LooseRun {
       ({ process, from, message }) =>
         process === id && from === action.from && message.type === action.message.type,
     );
-    const found =
-      similar.findLast(({ message }) => isAlike(message, action.message)) ?? similar.at(-1);
+    const found = similar.findLast(({ key }) => key === action.key) ?? similar.at(-1);
     return found && received.includes(found) ? { ...found, kind: 'duplicate' } : found;
   }
 
@@ -151,14 +157,14 @@ export class LooseRun {
     const process = this.processes.get(action.process)!;
     if (process.state === undefined) return undefined;
     const ms = action.kind === 'timeout' && this.isTimed ? this.#findNextDeadline() : this.#ms;
-    const cause = describeCause(process, action);
-    const step = process.chart.take(process.state, cause, this.#dateAt(ms));
+    const { cause, key } = describeCause(process, action);
+    const step = process.chart.takeCached(process.state, cause, this.#dateAt(ms), key);
     if (step === undefined) return undefined;
     if ('from' in action && !step.taken && this.#defers(action)) return undefined;
     this.actions.push(action);
     this.#passTime(ms);
     this.#noteUndeclared(process, action);
-    if (action.kind === 'deliver') this.#remove(process, action as LooseMessage);
+    if (action.kind === 'deliver') this.#remove(process, action);
     if (action.kind === 'restart') this.#record(process, { kind: 'crash' }, undefined);
     this.#apply(process, cause, step);
     return step;
@@ -209,7 +215,7 @@ export class LooseRun {
     this.#inFlight.splice(this.#inFlight.indexOf(delivered), 1);
     // A message to the sender itself crosses no network.
     if (delivered.isOrdered || delivered.from === delivered.process) return;
-    if (!received.some((other) => isSameMessage(other, delivered))) received.push(delivered);
+    if (!received.some(({ key }) => key === delivered.key)) received.push(delivered);
   }
 
   #record({ history }: LooseProcess, cause: Cause, step: LocalStep | undefined): void {
@@ -240,7 +246,8 @@ export class LooseRun {
     for (const { event } of emissions) if ('to' in event) this.#send(process.id, event);
   }
 
-  #send(from: ProcessId, { to, from: _, ...message }: EventData): void {
+  #send(from: ProcessId, event: EventData): void {
+    const { to, message, json } = readEmitted(event);
     if (typeof to !== 'string' || !this.processes.has(to)) return;
     const { order } = networkBetween(this.model, { from, to });
     const sent = {
@@ -248,10 +255,11 @@ export class LooseRun {
       process: to,
       from,
       message,
+      key: from + json,
       isOrdered: order === 'fifo',
       sentMs: this.#ms,
     } as const;
-    if (order !== 'set' || !this.#inFlight.some((other) => isSameMessage(other, sent)))
+    if (order !== 'set' || !this.#inFlight.some(({ key }) => key === sent.key))
       this.#inFlight.push(sent);
   }
 
@@ -267,18 +275,32 @@ export class LooseRun {
   }
 }
 
+/** Cached steps emit the same objects again. */
+const readEmitted = memoize((event: EventData) => {
+  const { to, from: _, ...message } = transportedCopy(event);
+  return { to, message, json: JSON.stringify(event) };
+});
+
+/** The cause of a step, with a key for `LoneChart.takeCached`. */
 function describeCause(
   { chart, input, state }: LooseProcess,
   action: Exclude<LooseAction, { readonly kind: 'tick' }>,
-): Cause {
-  if (action.kind === 'restart') return chart.describeRestart(input, state!.snapshot.context);
-  if (action.kind === 'timeout') return { kind: 'fire', timer: action.timer };
-  if (action.kind === 'stimulus') return { kind: 'receive', event: action.event };
-  return { kind: 'receive', event: transportedCopy({ ...action.message, from: action.from }) };
-}
-
-function isSameMessage(one: LooseMessage, other: LooseMessage): boolean {
-  return (
-    one.process === other.process && one.from === other.from && isAlike(one.message, other.message)
-  );
+): { readonly cause: Cause; readonly key: unknown } {
+  switch (action.kind) {
+    case 'restart':
+      return {
+        cause: chart.describeRestart(input, state!.snapshot.context),
+        key: chart.declaration.inputs.indexOf(input),
+      };
+    case 'timeout':
+      return { cause: { kind: 'fire', timer: action.timer }, key: action.timer };
+    case 'stimulus':
+      return { cause: { kind: 'receive', event: action.event }, key: action.event };
+    case 'deliver':
+    case 'duplicate':
+      return {
+        cause: { kind: 'receive', event: { ...action.message, from: action.from } },
+        key: action.key,
+      };
+  }
 }

@@ -1,4 +1,4 @@
-import { Phases } from '../../check/walk/pace.ts';
+import type { LocalStep } from '../../engine/statechart/local-step.ts';
 import { getOrMake } from '../../maps.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
 import { drawFraction, hashText } from '../../random.ts';
@@ -7,6 +7,8 @@ import type { LooseAction, LooseProcess, LooseRun } from './loose-run.ts';
 
 /** A run ends after this many actions in a row that change no state. */
 const idleActionsMax = 20;
+/** The factor for actions that should happen only if nothing else can. */
+const calm = 0.002;
 
 /**
  * Chooses the actions of a loose run. As in `Swarm`, the weights differ from run to run, and from phase to phase.
@@ -18,7 +20,6 @@ export class LooseSwarm {
   readonly #run: LooseRun;
   readonly #seed: number;
   readonly #faultWeight: number;
-  readonly #phases: Phases;
   readonly #tested: readonly LooseProcess[];
   readonly #restarting: readonly LooseProcess[];
   readonly #focus: LooseProcess;
@@ -28,6 +29,7 @@ export class LooseSwarm {
   /** The process whose state the last action has changed. */
   #changed: LooseProcess | undefined;
   #idleCount = 0;
+  #phase: Phase;
 
   constructor(
     run: LooseRun,
@@ -39,7 +41,9 @@ export class LooseSwarm {
     this.#run = run;
     this.#seed = seed;
     this.#faultWeight = faultWeight;
-    this.#phases = new Phases(seed);
+    // Most runs open calmly, because a protocol must succeed before there is anything to lose.
+    const opening = { actionsLeft: 80 * this.#draw('opening'), unrest: calm, apart: [] };
+    this.#phase = this.#draw('calm') < 0.7 ? opening : this.#drawPhase(seed);
     this.#tested = processes.filter(({ chart }) => isTested(chart.declaration));
     this.#restarting = processes.filter(({ chart: { declaration } }) => {
       const restarts = findRestarts(run.model, declaration);
@@ -50,20 +54,45 @@ export class LooseSwarm {
 
   /** Tries one action. Returns whether the run should go on. */
   advance(order: number): boolean {
-    const action = this.#chooseFault(order) ?? this.#chooseProgress(order);
+    const action =
+      this.#chooseRestart(order) ?? this.#chooseDuplicate(order) ?? this.#chooseProgress(order);
+    const step = this.#take(action);
+    const changed = this.#changed;
+    if (changed !== undefined && action?.kind !== 'restart') this.#idleCount = 0;
+    else if (action?.kind !== 'deliver') this.#idleCount += 1;
+    if (action?.kind !== 'duplicate') this.#phase.actionsLeft -= 1;
+    if (this.#phase.actionsLeft <= 0 || this.#idleCount === idleActionsMax / 2)
+      this.#phase = this.#drawPhase(order);
+    // A process that is cut off right after a broadcast leaves half-done work, which the others must undo or finish.
+    const mayCut =
+      changed !== undefined && step!.emissions.length > 1 && this.#phase.apart.length === 0;
+    if (mayCut && drawFraction(order, 14) < 0.5 * this.#draw('cuts'))
+      this.#phase = { ...this.#drawPhase(order), apart: [changed.id] };
+    return this.#idleCount < idleActionsMax;
+  }
+
+  #take(action: LooseAction | undefined): LocalStep | undefined {
     const process =
       action && 'process' in action ? this.#run.processes.get(action.process) : undefined;
     const before = process?.state?.key;
-    if (action !== undefined) this.#run.take(action);
+    const step = action && this.#run.take(action);
     this.#changed = process?.state?.key === before ? undefined : process;
     if (this.#changed !== undefined) this.#idle.delete(this.#changed.id);
     else if (action?.kind === 'stimulus' || action?.kind === 'timeout') {
       getOrMake(this.#idle, action.process, () => new Set<string>()).add(nameOf(action));
     }
-    if (this.#changed !== undefined && action?.kind !== 'restart') this.#idleCount = 0;
-    else if (action?.kind !== 'deliver') this.#idleCount += 1;
-    this.#phases.note();
-    return this.#idleCount < idleActionsMax;
+    return step;
+  }
+
+  #drawPhase(order: number): Phase {
+    const isSplit = drawFraction(order, 11) < 0.7;
+    return {
+      actionsLeft: 5 + 35 * drawFraction(order, 12),
+      unrest: drawFraction(order, 13) < 0.6 ? calm : 1,
+      apart: [...this.#run.processes.keys()].filter(
+        (id) => isSplit && drawFraction(order, hashText(id)) < 0.35,
+      ),
+    };
   }
 
   /** A number from 0 to 1 that stays the same throughout the run. */
@@ -71,17 +100,37 @@ export class LooseSwarm {
     return getOrMake(this.#fractions, name, () => drawFraction(this.#seed, hashText(name)));
   }
 
-  #chooseFault(order: number): LooseAction | undefined {
-    const happens = (share: number, key: number) =>
-      drawFraction(order, key) < Math.min(0.4, share * this.#faultWeight);
+  #isFaultDue(share: number, fraction: number): boolean {
+    return fraction < Math.min(0.4, share * this.#faultWeight);
+  }
+
+  /** Restarts mostly come right after a change, or when the protocol has come to rest. */
+  #chooseRestart(order: number): LooseAction | undefined {
+    const midway =
+      (this.#changed ? 0.15 : 0.03) *
+      0.03 ** this.#draw('restarts') *
+      (this.#phase.unrest === calm ? 0.3 : 1);
+    if (
+      !this.#isFaultDue(
+        this.#idleCount > idleActionsMax / 4 ? 0.08 : midway,
+        drawFraction(order, 1),
+      )
+    )
+      return undefined;
+    const anyOne =
+      drawFraction(order, 9) < 0.7
+        ? this.#focus
+        : pickOne(this.#restarting, drawFraction(order, 2));
+    const process = this.#changed ?? anyOne;
+    return process && this.#restarting.includes(process)
+      ? { kind: 'restart', process: process.id }
+      : undefined;
+  }
+
+  #chooseDuplicate(order: number): LooseAction | undefined {
+    if (!this.#isFaultDue(0.1 + 0.3 * this.#draw('duplicates'), drawFraction(order, 3)))
+      return undefined;
     const changed = this.#changed;
-    // A crash right after a change finds the write that is missing, before a later one makes up for it.
-    if (happens((changed ? 0.15 : 0.03) * 0.03 ** this.#draw('restarts'), 1)) {
-      const process = changed ?? pickOne(this.#restarting, drawFraction(order, 2));
-      if (process && this.#restarting.includes(process))
-        return { kind: 'restart', process: process.id };
-    }
-    if (!happens(0.1 + 0.3 * this.#draw('duplicates'), 3)) return undefined;
     const anyOne =
       drawFraction(order, 4) < 0.6 ? this.#focus : pickOne(this.#tested, drawFraction(order, 5))!;
     const { received } = changed && this.#tested.includes(changed) ? changed : anyOne;
@@ -112,24 +161,31 @@ export class LooseSwarm {
   }
 
   #weigh(action: LooseAction): number {
-    const phases = this.#phases;
+    const { unrest, apart } = this.#phase;
     if ('from' in action) {
-      return (
-        (this.#draw(action.message.type) < 0.1 ? 0.05 : 1) *
-        phases.weighLink(action.from, action.process)
-      );
+      if (apart.includes(action.from) !== apart.includes(action.process)) return calm ** 3;
+      return this.#draw(action.message.type) < 0.1 ? 0.05 : 1;
     }
-    if (action.kind !== 'timeout' && action.kind !== 'stimulus') return 0.05 * phases.timerFactor;
+    if (action.kind !== 'timeout' && action.kind !== 'stimulus') return 0.05 * unrest;
     const name = nameOf(action);
     const fraction = this.#draw(name);
-    const focus = action.process === this.#focus.id ? 1 : 0.1 ** this.#draw('others');
+    const focus = action.process === this.#focus.id ? 1 : 0.2 ** this.#draw('others');
     const isIdle = this.#idle.get(action.process)?.has(name) === true;
     if (action.kind === 'timeout')
-      return focus * (isIdle ? 0.2 : 1) * 0.5 * 0.1 ** fraction * phases.timerFactor;
+      return focus * (isIdle ? 0.2 : 1) * 0.5 * 0.1 ** fraction * unrest;
     // Without one of two competing stimuli, all processes choose the same.
-    const weight = focus * (fraction > 0.7 ? 0.01 : 2 * 0.05 ** fraction);
-    return isIdle ? 0.02 * weight * phases.timerFactor : weight;
+    const weight = focus * (fraction > 0.6 ? 0.02 : 2 * 0.05 ** fraction);
+    return isIdle ? 0.02 * weight * unrest : weight;
   }
+}
+
+/** Consecutive actions that are chosen in the same way. */
+interface Phase {
+  actionsLeft: number;
+  /** The factor for timers: 1, or {@link calm}. */
+  readonly unrest: number;
+  /** The processes whose messages to and from the others are held back. */
+  readonly apart: readonly string[];
 }
 
 function nameOf(action: LooseAction & { readonly kind: 'stimulus' | 'timeout' }): string {

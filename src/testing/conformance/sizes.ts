@@ -59,7 +59,7 @@ export class Sizes {
     }
   }
 
-  /** The protocol may promise nothing for this size, so the model has no properties. */
+  /** The protocol may promise nothing for this size, so the model has no properties or monitors. */
   #makeModel(parameters: ModelChoices['parameters']): Model | undefined {
     const test = this.#test;
     try {
@@ -68,7 +68,7 @@ export class Sizes {
       const time = hasClocks(test.model)
         ? { horizon: test.model.time.horizon!, ...model.time }
         : model.time;
-      return { ...model, time, properties: {} };
+      return { ...model, time, properties: {}, monitors: [] };
     } catch {
       // The user's functions can reject a size with any error.
       this.noteRejected();
