@@ -217,6 +217,7 @@ export default defineConfig({
             { text: 'What a check can miss', link: '/reference/assumptions' },
             { text: 'Library', link: '/reference/library' },
             { text: 'Programs', link: '/reference/programs' },
+            { text: 'Adapters', link: '/reference/conformance' },
             { text: 'Ready-made servers', link: '/reference/servers' },
             { text: 'Looks and sentences', link: '/reference/looks' },
             { text: 'Fields of a lesson', link: '/reference/lesson' },

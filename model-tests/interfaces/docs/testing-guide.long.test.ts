@@ -32,8 +32,12 @@ describe('The guide to testing', () => {
   });
 
   it.each([
-    ['a timer that is not canceled', "host.timers.delete('retry');", /timer too many/],
-    ['a disk that is lost', 'if (input?.recovered) host.disk = disk;', /restart bank/],
+    [
+      'a timer that is not canceled',
+      'clearTimeout(this.retry);',
+      /doesn't cancel the timer "retry"/,
+    ],
+    ['a disk that is lost', 'this.host.save(this.fields);', /restart bank/],
   ])('has an implementation whose tests find %s', async (_, line, error) => {
     const tests = await testsIn(readTestFile('deposits.test.ts').replace(line, ''));
     expect(tests).toHaveLength(2);

@@ -94,7 +94,7 @@ export class VectorProcess {
 
   constructor({ self, processes, rounds }: Input, host: Host<VectorData>, bug?: ClockBug) {
     const clock = Object.fromEntries(processes.map((id) => [id, 0]));
-    this.fields = structuredClone(host.disk) ?? { clock, rounds };
+    this.fields = host.disk ?? { clock, rounds };
     this.#self = self;
     this.#host = host;
     this.#bug = bug;

@@ -30,6 +30,13 @@ interface Entry {
   readonly command: string;
 }
 
+interface Options {
+  readonly id: string;
+  readonly servers: readonly string[];
+  /** Whether it refuses a request of an older term, or ignores it. */
+  readonly answersStale: boolean;
+}
+
 interface Saved {
   readonly term: number;
   readonly votedFor: string | null;
@@ -55,6 +62,7 @@ type Of<Type> = Extract<Message, { type: Type }>;
 export class RaftServer {
   readonly #id: string;
   readonly #peers: readonly string[];
+  readonly #answersStale: boolean;
   readonly #host: Host<Saved>;
   readonly #bug: RaftBug | undefined;
   #role: 'follower' | 'candidate' | 'leader' = 'follower';
@@ -67,16 +75,13 @@ export class RaftServer {
   readonly #matchIndex = new Map<string, number>();
   #cancels: (() => void)[] = [];
 
-  constructor(
-    { id, servers }: { readonly id: string; readonly servers: readonly string[] },
-    host: Host<Saved>,
-    bug?: RaftBug,
-  ) {
+  constructor({ id, servers, answersStale }: Options, host: Host<Saved>, bug?: RaftBug) {
     this.#id = id;
     this.#peers = servers.filter((other) => other !== id);
+    this.#answersStale = answersStale;
     this.#host = host;
     this.#bug = bug;
-    const saved = structuredClone(host.disk) ?? { term: 0, votedFor: null, log: [] };
+    const saved = host.disk ?? { term: 0, votedFor: null, log: [] };
     [this.#term, this.#votedFor, this.#log] = [saved.term, saved.votedFor, saved.log];
     this.#follow();
   }
@@ -118,6 +123,9 @@ export class RaftServer {
   }
 
   #onRequestVote({ from, term, lastLogIndex, lastLogTerm }: Of<'requestVote'>): void {
+    if (term < this.#term && this.#answersStale) {
+      this.#host.send({ type: 'vote', to: from, term: this.#term, voteGranted: false });
+    }
     if (term < this.#term || (this.#votedFor ?? from) !== from) return;
     const lastTerm = this.#termAt(this.#log.length);
     const isLong = lastLogIndex >= this.#log.length;
@@ -142,14 +150,15 @@ export class RaftServer {
   #onAppendEntries(message: Of<'appendEntries'>): void {
     const { from: to, prevLogIndex, prevLogTerm, entries, leaderCommit } = message;
     const term = this.#term;
-    if (message.term < term && this.#bug !== 'accepts entries of old terms') return;
+    const refusal = { type: 'appended', to, term, success: false, index: prevLogIndex };
+    if (message.term < term && this.#bug !== 'accepts entries of old terms') {
+      if (this.#answersStale) this.#host.send(refusal);
+      return;
+    }
     this.#follow();
     const hasTerm =
       this.#termAt(prevLogIndex) === prevLogTerm || this.#bug === 'ignores prevLogTerm';
-    if (prevLogIndex > this.#log.length || !hasTerm) {
-      this.#host.send({ type: 'appended', to, term, success: false, index: prevLogIndex });
-      return;
-    }
+    if (prevLogIndex > this.#log.length || !hasTerm) return this.#host.send(refusal);
     for (const [offset, entry] of entries.entries()) this.#store(prevLogIndex + offset + 1, entry);
     const index = prevLogIndex + entries.length;
     const known = this.#bug === 'commits beyond the matched entries' ? this.#log.length : index;

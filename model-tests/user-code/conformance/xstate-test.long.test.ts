@@ -37,7 +37,7 @@ const roles = [
 ];
 
 /** How a comparison fails, as opposed to a mistake in the test. */
-const difference = /deep-equal|timer too many|doesn't start/;
+const difference = /deep-equal|timer too many|doesn't run/;
 
 describe.each(roles)(
   '@xstate/test and the $role of $protocol.id',

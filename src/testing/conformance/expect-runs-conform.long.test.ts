@@ -131,7 +131,7 @@ describe('expectRunsConform', () => {
     });
     expect(tested.restarts).toBeGreaterThan(0);
     expect(vi.mocked(console.info).mock.calls.join()).toContain(
-      'not a proof.\n  lamp: never taken: lit.on.smash.',
+      'not a proof.\n  Transitions never taken: lit.on.smash of lamp. Faults not tried: dropped messages, losses of durable data, pauses, partitions.',
     );
   });
 

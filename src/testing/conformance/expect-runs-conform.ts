@@ -62,8 +62,11 @@ export async function expectRunsConform<Chart extends AnyChart = never>(
     const sizes = new Sizes(test, options);
     const walks = new LocalWalks(test, sizes, { stepsMax, faultWeight });
     const larger = new LargerRuns(test, sizes, { stepsMax, faultWeight });
+    const { localWalks = true } = options;
+    // One such run can cost as much as ten others. Local walks vary the size, too, and for much less.
+    const largerShare = localWalks ? 0.03 : 0.2;
     const further = [
-      { name: 'local walks', sampler: walks, count: options.localWalks === false ? 0 : runs },
+      { name: 'local walks', sampler: walks, count: localWalks ? runs : 0 },
       {
         name: 'runs in larger sizes',
         sampler: larger,
@@ -101,9 +104,6 @@ export async function expectRunsConform<Chart extends AnyChart = never>(
     };
   });
 }
-
-/** The runs in larger sizes for each run in the default size. One of them can cost as much as ten others. */
-const largerShare = 0.05;
 
 /** Takes the runs in the chosen size. */
 async function takeRuns(

@@ -65,13 +65,13 @@ export class LocalWalks {
   }
 
   /**
-   * Takes walks with about as many steps as a run has: many for a protocol that ends soon.
+   * Takes walks with about as many steps as an average run has: several for a protocol that ends soon.
    *
    * @param draw - Gives the random numbers of fast-check.
    */
   async sample(draw: () => number): Promise<void> {
     const lengthMax = Math.ceil(this.#limits.stepsMax / 2);
-    for (let length = 0; length < lengthMax * 0.75 && this.difference === undefined;) {
+    for (let length = 0; length < lengthMax / 2 && this.difference === undefined;) {
       const seed = draw();
       for (const model of this.#listSizes(seed)) {
         const initial = seed % model.starts.length;
