@@ -1,22 +1,32 @@
-// Plants each bug in turn, and tests with the default options. It takes a few minutes:
-//   node --conditions=faultline-source --import tsx model-tests/user-code/conformance/find-bugs.ts [protocol] [seed]
+// Plants each bug of the example classes in turn, and tests with the default options. It takes a few minutes:
+//   node --conditions=faultline-source --import tsx model-tests/user-code/conformance/find-bugs.ts [seed] [protocol]
 import { ConformanceError, expectRunsConform } from 'faultline/testing';
 import { planted } from './planted.ts';
 
-const [id, seed = '1'] = process.argv.slice(2);
+const [seed = '1', id] = process.argv.slice(2);
+const outcomes: boolean[] = [];
+console.info = () => undefined;
 for (const { protocol, bugs, optionsFor } of planted) {
   if (protocol.id !== (id ?? protocol.id)) continue;
-  for (const bug of bugs) {
-    const outcome = await expectRunsConform(protocol, {
-      ...optionsFor(bug),
+  const test = (bug?: string) =>
+    expectRunsConform(protocol, {
+      implementation: optionsFor(bug).implementation,
       seed: Number(seed),
-    }).then(
-      () => 'not found',
+    });
+  // A false alarm ends the script.
+  await test();
+  for (const bug of bugs) {
+    const length = await test(bug).then(
+      () => undefined,
       (error: unknown) => {
         if (!(error instanceof ConformanceError)) throw error;
-        return `found, in ${error.steps.length} steps`;
+        return error.steps.length;
       },
     );
-    console.log(`${protocol.id}, ${bug}: ${outcome}`);
+    outcomes.push(length !== undefined);
+    console.log(
+      `${protocol.id}, ${bug}: ${length === undefined ? 'not found' : `found, in ${length} steps`}`,
+    );
   }
 }
+console.log(`${outcomes.filter(Boolean).length} of ${outcomes.length} found.`);

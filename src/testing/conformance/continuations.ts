@@ -4,6 +4,7 @@ import { getOrMake, groupedBy } from '../../maps.ts';
 import type { Model } from '../../protocol/model.ts';
 import { isAlike } from '../../protocol/plain-data.ts';
 import { durablePart } from '../../protocol/role.ts';
+import { mixBits } from '../../random.ts';
 import { describeUnseenCrash } from './implementation.ts';
 import {
   expectedStepOf,
@@ -22,22 +23,27 @@ export interface Continuation {
 
 /** The most steps without a change that a continuation takes in one state. */
 const loopsMax = 8;
+/** How many states are searched for the nearest output, and how many are told apart by the way to theirs. */
+const placesMax = 200;
 
 /**
  * Continues each transition of a process with each step that can follow it, directly and after a crash and a restart. Then
- * the path goes on until the chart emits something.
+ * the path goes on until the chart emits something. Last come the events that would make other states emit something.
  *
  * A path that only covers a transition may end after it, or overwrite its wrong result. An implementation shows its state
  * only by what it does next, and its disk only after a restart.
  *
  * Source: Chow, "Testing Software Design Modeled by Finite-State Machines", IEEE Transactions on Software Engineering 4(3),
- * 1978: the switch cover.
+ * 1978: the switch cover and the W-method.
  */
 export class Continuations {
   readonly #graph: LocalStepGraph;
   readonly #model: Model;
   readonly #leaving: ReadonlyMap<number, readonly Arrow[]>;
-  readonly #ways: ReadonlyMap<number, readonly Arrow[]>;
+  readonly #tree: Tree;
+  readonly #sequels = new Map<number, readonly (readonly Arrow[])[]>();
+  /** The distinct ways from states to their nearest output. */
+  readonly #telltales: readonly (readonly Arrow[])[];
   readonly #toOutput = new Map<number, readonly Arrow[]>();
   /** Present if the process restarts although the model doesn't say so. */
   readonly #lone: LoneChart | undefined;
@@ -54,42 +60,63 @@ export class Continuations {
       [...arrows, ...ignored].sort((one, other) => rank(one) - rank(other)),
       ({ from }) => from,
     );
-    this.#ways = new Map(this.#listWays(0, () => true));
+    this.#tree = searchTree(0, (place) => this.#leaving.get(place) ?? [], Infinity);
+    const ways = [...this.#tree.keys()].slice(0, placesMax).map((place) => this.#findOutput(place));
+    this.#telltales = [
+      ...new Map(ways.map((way) => [way.map(({ step }) => step.label).join(), way])).values(),
+    ];
     const isImplied = mayLeaveModel && findRestarts(model, declaration) === 'implied';
     this.#lone = isImplied ? new LoneChart(declaration) : undefined;
   }
 
-  /** Lists them in rounds. Each round has the next continuation of every transition. */
-  *listRounds(): Generator<readonly (() => Continuation)[]> {
-    let stems = this.#graph.arrows.flatMap((arrow) => {
-      const way = this.#ways.get(arrow.from);
-      return way === undefined || arrow.from === arrow.to || isCrash(arrow)
-        ? []
-        : this.#listStems([...way, arrow]);
-    });
-    for (let round = 0; stems.length > 0; round += 1) {
-      yield stems.map(
-        ({ exits, goOn }) =>
-          () =>
-            goOn(exits[round], round),
-      );
-      stems = stems.filter(({ exits }) => round + 1 < exits.length);
+  /** Lists the first continuation of every transition, then the second, and so on. */
+  *[Symbol.iterator](): Generator<Continuation> {
+    let open = this.#graph.arrows
+      .filter((arrow) => this.#tree.has(arrow.from) && arrow.from !== arrow.to && !isCrash(arrow))
+      // If the test stops early, deep transitions have had their share.
+      .map((arrow, at) => ({ arrow, rank: mixBits(at) }))
+      .sort((one, other) => one.rank - other.rank);
+    for (let round = 0; open.length > 0; round += 1) {
+      const next = [];
+      for (const item of open) {
+        const found = this.#continue([...wayIn(this.#tree, item.arrow.from), item.arrow], round);
+        if (found.length > 0) next.push(item);
+        yield* found;
+      }
+      open = next;
     }
   }
 
-  #listStems(path: readonly Arrow[]): readonly Stem[] {
-    const inModel = (stem: readonly Arrow[]): Stem => ({
-      exits: this.#listExits(stem.at(-1)!.to),
-      goOn: (exit, round) => ({
-        steps: this.#reveal(exit ? [...stem, exit] : stem, round),
-        undeclared: [],
-      }),
+  #continue(path: readonly Arrow[], round: number): readonly Continuation[] {
+    const last = path.at(-1)!;
+    const restart = this.#findRestart(last);
+    const found = [path, ...(restart ? [[...path, ...restart]] : [])].flatMap(
+      (stem): Continuation[] => {
+        const sequel = this.#listSequels(stem.at(-1)!.to)[round];
+        return sequel ? [{ steps: this.#reveal([...stem, ...sequel], round), undeclared: [] }] : [];
+      },
+    );
+    const exit = this.#listExits(last.to)[round];
+    return this.#lone && (exit || round === 0) ? [...found, this.#restartAlone(path, exit)] : found;
+  }
+
+  /** Each step from a place, and then the telltales whose events can arrive there. */
+  #listSequels(place: number): readonly (readonly Arrow[])[] {
+    const follow = (way: readonly Arrow[]) => {
+      const own: Arrow[] = [];
+      for (const { step } of way) {
+        const like = this.#leaving
+          .get(own.at(-1)?.to ?? place)
+          ?.find((arrow) => arrow.step.label === step.label);
+        if (like === undefined) return [];
+        own.push(like);
+      }
+      return own.length > 1 ? [own] : [];
+    };
+    return getOrMake(this.#sequels, place, () => {
+      const exits = this.#listExits(place).map((exit) => [exit]);
+      return exits.length === 0 ? [[]] : [...exits, ...this.#telltales.flatMap(follow)];
     });
-    const direct = inModel(path);
-    if (this.#lone !== undefined)
-      return [direct, { ...direct, goOn: (exit) => this.#restartAlone(path, exit) }];
-    const restart = this.#findRestart(path.at(-1)!);
-    return restart === undefined ? [direct] : [direct, inModel([...path, ...restart])];
   }
 
   #listExits(place: number): readonly Arrow[] {
@@ -115,30 +142,23 @@ export class Continuations {
     const { to } = path.at(-1)!;
     const loops = this.#listExits(to).filter((arrow) => arrow.to === to);
     const first = loops.length > loopsMax ? (round * loopsMax) % loops.length : 0;
-    const rest = getOrMake(this.#toOutput, to, () => {
-      for (const [place, way] of this.#listWays(to, (arrow) => !isCrash(arrow))) {
+    return [...path, ...loops.slice(first, first + loopsMax), ...this.#findOutput(to)].map(
+      ({ step }) => step,
+    );
+  }
+
+  /** A shortest way that leaves a place, and ends with an output. Empty if none is near. */
+  #findOutput(start: number): readonly Arrow[] {
+    return getOrMake(this.#toOutput, start, () => {
+      const tree = searchTree(start, (place) => this.#listExits(place), placesMax);
+      for (const place of tree.keys()) {
         const output = this.#listExits(place).find(
-          (arrow) => arrow.to !== to && arrow.step.emitted.length > 0,
+          ({ from, to, step }) => (from !== start || to !== start) && step.emitted.length > 0,
         );
-        if (output !== undefined) return [...way, output];
+        if (output !== undefined) return [...wayIn(tree, place), output];
       }
       return [];
     });
-    return [...path, ...loops.slice(first, first + loopsMax), ...rest].map(({ step }) => step);
-  }
-
-  /** The places that can be reached from one, the nearest first, each with a shortest way. */
-  *#listWays(
-    start: number,
-    isAllowed: (arrow: Arrow) => boolean,
-  ): Generator<[number, readonly Arrow[]]> {
-    const ways = new Map<number, readonly Arrow[]>([[start, []]]);
-    for (const [place, way] of ways) {
-      yield [place, way];
-      for (const arrow of this.#leaving.get(place) ?? []) {
-        if (isAllowed(arrow) && !ways.has(arrow.to)) ways.set(arrow.to, [...way, arrow]);
-      }
-    }
   }
 
   /** The model doesn't know what can arrive after this restart, except for stimuli, and a message that was in flight before it. */
@@ -180,11 +200,27 @@ export class Continuations {
   }
 }
 
-/** A path up to a transition, or up to the restart after it. */
-interface Stem {
-  /** The steps that can follow. */
-  readonly exits: readonly Arrow[];
-  readonly goOn: (exit: Arrow | undefined, round: number) => Continuation;
+/** Places, the nearest first, each with the last arrow of a shortest way to it. */
+type Tree = ReadonlyMap<number, Arrow | undefined>;
+
+function searchTree(
+  start: number,
+  listFrom: (place: number) => readonly Arrow[],
+  sizeMax: number,
+): Tree {
+  const tree = new Map<number, Arrow | undefined>([[start, undefined]]);
+  for (const place of tree.keys()) {
+    if (tree.size >= sizeMax) break;
+    for (const arrow of listFrom(place)) if (!tree.has(arrow.to)) tree.set(arrow.to, arrow);
+  }
+  return tree;
+}
+
+function wayIn(tree: Tree, place: number): readonly Arrow[] {
+  const way: Arrow[] = [];
+  for (let arrow = tree.get(place); arrow !== undefined; arrow = tree.get(arrow.from))
+    way.push(arrow);
+  return way.reverse();
 }
 
 function isCrash({ step }: Arrow): boolean {

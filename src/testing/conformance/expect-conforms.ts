@@ -159,8 +159,8 @@ function countSteps(processes: readonly PlannedProcess[]): number {
   return processes.flatMap(({ paths }) => paths).reduce((sum, { steps }) => sum + steps.length, 0);
 }
 
-/** Further rounds of continuations begin until they have taken as many steps as the paths, but at least this many. */
-const continuedStepsMin = 4000;
+/** Continuations may take as many steps as the paths, and this many more. */
+const continuedStepsMin = 6000;
 
 /** Returns how many it has taken. */
 async function takeContinuations(
@@ -171,19 +171,16 @@ async function takeContinuations(
   let count = 0;
   for (const process of processes) {
     const { declaration } = process.graph;
-    let stepsLeft = Math.max(countSteps([process]), continuedStepsMin / processes.length);
-    for (const round of new Continuations(process.graph, test.model, mayLeaveModel).listRounds()) {
+    let stepsLeft = countSteps([process]) + continuedStepsMin / processes.length;
+    for (const continuation of new Continuations(process.graph, test.model, mayLeaveModel)) {
+      if (!test.hasTimeFor('continuations')) return count;
       if (stepsLeft <= 0) {
-        test.omissions.add('some pairs of consecutive steps');
+        test.omissions.add('further continuations');
         break;
       }
-      for (const build of round) {
-        if (!test.hasTimeFor('continuations')) return count;
-        const continuation = build();
-        await takeContinuation(test, declaration, continuation);
-        stepsLeft -= continuation.steps.length;
-        count += 1;
-      }
+      await takeContinuation(test, declaration, continuation);
+      stepsLeft -= continuation.steps.length;
+      count += 1;
     }
   }
   return count;

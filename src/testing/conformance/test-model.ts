@@ -1,4 +1,5 @@
 import { stateText } from '../../engine/statechart/chart.ts';
+import { isAlike, jsonData } from '../../protocol/plain-data.ts';
 import { addToMessage } from './implementation.ts';
 import type { ExpectedStep } from './local-steps.ts';
 
@@ -116,9 +117,17 @@ export function describeSteps(steps: readonly ExpectedStep[]): string {
   return `The last of these steps differs:\n${steps.map(stepLine).join('\n')}`;
 }
 
-/** A step and the expected state after it, as in the counterexamples of a check. */
-function stepLine({ label, state }: ExpectedStep, index: number): string {
-  const context = JSON.stringify(state?.context) ?? '';
+/** A step, the expected state after it, and the fields that it changes. */
+function stepLine(
+  { label, state }: ExpectedStep,
+  index: number,
+  steps: readonly ExpectedStep[],
+): string {
+  const before: Record<string, unknown> = { ...(steps[index - 1]?.state?.context as object) };
+  const fields = Object.entries({ ...(state?.context as object) }).filter(
+    ([name, value]) => !isAlike(value, before[name]),
+  );
+  const context = JSON.stringify(jsonData(Object.fromEntries(fields)));
   const end = `[${stateText(state?.value ?? null)}] ${context === '{}' ? '' : context}`;
   return `${String(index + 1).padStart(3)}  ${label}  ${end}`.trimEnd();
 }

@@ -1,0 +1,219 @@
+import { executionAsyncId } from 'node:async_hooks';
+import { readFile } from 'node:fs/promises';
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
+import { defineProtocol, reply, role, send } from 'faultline';
+import {
+  adapt,
+  expectConforms,
+  expectRunsConform,
+  type AdaptOptions,
+  type Implementation,
+  type ImplementedProcess,
+} from 'faultline/testing';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { createMachine } from 'xstate';
+
+beforeEach(() => {
+  const info = vi.spyOn(console, 'info').mockImplementation(() => undefined);
+  return () => info.mockRestore();
+});
+
+const asking = { entry: send('shop', { type: 'ask' }), on: { price: 'served' } };
+const client = createMachine({
+  initial: 'idle',
+  states: {
+    idle: { on: { buy: 'first' } },
+    first: { ...asking, after: { 5000: 'second' } },
+    second: asking,
+    served: { entry: send('shop', { type: 'pay' }) },
+  },
+});
+const shop = createMachine({ on: { ask: { actions: reply({ type: 'price' }) } } });
+const buying = defineProtocol({
+  id: 'buying',
+  roles: () => ({ client: role(client, { stimuli: ['buy'] }), shop: role(shop) }),
+  network: { loss: { max: 1 } },
+});
+
+async function testBoth(
+  role: string,
+  implementation: (process: ImplementedProcess) => Implementation,
+) {
+  await expectConforms(buying, { role, implementation });
+  await expectRunsConform(buying, { role, implementation, seed: 1, runs: 3, stepsMax: 40 });
+}
+
+type Wait = (answer: Promise<unknown>) => Promise<unknown>;
+
+/** The client, which waits for its first answer in a given way. */
+function buyer(
+  { answerFrom }: ImplementedProcess,
+  sendTo: (message: { type: string; to: string }) => void,
+  wait: Wait,
+) {
+  let hasBegun = false;
+  const ask = async () => {
+    sendTo({ type: 'ask', to: 'shop' });
+    return (await answerFrom('shop')).type;
+  };
+  return {
+    receive: async () => {
+      if (hasBegun) return;
+      hasBegun = true;
+      if ((await wait(ask())) !== 'price') await ask();
+      sendTo({ type: 'pay', to: 'shop' });
+    },
+  };
+}
+
+describe('A class with real timers', () => {
+  const testBuyer = (wait: Wait, options?: AdaptOptions) =>
+    testBoth('client', (process) => adapt((_, host) => buyer(process, host.send, wait), options));
+
+  it.each<[string, Wait]>([
+    ['a timer that it never clears', (answer) => Promise.race([answer, sleep(5000)])],
+    [
+      'a short pause before it',
+      (answer) => sleep(5).then(() => Promise.any([answer, sleep(5000)])),
+    ],
+    [
+      'a timer that it aborts',
+      (answer) => {
+        const control = new AbortController();
+        return Promise.race([answer, sleep(5000, 0, control)]).finally(() => control.abort());
+      },
+    ],
+    [
+      'a signal',
+      (answer) =>
+        Promise.race([
+          answer,
+          new Promise((resolve) => AbortSignal.timeout(5000).addEventListener('abort', resolve)),
+        ]),
+    ],
+  ])('can race an answer against %s', async (_, wait) => {
+    await expect(testBuyer(wait)).resolves.toBeUndefined();
+  });
+
+  it.each([50, 4000])(
+    'fails with a timer of %d ms, unless its durations are declared',
+    async (ms) => {
+      const wait: Wait = (answer) => Promise.race([answer, sleep(ms + Math.random())]);
+      await expect(testBuyer(wait)).rejects.toThrow(`doesn't start the timer "5000"`);
+      await testBuyer(wait, { delays: { 5000: [ms, ms + 1] } });
+    },
+  );
+
+  it.each(['refreshes', 'replaces', 'keeps'])('fails if it %s a timer', async (bug) => {
+    const implementation = () =>
+      adapt((_, host) => {
+        let state = 'idle';
+        let timer: NodeJS.Timeout | undefined;
+        const enter = (next: string, type: string) => {
+          state = next;
+          host.send({ type, to: 'shop' });
+        };
+        const wait = () =>
+          (timer = setTimeout(() => state === 'first' && enter('second', 'ask'), 5000));
+        const receive = ({ type }: { type: string }) => {
+          if (state === 'idle') return [enter('first', 'ask'), wait()];
+          if (type === 'price' && state !== 'served')
+            return [enter('served', 'pay'), bug === 'keeps' || clearTimeout(timer)];
+          if (state !== 'first' || bug === 'keeps') return undefined;
+          return bug === 'refreshes' ? timer!.refresh() : [clearTimeout(timer), wait()];
+        };
+        return { receive };
+      });
+    await expect(testBoth('client', implementation)).rejects.toThrow(
+      bug === 'keeps' ? `doesn't cancel the timer "5000"` : 'starts a timer too many: "5000"',
+    );
+  });
+
+  it('fails with the error of a promise that nothing awaits', async () => {
+    const receive = () => void sleep(1).then(() => Promise.reject(new Error('The disk is full.')));
+    await expect(testBoth('shop', () => adapt(() => ({ receive })))).rejects.toThrow(
+      'The disk is full.',
+    );
+  });
+
+  it('leaves the globals as they were, even after a failure', async () => {
+    const listGlobals = () => [setTimeout, Date, Reflect.get(Promise, 'race'), console.log];
+    const before = listGlobals();
+    await expect(testBuyer(() => sleep(1))).rejects.toThrow('fits no timer');
+    expect(listGlobals()).toEqual(before);
+    // Promises have ids only while an async hook is enabled.
+    await setImmediate();
+    expect(await Promise.resolve().then(executionAsyncId)).toBe(0);
+  });
+});
+
+describe("A user's own adapter", () => {
+  function adapter(
+    create: (
+      send: (message: object) => void,
+      pause: () => Promise<void>,
+    ) => Pick<Implementation, 'receive'>,
+  ): Implementation {
+    const sent: object[] = [];
+    let subject: Pick<Implementation, 'receive'>;
+    let fire: () => void;
+    const pause = () => new Promise<void>((resolve) => (fire = resolve));
+    return {
+      start: () => void (subject = create((message) => sent.push(message), pause)),
+      receive: (event) => subject.receive(event),
+      fire: () => fire(),
+      crash: () => undefined,
+      look: ({ emitted }) => expect(sent.splice(0)).toEqual(emitted),
+    };
+  }
+
+  it.each([
+    ['immediates', () => setImmediate().then(() => setImmediate())],
+    ['a timer without a delay', () => sleep(0)],
+    ['a file', () => readFile(import.meta.filename)],
+  ])(
+    'can reply from a promise that nothing awaits, after %s',
+    async (_, work: () => Promise<unknown>) => {
+      const implementation = () =>
+        adapter((sendTo) => ({
+          receive: ({ type }) =>
+            void work().then(() => type === 'ask' && sendTo({ type: 'price', to: 'client' })),
+        }));
+      await expect(testBoth('shop', implementation)).resolves.toBeUndefined();
+    },
+  );
+
+  it('can await its own timer', async () => {
+    const timer = createMachine({ after: { 5000: { actions: send('shop', { type: 'pay' }) } } });
+    const waiting = defineProtocol({
+      id: 'waiting',
+      roles: () => ({ timer: role(timer), shop: role(shop) }),
+    });
+    const implementation = () => {
+      let paid: Promise<void>;
+      const plain = adapter((sendTo, pause) => {
+        paid = pause().then(() => sendTo({ type: 'pay', to: 'shop' }));
+        return { receive: () => undefined };
+      });
+      return { ...plain, start: () => Promise.resolve(plain.start({})).then(() => paid) };
+    };
+    await expect(expectConforms(waiting, { role: 'timer', implementation })).resolves.toHaveLength(
+      1,
+    );
+  });
+
+  it('can let an answer lose a race', async () => {
+    const implementation = (process: ImplementedProcess) =>
+      adapter((sendTo, pause) =>
+        buyer(process, sendTo, (answer) => Promise.race([answer, pause()])),
+      );
+    await expect(testBoth('client', implementation)).resolves.toBeUndefined();
+  });
+
+  it('fails if a call never returns', { tags: 'slow' }, async () => {
+    const implementation = () => adapter(() => ({ receive: () => new Promise(() => undefined) }));
+    await expect(testBoth('shop', implementation)).rejects.toThrow(
+      '10 seconds.\n"deliver ask client → shop" has not returned',
+    );
+  });
+});

@@ -1,0 +1,197 @@
+import { defineProtocol, integer, reply, role, send, type Network } from 'faultline';
+import { adapt, ConformanceError, expectConforms, expectRunsConform } from 'faultline/testing';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { assign, createMachine, emit } from 'xstate';
+
+beforeEach(() => {
+  const info = vi.spyOn(console, 'info').mockImplementation(() => undefined);
+  return () => info.mockRestore();
+});
+
+const lastPass = () => String(vi.mocked(console.info).mock.lastCall?.[0]);
+const failureOf = (test: Promise<unknown>) =>
+  test.catch((error: unknown) => error) as Promise<ConformanceError>;
+
+/** Announces the result when enough distinct voters have voted. */
+const tellerFor = (builtIn?: number) =>
+  createMachine({
+    types: {
+      input: {} as { needed: number; recovered?: { votes: string[] } },
+      context: {} as { needed: number; votes: string[] },
+      events: {} as { type: 'vote'; from: string },
+    },
+    context: ({ input }) => ({
+      needed: builtIn ?? input.needed,
+      votes: input.recovered?.votes ?? [],
+    }),
+    on: {
+      vote: [
+        { guard: ({ context, event }) => context.votes.includes(event.from) },
+        {
+          guard: ({ context }) => context.votes.length + 1 === context.needed,
+          actions: ['count', reply({ type: 'done' })],
+        },
+        { actions: 'count' },
+      ],
+    },
+  }).provide({
+    actions: {
+      count: assign({ votes: ({ context, event }) => [...context.votes, event.from].sort() }),
+    },
+  });
+
+const voter = createMachine({ entry: send('teller', { type: 'vote' }) });
+
+function voting({ order = 'unordered' as Network['order'], isInChart = false } = {}) {
+  return defineProtocol({
+    id: 'voting',
+    parameters: {
+      voters: integer({ min: 1, max: 5, default: 2 }),
+      vetoes: integer({ min: 0, max: 3 }),
+      proxies: integer({ min: 1, max: 3, group: 'Proxies' }),
+    },
+    roles: ({ voters, vetoes, proxies }) => ({
+      teller: role(tellerFor(isInChart ? voters : undefined), {
+        input: { needed: isInChart ? 2 : voters, ...{ vetoes, proxies } },
+        durable: ['votes'],
+      }),
+      voter: role(voter, { count: voters }),
+    }),
+    network: { order },
+  });
+}
+
+type Trait = 'counts twice' | 'saves nothing' | 'needs two at most' | 'ignores its input';
+
+function teller(trait?: Trait) {
+  const implementation = () =>
+    adapt<Record<'needed' | 'vetoes' | 'proxies', number>, string[]>((input, host) => {
+      if (input.vetoes > 0 || input.proxies > 1) throw new Error('It has no such feature.');
+      const given = trait === 'ignores its input' ? 2 : input.needed;
+      const needed = trait === 'needs two at most' ? Math.min(2, given) : given;
+      const votes = host.disk ?? [];
+      return {
+        receive: ({ from }: { from: string }) => {
+          if (votes.includes(from) && trait !== 'counts twice') return;
+          if (votes.push(from) === needed) host.send({ type: 'done', to: from });
+          if (trait !== 'saves nothing') host.save(votes);
+        },
+      };
+    });
+  return { role: 'teller', implementation };
+}
+
+const runs = { runs: 10, seed: 1 };
+
+describe('Local walks', () => {
+  it('pass a correct class, and say what they left out', async () => {
+    await expectRunsConform(voting(), { ...teller(), ...runs });
+    expect(lastPass().split('\n').slice(1)).toEqual([
+      '  Transitions never taken: none. Faults not tried: dropped messages, losses of durable data, pauses, partitions.',
+    ]);
+  });
+
+  it.each([
+    ['counts twice', 'a duplicated message', 2],
+    ['saves nothing', 'a crash and a restart of teller', 4],
+  ] as const)('find a class that %s, and name the fault', async (trait, fault, length) => {
+    const options = { ...teller(trait), ...runs, parameters: {} };
+    const { message, steps } = await failureOf(expectRunsConform(voting(), options));
+    expect(message).toContain(`the model doesn't declare: ${fault}.`);
+    expect(steps).toHaveLength(length);
+    const [, path] = /path: '(.*)'/.exec(message)!;
+    await expect(expectRunsConform(voting(), { ...options, path })).rejects.toHaveProperty(
+      'steps',
+      steps,
+    );
+    await expectRunsConform(voting(), { ...options, faultWeight: 0 });
+    await expectRunsConform(voting(), { ...options, localWalks: false });
+    expect(lastPass()).toContain(
+      'on.vote[0] of teller. Faults not tried: dropped messages, duplicated messages, crashes, restarts,',
+    );
+  });
+
+  it('repeat nothing on an ordered network, and restart nothing if crashes are final', async () => {
+    await expectRunsConform(voting({ order: 'fifo' }), { ...teller('counts twice'), ...runs });
+    expect(lastPass()).toContain('duplicated messages, reordered messages');
+    await expectRunsConform(voting(), {
+      ...teller('saves nothing'),
+      ...runs,
+      faults: { crash: { max: 1, restart: false } },
+    });
+    expect(lastPass()).toMatch(/not tried: .*restarts/);
+  });
+});
+
+describe.each([true, false])('Larger sizes, with localWalks: %s,', (localWalks) => {
+  it('find a bug that the default size hides, unless a size is named', async () => {
+    const options = { ...teller('needs two at most'), ...runs, localWalks };
+    const error = await failureOf(expectRunsConform(voting(), options));
+    expect(error).toBeInstanceOf(ConformanceError);
+    expect(error.message).toMatch(/the parameters \{ voters: [34] \}/);
+    const [, path] = /path: '(.*)'/.exec(error.message)!;
+    await expect(expectRunsConform(voting(), { ...options, path })).rejects.toHaveProperty(
+      'steps',
+      error.steps,
+    );
+    await expectRunsConform(voting(), { ...options, parameters: {} });
+  });
+
+  it.each([
+    ['is part of the chart', voting({ isInChart: true }), teller()],
+    ["the code doesn't read", voting(), teller('ignores its input')],
+  ])('fall back for a value that %s', async (_, protocol, subject) => {
+    await expectRunsConform(protocol, { ...subject, ...runs, localWalks });
+    expect(lastPass()).toContain("your code doesn't take from its input");
+  });
+});
+
+describe('Continuations', () => {
+  it('restart a process with durable data, although the model has no crash', async () => {
+    await expectConforms(voting(), teller());
+    await expect(expectConforms(voting(), teller('saves nothing'))).rejects.toThrow(
+      "doesn't declare: a crash and a restart",
+    );
+    await expectConforms(voting(), { ...teller('saves nothing'), localWalks: false });
+  });
+
+  const targets: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+    draft: { submit: 'review', drop: 'dropped' },
+    review: { accept: 'accepted', drop: 'dropped' },
+    accepted: { publish: 'published', drop: 'dropped' },
+  };
+  const states = Object.fromEntries(Object.entries(targets).map(([name, on]) => [name, { on }]));
+  const article = createMachine({
+    initial: 'draft',
+    states: { ...states, dropped: {}, published: { entry: emit({ type: 'printed' }) } },
+  });
+  const publishing = defineProtocol({
+    id: 'publishing',
+    roles: () => ({ article: role(article, { stimuli: ['publish', 'accept', 'submit', 'drop'] }) }),
+  });
+  const withTarget = (transition: string, target: string) => () =>
+    adapt(() => {
+      let [state, printedCount] = ['draft', 0];
+      return {
+        receive: ({ type }: { type: string }) => {
+          const next = `${state} ${type}` === transition ? target : targets[state]?.[type];
+          printedCount = Number(next === 'published');
+          state = next ?? state;
+        },
+        look: ({ emitted }) => expect(emitted).toHaveLength(printedCount),
+      };
+    });
+
+  it.each([
+    ['accepted drop', 'accepted'],
+    ['review drop', 'review'],
+    ['review drop', 'accepted'],
+    ['accepted drop', 'draft'],
+    ['review submit', 'dropped'],
+  ])('show that "%s" silently leads to %s', async (transition, target) => {
+    await expectConforms(publishing, { implementation: withTarget('none', target) });
+    await expect(
+      expectConforms(publishing, { implementation: withTarget(transition, target) }),
+    ).rejects.toThrow('to have a length');
+  });
+});
