@@ -71,6 +71,14 @@ describe('A class with real timers', () => {
     testBoth('client', (process) => adapt((_, host) => buyer(process, host.send, wait), options));
 
   it.each<[string, Wait]>([
+    [
+      'a timer, without Promise.race',
+      (answer) =>
+        new Promise((resolve) => {
+          const timer = setTimeout(resolve, 5000);
+          void answer.then(resolve).finally(() => clearTimeout(timer));
+        }),
+    ],
     ['a timer that it never clears', (answer) => Promise.race([answer, sleep(5000)])],
     [
       'a short pause before it',
@@ -101,6 +109,7 @@ describe('A class with real timers', () => {
       const wait: Wait = (answer) => Promise.race([answer, sleep(ms + Math.random())]);
       await expect(testBuyer(wait)).rejects.toThrow(`doesn't start the timer "5000"`);
       await testBuyer(wait, { delays: { 5000: [ms, ms + 1] } });
+      await testBuyer(wait, { delays: { 5000: (delay) => [ms, delay] } });
     },
   );
 

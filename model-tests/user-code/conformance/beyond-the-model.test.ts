@@ -42,7 +42,10 @@ const tellerFor = (builtIn?: number) =>
 
 const voter = createMachine({ entry: send('teller', { type: 'vote' }) });
 
-function voting({ order = 'unordered' as Network['order'], isInChart = false } = {}) {
+function voting({
+  order = 'unordered',
+  isInChart = false,
+}: Partial<Network & { isInChart: boolean }> = {}) {
   return defineProtocol({
     id: 'voting',
     parameters: {

@@ -4,6 +4,7 @@ import { realTimers } from '../../programs/sandbox.ts';
 import { isDebugged } from '../../programs/watchdog.ts';
 import { realTime } from '../../races/activity.ts';
 import { isAtWork, NodeTimer, resourceKind } from '../../races/node-internals.ts';
+import type { ExpectedStep } from './local-steps.ts';
 import { currentHandler, runHandler, type TestScope } from './test-scope.ts';
 
 /** A message from another process, with its fields. */
@@ -19,6 +20,8 @@ interface Question {
   readonly asked: string;
   readonly by: Handler | undefined;
   readonly resolve: (answer: ServiceAnswer) => void;
+  /** Whether a timer has fired since, so that the code may have given up on it. */
+  isOverdue?: boolean;
 }
 
 /** A call that shows no sign of work for this long waits for a later step. It costs this time once in a test. */
@@ -47,6 +50,8 @@ export class Handlers {
   now: number | undefined;
   /** Whether the chart runs a timer after the present step. A call may await it. */
   hasTimers = false;
+  /** Set by `adapt`: whether the code has done nothing yet in a step in which the chart sends something or changes its timers. */
+  isBehind: ((step: ExpectedStep) => Promise<boolean>) | undefined;
   readonly #running = new Set<Handler>();
   /** The running calls that wait for a later step without `answerFrom`. */
   readonly #suspended = new Set<Handler>();
@@ -55,7 +60,7 @@ export class Handlers {
   /** The real timers that the code has started since the process has. */
   #timers: NodeTimer[] = [];
   #questions: Question[] = [];
-  /** The process whose message an `answerFrom` has taken in the present step. */
+  /** The process whose message an `answerFrom` has taken in the present step, although the code may have given up on it. */
   #answeredBy: string | undefined;
   /** Whether the code talks to something outside, which takes any time without a sign of work. */
   #isConnected = false;
@@ -120,17 +125,32 @@ export class Handlers {
   /**
    * Passes a message to the oldest `answerFrom` that waits for it.
    *
-   * @param isAccepted - Whether the chart reacts to it. If so, a call that has lost its race passes it on to the next one.
+   * @param accepted - The step, if the chart reacts to the message. A call that the code has given up then passes it on.
+   * @returns False if all calls were given up, and the message has had no effect.
    */
-  async answer(message: EventData, isAccepted: boolean): Promise<void> {
-    for (const question of this.#questions.filter(({ asked }) => asked === message.from)) {
+  async answer(message: EventData, accepted: ExpectedStep | undefined): Promise<boolean> {
+    const open = this.#questions.filter(({ asked }) => asked === message.from);
+    let isBehind = false;
+    for (const question of open) {
       const { won, lost } = this.races;
+      const { asked, isOverdue = false, resolve } = question;
       this.#questions = this.#questions.filter((one) => one !== question);
-      this.#answeredBy = question.asked;
-      question.resolve(message);
+      resolve(message);
       await this.#settle(true);
-      if (!isAccepted || this.races.lost === lost || this.races.won > won) return;
+      const hasLost = this.races.lost > lost && this.races.won === won;
+      const isDoubtful =
+        this.races.won === won && (isOverdue || hasLost || question !== open.at(-1));
+      this.#answeredBy = accepted && isDoubtful ? asked : undefined;
+      if (accepted === undefined || !isDoubtful) return true;
+      isBehind = (isOverdue || hasLost) && (await this.isBehind?.(accepted)) === true;
+      if (!hasLost && !isBehind) return true;
     }
+    return !isBehind;
+  }
+
+  /** Notes that a timer is about to fire. */
+  noteTimeout(): void {
+    for (const question of this.#questions) question.isOverdue = true;
   }
 
   /** Forgets everything that runs: the process has crashed. */
@@ -239,7 +259,7 @@ export class Handlers {
       timer &&
         `Your code has started a real timer of ${timer.delayMs} ms. To let the test fire real timers, wrap your class in adapt(…) from "faultline/testing".`,
       from &&
-        `The message went to the oldest open call of answerFrom('${from}'), and not to receive. To give up a call, let it lose a Promise.race: a later call then gets the message, too.`,
+        `An earlier call of answerFrom('${from}') has taken the message. If your code has given up on that call, keep your own map of open requests instead, and resolve them in receive.`,
     ].filter((note) => note !== undefined);
   }
 }

@@ -4,8 +4,11 @@ import type { HostedCode } from './hosted-code.ts';
 import { requireTimers } from './implementation.ts';
 import type { ExpectedStep } from './local-steps.ts';
 
-/** For each name of a timer, its milliseconds in the code, or the least and the most. */
-export type Delays = Readonly<Record<string, number | readonly [min: number, max: number]>>;
+/** For each name of a timer, its duration in the code. A function gets the chart's delay. */
+export type Delays = Readonly<Record<string, Duration | ((delay: number) => Duration)>>;
+
+/** Milliseconds, or the least and the most. */
+type Duration = number | readonly [min: number, max: number];
 
 /** A shorter wait that the chart doesn't have stands for the time that some work takes, such as a write. */
 const pauseMaxMs = 100;
@@ -33,6 +36,7 @@ export class HostTimers {
   readonly #named = new Set<NamedTimer>();
   /** The delays of the present step's pauses. */
   #pauses: number[] = [];
+  #countBefore = 0;
 
   /** @param races - See `Handlers.races`. */
   constructor(code: HostedCode, delays: Delays, races = { won: 0, lost: 0 }) {
@@ -43,6 +47,13 @@ export class HostTimers {
 
   get names(): readonly string[] {
     return this.#list().map(({ name }) => name);
+  }
+
+  /** Whether the present step has neither started nor canceled a timer so far. */
+  get isUntouched(): boolean {
+    const timers = this.#list();
+    const areNamed = timers.filter(({ real }) => real).length === this.#code.loop.timers.length;
+    return areNamed && timers.length === this.#countBefore && !timers.some(({ isNew }) => isNew);
   }
 
   /** The running timers that have a name. A real one loses its name when it is cleared or starts again. */
@@ -88,12 +99,16 @@ export class HostTimers {
       code.advanceTo(pause.dueMs);
       code.fire(pause);
     }
+  }
+
+  /** For each real timer that the chart doesn't run, a function that gets rid of it, or throws. */
+  *listSurplus(step: ExpectedStep): Generator<() => Promise<void>> {
     for (const timer of this.#list()) {
-      const isCanceled = !(timer.name in step.state!.timers) || step.started.includes(timer.name);
-      if (timer.real && !timer.isNew && isCanceled)
-        await this.#dropLoser(timer.real.own, step, timer);
+      const { name, real, isNew } = timer;
+      const isCanceled = !(name in step.state!.timers) || step.started.includes(name);
+      if (real && !isNew && isCanceled) yield () => this.#dropLoser(real.own, step, timer);
     }
-    for (const own of this.#nameNew(step)) await this.#dropLoser(own, step);
+    for (const own of this.#nameNew(step)) yield () => this.#dropLoser(own, step);
   }
 
   /** Returns the real timers that fit none of the chart. */
@@ -121,7 +136,8 @@ export class HostTimers {
   #rangeOf(full: string, { state }: ExpectedStep): readonly [number, number] {
     const [, given] =
       Object.entries(this.#delays).find(([name]) => isTimerCalled(full, name)) ?? [];
-    const delay = this.#delays[full] ?? given ?? state!.timers[full]!;
+    const own = this.#delays[full] ?? given ?? state!.timers[full]!;
+    const delay = typeof own === 'function' ? own(state!.timers[full]!) : own;
     const [min, max] = typeof delay === 'number' ? [delay, delay] : delay;
     // Node makes every timer take at least a millisecond.
     return [min, Math.max(1, max)];
@@ -138,25 +154,28 @@ export class HostTimers {
     const { delayMs, repeats } = own.timer;
     const problem = named
       ? `It doesn't cancel the timer "${named.name}" (${delayMs} ms).`
-      : `It starts a timer of ${delayMs} ms that the chart doesn't start.${this.#describeMissing(step)}`;
+      : `It starts a timer of ${delayMs} ms that the chart doesn't start.${this.#describeMissing(step, delayMs)}`;
     if (named) this.#named.delete(named);
-    this.#code.fire(own);
-    await this.#code.drain().catch((cause: unknown) => {
+    try {
+      this.#code.fire(own);
+      await this.#code.drain();
+    } catch (cause) {
       throw new Error(problem, { cause });
-    });
+    }
     const isLoser = own.signal !== undefined || this.#races.lost > lost;
     if (!isLoser || repeats || this.#races.won > won) throw new Error(problem);
   }
 
   /** A sentence and a fix for the first timer that only the chart has started, after a space. Empty if there is none. */
-  #describeMissing(step: ExpectedStep): string {
+  #describeMissing(step: ExpectedStep, usedMs: number): string {
     const started = this.#list().filter(({ isNew }) => isNew);
     const missing = step.started.find(
       (full) => !started.some(({ name }) => isTimerCalled(full, name)),
     );
     if (missing === undefined) return '';
     const range = [...new Set(this.#rangeOf(missing, step))].join(' to ');
-    return ` It doesn't start the timer "${missing}" (${range} ms).\n  Fix: if your code uses other durations on purpose, pass their range to adapt, as in adapt(create, { delays: { '${missing}': [150, 300] } }).`;
+    const [ms = usedMs] = this.#pauses;
+    return ` It doesn't start the timer "${missing}" (${range} ms).\n  Fix: use the chart's delay. If your code waits ${ms} ms on purpose, write adapt(create, { delays: { '${missing}': ${ms} } }), or give a range [min, max] for a random duration.`;
   }
 
   /**
@@ -165,8 +184,8 @@ export class HostTimers {
    * @throws If the code has started or canceled other timers than the chart.
    */
   compare(step: ExpectedStep): void {
-    const [pause] = this.#pauses.splice(0);
-    const missing = pause === undefined ? '' : this.#describeMissing(step);
+    const [pause] = this.#pauses;
+    const missing = pause === undefined ? '' : this.#describeMissing(step, pause);
     if (missing !== '')
       throw new Error(`It waits for ${pause} ms, which fits no timer of the chart.${missing}`);
     const timers = this.#list();
@@ -177,6 +196,8 @@ export class HostTimers {
       'start',
     );
     for (const timer of timers) timer.isNew = false;
+    this.#pauses = [];
+    this.#countBefore = timers.length;
     // A timer that starts again in the next step must show another phase.
     this.#code.loop.enterPhase('poll');
   }

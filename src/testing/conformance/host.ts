@@ -5,10 +5,11 @@ import { requireKeys, type Keys } from '../../errors.ts';
 import { openSandbox } from '../../programs/sandbox.ts';
 import { Supervisor } from '../../programs/sandboxed-code.ts';
 import { startTime } from '../../protocol/clock-time.ts';
+import { isAlike } from '../../protocol/plain-data.ts';
 import { hashText } from '../../random.ts';
 import { HostTimers, type Delays } from './host-timers.ts';
 import { HostedCode } from './hosted-code.ts';
-import { byReceiver, type Implementation } from './implementation.ts';
+import { addToMessage, byReceiver, type Implementation } from './implementation.ts';
 import type { ExpectedStep } from './local-steps.ts';
 import { currentHandler } from './test-scope.ts';
 
@@ -38,7 +39,7 @@ export interface HostedProcess {
 
 /** The options of {@link adapt}. */
 export interface AdaptOptions {
-  /** The milliseconds that your code passes to `setTimeout` for a timer, or their range. Default: the chart's delay. */
+  /** The milliseconds that your code passes to `setTimeout` for a timer, their range, or a function of the chart's delay that gives one of these. Default: the chart's delay. */
   readonly delays?: Delays | undefined;
 }
 
@@ -98,6 +99,7 @@ class Life {
     this.code = new HostedCode(handlers?.scope ?? new Supervisor(), clock, seed);
     if (close !== undefined) this.code.cleanups.push(close);
     this.timers = new HostTimers(this.code, delays, handlers?.races);
+    if (handlers !== undefined) handlers.isBehind = (step) => this.#isBehind(step);
     this.#disk = before === undefined ? undefined : before.#disk;
   }
 
@@ -135,32 +137,79 @@ class Life {
     this.code.run(() => this.#process!.receive(event));
   }
 
-  look(step: ExpectedStep): void | Promise<void> {
-    const { loop } = this.code;
-    if (!loop.isAsync && loop.timers.length === 0) return this.#compare(step);
-    return this.timers.settle(step).then(() => this.#compare(step));
+  async #isBehind(step: ExpectedStep): Promise<boolean> {
+    await this.code.drain();
+    const { timers } = this;
+    const keepsTimers =
+      step.started.length === 0 && Object.keys(step.state!.timers).length === timers.names.length;
+    return (
+      this.#sent.length === 0 &&
+      timers.isUntouched &&
+      !(keepsTimers && listMessages(step).length === 0)
+    );
   }
 
-  #compare(step: ExpectedStep): void | Promise<void> {
-    this.timers.compare(step);
-    const process = this.#process;
-    if (process === undefined) {
+  look(step: ExpectedStep): void | Promise<void> {
+    const { loop } = this.code;
+    if (loop.isAsync || loop.timers.length > 0) return this.#lookLater(step);
+    return this.#judge(step, [
+      findError(() => this.timers.compare(step)),
+      findError(() => this.#compareData(step)),
+    ]);
+  }
+
+  async #lookLater(step: ExpectedStep): Promise<void> {
+    await this.timers.settle(step);
+    const data = findError(() => this.#compareData(step));
+    let timers: unknown;
+    try {
+      for (const drop of this.timers.listSurplus(step)) {
+        await drop();
+        if (data === undefined) this.#compareData(step);
+      }
+      this.timers.compare(step);
+    } catch (error) {
+      timers = error;
+    }
+    return this.#judge(step, [timers, data]);
+  }
+
+  /** Reports all differences of a step together, because the first is often only a symptom. */
+  #judge(step: ExpectedStep, errors: readonly unknown[]): void | Promise<void> {
+    const [first, second] = errors.filter((error) => error !== undefined) as Error[];
+    if (second !== undefined) addToMessage(first, `\n${second.message}`);
+    if (first !== undefined) throw first;
+    this.#sent.length = 0;
+    return this.#process!.look?.(step) as void | Promise<void>;
+  }
+
+  #compareData(step: ExpectedStep): void {
+    if (this.#process === undefined) {
       throw new Error(
         'The function that you pass to adapt waits for a timer of the chart.\n  Fix: return the object first, and let it wait without being awaited.',
       );
     }
-    const messages = step.emitted.filter((event) => 'to' in event);
-    if (messages.length + this.#sent.length > 0) {
-      deepStrictEqual(
-        { sent: byReceiver(this.#sent.splice(0)) },
-        { sent: byReceiver(copyJson(messages)) },
-      );
+    const messages = listMessages(step);
+    if (!isAlike(this.#sent, messages)) {
+      deepStrictEqual({ sent: byReceiver(this.#sent) }, { sent: byReceiver(copyJson(messages)) });
     }
     const context = step.state!.context as Readonly<Record<string, unknown>>;
-    for (const [name, value] of Object.entries<unknown>({ ...process.fields })) {
+    for (const [name, value] of Object.entries<unknown>({ ...this.#process.fields })) {
       if (value !== context[name]) deepStrictEqual({ [name]: value }, { [name]: context[name] });
     }
-    return process.look?.(step) as void | Promise<void>;
+  }
+}
+
+function listMessages({ emitted }: ExpectedStep): readonly EventData[] {
+  return emitted.filter((event) => 'to' in event);
+}
+
+function findError(compare: () => void): unknown {
+  try {
+    compare();
+    return undefined;
+  } catch (error) {
+    return error;
   }
 }
 

@@ -31,7 +31,7 @@ export class HostedCode implements SandboxedCode {
   isStarting = false;
   readonly #clock: HostClock;
   readonly #startMs: number;
-  #thrown: { readonly error: unknown } | undefined;
+  #thrown: Error | undefined;
 
   constructor(live: Supervisor, clock: HostClock, seed: number) {
     this.setup = { live, isInterleaved: false };
@@ -72,7 +72,7 @@ export class HostedCode implements SandboxedCode {
 
   #rethrow(): void {
     if (this.error !== undefined) throw this.error;
-    if (this.#thrown !== undefined) throw this.#thrown.error;
+    if (this.#thrown !== undefined) throw this.#thrown;
   }
 
   stop(): void {
@@ -92,8 +92,9 @@ export class HostedCode implements SandboxedCode {
     return this.isStarting && !this.hasFailed && this.loop.timers.length === 0;
   }
 
-  noteThrown(error: unknown): void {
-    this.#thrown ??= { error };
+  noteThrown(cause: unknown, isRejection = false): void {
+    const how = isRejection ? 'A promise of your code is rejected with' : 'Your code throws';
+    this.#thrown ??= new Error(`${how} ${String(cause)}`, { cause });
   }
 
   readDate(): number {

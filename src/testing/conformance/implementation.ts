@@ -147,7 +147,8 @@ export class DrivenProcess {
     }
   }
 
-  #apply({ cause, label, emitted, started, state }: ExpectedStep): Promise<void> | undefined {
+  #apply(step: ExpectedStep): Promise<void> | undefined {
+    const { cause, label, emitted, started, state } = step;
     const [implementation, handlers] = [this.#implementation, this.handlers];
     switch (cause.kind) {
       // As from a disk or a socket, the data belongs to the implementation, which may change it.
@@ -158,14 +159,15 @@ export class DrivenProcess {
       }
       case 'receive': {
         const event = copyData(cause.event);
-        if (!handlers.awaits(event))
-          return handlers.run(label, () => implementation.receive(event));
-        return handlers.answer(
-          event,
-          emitted.length + started.length > 0 || !isAlike(state, this.#state),
-        );
+        const receive = () => handlers.run(label, () => implementation.receive(event));
+        if (!handlers.awaits(event)) return receive();
+        const isAccepted = emitted.length + started.length > 0 || !isAlike(state, this.#state);
+        return handlers
+          .answer(event, isAccepted ? step : undefined)
+          .then((isTaken) => (isTaken ? undefined : receive()));
       }
       case 'fire':
+        handlers.noteTimeout();
         return handlers.run(label, () => implementation.fire(cause.timer));
       case 'crash':
         return this.stop();
@@ -217,7 +219,7 @@ function watchFields(input: unknown, read: Set<string> | undefined): unknown {
     let value = given;
     Object.defineProperty(input, name, {
       get: () => (read.add(name), value),
-      set: (next) => (value = next),
+      set: (next: unknown) => (value = next),
     });
   }
   return input;
