@@ -1,4 +1,5 @@
 import type { Pausable } from '../engine/explore/pausable.ts';
+import { System } from '../engine/system/system.ts';
 import { goalSearchOf } from '../engine/verdict/always-reachable.ts';
 import type { GoalSearch } from '../engine/verdict/goal-search.ts';
 import type { CutOff, PropertyResult } from '../engine/verdict/verdict.ts';
@@ -72,10 +73,9 @@ export class Climb {
     const { only, eventsMax, isNarrow } = (this.#options = options);
     const properties = only === 'growth' ? {} : model.properties;
     // A single run needs no ages.
-    this.runs = new CheckedRuns(
-      { ...model, ...(model.clocks && { clocks: {} }), properties },
-      eventsMax,
-    );
+    const ageless = { ...model, ...(model.clocks && { clocks: {} }), properties };
+    // The search repeats the first steps to see that they are pure. A run only adds its sample.
+    this.runs = new CheckedRuns(new System(ageless, { recheckFirst: 0 }), { eventsMax });
     this.#climber = new Climber(this.runs);
     this.#ceiling = new CeilingSearch(this.#climber, isNarrow);
     this.#waits = this.runs.goals.map((goal) => new LivelockSearch(this.#climber, goal));

@@ -70,9 +70,7 @@ export class Climber {
   /** Takes a short run, perhaps with faults. Now and then, the run is long enough to work off a backlog. */
   wander(start: LinkedRun, { region, goesOn }: Partial<WalkOptions> = {}): Pausable<number> {
     const { random } = this;
-    const tactic = this.tactics.random([0, 0.05, 0.2][random.next() % 3]!);
-    // The bad moment is often right here, and the repair has to follow before the moment has passed.
-    tactic.isFaultDue = random.fraction() < 0.3;
+    const tactic = this.tactics.wandering();
     const usual = this.patience * (region?.approach ? random.fraction() : 1);
     const end = start.length + usual + random.fraction() ** 16 * Math.min(start.length, 1000);
     return this.walk(start, tactic, {

@@ -14,6 +14,14 @@ interface Cell {
   visits: number;
 }
 
+/** How a region looks for a rare kind of state. */
+interface Sampling {
+  /** The number of kinds to compare, up to 32. */
+  readonly count: number;
+  /** With 1, all kinds are equally likely to be compared. A higher value prefers the kinds that were found first. */
+  readonly earlyBias: number;
+}
+
 /** The kinds of states that follow the start, or a threshold. */
 export class Region {
   /** The work of the runs that began in it. */
@@ -24,6 +32,16 @@ export class Region {
   approach: LinkedRun | undefined;
   readonly #cells: Cell[] = [];
   readonly #byKind = new Map<number, Cell>();
+  readonly #sampling: Sampling;
+
+  constructor(sampling: Sampling = { count: 3, earlyBias: 2 }) {
+    this.#sampling = sampling;
+  }
+
+  /** The number of its kinds of states. */
+  get size(): number {
+    return this.#cells.length;
+  }
 
   get depth(): number {
     return this.approach?.length ?? 0;
@@ -45,9 +63,10 @@ export class Region {
 
   /** Draws a few runs, and returns the one to the rarest kind of state. */
   draw(random: Random, isWanted: (run: LinkedRun) => boolean = () => true): LinkedRun | undefined {
+    const { count, earlyBias } = this.#sampling;
     let rarest: Cell | undefined;
-    for (let [tries, found] = [0, 0]; tries < 32 && found < 3; tries += 1) {
-      const cell = this.#cells[Math.floor(random.fraction() ** 2 * this.#cells.length)];
+    for (let [tries, found] = [0, 0]; tries < 32 && found < count; tries += 1) {
+      const cell = this.#cells[Math.floor(random.fraction() ** earlyBias * this.#cells.length)];
       if (cell === undefined || !isWanted(cell.run)) continue;
       found += 1;
       if (cell.visits < (rarest?.visits ?? Infinity)) rarest = cell;

@@ -1,4 +1,4 @@
-import { Checker } from '../engine/explore/checks.ts';
+import { Checker, type Check } from '../engine/explore/checks.ts';
 import { pathTo } from '../engine/explore/graph-search.ts';
 import {
   expandSlots,
@@ -10,7 +10,7 @@ import { judges } from '../engine/refinement.ts';
 import { actionShape, actionType, type Action } from '../engine/system/action.ts';
 import { compileStatePredicate } from '../engine/system/predicate.ts';
 import { initialStates, packedState, slotsNow, type SystemStep } from '../engine/system/steps.ts';
-import { System } from '../engine/system/system.ts';
+import type { System } from '../engine/system/system.ts';
 import { constraintOf, timeAfter } from '../engine/system/time/horizon.ts';
 import {
   checkOf,
@@ -62,6 +62,7 @@ export interface Handicap {
 /** A counterexample or witness of a property, by name, or an error in the spec. */
 export interface ClimbFinding {
   readonly about: string | FaultlineError;
+  readonly end: LinkedRun;
   /** Takes time, because the run may have many thousand steps. */
   readonly trace: () => Trace;
 }
@@ -72,6 +73,16 @@ export interface ActionHashes {
   readonly type: number;
   /** Without the numbers in its data. */
   readonly shape: number;
+}
+
+/** Which steps the runs may take, and what they check. */
+interface RunRules {
+  /** Limits the timeouts and stimuli of a run. */
+  readonly eventsMax?: number | undefined;
+  /** Whether runs take and check the faults of the model. Default: true. */
+  readonly hasFaults?: boolean;
+  /** The only properties to check, by name. Default: all, including liveness. */
+  readonly checks?: ReadonlyMap<string, Check>;
 }
 
 /** No run goes on from a state with more values. A list that doubles would fill the memory. */
@@ -93,6 +104,7 @@ export class CheckedRuns {
   #successorCount = 0;
   readonly #model: Model;
   readonly #eventsMax: number;
+  readonly #hasFaults: boolean;
   readonly #names: readonly string[];
   readonly #checker: Checker;
   readonly #isInside: ((words: Int32Array, offset: number) => boolean) | undefined;
@@ -103,16 +115,19 @@ export class CheckedRuns {
   /** The kinds of states in which only the clock advances, and that were tested with aging times. */
   readonly #quietKinds = new Set<number>();
 
-  constructor(model: Model, eventsMax = Infinity) {
+  constructor(system: System, { eventsMax = Infinity, checks, hasFaults = true }: RunRules) {
+    const { model } = system.stateSlots;
+    this.system = system;
     this.#model = model;
     this.#eventsMax = eventsMax;
-    // The search repeats the first steps to see that they are pure. A run only adds its sample.
-    const system = (this.system = new System(model, { recheckFirst: 0 }));
-    const [constraint, safety] = [constraintOf(model), safetyOf(model)];
+    this.#hasFaults = hasFaults;
+    const constraint = constraintOf(model);
     this.measures = new Measures(system.stateSlots);
-    this.goals = goalsOf(system);
-    this.#names = safety.map(([name]) => name);
-    this.#checker = new Checker(safety.map((entry) => checkOf(system, entry, judges)));
+    this.goals = checks ? [] : goalsOf(system);
+    const safety =
+      checks ?? new Map(safetyOf(model).map((entry) => [entry[0], checkOf(system, entry, judges)]));
+    this.#names = [...safety.keys()];
+    this.#checker = new Checker([...safety.values()]);
     this.#isInside = constraint && compileStatePredicate(system, 'constraint', constraint);
   }
 
@@ -192,6 +207,7 @@ export class CheckedRuns {
       this.#successorCount += sink.count;
       for (let item = 0; item < sink.count; item += 1) {
         const [id, offset] = [sink.actions[item]!, item * layout.wordCount];
+        if (!this.#hasFaults && system.roleOf(id) === 'fault') continue;
         const slots = slotsAt(layout, sink.words, offset);
         const isSame = sameSlots(slots, run.slots);
         steps.push({ id, action: system.action(id), slots: isSame ? run.slots : slots });
@@ -281,7 +297,11 @@ export class CheckedRuns {
     const key = typeof about === 'string' ? about : FaultlineError;
     if (this.#found.has(key)) return;
     this.#found.add(key);
-    this.findings.push({ about, trace: () => ({ ...this.traceOf(end), ...(cycle && { cycle }) }) });
+    this.findings.push({
+      about,
+      end,
+      trace: () => ({ ...this.traceOf(end), ...(cycle && { cycle }) }),
+    });
   }
 
   hasFound(name: string): boolean {

@@ -43,6 +43,14 @@ export class Tactics {
     return { seed: this.#random.next(), faults, isTidy, script, position: 0 };
   }
 
+  /** A tactic for a short run from a rare state. `faultWeight` multiplies the chances of its faults. */
+  wandering(faultWeight = 1): Tactic {
+    const tactic = this.random(faultWeight * [0, 0.05, 0.2][this.#random.next() % 3]!);
+    // The bad moment is often right here, and the repair has to follow before the moment has passed.
+    tactic.isFaultDue = this.#random.fraction() < 0.3 * faultWeight;
+    return tactic;
+  }
+
   /** Repeats the steps since a run was last in a state of the same kind, or some of them. That keeps up a streak of bad timing. */
   repeating(end: LinkedRun, stepsMax: number): Tactic {
     const [runs, random] = [this.#runs, this.#random];

@@ -28,7 +28,8 @@ import { explainWalks } from '../check/explain.ts';
 import { skippingHardHistories } from '../check/hard-histories.ts';
 import { livePassText } from '../report/text/walk-text.ts';
 import { fileOf, saveRecordedPage } from './shared-page.ts';
-import { ChosenRuns } from '../check/walk/chosen-runs.ts';
+import { ChosenRuns, type FoundInRun } from '../check/walk/chosen-runs.ts';
+import { followRarePath, isRarePath, takeRareRuns } from '../check/walk/rare-runs.ts';
 import { withProbedHorizon } from '../engine/system/time/clock-probe.ts';
 
 /** The maximum number of steps for which a run keeps one order of actions. */
@@ -44,7 +45,7 @@ export interface RunsOptions extends ModelChoices {
   readonly faultWeight?: number | undefined;
   /** The seed, which reproduces the runs. Default: chosen by fast-check, different each time. */
   readonly seed?: number | undefined;
-  /** The path of a failure reported by fast-check, to repeat only the shrunk run. Needs its seed. */
+  /** The path that a failure prints, to repeat only its run. Needs its seed. */
   readonly path?: string | undefined;
   /** The folder for the trace of a violation. Default: one for temporary files. */
   readonly save?: string | undefined;
@@ -72,7 +73,8 @@ export class ViolationError extends Error {
 
 /**
  * Runs a protocol at random if it is too large to check. fast-check chooses every step, and all properties are checked
- * along the way. A run that violates one is shrunk, and fails the test.
+ * along the way. If these runs pass, up to as much work again goes into short runs from rare combinations of local states. A run
+ * that violates a property is shrunk, and fails the test.
  *
  * Runs without a violation prove nothing. The test also fails if fast-check takes fewer runs than asked for, or if the runs
  * check nothing. It warns on the console about properties that no run could judge. fast-check must be installed.
@@ -114,14 +116,47 @@ async function runToLimit(...[model, ...rest]: Parameters<typeof runCharts>): Pr
   }
 }
 
-async function runCharts(
-  model: Model,
-  { runs, stepsMax, faultWeight }: Record<'runs' | 'stepsMax' | 'faultWeight', number>,
-  { seed, path, save, spec }: RunsOptions,
-): Promise<void> {
-  const fc = await needed('fast-check', () => import('fast-check'));
+type RunLimits = Record<'runs' | 'stepsMax' | 'faultWeight', number>;
+
+/** The result of the runs, with the options that repeat a violation. */
+interface RunsOutcome extends Pick<RunsOptions, 'seed' | 'path'> {
+  readonly found: FoundInRun | undefined;
+  readonly numRuns: number;
+}
+
+async function runCharts(model: Model, limits: RunLimits, options: RunsOptions): Promise<void> {
+  const { save, spec } = options;
   const coverage = testCoverage(model);
-  const chosen = new ChosenRuns(model, { stepsMax, faultWeight }, coverage?.visited);
+  const chosen = new ChosenRuns(model, limits, coverage?.visited);
+  const {
+    found,
+    numRuns,
+    seed = 0,
+    path,
+  } = await takeRuns(chosen, limits, options).finally(() => coverage?.save(spec));
+  if (found === undefined) {
+    // A path selects a single run.
+    requireChecked(chosen, { taken: numRuns, asked: options.path === undefined ? limits.runs : 1 });
+    return;
+  }
+  const again = `seed: ${seed}${path === undefined ? '' : `, path: '${path}'`}`;
+  throw reportViolation(
+    model,
+    { property: found.property, trace: chosen.traceTo(found) },
+    { save, spec, numRuns, again, isRare: isRarePath(path ?? '') },
+  );
+}
+
+/** Takes the runs that fast-check chooses. If they all pass, it goes on from rare states. */
+async function takeRuns(
+  chosen: ChosenRuns,
+  limits: RunLimits,
+  { seed, path }: RunsOptions,
+): Promise<RunsOutcome> {
+  const { runs, stepsMax } = limits;
+  if (path !== undefined && isRarePath(path))
+    return { found: followRarePath(chosen, path), numRuns: 1, seed, path };
+  const fc = await needed('fast-check', () => import('fast-check'));
   const choice = fc.record({
     // No order is simpler than another, so shrinking only removes choices.
     order: fc.noShrink(fc.integer({ min: 0, max: 2 ** 31 - 1 })),
@@ -135,24 +170,19 @@ async function runCharts(
     ),
     { numRuns: runs, ...(seed !== undefined && { seed }), ...(path !== undefined && { path }) },
   );
-  coverage?.save(spec);
   const { seed: usedSeed, counterexample, counterexamplePath, numRuns } = details;
-  // Rethrow an error in a chart or a property with the trace that leads to it.
-  const found = counterexample === null ? chosen.sideEffect : chosen.follow(counterexample[0]);
-  if (found === undefined && counterexample !== null) {
-    throw new Error(`fast-check found a failing run, but could not repeat it.`);
+  if (counterexample !== null) {
+    // Rethrow an error in a chart or a property with the trace that leads to it.
+    const found = chosen.follow(counterexample[0]);
+    if (found === undefined)
+      throw new Error(`fast-check found a failing run, but could not repeat it.`);
+    return { found, numRuns, seed: usedSeed, path: counterexamplePath };
   }
-  if (found === undefined) {
-    // A path selects a single run.
-    requireChecked(chosen, { taken: numRuns, asked: path === undefined ? runs : 1 });
-    return;
-  }
-  const again = `seed: ${usedSeed}${counterexamplePath === null ? '' : `, path: '${counterexamplePath}'`}`;
-  throw reportViolation(
-    model,
-    { property: found.property, trace: chosen.traceTo(found) },
-    { save, spec, numRuns: counterexample === null ? found.run : numRuns, again },
-  );
+  const { sideEffect } = chosen;
+  if (sideEffect !== undefined || path !== undefined || numRuns < runs)
+    return { found: sideEffect, numRuns: sideEffect?.run ?? numRuns, seed: usedSeed };
+  const found = takeRareRuns(chosen, { ...limits, seed: usedSeed });
+  return { found, numRuns, seed: usedSeed, path: found?.path };
 }
 
 /** Fails for a violation or for runs that have checked nothing, and otherwise prints what they have covered. */
@@ -238,13 +268,15 @@ interface AboutFailure {
   readonly numRuns: number;
   /** The fast-check options that reproduce it. */
   readonly again: string;
+  /** Whether the run went on from a rare state. */
+  readonly isRare?: boolean;
 }
 
 /** Saves the trace of a violation, and makes the error that shows it. */
 export function reportViolation(
   { protocol, mutation }: Model,
   { property: name, trace }: Pick<ViolationError, 'property' | 'trace'>,
-  { save, spec, numRuns, again }: AboutFailure,
+  { save, spec, numRuns, again, isRare = false }: AboutFailure,
 ): ViolationError {
   const { kind, says } = protocol.properties[name] as Property;
   const property = { name, kind, says, verdict: 'violated' } as const;
@@ -263,9 +295,12 @@ export function reportViolation(
   } catch (error) {
     throw cannotWrite(file, error);
   }
+  const finder = isRare
+    ? 'a run from a rare state found it'
+    : `fast-check found it in run ${numRuns}`;
   const text = traceText(trace, { columns: 80, unicode: true, palette: plainPalette, property });
   const message = [
-    `"${protocol.id}" violates ${name} in ${counted(trace.steps.length, 'step')}; fast-check found it in run ${numRuns}.`,
+    `"${protocol.id}" violates ${name} in ${counted(trace.steps.length, 'step')}; ${finder}.`,
     text,
     `To replay it:\n  npx faultline replay ${shellWord(file)}\nor with the options { ${again} }.`,
     `To share it, write a page that plays it:\n  npx faultline replay ${shellWord(file)} --format html > bug.html\n`,

@@ -2,6 +2,7 @@ import type { WalkFinding } from './random-walk.ts';
 import type { Chooser } from './choosers.ts';
 import { declaredOf, type Model } from '../../protocol/model.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
+import type { Check } from '../../engine/explore/checks.ts';
 import { fullLabelOf, isFault, type Action } from '../../engine/system/action.ts';
 import type { System } from '../../engine/system/system.ts';
 import type { VisitedParts } from '../../coverage/coverage-record.ts';
@@ -53,11 +54,11 @@ export class ChosenRuns {
   readonly judged = new Set<string>();
   /** With a mutation, the first unexpected violation of another property than the one that the mutation names. */
   sideEffect: FoundInRun | undefined;
+  readonly visited: VisitedParts | undefined;
   #runs = 0;
   readonly #walked: WalkedModel;
   readonly #faultWeight: number;
   readonly #stepsMax: number;
-  readonly #visited: VisitedParts | undefined;
   /** By the number of an action. */
   readonly #known: About[] = [];
 
@@ -70,7 +71,7 @@ export class ChosenRuns {
     limits: { readonly stepsMax: number; readonly faultWeight: number },
     visited?: VisitedParts,
   ) {
-    this.#visited = visited;
+    this.visited = visited;
     this.#walked = new WalkedModel(model);
     this.model = model;
     this.#stepsMax = limits.stepsMax;
@@ -92,6 +93,24 @@ export class ChosenRuns {
     return this.#walked.system;
   }
 
+  /** The compiled safety properties that no run may violate, by name. */
+  get safetyChecks(): ReadonlyMap<string, Check> {
+    const { names, checks } = this.#walked;
+    const wanted = new Map<string, Check>();
+    for (const [at, check] of checks.entries()) {
+      const name = names[at]!;
+      const isWanted = endsSearch(this.model, name) || this.#isUnexpected(name);
+      if (isWanted && check.kind !== 'behavior') wanted.set(name, check);
+    }
+    return wanted;
+  }
+
+  /** The positions of the actions that `walk` offers, in an order that doesn't depend on earlier runs. */
+  rank(actions: readonly number[]): readonly number[] {
+    const labels = actions.map((action) => (action === -1 ? 0 : this.#about(action).label));
+    return [...actions.keys()].sort((one, other) => labels[one]! - labels[other]!);
+  }
+
   /** Like `follow`, with a function that chooses the initial state and each step. */
   walk(pick: Chooser<number>): FoundInRun | undefined {
     const { names } = this.#walked;
@@ -101,14 +120,14 @@ export class ChosenRuns {
       pick: (actions) => {
         const item = pick(actions);
         // The run ends here, and forgets its path.
-        if (item === undefined) this.#visited?.addPath(this.#walked.system, walk.walked);
+        if (item === undefined) this.visited?.addPath(this.#walked.system, walk.walked);
         return item;
       },
       stopAfter: isLookedFor,
     });
     while (this.#walked.advance(walk, stepsPerSlice));
     const finding = walk.findings.find(isLookedFor);
-    if (finding !== undefined) this.#visited?.addPath(this.#walked.system, finding);
+    if (finding !== undefined) this.visited?.addPath(this.#walked.system, finding);
     this.#runs += 1;
     this.steps += walk.progress().steps;
     for (const [check, name] of names.entries())

@@ -387,7 +387,7 @@ export class WalkedModel {
   readonly system: System;
   /** The names of the properties, in the order of the checks. */
   readonly names: readonly string[];
-  readonly #checks: readonly WalkCheck[];
+  readonly checks: readonly WalkCheck[];
   readonly #constraint: RandomWalkOptions['constraint'];
 
   constructor(model: Model) {
@@ -397,7 +397,7 @@ export class WalkedModel {
     this.model = model;
     this.system = system;
     this.names = Object.keys(properties);
-    this.#checks = Object.entries(properties).map((entry) => walkCheckOf(system, entry));
+    this.checks = Object.entries(properties).map((entry) => walkCheckOf(system, entry));
     this.#constraint = constraint && compileStatePredicate(system, 'constraint', constraint);
   }
 
@@ -411,7 +411,7 @@ export class WalkedModel {
     const { system } = this;
     return new RandomWalk({
       system,
-      checks: this.#checks,
+      checks: this.checks,
       constraint: this.#constraint,
       ...options,
     });
