@@ -11,7 +11,7 @@ import {
   type ImplementedProcess,
 } from 'faultline/testing';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { createMachine } from 'xstate';
+import { createMachine, emit } from 'xstate';
 
 beforeEach(() => {
   const info = vi.spyOn(console, 'info').mockImplementation(() => undefined);
@@ -148,11 +148,68 @@ describe('A class with real timers', () => {
   it('leaves the globals as they were, even after a failure', async () => {
     const listGlobals = () => [setTimeout, Date, Reflect.get(Promise, 'race'), console.log];
     const before = listGlobals();
-    await expect(testBuyer(() => sleep(1))).rejects.toThrow('fits no timer');
+    await expect(testBuyer(() => sleep(1))).rejects.toThrow('a timer of 1 ms');
     expect(listGlobals()).toEqual(before);
     // Promises have ids only while an async hook is enabled.
     await setImmediate();
     expect(await Promise.resolve().then(executionAsyncId)).toBe(0);
+  });
+});
+
+describe('A timer that can end the next lease', () => {
+  const holder = createMachine({
+    initial: 'free',
+    states: {
+      free: { on: { prepare: 'ready' } },
+      ready: { on: { take: 'held' } },
+      held: {
+        on: { release: 'free' },
+        after: { 50: { target: 'free', actions: emit({ type: 'expired' }) } },
+      },
+    },
+  });
+  const leasing = defineProtocol({
+    id: 'leasing',
+    roles: () => ({ holder: role(holder, { stimuli: ['prepare', 'take', 'release'] }) }),
+  });
+  type Hold = (released: Promise<void>, expire: () => void) => unknown;
+  const safely: Hold = async (released, expire) =>
+    (await Promise.race([released, sleep(50, true)])) && expire();
+
+  const testHolder = (hold: Hold, prepare?: (expire: () => void) => unknown) =>
+    expectConforms(leasing, {
+      implementation: () =>
+        adapt(() => {
+          let state = 'free';
+          let release: () => void;
+          const expire = () => void (state = state === 'held' ? 'free' : state);
+          const moves: Readonly<Record<string, () => unknown>> = {
+            'free prepare': () => [(state = 'ready'), prepare?.(expire)],
+            'ready take': () => [
+              (state = 'held'),
+              hold(new Promise((resolve) => (release = resolve)), expire),
+            ],
+            'held release': () => [(state = 'free'), release()],
+          };
+          return {
+            receive: ({ type }: { type: string }) => moves[`${state} ${type}`]?.(),
+            look: (step) => expect(state).toBe(step.state!.value),
+          };
+        }),
+    });
+
+  it.each<[string, Hold]>([
+    ['has lost a race', (released, expire) => Promise.race([released, sleep(50).then(expire)])],
+    ['is a signal', (_, expire) => AbortSignal.timeout(50).addEventListener('abort', expire)],
+  ])('is found although it %s', async (_, hold) => {
+    await testHolder(safely);
+    await expect(testHolder(hold)).rejects.toThrow('If that timer fires after this step');
+  });
+
+  it('is found although it is as short as a pause', async () => {
+    await expect(testHolder(safely, (expire) => setTimeout(expire, 50))).rejects.toThrow(
+      'timer of 50 ms',
+    );
   });
 });
 
@@ -219,7 +276,7 @@ describe("A user's own adapter", () => {
     await expect(testBoth('client', implementation)).resolves.toBeUndefined();
   });
 
-  it('fails if a call never returns', { tags: 'slow' }, async () => {
+  it('fails if a call never returns', { tags: 'slow', timeout: 0 }, async () => {
     const implementation = () => adapter(() => ({ receive: () => new Promise(() => undefined) }));
     await expect(testBoth('shop', implementation)).rejects.toThrow(
       '10 seconds.\n"deliver ask client → shop" has not returned',

@@ -55,7 +55,7 @@ function voting({
     },
     roles: ({ voters, vetoes, proxies }) => ({
       teller: role(tellerFor(isInChart ? voters : undefined), {
-        input: { needed: isInChart ? 2 : voters, ...{ vetoes, proxies } },
+        input: { needed: isInChart ? 2 : voters, ...{ vetoes, proxies, voters } },
         durable: ['votes'],
       }),
       voter: role(voter, { count: voters }),
@@ -64,20 +64,30 @@ function voting({
   });
 }
 
-type Trait = 'counts twice' | 'saves nothing' | 'needs two at most' | 'ignores its input';
+type Trait =
+  | 'saves last'
+  | 'derives its own quorum'
+  | 'counts twice'
+  | 'saves nothing'
+  | 'needs two at most'
+  | 'ignores its input';
 
 function teller(trait?: Trait) {
   const implementation = () =>
-    adapt<Record<'needed' | 'vetoes' | 'proxies', number>, string[]>((input, host) => {
+    adapt<Record<'needed' | 'vetoes' | 'proxies' | 'voters', number>, string[]>((input, host) => {
       if (input.vetoes > 0 || input.proxies > 1) throw new Error('It has no such feature.');
-      const given = trait === 'ignores its input' ? 2 : input.needed;
+      const read = () =>
+        trait === 'derives its own quorum' ? Math.ceil(input.voters / 4) + 1 : input.needed;
+      const given = trait === 'ignores its input' ? 2 : read();
       const needed = trait === 'needs two at most' ? Math.min(2, given) : given;
       const votes = host.disk ?? [];
       return {
         receive: ({ from }: { from: string }) => {
           if (votes.includes(from) && trait !== 'counts twice') return;
-          if (votes.push(from) === needed) host.send({ type: 'done', to: from });
-          if (trait !== 'saves nothing') host.save(votes);
+          votes.push(from);
+          if (trait !== 'saves nothing' && trait !== 'saves last') host.save(votes);
+          if (votes.length === needed) host.send({ type: 'done', to: from });
+          if (trait === 'saves last') host.save(votes);
         },
       };
     });
@@ -114,6 +124,39 @@ describe('Local walks', () => {
     );
   });
 
+  it('say that they cannot crash a class between a message and a later write', async () => {
+    await expectRunsConform(voting(), { ...teller('saves last'), ...runs });
+    expect(lastPass()).toContain('sends before it saves');
+  });
+
+  it('say if a failure exceeds the total of faults', async () => {
+    const faults = { crash: { roles: ['teller'], max: 3, restart: true }, total: 0 };
+    await expect(
+      expectRunsConform(voting(), { ...teller('saves nothing'), ...runs, faults }),
+    ).rejects.toThrow('more crashes than it allows');
+  });
+
+  it.each(['x', ['x']].map((data) => ({ data })))(
+    'end although only the constraint keeps $data from doubling',
+    async (context) => {
+      const grow = assign({
+        data: ({ context: { data } }: { context: typeof context }) => data.concat(data as string),
+      });
+      const doubling = defineProtocol({
+        id: 'doubling',
+        roles: () => ({
+          cell: role(createMachine({ context, on: { grow: { actions: grow as never } } }), {
+            stimuli: ['grow'],
+          }),
+        }),
+        constraint: (view) => view.process('cell').context.data.length < 8,
+      });
+      await expect(expectRunsConform(doubling, { runs: 2, seed: 1 })).resolves.toMatchObject({
+        runs: 2,
+      });
+    },
+  );
+
   it('repeat nothing on an ordered network, and restart nothing if crashes are final', async () => {
     await expectRunsConform(voting({ order: 'fifo' }), { ...teller('counts twice'), ...runs });
     expect(lastPass()).toContain('duplicated messages, reordered messages');
@@ -139,6 +182,16 @@ describe.each([true, false])('Larger sizes, with localWalks: %s,', (localWalks) 
     );
     await expectRunsConform(voting(), { ...options, parameters: {} });
   });
+
+  it.each([true, false])(
+    'find a value that the code derives wrongly from its input (in the chart: %s)',
+    async (isInChart) => {
+      const options = { ...teller('derives its own quorum'), ...runs, localWalks };
+      await expect(expectRunsConform(voting({ isInChart }), options)).rejects.toThrow(
+        'has varied the size',
+      );
+    },
+  );
 
   it.each([
     ['is part of the chart', voting({ isInChart: true }), teller()],

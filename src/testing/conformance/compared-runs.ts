@@ -10,7 +10,7 @@ import { plainPalette } from '../../report/text-layout.ts';
 import { traceText } from '../../exports/reports.ts';
 import { ChosenRuns, type FoundInRun } from '../../check/walk/chosen-runs.ts';
 import type { ConformanceTest, ProcessFailure } from './conformance-test.ts';
-import { warnOfAnswers } from './implementation.ts';
+import { describeUnseenCrash, warnOfAnswers } from './implementation.ts';
 import {
   dropLargeRefinements,
   StepEnumerator,
@@ -187,14 +187,21 @@ export class ConformanceRunner {
     }
   }
 
-  async #whileStarted({ initial }: ProtocolRun, work: () => Promise<void>): Promise<void> {
+  async #whileStarted(run: ProtocolRun, work: () => Promise<void>): Promise<void> {
     const test = this.#test;
+    const { initial } = run;
     await test.yield();
     try {
       for (const start of expectStart(this.#enumerator, this.#enumerator.starts[initial]!)) {
         await this.#compare({ initial, steps: [] }, start);
       }
       await work();
+      for (const process of this.#chosen.system.stateSlots.processes.filter(
+        this.#enumerator.isTested,
+      )) {
+        const expected = describeUnseenCrash(process.declaration.id);
+        await this.#take(run, { process, step: undefined, expected });
+      }
     } finally {
       for (const driven of test.driven) await driven.stop();
     }
@@ -212,8 +219,12 @@ export class ConformanceRunner {
       this.#counts.steps += 1;
       if (expected.cause.kind === 'start') this.#counts.restarts += 1;
     }
+    await this.#take(run, expectation);
+  }
+
+  async #take(run: ProtocolRun, expectation: Expectation): Promise<void> {
     try {
-      await this.#test.drive(process.declaration).take(expected);
+      await this.#test.drive(expectation.process.declaration).take(expectation.expected);
     } catch (error) {
       this.difference = { run, expectation, error };
       throw error;

@@ -29,17 +29,16 @@ export class ConformanceTest {
   readonly model: Model;
   readonly role: string | undefined;
   readonly driven: DrivenProcess[] = [];
-  /** Further things that a pass must say it has left out. */
-  readonly omissions = new Set<string>();
   /** How far the test is, as a sentence; or the failure that is being shrunk. */
   progress: () => string | Error = () => 'The test has taken no step yet.';
   readonly #implementation: AnyImplement | undefined;
-  readonly #scope = new TestScope();
+  readonly #timeout = currentTimeout();
+  readonly #scope = new TestScope(this.#timeout !== undefined);
+  readonly omissions = this.#scope.omissions;
   readonly #byChart = new Map<object, Map<string, DrivenProcess>>();
   /** The names of the transitions that were taken, by role. */
   readonly #taken = new Map<string, Set<string>>();
   readonly #tried = new Set<FaultKind | 'restart'>();
-  readonly #timeout = currentTimeout();
   readonly #timeoutAt = realNow() + (this.#timeout?.leftMs ?? Infinity);
   #extrasEndAt: number | undefined;
 
@@ -108,6 +107,7 @@ export class ConformanceTest {
     let count = 0;
     try {
       while (count < steps.length) await driven.take(steps[count++]!);
+      await driven.stop();
       return undefined;
     } catch (error) {
       return { declaration, steps: steps.slice(0, count), error };
@@ -126,11 +126,11 @@ export class ConformanceTest {
   }
 
   /**
-   * Whether there is time for more than the steps of the model. Such extras may take three quarters of the time that those
-   * steps have left, so they don't make a test of slow code time out.
+   * Whether there is time for more than the steps of the model. Such extras may take a third of the time that those
+   * steps have left, so they don't make a test time out that has slow code, or more to do.
    */
   hasTimeFor(extras: string): boolean {
-    this.#extrasEndAt ??= realNow() + 0.75 * (this.#timeoutAt - realNow());
+    this.#extrasEndAt ??= realNow() + (this.#timeoutAt - realNow()) / 3;
     if (realNow() < this.#extrasEndAt) return true;
     this.omissions.add(`${extras} that need a longer timeout`);
     return false;
@@ -146,10 +146,11 @@ export class ConformanceTest {
   noteAction(action: Action): void {
     const kind = faultOf(action) ?? (action.kind === 'restart' ? 'restart' : undefined);
     if (kind === undefined || this.#tried.has(kind)) return;
-    if ('process' in action && kind !== 'drop') {
-      const process = this.model.processes.find(({ id }) => id === action.process);
-      if (process === undefined || !this.isTested(process)) return;
-    }
+    const concerns = ({ id }: ProcessDeclaration) =>
+      !('process' in action) ||
+      id === action.process ||
+      (action.kind === 'drop' && id === action.from);
+    if (!this.model.processes.filter(this.isTested).some(concerns)) return;
     this.#tried.add(kind);
     if (kind === 'restart') this.#tried.add('crash');
   }

@@ -139,6 +139,7 @@ async function takePaths(
         count += 1;
         await subject.take(step);
         taken += 1;
+        if (count === path.steps.length) await subject.stop();
       };
       await test.yield();
       await path.test({ happen, look: () => undefined }).finally(() => subject.stop());

@@ -1,7 +1,7 @@
 import type { EventData } from '../../engine/system/action.ts';
 import { runningProgram } from '../../programs/globals.ts';
 import { realTimers } from '../../programs/sandbox.ts';
-import { isDebugged } from '../../programs/watchdog.ts';
+import { countOpenSteps, isDebugged } from '../../programs/watchdog.ts';
 import { realTime } from '../../races/activity.ts';
 import { isAtWork, NodeTimer, resourceKind } from '../../races/node-internals.ts';
 import type { ExpectedStep } from './local-steps.ts';
@@ -26,7 +26,7 @@ interface Question {
 
 /** A call that shows no sign of work for this long waits for a later step. It costs this time once in a test. */
 const graceMs = 1000;
-/** A call that hasn't returned after this long never will. */
+/** A call that hasn't returned after this long gets a warning. If nothing else would end the test, the call fails. */
 const stallMs = 10_000;
 /** How often to look at work that doesn't report its end. */
 const pollMs = 10;
@@ -46,10 +46,8 @@ export class Handlers {
   readonly asked = new Set<string>();
   /** Whether the code has ever used a promise or a callback. If not, its steps needn't wait for Node's event loop. */
   isAsync = false;
-  /** What the clock of the process shows, in a model that reads clocks. */
-  now: number | undefined;
-  /** Whether the chart runs a timer after the present step. A call may await it. */
-  hasTimers = false;
+  /** The present step. */
+  step: ExpectedStep | undefined;
   /** Set by `adapt`: whether the code has done nothing yet in a step in which the chart sends something or changes its timers. */
   isBehind: ((step: ExpectedStep) => Promise<boolean>) | undefined;
   readonly #running = new Set<Handler>();
@@ -197,8 +195,12 @@ export class Handlers {
 
   async #settle(maySuspend: boolean): Promise<void> {
     const wait = { maySuspend, since: realTime(), idleSince: Infinity, turnCount: 0 };
+    // The watchdog also ends an endless loop of promises, but only in the code that `adapt` hosts.
+    const isHosted = this.isBehind !== undefined;
+    if (isHosted) countOpenSteps(1);
     // Let every function continue until its next await.
     await nextTurn();
+    if (isHosted) countOpenSteps(-1);
     while (!this.scope.isClosed && this.#failure === undefined && this.#goesOn(wait)) {
       let timer: NodeJS.Timeout | undefined;
       await new Promise<void>((resolve) => {
@@ -231,7 +233,7 @@ export class Handlers {
       return false;
     }
     if (now - wait.since < (this.scope.hasStalled ? pollMs : stallMs) || isDebugged()) return true;
-    if (!this.#isConnected) {
+    if (!this.#isConnected && !this.scope.hasTimeout) {
       this.scope.hasStalled = true;
       throw new Error(`A call has not returned within ${stallMs / 1000} seconds.`);
     }
@@ -241,8 +243,11 @@ export class Handlers {
   }
 
   #awaitsLaterStep(idleMs: number): boolean {
-    const canResume = this.hasTimers || this.#questions.length > 0;
-    return canResume && !this.#isConnected && idleMs >= (this.scope.hasWaitingCalls ? 0 : graceMs);
+    const { started = [], state } = this.step ?? {};
+    const isLikely = started.length + this.#questions.length > 0;
+    if (this.#isConnected || !(isLikely || Object.keys(state?.timers ?? {}).length > 0))
+      return false;
+    return idleMs >= (this.scope.hasWaitingCalls ? 0 : graceMs * (isLikely ? 1 : 4));
   }
 
   /** Sentences about asynchronous code that may explain why the present step fails, or takes so long. */

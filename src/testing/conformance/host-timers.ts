@@ -37,12 +37,18 @@ export class HostTimers {
   /** The delays of the present step's pauses. */
   #pauses: number[] = [];
   #countBefore = 0;
+  #wonBefore: number;
+  /** The delays of all pauses and of all named real timers so far. A delay that is both would hide an extra timer. */
+  readonly #used = { pauses: new Set<number>(), timers: new Set<number>() };
+  /** The real timers that may have lost a race, each with its former name, or else ''. */
+  readonly #stale = new Map<ProgramTimer, string>();
 
   /** @param races - See `Handlers.races`. */
   constructor(code: HostedCode, delays: Delays, races = { won: 0, lost: 0 }) {
     this.#code = code;
     this.#delays = delays;
     this.#races = races;
+    this.#wonBefore = races.won;
   }
 
   get names(): readonly string[] {
@@ -52,8 +58,16 @@ export class HostTimers {
   /** Whether the present step has neither started nor canceled a timer so far. */
   get isUntouched(): boolean {
     const timers = this.#list();
-    const areNamed = timers.filter(({ real }) => real).length === this.#code.loop.timers.length;
+    const areNamed = timers.filter(({ real }) => real).length === this.#listReal().length;
     return areNamed && timers.length === this.#countBefore && !timers.some(({ isNew }) => isNew);
+  }
+
+  get hasStale(): boolean {
+    return this.#stale.size > 0;
+  }
+
+  #listReal(): readonly ProgramTimer[] {
+    return this.#code.loop.timers.filter((own) => !this.#stale.has(own));
   }
 
   /** The running timers that have a name. A real one loses its name when it is cleared or starts again. */
@@ -88,7 +102,10 @@ export class HostTimers {
     for (;;) {
       await code.drain();
       const [pause] = this.#nameNew(step)
-        .filter(({ timer }) => timer.delayMs < pauseMaxMs && !timer.repeats)
+        .filter(
+          ({ timer }) =>
+            timer.delayMs < pauseMaxMs && !timer.repeats && !this.#used.timers.has(timer.delayMs),
+        )
         .sort((first, second) => first.dueMs - second.dueMs);
       if (pause === undefined) break;
       if (this.#pauses.push(pause.timer.delayMs) > pausesMax) {
@@ -96,25 +113,33 @@ export class HostTimers {
           `it keeps starting timers of ${pause.timer.delayMs} ms, which the chart doesn't have`,
         );
       }
+      this.#used.pauses.add(pause.timer.delayMs);
       code.advanceTo(pause.dueMs);
       code.fire(pause);
     }
+    // Code rarely clears the timer of a race that something else has won, and can't clear that of `AbortSignal.timeout`.
+    const mayHaveLost = ({ signal, timer }: ProgramTimer) =>
+      signal !== undefined || (this.#races.won > this.#wonBefore && !timer.repeats);
+    for (const timer of this.#listCanceled(step).filter(({ real }) => mayHaveLost(real!.own))) {
+      this.#named.delete(timer);
+      this.#stale.set(timer.real!.own, timer.name);
+    }
+    if (this.#findMissing(step) !== undefined) return;
+    for (const own of this.#nameNew(step).filter(mayHaveLost)) this.#stale.set(own, '');
   }
 
-  /** For each real timer that the chart doesn't run, a function that gets rid of it, or throws. */
-  *listSurplus(step: ExpectedStep): Generator<() => Promise<void>> {
-    for (const timer of this.#list()) {
-      const { name, real, isNew } = timer;
-      const isCanceled = !(name in step.state!.timers) || step.started.includes(name);
-      if (real && !isNew && isCanceled) yield () => this.#dropLoser(real.own, step, timer);
-    }
-    for (const own of this.#nameNew(step)) yield () => this.#dropLoser(own, step);
+  /** The real timers that still run, although the chart has canceled them in this step. */
+  #listCanceled({ state, started }: ExpectedStep): readonly NamedTimer[] {
+    return this.#list().filter(
+      ({ name, real, isNew }) =>
+        real && !isNew && (!(name in state!.timers) || started.includes(name)),
+    );
   }
 
   /** Returns the real timers that fit none of the chart. */
   #nameNew(step: ExpectedStep): readonly ProgramTimer[] {
     const running = Object.keys(step.state!.timers);
-    return this.#code.loop.timers.filter((own) => {
+    return this.#listReal().filter((own) => {
       const timers = this.#list();
       if (timers.some(({ real }) => real?.own === own)) return false;
       const fitting = running.filter((name) => {
@@ -125,8 +150,10 @@ export class HostTimers {
         !timers.some(
           ({ name, isNew }) => isTimerCalled(full, name) && (isNew || !step.started.includes(full)),
         );
-      const name = fitting.find(isFree);
+      const widthOf = (full: string) => this.#rangeOf(full, step).reduce((min, max) => max - min);
+      const name = fitting.sort((one, other) => widthOf(one) - widthOf(other)).find(isFree);
       if (name === undefined) return true;
+      if (widthOf(name) === 0) this.#used.timers.add(own.timer.delayMs);
       const real = { own, startedIn: own.startedIn };
       this.#named.add({ name, fire: () => this.#code.fire(own), isNew: true, real });
       return false;
@@ -144,37 +171,45 @@ export class HostTimers {
   }
 
   /**
-   * Code rarely clears the timer of a `Promise.race` that something else has won, and can't clear that of
-   * `AbortSignal.timeout`. Only firing a timer shows whether it is one of these. Its effects are compared with the step's.
+   * Fires timers that were left behind. Only that shows whether they have lost a race.
    *
-   * @throws If it is any other timer.
+   * @param requireNoEffect - Called after each.
+   * @throws If one has not, or has an effect.
    */
-  async #dropLoser(own: ProgramTimer, step: ExpectedStep, named?: NamedTimer): Promise<void> {
-    const { won, lost } = this.#races;
-    const { delayMs, repeats } = own.timer;
-    const problem = named
-      ? `It doesn't cancel the timer "${named.name}" (${delayMs} ms).`
-      : `It starts a timer of ${delayMs} ms that the chart doesn't start.${this.#describeMissing(step, delayMs)}`;
-    if (named) this.#named.delete(named);
-    try {
-      this.#code.fire(own);
-      await this.#code.drain();
-    } catch (cause) {
-      throw new Error(problem, { cause });
+  async fireStale(
+    isDue: (name: string) => boolean,
+    requireNoEffect: () => Promise<void>,
+  ): Promise<void> {
+    for (const [own, name] of [...this.#stale].filter((entry) => isDue(entry[1]))) {
+      const { won, lost } = this.#races;
+      const problem = `It doesn't cancel ${name ? `the timer "${name}"` : 'a timer'} (${own.timer.delayMs} ms) when the chart no longer needs it.`;
+      this.#stale.delete(own);
+      if (!own.timer.isSet) continue;
+      try {
+        this.#code.fire(own);
+        await requireNoEffect();
+      } catch (cause) {
+        throw new Error(
+          `${problem} If that timer fires after this step:\n${(cause as Error).message}`,
+          { cause },
+        );
+      }
+      if (own.signal === undefined && (this.#races.lost === lost || this.#races.won > won))
+        throw new Error(problem);
     }
-    const isLoser = own.signal !== undefined || this.#races.lost > lost;
-    if (!isLoser || repeats || this.#races.won > won) throw new Error(problem);
+  }
+
+  /** The first timer that only the chart has started. */
+  #findMissing(step: ExpectedStep): string | undefined {
+    const started = this.#list().filter(({ isNew }) => isNew);
+    return step.started.find((full) => !started.some(({ name }) => isTimerCalled(full, name)));
   }
 
   /** A sentence and a fix for the first timer that only the chart has started, after a space. Empty if there is none. */
-  #describeMissing(step: ExpectedStep, usedMs: number): string {
-    const started = this.#list().filter(({ isNew }) => isNew);
-    const missing = step.started.find(
-      (full) => !started.some(({ name }) => isTimerCalled(full, name)),
-    );
+  #describeMissing(step: ExpectedStep, ms: number): string {
+    const missing = this.#findMissing(step);
     if (missing === undefined) return '';
     const range = [...new Set(this.#rangeOf(missing, step))].join(' to ');
-    const [ms = usedMs] = this.#pauses;
     return ` It doesn't start the timer "${missing}" (${range} ms).\n  Fix: use the chart's delay. If your code waits ${ms} ms on purpose, write adapt(create, { delays: { '${missing}': ${ms} } }), or give a range [min, max] for a random duration.`;
   }
 
@@ -184,10 +219,7 @@ export class HostTimers {
    * @throws If the code has started or canceled other timers than the chart.
    */
   compare(step: ExpectedStep): void {
-    const [pause] = this.#pauses;
-    const missing = pause === undefined ? '' : this.#describeMissing(step, pause);
-    if (missing !== '')
-      throw new Error(`It waits for ${pause} ms, which fits no timer of the chart.${missing}`);
+    this.#compareReal(step);
     const timers = this.#list();
     requireTimers(this.names, Object.keys(step.state!.timers));
     requireTimers(
@@ -197,8 +229,33 @@ export class HostTimers {
     );
     for (const timer of timers) timer.isNew = false;
     this.#pauses = [];
+    this.#wonBefore = this.#races.won;
     this.#countBefore = timers.length;
     // A timer that starts again in the next step must show another phase.
     this.#code.loop.enterPhase('poll');
+  }
+
+  #compareReal(step: ExpectedStep): void {
+    const [kept] = this.#listCanceled(step);
+    if (kept)
+      throw new Error(
+        `It doesn't cancel the timer "${kept.name}" (${kept.real!.own.timer.delayMs} ms).`,
+      );
+    const [pause] = this.#pauses;
+    const extraMs =
+      pause !== undefined && this.#findMissing(step) !== undefined
+        ? pause
+        : this.#nameNew(step)[0]?.timer.delayMs;
+    if (extraMs !== undefined) {
+      throw new Error(
+        `It starts a timer of ${extraMs} ms that the chart doesn't start.${this.#describeMissing(step, extraMs)}`,
+      );
+    }
+    for (const ms of this.#used.pauses) {
+      if (this.#used.timers.has(ms))
+        throw new Error(
+          `It has also started the chart's timer of ${ms} ms in an earlier step, in which the chart didn't.`,
+        );
+    }
   }
 }

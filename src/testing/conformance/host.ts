@@ -72,7 +72,7 @@ export function adapt<Input = any, Saved = any>(
     },
     receive: (event) => life!.receive(event),
     fire: (timer) => life!.timers.fire(timer),
-    crash: () => life?.code.stop(),
+    crash: () => life?.crash(),
     runningTimers: () => life!.timers.names,
     look: (step) => (step.state === undefined ? undefined : life!.look(step)),
   };
@@ -86,6 +86,9 @@ class Life {
   #disk: string | undefined;
   readonly #sent: EventData[] = [];
   #process: HostedProcess | undefined;
+  readonly #omissions: Set<string> | undefined;
+  /** The last step, if it has passed. */
+  #passed: ExpectedStep | undefined;
 
   /** @param before - Leaves its disk and its clock to this one. */
   constructor(before: Life | undefined, { delays = {} }: AdaptOptions) {
@@ -94,12 +97,13 @@ class Life {
     // With `processPaths`, the caller runs the test.
     const close = handlers === undefined ? openSandbox() : undefined;
     handlers?.scope.useSandbox();
-    const clock = { ms: before?.code.clockMs ?? startTime, readModel: () => handlers?.now };
+    const clock = { ms: before?.code.clockMs ?? startTime, readModel: () => handlers?.step?.now };
     const seed = before?.code.random.next() ?? hashText(handler?.name ?? '') >>> 0;
     this.code = new HostedCode(handlers?.scope ?? new Supervisor(), clock, seed);
     if (close !== undefined) this.code.cleanups.push(close);
     this.timers = new HostTimers(this.code, delays, handlers?.races);
     if (handlers !== undefined) handlers.isBehind = (step) => this.#isBehind(step);
+    this.#omissions = handlers?.scope.omissions;
     this.#disk = before === undefined ? undefined : before.#disk;
   }
 
@@ -109,7 +113,11 @@ class Life {
     const host: Host = {
       send: (message) => void this.#sent.push(copyJson(message)),
       save: (saved) => {
-        if (!code.isStopped) this.#disk = JSON.stringify(saved);
+        const json = JSON.stringify(saved);
+        if (code.isStopped || json === this.#disk) return;
+        this.#disk = json;
+        if (this.#sent.length > 0)
+          this.#omissions?.add('crashes inside the steps in which your code sends before it saves');
       },
       get disk() {
         return readDisk();
@@ -137,6 +145,21 @@ class Life {
     this.code.run(() => this.#process!.receive(event));
   }
 
+  /** Timers that the code has left behind fire first. They must have no effect. */
+  crash(): void | Promise<void> {
+    const { code, timers } = this;
+    if (this.#passed === undefined || code.hasFailed || !timers.hasStale) return code.stop();
+    return this.#fireStale(this.#passed, () => true).finally(() => code.stop());
+  }
+
+  async #fireStale(step: ExpectedStep, isDue: (name: string) => boolean): Promise<void> {
+    const quiet = { ...step, emitted: [], started: [] };
+    await this.timers.fireStale(isDue, async () => {
+      await this.timers.settle(quiet);
+      await this.#judge(quiet);
+    });
+  }
+
   async #isBehind(step: ExpectedStep): Promise<boolean> {
     await this.code.drain();
     const { timers } = this;
@@ -151,34 +174,26 @@ class Life {
 
   look(step: ExpectedStep): void | Promise<void> {
     const { loop } = this.code;
-    if (loop.isAsync || loop.timers.length > 0) return this.#lookLater(step);
-    return this.#judge(step, [
-      findError(() => this.timers.compare(step)),
-      findError(() => this.#compareData(step)),
-    ]);
+    this.#passed = undefined;
+    return loop.isAsync || loop.timers.length > 0 ? this.#lookLater(step) : this.#judge(step);
   }
 
   async #lookLater(step: ExpectedStep): Promise<void> {
     await this.timers.settle(step);
-    const data = findError(() => this.#compareData(step));
-    let timers: unknown;
-    try {
-      for (const drop of this.timers.listSurplus(step)) {
-        await drop();
-        if (data === undefined) this.#compareData(step);
-      }
-      this.timers.compare(step);
-    } catch (error) {
-      timers = error;
-    }
-    return this.#judge(step, [timers, data]);
+    await this.#judge(step);
+    // An old timer does most harm while its successor runs.
+    if (this.timers.hasStale)
+      await this.#fireStale(step, (name) => name === '' || step.started.includes(name));
+    this.#passed = step;
   }
 
   /** Reports all differences of a step together, because the first is often only a symptom. */
-  #judge(step: ExpectedStep, errors: readonly unknown[]): void | Promise<void> {
-    const [first, second] = errors.filter((error) => error !== undefined) as Error[];
-    if (second !== undefined) addToMessage(first, `\n${second.message}`);
-    if (first !== undefined) throw first;
+  #judge(step: ExpectedStep): void | Promise<void> {
+    const timers = findError(() => this.timers.compare(step));
+    const data = findError(() => this.#compareData(step));
+    if (timers && data) addToMessage(timers, `\n${data.message}`);
+    if (timers) throw timers;
+    if (data) throw data;
     this.#sent.length = 0;
     return this.#process!.look?.(step) as void | Promise<void>;
   }
@@ -204,12 +219,12 @@ function listMessages({ emitted }: ExpectedStep): readonly EventData[] {
   return emitted.filter((event) => 'to' in event);
 }
 
-function findError(compare: () => void): unknown {
+function findError(compare: () => void): Error | undefined {
   try {
     compare();
     return undefined;
   } catch (error) {
-    return error;
+    return error as Error;
   }
 }
 

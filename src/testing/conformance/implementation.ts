@@ -12,7 +12,6 @@ import { Handlers, type ServiceAnswer } from './handlers.ts';
 import { isObject, isPlainObject } from '../../protocol/records.ts';
 import { describeCrash, type Chart as AnyChart, type ExpectedStep } from './local-steps.ts';
 import type { TestScope } from './test-scope.ts';
-import { stopDateAt } from '../../protocol/clock-time.ts';
 
 /**
  * An implementation of a role. Each function may be asynchronous. The type of the chart, such as `typeof participant`,
@@ -123,9 +122,8 @@ export class DrivenProcess {
     const { handlers } = this;
     if (handlers.scope.isClosed) throw new Error('The test has timed out.');
     const timers = Object.keys(step.state?.timers ?? {});
-    handlers.now = step.now;
-    handlers.hasTimers = timers.length > 0;
-    const restore = step.now === undefined ? undefined : stopDateAt(step.now);
+    handlers.step = step;
+    const restore = step.now === undefined ? undefined : handlers.scope.stopDate(step.now);
     try {
       // Each `await` takes longer than a synchronous step.
       const applied = this.#apply(step);

@@ -8,7 +8,7 @@ import type { Trigger } from '../../engine/statechart/trigger.ts';
 import type { EventData } from '../../engine/system/action.ts';
 import { FaultlineError } from '../../errors.ts';
 import { getOrMake } from '../../maps.ts';
-import { canFail } from '../../protocol/faults.ts';
+import { canFail, limitOf } from '../../protocol/faults.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { transportedCopy } from '../../protocol/plain-data.ts';
 import { durablePart, restartInput } from '../../protocol/role.ts';
@@ -98,7 +98,8 @@ export function findRestarts(
   model: Model,
   process: ProcessDeclaration,
 ): 'declared' | 'implied' | 'never' {
-  const { restart } = model.faults.crash ?? {};
-  if (canFail(model, 'crash', process)) return restart === true ? 'declared' : 'never';
-  return process.durable.length > 0 && restart !== false ? 'implied' : 'never';
+  const { crash } = model.faults;
+  if (!(crash?.restart ?? limitOf(crash) === 0)) return 'never';
+  if (canFail(model, 'crash', process)) return 'declared';
+  return process.durable.length > 0 ? 'implied' : 'never';
 }

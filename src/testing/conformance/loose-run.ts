@@ -7,7 +7,14 @@ import { isInherent } from '../../protocol/chosen-faults.ts';
 import { startTime } from '../../protocol/clock-time.ts';
 import { budgetOf, canFail, limitOf } from '../../protocol/faults.ts';
 import { hasClocks, type Model } from '../../protocol/model.ts';
-import { isAlike, transportedCopy } from '../../protocol/plain-data.ts';
+import {
+  isAlike,
+  isCollection,
+  isPlain,
+  membersOf,
+  transportedCopy,
+} from '../../protocol/plain-data.ts';
+import { isObject } from '../../protocol/records.ts';
 import type { ProcessId } from '../../protocol/role.ts';
 import { networkBetween } from '../../protocol/server.ts';
 import { describeUnseenCrash } from './implementation.ts';
@@ -71,7 +78,7 @@ export class LooseRun {
   readonly undeclared = new Set<string>();
   readonly isTimed: boolean;
   readonly #inFlight: LooseMessage[] = [];
-  readonly #faultCounts = { crash: 0, duplicate: 0 };
+  readonly #faults: { readonly kind: string; readonly id: ProcessId }[] = [];
   #ms = 0;
 
   /** @param initial - An index into the model's `starts`. */
@@ -159,7 +166,8 @@ export class LooseRun {
     const ms = action.kind === 'timeout' && this.isTimed ? this.#findNextDeadline() : this.#ms;
     const { cause, key } = describeCause(process, action);
     const step = process.chart.takeCached(process.state, cause, this.#dateAt(ms), key);
-    if (step === undefined) return undefined;
+    if (step === undefined || (step.taken && this.model.protocol.constraint && hasOutgrown(step)))
+      return undefined;
     if ('from' in action && !step.taken && this.#defers(action)) return undefined;
     this.actions.push(action);
     this.#passTime(ms);
@@ -196,11 +204,16 @@ export class LooseRun {
   #noteUndeclared({ id, chart: { declaration } }: LooseProcess, action: LooseAction): void {
     const { model } = this;
     const count = (kind: 'crash' | 'duplicate', one: string, many: string) => {
-      this.#faultCounts[kind] += 1;
       if (isInherent(model, kind)) return;
+      const budget = budgetOf(model, kind);
+      const total = this.#faults.push({ kind, id });
+      const alike = this.#faults.filter((fault) => fault.kind === kind);
+      const isOver =
+        total > (model.faults.total ?? Infinity) ||
+        alike.length > limitOf(budget) ||
+        alike.filter((fault) => fault.id === id).length > (budget?.maxEach ?? Infinity);
       if (!canFail(model, kind, declaration)) this.undeclared.add(one);
-      else if (this.#faultCounts[kind] > limitOf(budgetOf(model, kind)))
-        this.undeclared.add(`more ${many} than it allows`);
+      else if (isOver) this.undeclared.add(`more ${many} than it allows`);
     };
     if (action.kind === 'restart') count('crash', `a crash and a restart of ${id}`, 'crashes');
     if (action.kind === 'duplicate')
@@ -274,6 +287,32 @@ export class LooseRun {
     });
   }
 }
+
+/** Data that only the constraint bounds can double in every step. So a walk takes no step to more values than this, or to a timer that Node can't run. */
+const [valuesMax, delayMaxMs] = [2000, 2 ** 31 - 1];
+
+const hasOutgrown = memoize(({ next, emissions }: LocalStep): boolean => {
+  let left = valuesMax;
+  const isTooMuch = (value: unknown): boolean => {
+    left -= typeof value === 'string' ? 1 + value.length / 8 : 1;
+    if (
+      left < 0 ||
+      (typeof value === 'number' &&
+        Number.isFinite(value) &&
+        Math.abs(value) > Number.MAX_SAFE_INTEGER)
+    )
+      return true;
+    return (
+      isObject(value) &&
+      (isCollection(value) || Array.isArray(value) || isPlain(value)) &&
+      membersOf(value).some(isTooMuch)
+    );
+  };
+  return (
+    next.timers.some(({ delay }) => delay > delayMaxMs) ||
+    isTooMuch([next.snapshot.context, emissions.map(({ event }) => event)])
+  );
+});
 
 /** Cached steps emit the same objects again. */
 const readEmitted = memoize((event: EventData) => {

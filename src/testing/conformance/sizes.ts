@@ -7,6 +7,13 @@ import type { ConformanceTest, ProcessFailure } from './conformance-test.ts';
 import { expectedStepOf, type ExpectedStep } from './local-steps.ts';
 import { LoneChart } from './lone-chart.ts';
 
+/** A parameter that can grow from its default, `min`. */
+interface Count {
+  readonly name: string;
+  readonly min: number;
+  readonly max: number;
+}
+
 /** A larger default is a duration or an amount, which a step of one or two doesn't vary. */
 const countMax = 9;
 
@@ -18,11 +25,7 @@ const countMax = 9;
 export class Sizes {
   readonly #test: ConformanceTest;
   readonly #choices: ModelChoices;
-  readonly #counts: readonly {
-    readonly name: string;
-    readonly min: number;
-    readonly max: number;
-  }[];
+  readonly #counts: readonly Count[];
   readonly #models = new Map<string, Model | undefined>();
 
   constructor(test: ConformanceTest, choices: ModelChoices) {
@@ -45,18 +48,21 @@ export class Sizes {
   /** A random size, and then smaller ones to fall back on, without the default. Counts grow by one or two, so both parities occur. */
   *listLarger(order: number): Generator<Model> {
     const growth = drawFraction(order, 1) < 0.5 ? 1 : 2;
-    const rank = ({ name }: { readonly name: string }) => drawFraction(order, hashText(name));
+    const rank = ({ name }: Count) => drawFraction(order, hashText(name));
     const counts = this.#counts.toSorted((first, second) => rank(first) - rank(second));
     for (; counts.length > 0; counts.pop()) {
-      const grown = this.#counts.filter((count) => counts.includes(count));
-      const parameters = Object.fromEntries(
-        grown.map(({ name, min, max }) => [name, Math.min(max, min + growth)]),
+      const model = this.#findModel((count) =>
+        counts.includes(count) ? Math.min(count.max, count.min + growth) : count.min,
       );
-      const key = JSON.stringify(parameters);
-      if (!this.#models.has(key)) this.#models.set(key, this.#makeModel(parameters));
-      const model = this.#models.get(key);
       if (model !== undefined) yield model;
     }
+  }
+
+  #findModel(choose: (count: Count) => unknown): Model | undefined {
+    const parameters = Object.fromEntries(this.#counts.map((count) => [count.name, choose(count)]));
+    const key = JSON.stringify(parameters);
+    if (!this.#models.has(key)) this.#models.set(key, this.#makeModel(parameters));
+    return this.#models.get(key);
   }
 
   /** The protocol may promise nothing for this size, so the model has no properties or monitors. */
@@ -97,30 +103,48 @@ export class Sizes {
 
   /**
    * Whether a failure only shows that the code has a default value built in. That is no bug if the code was never told the new
-   * value: the value is part of the chart, or of a field of the input that the code doesn't read. The code must then pass
-   * the same steps beside the chart of the default size.
+   * value: the parameter changes no field of the input that the code reads. The code must then pass the same steps beside the
+   * chart in which such parameters have their defaults.
    */
   async isBuiltIn(model: Model, failure: ProcessFailure): Promise<boolean> {
-    if (model === this.#test.model || !(await this.#followsDefault(failure))) return false;
+    if (model === this.#test.model || !(await this.#followsDefault(model, failure))) return false;
     this.#test.omissions.add(
       "larger values of parameters that your code doesn't take from its input",
     );
     return true;
   }
 
-  async #followsDefault({ declaration, steps }: ProcessFailure): Promise<boolean> {
+  /** The size as the code of a role can know it from these fields of its input. */
+  #findKnown(model: Model, role: string, read: ReadonlySet<string>): Model | undefined {
+    const view = (other: Model | undefined) =>
+      other?.processes
+        .find((process) => process.role === role)
+        ?.inputs.map((input) =>
+          isPlainObject(input) ? [...read].map((name) => input[name]) : input,
+        );
+    return this.#findModel((count) => {
+      const without = this.#findModel((other) =>
+        other === count ? count.min : model.parameters[other.name],
+      );
+      return isAlike(view(without), view(model)) ? count.min : model.parameters[count.name];
+    });
+  }
+
+  async #followsDefault(model: Model, { declaration, steps }: ProcessFailure): Promise<boolean> {
     const test = this.#test;
-    const peers = test.model.processes.filter(({ role }) => role === declaration.role);
-    const same = peers.find(({ id }) => id === declaration.id);
-    // The code may not know a process that only this size has.
-    if (peers.length === 0 || (same === undefined && steps.length === 1)) return true;
-    const { chart, inputs } = same ?? peers.at(-1)!;
     const driven = test.drive(declaration);
-    const read = (driven.readFields = new Set(['recovered']));
+    const read = (driven.readFields = new Set<string>());
     await test.followAgain(declaration, steps);
     driven.readFields = undefined;
+    const known = this.#findKnown(model, declaration.role, read);
+    if (known === undefined || known === model) return false;
+    const peers = known.processes.filter(({ role }) => role === declaration.role);
+    const same = peers.find(({ id }) => id === declaration.id);
+    // The code may be unable to start a process that only this size has.
+    if (peers.length === 0 || (same === undefined && steps.length === 1)) return true;
+    const { chart, inputs } = same ?? peers.at(-1)!;
     const lone = new LoneChart({ ...declaration, chart });
-    for (const defaults of [undefined, ...inputs]) {
+    for (const defaults of inputs) {
       const unread = Object.entries(isPlainObject(defaults) ? defaults : {}).filter(
         ([name]) => !read.has(name),
       );

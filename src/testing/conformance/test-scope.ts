@@ -2,6 +2,7 @@ import { createHook, executionAsyncResource } from 'node:async_hooks';
 import { wrapInvisibly } from '../../global-wrappers.ts';
 import { openSandbox } from '../../programs/sandbox.ts';
 import { Supervisor } from '../../programs/sandboxed-code.ts';
+import { stopDateAt } from '../../protocol/clock-time.ts';
 import type { Handler } from './handlers.ts';
 
 /** All that a conformance test switches on. It is switched off when the test ends, in whichever way. */
@@ -11,10 +12,17 @@ export class TestScope extends Supervisor {
   /** Whether a call has never returned. While the failure is shrunk, the test doesn't wait as long again. */
   hasStalled = false;
   isClosed = false;
+  /** Whether a test runner ends the test if it takes too long. */
+  readonly hasTimeout: boolean;
+  /** What a pass must say it has left out, apart from transitions and faults. */
+  readonly omissions = new Set<string>();
+  /** They undo what a step has switched on, in case the step never ends. */
+  readonly #restores = new Set<() => void>();
   #closeSandbox: (() => void) | undefined;
 
-  constructor() {
+  constructor(hasTimeout = false) {
     super();
+    this.hasTimeout = hasTimeout;
     if (openCount === 0) stopFollowing = followHandlers();
     openCount += 1;
   }
@@ -24,9 +32,17 @@ export class TestScope extends Supervisor {
     this.#closeSandbox ??= runHandler(null, openSandbox);
   }
 
+  /** Lets `Date` show a time, until you call the function that this returns. */
+  stopDate(now: number): () => void {
+    const restore = stopDateAt(now);
+    this.#restores.add(restore);
+    return () => this.#restores.delete(restore) && restore();
+  }
+
   close(): void {
     this.isClosed = true;
     for (const code of this.running) code.stop();
+    for (const restore of this.#restores) restore();
     this.#closeSandbox?.();
     // The watchdog ends code without running its `finally` blocks.
     entered = undefined;
