@@ -60,11 +60,11 @@ export async function expectRunsConform<Chart extends AnyChart = never>(
     // The path of a further sample has the index of its kind after a colon.
     const [path, kind] = options.path?.split(/:(?=\d$)/) ?? [];
     const sizes = new Sizes(test, options);
-    const walks = new LocalWalks(test, sizes, { stepsMax, faultWeight });
+    const walks = new LocalWalks(test, sizes, { runs, stepsMax, faultWeight });
     const larger = new LargerRuns(test, sizes, { stepsMax, faultWeight });
     const { localWalks = true } = options;
     // One such run can cost as much as ten others. Local walks vary the size, too, and for much less.
-    const largerShare = localWalks ? 0.03 : 0.2;
+    const largerShare = localWalks ? 0.02 : 0.2;
     const further = [
       { name: 'local walks', sampler: walks, count: localWalks ? runs : 0 },
       {

@@ -1,6 +1,7 @@
 import { removeSteps } from '../../check/walk/shrink-run.ts';
 import type { Stepper } from '../../engine/statechart/chart-stepper.ts';
 import type { LocalStep } from '../../engine/statechart/local-step.ts';
+import { partsOf } from '../../engine/statechart/parts.ts';
 import { getOrMake } from '../../maps.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { isAlike } from '../../protocol/plain-data.ts';
@@ -47,21 +48,28 @@ export class LocalWalks {
   difference: WalkFailure | undefined;
   readonly #test: ConformanceTest;
   readonly #sizes: Sizes;
-  readonly #limits: Record<'stepsMax' | 'faultWeight', number>;
+  readonly #limits: Record<'runs' | 'stepsMax' | 'faultWeight', number>;
   readonly #steppers = new Map<Chart, Stepper>();
   readonly #charts = new Map<Model, readonly LoneChart[]>();
   /** How often each kind of write was followed by a crash. */
   readonly #crashCounts = new Map<string, number>();
   #actionCount = 0;
+  #stepsLeft: number;
 
   constructor(
     test: ConformanceTest,
     sizes: Sizes,
-    limits: Record<'stepsMax' | 'faultWeight', number>,
+    limits: Record<'runs' | 'stepsMax' | 'faultWeight', number>,
   ) {
     this.#test = test;
     this.#sizes = sizes;
     this.#limits = limits;
+    const charts = new Set(test.model.processes.filter(test.isTested).map(({ chart }) => chart));
+    const transitions = [...charts]
+      .flatMap((chart) => partsOf(chart))
+      .filter(({ kind }) => kind === 'transition');
+    // A small chart has shown all that it does after fewer steps.
+    this.#stepsLeft = limits.runs * limits.stepsMax * Math.max(0.2, 0.03 * transitions.length);
   }
 
   /**
@@ -70,6 +78,7 @@ export class LocalWalks {
    * @param draw - Gives the random numbers of fast-check.
    */
   async sample(draw: () => number): Promise<void> {
+    if (this.#stepsLeft <= 0) return;
     const lengthMax = Math.ceil(this.#limits.stepsMax / 2);
     for (let length = 0; length < lengthMax / 2 && this.difference === undefined;) {
       const seed = draw();
@@ -116,6 +125,7 @@ export class LocalWalks {
       if (found === undefined) {
         for (const { step } of process.history) if (step) test.noteStep(declaration, step);
         this.count += 1;
+        this.#stepsLeft -= process.history.length;
         continue;
       }
       const failure = locate(found, run, initial);
