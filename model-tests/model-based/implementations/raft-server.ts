@@ -183,7 +183,8 @@ export class RaftServer {
       const match = Math.max(before ?? 0, index);
       this.#matchIndex.set(from, match);
       this.#nextIndex.set(from, match + 1);
-    } else if (this.#nextIndex.get(from) === index + 1) this.#nextIndex.set(from, index);
+    } else if (index > 0 && this.#nextIndex.get(from) === index + 1)
+      this.#nextIndex.set(from, index);
     else return;
     if (this.#nextIndex.get(from)! <= this.#log.length) this.#sendEntry(from);
     this.#commit();

@@ -79,6 +79,10 @@ describe('A class with real timers', () => {
           void answer.then(resolve).finally(() => clearTimeout(timer));
         }),
     ],
+    [
+      'a timer, in nested races',
+      (answer) => Promise.race([Promise.race([answer]), Promise.race([sleep(5000)])]),
+    ],
     ['a timer that it never clears', (answer) => Promise.race([answer, sleep(5000)])],
     [
       'a short pause before it',
@@ -136,6 +140,29 @@ describe('A class with real timers', () => {
     await expect(testBoth('client', implementation)).rejects.toThrow(
       bug === 'keeps' ? `doesn't cancel the timer "5000"` : 'starts a timer too many: "5000"',
     );
+  });
+
+  it('fails if the loser of a race silently changes its state', async () => {
+    const implementation = (process: ImplementedProcess) =>
+      adapt((_, host) => {
+        const create = (): ReturnType<typeof buyer> =>
+          buyer(process, host.send, (answer) => {
+            let isAnswered = false;
+            const forget = () => void (subject = isAnswered ? create() : subject);
+            return Promise.race([
+              answer.finally(() => (isAnswered = true)),
+              sleep(5000).then(forget),
+            ]);
+          });
+        let subject = create();
+        return { receive: () => subject.receive() };
+      });
+    await expect(testBoth('client', implementation)).rejects.toThrow("type: 'ask'");
+  });
+
+  it('fails if its fields are a method, which would compare nothing', async () => {
+    const implementation = () => adapt(() => ({ receive: () => undefined, fields: () => ({}) }));
+    await expect(testBoth('shop', implementation)).rejects.toThrow('get fields()');
   });
 
   it('fails with the error of a promise that nothing awaits', async () => {

@@ -211,6 +211,52 @@ describe('Continuations', () => {
     await expectConforms(voting(), { ...teller('saves nothing'), localWalks: false });
   });
 
+  it("don't blame a class for steps that no run has together", async () => {
+    const sender = createMachine({
+      context: ({ input }) => input as { id: number },
+      entry: ['begin', 'end'].map((type) =>
+        emit(({ context }) => ({ type, to: 'echo', ...context })),
+      ),
+    });
+    const echo = createMachine({
+      initial: 'idle',
+      states: {
+        idle: { on: { begin: 'open' } },
+        open: {
+          on: {
+            end: {
+              target: 'closed',
+              actions: emit(({ event }) => ({
+                type: 'done',
+                to: 'sender',
+                id: 'id' in event && event.id,
+              })),
+            },
+          },
+        },
+        closed: {},
+      },
+    });
+    const echoing = defineProtocol({
+      id: 'echoing',
+      roles: () => ({ sender: role(sender, { inputs: [{ id: 1 }, { id: 2 }] }), echo: role(echo) }),
+      network: { order: 'fifo' },
+    });
+    const implementation = () =>
+      adapt((_, host) => {
+        let id: number;
+        return {
+          receive: (event: { type: string; id: number }) =>
+            event.type === 'begin'
+              ? (id = event.id)
+              : host.send({ type: 'done', to: 'sender', id }),
+        };
+      });
+    await expect(expectConforms(echoing, { role: 'echo', implementation })).resolves.toHaveLength(
+      1,
+    );
+  });
+
   const targets: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     draft: { submit: 'review', drop: 'dropped' },
     review: { accept: 'accepted', drop: 'dropped' },

@@ -47,7 +47,7 @@ export const planted: readonly Planted[] = [
     protocol: raft,
     bugs: raftBugs,
     optionsFor: (bug) => ({
-      parameters: { servers: 5, candidates: 5, terms: 6, entries: 4, crashes: 3 },
+      parameters: { servers: 5, candidates: 5, terms: 6, entries: 4, crashes: 3, stale: true },
       implementation: () => adapt((input, host) => new RaftServer(input, host, bug as RaftBug)),
     }),
   },

@@ -361,7 +361,7 @@ export function describeDifference(
 }
 
 /** How the implemented processes get into an initial state. */
-function expectStart(enumerator: StepEnumerator, slots: Int32Array): readonly Expectation[] {
+export function expectStart(enumerator: StepEnumerator, slots: Int32Array): readonly Expectation[] {
   return enumerator.system.stateSlots.processes.flatMap((process, slot) => {
     if (!enumerator.isTested(process)) return [];
     const { id, inputs } = process.declaration;
@@ -387,7 +387,7 @@ function expectStart(enumerator: StepEnumerator, slots: Int32Array): readonly Ex
 }
 
 /** What a step is to an implemented process. Undefined if none notices it. */
-function expectStep(
+export function expectStep(
   enumerator: StepEnumerator,
   { action, process, local, step }: RunStep,
 ): Expectation | undefined {

@@ -105,6 +105,7 @@ export class ConformanceTest {
     await this.yield();
     const driven = this.drive(declaration);
     let count = 0;
+    this.#scope.firesStaleAtOnce = true;
     try {
       while (count < steps.length) await driven.take(steps[count++]!);
       await driven.stop();
@@ -112,6 +113,7 @@ export class ConformanceTest {
     } catch (error) {
       return { declaration, steps: steps.slice(0, count), error };
     } finally {
+      this.#scope.firesStaleAtOnce = false;
       await driven.stop();
     }
   }

@@ -19,6 +19,8 @@ export interface Continuation {
   readonly steps: readonly ExpectedStep[];
   /** The steps of the chart after a restart that the model doesn't have. Otherwise empty. */
   readonly undeclared: readonly LocalStep[];
+  /** With such a restart, the path that the model must have: the steps before the crash, and the one that the crash delays. */
+  readonly premise?: readonly ExpectedStep[];
 }
 
 /** The most steps without a change that a continuation takes in one state. */
@@ -196,7 +198,11 @@ export class Continuations {
       if (count < stimuli.length) take(stimuli[(first + count) % stimuli.length]!);
       else break;
     }
-    return { steps, undeclared };
+    return {
+      steps,
+      undeclared,
+      premise: [...path, ...(exit ? [exit] : [])].map(({ step }) => step),
+    };
   }
 }
 

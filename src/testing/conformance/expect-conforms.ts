@@ -1,5 +1,6 @@
 import { requireKeys, type Keys } from '../../errors.ts';
 import { choiceKeys, modelOf, type Model, type ProcessDeclaration } from '../../protocol/model.ts';
+import { isAlike } from '../../protocol/plain-data.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import type { ProcessId } from '../../protocol/role.ts';
 import { xstateTestModel } from '../../engine/reference/live-chart.ts';
@@ -25,6 +26,7 @@ import {
   type LocalStepGraph,
   type StepsOptions,
 } from './local-steps.ts';
+import { PossiblePaths } from './possible-paths.ts';
 import { describeSteps, pathTests, type PathTest, type TestModelClass } from './test-model.ts';
 
 /** The paths on which a process is tested. */
@@ -172,6 +174,7 @@ async function takeContinuations(
   let count = 0;
   for (const process of processes) {
     const { declaration } = process.graph;
+    const possible = new PossiblePaths(test.model, declaration);
     let stepsLeft = countSteps([process]) + continuedStepsMin / processes.length;
     for (const continuation of new Continuations(process.graph, test.model, mayLeaveModel)) {
       if (!test.hasTimeFor('continuations')) return count;
@@ -179,7 +182,7 @@ async function takeContinuations(
         test.omissions.add('further continuations');
         break;
       }
-      await takeContinuation(test, declaration, continuation);
+      await takeContinuation(test, declaration, continuation, possible);
       stepsLeft -= continuation.steps.length;
       count += 1;
     }
@@ -190,10 +193,27 @@ async function takeContinuations(
 async function takeContinuation(
   test: ConformanceTest,
   declaration: ProcessDeclaration,
-  { steps, undeclared }: Continuation,
+  { steps, undeclared, premise }: Continuation,
+  possible: PossiblePaths,
 ): Promise<void> {
   const failure = await test.follow(declaration, steps);
   if (failure !== undefined) {
+    // The premise has neither the crash nor the restart.
+    const at = possible.findImpossible(
+      premise?.slice(0, Math.max(failure.steps.length - 2, premise.length - 1)) ?? failure.steps,
+    );
+    if (at !== undefined) {
+      // A failed `look` may leave something behind, which must not fail the next path.
+      await test.follow(declaration, steps.slice(0, 1));
+      // The rest may still be possible without a step that changes nothing.
+      if (premise !== undefined || !isAlike(steps[at]!.state, steps[at - 1]?.state)) return;
+      return takeContinuation(
+        test,
+        declaration,
+        { steps: steps.toSpliced(at, 1), undeclared },
+        possible,
+      );
+    }
     addToMessage(failure.error, `\n\n${describeSteps(failure.steps)}`);
     if (undeclared.length > 0 && failure.steps.length >= steps.length - undeclared.length) {
       addToMessage(

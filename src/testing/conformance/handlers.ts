@@ -5,7 +5,7 @@ import { countOpenSteps, isDebugged } from '../../programs/watchdog.ts';
 import { realTime } from '../../races/activity.ts';
 import { isAtWork, NodeTimer, resourceKind } from '../../races/node-internals.ts';
 import type { ExpectedStep } from './local-steps.ts';
-import { currentHandler, runHandler, type TestScope } from './test-scope.ts';
+import { currentHandler, Races, runHandler, type TestScope } from './test-scope.ts';
 
 /** A message from another process, with its fields. */
 export type ServiceAnswer = EventData & Readonly<Record<string, unknown>>;
@@ -40,8 +40,7 @@ const turnsMax = 300;
  */
 export class Handlers {
   readonly scope: TestScope;
-  /** How many promises have settled as the first of a `Promise.race`, and how many too late. */
-  readonly races = { won: 0, lost: 0 };
+  readonly races = new Races();
   /** The processes whose answers the code has ever awaited. */
   readonly asked = new Set<string>();
   /** Whether the code has ever used a promise or a callback. If not, its steps needn't wait for Node's event loop. */
@@ -130,14 +129,14 @@ export class Handlers {
     const open = this.#questions.filter(({ asked }) => asked === message.from);
     let isBehind = false;
     for (const question of open) {
-      const { won, lost } = this.races;
+      const [won, isLoser] = [this.races.won, this.races.watch()];
       const { asked, isOverdue = false, resolve } = question;
       this.#questions = this.#questions.filter((one) => one !== question);
       resolve(message);
       await this.#settle(true);
-      const hasLost = this.races.lost > lost && this.races.won === won;
+      const hasLost = isLoser();
       const isDoubtful =
-        this.races.won === won && (isOverdue || hasLost || question !== open.at(-1));
+        hasLost || (this.races.won === won && (isOverdue || question !== open.at(-1)));
       this.#answeredBy = accepted && isDoubtful ? asked : undefined;
       if (accepted === undefined || !isDoubtful) return true;
       isBehind = (isOverdue || hasLost) && (await this.isBehind?.(accepted)) === true;

@@ -3,6 +3,7 @@ import type { ProgramTimer } from '../../programs/event-loop.ts';
 import type { HostedCode } from './hosted-code.ts';
 import { requireTimers } from './implementation.ts';
 import type { ExpectedStep } from './local-steps.ts';
+import { Races } from './test-scope.ts';
 
 /** For each name of a timer, its duration in the code. A function gets the chart's delay. */
 export type Delays = Readonly<Record<string, Duration | ((delay: number) => Duration)>>;
@@ -32,7 +33,7 @@ interface NamedTimer {
 export class HostTimers {
   readonly #code: HostedCode;
   readonly #delays: Delays;
-  readonly #races: { readonly won: number; readonly lost: number };
+  readonly #races: Races;
   readonly #named = new Set<NamedTimer>();
   /** The delays of the present step's pauses. */
   #pauses: number[] = [];
@@ -43,8 +44,7 @@ export class HostTimers {
   /** The real timers that may have lost a race, each with its former name, or else ''. */
   readonly #stale = new Map<ProgramTimer, string>();
 
-  /** @param races - See `Handlers.races`. */
-  constructor(code: HostedCode, delays: Delays, races = { won: 0, lost: 0 }) {
+  constructor(code: HostedCode, delays: Delays, races = new Races()) {
     this.#code = code;
     this.#delays = delays;
     this.#races = races;
@@ -181,7 +181,7 @@ export class HostTimers {
     requireNoEffect: () => Promise<void>,
   ): Promise<void> {
     for (const [own, name] of [...this.#stale].filter((entry) => isDue(entry[1]))) {
-      const { won, lost } = this.#races;
+      const isLoser = this.#races.watch();
       const problem = `It doesn't cancel ${name ? `the timer "${name}"` : 'a timer'} (${own.timer.delayMs} ms) when the chart no longer needs it.`;
       this.#stale.delete(own);
       if (!own.timer.isSet) continue;
@@ -194,8 +194,7 @@ export class HostTimers {
           { cause },
         );
       }
-      if (own.signal === undefined && (this.#races.lost === lost || this.#races.won > won))
-        throw new Error(problem);
+      if (own.signal === undefined && !isLoser()) throw new Error(problem);
     }
   }
 

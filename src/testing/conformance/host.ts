@@ -11,7 +11,7 @@ import { HostTimers, type Delays } from './host-timers.ts';
 import { HostedCode } from './hosted-code.ts';
 import { addToMessage, byReceiver, type Implementation } from './implementation.ts';
 import type { ExpectedStep } from './local-steps.ts';
-import { currentHandler } from './test-scope.ts';
+import { currentHandler, type TestScope } from './test-scope.ts';
 
 /** The network, the disk and the named timers of one process. After a crash, it ignores the calls of the old object. */
 export interface Host<Saved = any> {
@@ -86,7 +86,7 @@ class Life {
   #disk: string | undefined;
   readonly #sent: EventData[] = [];
   #process: HostedProcess | undefined;
-  readonly #omissions: Set<string> | undefined;
+  readonly #scope: TestScope | undefined;
   /** The last step, if it has passed. */
   #passed: ExpectedStep | undefined;
 
@@ -103,7 +103,7 @@ class Life {
     if (close !== undefined) this.code.cleanups.push(close);
     this.timers = new HostTimers(this.code, delays, handlers?.races);
     if (handlers !== undefined) handlers.isBehind = (step) => this.#isBehind(step);
-    this.#omissions = handlers?.scope.omissions;
+    this.#scope = handlers?.scope;
     this.#disk = before === undefined ? undefined : before.#disk;
   }
 
@@ -117,7 +117,9 @@ class Life {
         if (code.isStopped || json === this.#disk) return;
         this.#disk = json;
         if (this.#sent.length > 0)
-          this.#omissions?.add('crashes inside the steps in which your code sends before it saves');
+          this.#scope?.omissions.add(
+            'crashes inside the steps in which your code sends before it saves',
+          );
       },
       get disk() {
         return readDisk();
@@ -161,8 +163,8 @@ class Life {
   }
 
   async #isBehind(step: ExpectedStep): Promise<boolean> {
-    await this.code.drain();
     const { timers } = this;
+    await timers.settle(step);
     const keepsTimers =
       step.started.length === 0 && Object.keys(step.state!.timers).length === timers.names.length;
     return (
@@ -181,9 +183,9 @@ class Life {
   async #lookLater(step: ExpectedStep): Promise<void> {
     await this.timers.settle(step);
     await this.#judge(step);
-    // An old timer does most harm while its successor runs.
+    const isAtOnce = this.#scope?.firesStaleAtOnce === true;
     if (this.timers.hasStale)
-      await this.#fireStale(step, (name) => name === '' || step.started.includes(name));
+      await this.#fireStale(step, (name) => isAtOnce || name === '' || step.started.includes(name));
     this.#passed = step;
   }
 
@@ -208,8 +210,11 @@ class Life {
     if (!isAlike(this.#sent, messages)) {
       deepStrictEqual({ sent: byReceiver(this.#sent) }, { sent: byReceiver(copyJson(messages)) });
     }
+    const { fields } = this.#process;
+    if (typeof fields === 'function')
+      throw new TypeError('"fields" is a method.\n  Fix: write get fields() { … }.');
     const context = step.state!.context as Readonly<Record<string, unknown>>;
-    for (const [name, value] of Object.entries<unknown>({ ...this.#process.fields })) {
+    for (const [name, value] of Object.entries<unknown>({ ...fields })) {
       if (value !== context[name]) deepStrictEqual({ [name]: value }, { [name]: context[name] });
     }
   }

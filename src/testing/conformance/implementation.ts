@@ -85,6 +85,8 @@ export class DrivenProcess {
   readonly handlers: Handlers;
   /** Whether the chart has started a timer, and the implementation can't tell its own. */
   hasUncomparedTimers = false;
+  /** Whether its `start` has ever returned. */
+  hasStarted = false;
   /** If present, it receives the names of the input's fields that the implementation reads. */
   readFields: Set<string> | undefined;
   readonly #implementation: Implementation;
@@ -130,6 +132,7 @@ export class DrivenProcess {
       if (applied) await applied;
       restore?.();
       this.#isUp = step.state !== undefined;
+      this.hasStarted = true;
       this.#state = step.state;
       if (step.cause === unseenCrash) return;
       const looked = handlers.finish('look', () => this.#implementation.look(step));

@@ -141,7 +141,7 @@ export class Sizes {
     const peers = known.processes.filter(({ role }) => role === declaration.role);
     const same = peers.find(({ id }) => id === declaration.id);
     // The code may be unable to start a process that only this size has.
-    if (peers.length === 0 || (same === undefined && steps.length === 1)) return true;
+    if (peers.length === 0 || (same === undefined && !driven.hasStarted)) return true;
     const { chart, inputs } = same ?? peers.at(-1)!;
     const lone = new LoneChart({ ...declaration, chart });
     for (const defaults of inputs) {

@@ -11,6 +11,11 @@ export class TestScope extends Supervisor {
   hasWaitingCalls = false;
   /** Whether a call has never returned. While the failure is shrunk, the test doesn't wait as long again. */
   hasStalled = false;
+  /**
+   * Whether `adapt` fires a timer as soon as it has lost a race, so that later steps reveal its effect. Otherwise it fires
+   * while its successor runs. A timer fires only once, so continuations and local walks try the one, and paths and runs the other.
+   */
+  firesStaleAtOnce = false;
   isClosed = false;
   /** Whether a test runner ends the test if it takes too long. */
   readonly hasTimeout: boolean;
@@ -102,21 +107,36 @@ function followHandlers(): () => void {
   };
 }
 
-/** Counts the promises that win or lose a race. Nothing else shows that code has stopped waiting for a promise. */
+/** The calls of `Promise.race` and `Promise.any` in one process. Nothing else shows that code has stopped waiting for a promise. */
+export class Races {
+  /** How many of them are decided. */
+  won = 0;
+  /** For the promise that has settled last, the value of `won` once its race was decided. Of nested races, the outermost comes last. */
+  #last = Infinity;
+
+  follow(runners: readonly Promise<unknown>[], canRejectionWin: boolean): void {
+    let decided: number | undefined;
+    const finish = () => (this.#last = decided ??= this.won += 1);
+    for (const runner of runners)
+      runner.then(finish, () => (canRejectionWin || decided !== undefined) && finish());
+  }
+
+  /** Returns a test of whether what happens from now on ends in a race that is decided already. */
+  watch(): () => boolean {
+    const { won } = this;
+    this.#last = Infinity;
+    return () => this.#last <= won;
+  }
+}
+
 function countRaces(name: 'race' | 'any'): () => void {
   const original = Reflect.get(Promise, name) as (runners: unknown) => unknown;
   const wrapper = wrapInvisibly(original, {
     apply: (_, self, [given]) => {
       const races = currentHandler()?.owner.races;
       if (races === undefined || !Array.isArray(given)) return original.call(self, given);
-      let isOver = false;
-      const finish = () => {
-        races[isOver ? 'lost' : 'won'] += 1;
-        isOver = true;
-      };
       const runners = given.map((runner: unknown) => Promise.resolve(runner));
-      for (const runner of runners)
-        runner.then(finish, () => (name === 'race' || isOver) && finish());
+      races.follow(runners, name === 'race');
       return original.call(self, runners);
     },
   });
