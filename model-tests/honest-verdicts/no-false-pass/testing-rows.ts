@@ -8,6 +8,7 @@ import {
 } from '#faultline';
 import * as fc from 'fast-check';
 import {
+  adapt,
   expectCaught,
   expectConforms,
   expectEveryInterleaving,
@@ -19,7 +20,7 @@ import {
   processPaths,
 } from 'faultline/testing';
 import { expect, vi } from 'vitest';
-import { assign, createMachine } from 'xstate';
+import { assign, createMachine, emit } from 'xstate';
 import { twoPhaseCommitAbstract } from '../../../specs/two-phase-commit-abstract/spec.ts';
 import { fails, pathOf, type Ending, type Rows } from './row.ts';
 
@@ -242,6 +243,18 @@ export const testingRows: Rows = {
       await fails(() => processPaths(counting({}), { statesMax: 1 }), 'raise "statesMax"');
       return fails(() => processPaths(still, { role: 'clock' }), 'the roles are counter');
     },
+  },
+  adapt: {
+    "the chart emits events that aren't messages, and the class has no `look`": () =>
+      passes(async () => {
+        const info = vi.spyOn(console, 'info').mockImplementation(() => undefined);
+        const bell = createMachine({ on: { press: { actions: emit({ type: 'ring' }) } } });
+        const roles = () => ({ bell: role(bell, { stimuli: ['press'] }) });
+        const implementation = () => adapt(() => ({ receive: () => undefined }));
+        await expectConforms(defineProtocol({ id: 'bell', roles }), { implementation });
+        expect(info.mock.lastCall?.[0]).toContain("left out: emitted events that aren't messages");
+        info.mockRestore();
+      }),
   },
   liveActor: {
     'it is the implementation in `expectConforms`': async () => {

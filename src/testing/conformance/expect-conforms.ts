@@ -203,6 +203,7 @@ async function takeContinuation(
       premise?.slice(0, Math.max(failure.steps.length - 2, premise.length - 1)) ?? failure.steps,
     );
     if (at !== undefined) {
+      test.omissions.add('differences on continuations that no run of the model has');
       // A failed `look` may leave something behind, which must not fail the next path.
       await test.follow(declaration, steps.slice(0, 1));
       // The rest may still be possible without a step that changes nothing.

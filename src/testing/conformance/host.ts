@@ -68,7 +68,7 @@ export function adapt<Input = any, Saved = any>(
       life?.code.stop();
       const isRestart = (input as { recovered?: unknown } | undefined)?.recovered !== undefined;
       life = new Life(isRestart ? life : undefined, options);
-      life.start((host) => create(input as Input, host));
+      life.start((host) => create(input as Input, host as Host<Saved>));
     },
     receive: (event) => life!.receive(event),
     fire: (timer) => life!.timers.fire(timer),
@@ -209,6 +209,9 @@ class Life {
     const messages = listMessages(step);
     if (!isAlike(this.#sent, messages)) {
       deepStrictEqual({ sent: byReceiver(this.#sent) }, { sent: byReceiver(copyJson(messages)) });
+    }
+    if (messages.length < step.emitted.length && this.#process.look === undefined) {
+      this.#scope?.omissions.add("emitted events that aren't messages, which need a method look");
     }
     const { fields } = this.#process;
     if (typeof fields === 'function')
