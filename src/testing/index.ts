@@ -26,15 +26,15 @@ export {
   expectRunsConform,
   type RunsConformanceOptions,
 } from './conformance/expect-runs-conform.ts';
-export { ConformanceError, type RunsConformance } from './conformance/compared-runs.ts';
+export { ConformanceError, type RunsConformance } from './conformance/outcomes.ts';
 export {
   liveActor,
   type Implementation,
   type ImplementedProcess,
+  type ServiceAnswer,
   type TestedProcess,
 } from './conformance/implementation.ts';
 export { adapt, type AdaptOptions, type Host, type HostedProcess } from './conformance/host.ts';
-export type { ServiceAnswer } from './conformance/handlers.ts';
 export type { Cause, ExpectedStep as ProcessStep } from './conformance/local-steps.ts';
 export type { PathTest, StepTests, TestModelClass } from './conformance/test-model.ts';
 

@@ -8,7 +8,7 @@ import { redlock } from '../../../specs/redlock/spec.ts';
 import { threePhaseCommit } from '../../../specs/three-phase-commit/spec.ts';
 import { twoPhaseCommit } from '../../../specs/two-phase-commit/spec.ts';
 import { vectorClocks } from '../../../specs/vector-clocks/spec.ts';
-import { DrivenProcess } from '../../../src/testing/conformance/implementation.ts';
+import { DrivenProcess } from '../../../src/testing/conformance/driven-process.ts';
 import { expectConforms, type Implementation } from '../../../src/testing/index.ts';
 import { TestScope } from '../../../src/testing/conformance/test-scope.ts';
 import { localSteps, type LocalStepGraph } from '../../../src/testing/conformance/local-steps.ts';

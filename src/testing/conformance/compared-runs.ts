@@ -10,7 +10,8 @@ import { plainPalette } from '../../report/text-layout.ts';
 import { traceText } from '../../exports/reports.ts';
 import { ChosenRuns, type FoundInRun } from '../../check/walk/chosen-runs.ts';
 import type { ConformanceTest, ProcessFailure } from './conformance-test.ts';
-import { describeUnseenCrash, warnOfAnswers } from './implementation.ts';
+import { describeUnseenCrash } from './driven-process.ts';
+import { warnOfAnswers } from './implementation.ts';
 import {
   dropLargeRefinements,
   StepEnumerator,
@@ -20,41 +21,9 @@ import {
 import { shrinkRun } from '../../check/walk/shrink-run.ts';
 import { Swarm } from '../../check/walk/swarm.ts';
 import { describeCrash, expectedStepOf, findCause, type ExpectedStep } from './local-steps.ts';
+import { ConformanceError, type RunsConformance } from './outcomes.ts';
 import type { ProcessTable } from '../../engine/system/process-table.ts';
 import type { LocalStep } from '../../engine/statechart/local-step.ts';
-
-/** What random runs have covered. They prove nothing about other runs. */
-export interface RunsConformance {
-  /** Pass it as `seed` to repeat the runs. */
-  readonly seed: number;
-  /** The runs in the chosen size. Those in larger sizes and local walks don't count here, or in `steps` and `restarts`. */
-  readonly runs: number;
-  /** The steps that implementations took in all runs. Each was compared with the chart. */
-  readonly steps: number;
-  /** How many of them were restarts after a crash. */
-  readonly restarts: number;
-  /** For each implemented role, the transitions of its chart that no run or local walk took, such as `prepared.on.commit`. */
-  readonly untaken: Readonly<Record<string, readonly string[]>>;
-  /** The liveness properties that no run could judge, and the refinements of abstract protocols that are too large. */
-  readonly unjudged: readonly string[];
-  /** False if an implementation has no `runningTimers`. */
-  readonly timersCompared: boolean;
-}
-
-/** The error that fails a test if an implementation differs from its chart. Its `cause` is what the implementation threw. */
-export class ConformanceError extends Error {
-  override readonly name = 'ConformanceError';
-  /** The process that differs. */
-  readonly process: ProcessId;
-  /** The labels of the steps of the shrunk run. The last one differs. Empty if the start differs. */
-  readonly steps: readonly string[];
-
-  constructor(message: string, shown: Pick<ConformanceError, 'process' | 'steps' | 'cause'>) {
-    super(message, { cause: shown.cause });
-    this.process = shown.process;
-    this.steps = shown.steps;
-  }
-}
 
 /** A run ends after this many steps in a row that change nothing. */
 export const idleStepsMax = 20;

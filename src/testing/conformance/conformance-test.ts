@@ -7,7 +7,7 @@ import { isInherent } from '../../protocol/chosen-faults.ts';
 import { allFaultKinds, faultKinds, type FaultKind } from '../../protocol/faults.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { currentTimeout, realNow, withinTimeout } from '../test-timeout.ts';
-import { DrivenProcess, type AnyImplement } from './implementation.ts';
+import { DrivenProcess, type AnyImplement } from './driven-process.ts';
 import type { ExpectedStep } from './local-steps.ts';
 import { TestScope } from './test-scope.ts';
 

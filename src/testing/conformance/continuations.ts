@@ -5,7 +5,7 @@ import type { Model } from '../../protocol/model.ts';
 import { isAlike } from '../../protocol/plain-data.ts';
 import { durablePart } from '../../protocol/role.ts';
 import { mixBits } from '../../random.ts';
-import { describeUnseenCrash } from './implementation.ts';
+import { describeUnseenCrash } from './driven-process.ts';
 import {
   expectedStepOf,
   type Arrow,

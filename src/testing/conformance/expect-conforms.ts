@@ -10,11 +10,11 @@ import { testCoverage } from '../coverage-file.ts';
 import { ConformanceTest, describeUndeclared } from './conformance-test.ts';
 import { Continuations, type Continuation } from './continuations.ts';
 import { coverSteps, repeatSteps, shortcuts } from './cover-steps.ts';
+import { warnOfTimers } from './driven-process.ts';
 import {
   addToMessage,
   requireRole,
   warnOfAnswers,
-  warnOfTimers,
   type Implement,
   type TestedProcess,
 } from './implementation.ts';

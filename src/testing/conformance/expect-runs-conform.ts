@@ -7,18 +7,15 @@ import { requireLimits } from '../../check/walk/walk.ts';
 import { counted } from '../../report/text-layout.ts';
 import { testCoverage } from '../coverage-file.ts';
 import { reportViolation, type RunsOptions, runsOptionKeys } from '../expect-no-violation.ts';
-import { requireRole, warnOfTimers, type Implement } from './implementation.ts';
+import { warnOfTimers } from './driven-process.ts';
+import { requireRole, type Implement } from './implementation.ts';
 import type { Chart as AnyChart } from './local-steps.ts';
 import { ConformanceTest } from './conformance-test.ts';
 import { LargerRuns } from './larger-runs.ts';
 import { LocalWalks } from './local-walks.ts';
 import { Sizes } from './sizes.ts';
-import {
-  idleStepsMax,
-  ConformanceRunner,
-  type OpenRun,
-  type RunsConformance,
-} from './compared-runs.ts';
+import type { RunsConformance } from './outcomes.ts';
+import { idleStepsMax, ConformanceRunner, type OpenRun } from './compared-runs.ts';
 import { withProbedHorizon } from '../../engine/system/time/clock-probe.ts';
 
 /** The implementation to test, and the options for random runs. */

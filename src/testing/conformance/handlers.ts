@@ -4,11 +4,9 @@ import { realTimers } from '../../programs/sandbox.ts';
 import { countOpenSteps, isDebugged } from '../../programs/watchdog.ts';
 import { realTime } from '../../races/activity.ts';
 import { isAtWork, NodeTimer, resourceKind } from '../../races/node-internals.ts';
+import type { ServiceAnswer } from './implementation.ts';
 import type { ExpectedStep } from './local-steps.ts';
 import { currentHandler, Races, runHandler, type TestScope } from './test-scope.ts';
-
-/** A message from another process, with its fields. */
-export type ServiceAnswer = EventData & Readonly<Record<string, unknown>>;
 
 /** A call of the implementation. */
 export interface Handler {

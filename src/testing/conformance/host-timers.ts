@@ -1,15 +1,9 @@
 import { isTimerCalled } from '../../engine/system/action.ts';
 import type { ProgramTimer } from '../../programs/event-loop.ts';
 import type { HostedCode } from './hosted-code.ts';
-import { requireTimers } from './implementation.ts';
+import { requireTimers, type Delays } from './implementation.ts';
 import type { ExpectedStep } from './local-steps.ts';
 import { Races } from './test-scope.ts';
-
-/** For each name of a timer, its duration in the code. A function gets the chart's delay. */
-export type Delays = Readonly<Record<string, Duration | ((delay: number) => Duration)>>;
-
-/** Milliseconds, or the least and the most. */
-type Duration = number | readonly [min: number, max: number];
 
 /** A shorter wait that the chart doesn't have stands for the time that some work takes, such as a write. */
 const pauseMaxMs = 100;

@@ -7,9 +7,9 @@ import { Supervisor } from '../../programs/sandboxed-code.ts';
 import { startTime } from '../../protocol/clock-time.ts';
 import { isAlike } from '../../protocol/plain-data.ts';
 import { hashText } from '../../random.ts';
-import { HostTimers, type Delays } from './host-timers.ts';
+import { HostTimers } from './host-timers.ts';
 import { HostedCode } from './hosted-code.ts';
-import { addToMessage, byReceiver, type Implementation } from './implementation.ts';
+import { addToMessage, byReceiver, type Delays, type Implementation } from './implementation.ts';
 import type { ExpectedStep } from './local-steps.ts';
 import { currentHandler, type TestScope } from './test-scope.ts';
 

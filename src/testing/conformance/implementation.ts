@@ -1,17 +1,15 @@
+// Its declarations are public, and must compile without the types of Node.
 import { FaultlineError } from '../../errors.ts';
 import type { Model } from '../../protocol/model.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
-import { canonical, isAlike } from '../../protocol/plain-data.ts';
+import { canonical } from '../../protocol/plain-data.ts';
 import type { ContextOf, ProcessId, ReceivedEvent, StartInput } from '../../protocol/role.ts';
 import { LiveChart, type Inspector } from '../../engine/reference/live-chart.ts';
 import { liveEvent } from '../../engine/statechart/stimuli.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
-import { WritableCopies } from '../../engine/statechart/repeated-step.ts';
 import { isTimerCalled, type EventData } from '../../engine/system/action.ts';
-import { Handlers, type ServiceAnswer } from './handlers.ts';
-import { isObject, isPlainObject } from '../../protocol/records.ts';
-import { describeCrash, type Chart as AnyChart, type ExpectedStep } from './local-steps.ts';
-import type { TestScope } from './test-scope.ts';
+import { isObject } from '../../protocol/records.ts';
+import type { Chart as AnyChart, ExpectedStep } from './local-steps.ts';
 
 /**
  * An implementation of a role. Each function may be asynchronous. The type of the chart, such as `typeof participant`,
@@ -79,127 +77,14 @@ export interface ImplementedProcess extends TestedProcess {
   readonly answerFrom: (process: ProcessId) => Promise<ServiceAnswer>;
 }
 
-/** Takes the steps of a chart in its implementation, and compares the two. */
-export class DrivenProcess {
-  readonly role: string;
-  readonly handlers: Handlers;
-  /** Whether the chart has started a timer, and the implementation can't tell its own. */
-  hasUncomparedTimers = false;
-  /** Whether its `start` has ever returned. */
-  hasStarted = false;
-  /** If present, it receives the names of the input's fields that the implementation reads. */
-  readFields: Set<string> | undefined;
-  readonly #implementation: Implementation;
-  #state: ExpectedStep['state'];
-  #isUp = false;
+/** A message from another process, with its fields. */
+export type ServiceAnswer = EventData & Readonly<Record<string, unknown>>;
 
-  /** @param implement - Default: the chart itself, as a live actor. */
-  constructor(
-    declaration: ProcessDeclaration,
-    implement: AnyImplement | undefined,
-    scope: TestScope,
-  ) {
-    const { id, role, chart } = declaration;
-    this.role = role;
-    this.handlers = new Handlers(scope);
-    const { answerFrom } = this.handlers;
-    this.#implementation =
-      implement === undefined
-        ? implementationOf(new LiveChart(chart, undefined, id), declaration)
-        : (implement({ id, role, chart, answerFrom }) as Implementation);
-  }
+/** For each name of a timer, its duration in the code. A function gets the chart's delay. */
+export type Delays = Readonly<Record<string, Duration | ((delay: number) => Duration)>>;
 
-  /** Whether the implementation has `runningTimers`. */
-  get tellsTimers(): boolean {
-    return this.#implementation.runningTimers !== undefined;
-  }
-
-  /**
-   * Takes a step in the implementation, and compares it with the chart. If the model has clocks, `Date` shows that of the
-   * process during the step.
-   *
-   * @throws The error of the implementation, or an error about the timers.
-   */
-  async take(step: ExpectedStep): Promise<void> {
-    const { handlers } = this;
-    if (handlers.scope.isClosed) throw new Error('The test has timed out.');
-    const timers = Object.keys(step.state?.timers ?? {});
-    handlers.step = step;
-    const restore = step.now === undefined ? undefined : handlers.scope.stopDate(step.now);
-    try {
-      // Each `await` takes longer than a synchronous step.
-      const applied = this.#apply(step);
-      if (applied) await applied;
-      restore?.();
-      this.#isUp = step.state !== undefined;
-      this.hasStarted = true;
-      this.#state = step.state;
-      if (step.cause === unseenCrash) return;
-      const looked = handlers.finish('look', () => this.#implementation.look(step));
-      if (looked) await looked;
-      const counted =
-        step.state && handlers.finish('runningTimers', () => this.#compareTimers(timers));
-      if (counted) await counted;
-    } catch (error) {
-      restore?.();
-      const { notes } = handlers;
-      if (notes.length > 0) addToMessage(error, `\n${notes.join('\n')}`);
-      throw error;
-    }
-  }
-
-  #apply(step: ExpectedStep): Promise<void> | undefined {
-    const { cause, label, emitted, started, state } = step;
-    const [implementation, handlers] = [this.#implementation, this.handlers];
-    switch (cause.kind) {
-      // As from a disk or a socket, the data belongs to the implementation, which may change it.
-      case 'start': {
-        const input = watchFields(copyData(cause.input), this.readFields);
-        handlers.forget();
-        return handlers.run(label, () => implementation.start(input));
-      }
-      case 'receive': {
-        const event = copyData(cause.event);
-        const receive = () => handlers.run(label, () => implementation.receive(event));
-        if (!handlers.awaits(event)) return receive();
-        const isAccepted = emitted.length + started.length > 0 || !isAlike(state, this.#state);
-        return handlers
-          .answer(event, isAccepted ? step : undefined)
-          .then((isTaken) => (isTaken ? undefined : receive()));
-      }
-      case 'fire':
-        handlers.noteTimeout();
-        return handlers.run(label, () => implementation.fire(cause.timer));
-      case 'crash':
-        return this.stop();
-    }
-  }
-
-  #compareTimers(expected: readonly string[]): void | Promise<void> {
-    const running = this.#implementation.runningTimers?.();
-    if (!this.tellsTimers) this.hasUncomparedTimers ||= expected.length > 0;
-    else if (!('then' in running!)) requireTimers([...running!], expected);
-    else return running.then((names) => requireTimers([...names], expected));
-  }
-
-  /** Crashes the implementation, if it is running. */
-  stop(): Promise<void> | undefined {
-    if (!this.#isUp) return undefined;
-    this.#isUp = false;
-    this.handlers.forget();
-    return this.handlers.finish('crash', () => this.#implementation.crash());
-  }
-}
-
-/** {@link Implement} for any chart. */
-export type AnyImplement = (process: ImplementedProcess) => object;
-
-/** A crash that the model doesn't have. `look` doesn't get it, because it may rely on every step having a state. */
-export function describeUnseenCrash(process: ProcessId): ExpectedStep {
-  return { ...describeCrash(`crash ${process}`), cause: unseenCrash };
-}
-
-const unseenCrash = { kind: 'crash' } as const;
+/** Milliseconds, or the least and the most. */
+type Duration = number | readonly [min: number, max: number];
 
 /** Appends a text to an error. Node prints the message that is in the stack, and test runners print the other one. */
 export function addToMessage(error: unknown, text: string): void {
@@ -212,23 +97,6 @@ export function addToMessage(error: unknown, text: string): void {
       'stack',
       stack.replace(message, () => message + text),
     );
-}
-
-function watchFields(input: unknown, read: Set<string> | undefined): unknown {
-  if (read === undefined || !isPlainObject(input)) return input;
-  for (const [name, given] of Object.entries(input)) {
-    let value = given;
-    Object.defineProperty(input, name, {
-      get: () => (read.add(name), value),
-      set: (next: unknown) => (value = next),
-    });
-  }
-  return input;
-}
-
-/** A deep copy that keeps functions and objects of classes, such as a logger in an input. */
-function copyData<Value>(value: Value): Value {
-  return new WritableCopies().read({ value }).value;
 }
 
 /**
@@ -253,15 +121,6 @@ export function requireTimers(
     missing.splice(at, 1);
   }
   if (missing.length > 0) throw fail(`It doesn't ${verb} the timer "${missing[0]}".`);
-}
-
-/** Warns on the console about the roles whose timers weren't compared. */
-export function warnOfTimers(processes: readonly DrivenProcess[]): void {
-  const roles = processes.filter((process) => process.hasUncomparedTimers).map(({ role }) => role);
-  if (roles.length === 0) return;
-  console.warn(
-    `The timers of ${[...new Set(roles)].join(', ')} weren't compared, so a timer that is never canceled goes unnoticed. To compare them, give the implementation a function runningTimers() that returns their names.`,
-  );
 }
 
 /** Warns on the console about the processes that an invoked actor answers, if there are any. */
@@ -298,11 +157,15 @@ export function requireRole({ protocol, processes }: Model, role: string | undef
  * @param id - The process id, which the chart reads as `self.id`.
  */
 export function liveActor(chart: AnyChart, inspect?: Inspector, id?: string): Implementation {
-  return implementationOf(new LiveChart(chart, inspect, id));
+  return adaptLiveChart(new LiveChart(chart, inspect, id));
 }
 
-/** @param declaration - If given, a stimulus has the objects that the role offers to this actor. */
-function implementationOf(live: LiveChart, declaration?: ProcessDeclaration): Implementation {
+/**
+ * Like {@link liveActor}.
+ *
+ * @param declaration - If given, a stimulus has the objects that the role offers to this actor.
+ */
+export function adaptLiveChart(live: LiveChart, declaration?: ProcessDeclaration): Implementation {
   return {
     start: (input) => live.start(input),
     receive: (event) =>

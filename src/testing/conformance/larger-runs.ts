@@ -2,7 +2,8 @@ import { SpecError } from '../../engine/verdict/trace.ts';
 import { FaultlineError } from '../../errors.ts';
 import { getOrMake } from '../../maps.ts';
 import type { Model } from '../../protocol/model.ts';
-import { ConformanceRunner, idleStepsMax, type ConformanceError } from './compared-runs.ts';
+import type { ConformanceError } from './outcomes.ts';
+import { ConformanceRunner, idleStepsMax } from './compared-runs.ts';
 import type { ConformanceTest } from './conformance-test.ts';
 import type { Sizes } from './sizes.ts';
 

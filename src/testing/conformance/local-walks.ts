@@ -6,7 +6,8 @@ import { getOrMake } from '../../maps.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { isAlike } from '../../protocol/plain-data.ts';
 import { drawFraction } from '../../random.ts';
-import { ConformanceError, describeDifference } from './compared-runs.ts';
+import { ConformanceError } from './outcomes.ts';
+import { describeDifference } from './compared-runs.ts';
 import {
   describeUndeclared,
   type ConformanceTest,

@@ -17,7 +17,7 @@ import {
 import { isObject } from '../../protocol/records.ts';
 import type { ProcessId } from '../../protocol/role.ts';
 import { networkBetween } from '../../protocol/server.ts';
-import { describeUnseenCrash } from './implementation.ts';
+import { describeUnseenCrash } from './driven-process.ts';
 import { describeCrash, expectedStepOf, type Cause, type ExpectedStep } from './local-steps.ts';
 import { findRestarts, type LoneChart } from './lone-chart.ts';
 
