@@ -295,7 +295,7 @@ export class Reference {
       case 'heal':
         return healed(model, state);
       case 'tick': {
-        const later = tickLater(model, state, action.drift ?? {});
+        const later = tickLater(model, state, action);
         return later !== undefined && this.key(later) !== this.key(state) ? later : undefined;
       }
     }
@@ -550,26 +550,40 @@ function ticksOf(model: Model): readonly Action[] {
     }));
 }
 
+/** The ticks that are left for each timer and message that time has to wait for. */
+export function deadlinesIn(state: ReferenceState): readonly number[] {
+  const ofTimers = state.processes.flatMap((process) => {
+    if (awake(state, process.declaration.id) === undefined) return [];
+    const failures = failingTimers(state, process);
+    return Object.entries(process.ticks).flatMap(([id, left]) =>
+      failures.includes(id) ? [] : left,
+    );
+  });
+  const deliverable = state.letters.filter(
+    ({ due, from, to }) => due < Infinity && awake(state, to) && !isCut(state, from, to),
+  );
+  return [...ofTimers, ...deliverable.map(({ due }) => due)];
+}
+
 /**
- * The state one tick later; undefined while a timer or a message is due, because that comes first,
+ * The state after one tick or a stretch of ticks; undefined if a timer or a message is due earlier, because that comes first,
  * or if a clock can't drift like this.
  */
-function tickLater(model: Model, state: ReferenceState, drift: Drift): ReferenceState | undefined {
-  if (model.time.timeouts !== 'timed') return undefined;
-  const isTimerDue = (process: ReferenceProcess) =>
-    awake(state, process.declaration.id) !== undefined &&
-    Object.entries(process.ticks).some(
-      ([id, left]) => left <= 0 && !failingTimers(state, process).includes(id),
-    );
-  const isMessageDue = ({ due, from, to }: ReferenceState['letters'][number]) =>
-    due === 0 && awake(state, to) !== undefined && !isCut(state, from, to);
-  if (state.processes.some(isTimerDue) || state.letters.some(isMessageDue)) return undefined;
+function tickLater(
+  model: Model,
+  state: ReferenceState,
+  { drift = {}, ms }: Action & { readonly kind: 'tick' },
+): ReferenceState | undefined {
+  const { timeouts, tick = 1 } = model.time;
+  const count = (ms ?? tick) / tick;
+  if (timeouts !== 'timed' || !Number.isInteger(count) || count < 1) return undefined;
+  if (deadlinesIn(state).some((left) => left < count)) return undefined;
   const isAtHorizon = state.time !== undefined && state.time === model.time.horizon;
   if (isAtHorizon && !state.processes.some((one) => waitsForTime(model, state, one)))
     return undefined;
-  const later = state.time === undefined ? state : { ...state, time: state.time + 1 };
+  const later = state.time === undefined ? state : { ...state, time: state.time + count };
   const processes = state.processes.map((process) =>
-    withClockLater(model, later, process, drift[process.declaration.id] ?? 0),
+    withClockLater(model, later, process, { count, drift: drift[process.declaration.id] ?? 0 }),
   );
   if (processes.includes(undefined)) return undefined;
   return Object.keys(drift).reduce<ReferenceState | undefined>(
@@ -577,7 +591,7 @@ function tickLater(model: Model, state: ReferenceState, drift: Drift): Reference
     {
       ...later,
       processes: processes as readonly ReferenceProcess[],
-      letters: state.letters.map((queued) => ({ ...queued, due: Math.max(0, queued.due - 1) })),
+      letters: state.letters.map((queued) => ({ ...queued, due: Math.max(0, queued.due - count) })),
     },
   );
 }
@@ -613,14 +627,14 @@ function waitsForTime(model: Model, state: ReferenceState, process: ReferencePro
 }
 
 /**
- * The process after its clock has moved by 1 + `drift` ticks while one tick passed; undefined if the clock would be too
+ * The process after its clock has moved by `count` + `drift` ticks while `count` ticks passed; undefined if the clock would be too
  * far off whatever its offset was, or if it drifts and no timer notices.
  */
 function withClockLater(
   model: Model,
   later: ReferenceState,
   process: ReferenceProcess,
-  drift: number,
+  { count, drift }: { readonly count: number; readonly drift: number },
 ): ReferenceProcess | undefined {
   const isNoticed = later.time !== undefined || Object.keys(process.ticks).length > 0;
   const moves = isNoticed ? [drift] : [-1, 0, 1];
@@ -631,7 +645,7 @@ function withClockLater(
   if (drift !== 0 && !canFail(model, 'drift', process.declaration)) return undefined;
   const failures = failingTimers(later, process);
   const ticks = Object.entries(process.ticks).map(([id, before]) => {
-    const left = before - 1 - drift;
+    const left = before - count - drift;
     return [id, failures.includes(id) ? ticksOfFailure(model, process, id, left) : left] as const;
   });
   const next = { ...process, offsets, ticks: Object.fromEntries(ticks), isWatched: false };
