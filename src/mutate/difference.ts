@@ -10,8 +10,7 @@ import {
   jsonKey,
   slotKey,
   slotsNow,
-  stepsFrom,
-  stepWith,
+  stepFor,
   packedState,
   successorsOf,
 } from '../engine/system/steps.ts';
@@ -295,7 +294,7 @@ function traceOfActions(model: Model, initial: number, actions: readonly Action[
   const path = [starts[initial] ?? starts[0]!];
   const taken: Action[] = [];
   for (const action of actions) {
-    const step = stepWith(stepsFrom(system, slotsNow(system, path.at(-1)!)), action);
+    const step = stepFor(system, slotsNow(system, path.at(-1)!), action);
     if (step === undefined) continue;
     path.push(step.slots);
     taken.push(step.action);

@@ -165,6 +165,11 @@ export class ActionTable {
     });
   }
 
+  /** The number of a stretch of time. No move has it: see `stepFor`. */
+  stretch(ms: number): number {
+    return this.#number(`stretch ${ms}`, () => ({ kind: 'tick', ms }));
+  }
+
   /** The number of the start of a partition; `at` is its index among the model's partitions. */
   partition(partition: Partition, at: number): number {
     return this.#number(`partition ${at}`, () => ({ kind: 'partition', ...partition }));

@@ -58,7 +58,7 @@ export type Action =
   | { readonly kind: 'heal' }
   | {
       readonly kind: 'tick';
-      /** In a run with programs, the time that passes. Otherwise, it is one tick. */
+      /** The time that passes, if the step is a stretch of time. Otherwise, one tick passes. */
       readonly ms?: number;
       /**
        * The processes whose clocks drift during this tick: they move by two ticks (1) or by none (-1). Omitted if all
@@ -66,6 +66,11 @@ export type Action =
        */
       readonly drift?: Readonly<Record<ProcessId, 1 | -1>>;
     };
+
+/** The milliseconds that pass if an action is a stretch of time without drift. Otherwise undefined. */
+export function stretchMs(action: Action): number | undefined {
+  return action.kind === 'tick' && action.drift === undefined ? action.ms : undefined;
+}
 
 /** A step that a crash interrupts. */
 export interface CutStep {

@@ -6,7 +6,14 @@ import type { ActionTable } from './action-table.ts';
 import type { ClockMove } from './time/clock.ts';
 import type { Channel } from './network.ts';
 import type { ProcessSteps } from './process-steps.ts';
-import { disabled, onlyLocal, type Effect, type EffectParts, type Move } from './slot-tables.ts';
+import {
+  disabled,
+  onlyLocal,
+  type Effect,
+  type EffectParts,
+  type Move,
+  type Operator,
+} from './slot-tables.ts';
 import type { ChannelSlot, Pair, StateSlots } from './state-slots.ts';
 
 type FindMoves = (stateSlots: StateSlots, actions: ActionTable, value: number) => readonly Move[];
@@ -163,20 +170,10 @@ function tickEffects(
   stateSlots: StateSlots,
   drift: ReadonlyMap<number, 1 | -1>,
 ): readonly Effect[] {
-  const { processes, inboxes, messageTable, channels, model } = stateSlots;
-  const aged = [...processes.entries()].map(([index, table]) => {
+  const { processes, channels, model } = stateSlots;
+  const aged = processes.map((_, index) => {
     const move = (1 + (drift.get(index) ?? 0)) as ClockMove;
-    const tick = (value: number) => {
-      const { local, inbox } = stateSlots.pair(index, value);
-      const { alive, paused, blockedSenders } = table.local(local);
-      const ticked = table.ticked(local, move);
-      const later = inboxes.tickLater(
-        inbox,
-        (message) =>
-          !alive || paused || blockedSenders.includes(messageTable.message(message).from),
-      );
-      return ticked < 0 || later < 0 ? disabled : stateSlots.pairValue(index, ticked, later);
-    };
+    const tick = processLater(stateSlots, index, move, 1);
     const effectWith = (words: string, parts: EffectParts | undefined) =>
       stateSlots.effect(`tick ${move} ${words}`, index, tick, parts);
     return effectWith('whole', tickParts(stateSlots, index, effectWith));
@@ -184,13 +181,52 @@ function tickEffects(
   if (model.time.delayMax === undefined) return aged;
   return [
     ...aged,
-    ...channels.map(({ slot, channel }) =>
-      stateSlots.effect('tick', slot, (value) => {
-        const later = channel.tickLater(value);
-        return later < 0 ? disabled : stateSlots.queueValue(slot, later);
-      }),
-    ),
+    ...channels.map((one) => stateSlots.effect('tick', one.slot, channelLater(stateSlots, one, 1))),
   ];
+}
+
+/** The state after `count` ticks without drift. Undefined if a timer or a message is due earlier. It adds no move to the tables. */
+export function slotsLater(
+  stateSlots: StateSlots,
+  slots: Int32Array,
+  count: number,
+): Int32Array | undefined {
+  const later = slots.slice();
+  for (const index of stateSlots.processes.keys())
+    later[index] = processLater(stateSlots, index, 1, count)(slots[index]!);
+  for (const one of stateSlots.channels)
+    later[one.slot] = channelLater(stateSlots, one, count)(slots[one.slot]!);
+  return later.includes(disabled) ? undefined : (stateSlots.aging?.normalize(later) ?? later);
+}
+
+function processLater(
+  stateSlots: StateSlots,
+  index: number,
+  move: ClockMove,
+  count: number,
+): Operator {
+  const { processes, inboxes, messageTable } = stateSlots;
+  const table = processes[index]!;
+  return (value) => {
+    const { local, inbox } = stateSlots.pair(index, value);
+    const { alive, paused, blockedSenders } = table.local(local);
+    const ticked = table.ticked(local, move, count);
+    const mayWait = (message: number) =>
+      !alive || paused || blockedSenders.includes(messageTable.message(message).from);
+    const later = inboxes.tickLater(inbox, mayWait, count);
+    return ticked < 0 || later < 0 ? disabled : stateSlots.pairValue(index, ticked, later);
+  };
+}
+
+function channelLater(
+  stateSlots: StateSlots,
+  { slot, channel }: ChannelSlot,
+  count: number,
+): Operator {
+  return (value) => {
+    const later = channel.tickLater(value, count);
+    return later < 0 ? disabled : stateSlots.queueValue(slot, later);
+  };
 }
 
 /** Each process that can crash or pause doubles the ticks of the symbolic search. */

@@ -105,9 +105,9 @@ export class MessageTable {
     return this.#delayMax === undefined ? undefined : item % (this.#delayMax + 1);
   }
 
-  /** The item one tick later. An item that is due stays due. */
-  tickLater(item: number): number {
-    return (this.ticksLeft(item) ?? 0) === 0 ? item : item - 1;
+  /** The item `count` ticks later. An item that is due stays due. */
+  tickLater(item: number, count = 1): number {
+    return item - Math.min(count, this.ticksLeft(item) ?? 0);
   }
 
   /**
@@ -291,17 +291,17 @@ export class Inboxes {
   }
 
   /**
-   * The inbox one tick later, or -1 while a message is due.
+   * The inbox `count` ticks later, or -1 if a message is due earlier.
    *
    * @param mayWait - Whether a message may stay in the inbox although it is due.
    */
-  tickLater(inbox: number, mayWait: (message: number) => boolean): number {
+  tickLater(inbox: number, mayWait: (message: number) => boolean, count = 1): number {
     const messageTable = this.#messageTable;
     const items = this.items(inbox);
     const isOverdue = (item: number) =>
-      messageTable.ticksLeft(item) === 0 && !mayWait(messageTable.messageOf(item));
+      (messageTable.ticksLeft(item) ?? count) < count && !mayWait(messageTable.messageOf(item));
     if (items.some(isOverdue)) return -1;
-    return this.holding(items.map((item) => messageTable.tickLater(item)));
+    return this.holding(items.map((item) => messageTable.tickLater(item, count)));
   }
 
   #holds(items: readonly number[], message: number): boolean {
@@ -404,14 +404,14 @@ export class Channel {
     return this.#intern({ ...this.#contents[value]!, deaf });
   }
 
-  /** The channel one tick later, or -1 while an item is due and can be delivered. */
-  tickLater(value: number): number {
+  /** The channel `count` ticks later, or -1 if an item is due earlier and can be delivered. */
+  tickLater(value: number, count = 1): number {
     const { items, cut, deaf } = this.#contents[value]!;
-    const isDue = items.some((item) => this.#messageTable.ticksLeft(item) === 0);
+    const isDue = items.some((item) => (this.#messageTable.ticksLeft(item) ?? count) < count);
     if (isDue && !cut && !deaf) return -1;
     return this.#with(
       value,
-      items.map((item) => this.#messageTable.tickLater(item)),
+      items.map((item) => this.#messageTable.tickLater(item, count)),
     );
   }
 

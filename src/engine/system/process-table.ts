@@ -522,25 +522,25 @@ export class ProcessTable {
   }
 
   /**
-   * The local state one tick later, or -1 while a timer is due, or if the clock can't move like this.
+   * The local state `count` ticks later, or -1 if a timer is due earlier, or if the clock can't move like this.
    *
-   * @param move - By how many ticks the clock moves.
+   * @param move - By how many ticks the clock moves with each tick.
    */
-  ticked(local: number, move: ClockMove): number {
+  ticked(local: number, move: ClockMove, count = 1): number {
     const from = this.local(local);
     const { alive, paused, clock, state } = from;
     if (clock === freeClock) return move === 1 ? local : -1;
     const failures = this.declaration.failures && this.#failuresAt(local);
     const running = failures === undefined ? clock : withoutFailures(clock, failures);
-    if (alive && !paused && hasDueTimer(running)) return -1;
-    const later = tickLater(running, move, this.#model.faults.drift?.ticks ?? 0);
+    if (alive && !paused && hasDueTimer(running, count)) return -1;
+    const later = tickLater(running, move, this.#model.faults.drift?.ticks ?? 0, count);
     if (later === undefined) return -1;
     if (failures === undefined) return this.with(local, { clock: later });
     const remaining = later.remaining.map((left, at) => {
       if (failures[at] !== true) return left;
       const timer = state.timers[at]!;
       const isAwaiting = this.awaitsOf(timer) !== undefined;
-      return failureTicks(timer, clock.remaining[at]! - move, this.#model.time, isAwaiting);
+      return failureTicks(timer, clock.remaining[at]! - move * count, this.#model.time, isAwaiting);
     });
     return this.with(local, { clock: { ...later, remaining } });
   }

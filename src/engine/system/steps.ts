@@ -1,6 +1,8 @@
+import { canFail } from '../../protocol/faults.ts';
 import { canonical, jsonData } from '../../protocol/plain-data.ts';
-import { expandSlots, slotsAt, Successors } from '../explore/transition-system.ts';
-import { labelOf, type Action } from './action.ts';
+import { expandSlots, sameSlots, slotsAt, Successors } from '../explore/transition-system.ts';
+import { labelOf, stretchMs, type Action } from './action.ts';
+import { slotsLater } from './environment-moves.ts';
 import type { System } from './system.ts';
 
 /** A step of a system to the state with these slots. */
@@ -46,6 +48,52 @@ export function stepsFrom(
   const moving = successorsOf(system, slots, sink);
   const idle = system.stutterNumbers(slots).map((id) => ({ action: system.action(id), id, slots }));
   return [...moving, ...idle];
+}
+
+/**
+ * Takes any action, including a stretch of time, which {@link stepsFrom} never lists. Undefined if the action isn't enabled.
+ *
+ * A stretch is a whole number of ticks, and costs as much as one. It must change the state, and can't pass a deadline or
+ * the horizon. A model with drift has no stretches.
+ */
+export function stepFor(
+  system: System,
+  slots: Int32Array,
+  action: Action,
+  { sink, label }: { readonly sink?: Successors; readonly label?: string } = {},
+): SystemStep | undefined {
+  const ms = stretchMs(action);
+  if (ms === undefined) return stepWith(stepsFrom(system, slots, sink), action, label);
+  const { stateSlots } = system;
+  const { model } = stateSlots;
+  const { tick = 1, horizon = Number.MAX_SAFE_INTEGER } = model.time;
+  const count = ms / tick;
+  if (!stateSlots.isTimed || !Number.isInteger(count) || count < 1) return undefined;
+  if (trueTicks(system, slots) + count > horizon) return undefined;
+  if (model.processes.some((process) => canFail(model, 'drift', process))) return undefined;
+  const later = slotsLater(stateSlots, slotsNow(system, slots), count);
+  system.refresh();
+  if (later === undefined || sameSlots(later, slots)) return undefined;
+  const id = system.moves.steps.actions.stretch(ms);
+  return { action: system.action(id), id, slots: later };
+}
+
+/** For each step of a path with clocks, its milliseconds if it lets more than one tick pass. */
+export function stretchesAlong(
+  system: System,
+  path: readonly Int32Array[],
+): readonly (number | undefined)[] {
+  const { tick = 1 } = system.stateSlots.model.time;
+  return path.slice(1).map((after, at) => {
+    const count = trueTicks(system, after) - trueTicks(system, path[at]!);
+    return count > 1 ? count * tick : undefined;
+  });
+}
+
+/** Always 0 in a model without clocks. */
+function trueTicks({ stateSlots }: System, slots: Int32Array): number {
+  const { local } = stateSlots.pair(0, slots[0]!);
+  return stateSlots.processes[0]!.locals.conditionOf(local).clock.reading?.time ?? 0;
 }
 
 function statesIn(system: System, sink: Successors): { id: number; slots: Int32Array }[] {

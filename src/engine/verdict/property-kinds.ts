@@ -34,8 +34,8 @@ import {
   type LassoJudgement,
   type SlotLasso,
 } from './liveness.ts';
-import { packedState } from '../system/steps.ts';
-import { clocksAdvance, withAgesAlong } from './timeless-runs.ts';
+import { packedState, stretchesAlong } from '../system/steps.ts';
+import { clocksAdvance, TimelessRuns, withAgesAlong } from './timeless-runs.ts';
 import type { TraceCycle } from './trace.ts';
 
 /** Tests the last state of a path, given the slots of all its states from an initial state on. */
@@ -205,13 +205,20 @@ export function testPathEnd(
   const isAboutFuture =
     hasTrait(property, 'readsDeadlocks') || hasTrait(property, 'needsGoalSearch');
   if (isAboutFuture && clocksAdvance(system)) {
-    return (path) =>
+    const testWithAges: PathEndTest = (path) =>
       withAgesAlong(system, { path }, (aged, way) => {
         const showsAtEnd = testPathEnd(aged.system, name, property, judges);
         const [stays, waits] = aged.lassos(way, []);
         const end = isLiveness(property) ? stays : (waits ?? stays);
         return end !== undefined && showsAtEnd(end.path);
       }) === true;
+    if (property.kind !== 'deadlockFree') return testWithAges;
+    const mayEnd = compileStatePredicate(system, name, property.ends);
+    return (path) => {
+      if (!stretchesAlong(system, path).some(Boolean)) return testWithAges(path);
+      const end = new TimelessRuns(system).afterDeadlock(endOf(path));
+      return end !== undefined && !mayEnd(packedState(system, end), 0);
+    };
   }
   if (!isLiveness(property)) return testEndBySearch(system, name, property, judges);
   if (hasTrait(property, 'needsGoalSearch')) {

@@ -2,9 +2,9 @@
  * Carries a run between two systems of one model: one whose clocks advance, and one in which times age. The two differ in
  * their times, but not in the order of these times. So a step is named by its action without times, and by its rank.
  */
-import { compareTimes } from '../../protocol/stored-times.ts';
+import { compareTimes, splitTimes } from '../../protocol/stored-times.ts';
 import { sameSlots, Successors } from '../explore/transition-system.ts';
-import type { Action } from '../system/action.ts';
+import { stretchMs, type Action } from '../system/action.ts';
 import { withAges } from '../system/time/ages.ts';
 import { idleTest } from '../system/environment-moves.ts';
 import { controlKey } from '../system/pile-up.ts';
@@ -14,7 +14,9 @@ import {
   jsonKey,
   slotKey,
   slotsNow,
+  stepFor,
   stepsFrom,
+  stretchesAlong,
   type SystemStep,
 } from '../system/steps.ts';
 import { System } from '../system/system.ts';
@@ -27,6 +29,8 @@ export interface TimelessStep {
   readonly key: string;
   /** Its index among the enabled actions with this text, those with older times first. */
   readonly rank: number;
+  /** Present for a stretch of time. */
+  readonly ms?: number;
 }
 
 /** A run without its times. */
@@ -44,6 +48,9 @@ export const plainTick: TimelessStep = { key: jsonKey({ kind: 'tick' }), rank: 0
 
 /** A cycle is repeated until its times have stopped aging, for at most this many steps. */
 const repeatedStepsMax = 100_000;
+
+/** A deadlock is tested up to 90 days later, while its times are still recognized as times. */
+const waitMaxMs = 90 * 86_400_000;
 
 /** Whether the clocks of a system advance forever, so that it never returns to a state after a tick. */
 export function clocksAdvance({ stateSlots: { model } }: System): boolean {
@@ -83,7 +90,10 @@ export class TimelessRuns {
   /** A path without its times. */
   wayOf({ path, actions }: Pick<SlotPath, 'path'> & Partial<SlotPath>): TimelessWay {
     const first = this.system.numberedStart(path[0]!);
+    const stretches = actions?.map(stretchMs) ?? stretchesAlong(this.system, path);
     const steps = path.slice(1).map((after, at) => {
+      const ms = stretches[at];
+      if (ms !== undefined) return { ...plainTick, ms };
       const enabled = this.#enabled(path[at]!);
       const wanted = jsonKey(
         actions?.[at] ?? enabled.find(({ slots }) => sameSlots(slots, after))!.action,
@@ -101,11 +111,14 @@ export class TimelessRuns {
   take({ initial, steps }: TimelessWay, from = this.#starts[initial]!): SlotPath | undefined {
     const path = [from];
     const actions: Action[] = [];
-    for (const { key, rank } of steps) {
+    for (const { key, rank, ms } of steps) {
       this.stepCount += 1;
       const here = path.at(-1)!;
       const alike = this.#ranked(this.#enabled(here), key);
-      const step = alike[rank] ?? alike.at(-1);
+      const step =
+        ms === undefined
+          ? (alike[rank] ?? alike.at(-1))
+          : stepFor(this.system, here, { kind: 'tick', ms });
       if (step === undefined && !(key === plainTick.key && this.#isIdle(here))) return undefined;
       if (step === undefined) continue;
       path.push(step.slots);
@@ -141,6 +154,50 @@ export class TimelessRuns {
       { ...before, cycleStart: before.actions.length },
       ...this.#repeated(before, [plainTick], offersIn),
     ];
+  }
+
+  /**
+   * The state long after a deadlock, in a system whose clocks advance. Undefined if waiting or repairs enable progress.
+   *
+   * Ages would take one step for each tick. This samples about 250 later times instead, so it misses a step that is
+   * enabled only in a short window far from any stored time.
+   */
+  afterDeadlock(slots: Int32Array): Int32Array | undefined {
+    let last: Int32Array | undefined;
+    // The given state comes last, because its future is the result.
+    for (const repaired of this.#stuckStates(slots)?.toReversed() ?? []) {
+      const text = this.textOf(repaired);
+      for (const ms of this.#sampleWaits(repaired)) {
+        last = stepFor(this.system, repaired, { kind: 'tick', ms })?.slots;
+        if (!last || this.textOf(last) !== text || !this.#stuckStates(last)) return undefined;
+      }
+    }
+    return last;
+  }
+
+  /** A state and those that repairs lead to. Undefined if one of them enables progress other than a tick. */
+  #stuckStates(first: Int32Array): readonly Int32Array[] | undefined {
+    const states = new Map([[slotKey(first), first]]);
+    for (const state of states.values()) {
+      for (const { id, action, slots } of this.#enabled(state)) {
+        const role = this.system.roleOf(id);
+        if (role === 'progress' && action.kind !== 'tick') return undefined;
+        if (role === 'repair') states.set(slotKey(slots), slots);
+      }
+    }
+    return [...states.values()];
+  }
+
+  /** Waits in milliseconds: until each stored time, and then lengths that grow by a tenth. */
+  #sampleWaits(slots: Int32Array): readonly number[] {
+    const { tick = 1 } = this.system.stateSlots.model.time;
+    const record = stateRecord(this.system, slots);
+    const counts = splitTimes(record).times.flatMap(({ time }) =>
+      [-1, 0, 1].map((offset) => Math.ceil((time - record.now!) / tick) + offset),
+    );
+    for (let count = 1; count * tick <= waitMaxMs; count = Math.ceil(1.1 * count))
+      counts.push(count);
+    return counts.map((count) => count * tick).filter((ms) => ms > 0 && ms <= waitMaxMs);
   }
 
   /** A text that is the same for states that differ only in their times. */

@@ -1,10 +1,4 @@
-import {
-  initialStates,
-  stepsFrom,
-  stepWith,
-  successorsOf,
-  type SystemStep,
-} from '../system/steps.ts';
+import { initialStates, stepFor, successorsOf, type SystemStep } from '../system/steps.ts';
 import { FaultlineError } from '../../errors.ts';
 import type { BreadthFirst } from '../explore/breadth-first.ts';
 import { sameSlots, slotsAt, Successors } from '../explore/transition-system.ts';
@@ -238,7 +232,7 @@ export function retraceActions(
 ): readonly (SystemStep & { readonly before: Int32Array })[] {
   let here = initialStates(system)[initial]!;
   return steps.map(({ action }) => {
-    const step = { ...stepWith(stepsFrom(system, here), action)!, before: here };
+    const step = { ...stepFor(system, here, action)!, before: here };
     here = step.slots;
     return step;
   });

@@ -13,13 +13,7 @@ import { System } from '../../engine/system/system.ts';
 import { stateRecord, type StateRecord } from '../../engine/system/state-record.ts';
 import { judges } from '../../engine/refinement.ts';
 import { testPathEnd, violatingCycle } from '../../engine/verdict/property-kinds.ts';
-import {
-  initialStates,
-  successorsOf,
-  stepsFrom,
-  jsonKey,
-  stepWith,
-} from '../../engine/system/steps.ts';
+import { initialStates, successorsOf, jsonKey, stepFor } from '../../engine/system/steps.ts';
 import {
   withoutWords,
   wordedChanges,
@@ -177,7 +171,7 @@ function take(
   sink: Successors,
 ): void {
   const here = path.slots.at(-1) as Int32Array;
-  const found = stepWith(stepsFrom(system, here, sink), step.action, step.label);
+  const found = stepFor(system, here, step.action, { sink, label: step.label });
   if (found === undefined) throw notEnabled(system, path, step);
   const state = stateRecord(system, found.slots);
   const changes = wordedChanges(model, path.steps.at(-1)?.state ?? path.start, state);

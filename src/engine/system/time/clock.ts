@@ -188,40 +188,45 @@ export function isNext({ remaining, turns }: Clock, at: number): boolean {
   return left <= 0 && (turns[at] ?? 0) === 0 && remaining.every((other) => other >= left);
 }
 
-/** Whether time can't pass for a running process, because a timer has to fire first. */
-export function hasDueTimer({ remaining }: Clock): boolean {
-  return remaining.some((left) => left <= 0);
+/** Whether `count` ticks can't pass for a running process, because a timer has to fire first. */
+export function hasDueTimer({ remaining }: Clock, count = 1): boolean {
+  return remaining.some((left) => left < count);
 }
 
 /**
- * The clock one tick of true time later. Undefined when the bound forbids this move, or when no timer measures it.
+ * The clock `count` ticks of true time later. Undefined when the bound forbids this move, or when no timer measures it.
  *
- * @param move - By how many ticks the clock moves.
+ * @param move - By how many ticks the clock moves with each tick. Must be 1 if several ticks pass.
  * @param driftMax - The largest offset from true time, in ticks.
  */
-export function tickLater(clock: Clock, move: ClockMove, driftMax: number): Clock | undefined {
+export function tickLater(
+  clock: Clock,
+  move: ClockMove,
+  driftMax: number,
+  count = 1,
+): Clock | undefined {
   const { remaining, gained, lost, reading } = clock;
   if (reading !== undefined) {
     const offset = reading.offset + move - 1;
     if (Math.abs(offset) > driftMax) return undefined;
     return {
       ...clock,
-      remaining: ranked(remaining.map((left) => left - move)),
-      reading: { time: reading.time + 1, offset, isWatched: false },
+      remaining: ranked(remaining.map((left) => left - move * count)),
+      reading: { time: reading.time + count, offset, isWatched: false },
     };
   }
   if (remaining.length === 0) {
     if (move !== 1) return undefined;
     return withoutTimers({
       ...clock,
-      gained: Math.max(0, gained - 1),
-      lost: Math.max(0, lost - 1),
+      gained: Math.max(0, gained - count),
+      lost: Math.max(0, lost - count),
     });
   }
   const drift = move - 1;
   const next = { gained: Math.max(0, gained + drift), lost: Math.max(0, lost - drift) };
   if (next.gained + next.lost > 2 * driftMax) return undefined;
-  return { ...clock, ...next, remaining: ranked(remaining.map((left) => left - move)) };
+  return { ...clock, ...next, remaining: ranked(remaining.map((left) => left - move * count)) };
 }
 
 /** Of timers that are due, only the order matters. The last one gets 0. */

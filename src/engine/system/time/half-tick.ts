@@ -2,25 +2,33 @@ import type { Model } from '../../../protocol/model.ts';
 
 /** The same durations and faults in ticks of half the length. Undefined if they can't be expressed in these. */
 export function halfTickModel(model: Model): Model | undefined {
-  const { time, faults } = model;
-  const { tick = 1, delayMax, horizon } = time;
-  const { drift, total } = faults;
+  const { tick = 1 } = model.time;
+  const { drift, total } = model.faults;
   if (tick % 2 !== 0 || (total !== undefined && drift !== undefined)) return undefined;
+  return withTick(model, tick / 2);
+}
+
+/** The same durations in shorter ticks. `tick` is in milliseconds, and must divide the model's tick. */
+export function withTick(model: Model, tick: number): Model {
+  const { time, faults } = model;
+  const { delayMax, horizon } = time;
+  const { drift } = faults;
+  const factor = (time.tick ?? 1) / tick;
   return {
     ...model,
     time: {
       ...time,
-      tick: tick / 2,
-      ...(delayMax !== undefined && { delayMax: 2 * delayMax }),
-      ...(horizon !== undefined && { horizon: 2 * horizon }),
+      tick,
+      ...(delayMax !== undefined && { delayMax: factor * delayMax }),
+      ...(horizon !== undefined && { horizon: factor * horizon }),
     },
     faults: {
       ...faults,
       ...(drift && {
         drift: {
           ...drift,
-          ticks: 2 * drift.ticks,
-          ...(typeof drift.max === 'number' && { max: 2 * drift.max }),
+          ticks: factor * drift.ticks,
+          ...(typeof drift.max === 'number' && { max: factor * drift.max }),
         },
       }),
     },
