@@ -1,5 +1,9 @@
 import { basename, join, parse, sep } from 'node:path';
-import { knownScripts, scriptsOfFunctions, type LoadedScript } from './function-internals.ts';
+import {
+  knownScripts,
+  scriptsOfFunctions,
+  type LoadedScript,
+} from '../engine/functions/function-internals.ts';
 import {
   readOuterState,
   readStateAround,

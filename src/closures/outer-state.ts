@@ -16,7 +16,7 @@ import {
   moduleScope,
   privateFields,
   variablesAround,
-} from './function-internals.ts';
+} from '../engine/functions/function-internals.ts';
 
 /** The variables outside a model's states that its functions can reach, at one moment. */
 export interface OuterState {

@@ -8,7 +8,7 @@ import { moduleUrl, ownFolder } from '../package-files.ts';
 import { addWrittenCode } from '../engine/functions/code-text.ts';
 import { sourceText } from '../engine/functions/function-source.ts';
 import { bundleFile, bundlePartly, viteVariables, type Bundle } from './bundle-file.ts';
-import { lineOfFunction } from '../closures/function-internals.ts';
+import { lineOfFunction } from '../engine/functions/function-internals.ts';
 import { unguarded, writing } from './guard.ts';
 import { installGuard } from './guarded-system.ts';
 import { copyFolder, unlessBlocked } from './interference.ts';

@@ -208,7 +208,7 @@ export class ParsedFunction {
   }
 
   /** The source code of a node. */
-  textOf({ start, end }: SyntaxNode): string {
+  textOf({ start, end }: Pick<SyntaxNode, 'start' | 'end'>): string {
     return this.#text.slice(start, end);
   }
 
@@ -322,14 +322,21 @@ export function nodesIn(
   const nodes: SyntaxNode[] = [];
   const visit = (node: SyntaxNode): void => {
     nodes.push(node);
-    const children = Object.values(node).flat().filter(isNode);
-    for (const child of children.sort((left, right) => left.start - right.start)) {
+    for (const child of childNodes(node)) {
       parents?.set(child, node);
       visit(child);
     }
   };
   visit(root);
   return nodes;
+}
+
+/** The nodes directly inside a node, in the order of the text. */
+export function childNodes(node: SyntaxNode): readonly SyntaxNode[] {
+  return Object.values(node)
+    .flat()
+    .filter(isNode)
+    .sort((left, right) => left.start - right.start);
 }
 
 function isNode(value: unknown): value is SyntaxNode {

@@ -1,7 +1,7 @@
 import { getOrMake } from '../../maps.ts';
 import type { CodeReader } from '../../machine/description.ts';
 import type { WrittenFunction } from '../../machine/inline-code.ts';
-import { closureVariable } from '../../closures/function-internals.ts';
+import { closureVariable } from '../../engine/functions/function-internals.ts';
 import { findWrittenPlace } from '../import-file.ts';
 import { madeOf } from '../spec-exports.ts';
 import { writtenBody } from './chart-reader.ts';

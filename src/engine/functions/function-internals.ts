@@ -1,18 +1,36 @@
 // What only the inspector can tell about a function: where it is, and the variables around it.
-import { Session } from 'node:inspector';
-import { fileURLToPath } from 'node:url';
-import { runInThisContext } from 'node:vm';
-import { getOrMake, memoize } from '../maps.ts';
+import { getOrMake, memoize } from '../../maps.ts';
+import { sourceText } from './function-source.ts';
+
+/** What this file needs from Node. It imports no module of Node, so that it also loads and compiles for a browser. */
+declare const process: {
+  getBuiltinModule(name: 'node:inspector'): { Session: new () => Session };
+  getBuiltinModule(name: 'node:url'): { fileURLToPath(url: string): string };
+  getBuiltinModule(name: 'node:vm'): { runInThisContext(code: string): unknown };
+  getBuiltinModule(name: 'node:module'): { SourceMap: new (payload: unknown) => SourceMap };
+};
+
+interface Session {
+  connect(): void;
+  disconnect(): void;
+  post(method: string, given: object, answer: (error: unknown, result: unknown) => void): void;
+  on(
+    event: 'Debugger.scriptParsed',
+    listener: (event: { params: { scriptId: string; url: string; isModule?: boolean } }) => void,
+  ): void;
+}
+
+interface SourceMap {
+  findEntry(line: number, column: number): { originalSource?: string; originalLine?: number };
+}
 
 /** The variables in the innermost scope around a function. For one at the top level, they are those of its module. */
 export function moduleScope(code: object): readonly (readonly [string, unknown])[] {
-  return inspect(code, ({ scopes, valueOf }) =>
-    (scopes()[0]?.variables ?? []).flatMap(({ name, value }) =>
-      value === undefined
-        ? []
-        : [[name, value.type === 'function' ? undefined : valueOf(value)] as const],
-    ),
-  );
+  const [scope = {}] = inspect(code, ({ scopes }) => scopes());
+  return variablesIn([scope], Object.keys(scope)).map(({ name, value }) => [
+    name,
+    typeof value === 'function' ? undefined : value,
+  ]);
 }
 
 /** The value of a variable that a function uses and doesn't declare. Undefined if there is none. */
@@ -28,16 +46,23 @@ interface OuterVariable {
 
 /** The variables with these names around a function, except global ones. */
 export function variablesAround(code: object, names: readonly string[]): readonly OuterVariable[] {
-  return inspect(code, ({ scopes, valueOf }) => {
-    const all = scopes();
-    return names.flatMap((name) => {
-      for (const { variables } of all) {
-        const found = variables.find((variable) => variable.name === name);
-        if (found === undefined) continue;
-        return { name, value: found.value && valueOf(found.value) };
-      }
-      return [];
-    });
+  return variablesIn(
+    inspect(code, ({ scopes }) => scopes()),
+    names,
+  );
+}
+
+type Scope = Readonly<Record<string, unknown>>;
+
+function variablesIn(scopes: readonly Scope[], names: readonly string[]): readonly OuterVariable[] {
+  return names.flatMap((name) => {
+    const scope = scopes.find((one) => name in one);
+    try {
+      return scope === undefined ? [] : { name, value: scope[name] };
+    } catch {
+      // Its declaration hasn't run yet.
+      return { name, value: undefined };
+    }
   });
 }
 
@@ -60,6 +85,32 @@ export function privateFields(instance: object): readonly unknown[] {
 /** The line of its script in which a function begins, from 0. */
 export function lineOfFunction(code: object): number | undefined {
   return locationOf(code)?.lineNumber;
+}
+
+/**
+ * The file and the line of a place in a function, such as `lease.ts:12`. Follows a source map in the script.
+ *
+ * @param offset - The index of a character in the text of the function.
+ */
+export function placeInFunction(code: object, offset: number): string | undefined {
+  const script = scriptsOfFunctions()?.(code);
+  if (script === undefined) return undefined;
+  const source = script.source();
+  const lineEnd = source.split('\n', lineOfFunction(code)! + 1).join('\n').length;
+  const start = source.lastIndexOf(sourceText(code), lineEnd);
+  if (start < 0) return undefined;
+  const before = source.slice(0, start + offset).split('\n');
+  const { originalSource = script.path, originalLine = before.length - 1 } =
+    sourceMapIn(source)?.findEntry(before.length - 1, before.at(-1)!.length) ?? {};
+  return `${originalSource.split(/[\\/]/).at(-1)!}:${originalLine + 1}`;
+}
+
+function sourceMapIn(source: string): SourceMap | undefined {
+  const encoded = /^\/\/# sourceMappingURL=data:.*?;base64,(.+)$/m.exec(source)?.[1];
+  if (encoded === undefined) return undefined;
+  const bytes = Uint8Array.from(atob(encoded), (character) => character.charCodeAt(0));
+  const { SourceMap } = process.getBuiltinModule('node:module');
+  return new SourceMap(JSON.parse(new TextDecoder().decode(bytes)));
 }
 
 const locationOf = memoize((code: object) =>
@@ -109,7 +160,9 @@ function listScripts(): void {
       let text: string | undefined;
       const source = () => (text ??= sourceOfScript(scriptId));
       getOrMake(scripts, scriptId, () => ({
-        path: url.startsWith('file:') ? fileURLToPath(url) : url,
+        path: url.startsWith('file:')
+          ? process.getBuiltinModule('node:url').fileURLToPath(url)
+          : url,
         isStrict: () => isModule === true || strictStart.test(source()),
         source,
       }));
@@ -133,12 +186,10 @@ function sourceOfScript(scriptId: string): string {
 }
 
 interface RemoteObject {
-  readonly type: string;
   readonly value?: unknown;
   /** A BigInt, NaN or an infinity, as text. */
   readonly unserializableValue?: string;
   readonly objectId?: string;
-  readonly description?: string;
 }
 
 interface Properties {
@@ -150,9 +201,7 @@ interface Properties {
 interface InspectedFunction {
   readonly internal: (name: string) => RemoteObject | undefined;
   /** The variables of each scope but the global one, the innermost first. */
-  readonly scopes: () => readonly {
-    readonly variables: Properties['result'];
-  }[];
+  readonly scopes: () => readonly Scope[];
   readonly privateProperties: Properties['result'];
   readonly valueOf: (remote: RemoteObject) => unknown;
 }
@@ -160,7 +209,7 @@ interface InspectedFunction {
 type Call = <Answer>(method: string, given: object) => Answer;
 
 function withSession<Result>(use: (call: Call, session: Session) => Result): Result {
-  const session = new Session();
+  const session = new (process.getBuiltinModule('node:inspector').Session)();
   session.connect();
   const call: Call = <Answer>(method: string, given: object) => {
     let answer: unknown;
@@ -176,9 +225,10 @@ function withSession<Result>(use: (call: Call, session: Session) => Result): Res
 }
 
 /** Objects pass to and from the inspector in the global object of the main context. Jest runs tests in another one. */
-const exchange = runInThisContext('globalThis') as { faultline$$exchange?: unknown };
+let exchange: { faultline$$exchange?: unknown } | undefined;
 
 function inspect<Result>(object: object, read: (inspected: InspectedFunction) => Result): Result {
+  exchange ??= process.getBuiltinModule('node:vm').runInThisContext('globalThis') as object;
   exchange.faultline$$exchange = object;
   try {
     return withSession((call) => read(inspectExchanged(call)));
@@ -196,7 +246,7 @@ function inspectExchanged(call: Call): InspectedFunction {
     if (objectId === undefined) return unserializableValue ?? value;
     const functionDeclaration = 'function (value) { globalThis.faultline$$exchange = value; }';
     call('Runtime.callFunctionOn', { objectId, functionDeclaration, arguments: [{ objectId }] });
-    return exchange.faultline$$exchange;
+    return exchange!.faultline$$exchange;
   };
   const { result } = call<{ readonly result: RemoteObject }>('Runtime.evaluate', {
     expression: 'globalThis.faultline$$exchange',
@@ -204,9 +254,11 @@ function inspectExchanged(call: Call): InspectedFunction {
   const { internalProperties = [], privateProperties = [] } = propertiesOf(result);
   const internal = (wanted: string) =>
     internalProperties.find(({ name }) => name === wanted)?.value;
-  const scopes = () =>
-    propertiesOf(internal('[[Scopes]]'))
-      .result.filter(({ value }) => value?.objectId !== undefined && value.description !== 'Global')
-      .map(({ value }) => ({ variables: propertiesOf(value).result }));
+  const scopes = () => {
+    const list = valueOf(internal('[[Scopes]]') ?? { value: [] });
+    return Array.from(list as ArrayLike<{ readonly description: string; readonly object: Scope }>)
+      .filter(({ description }) => description !== 'Global')
+      .map(({ object }) => object);
+  };
   return { internal, scopes, privateProperties, valueOf };
 }
