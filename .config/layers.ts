@@ -29,6 +29,7 @@ export const layers: readonly Layer[] = [
     job: 'runs the known steps again to find misspelled names',
     packages: 'xstate',
   },
+  { name: 'zones/', job: 'searches with any times and counters', packages: 'xstate' },
   { name: 'climb/', job: 'random runs beyond a bound', packages: 'none' },
   // Trace files come from outside, so zod checks their shape.
   { name: 'traces/', job: 'runs of a model: simulated, saved, or logged', packages: 'zod' },

@@ -192,7 +192,8 @@ function pathTo(path: string, name: string): string {
   return path === '' ? name : `${path}.${name}`;
 }
 
-function literalText(value: unknown): string {
+/** A value as an error quotes it. @internal */
+export function literalText(value: unknown): string {
   if (typeof value === 'function') return 'a function';
   // JSON has no NaN, and no undefined.
   if (typeof value !== 'string' && Object(value) !== value) return String(value);

@@ -10,7 +10,7 @@ import {
   type FaultKindOn,
   type Partition,
 } from '../../protocol/faults.ts';
-import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
+import type { Model, MonitorDeclaration, ProcessDeclaration } from '../../protocol/model.ts';
 import { emptyDisk, nonceType, restartInput } from '../../protocol/role.ts';
 import { vocabularyOf, type Vocabulary } from '../statechart/chart.ts';
 import { canonical, isSameData, jsonData, transportedCopy } from '../../protocol/plain-data.ts';
@@ -33,6 +33,24 @@ import type { StateRecord } from '../system/state-record.ts';
 
 /** The context of a chart. */
 export type Context = Readonly<Record<string, unknown>>;
+
+/** A model whose states may have symbols in place of times and counters: see ADR 36. */
+export interface ReferenceModel extends Model {
+  readonly symbols?: SymbolRules;
+}
+
+/** All that the reference has to know about data with symbols. Otherwise, it only moves them around. */
+export interface SymbolRules {
+  /** The step of a process or a monitor. Its requests to ready-made servers are valid. */
+  step(
+    owner: ProcessDeclaration | MonitorDeclaration,
+    from: LocalState | undefined,
+    trigger: Trigger,
+  ): LocalStep;
+  /** Whether the timer with this ID is due, and the next to fire. */
+  isNext(process: ReferenceProcess, id: string): boolean;
+  isSameData(one: unknown, other: unknown): boolean;
+}
 
 /** A process in a state of the reference interpreter. */
 export interface ReferenceProcess {
@@ -121,12 +139,14 @@ interface ChartStep {
 
 /** The step of a process on a trigger, at the time that its clock shows. */
 export function chartStep(
-  model: Model,
+  model: ReferenceModel,
   state: Pick<ReferenceState, 'time' | 'loggedNow'>,
   process: Pick<ReferenceProcess, 'declaration' | 'offsets'> & { readonly state?: LocalState },
   trigger: Trigger,
 ): ChartStep {
   const { declaration } = process;
+  const known = model.symbols?.step(declaration, process.state, trigger);
+  if (known !== undefined) return { step: known, readsClock: false, dependsOnTime: false };
   const take = () =>
     trigger.kind === 'start'
       ? publicStart(declaration.chart, trigger.input, declaration)
@@ -385,19 +405,23 @@ export function emitAll(model: Model, { state, process, step }: Emitted): Refere
 }
 
 /** Adds what follows an emission to the states that a step passes. Monitors hear only observations. */
-export function pass(model: Model, passed: ReferenceState[], from: string, event: EventData): void {
+export function pass(
+  model: ReferenceModel,
+  passed: ReferenceState[],
+  from: string,
+  event: EventData,
+): void {
   if ('to' in event) {
     passed.push(send(model, passed.pop()!, from, event));
     return;
   }
-  for (const [index, { id, chart }] of model.monitors.entries()) {
+  for (const [index, monitor] of model.monitors.entries()) {
     const state = passed.at(-1)!;
     const before = state.monitors[index]!;
-    const step = publicStep(chart, before, {
-      kind: 'event',
-      event: { ...event, from } as EventData,
-    });
-    requireSilent(id, step);
+    const trigger: Trigger = { kind: 'event', event: { ...event, from } as EventData };
+    const step =
+      model.symbols?.step(monitor, before, trigger) ?? publicStep(monitor.chart, before, trigger);
+    requireSilent(monitor.id, step);
     for (const heard of passedStates(before, step)) {
       passed.push({ ...state, monitors: state.monitors.with(index, heard) });
     }
@@ -432,18 +456,24 @@ export function offsetsWithin({ faults }: Model): readonly number[] {
 }
 
 /** The state after a message is sent. */
-function send(model: Model, state: ReferenceState, from: string, event: EventData): ReferenceState {
-  // The network sets the sender, so a `from` in the message is ignored.
-  const { to, from: _from, ...sent } = event as EventData & { readonly to: string };
-  const message = transportedCopy<EventData>(sent);
-  const key = messageKey(from, to, message);
-  requireRequest(model, { ...message, from, to });
+function send(
+  model: ReferenceModel,
+  state: ReferenceState,
+  from: string,
+  event: EventData,
+): ReferenceState {
+  const { to, message, key } = transported(event, from);
+  const { symbols } = model;
+  if (symbols === undefined) requireRequest(model, { ...message, from, to });
   if (model.network.order === 'set') {
     // A connection only merges a message with the one directly ahead of it.
     const rivals = isConnection(model, { from, to })
       ? queueFor(model, state, { from, to, message }).slice(-1)
       : state.letters;
-    if (rivals.some((queued) => queued.key === key)) return state;
+    const isSame = (queued: ReferenceMessage) =>
+      queued.key === key ||
+      symbols?.isSameData([queued.from, queued.to, queued.message], [from, to, message]);
+    if (rivals.some(isSame)) return state;
   }
   const drops = model.faults.partition?.messages === 'dropped';
   if (drops && isCut(state, from, to)) {
@@ -454,6 +484,22 @@ function send(model: Model, state: ReferenceState, from: string, event: EventDat
     ...state,
     letters: [...state.letters, { from, to, message, key, due, isReceived: false }],
   };
+}
+
+type Transported = Pick<ReferenceMessage, 'from' | 'to' | 'message' | 'key'>;
+
+/** A step that is reused emits the same frozen objects again. */
+const lastTransported = new WeakMap<EventData, Transported>();
+
+function transported(event: EventData, from: string): Transported {
+  const known = lastTransported.get(event);
+  if (known?.from === from) return known;
+  // The network sets the sender, so a `from` in the message is ignored.
+  const { to, from: _from, ...sent } = event as EventData & { readonly to: string };
+  const message = transportedCopy<EventData>(sent);
+  const made = { from, to, message, key: messageKey(from, to, message) };
+  if (Object.isFrozen(event)) lastTransported.set(event, made);
+  return made;
 }
 
 /** Whether the active partition blocks messages from one process to another. */
@@ -489,7 +535,7 @@ type MessageAction = Action & { readonly kind: 'deliver' | FaultKindOn<'message'
  * @returns Undefined when the action is not enabled or starts no step.
  */
 export function startedStep(
-  model: Model,
+  model: ReferenceModel,
   names: TimerNames,
   state: ReferenceState,
   action: Action,
@@ -504,7 +550,9 @@ export function startedStep(
         (running) => names.nameOf(process, running) === action.timer,
       );
       if (process === undefined || timer === undefined) return undefined;
-      const isEarly = model.time.timeouts === 'timed' && !isNext(state, process, timer.id);
+      const isEarly =
+        model.time.timeouts === 'timed' &&
+        !(model.symbols?.isNext(process, timer.id) ?? isNext(state, process, timer.id));
       if (isEarly || !mayTimeOut(model, state, process, { id: timer.id, name: action.timer }))
         return undefined;
       return stepOf(

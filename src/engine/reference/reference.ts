@@ -202,16 +202,30 @@ export class Reference {
    *
    * Cost: tries every action that could be enabled.
    */
-  successors(
-    state: ReferenceState,
-  ): readonly { readonly action: Action; readonly state: ReferenceState }[] {
+  successors(state: ReferenceState): readonly ReferenceStep[] {
+    return this.stepsAmong(state, this.candidates(state));
+  }
+
+  /** Every action that could be enabled in a state, without the variants that {@link stepsAmong} adds. @internal */
+  candidates(state: ReferenceState): readonly Action[] {
+    return candidatesOf(this.#model, this.#names, state);
+  }
+
+  /** The enabled ones among some actions, also with other orders of their lists and with crashes that interrupt them. @internal */
+  stepsAmong(state: ReferenceState, actions: readonly Action[]): readonly ReferenceStep[] {
     const started = (action: Action) => this.#started(state, action);
-    return candidatesOf(this.#model, this.#names, state, started).flatMap((action) =>
-      this.#inAllOrders(state, action).flatMap((variant) => {
+    const all =
+      this.#model.faults.crash?.cutsBroadcast === true
+        ? [...actions, ...actions.flatMap((action) => cutsDuring(this.#model, action, started))]
+        : actions;
+    const steps: ReferenceStep[] = [];
+    for (const action of all) {
+      for (const variant of this.#inAllOrders(state, action)) {
         const next = this.#after(state, variant);
-        return next === undefined ? [] : [{ action: variant, state: next }];
-      }),
-    );
+        if (next !== undefined) steps.push({ action: variant, state: next });
+      }
+    }
+    return steps;
   }
 
   /** An action, or a delivery with each order of its list that gives the receiver's step another result. */
@@ -310,6 +324,12 @@ export class Reference {
   }
 }
 
+/** An action, and the state after it. */
+interface ReferenceStep {
+  readonly action: Action;
+  readonly state: ReferenceState;
+}
+
 /** The clocks that drift during a tick: see `Action`. */
 type Drift = Readonly<Record<string, 1 | -1>>;
 
@@ -347,15 +367,7 @@ const processFaults: Readonly<
   drift: () => [],
 };
 
-/**
- * Every action that could be enabled in a state; `started` computes the step that an action starts.
- */
-function candidatesOf(
-  model: Model,
-  names: TimerNames,
-  state: ReferenceState,
-  started: (action: Action) => StartedStep | undefined,
-): readonly Action[] {
+function candidatesOf(model: Model, names: TimerNames, state: ReferenceState): readonly Action[] {
   const byNetwork = state.letters.flatMap((queued) => choicesOf(model, state, queued));
   const byProcess = state.processes.flatMap((process): Action[] => {
     const { id } = process.declaration;
@@ -381,9 +393,7 @@ function candidatesOf(
     { kind: 'heal' },
     ...ticksOf(model),
   ];
-  const all = [...byNetwork, ...byProcess, ...byEnvironment];
-  if (model.faults.crash?.cutsBroadcast !== true) return all;
-  return [...all, ...all.flatMap((action) => cutsDuring(model, action, started))];
+  return [...byNetwork, ...byProcess, ...byEnvironment];
 }
 
 function cutsDuring(
@@ -479,7 +489,7 @@ function crashed(
 }
 
 /** The state in which a process would restart now. That step has not run yet, so the durable context is still unchanged. */
-function stateWhileDown(
+export function stateWhileDown(
   model: Model,
   state: ReferenceState,
   process: ReferenceProcess,

@@ -1,0 +1,209 @@
+/**
+ * Runs a function on symbols once for each way through its comparisons, and keeps the results in a decision tree.
+ *
+ * Source: King, "Symbolic execution and program testing", 1976.
+ */
+import { placeInFunction } from '../engine/functions/function-internals.ts';
+import { constrained, startZone, type Zone } from './zone.ts';
+
+/** A time or a counter in a state. */
+export interface Variable {
+  readonly kind: 'time' | 'counter';
+  /** Where it is stored: see `Fields`. Empty for zero, now and deadlines. */
+  readonly field: string;
+  readonly symbol: number;
+}
+
+/** An expression in a function of the user's, or the name of a whole step. */
+export interface CodeSite {
+  readonly text: string;
+  readonly code?: object;
+  /** The index of the expression in the text of the function. */
+  readonly offset?: number;
+}
+
+/** Thrown if zones can't represent what a model does. */
+export class Unsupported extends Error {
+  readonly variables: readonly Variable[];
+  readonly #site: CodeSite | undefined;
+
+  /** @param does - A clause. With a site, it lacks its subject. */
+  constructor(does: string, site?: CodeSite, variables: readonly Variable[] = []) {
+    super(does);
+    this.#site = site;
+    this.variables = variables;
+  }
+
+  /** The reason as a clause, with the file and the line. */
+  get why(): string {
+    if (this.#site === undefined) return this.message;
+    const { text, code, offset = 0 } = this.#site;
+    if (code === undefined) return `${text} ${this.message}`;
+    const place = placeInFunction(code, offset);
+    const short = text.replace(/\s+/g, ' ').replace(/(?<=^.{50}).{2,}/, '…');
+    return `\`${short}\`${place === undefined ? '' : ` in ${place}`} ${this.message}`;
+  }
+}
+
+/** The test `plus - minus <= most`. */
+interface Test {
+  readonly plus: Variable;
+  readonly minus: Variable;
+  readonly most: number;
+}
+
+/** A call with more comparisons probably loops up to a time or a counter. */
+const decisionsMax = 1000;
+
+/** Answers the comparisons of the running call, and records them. */
+export class Branches {
+  /** The points that agree with all answers so far. */
+  zone = startZone;
+  variables: readonly Variable[] = [];
+  readonly path: (Test & { readonly isTrue: boolean })[] = [];
+  refusal: Unsupported | undefined;
+  /** The sizes of the constants with which code has compared differences. */
+  readonly thresholds = { time: new Set<number>(), counter: new Set<number>() };
+  /** The numbers of calls and of their comparisons so far. */
+  readonly counts = { calls: 0, decisions: 0 };
+
+  /** Whether `plus - minus <= most`. True if both answers are possible: a later call takes the other branch. */
+  decide(plus: Variable, minus: Variable, most: number): boolean {
+    const [i, j] = [this.variables.indexOf(plus), this.variables.indexOf(minus)];
+    if (i < 0 || j < 0) this.refusal ??= new Unsupported('code keeps data outside its state');
+    if (this.path.length > decisionsMax)
+      this.refusal ??= new Unsupported(`a call makes over ${decisionsMax} comparisons`, undefined, [
+        plus,
+        minus,
+      ]);
+    if (this.refusal !== undefined) throw this.refusal;
+    const part = constrained(this.zone, i, j, most);
+    this.zone = part ?? this.zone;
+    this.counts.decisions += 1;
+    this.thresholds[plus.kind].add(Math.abs(most));
+    this.path.push({ plus, minus, most, isTrue: part !== undefined });
+    return part !== undefined;
+  }
+}
+
+/** What a call returns or throws. */
+export interface Leaf<Value> {
+  readonly value: Value | undefined;
+  readonly error: Error | undefined;
+}
+
+interface Fork<Value> extends Test {
+  yes: Tree<Value> | undefined;
+  no: Tree<Value> | undefined;
+}
+
+type Tree<Value> = Leaf<Value> | Fork<Value>;
+
+/** A part of a zone in which a call has one result. */
+export interface Case<Value> extends Leaf<Value> {
+  readonly zone: Zone;
+}
+
+/** The results of a function on symbols. A branch is computed when a zone first reaches it. */
+export class Cases<Value> {
+  readonly #branches: Branches;
+  readonly #compute: () => Value;
+  #root: Tree<Value> | undefined;
+
+  constructor(branches: Branches, compute: () => Value) {
+    this.#branches = branches;
+    this.#compute = compute;
+  }
+
+  /** The result, if it is known to be the same at all points. */
+  get constant(): Value | undefined {
+    return this.#root !== undefined && 'value' in this.#root ? this.#root.value : undefined;
+  }
+
+  /** Divides a zone by the results. */
+  split(zone: Zone, variables: readonly Variable[]): readonly Case<Value>[] {
+    const found: Case<Value>[] = [];
+    if (this.#root === undefined) this.#learnIn(zone, variables);
+    this.#collect(this.#root!, zone, variables, found);
+    return found;
+  }
+
+  #collect(
+    tree: Tree<Value>,
+    zone: Zone,
+    variables: readonly Variable[],
+    found: Case<Value>[],
+  ): void {
+    if ('value' in tree) return void found.push({ value: tree.value, error: tree.error, zone });
+    if (found.length > decisionsMax)
+      throw new Unsupported(`a call has over ${decisionsMax} cases`, undefined, [
+        tree.plus,
+        tree.minus,
+      ]);
+    const [i, j] = [variables.indexOf(tree.plus), variables.indexOf(tree.minus)];
+    const [yes, no] = [constrained(zone, i, j, tree.most), constrained(zone, j, i, -tree.most - 1)];
+    if (yes && tree.yes === undefined) this.#learnIn(yes, variables);
+    if (yes) this.#collect(tree.yes!, yes, variables, found);
+    if (no && tree.no === undefined) this.#learnIn(no, variables);
+    if (no) this.#collect(tree.no!, no, variables, found);
+  }
+
+  #learnIn(zone: Zone, variables: readonly Variable[]): void {
+    const branches = this.#branches;
+    branches.zone = zone;
+    branches.variables = variables;
+    this.#learn(0);
+  }
+
+  /** The result as a part of another call, which then branches wherever this one does. */
+  value(): Value {
+    const start = this.#branches.path.length;
+    let tree = this.#root;
+    while (tree !== undefined && !('value' in tree))
+      tree = this.#branches.decide(tree.plus, tree.minus, tree.most) ? tree.yes : tree.no;
+    const { value, error } = tree ?? this.#learn(start);
+    if (error instanceof Unsupported) this.#branches.refusal ??= error;
+    if (error !== undefined) throw error;
+    return value as Value;
+  }
+
+  /** @param start - The number of decisions that belong to the calls around this one. */
+  #learn(start: number): Leaf<Value> {
+    const { path } = this.#branches;
+    if (path.length > start) path.length = start;
+    const leaf = this.#call();
+    this.#root = this.#inserted(this.#root, start, leaf);
+    return leaf;
+  }
+
+  #call(): Leaf<Value> {
+    const branches = this.#branches;
+    branches.counts.calls += 1;
+    try {
+      const value = this.#compute();
+      if (branches.refusal !== undefined) throw branches.refusal;
+      return { value, error: undefined };
+    } catch (thrown) {
+      const error =
+        branches.refusal ?? (thrown instanceof Error ? thrown : new Error(String(thrown)));
+      branches.refusal = undefined;
+      return { value: undefined, error };
+    }
+  }
+
+  #inserted(tree: Tree<Value> | undefined, at: number, leaf: Leaf<Value>): Tree<Value> {
+    const decision = this.#branches.path[at];
+    if (decision === undefined) return tree === undefined ? leaf : unsteady();
+    const { plus, minus, most, isTrue } = decision;
+    const fork = tree ?? { plus, minus, most, yes: undefined, no: undefined };
+    if ('value' in fork || fork.plus !== plus || fork.minus !== minus || fork.most !== most)
+      return unsteady();
+    if (isTrue) fork.yes = this.#inserted(fork.yes, at + 1, leaf);
+    else fork.no = this.#inserted(fork.no, at + 1, leaf);
+    return fork;
+  }
+}
+
+function unsteady(): never {
+  throw new Unsupported('a call makes other comparisons when it is repeated');
+}

@@ -1,0 +1,221 @@
+import { boundParts, variablesAround } from '../../engine/functions/function-internals.ts';
+import { isNative, parseFunction, sourceText } from '../../engine/functions/function-source.ts';
+import { isMachine } from '../../engine/xstate.ts';
+import { getOrMake } from '../../maps.ts';
+import { isCollection, membersOf } from '../../protocol/plain-data.ts';
+import type { CodeSite } from '../cases.ts';
+import type { Terms } from '../terms.ts';
+import { builtInRules, knownKey, type Code } from './built-ins.ts';
+import { mayHoldSymbols, Operators } from './operators.ts';
+import { addedNames, heldName, rewrite, rewrittenMark } from './rewrite.ts';
+
+// eslint-disable-next-line no-restricted-globals -- Only to recognize the globals that the user's code takes.
+const globals = globalThis;
+
+/**
+ * Calls functions so that their operations report themselves. When a function is first called, it is compiled again from its
+ * own text, with the values of the variables around it. So it can be in any file, package or test.
+ */
+export class Reporter {
+  readonly operators: Operators;
+  /** Whether the running code may read the clock, and whether any code has. */
+  readonly clock = { isOn: false, isRead: false };
+  /** While this is true, charts and properties run their original functions, on data without symbols. */
+  isOff = false;
+  /** The number of functions that were compiled. */
+  copyCount = 0;
+  readonly #terms: Terms;
+  readonly #rules = builtInRules();
+  readonly #copies = new WeakMap<object, Code>();
+
+  constructor(terms: Terms) {
+    this.#terms = terms;
+    this.operators = new Operators(terms);
+    for (const print of Object.values(globals.console))
+      if (typeof print === 'function') this.replace(print as Code, () => undefined);
+  }
+
+  /** Lets the user's code call a function of Faultline or XState as it is, or another one in its place. */
+  replace<Own extends object>(code: Own, replacement: object = code): Own {
+    this.#copies.set(code, replacement as Code);
+    return code;
+  }
+
+  /** Runs some work in which no loop or pattern can take a text with a symbol apart. No operator shows that. */
+  guardingTexts<Value>(work: () => Value): Value {
+    const { operators } = this;
+    const original = String.prototype[Symbol.iterator];
+    String.prototype[Symbol.iterator] = function (this: string) {
+      return original.call(operators.whole(this));
+    };
+    try {
+      return work();
+    } finally {
+      String.prototype[Symbol.iterator] = original;
+    }
+  }
+
+  /** Calls a function. */
+  call(code: unknown, self: unknown, given: readonly unknown[]): unknown {
+    if (this.isOff || typeof code !== 'function') return Reflect.apply(code as Code, self, given);
+    const copy = this.#copies.get(code);
+    if (copy !== undefined) return Reflect.apply(copy, self, given);
+    const rule = this.#rules.get(code);
+    if (rule === undefined) {
+      if (sourceText(code).includes(rewrittenMark)) return Reflect.apply(code, self, given);
+      return isNative(code)
+        ? this.#callHidden(code as Code, self, given)
+        : Reflect.apply(this.#copyOf(code), self, given);
+    }
+    return rule({
+      self,
+      given,
+      operators: this.operators,
+      run: (...changed): unknown => Reflect.apply(code, self, changed),
+      follow: (callback) => this.follow(callback),
+      refuse: () => this.#terms.refuse('computes with', self, given),
+    });
+  }
+
+  /** A function that other code can call in place of the given one. */
+  follow(code: unknown): Code {
+    const call = (self: unknown, given: readonly unknown[]) => this.call(code, self, given);
+    return function (...given) {
+      return call(this, given);
+    };
+  }
+
+  /** A call in rewritten code, before its arguments are evaluated. */
+  callee(self: unknown, code: unknown, site: CodeSite): Code | undefined {
+    if (code === undefined || code === null) return undefined;
+    return (...given) => {
+      this.#terms.site = site;
+      return this.call(code, self, given);
+    };
+  }
+
+  /** Calls a function that has neither a text nor a rule. */
+  #callHidden(code: Code, self: unknown, given: readonly unknown[]): unknown {
+    const terms = this.#terms;
+    if (code === globals.Date.now && this.clock.isOn) {
+      this.clock.isRead = true;
+      return terms.now.symbol;
+    }
+    const [target, boundSelf, bound] = code.name.startsWith('bound ') ? boundParts(code) : [];
+    if (target !== undefined) {
+      const first = Array.from(bound as ArrayLike<unknown>);
+      this.markOutside([boundSelf, first]);
+      this.replace(code, (...rest: unknown[]) => this.call(target, boundSelf, [...first, ...rest]));
+      return this.call(code, self, given);
+    }
+    const isStatic =
+      self === Math || (typeof self === 'function' && Reflect.get(globals, self.name) === self);
+    if (code.name === 'eval') this.operators.unknownSyntax();
+    if (mayHoldSymbols([isStatic || self, given])) terms.refuse('may compute with', self, given);
+    const result: unknown = Reflect.apply(code, self, given);
+    // Only a proxy or a function that makes code could return an object that outlasts the call.
+    if (typeof result === 'function') this.operators.unknownSyntax();
+    return result;
+  }
+
+  /** `new` in rewritten code. */
+  construct(type: Code, given: readonly unknown[], site: CodeSite): unknown {
+    this.#terms.site = site;
+    const [known, items] = [type as unknown, (given[0] ?? []) as Iterable<unknown[]>];
+    if (known === Set)
+      return [...items].reduce(
+        (set, item) => set.add(knownKey(this.operators, set, item)),
+        new Set(),
+      );
+    if (known === Map)
+      return [...items].reduce(
+        (map, [key, item]) => map.set(knownKey(this.operators, map, key), item),
+        new Map(),
+      );
+    if (!isNative(type)) return Reflect.construct(this.baseClass(type, site), given);
+    if (type.name === 'Date' && (given.length === 0 || mayHoldSymbols(given)))
+      this.#terms.giveUp('makes a date, and zones only follow the milliseconds of Date.now()');
+    if (known === Proxy || mayHoldSymbols(given)) this.#terms.refuse('may compute with', given);
+    return Reflect.construct(type, given);
+  }
+
+  /** The class to instantiate or to extend in place of another one. */
+  baseClass(type: Code, site: CodeSite): Code {
+    this.#terms.site = site;
+    const text = sourceText(type);
+    if ((type as unknown) === Error || text.includes(rewrittenMark)) return type;
+    // A copy has only the members in the text of its class, and would start again with the static ones.
+    const members = Object.values(Object.getOwnPropertyDescriptors(type.prototype as object));
+    const isWritten = (part: unknown) =>
+      typeof part === 'boolean' ||
+      part === undefined ||
+      (typeof part === 'function' && text.includes(sourceText(part)));
+    if (
+      isNative(type) ||
+      /\bstatic\s+#/.test(text) ||
+      !members.every((one) => Object.values(one).every(isWritten))
+    )
+      this.operators.unknownSyntax();
+    const copy = this.#copyOf(type);
+    this.operators.classCopies.set(type, copy).set(copy, type);
+    return copy;
+  }
+
+  #copyOf(code: object): Code {
+    return getOrMake(this.#copies, code, () => {
+      const { text, sites, names } = rewrite(parseFunction(code) ?? this.operators.unknownSyntax());
+      const variables = names.length === 0 ? [] : variablesAround(code, names);
+      const declared = variables.map(({ name }) => name);
+      const values = variables.map(({ value }) => value);
+      this.copyCount += 1;
+      this.markOutside([
+        code,
+        values,
+        names.map((name): unknown => declared.includes(name) || Reflect.get(globals, name)),
+      ]);
+      const make = this.#compile(declared, text);
+      const copy = make(
+        this.operators,
+        this,
+        sites.map((site) => ({ ...site, code })),
+        values,
+      ) as Code;
+      this.operators.outside.add(copy);
+      return Object.assign(copy, code);
+    });
+  }
+
+  #compile(names: readonly string[], text: string): Code {
+    try {
+      // oxlint-disable-next-line typescript/no-implied-eval -- The text is that of a function which the check runs anyway.
+      return new Function(
+        ...addedNames,
+        `"use strict"; let ${heldName}; const [${names.join()}] = arguments[3]; return (${text}\n);`,
+      ) as Code;
+    } catch {
+      // A method with `super` or a private field only compiles inside its class.
+      return this.operators.unknownSyntax();
+    }
+  }
+
+  /** Notes all objects that can be reached from a value as ones that outlast a call. */
+  markOutside(value: unknown): void {
+    const { outside } = this.operators;
+    for (const open = [value]; open.length > 0;) {
+      const object = open.pop() as object;
+      if (Object(object) !== object || outside.has(object)) continue;
+      outside.add(object);
+      if (!ArrayBuffer.isView(object) && !isMachine(object))
+        for (const part of heldBy(object)) open.push(part);
+    }
+  }
+}
+
+/** The values in an object. Getters only run in a module, where test runners and compilers define exports with them. */
+function heldBy(object: object): readonly unknown[] {
+  if (isCollection(object)) return membersOf(object);
+  const isModule = Reflect.get(object, Symbol.toStringTag) === 'Module' || '__esModule' in object;
+  return Object.keys(object).map((key): unknown =>
+    isModule ? Reflect.get(object, key) : Object.getOwnPropertyDescriptor(object, key)?.value,
+  );
+}

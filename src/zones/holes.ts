@@ -1,0 +1,210 @@
+/** Gives each time and each counter in a local state or a message a variable of its own, and interns what is left. */
+import {
+  messageKey,
+  type Context,
+  type ReferenceMessage,
+} from '../engine/reference/reference-steps.ts';
+import { localState, type LocalState } from '../engine/statechart/local-state.ts';
+import { withContext } from '../engine/xstate.ts';
+import { getOrMake } from '../maps.ts';
+import type { Model, MonitorDeclaration, ProcessDeclaration } from '../protocol/model.ts';
+import {
+  collectionWith,
+  isCollection,
+  isDate,
+  isPlain,
+  membersOf,
+  withParts,
+} from '../protocol/plain-data.ts';
+import { isObject } from '../protocol/records.ts';
+import { emptyDisk } from '../protocol/role.ts';
+import { queueIndex } from '../protocol/server.ts';
+import type { Variable } from './cases.ts';
+import { isNumeral, type Operators } from './code/operators.ts';
+import type { Fields } from './fields.ts';
+import { isOpen, isSymbol, replaceSymbols, valueMax, type Term } from './terms.ts';
+
+/** Some data with holes. Equal data has the same `id` and the same variables. */
+export interface Holed<Data> {
+  readonly id: number;
+  readonly data: Data;
+  readonly variables: readonly Variable[];
+  /** What was in the holes. */
+  readonly terms: readonly Term[];
+}
+
+/** A message with holes. */
+export interface HoledMessage extends Pick<Holed<unknown>, 'id' | 'terms'> {
+  /** Messages with the same rank keep the order in which they were sent. */
+  readonly rank: number;
+  /** The message with the variables for one of its copies in flight. With `delayMax`, its deadline is the last variable. */
+  readonly copy: (index: number) => Pick<Holed<ReferenceMessage>, 'data' | 'variables'>;
+}
+
+/** In a shape, the delay of a timer that was computed from times. It is positive. */
+export const openDelay = 0.5;
+
+/** With larger steps, a counter could soon pass `valueMax`. */
+const counterStepMax = 1e6;
+
+/** The local states, disks and messages of one choice of counters. */
+export class Holes {
+  readonly #model: Model;
+  readonly #operators: Operators;
+  readonly #fields: Fields;
+  readonly #ids = new Map<string, number>();
+  readonly #locals = new WeakMap<object, Holed<LocalState>>();
+  readonly #interned: LocalState[] = [];
+  readonly #messages = new WeakMap<object, HoledMessage>();
+  readonly #copies = new Map<number, HoledMessage['copy']>();
+
+  constructor(model: Model, operators: Operators, fields: Fields) {
+    this.#model = model;
+    this.#operators = operators;
+    this.#fields = fields;
+  }
+
+  #idOf(key: string): number {
+    return getOrMake(this.#ids, key, () => this.#ids.size);
+  }
+
+  /** The state of a process or a monitor. */
+  local(owner: ProcessDeclaration | MonitorDeclaration, state: LocalState): Holed<LocalState> {
+    return getOrMake(this.#locals, state, () => {
+      const { snapshot, values } = state;
+      const role = 'role' in owner ? owner.role : owner.id;
+      const { punch, variables, terms } = this.#puncher(`${'role' in owner} ${owner.id}`, true);
+      const context = punch<unknown>(snapshot.context, role);
+      const timers = state.timers.map(({ id, event, delay }) => ({
+        id,
+        event: punch(event, `${role}.${event.type}`),
+        delay: isSymbol(delay) ? openDelay : delay,
+      }));
+      const made = localState(values, owner, withContext(snapshot, context), timers);
+      const id = this.#idOf(`${'role' in owner} ${owner.id} ${made.form}`);
+      return { id, data: (this.#interned[id] ??= made), variables, terms };
+    });
+  }
+
+  /** The durable data of a process that is down. */
+  disk({ id, role }: ProcessDeclaration, recovered: Context): Holed<Context> {
+    const { punch, variables, terms } = this.#puncher(`disk ${id}`, true);
+    const data = punch(recovered, role);
+    return {
+      id: this.#idOf(`disk ${data === emptyDisk} ${orderedText(data)}`),
+      data,
+      variables,
+      terms,
+    };
+  }
+
+  /** A message in flight. */
+  message({ from, to, message }: ReferenceMessage): HoledMessage {
+    return getOrMake(this.#messages, message, () => {
+      const { punch, terms } = this.#puncher('message', false);
+      const id = this.#idOf(`message ${from} ${to} ${orderedText(punch(message, message.type))}`);
+      const queue = queueIndex(this.#model, { type: message.type, from, to });
+      const copies: ReturnType<HoledMessage['copy']>[] = [];
+      const copy = getOrMake(
+        this.#copies,
+        id,
+        () => (index) => (copies[index] ??= this.#copy({ from, to, message }, index)),
+      );
+      return {
+        id,
+        terms,
+        rank: queue === undefined ? id : this.#idOf(`queue ${from} ${to} ${queue}`),
+        copy,
+      };
+    });
+  }
+
+  #copy(
+    { from, to, message: sent }: Pick<ReferenceMessage, 'from' | 'to' | 'message'>,
+    index: number,
+  ) {
+    // The name outlasts this choice of counters, and so do the steps that receive the message.
+    const name = `${from} ${to} ${orderedText(this.#puncher('message', false).punch(sent, sent.type))} ${index}`;
+    const { punch, variables } = this.#puncher(name, false);
+    const message = punch(sent, sent.type);
+    const { timeouts, delayMax } = this.#model.time;
+    const due =
+      timeouts === 'timed' && delayMax !== undefined
+        ? [this.#operators.terms.variable(name, 'time', '')]
+        : [];
+    const key = messageKey(from, to, message);
+    return {
+      data: { from, to, message, key, due: due[0]?.symbol ?? Infinity, isReceived: false },
+      variables: [...variables, ...due],
+    };
+  }
+
+  /**
+   * Makes a function that copies data with holes, and lists them.
+   *
+   * @param isContext - Whether ordinary numbers may become counters. Those in messages are mostly arguments, such as a lifetime.
+   */
+  #puncher(owner: string, isContext: boolean) {
+    const [variables, terms]: [Variable[], Term[]] = [[], []];
+    const copies = new Map<object, unknown>();
+    const hole = (value: number, field: string) => {
+      const term = this.#storedTerm(value, field);
+      if (isSymbol(value)) this.#fields.noteCopy(field, term, isContext);
+      terms.push(term);
+      variables.push(
+        this.#operators.terms.variable(`${owner} ${terms.length}`, term.plus.kind, field),
+      );
+      return variables.at(-1)!.symbol;
+    };
+    const punch = (data: unknown, field: string): unknown => {
+      if (isOpen(data)) return replaceSymbols(data, (symbol) => hole(symbol, field));
+      if (!isObject(data)) {
+        if (!isContext || !isWhole(data) || !this.#fields.isCounter(field, Number(data)))
+          return data;
+        const symbol = hole(Number(data), field);
+        return typeof data === 'string' ? this.#operators.text(symbol) : symbol;
+      }
+      this.#fields.noteSize(field, membersOf(data).length);
+      if (isCollection(data))
+        return getOrMake(copies, data, () => collectionWith(data, (part) => punch(part, field)));
+      return withParts(
+        data,
+        (part, key) => punch(part, Array.isArray(data) ? field : `${field}.${key}`),
+        copies,
+      );
+    };
+    return { punch: punch as <Data>(data: Data, field: string) => Data, variables, terms };
+  }
+
+  #storedTerm(value: number, field: string): Term {
+    const { terms } = this.#operators;
+    const term = terms.termOf(value);
+    terms.site = { text: `the field ${field}` };
+    if (term.minus !== terms.zero) terms.refuse('holds the distance to', value);
+    if (isSymbol(value) && term.plus.kind === 'counter' && Math.abs(term.offset) > counterStepMax)
+      terms.refuse('gets a huge number added to', value);
+    return term;
+  }
+}
+
+/** Redis keeps its counters as digits. */
+function isWhole(value: unknown): boolean {
+  const number = typeof value === 'string' && isNumeral(value) ? Number(value) : value;
+  return (
+    Number.isInteger(number) && Math.abs(number as number) < valueMax / 10 && !Object.is(number, -0)
+  );
+}
+
+/** A text for some data that also tells the order of its keys. */
+export function orderedText(data: unknown): string {
+  if (typeof data === 'string') return JSON.stringify(data);
+  if (!isObject(data)) return `${String(data)}${typeof data === 'bigint' ? 'n' : ''}`;
+  if (Array.isArray(data)) return `[${data.map(orderedText).join()}]`;
+  if (!isPlain(data))
+    return isDate(data)
+      ? `@${(data as Date).getTime()}`
+      : `${(data as object).constructor.name}${orderedText(membersOf(data))}`;
+  let text = '{';
+  for (const key of Object.keys(data)) text += `${key.length}:${key}${orderedText(data[key])},`;
+  return `${text}}`;
+}

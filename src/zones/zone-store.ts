@@ -1,0 +1,196 @@
+/**
+ * The zones that a search has reached.
+ *
+ * Source: Daws & Tripakis, "Model checking of real-time reachability properties using abstractions", 1998.
+ */
+import type { Variable } from './cases.ts';
+import type { SymbolicSteps } from './local-steps.ts';
+import type { ShapeEdge, ShapeGraph, ShapeMove, StateShape } from './shapes.ts';
+import { closeBounds, convexHull, convexUnion, includesZone, nowIndex, type Zone } from './zone.ts';
+
+/**
+ * The ways to store zones, the coarsest first. All but the last also contain states that no run reaches.
+ *
+ * - `hull`: one zone for each shape. A bound that keeps giving way jumps to the next constant of the code.
+ * - `ordered`: the same for each order of related counters.
+ * - `forgetful`: every zone, without the differences beyond the largest constant.
+ * - `exact`: every zone.
+ */
+export const precisions = ['hull', 'ordered', 'forgetful', 'exact'] as const;
+
+/** One of the {@link precisions}. */
+export type Precision = (typeof precisions)[number];
+
+/** A shape with a zone, and the step that has led there. */
+export interface ZoneNode {
+  readonly shape: StateShape;
+  readonly zone: Zone;
+  /** Undefined for the root. */
+  readonly origin:
+    { readonly parent: ZoneNode; readonly move: ShapeMove; readonly edge: ShapeEdge } | undefined;
+  /** The earlier nodes whose zones are part of this one. */
+  readonly merged: readonly ZoneNode[];
+}
+
+interface StoredNode extends ZoneNode {
+  readonly group: string;
+  /** How much each bound of a hull has given way: see `patience`. */
+  readonly raises: Uint8Array | undefined;
+  isReplaced: boolean;
+}
+
+/** A bound between times jumps after a few timeouts, or many other steps. Until then, it may settle at a sum of delays. */
+const patience = { timeout: 8, other: 1, max: 32 };
+
+/** Stores zones with one precision, and queues those that are new. */
+export class ZoneStore {
+  /** The number of zones that no other has replaced. */
+  count = 0;
+  /** The number of zones that were offered. */
+  offered = 0;
+  /** Estimates of the microseconds and the memory so far. */
+  work = 0;
+  bytes = 0;
+  readonly #precision: Precision;
+  readonly #steps: SymbolicSteps;
+  readonly #graph: ShapeGraph;
+  readonly #byShape = new Map<StateShape, readonly StoredNode[]>();
+  readonly #queue: StoredNode[] = [];
+  #head = 0;
+  #scales: { readonly key: number; readonly time: Scale; readonly counter: Scale } | undefined;
+  /** The sum of both limits when something was first forgotten. */
+  #forgottenAt = Infinity;
+
+  constructor(precision: Precision, steps: SymbolicSteps, graph: ShapeGraph) {
+    this.#precision = precision;
+    this.#steps = steps;
+    this.#graph = graph;
+  }
+
+  get nodes(): readonly ZoneNode[] {
+    return [...this.#byShape.values()].flat();
+  }
+
+  get frontier(): number {
+    return this.#queue.length - this.#head;
+  }
+
+  /** Whether it has forgotten a difference that matters for a constant which was learned later. */
+  get isOutdated(): boolean {
+    const { time, counter } = this.#currentScales();
+    return time.limit + counter.limit > this.#forgottenAt;
+  }
+
+  /** The next node to expand. */
+  next(): ZoneNode | undefined {
+    while (this.#queue[this.#head]?.isReplaced === true) this.#head += 1;
+    return this.frontier === 0 ? undefined : this.#queue[this.#head++];
+  }
+
+  add(reached: Zone, origin: NonNullable<ZoneNode['origin']>): void {
+    const shape = origin.edge.target;
+    const known = this.#byShape.get(shape) ?? [];
+    this.offered += 1;
+    this.work += 1 + reached.length / 80 + known.length / 25;
+    if (known.some((old) => includesZone(old.zone, reached))) return;
+    this.work += 2 + reached.length / 20 + known.length / 4;
+    const isHull = this.#precision === 'hull' || this.#precision === 'ordered';
+    let zone = this.#precision === 'exact' ? reached : this.#forgetting(shape, reached);
+    const group = isHull ? this.#groupOf(shape, zone) : '';
+    let raises: Uint8Array | undefined;
+    for (const old of known) {
+      if (isHull && old.group === group) {
+        raises = old.raises ?? new Uint8Array(zone.length);
+        zone = this.#widened(old.zone, zone, origin.edge, raises);
+      } else if (!isHull) zone = convexUnion(old.zone, zone) ?? zone;
+      old.isReplaced = includesZone(zone, old.zone);
+    }
+    const merged = known.filter(({ isReplaced }) => isReplaced);
+    const node = { shape, zone, origin, merged, group, raises, isReplaced: false };
+    this.#byShape.set(shape, [node, ...known.filter(({ isReplaced }) => !isReplaced)]);
+    this.#queue.push(node);
+    this.count += 1 - merged.length;
+    this.bytes += 300 + 8 * zone.length;
+  }
+
+  /** Zones are joined only if they agree on which deadlines have passed, and for `ordered` on the order of their counters. */
+  #groupOf({ variables, deadlines }: StateShape, zone: Zone): string {
+    const n = variables.length;
+    let group = deadlines.filter((at) => zone[at * n + nowIndex]! < 0).join();
+    if (this.#precision === 'hull') return group;
+    for (let i = nowIndex + 1; i < n; i += 1) {
+      for (let j = nowIndex + 1; j < i; j += 1) {
+        if (
+          variables[i]!.kind === 'counter' &&
+          this.#steps.fields.areRelated(variables[i]!, variables[j]!)
+        )
+          group += '?<>='[Number(zone[i * n + j]! <= 0) + 2 * Number(zone[j * n + i]! <= 0)]!;
+      }
+    }
+    return group;
+  }
+
+  #forgetting({ variables }: StateShape, zone: Zone): Zone {
+    const [n, scales] = [variables.length, this.#currentScales()];
+    let bounds: number[] | undefined;
+    for (let i = 0; i < n; i += 1) {
+      const { limit } = scales[variables[i]!.kind];
+      for (let at = i * n; at < (i + 1) * n; at += 1) {
+        const most = zone[at]!;
+        if (most !== Infinity && Math.abs(most) > limit)
+          (bounds ??= zone.slice())[at] = most > 0 ? Infinity : -limit;
+      }
+    }
+    if (bounds === undefined) return zone;
+    this.#forgottenAt = Math.min(this.#forgottenAt, scales.time.limit + scales.counter.limit);
+    return closeBounds(bounds);
+  }
+
+  #widened(
+    old: Zone,
+    zone: Zone,
+    { target: { variables }, action }: ShapeEdge,
+    raises: Uint8Array,
+  ): Zone {
+    const [hull, scales] = [convexHull(old, zone), this.#currentScales()];
+    const raise =
+      patience[typeof action !== 'number' && action.kind === 'timeout' ? 'timeout' : 'other'];
+    let hasJumped = false;
+    for (let at = 0; at < hull.length; at += 1) {
+      if (hull[at] === old[at]) continue;
+      const { kind } = variables[at % variables.length]!;
+      raises[at] = Math.min(raises[at]! + raise, patience.max);
+      if (kind === 'time' && raises[at]! < patience.max) continue;
+      hull[at] = scales[kind].constants.find((one) => one >= hull[at]!) ?? Infinity;
+      hasJumped = true;
+    }
+    return hasJumped ? closeBounds(hull) : hull;
+  }
+
+  #currentScales(): Readonly<Record<Variable['kind'], Scale>> {
+    const [{ time, counter }, { durations }] = [this.#steps.terms.branches.thresholds, this.#graph];
+    const key = time.size + counter.size + durations.size;
+    if (this.#scales?.key === key) return this.#scales;
+    const { delayMax = 0 } = this.#steps.model.time;
+    const times = [0, ...time, ...durations];
+    this.#scales = {
+      key,
+      // Two waits and two round trips can lie between times that are compared later.
+      time: scaleOf(times, 2 * Math.max(...times) + 4 * delayMax + 1),
+      counter: scaleOf([0, 1, ...counter], Math.max(1, ...counter) + 1),
+    };
+    return this.#scales;
+  }
+}
+
+/** The differences that matter for one kind of variable. */
+interface Scale {
+  /** Ascending. */
+  readonly constants: readonly number[];
+  readonly limit: number;
+}
+
+function scaleOf(sizes: readonly number[], limit: number): Scale {
+  const constants = new Set(sizes.flatMap((size) => [size, size - 1, 0 - size, -1 - size]));
+  return { constants: [...constants].sort((one, other) => one - other), limit };
+}

@@ -1,0 +1,175 @@
+/**
+ * Difference bound matrices over whole numbers. Each function returns a closed matrix, and leaves its arguments unchanged.
+ *
+ * Source: Bengtsson & Yi, "Timed automata: semantics, algorithms and tools", 2004, section 4.
+ */
+
+/** A convex set of points. For n variables, the entry `i * n + j` is the most that `x[i] - x[j]` can be. */
+export type Zone = readonly number[];
+
+/** The indices of the two variables that every zone has. Counters are measured from zero, and times from now. */
+export const [zeroIndex, nowIndex] = [0, 1];
+
+/** The new value of each variable: an old variable plus a constant. */
+export interface Update {
+  readonly sources: readonly number[];
+  readonly offsets: readonly number[];
+}
+
+/** The zone before the first steps. */
+export const startZone: Zone = [0, Infinity, Infinity, 0];
+
+/** The number of variables. */
+export function dimensionOf(zone: Zone): number {
+  return Math.sqrt(zone.length) | 0;
+}
+
+/** The part of a zone in which `x[i] - x[j] <= most`. Undefined if it is empty. Cost: O(n²). */
+export function constrained(
+  zone: Zone | undefined,
+  i: number,
+  j: number,
+  most: number,
+): Zone | undefined {
+  if (zone === undefined) return undefined;
+  const n = dimensionOf(zone);
+  if (zone[i * n + j]! <= most) return zone;
+  if (zone[j * n + i]! + most < 0) return undefined;
+  const part = zone.slice();
+  for (let row = 0; row < zone.length; row += n) {
+    const toJ = zone[row + i]! + most;
+    if (toJ >= zone[row + j]!) continue;
+    for (let column = 0; column < n; column += 1) {
+      const bound = toJ + zone[j * n + column]!;
+      if (bound < part[row + column]!) part[row + column] = bound;
+    }
+  }
+  return part;
+}
+
+/** The points that two zones share. Undefined if there are none. The second matrix needn't be closed. */
+export function intersection(one: Zone, other: Zone): Zone | undefined {
+  const n = dimensionOf(one);
+  let part: Zone | undefined = one;
+  for (let at = 0; at < one.length && part !== undefined; at += 1)
+    if (other[at]! < part[at]!) part = constrained(part, (at / n) | 0, at % n, other[at]!);
+  return part;
+}
+
+/** Whether each point of the second zone is in the first. */
+export function includesZone(outer: Zone, inner: Zone): boolean {
+  for (let at = 0; at < outer.length; at += 1) if (outer[at]! < inner[at]!) return false;
+  return true;
+}
+
+/** The smallest zone that includes both. */
+export function convexHull(one: Zone, other: Zone): number[] {
+  const hull = one.slice();
+  for (let at = 0; at < hull.length; at += 1) if (other[at]! > hull[at]!) hull[at] = other[at]!;
+  return hull;
+}
+
+/** The union of two zones, if it is a zone. */
+export function convexUnion(one: Zone, other: Zone): Zone | undefined {
+  const n = dimensionOf(one);
+  for (let i = 0; i < n; i += 1)
+    for (let j = 0; j < n; j += 1) if (one[i * n + j]! + other[j * n + i]! < -1) return undefined;
+  const hull = convexHull(one, other);
+  for (let at = 0; at < hull.length; at += 1) {
+    if (one[at] === hull[at]) continue;
+    const beyond = constrained(hull, at % n, (at / n) | 0, -one[at]! - 1)!;
+    if (!includesZone(other, beyond)) return undefined;
+  }
+  return hull;
+}
+
+/** Tightens each bound of a matrix in place, as far as the other bounds imply. Cost: O(n³). */
+export function closeBounds(bounds: number[]): Zone {
+  const n = dimensionOf(bounds);
+  for (let via = 0; via < n; via += 1) {
+    for (let row = 0; row < bounds.length; row += n) {
+      const toVia = bounds[row + via]!;
+      if (toVia === Infinity) continue;
+      for (let column = 0; column < n; column += 1) {
+        const bound = toVia + bounds[via * n + column]!;
+        if (bound < bounds[row + column]!) bounds[row + column] = bound;
+      }
+    }
+  }
+  return bounds;
+}
+
+/** Copying one of these is the fastest way to an unboxed list without spare room. */
+const blanks: Zone[] = [];
+
+/** The points after an update. */
+export function afterUpdate(zone: Zone, { sources, offsets }: Update): Zone {
+  const [n, size] = [dimensionOf(zone), sources.length];
+  const next = (blanks[size] ??= Array.from({ length: size * size }, () => Infinity)).slice();
+  for (let i = 0; i < size; i += 1) {
+    const row = sources[i]! * n;
+    for (let j = 0; j < size; j += 1)
+      next[i * size + j] = zone[row + sources[j]!]! + offsets[i]! - offsets[j]!;
+  }
+  return next;
+}
+
+/** The points of a zone that an update takes into a target. Undefined if there are none. */
+export function beforeUpdate(
+  zone: Zone,
+  { sources, offsets }: Update,
+  target: Zone,
+): Zone | undefined {
+  const size = sources.length;
+  let part: Zone | undefined = zone;
+  for (let i = 0; i < size; i += 1)
+    for (let j = 0; j < size; j += 1)
+      part = constrained(
+        part,
+        sources[i]!,
+        sources[j]!,
+        target[i * size + j]! - offsets[i]! + offsets[j]!,
+      );
+  return part;
+}
+
+/** The points of a zone at which no deadline has passed. Deadlines are indices of variables. */
+export function untilDeadlines(zone: Zone, deadlines: readonly number[]): Zone | undefined {
+  let part: Zone | undefined = zone;
+  for (const deadline of deadlines) part = constrained(part, nowIndex, deadline, 0);
+  return part;
+}
+
+/** The points of a zone, with now at any later or any earlier time. */
+export function withNow(zone: Zone, when: 'later' | 'earlier'): Zone {
+  const [n, next] = [dimensionOf(zone), zone.slice()];
+  for (let at = 0; at < n; at += 1)
+    if (at !== nowIndex) next[when === 'later' ? nowIndex * n + at : at * n + nowIndex] = Infinity;
+  return next;
+}
+
+/** The lowest and the highest value of a variable, given the values of the first variables. Its own value is ignored. */
+export function rangeIn(
+  zone: Zone,
+  index: number,
+  values: readonly number[],
+): readonly [low: number, high: number] {
+  const n = dimensionOf(zone);
+  let [low, high] = [-Infinity, Infinity];
+  for (const [at, value] of values.entries()) {
+    if (at === index) continue;
+    low = Math.max(low, value - zone[at * n + index]!);
+    high = Math.min(high, value + zone[index * n + at]!);
+  }
+  return [low, high];
+}
+
+/** A point of a zone. In turn, each variable gets the possible value that is nearest to its wish. */
+export function pointNear(zone: Zone, wishes: readonly number[]): readonly number[] {
+  const point: number[] = [];
+  for (const wish of wishes) {
+    const [low, high] = rangeIn(zone, point.length, point);
+    point.push(Math.min(Math.max(wish, low), high));
+  }
+  return point;
+}
