@@ -164,7 +164,16 @@ const explained = 'report/ only words a finished result. Compute this in check/e
 /** The functions of other layers that `report/` may call. They read plain data, and never run a model. */
 const pureHelpers = [
   ...['answerText', 'driftText', 'eventText', 'fullLabelOf', 'heardText', 'partitionText'],
-  ...['stateText', 'stimulusText', 'tickText', 'tickOfDelays', 'coverageSources', 'isSurvivor'],
+  ...[
+    'stateText',
+    'stimulusText',
+    'tickText',
+    'tickOfDelays',
+    'stretchMs',
+    'hasFineTicks',
+    'coverageSources',
+    'isSurvivor',
+  ],
   ...['milestoneProperty', 'milestoneText', 'mutationEntry', 'mutationName', 'SpecError'],
   ...['areOverlapping', 'changesBetween', 'distinctParts', 'endOf', 'startInputs', 'stepsOf'],
   ...['traceFileOf', 'trafficKey', 'piledUpIn', 'whyMessagesHinder', 'withoutWords'],

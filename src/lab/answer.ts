@@ -4,7 +4,7 @@ import type { ExplainedCheck } from '../check/explain.ts';
 import { runPlan } from '../check/plan.ts';
 import type { Search } from '../check/search.ts';
 import { runPortfolios } from '../check/portfolio/scheduler.ts';
-import { withProbedClocks } from '../engine/system/time/clock-probe.ts';
+import { withRunTiming } from '../engine/system/time/clock-probe.ts';
 import type { SliceOptions } from '../engine/verdict/slices.ts';
 import type { CheckProgress } from '../engine/verdict/verdict.ts';
 import { FaultlineError } from '../errors.ts';
@@ -192,15 +192,8 @@ function isPossible(protocol: Protocol, settings: Settings): boolean {
 function runOf(settings: Settings, found: NonNullable<ReturnType<typeof worstFound>>): Headline {
   const { searched, property, trace, isEndless } = found;
   const [{ model }, { name }] = [searched, property];
-  // A link can't describe a model with half the tick.
-  if (trace.time?.tick !== model.time.tick)
-    return harmHeadline(
-      model,
-      name,
-      trace.steps.map(({ action }) => action),
-      isEndless,
-    );
-  const start = begin(new ModelStepper(withProbedClocks(model)), trace.initial);
+  const timing = { tick: trace.time?.tick, readsClock: trace.start.now !== undefined };
+  const start = begin(new ModelStepper(withRunTiming(model, timing)), trace.initial);
   const script = { steps: trace.steps.map(({ action }) => action), cycleStart: trace.cycleStart };
   const run =
     (isEndless ? typicalStarvation(start, name) : undefined) ?? follow(start, script).session;

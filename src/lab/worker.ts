@@ -1,4 +1,4 @@
-import { withProbedClocks } from '../engine/system/time/clock-probe.ts';
+import { withRunTiming } from '../engine/system/time/clock-probe.ts';
 import { SpecError } from '../engine/verdict/trace.ts';
 import type { CheckProgress } from '../engine/verdict/verdict.ts';
 import { adviseOnTask, type Advice, type TutoredTask } from '../lessons/tutor.ts';
@@ -60,8 +60,8 @@ async function resultOf(
   order: Order,
 ): Promise<CheckNews | GraphNews> {
   const { settings } = order;
-  const runTo = ({ initial, choices }: Extract<WorkerTask, { from: unknown }>['from']) =>
-    follow(begin(new ModelStepper(withProbedClocks(modelFor(protocol, settings))), initial), {
+  const runTo = ({ initial, choices, ...timing }: Extract<WorkerTask, { from: unknown }>['from']) =>
+    follow(begin(new ModelStepper(withRunTiming(modelFor(protocol, settings), timing)), initial), {
       steps: choices,
     }).session;
   switch (order.kind) {

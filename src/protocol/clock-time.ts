@@ -62,6 +62,20 @@ export function timeText(time: number): string {
   return `T${ms < 0 ? '' : '+'}${ms}`;
 }
 
+/** A duration without rounding: `250 ms`, `13.999 s`, `90 s`, `10 min`, `23 h 59 min 59.999 s`. */
+export function exactDurationText(ms: number): string {
+  if (ms < 1000) return `${ms} ms`;
+  if (ms < 120_000) return `${ms / 1000} s`;
+  const parts = {
+    h: Math.floor(ms / 3_600_000),
+    min: Math.floor(ms / 60_000) % 60,
+    s: (ms % 60_000) / 1000,
+  };
+  return Object.entries(parts)
+    .flatMap(([unit, count]) => (count === 0 ? [] : `${count} ${unit}`))
+    .join(' ');
+}
+
 const timeInText =
   /("?)(?<![\w.])(13\d{11}|13\d{8}(?:\.\d{1,3})?|201[23]-\d\d-\d\dT[\d:.]{8,12}Z)(?!\w|\.\d)\1/g;
 

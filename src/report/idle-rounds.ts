@@ -1,7 +1,7 @@
 import { isSameData } from '../protocol/plain-data.ts';
 import { withoutTimes } from '../protocol/stored-times.ts';
 import { stateText } from '../engine/statechart/chart.ts';
-import type { Action } from '../engine/system/action.ts';
+import { stretchMs, type Action } from '../engine/system/action.ts';
 import type { StateRecord } from '../engine/system/state-record.ts';
 import { withoutWords, type Trace } from '../engine/verdict/trace.ts';
 import { stepsOf, type TakenStep } from '../traces/simulation/step.ts';
@@ -10,6 +10,7 @@ import type { Reasons } from './reasons.ts';
 import { describeStep } from './step-description.ts';
 import { counted, onOneLine } from './text-layout.ts';
 import { valueText } from './value-text.ts';
+import { exactDurationText } from '../protocol/clock-time.ts';
 
 /** Consecutive steps that a diagram shows as one row. */
 export interface Fold {
@@ -50,7 +51,7 @@ function idleFolds(trace: Trace, reasons: Reasons): readonly Fold[] {
     const key = stepKey(step);
     if (
       !startsCycle &&
-      (isPlainTick(step.taken.action) || (seen.has(key) && isRoutine(step, reasons)))
+      (isWait(step.taken.action) || (seen.has(key) && isRoutine(step, reasons)))
     ) {
       stretches.at(-1)!.push(step);
     } else stretches.push([]);
@@ -76,6 +77,11 @@ export function runsByStep<Run extends Pick<Fold, 'from' | 'until'>>(
 /** Whether one tick passes, and no clock drifts. */
 export function isPlainTick(action: Action | undefined): boolean {
   return action?.kind === 'tick' && action.drift === undefined && action.ms === undefined;
+}
+
+/** Whether a tick or a stretch of time passes, and no clock drifts. */
+function isWait(action: Action): boolean {
+  return action.kind === 'tick' && action.drift === undefined;
 }
 
 function isRoutine(step: TakenStep, reasons: Reasons): boolean {
@@ -118,7 +124,7 @@ function mayMatter(
 
 /** The same for steps that differ only in their times. */
 function stepKey({ taken: { action, changes } }: TakenStep): string {
-  if (isPlainTick(action)) return 'tick';
+  if (isWait(action)) return 'tick';
   const effects = changes.filter((change) => change.kind !== 'process' || change.field !== 'ticks');
   return JSON.stringify(withoutTimes([action, effects.map(withoutWords)]));
 }
@@ -134,7 +140,11 @@ function foldText(steps: readonly TakenStep[]): string {
   const actors = steps.flatMap(({ taken: { action } }) =>
     'process' in action ? action.process : [],
   );
-  const ticks = counted(steps.length - actors.length, 'tick');
+  const waits = steps.map(({ taken }) => taken.action).filter(isWait);
+  const { tick = 1 } = steps[0]!.model.time;
+  const ticks = waits.every(isPlainTick)
+    ? counted(waits.length, 'tick')
+    : exactDurationText(waits.reduce((sum, wait) => sum + (stretchMs(wait) ?? tick), 0));
   if (actors.length === 0) return ticks;
   const [before, { now, processes }] = [steps[0]!.before.state, steps.at(-1)!.state];
   const time = now === undefined ? ` for ${ticks}` : ` until ${valueText(now)}`;

@@ -16,6 +16,7 @@ import {
   stepName,
   withCapital,
   withNames,
+  readableLabel,
 } from './step-words.ts';
 import { memoryChanges, reasonsOf, wordedText, wordedValue, type Reasons } from './reasons.ts';
 import { glyphsFor, onOneLine, widthOf, type Glyphs } from './text-layout.ts';
@@ -222,7 +223,7 @@ const wordings: Record<Detail, (glyphs: Glyphs, names: DescribeOptions['names'])
   note: noteWording,
   log: () => ({
     ...noteWording(),
-    label: ({ label }) => label,
+    label: readableLabel,
     impliesCrash: false,
     monitor: () => '',
   }),

@@ -99,7 +99,7 @@ function sharedTexts(owned: readonly { id: string; text: string }[], one: string
 }
 
 /** Says what the times of a trace mean, and which clocks are off at the start. Empty for a model without clocks. */
-export function clockTexts({ model, start }: Trace): readonly string[] {
+export function clockTexts({ model, start, steps, recording }: Trace): readonly string[] {
   if (start.now === undefined) return [];
   const { tick = 1 } = model.time;
   const off = start.processes.flatMap(({ id, ahead }) =>
@@ -109,7 +109,11 @@ export function clockTexts({ model, start }: Trace): readonly string[] {
           `the clock of ${id} starts ${Math.abs(ahead) * tick} ms ${ahead > 0 ? 'ahead' : 'behind'}`,
         ),
   );
-  return [[`T is the start, and a tick is ${tick} ms`, ...off].join('; ')];
+  const ticks = steps.flatMap(({ action }) => (action.kind === 'tick' ? action : []));
+  const hasOnlyStretches =
+    recording === undefined && ticks.length > 0 && ticks.every(({ ms }) => ms !== undefined);
+  const unit = hasOnlyStretches ? 'times are in ms' : `a tick is ${tick} ms`;
+  return [[`T is the start, and ${unit}`, ...off].join('; ')];
 }
 
 /** Says from which input each process starts, by what tells it from the role's other inputs: `valve starts with spring=worn`. */

@@ -1,4 +1,4 @@
-import { withTimeTexts } from '../protocol/clock-time.ts';
+import { withTimeTexts, exactDurationText } from '../protocol/clock-time.ts';
 import { answerText } from '../engine/statechart/answer.ts';
 import {
   driftText,
@@ -16,8 +16,10 @@ import {
 import type { Partition } from '../protocol/faults.ts';
 import type { Choice } from '../traces/simulation/stepper.ts';
 import type { StateLooks, TakenStep } from '../traces/simulation/step.ts';
-import { onOneLine, type Glyphs, type Tint } from './text-layout.ts';
+import { onOneLine, counted, type Glyphs, type Tint } from './text-layout.ts';
 import type { Envelope } from '../protocol/role.ts';
+import { hasFineTicks } from '../engine/system/time/half-tick.ts';
+import type { Model } from '../protocol/model.ts';
 
 /** How one kind of action is shown. */
 interface ActionStyle<Kind extends ActionKind> {
@@ -349,7 +351,10 @@ export function actionText(step: WordedStep): string {
 export function stepName(step: WordedStep & Pick<Choice, 'label'>, { arrow }: Glyphs): string {
   const { action, label, says, command } = step;
   const shown = command === undefined ? action : withOtherEvent(action, { type: `"${command}"` });
-  const name = action.kind === 'stimulus' || shown !== action ? fullLabelOf(shown) : label;
+  const name =
+    action.kind === 'stimulus' || shown !== action
+      ? fullLabelOf(shown)
+      : readableLabel({ action, label });
   const text = 'from' in action && says !== undefined ? `${name}: ${says}` : (says ?? name);
   return onOneLine(withTimeTexts(text)).replaceAll('→', arrow);
 }
@@ -367,4 +372,25 @@ function cutText({ action, sent, writes, heard }: CutStep): string {
   const left = sent.length === 0 ? 'nothing sent' : `message ${sent.join(' and ')} sent`;
   const written = writes === 0 ? 'nothing written' : `${writes} written`;
   return `crash during ${actionText({ action })}: ${left}${heardText(heard)}, ${written}`;
+}
+
+/** The label of a step, with a stretch of time in larger units: `45 s pass`. */
+export function readableLabel({
+  action,
+  label,
+}: {
+  readonly action: Action;
+  readonly label: string;
+}): string {
+  return action.kind === 'tick' && action.drift === undefined ? tickText(action) : label;
+}
+
+/** From this many ticks on, a duration is easier to read. */
+const countedTicksMax = 100;
+
+/** A number of ticks as text: `3 ticks`, or `13.999 s` if the ticks are fine or many. */
+export function ticksText(count: number, model: Model | undefined): string {
+  return model === undefined || (count < countedTicksMax && !hasFineTicks(model))
+    ? counted(count, 'tick')
+    : exactDurationText(count * (model.time.tick ?? 1));
 }

@@ -129,7 +129,7 @@ it('Time passes for code that only polls the clock, and clocks drift within thei
       receive: (time: number) => expect(Math.abs(time - Date.now())).toBeLessThan(skewMs),
     }));
   const options = { runs: 300, time: timed(0), faults: { drift: { ticks: 10 } } };
-  expect(await reportOn(comparing(5000))).toContain('ms pass');
+  expect(await reportOn(comparing(5000))).toMatch(/\d (ms|s|min|h) pass/);
   expect(await reportOn(comparing(20), options)).toContain('expected 20 to be less than 20');
   expect(await reportOn(comparing(21), options)).toContain(passed);
 });

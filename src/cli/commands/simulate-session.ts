@@ -114,7 +114,7 @@ export class SimulationSession {
   }
 
   #stateText(): string {
-    return wholeStateText(this.#simulation.state, this.#options);
+    return wholeStateText(this.#simulation.state, this.#options, this.#simulation.model);
   }
 
   #whatNext(): string {

@@ -8,7 +8,7 @@ import {
 import { jsonData } from '../../protocol/plain-data.ts';
 import type { ProcessId } from '../../protocol/role.ts';
 import { answerText, type Answer } from '../statechart/answer.ts';
-import { withTimeLabels, withTimeTexts } from '../../protocol/clock-time.ts';
+import { withTimeLabels, withTimeTexts, exactDurationText } from '../../protocol/clock-time.ts';
 
 /** The type and fields of a message or an event. */
 export interface EventData {
@@ -166,13 +166,24 @@ function writeLabel(action: Action, writeStimulus: typeof eventText): string {
     case 'heal':
       return action.kind;
     case 'tick':
-      return `${tickText(action)}${action.drift ? `, drift ${driftText(action)}` : ''}`;
+      return `${tickText(action, (ms) => `${ms} ms`)}${action.drift ? `, drift ${driftText(action)}` : ''}`;
   }
 }
 
-/** The time that a step lets pass: `tick`, or `250 ms pass`. */
-export function tickText({ ms }: Action & { readonly kind: 'tick' }): string {
-  return ms === undefined ? 'tick' : `${ms} ms ${ms === 1 ? 'passes' : 'pass'}`;
+/** The time that a step lets pass: `tick`, or `45 s pass`. A label always counts milliseconds. */
+export function tickText(
+  { ms }: Action & { readonly kind: 'tick' },
+  write = exactDurationText,
+): string {
+  if (ms === undefined) return 'tick';
+  const duration = write(ms);
+  return `${duration} ${/^1 \w+$/.test(duration) ? 'passes' : 'pass'}`;
+}
+
+/** The milliseconds in the label of a stretch of time. Undefined for other labels. */
+export function stretchMsIn(label: string): number | undefined {
+  const [, ms] = /^([\d.]+) ms pass(?:es)?$/.exec(label) ?? [];
+  return ms === undefined ? undefined : Number(ms);
 }
 
 /** A partition as text: `a b | c`, or `a ↛ b c` when only one direction is blocked. */

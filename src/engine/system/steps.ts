@@ -78,6 +78,19 @@ export function stepFor(
   return { action: system.action(id), id, slots: later };
 }
 
+/** The step with this index in {@link stepsFrom}. A negative number stands for a stretch of time: -450 lets 450 ticks pass. */
+export function stepAt(
+  system: System,
+  slots: Int32Array,
+  choice: number,
+  sink?: Successors,
+): SystemStep | undefined {
+  // Later indices depend on the states that were expanded, so a stretch expands its state, too.
+  const steps = stepsFrom(system, slots, sink);
+  const { tick = 1 } = system.stateSlots.model.time;
+  return choice < 0 ? stepFor(system, slots, { kind: 'tick', ms: -choice * tick }) : steps[choice];
+}
+
 /** For each step of a path with clocks, its milliseconds if it lets more than one tick pass. */
 export function stretchesAlong(
   system: System,

@@ -37,6 +37,7 @@ import {
 import { packedState, stretchesAlong } from '../system/steps.ts';
 import { clocksAdvance, TimelessRuns, withAgesAlong } from './timeless-runs.ts';
 import type { TraceCycle } from './trace.ts';
+import { hasFineTicks } from '../system/time/half-tick.ts';
 
 /** Tests the last state of a path, given the slots of all its states from an initial state on. */
 export type PathEndTest = (path: readonly Int32Array[]) => boolean;
@@ -215,9 +216,11 @@ export function testPathEnd(
     if (property.kind !== 'deadlockFree') return testWithAges;
     const mayEnd = compileStatePredicate(system, name, property.ends);
     return (path) => {
-      if (!stretchesAlong(system, path).some(Boolean)) return testWithAges(path);
+      const hasStretch = stretchesAlong(system, path).some(Boolean);
+      if (!hasStretch && !hasFineTicks(system.stateSlots.model)) return testWithAges(path);
       const end = new TimelessRuns(system).afterDeadlock(endOf(path));
-      return end !== undefined && !mayEnd(packedState(system, end), 0);
+      if (end === undefined || mayEnd(packedState(system, end), 0)) return false;
+      return hasStretch || testWithAges(path);
     };
   }
   if (!isLiveness(property)) return testEndBySearch(system, name, property, judges);

@@ -25,6 +25,7 @@ import {
 } from '../../traces/simulation/run.ts';
 import { follow } from '../../traces/simulation/script.ts';
 import { inOtherModel, withFailure } from '../session/play.ts';
+import { hasClocks } from '../../protocol/model.ts';
 
 /** Takes the enabled action with this index. */
 export function takeAction(choice: number): void {
@@ -152,11 +153,12 @@ export function loadSteps(
   const actions = trace.steps.map(({ action }) => action);
   const { stepper } = selectedNode(before);
   const { time = stepper.model.time, faults } = trace;
-  // A check may have halved the tick.
+  // A check may have divided the tick, or found that a step reads the clock.
+  const lacksClocks = trace.start.now !== undefined && !hasClocks(stepper.model);
   const own =
-    time.tick === stepper.model.time.tick
+    time.tick === stepper.model.time.tick && !lacksClocks
       ? stepper
-      : new ModelStepper({ ...stepper.model, time, faults });
+      : new ModelStepper({ ...stepper.model, time, faults, ...(lacksClocks && { clocks: {} }) });
   const isSameRoot = own === stepper && before.nodes[0]?.choice === trace.initial;
   const from: Run = isSameRoot ? select(before, 0) : begin(own, trace.initial);
   const { cycleStart } = trace;

@@ -6,6 +6,7 @@ import { statePaths, type ChartNow } from '../../traces/simulation/chart-now.ts'
 import type { Step } from '../../traces/simulation/step.ts';
 import type { StateRecord } from '../../engine/system/state-record.ts';
 import type { Enabled } from '../../traces/simulation/stepper.ts';
+import { ticksText } from '../../report/step-words.ts';
 
 /** A transition from an active state that no enabled action takes. */
 export interface ClosedArrow {
@@ -17,6 +18,7 @@ export interface ClosedArrow {
 
 /** The facts needed to explain why a transition is not possible. */
 export interface GuardSurroundings {
+  readonly model: Model;
   readonly record: StateRecord;
   readonly enabled: readonly Enabled[];
   /** The stimuli that each process accepts, by the id of the process. */
@@ -31,6 +33,7 @@ export interface GuardSurroundings {
 export function guardSurroundings({ model, state, enabled }: Step): GuardSurroundings {
   const { processes } = model;
   const around: GuardSurroundings = {
+    model,
     record: state,
     enabled,
     stimuli: new Map(processes.map(({ id, stimuli }) => [id, stimuli.map(({ type }) => type)])),
@@ -113,7 +116,7 @@ function whyNoTimeout(chart: ChartNow, arrow: OutlineArrow, around: GuardSurroun
   const left = process.ticks?.[trigger];
   return left === undefined || left === 0
     ? `the timer ${trigger} may not fire while the one it waits for can still answer`
-    : `the timer ${trigger} fires in ${left} ${left === 1 ? 'tick' : 'ticks'}`;
+    : `the timer ${trigger} fires in ${ticksText(left, around.model)}`;
 }
 
 /** The event can arrive, but it takes another transition. */

@@ -1,11 +1,12 @@
 import { constantDelays } from '../../engine/statechart/chart.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
-import type { Action } from '../../engine/system/action.ts';
+import { stretchMs, type Action } from '../../engine/system/action.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import type { Enabled } from '../../traces/simulation/stepper.ts';
 import { trafficKey } from '../../traces/simulation/traffic.ts';
 import { envelopeOf } from '../../report/step-words.ts';
+import { isPlainTick } from '../../report/idle-rounds.ts';
 
 /** The duration of a timer whose chart computes it, in milliseconds. */
 const usualDelay = 1000;
@@ -160,8 +161,9 @@ export class PassingTime {
   #plan(step: Step): void {
     const before = new Map(this.#planned);
     this.#planned.clear();
+    const hasStretch = step.enabled.some(({ action }) => stretchMs(action) !== undefined);
     for (const enabled of step.enabled) {
-      if (!this.#isByItself(enabled)) continue;
+      if (!this.#isByItself(enabled) || (hasStretch && isPlainTick(enabled.action))) continue;
       const known = before.get(enabled.label);
       const start = known?.start ?? this.#now;
       const due =

@@ -1,4 +1,4 @@
-import { withProbedClocks } from '../../engine/system/time/clock-probe.ts';
+import { runTimingOf, withRunTiming } from '../../engine/system/time/clock-probe.ts';
 import { budgetsOf, modelFor, type BudgetName, type Settings } from '../../traces/files/link.ts';
 import {
   begin,
@@ -36,8 +36,10 @@ export function inOtherModel(
   keepSteps = true,
 ): { readonly play: Play; readonly left: readonly string[] } {
   const settings = { ...own, ...changes };
-  const stepper = new ModelStepper(withProbedClocks(modelFor(model.protocol, settings)));
   const branch = branchOf(before);
+  const keepsStretches = keepSteps && branch.some(({ choice }) => choice < 0);
+  const timing = keepsStretches ? runTimingOf(selectedNode(before).model) : {};
+  const stepper = new ModelStepper(withRunTiming(modelFor(model.protocol, settings), timing));
   const labels = keepSteps
     ? branch.flatMap(({ taken }) => (taken ? fullLabelOf(taken.action) : []))
     : [];

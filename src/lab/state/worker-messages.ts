@@ -11,6 +11,7 @@ import type { StateGraph } from '../../traces/simulation/state-graph.ts';
 import type { Advice } from '../../lessons/tutor.ts';
 import type { CheckResult } from '../../check/check.ts';
 import type { SearchOrder, Verdict } from '../../engine/verdict/verdict.ts';
+import type { RunChoices } from '../../traces/simulation/script.ts';
 
 /** The model that a request is about. */
 export interface ModelOrder {
@@ -27,19 +28,16 @@ export type WorkerTask =
   | { readonly kind: 'check'; readonly options: LabSearchOptions; readonly isDraft?: boolean }
   | ({ readonly kind: 'answer' } & AnswerLimits)
   /** The nearest violation from a state, of any property by default. */
-  | { readonly kind: 'hint'; readonly from: Path; readonly property: string | undefined }
+  | { readonly kind: 'hint'; readonly from: RunChoices; readonly property: string | undefined }
   /** A solution of a task from a state. The lesson is given by its id. */
   | {
       readonly kind: 'advice';
-      readonly from: Path;
+      readonly from: RunChoices;
       readonly lesson: string;
       readonly stage: number;
     }
   /** Removes unnecessary steps from a counterexample. */
-  | { readonly kind: 'shorten'; readonly from: Path; readonly property: string };
-
-/** The number of an initial state, then the indices of actions. */
-type Path = { readonly initial: number; readonly choices: readonly number[] };
+  | { readonly kind: 'shorten'; readonly from: RunChoices; readonly property: string };
 
 /** How far to look for an answer to "Can it go wrong?". */
 export interface AnswerLimits {

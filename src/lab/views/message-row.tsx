@@ -16,6 +16,7 @@ import {
   type EnvelopeInFlight,
 } from '../session/messages.ts';
 import { lessonPlace, type OpenProtocol } from '../state/lab.ts';
+import { ticksText } from '../../report/step-words.ts';
 
 interface MessageCardProps {
   readonly shown: OpenProtocol;
@@ -46,7 +47,8 @@ export function MessageCard({ shown, flying, children }: MessageCardProps) {
       <p class="quiet">
         <code>{code}</code>{' '}
         <span class="route">{inWordsOfLesson(`${message.from} → ${message.to}`)}</span>
-        {ticks !== undefined && `, due in ${ticks} ticks`},{' '}
+        {ticks !== undefined &&
+          `, due in ${ticksText(ticks, selectedNode(shown.session).model)}`},{' '}
         <button type="button" class="watch" onClick={() => goTo({ step: sentIn })}>
           {sentIn === 0 ? 'in flight from the start' : `sent in step ${sentIn}`}
         </button>

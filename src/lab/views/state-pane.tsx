@@ -2,9 +2,8 @@ import { signal } from '@preact/signals';
 import { stateText } from '../../engine/statechart/chart.ts';
 import type { ProcessRecord } from '../../engine/system/state-record.ts';
 import { drawingOf } from '../../pictures/network/process-look.ts';
-import { withNames } from '../../report/step-words.ts';
+import { withNames, ticksText } from '../../report/step-words.ts';
 import { changesInside, valueText } from '../../report/value-text.ts';
-import { counted } from '../../report/text-layout.ts';
 import { branchOf, selectedNode } from '../../traces/simulation/run.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import { copyText } from '../commands/export.ts';
@@ -15,6 +14,7 @@ import { Pane, useRoving } from './pane.tsx';
 import { TrackBars } from './properties-pane.tsx';
 import { looksAt } from './words.tsx';
 import { timeText } from '../../protocol/clock-time.ts';
+import type { Model } from '../../protocol/model.ts';
 
 const valueFilter = signal('');
 
@@ -88,7 +88,7 @@ function ownersAt({
   return [
     ...processes.map((process, index) => ({
       id: process.id,
-      note: noteOf(process, now && now + (process.ahead ?? 0) * (model.time.tick ?? 1)),
+      note: noteOf(process, model, now && now + (process.ahead ?? 0) * (model.time.tick ?? 1)),
       values: valuesOf(process.state, process.context, model.processes[index]?.inputs[0]),
     })),
     ...monitors.map(({ id, state, context }) => ({
@@ -101,10 +101,14 @@ function ownersAt({
 }
 
 /** The failures, the clock and the timers of a process. */
-function noteOf({ paused, ahead, timers, ticks }: ProcessRecord, now: number | undefined): string {
+function noteOf(
+  { paused, ahead, timers, ticks }: ProcessRecord,
+  model: Model,
+  now: number | undefined,
+): string {
   const running = timers.map((name) => {
     const left = ticks?.[name];
-    return left === undefined ? name : `${name} (${counted(left, 'tick')} left)`;
+    return left === undefined ? name : `${name} (${ticksText(left, model)} left)`;
   });
   return [
     ...(paused === true ? ['frozen'] : []),

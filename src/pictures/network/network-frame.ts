@@ -11,6 +11,7 @@ import { logOf, peersWithLogs } from './log-grid.ts';
 import { processLayout, type DrawingArea, type ProcessLayout } from './network-layout.ts';
 import type { ShownThing } from './primitives.ts';
 import { drawingOf, type DrawnThing } from './process-look.ts';
+import { ticksText } from '../../report/step-words.ts';
 
 /** What all pictures of a run have in common. */
 export interface FrameOptions {
@@ -173,7 +174,7 @@ const sampleRun = memoize((model: Model): readonly Step[] => {
 
 /** Things as the plate shows them: without logs that are elsewhere, and with their timers unless their looks say what matters. */
 export function shownThings(
-  { state }: Step,
+  { state, model }: Step,
   things: readonly DrawnThing[],
   { processes }: StateLooks,
   { logs = 'beside', only }: FrameOptions,
@@ -185,7 +186,7 @@ export function shownThings(
       hasLogs || row !== logOf(thing) ? row : { ...row, items: [] },
     ),
     isMarked: false,
-    timers: hasPrimitives(processes[thing.id]) ? '' : timersText(state.processes[index]),
+    timers: hasPrimitives(processes[thing.id]) ? '' : timersText(model, state.processes[index]),
   }));
   return all.filter(({ id }) => only?.includes(id) ?? true);
 }
@@ -196,10 +197,10 @@ function hasPrimitives(look: ProcessLook = {}): boolean {
   );
 }
 
-function timersText({ timers = [], ticks }: Partial<ProcessRecord> = {}): string {
+function timersText(model: Model, { timers = [], ticks }: Partial<ProcessRecord> = {}): string {
   const texts = timers.map((name) => {
     const left = ticks?.[name];
-    return left === undefined ? name : `${name}: ${left} ${left === 1 ? 'tick' : 'ticks'}`;
+    return left === undefined ? name : `${name}: ${ticksText(left, model)}`;
   });
   return onOneLine(texts.join(', '));
 }

@@ -27,6 +27,8 @@ import {
   timersText,
   type StepEffectText,
 } from '../../report/step-description.ts';
+import { hasFineTicks } from '../../engine/system/time/half-tick.ts';
+import { readableLabel } from '../../report/step-words.ts';
 
 /** The height of a chip, and the distance to the next one. */
 export const chipSizes = { height: 18, pitch: 20, padding: 6 };
@@ -172,9 +174,12 @@ export function textsOfStep(
   const { label, effects } = describeStep(step, { detail: 'chips', reasons });
   const texts = {
     step,
-    label: action.kind === 'tick' && action.ms === undefined ? `tick ${ticks}` : label,
+    label:
+      action.kind === 'tick' && action.ms === undefined && !hasFineTicks(step.model)
+        ? `tick ${ticks}`
+        : label,
     chips: chipsOf(effects),
-    says: onOneLine(withTimeTexts(step.taken.label)),
+    says: onOneLine(withTimeTexts(readableLabel(step.taken))),
   };
   return withWidth(isIllustration ? { ...texts, ...illustrateStep(step, texts, reasons) } : texts);
 }

@@ -75,12 +75,14 @@ export function spacetime(
   property?: TraceProperty,
   isIllustration = false,
 ): Spacetime {
+  const { tick = 1 } = trace.model.time;
   let ticks = 0;
   const steps = stepsOf(trace);
   const explanation = explainTrace(trace, property);
   const reasons = reasonsOf(explanation);
   const texts = steps.map((step) => {
-    if (step.taken.action.kind === 'tick') ticks += 1;
+    const { action } = step.taken;
+    if (action.kind === 'tick') ticks += (action.ms ?? tick) / tick;
     return textsOfStep(step, ticks, isIllustration, reasons);
   });
   const lifetimes = messageLifetimes(trace);

@@ -19,6 +19,7 @@ import {
   onOneLine,
   wrap,
 } from '../text-layout.ts';
+import { readableLabel } from '../step-words.ts';
 
 const stateColumns = 44;
 const actionColumns = 30;
@@ -252,7 +253,7 @@ export function traceDot(
   const edges: GraphEdge[] = stepsOf(trace).map((step, index) => ({
     from: index,
     to: isClosed && index + 1 === end ? cycle.start : index + 1,
-    label: [`${index + 1}. ${step.taken.label}`, ...reasonTexts(step)].join('; '),
+    label: [`${index + 1}. ${readableLabel(step.taken)}`, ...reasonTexts(step)].join('; '),
   }));
   if (cycle?.start === end) edges.push({ from: end, to: end, label: 'nothing more happens' });
   return graphDot({ model, states, edges, complete: true });

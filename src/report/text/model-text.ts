@@ -12,11 +12,11 @@ import {
   type FaultScope,
   type Network,
   type PartitionFault,
-  type Time,
 } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import { tickOfDelays } from '../../engine/statechart/chart.ts';
 import { counted } from '../text-layout.ts';
+import { ticksText } from '../step-words.ts';
 
 /** The parameters of a model, such as `participants = 3, votes = true`. Empty without parameters. */
 export function parametersText({ parameters }: Model): string {
@@ -128,7 +128,7 @@ export function networkText(network: Network): string {
 
 /** Describes the connections, the other faults and the timing, with one sentence for each declaration. */
 export function failureTexts(model: Model): readonly string[] {
-  const { time, network } = model;
+  const { network } = model;
   const { total, partition } = model.faults;
   const breaksConnections = network.order === 'connections' && partition !== undefined;
   const faults: Faults = breaksConnections
@@ -139,7 +139,7 @@ export function failureTexts(model: Model): readonly string[] {
     ...(servers.length === 0 ? [] : [`Connections to ${servers.join(', ')} keep their order.`]),
     ...Object.values(faultTexts).flatMap((textsOf) => textsOf(faults)),
     ...(total === undefined ? [] : [`At most ${counted(total, 'fault')} in total.`]),
-    ...timeTexts(time),
+    ...timeTexts(model),
     ...tickTexts(model),
   ];
 }
@@ -183,7 +183,8 @@ function partitionText(partition: PartitionFault): string {
   return `${timesText(partition, 'partition', 'partitions')}${whoText(partition)} (${names.join(', ')})${end}; messages across the cut are ${messages}.`;
 }
 
-function timeTexts({ timeouts, tick = 1, delayMax, horizon }: Time): readonly string[] {
+function timeTexts(model: Model): readonly string[] {
+  const { timeouts, tick = 1, horizon } = model.time;
   switch (timeouts) {
     case 'nondeterministic':
       return [];
@@ -191,7 +192,7 @@ function timeTexts({ timeouts, tick = 1, delayMax, horizon }: Time): readonly st
       return ['Timers that await a process fire only when no message from it can arrive.'];
     case 'timed':
       return [
-        `Time passes in ticks of ${tick}: timers fire when they are due${arrivalText(delayMax)}.`,
+        `Time passes in ticks of ${tick}: timers fire when they are due${arrivalText(model)}.`,
         ...(horizon === undefined
           ? []
           : [`Clocks run from the start T up to the horizon, T+${horizon * tick}.`]),
@@ -211,10 +212,11 @@ function tickTexts({ time: { timeouts, tick = 1 }, processes }: Model): readonly
     : [];
 }
 
-function arrivalText(delayMax: number | undefined): string {
+function arrivalText(model: Model): string {
+  const { delayMax } = model.time;
   if (delayMax === undefined) return '';
   if (delayMax === 0) return '; a message takes no time';
-  return `; a message takes up to ${counted(delayMax, 'tick')}`;
+  return `; a message takes up to ${ticksText(delayMax, model)}`;
 }
 
 /** Whether a fault ever happens. */

@@ -4,9 +4,8 @@ import type { ProcessRecord, StateRecord } from '../../engine/system/state-recor
 import { hasTrait, showsWitness } from '../../protocol/property-scopes.ts';
 import type { Choice, Judgement } from '../../traces/simulation/stepper.ts';
 import { effectTexts } from '../step-description.ts';
-import { stepName } from '../step-words.ts';
+import { stepName, ticksText } from '../step-words.ts';
 import {
-  counted,
   glyphsFor,
   hang,
   hangItems,
@@ -18,6 +17,7 @@ import {
   type Tint,
 } from '../text-layout.ts';
 import { timeText, withTimeTexts } from '../../protocol/clock-time.ts';
+import type { Model } from '../../protocol/model.ts';
 
 /** Lists the possible steps with their numbers and effects. */
 export function choicesText(choices: readonly Choice[], options: TextOptions): string {
@@ -46,13 +46,13 @@ function stepLines(
 }
 
 /** Describes a whole state: processes with context and timers, monitors, messages in flight, and the partition. */
-export function wholeStateText(state: StateRecord, options: TextOptions): string {
+export function wholeStateText(state: StateRecord, options: TextOptions, model?: Model): string {
   const { columns, palette } = options;
   const owners = [
     ...state.processes.map((process) => ({
       id: onOneLine(process.id),
       where: onOneLine(whereText(process)),
-      details: detailTexts(process),
+      details: detailTexts(process, model),
     })),
     ...(state.monitors ?? []).map(({ id, state: value, context }) => ({
       id: onOneLine(id),
@@ -70,7 +70,7 @@ export function wholeStateText(state: StateRecord, options: TextOptions): string
       ...(details.length === 0 ? [] : hangItems(' '.repeat(widthOf(first)), details, columns)),
     ];
   });
-  const inFlight = inFlightTexts(state, options);
+  const inFlight = inFlightTexts(state, model, options);
   const network = inFlight.length === 0 ? ['nothing'] : inFlight;
   const { partition, now } = state;
   return [
@@ -87,14 +87,17 @@ function whereText({ state, paused, ahead }: ProcessRecord): string {
   return `${stateText(state)}${paused === true ? ', paused' : ''}${clock}`;
 }
 
-function detailTexts({ context, timers, ticks, alive }: ProcessRecord): readonly string[] {
+function detailTexts(
+  { context, timers, ticks, alive }: ProcessRecord,
+  model: Model | undefined,
+): readonly string[] {
   const values = valueTexts(context);
   const kept = alive
     ? values
     : values.map((value, at) => (at === 0 ? `restarts with ${value}` : value));
   const names = timers.map((name) => {
     const left = ticks?.[name];
-    return left === undefined ? name : `${name} in ${counted(left, 'tick')}`;
+    return left === undefined ? name : `${name} in ${ticksText(left, model)}`;
   });
   return [...kept, ...(names.length === 0 ? [] : [onOneLine(`timers ${names.join(', ')}`)])];
 }
@@ -105,11 +108,15 @@ function valueTexts(context: unknown): readonly string[] {
   );
 }
 
-function inFlightTexts({ messages, due }: StateRecord, { unicode }: TextOptions) {
+function inFlightTexts(
+  { messages, due }: StateRecord,
+  model: Model | undefined,
+  { unicode }: TextOptions,
+) {
   const { arrow } = glyphsFor(unicode);
   return messages.map((message, at) => {
     const left = due?.[at];
-    const when = left === undefined ? '' : `, due in ${counted(left, 'tick')}`;
+    const when = left === undefined ? '' : `, due in ${ticksText(left, model)}`;
     return onOneLine(`${eventText({ ...message })} ${message.from} ${arrow} ${message.to}${when}`);
   });
 }

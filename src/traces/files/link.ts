@@ -11,14 +11,17 @@ import {
 import { modelOf, type Model, type ModelChoices } from '../../protocol/model.ts';
 import { legacyValues } from '../../protocol/parameters.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
+import { withDeclaredTick } from '../../engine/system/time/half-tick.ts';
 
 /** The data in a link, so that the recipient sees the same as the sender. */
 export interface Link {
   readonly settings: Settings;
   /** The index of the initial state. */
   readonly initial: number;
-  /** For each step, the index of its action among the enabled ones. */
+  /** For each step, the index of its action among the enabled ones, or minus the ticks of a stretch of time. */
   readonly choices: readonly number[];
+  /** The length of a tick in milliseconds, if the run divides the declared tick. */
+  readonly tick?: number | undefined;
   /** The number of steps up to the selected state. */
   readonly selected: number;
   /** The number of steps before the cycle that repeats forever. Undefined without a cycle. */
@@ -56,6 +59,7 @@ export function linkText(link: Link): string {
     ),
     w: pairs(walls.map((side) => side.join('.'))),
     m: mutation,
+    u: link.tick?.toString(),
     t: initial === 0 && choices.length === 0 ? undefined : trace,
     s: isAtEnd ? undefined : String(selected),
     c: cycleStart === undefined ? undefined : String(cycleStart),
@@ -87,7 +91,7 @@ export function linkIn(hash: string): Link | undefined {
   const [spec, size] = place.split('/').map(decoded);
   if (spec === undefined || spec === '') return undefined;
   const values = valuesIn(query);
-  const [initial, ...choices] = numbersIn(values.get('t') ?? '0');
+  const [initial, ...choices] = numbersIn(values.get('t'));
   // Without a stage, the lesson starts at its first one.
   const lesson = /^([^.]+)(?:\.(\d{1,3}))?$/.exec(values.get('n') ?? '');
   return {
@@ -101,6 +105,7 @@ export function linkIn(hash: string): Link | undefined {
     },
     initial: initial ?? 0,
     choices,
+    ...(values.has('u') && { tick: Number(values.get('u')) }),
     selected: countIn(values.get('s')) ?? choices.length,
     cycleStart: countIn(values.get('c')),
     check: values.get('k'),
@@ -128,10 +133,10 @@ function valuesIn(query: string): ReadonlyMap<string, string> {
 }
 
 /** The valid numbers at the start of a trace. */
-function numbersIn(text: string): readonly number[] {
+function numbersIn(text = '0'): readonly number[] {
   const numbers: number[] = [];
   for (const part of text.split('.')) {
-    if (!isStep(part)) break;
+    if (!(numbers.length === 0 ? isIndex : isStep)(part)) break;
     numbers.push(parseInt(part, 36));
   }
   return numbers;
@@ -297,9 +302,10 @@ export function legacySettings(protocol: Protocol, settings: Settings): Settings
  * order. The settings then use the protocol's network, faults and time.
  */
 export function settingsOf(
-  model: Model,
+  given: Model,
   spec: string,
 ): { readonly settings: Settings; readonly isExact: boolean } {
+  const model = withDeclaredTick(given);
   const { protocol, mutation } = model;
   const plain = [undefined, ...Object.keys(protocol.sizes)]
     .map((size) => settingsAbout(model, { ...settingsFor(spec, size), mutation }))
@@ -335,7 +341,8 @@ function makes(settings: Settings, model: Model): boolean {
 }
 
 /** A text that is the same for models with the same choices. */
-export function choicesKey({ parameters, network, faults, time }: Model): string {
+export function choicesKey(model: Model): string {
+  const { parameters, network, faults, time } = withDeclaredTick(model);
   // A default horizon follows from the rest.
   return JSON.stringify([
     parameters,
@@ -407,7 +414,7 @@ export function unreadStep(hash: string): string | undefined {
   const text = new URLSearchParams(hash.split(/\?(.*)/s)[1]).get('t');
   if (text === null) return undefined;
   const [beginning = '', ...steps] = text.split('.');
-  if (!isStep(beginning)) {
+  if (!isIndex(beginning)) {
     const rest = steps.length === 0 ? '' : `: none of its ${counted(steps.length)} can be taken`;
     return `The link begins in ${quoted(beginning)}, which is not an initial state${rest}.`;
   }
@@ -417,8 +424,13 @@ export function unreadStep(hash: string): string | undefined {
   return `${what} is ${quoted(steps[place] as string)}, which is not a step. The rest of the link cannot be read.`;
 }
 
-/** Whether a text is the index of an action, in base 36. */
+/** Whether a text is the index of an action, or a stretch of time. */
 function isStep(part: string): boolean {
+  return isIndex(part) || /^-[1-9a-z][0-9a-z]{0,7}$/.test(part);
+}
+
+/** Whether a text is an index in base 36. */
+function isIndex(part: string): boolean {
   return /^[0-9a-z]{1,5}$/.test(part);
 }
 

@@ -135,7 +135,9 @@ function modelFor(protocol: Protocol, file: TraceFile): Model {
   const parameters = { ...legacyValues(protocol.parameters), ...file.parameters };
   const model = modelOf(protocol, { parameters, mutation });
   const roles = Object.keys(protocol.rolesFor(model.parameters));
-  validateFailures({ roles, processes: model.processes, network, faults, time });
+  // The limit on delayMax protects searches. In a trace with fine ticks, delayMax may be far higher.
+  const limited = time.delayMax ? { ...time, delayMax: 1 } : time;
+  validateFailures({ roles, processes: model.processes, network, faults, time: limited });
   const hasOwnClocks = file.start.now !== undefined && time.horizon === undefined;
   const described = { ...model, network, faults, time, ...(hasOwnClocks && { clocks: {} }) };
   // A cycle with a fault needn't return to its state if another property makes states record that fault.

@@ -1,7 +1,11 @@
 import { FaultlineError } from '../../errors.ts';
-import { withProbedClocks, withProbedHorizon } from '../../engine/system/time/clock-probe.ts';
+import {
+  runTimingOf,
+  withProbedHorizon,
+  withRunTiming,
+} from '../../engine/system/time/clock-probe.ts';
 import { withoutUnused } from '../../protocol/faults.ts';
-import type { Model } from '../../protocol/model.ts';
+import { hasClocks, type Model } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import {
   begin,
@@ -30,6 +34,7 @@ import {
   type Settings,
 } from './link.ts';
 import { aboutProperty, type TraceProperty } from './trace-file.ts';
+import { stretchMs } from '../../engine/system/action.ts';
 
 /** Makes the link to the current branch of a run, and to its selected step. */
 export function linkToRun(settings: Settings, run: Run, lesson?: Link['lesson']): Link {
@@ -41,10 +46,12 @@ function linkWith(
   run: Run,
   { initial, choices, lesson }: Pick<Link, 'initial' | 'choices' | 'lesson'>,
 ): Link {
+  const { tick } = runTimingOf(tipOf(run).model);
   return {
     settings,
     initial,
     choices,
+    ...(tick !== undefined && { tick }),
     selected: selectedNode(run).depth,
     cycleStart: run.cycles.get(run.tip)?.start,
     check: digitsOf(run),
@@ -76,9 +83,11 @@ export function linkToTrace(
   if (!isExact) return undefined;
   const followed = follow(begin(new ModelStepper(model), initial), {
     // An action can lead to several states.
-    steps: steps.map(({ action, state }) => (one) => {
-      return isSameData(one.action, action) && isSameData(one.state, state);
-    }),
+    steps: steps.map(({ action, state }) =>
+      stretchMs(action) === undefined
+        ? (one) => isSameData(one.action, action) && isSameData(one.state, state)
+        : action,
+    ),
   });
   if (followed.steps < steps.length) return undefined;
   const { session } = followed;
@@ -134,6 +143,7 @@ function openWithRoles(protocol: Protocol, link: Link): OpenedLink {
   const older = legacy && runOfLink(protocol, { ...link, settings: legacy });
   if (older?.problems.length === 0) return older;
   return (
+    withMissedClocks(protocol, link, opened) ??
     upToHorizon(protocol, link, opened) ??
     withEarlierRoles(protocol, link, opened, withoutGivingUp) ??
     withEarlierRoles(protocol, link, opened, withoutSuspicion) ??
@@ -142,6 +152,19 @@ function openWithRoles(protocol: Protocol, link: Link): OpenedLink {
     onEarlierServers(link, opened) ??
     opened
   );
+}
+
+/** Opens a link to a run that first reads the clock after a long wait, where no probe finds the read. */
+function withMissedClocks(
+  protocol: Protocol,
+  link: Link,
+  opened: OpenedLink,
+): OpenedLink | undefined {
+  const { model } = selectedNode(opened.session);
+  if (model.time.timeouts !== 'timed' || hasClocks(model)) return undefined;
+  const timing = { tick: link.tick, readsClock: true };
+  const clocked = runOfLink(protocol, link, (plain) => withRunTiming(plain, timing));
+  return clocked.problems.length === 0 ? clocked : undefined;
 }
 
 /** Opens a link that was made when the lab had a default horizon. An idle state at the horizon had no tick among its steps. */
@@ -188,7 +211,11 @@ function withEarlierRoles(
   return { ...earlier, session: selectStep(session, link.selected) };
 }
 
-function runOfLink(protocol: Protocol, link: Link, change = withProbedClocks): OpenedLink {
+function runOfLink(
+  protocol: Protocol,
+  link: Link,
+  change = (model: Model) => withRunTiming(model, link),
+): OpenedLink {
   const { initial, choices, selected, cycleStart, check } = link;
   const [size] = Object.keys(protocol.sizes);
   const { spec } = link.settings;

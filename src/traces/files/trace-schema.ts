@@ -169,6 +169,10 @@ const action = z
     z.object({ kind: z.literal('heal') }),
     z.object({
       kind: z.literal('tick'),
+      ms: described(
+        z.exactOptional(z.number().check(z.positive())),
+        'The milliseconds that pass in a stretch of time: a multiple of time.tick. Without it, one tick passes.',
+      ),
       drift: described(
         z.exactOptional(z.record(z.string(), driftedBy)),
         'The clocks that moved by two ticks (1) or by none (-1).',

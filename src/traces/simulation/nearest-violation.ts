@@ -1,4 +1,4 @@
-import { withProbedClocks } from '../../engine/system/time/clock-probe.ts';
+import { withRunTiming } from '../../engine/system/time/clock-probe.ts';
 import { BreadthFirst } from '../../engine/explore/breadth-first.ts';
 import type { StateTest } from '../../engine/explore/checks.ts';
 import type { Successors, TransitionSystem } from '../../engine/explore/transition-system.ts';
@@ -8,9 +8,10 @@ import type { System } from '../../engine/system/system.ts';
 import { judges } from '../../engine/refinement.ts';
 import { safetyOf } from '../../engine/verdict/property-kinds.ts';
 import { prepareSearch } from '../../engine/verdict/search-result.ts';
-import { initialStates, slotsNow, successorsOf } from '../../engine/system/steps.ts';
+import { initialStates, slotsNow, stepAt } from '../../engine/system/steps.ts';
 import { storedPath, traceAlong } from '../../engine/verdict/trace.ts';
 import { hasTrait, showsWitness } from '../../protocol/property-scopes.ts';
+import type { RunChoices } from './script.ts';
 
 /** The shortest path from a state to a violation, if there is one. */
 export type NearestViolation =
@@ -31,10 +32,10 @@ export type NearestViolation =
  */
 export function nearestViolation(
   given: Model,
-  before: { readonly initial: number; readonly choices: readonly number[] },
+  before: RunChoices,
   limits: { readonly statesMax: number; readonly property?: string | undefined },
 ): NearestViolation {
-  const model = withProbedClocks(given);
+  const model = withRunTiming(given, before);
   const all = safetyOf(model).filter(([, property]) => !hasTrait(property, 'hasAbstractTrace'));
   const aimed = all.filter(([name]) => name === limits.property);
   const asked = aimed.length > 0 ? aimed : all.filter(([, { kind }]) => !showsWitness(kind));
@@ -80,11 +81,7 @@ function finishLevelOfFirst(search: BreadthFirst): void {
 
 function stateAfter(system: System, initial: number, choices: readonly number[]): Int32Array {
   const start = initialStates(system)[initial] as Int32Array;
-  // Actions that change nothing come after all others.
-  return choices.reduce(
-    (slots, choice) => successorsOf(system, slots)[choice]?.slots ?? slots,
-    start,
-  );
+  return choices.reduce((slots, choice) => stepAt(system, slots, choice)?.slots ?? slots, start);
 }
 
 /** Returns the constraint, but accepts the first state. */

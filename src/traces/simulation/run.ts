@@ -1,7 +1,7 @@
 import { sameSlots } from '../../engine/explore/transition-system.ts';
 import { fullLabelOf } from '../../engine/system/action.ts';
 import { memoizeLast } from './memoize-last.ts';
-import type { Enabled, ModelStepper } from './stepper.ts';
+import type { Enabled, ModelStepper, StepToTake } from './stepper.ts';
 import type { Trace, TraceCycle } from '../../engine/verdict/trace.ts';
 import { Step } from './step.ts';
 
@@ -67,13 +67,9 @@ export function leadsBackTo(session: Run, taken: Enabled): number | undefined {
  * @param choice - The index of the enabled action.
  */
 export function take(session: Run, choice: number, taken: Enabled): Run {
-  return takeAll(session, [{ choice, taken }]);
-}
-
-/** A step to take, with the index of its action. */
-export interface StepToTake {
-  readonly choice: number;
-  readonly taken: Enabled;
+  const { stepper } = selectedNode(session);
+  const stretch = 'ms' in taken.action ? stepper.stretchChoice(taken.action) : undefined;
+  return takeAll(session, [{ choice: stretch ?? choice, taken }]);
 }
 
 /**

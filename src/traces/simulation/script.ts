@@ -1,19 +1,11 @@
 import { FaultlineError } from '../../errors.ts';
 import type { ModelChoices } from '../../protocol/model.ts';
-import { fullLabelOf, labelOf, type Action } from '../../engine/system/action.ts';
+import { fullLabelOf, labelOf, stretchMsIn, type Action } from '../../engine/system/action.ts';
 import { isSameData } from '../../protocol/plain-data.ts';
 import type { Step } from './step.ts';
-import { ModelStepper, type Enabled } from './stepper.ts';
-import { stepWith } from '../../engine/system/steps.ts';
-import {
-  begin,
-  branchOf,
-  selectedNode,
-  takeAll,
-  withCycle,
-  type Run,
-  type StepToTake,
-} from './run.ts';
+import { ModelStepper, type Enabled, type StepToTake } from './stepper.ts';
+import { begin, branchOf, selectedNode, takeAll, withCycle, type Run } from './run.ts';
+import { runTimingOf, type RunTiming } from '../../engine/system/time/clock-probe.ts';
 
 /**
  * How a script writes a step:
@@ -22,7 +14,7 @@ import {
  * - a label with the `from` and `to` of a stimulus: `stimulus pay(to=bob) at ann`;
  * - several labels, of which one has to fit;
  * - the action itself;
- * - its index among the enabled actions;
+ * - its index among the enabled actions, or minus the ticks of a stretch of time;
  * - a test.
  */
 export type WrittenStep =
@@ -88,6 +80,9 @@ function stepToTake(
     const taken = stepper.enabledAt(slots, written);
     return taken && { choice: written, taken };
   }
+  if (typeof written === 'object' && 'kind' in written) return stepper.find(slots, written);
+  const ms = typeof written === 'string' ? stretchMsIn(written) : undefined;
+  if (ms !== undefined) return stepper.find(slots, { kind: 'tick', ms });
   const enabled = stepper.enabled(slots);
   const taken = enabledStep(enabled, written);
   return taken && { choice: enabled.indexOf(taken), taken };
@@ -95,10 +90,9 @@ function stepToTake(
 
 function enabledStep(
   enabled: readonly Enabled[],
-  written: Exclude<WrittenStep, number>,
+  written: Exclude<WrittenStep, number | Action>,
 ): Enabled | undefined {
   if (typeof written === 'function') return enabled.find(written);
-  if (typeof written === 'object' && 'kind' in written) return stepWith(enabled, written);
   const labels = [written].flat();
   // A label can contain an asterisk itself.
   return (
@@ -129,6 +123,12 @@ interface Retraced {
   slots: Int32Array;
 }
 
+/** A run as numbers: see {@link choicesTo}. */
+export interface RunChoices extends RunTiming {
+  readonly initial: number;
+  readonly choices: readonly number[];
+}
+
 /** The last retraced path of each stepper. */
 const retraced = new WeakMap<ModelStepper, Retraced>();
 
@@ -140,10 +140,7 @@ const retraced = new WeakMap<ModelStepper, Retraced>();
  *
  * Cost: one expansion for each step that is new since the last call, or for all steps of another branch.
  */
-export function choicesTo({ stepper, path }: Step): {
-  readonly initial: number;
-  readonly choices: readonly number[];
-} {
+export function choicesTo({ stepper, path }: Step): RunChoices {
   const [root] = path as [Step];
   let known = retraced.get(stepper);
   if (known?.path.every((step, depth) => step === (path[depth] ?? step)) !== true) {
@@ -152,16 +149,24 @@ export function choicesTo({ stepper, path }: Step): {
     retraced.set(stepper, known);
   }
   for (const step of path.slice(known.path.length)) {
-    const enabled = known.stepper.enabled(known.slots);
+    const stretch = stepper.stretchChoice(step.taken!.action);
+    const enabled =
+      stretch === undefined
+        ? known.stepper.enabled(known.slots)
+        : [known.stepper.enabledAt(known.slots, stretch)!];
     const label = fullLabelOf(step.taken!.action);
     const alike = enabled.filter(({ action }) => fullLabelOf(action) === label);
     const taken =
       alike.length === 1 ? alike[0]! : alike.find(({ state }) => isSameData(state, step.state))!;
     known.path.push(step);
-    known.choices.push(enabled.indexOf(taken));
+    known.choices.push(stretch ?? enabled.indexOf(taken));
     known.slots = taken.slots;
   }
-  return { initial: root.choice, choices: known.choices.slice(0, path.length - 1) };
+  return {
+    initial: root.choice,
+    choices: known.choices.slice(0, path.length - 1),
+    ...runTimingOf(stepper.model),
+  };
 }
 
 /**

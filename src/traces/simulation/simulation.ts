@@ -104,11 +104,9 @@ export class Simulation {
   follow({ initial, steps }: Pick<Trace, 'initial' | 'steps'>): void {
     this.begin(initial);
     for (const { label, action } of steps) {
-      const wanted = JSON.stringify(action);
-      const enabled = this.#enabled;
-      const found = enabled.find((one) => JSON.stringify(one.action) === wanted);
-      if (found === undefined) throw noSuch(`action "${label}"`, enabled.length);
-      this.#last = this.#last.after(enabled.indexOf(found), found);
+      const found = this.#stepper.find(this.#last.slots, action);
+      if (found === undefined) throw noSuch(`action "${label}"`, this.#enabled.length);
+      this.#last = this.#last.after(found.choice, found.taken);
     }
   }
 

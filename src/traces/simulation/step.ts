@@ -145,7 +145,7 @@ export class Step {
     return this.#located.slots;
   }
 
-  /** The index among the actions that were enabled, or the number of the initial state. */
+  /** The index among the actions that were enabled, or the number of the initial state. Negative for a stretch of time. */
   get choice(): number {
     return this.#initial ?? this.#located.choice;
   }
@@ -398,9 +398,13 @@ function positionOf(step: Step): Position {
     const stepper = new ModelStepper(step.model);
     return { stepper, slots: stepper.starts[step.choice] as Int32Array, choice: step.choice };
   }
-  const { stepper, enabled } = step.before;
-  const found = stepWith(enabled, step.taken.action);
-  if (found !== undefined) return { stepper, slots: found.slots, choice: enabled.indexOf(found) };
+  const { stepper, enabled, slots } = step.before;
+  const { action } = step.taken;
+  const stretch = stepper.stretchChoice(action);
+  const found =
+    stretch === undefined ? stepWith(enabled, action) : stepper.enabledAt(slots, stretch);
+  if (found !== undefined)
+    return { stepper, slots: found.slots, choice: stretch ?? enabled.indexOf(found) };
   throw new FaultlineError(
     'FL505',
     `The trace takes the action "${step.taken.label}", which isn't possible in the state before it.`,

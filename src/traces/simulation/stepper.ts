@@ -6,7 +6,7 @@ import type { ProcessId } from '../../protocol/role.ts';
 import type { View } from '../../protocol/view.ts';
 import type { RecheckOptions } from '../../engine/statechart/chart-stepper.ts';
 import type { LocalStep } from '../../engine/statechart/local-step.ts';
-import type { Action } from '../../engine/system/action.ts';
+import { stretchMs, type Action } from '../../engine/system/action.ts';
 import { compileStatePredicate } from '../../engine/system/predicate.ts';
 import { System } from '../../engine/system/system.ts';
 import { stateRecord, type StateRecord } from '../../engine/system/state-record.ts';
@@ -31,6 +31,7 @@ import {
   slotsNow,
   stepsFrom,
   stepWith,
+  stepAt,
   type SystemStep,
 } from '../../engine/system/steps.ts';
 import {
@@ -44,6 +45,7 @@ import {
 import { clocksAdvance } from '../../engine/verdict/timeless-runs.ts';
 import { constraintOf } from '../../engine/system/time/horizon.ts';
 import { withProbedHorizon } from '../../engine/system/time/clock-probe.ts';
+import { hasFineTicks, tickDivisor } from '../../engine/system/time/half-tick.ts';
 
 /** An enabled action. */
 export interface Choice extends Omit<TraceStep, 'state'> {
@@ -77,6 +79,12 @@ export function violatedNames(judged: readonly Judgement[]): readonly string[] {
 /** An enabled action with the next state. */
 export interface Enabled extends Choice, TraceStep {
   readonly slots: Int32Array;
+}
+
+/** A step to take, with the index of its action. */
+export interface StepToTake {
+  readonly choice: number;
+  readonly taken: Enabled;
 }
 
 /** A part of a chart that a step uses. */
@@ -123,16 +131,37 @@ export class ModelStepper {
 
   /**
    * The enabled actions of a state, in an order that never changes for this stepper. Those that change nothing come last.
+   * With fine ticks, a stretch of time follows them, so that you needn't wait one millisecond at a time.
    *
    * @throws FaultlineError `FL2xx` if a chart throws an error in one of the steps.
    */
   enabled(slots: Int32Array): readonly Enabled[] {
-    return this.successors(slots).map((step) => this.#described(slots, step));
+    const steps = this.successors(slots).map((step) => this.#described(slots, step));
+    if (!hasFineTicks(this.model)) return steps;
+    const { processes, due = [] } = this.record(slots);
+    const deadlines = [...due, ...processes.flatMap(({ ticks = {} }) => Object.values(ticks))];
+    const count = Math.min(tickDivisor(this.model), ...deadlines.filter((left) => left > 0));
+    const stretch = count > 1 && this.enabledAt(slots, -count);
+    return stretch ? [...steps, stretch] : steps;
   }
 
-  /** The enabled action with this index, if there is one. */
+  /** The number that {@link enabledAt} takes for a stretch of time. Undefined for other actions. */
+  stretchChoice(action: Action): number | undefined {
+    const ms = stretchMs(action);
+    return ms ? -ms / (this.model.time.tick ?? 1) : undefined;
+  }
+
+  /** The step with an action, which may be a stretch of time. Undefined if the action isn't enabled. */
+  find(slots: Int32Array, action: Action): StepToTake | undefined {
+    const choice = this.stretchChoice(action);
+    const enabled = choice === undefined ? this.enabled(slots) : [];
+    const taken = choice === undefined ? stepWith(enabled, action) : this.enabledAt(slots, choice);
+    return taken && { choice: choice ?? enabled.indexOf(taken), taken };
+  }
+
+  /** The enabled action with this index, if there is one. A negative number is a stretch of time: see {@link stepAt}. */
   enabledAt(slots: Int32Array, place: number): Enabled | undefined {
-    const step = this.successors(slots)[place];
+    const step = stepAt(this.#system, slots, place, this.#sink);
     return step && this.#described(slots, step);
   }
 

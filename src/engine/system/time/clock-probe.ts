@@ -6,6 +6,7 @@ import { constraintOf, horizonAskedBy, withDefaultHorizon } from './horizon.ts';
 import { initialStates, slotsNow, successorsOf } from '../steps.ts';
 import { System } from '../system.ts';
 import { viewOf } from '../view.ts';
+import { tickDivisor, withTick } from './half-tick.ts';
 
 /** The number of states that a probe expands. */
 const probedStatesMax = 1000;
@@ -32,6 +33,31 @@ export function withProbedClocks(model: Model): Model {
   return hasClocks(model) || !hasClocks(withProbedHorizon(model))
     ? model
     : { ...model, clocks: {} };
+}
+
+/** How the time of a run differs from that of the declared model. */
+export interface RunTiming {
+  /** The length of a tick in milliseconds, if the run divides the declared tick. */
+  readonly tick?: number | undefined;
+  /** Whether the run has clocks. A probe misses the reads that follow a long wait. */
+  readonly readsClock?: boolean | undefined;
+}
+
+/** The timing of the runs of a model. */
+export function runTimingOf(model: Model): RunTiming {
+  return {
+    ...(tickDivisor(model) > 1 && { tick: model.time.tick }),
+    ...(model.clocks !== undefined && { readsClock: true }),
+  };
+}
+
+/** Like {@link withProbedClocks}, for a run with this timing. Ignores a tick that doesn't divide the model's tick. */
+export function withRunTiming(model: Model, { tick, readsClock }: RunTiming): Model {
+  if (model.time.timeouts !== 'timed') return model;
+  const clocked =
+    readsClock && !hasClocks(model) ? { ...model, clocks: {} } : withProbedClocks(model);
+  const divisor = (model.time.tick ?? 1) / (tick ?? Infinity);
+  return divisor > 1 && Number.isSafeInteger(divisor) ? withTick(clocked, tick!) : clocked;
 }
 
 /** Expands the states in which a process has a new local state, those with a new state of a chart first. */

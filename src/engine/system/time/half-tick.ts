@@ -8,29 +8,47 @@ export function halfTickModel(model: Model): Model | undefined {
   return withTick(model, tick / 2);
 }
 
-/** The same durations in shorter ticks. `tick` is in milliseconds, and must divide the model's tick. */
+/** The same durations in ticks of another length. `tick` is in milliseconds, and must divide these durations. */
 export function withTick(model: Model, tick: number): Model {
   const { time, faults } = model;
   const { delayMax, horizon } = time;
   const { drift } = faults;
-  const factor = (time.tick ?? 1) / tick;
+  const scaled = (ticks: number) => (ticks * (time.tick ?? 1)) / tick;
   return {
     ...model,
     time: {
       ...time,
       tick,
-      ...(delayMax !== undefined && { delayMax: factor * delayMax }),
-      ...(horizon !== undefined && { horizon: factor * horizon }),
+      ...(delayMax !== undefined && { delayMax: scaled(delayMax) }),
+      ...(horizon !== undefined && { horizon: scaled(horizon) }),
     },
     faults: {
       ...faults,
       ...(drift && {
         drift: {
           ...drift,
-          ticks: factor * drift.ticks,
-          ...(typeof drift.max === 'number' && { max: factor * drift.max }),
+          ticks: scaled(drift.ticks),
+          ...(typeof drift.max === 'number' && { max: scaled(drift.max) }),
         },
       }),
     },
   };
+}
+
+/** Into how many ticks a model divides the tick that its protocol declares. 1 if it doesn't divide that tick. */
+export function tickDivisor({ protocol, parameters, mutation = '', time }: Model): number {
+  if (time.tick === undefined) return 1;
+  const { tick = 1 } = protocol.mutations[mutation]?.time ?? protocol.timeFor(parameters);
+  return Number.isInteger(tick / time.tick) ? tick / time.tick : 1;
+}
+
+/** Whether the ticks of a model are shorter than half the declared tick. Readers then see durations instead of ticks. */
+export function hasFineTicks(model: Model): boolean {
+  return tickDivisor(model) > 2;
+}
+
+/** Undoes {@link withTick}. */
+export function withDeclaredTick(model: Model): Model {
+  const divisor = tickDivisor(model);
+  return divisor === 1 ? model : withTick(model, divisor * model.time.tick!);
 }
