@@ -1,5 +1,5 @@
 import type { Partition } from '../../protocol/faults.ts';
-import { partitionText } from '../../engine/system/action.ts';
+import { partitionText, stretchMs } from '../../engine/system/action.ts';
 import type { ProcessRecord } from '../../engine/system/state-record.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
@@ -22,6 +22,7 @@ import {
 } from './diagram.ts';
 import type { Mark } from '../../report/step-words.ts';
 import { chipSizes } from './lanes.ts';
+import { withDeclaredTick } from '../../engine/system/time/half-tick.ts';
 
 /** The margin around a picture. */
 export const pictureMargin = 16;
@@ -78,11 +79,14 @@ export function diagramHeading(plan: DiagramPlan, width: number): readonly Headi
   const old = plan.old.length;
   const { model, steps, cycle } = trace;
   const isWitness = showsWitness(property?.kind);
+  // The tick of a trace with stretches of time is no choice of the reader.
+  const hasStretch = trace.steps.some(({ action }) => stretchMs(action) !== undefined);
+  const described = hasStretch ? withDeclaredTick(model) : model;
   return placeHeading(
     [
       { kind: 'title', text: traceTitle(trace) },
       { kind: 'model', text: plan.isIllustration === true ? '' : chosenParametersText(model) },
-      { kind: 'model', text: changedFaultTexts(model).join(' ').replace(/\.$/, '') },
+      { kind: 'model', text: changedFaultTexts(described).join(' ').replace(/\.$/, '') },
       ...(property === undefined
         ? []
         : [
