@@ -216,6 +216,9 @@ function increment(keys: Keyspace, key: string, by: string): number {
 }
 
 function sumOf(stored: string, by: string): string {
+  // Zones can follow a counter through this sum, but not through one of BigInts.
+  const small = String(Number(stored) + Number(by));
+  if ([stored, by, small].every(isSmallInteger)) return small;
   if (!isInteger(stored))
     throw refusal(
       `The value "${stored}" is not an integer`,
@@ -298,6 +301,8 @@ function deleteField(keys: Keyspace, key: string, field: string): number {
 const isLeft = (side: string) => side.toUpperCase() === 'LEFT';
 const isInteger = (word: string) =>
   /^(?:0|-?[1-9]\d*)$/.test(word) && BigInt.asIntN(64, BigInt(word)) === BigInt(word);
+const isSmallInteger = (word: string) =>
+  Number.isSafeInteger(Number(word)) && String(Number(word)) === word;
 const isDuration = (word: string) => /^[1-9]\d*$/.test(word);
 
 /** The arguments that can't be just any string, by their names in the syntax. */

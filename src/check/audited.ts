@@ -43,16 +43,19 @@ export function auditKnownSteps(
   searched: WatchedSearch,
   variables?: VariableFindings,
 ): AuditedOutcome {
-  const { properties, knownSteps, ending, isRandom, assumed, doubts = [] } = searched;
+  const { properties, knownSteps, ending, assumed, doubts = [] } = searched;
   const isViolated = properties.some(
     ({ verdict, expected }) => verdict === 'violated' && expected === 'holds',
   );
-  const audits = knownSteps.map(({ tables, isExplored, properties: names }) =>
-    auditSteps(tables, {
-      properties: properties.filter(({ name }) => names.includes(name)),
-      isExplored,
-      ...(isRandom === true ? { isRandom } : ending && { ending: isViolated ? 'stopped' : ending }),
-    }),
+  const audits = knownSteps.map(
+    ({ tables, isExplored, isRandom = searched.isRandom, properties: names }) =>
+      auditSteps(tables, {
+        properties: properties.filter(({ name }) => names.includes(name)),
+        isExplored,
+        ...(isRandom === true
+          ? { isRandom }
+          : ending && { ending: isViolated ? 'stopped' : ending }),
+      }),
   );
   const audited = audits.flatMap((audit) => audit.properties);
   const { assumed: writes = [], unseen = [], unsteadyFiles = [] } = variables ?? {};

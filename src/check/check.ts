@@ -23,6 +23,7 @@ import { runCheck } from './plan.ts';
 import { ignoredModes, modesIn, searchModes } from './search-modes.ts';
 import type { SearchOutcome, Search } from './search.ts';
 import { SymbolicSearch } from './searches/symbolic.ts';
+import { zoneSearch } from './searches/zones.ts';
 import { perform, wait, type Waiting } from './waiting.ts';
 
 export { CheckRun };
@@ -84,7 +85,9 @@ const symbolicAlone: SchedulerSettings['named'] = {
 function* chosenSearch(model: Model, options: AsyncCheckOptions): Waiting<SearchOutcome> {
   const modes = modesIn(options);
   const named = options.symbolic === true ? symbolicAlone : undefined;
-  const found = yield* wait(runPortfolios(model, options, { kinds: () => searchKinds, named }));
+  const found = yield* wait(
+    runPortfolios(model, options, { kinds: () => searchKinds, named, zones: zoneSearch }),
+  );
   const unusedOptions = ignoredModes(modes).map(({ mode }) => searchModes[mode].option!);
   const outcome = unusedOptions.length === 0 ? found : { ...found, unusedOptions };
   if (options.profile !== true || outcome.run === undefined) return outcome;

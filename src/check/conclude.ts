@@ -32,7 +32,9 @@ export function conclude(
   const { assumed, machine } = audited;
   const judged = audited.properties.map((one) => unlessSkipping(outcome.model, one));
   const bounded = hasMoreFaults(outcome) ? judged.map(inBounds) : judged;
-  const properties = isTooShort === true ? bounded.map(withoutPass) : bounded;
+  const properties = bounded.map((one) =>
+    isTooShort === true && !outcome.zones?.proved.includes(one.name) ? withoutPass(one) : one,
+  );
   const verdict = verdictOf({ ...outcome, properties, machine }, options);
   // The rest of the check could still find an error in a chart, or states that must not be merged.
   const isUnfinished = isTooShort === true || (machine === undefined && isCutShort(outcome.ending));

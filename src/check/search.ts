@@ -44,6 +44,8 @@ export interface SearchOutcome
 export interface KnownSteps {
   readonly tables: StateSlots;
   readonly isExplored: boolean;
+  /** Whether they are those of random runs, although the verdicts are about all states. */
+  readonly isRandom?: boolean;
   readonly properties: readonly string[];
 }
 

@@ -57,6 +57,8 @@ export function progressText(progress: CheckProgress, seconds: number): string {
   const time = timing === 'declared' ? '' : `, ${timing}`;
   if (search === 'walks') return `random walks${time}: ${grouped(generated)} steps`;
   if (search === 'climb') return `climb${time}: ${grouped(generated)} steps`;
+  if (search === 'zones')
+    return `zones: ${grouped(progress.distinct)} found, ${grouped(progress.frontier)} to do`;
   const counts = countsText(progress, seconds);
   const name = progress.bound === undefined ? search : `bound ${grouped(progress.bound)}`;
   return name === undefined ? counts : `${name}${time}: ${counts}`;

@@ -88,7 +88,7 @@ export {
   type CheckOptions,
   type CheckResult,
 } from '../check/check.ts';
-export type { CoveringResult } from '../engine/verdict/verdict.ts';
+export type { CoveringResult, ZonesResult } from '../engine/verdict/verdict.ts';
 export type { RunBound } from '../engine/verdict/run-bound.ts';
 export type { Livelock } from '../engine/verdict/verdict.ts';
 export type { SearchName, SearchReport } from '../check/portfolio/evidence.ts';

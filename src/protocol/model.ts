@@ -137,6 +137,8 @@ export interface Ages {
   readonly unitMs: number;
   /** For each field, what steps add to its old times. These sums count as stored, so that their places are exact, too. */
   readonly addedMs: ReadonlyMap<string, readonly number[]>;
+  /** The durations with which the code is known to compare times. The tests of aging try each of them. */
+  readonly thresholdsMs?: readonly number[];
 }
 
 /** Whether the processes of a model can read the time. @internal */

@@ -1,3 +1,4 @@
+import { zoneTexts } from '../report/text/zones-text.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { worstViolation } from '../engine/verdict/verdict.ts';
 import { modelToCheck } from '../check/check-run.ts';
@@ -117,7 +118,10 @@ function tellBound(result: CheckResult): void {
   const where = bound
     ? `in every run ${runsText(bound)}`
     : `up to a horizon of ${model.time.horizon} ticks`;
-  console.info(`"${model.protocol.id}" holds ${where}.${climbedText(result)}`);
+  console.info(
+    `"${model.protocol.id}" holds ${where}.${climbedText(result)}`,
+    ...zoneTexts(result),
+  );
 }
 
 function warnOfDoubts(result: ExplainedCheck): void {

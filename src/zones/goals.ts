@@ -43,6 +43,8 @@ type Predicate = (...views: View[]) => boolean;
 export class ZoneGoals {
   /** The number of calls of properties so far. */
   count = 0;
+  /** The shapes in which the protocol may come to an end, as far as a property has asked. */
+  readonly stuckShapes = new Set<StateShape>();
   readonly #steps: SymbolicSteps;
   readonly #names: TimerNames;
   readonly #tick: number;
@@ -72,10 +74,13 @@ export class ZoneGoals {
         return this.partsWhere(property.holds, true, shape, zone);
       case 'stepInvariant':
         return this.#steps.isTimed ? this.#violatingWaits(property.holds, shape, zone) : [];
-      case 'deadlockFree':
-        return stuckParts(graph, shape, zone)
+      case 'deadlockFree': {
+        const stuck = stuckParts(graph, shape, zone);
+        if (stuck.length > 0) this.stuckShapes.add(shape);
+        return stuck
           .flatMap((part) => this.partsWhere(property.ends, false, shape, part))
           .filter((part) => lastsForever(shape, part.zone));
+      }
     }
   }
 

@@ -4,6 +4,7 @@ import type {
   ReferenceProcess,
   SymbolRules,
 } from '../engine/reference/reference-steps.ts';
+import { mayFail } from '../engine/reference/reference-failures.ts';
 import { greatestCommonDivisor } from '../engine/statechart/chart.ts';
 import { localState, type LocalState, type Timer } from '../engine/statechart/local-state.ts';
 import type { LocalStep } from '../engine/statechart/local-step.ts';
@@ -48,6 +49,8 @@ export class SymbolicSteps implements SymbolRules {
   commonTick: number;
   /** The number of steps that XState has computed. */
   count = 0;
+  /** All branches of all steps so far. */
+  readonly known: OwnedStep[] = [];
   /** The last step of a process that the reference has asked for. */
   last: OwnedStep | undefined;
   readonly #tableOf = memoize((_: Owner) => new Map<number, Map<string, Cases<OwnedStep>>>());
@@ -75,11 +78,10 @@ export class SymbolicSteps implements SymbolRules {
       table,
       this.#keyOf(trigger),
       () =>
-        new Cases(this.terms.branches, () => ({
-          owner,
-          from,
-          step: this.#compute(owner, from, trigger),
-        })),
+        new Cases(this.terms.branches, () => {
+          this.known.push({ owner, from, step: this.#compute(owner, from, trigger) });
+          return this.known.at(-1)!;
+        }),
     );
     const taken = cases.value();
     if ('role' in owner) this.last = taken;
@@ -117,6 +119,11 @@ export class SymbolicSteps implements SymbolRules {
       this.#requireValid(withSender(event, owner.id) as Envelope);
     terms.site = { text: `a step of ${owner.id}` };
     if (step.next.actors !== undefined) terms.giveUp('starts an actor');
+    if (
+      hasClock &&
+      step.next.timers.some((timer) => mayFail({ declaration: owner as ProcessDeclaration }, timer))
+    )
+      terms.giveUp('starts a timer that is one of its failures');
     const timers = step.next.timers.map((timer, at) =>
       step.timersBefore[at] === undefined ? this.#started(timer) : timer,
     );

@@ -4,6 +4,7 @@ import { greatestCommonDivisor } from '../engine/statechart/chart.ts';
 import type { Action } from '../engine/system/action.ts';
 import { initialStates, stepFor, stepsFrom } from '../engine/system/steps.ts';
 import { System } from '../engine/system/system.ts';
+import { isOddDelay } from '../engine/system/time/clock.ts';
 import { withTick } from '../engine/system/time/half-tick.ts';
 import { horizonAskedBy } from '../engine/system/time/horizon.ts';
 import { testPathEnd } from '../engine/verdict/property-kinds.ts';
@@ -214,9 +215,4 @@ export class RealRuns {
       return work(new System({ ...withTick(this.#model, 1), clocks: {} }));
     }
   }
-}
-
-/** Whether an error is about a delay that isn't a multiple of the tick. */
-export function isOddDelay(error: unknown): error is FaultlineError {
-  return error instanceof FaultlineError && error.code === 'FL213';
 }

@@ -4,6 +4,8 @@ import { actionType } from '../engine/system/action.ts';
 import type { Trace } from '../engine/verdict/trace.ts';
 import { getOrMake } from '../maps.ts';
 import type { Model } from '../protocol/model.ts';
+import { isLiveness, type LivenessProperty, type StatePredicate } from '../protocol/property.ts';
+import type { View } from '../protocol/view.ts';
 import { Random } from '../random.ts';
 import { Unsupported } from './cases.ts';
 import { Endless } from './fields.ts';
@@ -18,7 +20,7 @@ import { afterUpdate, startZone, type Zone } from './zone.ts';
 const scouting = { walks: 6, steps: 100 };
 
 /** The microseconds of each operation, roughly. */
-const workOf = { copy: 2500, step: 150, call: 1.5, decision: 0.5, edge: 12, property: 25 };
+const workOf = { copy: 2000, step: 200, call: 1.5, decision: 0.5, edge: 15, property: 25 };
 
 /** What a pass over all zones has met, but can't turn into a real run. */
 interface Hints {
@@ -47,13 +49,23 @@ export class ZoneRun {
   readonly walkEnds: ZoneNode[] = [];
   /** What rules out any proof. The search may still find counterexamples. */
   obstacle: Error | undefined;
+  readonly #onlyLearns: boolean;
+  /** Those of liveness properties. They only run for their thresholds. */
+  readonly #otherPredicates: readonly StatePredicate<View>[];
   readonly #rest: Pausable<void>;
   readonly #random = new Random(1);
   #fieldsVersion = 0;
   #earlierWork = 0;
 
-  /** @param tried - The precisions to use. */
-  constructor(model: Model, tried: readonly Precision[] = precisions) {
+  /**
+   * @param tried - The precisions to use.
+   * @param onlyLearns - Whether to decide nothing, and only collect the thresholds of the code.
+   */
+  constructor(model: Model, tried: readonly Precision[] = precisions, onlyLearns = false) {
+    this.#onlyLearns = onlyLearns;
+    this.#otherPredicates = Object.values(model.properties).flatMap((one) =>
+      isLiveness(one) ? predicatesIn(one) : [],
+    );
     this.steps = new SymbolicSteps(model);
     this.goals = new ZoneGoals(model, this.steps);
     this.runs = new RealRuns(model, this.steps);
@@ -106,6 +118,20 @@ export class ZoneRun {
         if (this.#rest.next().done === true) return false;
       return true;
     });
+  }
+
+  /** Whether a predicate is true in some zone of the proof. Undefined without a proof, or if zones can't follow it. */
+  mayBeTrue(predicate: StatePredicate<View>): boolean | undefined {
+    try {
+      return this.steps.reporter.guardingTexts(() =>
+        this.proof?.store.nodes.some(
+          ({ shape, zone }) => this.goals.partsWhere(predicate, true, shape, zone).length > 0,
+        ),
+      );
+    } catch (error) {
+      if (error instanceof Unsupported) return undefined;
+      throw error;
+    }
   }
 
   *#search(tried: readonly Precision[]): Pausable<void> {
@@ -216,7 +242,7 @@ export class ZoneRun {
       if (isInDoubt) return false;
       yield;
     }
-    if (this.obstacle === undefined)
+    if (this.obstacle === undefined && !this.#onlyLearns)
       this.#prove([...this.open.keys()].filter((name) => !isHinted(name)));
     return ![...this.open.keys()].some(isHinted);
   }
@@ -244,6 +270,9 @@ export class ZoneRun {
         else meet(goal);
       }
     }
+    if (this.steps.isTimed && node.origin !== undefined)
+      for (const one of this.#otherPredicates)
+        this.goals.partsWhere(one, true, node.shape, node.zone);
     this.#expand(node, meet, (part, origin) => {
       const { edge } = origin;
       for (const name of edge.violated) {
@@ -283,6 +312,7 @@ export class ZoneRun {
 
   /** Looks for a real run to a goal, less and less often. */
   #confirm(name: string, node: ZoneNode, goal: ZoneGoal, { counts }: Hints): void {
+    if (this.#onlyLearns) return;
     const count = (counts.get(name) ?? 0) + 1;
     counts.set(name, count);
     if (!this.open.has(name) || !Number.isInteger(Math.log2(count))) return;
@@ -297,7 +327,12 @@ export class ZoneRun {
   #meetInZone(node: ZoneNode, goal: ZoneGoal, hints: Hints): void {
     const error = goal.error!;
     if (error instanceof Unsupported) this.steps.fields.demote(error.variables);
-    if (this.#isStale || (hints.gap !== undefined && !(error instanceof Endless))) return;
+    if (
+      this.#isStale ||
+      this.#onlyLearns ||
+      (hints.gap !== undefined && !(error instanceof Endless))
+    )
+      return;
     hints.gap = error;
     const run =
       node.origin === undefined ? { initial: 0, actions: [] } : this.runs.find(node, goal);
@@ -310,6 +345,11 @@ export class ZoneRun {
       ),
     );
   }
+}
+
+function predicatesIn(property: LivenessProperty): readonly StatePredicate<View>[] {
+  if (property.kind === 'ltl') return Object.values(property.where);
+  return [property.holds, ...(property.kind === 'leadsTo' ? [property.whenever] : [])];
 }
 
 /** Whether time may stop. That needs a cycle of deliveries and timeouts which are all due as soon as they are started. */

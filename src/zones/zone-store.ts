@@ -57,6 +57,7 @@ export class ZoneStore {
   readonly #byShape = new Map<StateShape, readonly StoredNode[]>();
   readonly #queue: StoredNode[] = [];
   #head = 0;
+  #frontierMax = 0;
   #scales: { readonly key: number; readonly time: Scale; readonly counter: Scale } | undefined;
   /** The sum of both limits when something was first forgotten. */
   #forgottenAt = Infinity;
@@ -73,6 +74,11 @@ export class ZoneStore {
 
   get frontier(): number {
     return this.#queue.length - this.#head;
+  }
+
+  /** Whether the queue is well below its peak. */
+  get isConverging(): boolean {
+    return this.#precision !== 'exact' && this.frontier < 0.8 * this.#frontierMax;
   }
 
   /** Whether it has forgotten a difference that matters for a constant which was learned later. */
@@ -109,6 +115,7 @@ export class ZoneStore {
     const node = { shape, zone, origin, merged, group, raises, isReplaced: false };
     this.#byShape.set(shape, [node, ...known.filter(({ isReplaced }) => !isReplaced)]);
     this.#queue.push(node);
+    this.#frontierMax = Math.max(this.#frontierMax, this.frontier);
     this.count += 1 - merged.length;
     this.bytes += 300 + 8 * zone.length;
   }

@@ -131,7 +131,7 @@ function forAllTime(check: Scheduler, aging: Portfolio): SearchOutcome {
     withHalfTick(check, aging.decided!),
   );
   const verdict = isCutShort(outcome.ending) ? 'unknown' : verdictOnProperties(outcome);
-  return { ...outcome, aging: { ...reportOf(aging), verdict } };
+  return { ...outcome, aging: { ...agingReportOf(aging), verdict } };
 }
 
 /** The outcome if aging has failed. */
@@ -141,7 +141,7 @@ function upToHorizon(check: Scheduler, aging: Portfolio): SearchOutcome {
   const horizon = longest.model.time.horizon!;
   return {
     ...unlessTooShort(found, [aging, ...portfoliosOf(check, 'longer horizon')]),
-    aging: { ...reportOf(aging), verdict: 'unknown', why: whyUndecided(aging), horizon },
+    aging: { ...agingReportOf(aging), verdict: 'unknown', why: whyUndecided(aging), horizon },
   };
 }
 
@@ -157,7 +157,8 @@ export function whyEndless({ what, most }: ConfirmedGrowth): string {
   return `the search for all time has no end in sight (${what} reached ${most})`;
 }
 
-function reportOf({ outcome, model }: Portfolio): Omit<AgingResult, 'verdict'> {
+/** How far aging has come, and how exact its ages are. */
+export function agingReportOf({ outcome, model }: Portfolio): Omit<AgingResult, 'verdict'> {
   const { exactAgeMs, exactGapMs } = model.clocks!.ages!;
   return { states: outcome?.distinctStates ?? 0, exactAgeMs, exactGapMs };
 }

@@ -25,8 +25,8 @@ import type { Member, Portfolio } from './portfolio.ts';
  * The searches that can take turns. `reduced` is the explicit search without the messages that it infers to be obsolete.
  * `symmetric` also merges states that differ only by a permutation of symmetric processes. `covering` decides safety for any
  * number of equal messages, and `bounded` decides the other properties with a bound on these copies. If something keeps
- * growing, `cheapest` checks all runs up to a bound on timeouts and stimuli, and the `climb` samples longer runs. No result has a
- * `long run`: that name remains for programs that mention it.
+ * growing, `cheapest` checks all runs up to a bound on timeouts and stimuli, and the `climb` samples longer runs. `zones`
+ * decide safety for all times and counters. No result has a `long run`: that name remains for programs that mention it.
  */
 export type SearchName = (typeof searchNames)[number] | 'long run';
 
@@ -41,6 +41,7 @@ const searchNames = [
   'cheapest',
   'climb',
   'walks',
+  'zones',
 ] as const;
 
 /** What one of the searches that took turns has done. */

@@ -2,6 +2,8 @@ import { growthUntil } from '../../coverage/growth.ts';
 import { largestParts } from '../../coverage/value-counts.ts';
 import { SharedSteps } from '../../engine/system/shared-steps.ts';
 import type { StateSlots } from '../../engine/system/state-slots.ts';
+import { AgesTooCoarse } from '../../engine/system/time/ages.ts';
+import { isOddDelay } from '../../engine/system/time/clock.ts';
 import type { CheckProgress } from '../../engine/verdict/verdict.ts';
 import { FaultlineError } from '../../errors.ts';
 import { hasClocks, type Model } from '../../protocol/model.ts';
@@ -12,7 +14,7 @@ import { finishClimb, lookForGrowth } from '../climbing.ts';
 import { Reached } from '../searches/reached.ts';
 import { workOf } from '../searches/work.ts';
 import { perform, wait, type Waiting } from '../waiting.ts';
-import { outcomeForAllTime } from './all-time.ts';
+import { outcomeForAllTime, portfolioOf } from './all-time.ts';
 import type { SearchKind } from './search-kinds.ts';
 import {
   runBoundOf,
@@ -49,6 +51,14 @@ import {
   portfolioAfter,
 } from './timings.ts';
 import type { Member, Portfolio } from './portfolio.ts';
+import {
+  agesAfterZones,
+  allowsZones,
+  isDecidedByZones,
+  outcomeOfZones,
+  withZones,
+  zoneTiming,
+} from './zone-timing.ts';
 
 /** The abilities of a caller, and the limits that only Faultline itself sets. */
 export interface SchedulerSettings {
@@ -56,6 +66,8 @@ export interface SchedulerSettings {
   readonly kinds: () => readonly SearchKind[] | Promise<readonly SearchKind[]>;
   /** The search that an option names, such as `symbolic`. It takes the place of the plain search, and gets no help. */
   readonly named?: Pick<SearchKind, 'name' | 'start'> | undefined;
+  /** The search over zones. Without it, time only passes in ticks. */
+  readonly zones?: SearchKind | undefined;
   /** The default horizon to begin with, if the model is known to read the clock. */
   readonly horizon?: number | undefined;
   /** Ends the check as `statesMax` does, after this much work. A search that was asked for and can finish is exempt. */
@@ -103,6 +115,8 @@ export class Scheduler {
   #steps: SharedSteps | undefined;
   /** Once the caller has stopped the check, each portfolio ends like this, also one that only opens then. */
   stop: EarlyEnding | undefined;
+  /** The error about a delay that isn't a multiple of the tick. From then on, only zones run. */
+  oddDelay: FaultlineError | undefined;
   #growthAt = growthAfter;
 
   constructor(model: Model, options: AsyncCheckOptions, settings: SchedulerSettings) {
@@ -119,20 +133,26 @@ export class Scheduler {
     try {
       for (;;) {
         if (this.options.signal?.aborted === true) this.stop ??= 'interrupted';
-        for (const timing of timings) {
+        const ages = agesAfterZones(this);
+        if (ages !== undefined) this.#restart(portfolioOf(this, 'aging')!, new AgesTooCoarse(ages));
+        for (const timing of this.oddDelay ? [zoneTiming] : timings) {
           const model = timing.modelIfDue(this);
           if (model !== undefined) this.portfolios.push(newPortfolio(this, timing, model));
         }
+        const early = outcomeOfZones(this);
+        if (early !== undefined) return early;
         const open = this.portfolios.filter(({ isOpen }) => isOpen);
         if (open.length === 0) break;
-        for (const portfolio of open) yield* this.#guarded(portfolio, this.#review(portfolio));
+        for (const portfolio of open)
+          if (portfolio.isOpen) yield* this.#guarded(portfolio, this.#review(portfolio));
         // The end of one portfolio may open or end another.
         const member = open.every(({ isOpen }) => isOpen) ? this.#chooseNext() : undefined;
         if (member !== undefined) yield* this.#guarded(member.portfolio, this.#takeTurn(member));
       }
       for (const portfolio of this.portfolios)
         portfolio.outcome &&= unlessShortBound(portfolio, portfolio.outcome);
-      return yield* finishClimb(this, outcomeForAllTime(this));
+      const found = outcomeForAllTime(this);
+      return withZones(this, isDecidedByZones(this) ? found : yield* finishClimb(this, found));
     } finally {
       for (const member of this.#running) leave(member);
       if (this.#steps !== this.settings.steps) this.#steps?.release();
@@ -152,11 +172,16 @@ export class Scheduler {
     try {
       yield* work;
     } catch (error) {
-      if (!isAboutTime(portfolio, error)) throw error;
-      portfolio.running.forEach(leave);
-      portfolio.isOpen = false;
-      this.portfolios[this.portfolios.indexOf(portfolio)] = portfolioAfter(this, portfolio, error);
+      if (isAboutTime(portfolio, error)) return this.#restart(portfolio, error);
+      if (!isOddDelay(error) || !allowsZones(this) || portfolio.timing === zoneTiming) throw error;
+      this.oddDelay = error;
+      this.portfolios.filter(({ timing }) => timing !== zoneTiming).forEach(abandon);
     }
+  }
+
+  #restart(portfolio: Portfolio, error: Error): void {
+    abandon(portfolio);
+    this.portfolios[this.portfolios.indexOf(portfolio)] = portfolioAfter(this, portfolio, error);
   }
 
   /** Lets searches enter and leave a portfolio, and closes the portfolio if it is over. */
@@ -183,6 +208,7 @@ export class Scheduler {
 
   /** The plain search, unless the timing or the options name another search. */
   *#firstKind({ timing, options }: Portfolio): Waiting<SearchKind> {
+    if (timing === zoneTiming) return this.settings.zones!;
     const wanted = timing.only ?? (options.eventsMax === undefined ? undefined : 'cheapest');
     const kinds = wanted === undefined ? [] : yield* wait(this.settings.kinds());
     const named =
@@ -426,6 +452,7 @@ function finish(member: Member, ending?: SearchOutcome['ending']): void {
   }
   leave(member);
   if (outcome === undefined) return;
+  if (portfolio.timing === zoneTiming) return seal(portfolio, outcome);
   portfolio.evidence.addOutcome(outcome, kind);
   const hasFinished = portfolio.isOpen && member === portfolio.first && !isCutShort(outcome.ending);
   if (hasFinished && standsAlone(portfolio)) seal(portfolio, outcome);
@@ -449,9 +476,15 @@ function leave(member: Member): void {
   member.isPostponed = false;
 }
 
+function abandon(portfolio: Portfolio): void {
+  portfolio.running.forEach(leave);
+  portfolio.isOpen = false;
+}
+
 /** Frees the memory of a member. Its work is lost, and so doesn't count against the limit of its timing. */
 function postpone(member: Member): void {
   const { search, kind, portfolio } = member;
+  if (portfolio.timing === zoneTiming) return finish(member);
   // The portfolio needs some counts, even if it ends before this member starts again.
   if (member === portfolio.first) portfolio.evidence.addOutcome(search!.outcome('bytesMax')!, kind);
   if (portfolio.timing.isFurther) portfolio.work -= member.work;
@@ -474,9 +507,10 @@ function closeAtBound(portfolio: Portfolio): void {
 function closePortfolio(portfolio: Portfolio, ending: SearchOutcome['ending'] | undefined): void {
   const { evidence, running } = portfolio;
   if (portfolio.error !== undefined) throw portfolio.error;
+  if (portfolio.timing === zoneTiming) running.forEach((one) => finish(one));
   portfolio.isOpen = false;
   // Walks have no outcome. Their traces are in the evidence.
-  if (portfolio.timing.only === 'walks') return running.forEach(leave);
+  if (portfolio.timing.only) return running.forEach(leave);
   if (ending === 'complete' || evidence.final)
     return seal(portfolio, evidence.outcomeOf(portfolio, ending!));
   if (ending !== undefined && isCutShort(ending)) portfolio.limit = ending;

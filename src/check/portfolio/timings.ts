@@ -37,14 +37,16 @@ import { choosesBound, mayShare, outlastsHorizon } from './chosen-bound.ts';
 import { isEndInSight, shares } from './shares.ts';
 import type { Scheduler } from './scheduler.ts';
 import { Portfolio } from './portfolio.ts';
+import { zoneTiming } from './zone-timing.ts';
 
 /** When searches treat time in one way, and for how long. Work is about microseconds: see `workOf`. */
 export interface Timing {
-  readonly name: 'declared' | 'aging' | 'horizon' | 'longer horizon' | 'long walks' | 'half tick';
+  readonly name:
+    'declared' | 'aging' | 'horizon' | 'longer horizon' | 'long walks' | 'half tick' | 'zones';
   /** Whether it goes beyond the search that the options describe, so that only their limits apply. */
   readonly isFurther: boolean;
   /** The only search of its portfolios. By default, they begin with the plain search. */
-  readonly only?: 'walks';
+  readonly only?: 'walks' | 'zones';
   /** The model of a portfolio to open now, if one is due. Asked before each turn. */
   readonly modelIfDue: (check: Scheduler) => Model | undefined;
   /** Whether an open portfolio ends without a decision. */
@@ -62,6 +64,8 @@ export interface TimeNotes {
   /** The first step or property that gives another result half a tick later. */
   betweenTicks?: string;
   longestWait?: Wait;
+  /** The durations with which the code has compared times, as zones report them. */
+  thresholdsMs?: ReadonlySet<number>;
 }
 
 const workFor = {
@@ -210,6 +214,7 @@ export const timings: readonly Timing[] = [
       );
     },
   },
+  zoneTiming,
 ];
 
 /** The default horizon to begin with. Undefined unless the model is known to need one. A saved search continues with its own. */

@@ -50,6 +50,8 @@ export interface Standing {
   readonly hasRepeats?: boolean;
   /** Whether its reduction has turned out not to apply, so that it repeats the plain search. */
   readonly isRedundant?: boolean;
+  /** Of zones: whether the queue has begun to shrink. */
+  readonly isConverging?: boolean;
   /** The limit that has ended it without an outcome. */
   readonly limit?: EarlyEnding | undefined;
   /** Why it can't prove some properties, as a clause. */

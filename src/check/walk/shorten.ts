@@ -4,7 +4,7 @@ import { rolledUp } from '../../engine/explore/liveness/find-lasso.ts';
 import { Successors, sameSlots } from '../../engine/explore/transition-system.ts';
 import { isLiveness, type LivenessProperty, type Property } from '../../protocol/property.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
-import { actionShape, actionType, type Action } from '../../engine/system/action.ts';
+import { actionShape, actionType, stretchMs, type Action } from '../../engine/system/action.ts';
 import { System } from '../../engine/system/system.ts';
 import { judges } from '../../engine/refinement.ts';
 import { fairnessReasons } from '../../engine/verdict/liveness.ts';
@@ -19,6 +19,7 @@ import {
   initialStates,
   slotKey,
   slotsNow,
+  stepFor,
   stepsFrom,
   jsonKey,
   type SystemStep,
@@ -370,7 +371,9 @@ function goingFrom(system: System, start: Int32Array, work: Work): Go {
       if (steps === undefined) return undefined;
       work.stepsLeft -= 1 + newWork() - before;
       const next =
-        steps.find((other) => textOf(other.action) === textOf(one.action)) ??
+        (stretchMs(one.action) === undefined
+          ? steps.find((other) => textOf(other.action) === textOf(one.action))
+          : stepFor(system, path.at(-1)!, one.action)) ??
         (work.ignoresIds &&
           steps.findLast((other) => shapeOf(other.action) === shapeOf(one.action)));
       if (next === undefined) continue;

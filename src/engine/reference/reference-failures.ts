@@ -19,7 +19,10 @@ export function failingTimers(state: ReferenceState, process: ReferenceProcess):
 }
 
 /** Whether the role of a process lists a timer among its `failures`. */
-export function mayFail({ declaration }: ReferenceProcess, timer: Timer): boolean {
+export function mayFail(
+  { declaration }: Pick<ReferenceProcess, 'declaration'>,
+  timer: Timer,
+): boolean {
   if (declaration.failures === undefined) return false;
   return isFailureTimer(declaration, vocabularyOf(declaration.chart).timerName(timer));
 }

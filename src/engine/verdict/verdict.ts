@@ -250,6 +250,20 @@ export interface SearchResult {
   readonly symbolic?: SymbolicResult;
   /** Present if the states were covered. Then each of `distinctStates` also stands for the states with fewer messages in flight. */
   readonly covering?: CoveringResult | undefined;
+  /** Present if zones have run. If no other search has come to its end, `distinctStates` counts zones, and `depth` is 0. */
+  readonly zones?: ZonesResult | undefined;
+}
+
+/** What the search over zones has found. A zone stands for many states that differ only in their times and counters. */
+export interface ZonesResult {
+  /** The number of zones. */
+  readonly count: number;
+  /** The properties that have no counterexample or witness, at any millisecond and for any values of the counters. */
+  readonly proved: readonly string[];
+  /** The names of the fields that count. */
+  readonly counters: readonly string[];
+  /** Why zones have left a safety property undecided, as a clause. It names the line if the code is the reason. */
+  readonly why?: string;
 }
 
 /** What only a covering search reports. */

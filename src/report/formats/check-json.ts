@@ -105,6 +105,7 @@ export interface CheckJson
       | 'obsolete'
       | 'symbolic'
       | 'covering'
+      | 'zones'
       | 'aging'
       | 'bound'
       | 'climbed'
@@ -140,6 +141,7 @@ export function formatCheck(result: ExplainedCheck, about: AboutCheck): CheckJso
     ...(result.obsolete !== undefined && { obsolete: result.obsolete }),
     ...(result.symbolic !== undefined && { symbolic: result.symbolic }),
     ...(result.covering !== undefined && { covering: result.covering }),
+    ...(result.zones !== undefined && { zones: result.zones }),
     ...(result.aging !== undefined && { aging: result.aging }),
     ...(result.bound !== undefined && { bound: result.bound }),
     ...(result.climbed !== undefined && { climbed: result.climbed }),

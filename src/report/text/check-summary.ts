@@ -27,6 +27,7 @@ import { modelNotes } from './model-text.ts';
 import { largestLines } from './profile-text.ts';
 import { costlyText, exactStates } from './symbolic-text.ts';
 import { turnLines } from './turns-text.ts';
+import { provedText, zoneTexts } from './zones-text.ts';
 import { counted, durationText, glyphsFor, hang, onOneLine, wrap } from '../text-layout.ts';
 
 /** What a summary needs besides the result. */
@@ -238,7 +239,10 @@ function endLines(
 ): readonly string[] {
   const { text, tint, isPlain } = completenessText(result);
   const time = durationText(seconds);
-  const verdict = isPlain ? `${plainText(result)} (${time}).` : `${text} It took ${time}.`;
+  const verdict =
+    isPlain && provedText(result) === undefined
+      ? `${plainText(result)} (${time}).`
+      : `${text} It took ${time}.`;
   const warnings = [unusedText(result), costlyText(result.symbolic)].filter(
     (one) => one !== undefined,
   );
@@ -250,6 +254,7 @@ function endLines(
     ...doubtLines(result, { columns, palette }, ['unexplored']),
     ...(obsolete === undefined ? [] : wrap(obsolete, columns).map(palette.dim)),
     ...turnLines(result, { columns, palette }),
+    ...zoneTexts(result).flatMap((sentence) => wrap(sentence, columns)),
     ...wrap(verdict, columns).map((line) => palette[tint](line)),
   ];
 }

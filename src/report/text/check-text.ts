@@ -6,6 +6,7 @@ import type { ExplainedLevels, FaultLevel } from '../../check/fault-levels.ts';
 import type { Explained, ExplainedCheck } from '../../check/explain.ts';
 import type { Livelock, PropertyResult } from '../../engine/verdict/verdict.ts';
 import { conditionText, doubtLines, withVacuityText, wordDoubts } from './doubts.ts';
+import { provedText, zoneTexts } from './zones-text.ts';
 import { copiesText, coveredText, coveringEndingText } from './covering-text.ts';
 import {
   boundText,
@@ -202,6 +203,8 @@ function figuresOf(result: ExplainedCheck, seconds: number): readonly string[] {
     const nodes = `${states} in decision diagrams with ${counted(symbolic.nodes, 'node')}`;
     return [nodes, `${durationText(seconds)}, ${memoryText(bytes)}`];
   }
+  if (result.zones !== undefined && result.depth === 0)
+    return [counted(distinctStates, 'zone'), `${durationText(seconds)}, ${memoryText(bytes)}`];
   const rate = seconds > 0 ? `, ${grouped(distinctStates / seconds)} states/s` : '';
   const counts = `${counted(distinctStates, 'distinct state')}, ${grouped(generatedStates)} generated, depth ${result.depth}`;
   const share =
@@ -216,7 +219,7 @@ function countLines(result: ExplainedCheck, { columns, palette, seconds }: Check
   const order = searchText(result);
   const obsolete = obsoleteText(result);
   const unsuited = unsuitedText(result);
-  const aging = agingText(result);
+  const aging = provedText(result) === undefined ? agingText(result) : undefined;
   return [
     ...hangItems('', figuresOf(result, seconds), columns),
     ...wrap(text, columns).map((line) => palette[tint](line)),
@@ -228,6 +231,7 @@ function countLines(result: ExplainedCheck, { columns, palette, seconds }: Check
     ...(order === undefined ? [] : wrap(order, columns).map(palette.dim)),
     ...(obsolete === undefined ? [] : wrap(obsolete, columns).map(palette.dim)),
     ...(aging === undefined ? [] : wrap(aging, columns).map(palette.dim)),
+    ...zoneTexts(result).flatMap((sentence) => wrap(sentence, columns)),
     ...turnLines(result, { columns, palette }),
     ...(unsuited === undefined ? [] : wrap(unsuited, columns).map(palette.dim)),
   ];
@@ -299,7 +303,11 @@ export function completenessText(result: ExplainedCheck): CoverageText {
   const hasDoubts = condition !== '' || empty.length > 0 || isVacuous;
   const sentence = withVacuityText(verdictText(result, condition), result);
   return {
-    text: [sentence, endingText(result), ...empty].join(' '),
+    text: [
+      sentence,
+      ...(provedText(result) === undefined ? [endingText(result)] : []),
+      ...empty,
+    ].join(' '),
     tint: isVacuous && verdict !== 'violated' ? 'warn' : tints[verdict],
     isPlain: verdict === 'holds' && ending === 'complete' && !hasDoubts,
   };
@@ -400,7 +408,7 @@ function verdictText(result: ExplainedCheck, condition: string): string {
   const { verdict, properties } = result;
   switch (verdict) {
     case 'holds':
-      return `${holdsText('Holds', properties, coveredText(result))}${condition}`;
+      return `${holdsText('Holds', properties, provedText(result) ?? coveredText(result))}${condition}`;
     case 'holds in bounds':
       return `${holdsText(inBoundsText(result), properties)}${condition}`;
     case 'no violation found':

@@ -17,6 +17,7 @@ const searchWords: Readonly<Record<SearchName, string>> = {
   climb: 'the climb',
   'long run': 'a long run',
   walks: 'random walks',
+  zones: 'zones',
 };
 
 /** What a result and its JSON form have in common. */

@@ -95,7 +95,7 @@ const sumsMax = 12;
  * 2. With open gaps made longer, the result is the same, with its times moved alike.
  * 3. Each time that the call makes is recent, so that its place among the other times is exact.
  *
- * Test 2 finds thresholds, also on several gaps at once. It misses a result that differs only in a short and distant window of one time's ages.
+ * Test 2 finds thresholds, also on several gaps at once. It finds a short and distant window of one time's ages only if zones have reported its ends.
  */
 export class AgeTests {
   /** The number of calls that were repeated. One with many times counts as several. */
@@ -167,12 +167,10 @@ export class AgeTests {
         pairsAcross(times, gap).filter((pair) => this.#isFirst(`${start} ${pair}`)).length > 0;
       const isDataNew = isNewFor(context);
       const isNew = isNewFor(kind) || (isDataNew && predicate?.readsFurther === true);
-      this.#testGap(
-        ages,
-        tested,
-        gap,
-        isNew ? ticksForNewFields : isDataNew ? ticksForNewData : [1],
-      );
+      this.#testGap(ages, tested, gap, [
+        ...(isNew ? ticksForNewFields : isDataNew ? ticksForNewData : [1]),
+        ...(isNew || isDataNew ? unitsToThresholds(ages, tested, gap) : []),
+      ]);
       if (isNew) this.#testHalfTicksOf(tested, gap);
     }
     if (gaps.length > 1) this.#testGapsTogether(ages, tested, gaps, kind);
@@ -459,6 +457,22 @@ function isMoved(before: SplitData, after: SplitData, retime: Retime): boolean {
 function sortedTimes({ times, now }: Tested): readonly number[] {
   const all = [...times.map(({ time }) => time), ...(now === undefined ? [] : [now])];
   return [...new Set(all)].sort((one, other) => one - other);
+}
+
+/** The numbers of units by which a gap must grow until two times on its sides are at or just beyond a known threshold. */
+function unitsToThresholds(
+  { thresholdsMs = [], unitMs }: Ages,
+  call: Tested,
+  { older }: OpenGap,
+): readonly number[] {
+  const times = sortedTimes(call);
+  const distances = times.flatMap((one) =>
+    times.flatMap((other) => (one > older && other <= older ? one - other : [])),
+  );
+  return thresholdsMs
+    .flatMap((ms) => distances.map((distance) => Math.floor((ms - distance) / unitMs)))
+    .flatMap((count) => [count, count + 1])
+    .filter((count) => count > 0);
 }
 
 /** A way to move some times into the past (-1) or the future (1). */

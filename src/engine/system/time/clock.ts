@@ -179,6 +179,11 @@ export function ticksOf({ id, delay }: Timer, { tick = 1 }: Time): number {
   );
 }
 
+/** Whether an error is about a delay that isn't a multiple of the tick. */
+export function isOddDelay(error: unknown): error is FaultlineError & { readonly code: 'FL213' } {
+  return error instanceof FaultlineError && error.code === 'FL213';
+}
+
 /**
  * Whether a running timer is the next to fire, given its index. Timers fire in the order in which they are due, and
  * those of the same delay in the order in which they were started. Always true when untimed.

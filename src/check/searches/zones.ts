@@ -1,0 +1,161 @@
+import { zoneCoverage } from '../../coverage/zone-coverage.ts';
+import { scriptsOfFunctions } from '../../engine/functions/function-internals.ts';
+import { assumedIn } from '../../engine/statechart/plain-actions.ts';
+import { verdictOn, type CheckProgress, type ZonesResult } from '../../engine/verdict/verdict.ts';
+import { Unsupported } from '../../zones/cases.ts';
+import { isZoneProperty } from '../../zones/goals.ts';
+import { whyNoZones, withoutDrift } from '../../zones/scope.ts';
+import { ZoneRun } from '../../zones/zone-run.ts';
+import type { Portfolio } from '../portfolio/portfolio.ts';
+import type { SearchKind } from '../portfolio/search-kinds.ts';
+import { hasOwnBound } from '../portfolio/zone-timing.ts';
+import { once, unknownCoverage, type SearchOutcome } from '../search.ts';
+import { noProgress, type EarlyTrace, type SlicedSearch, type Standing } from './sliced-search.ts';
+import { workOf } from './work.ts';
+
+/** The search of the timing `zones`. It is apart from the `searchKinds`, because it needs Node. */
+export const zoneSearch: SearchKind = {
+  name: 'zones',
+  proves: 'all states',
+  decides: isZoneProperty,
+  ages: false,
+  isDue: () => true,
+  start: (portfolio) =>
+    scriptsOfFunctions() === undefined
+      ? 'they need the inspector of Node'
+      : new ZoneSearch(portfolio),
+};
+
+/** Zones are objects, and the heap of Node is smaller than the memory. */
+const heapBytesMax = 2 ** 28;
+/** Where zones can't decide, they get this much work to collect thresholds for aging. */
+const thresholdWork = 200_000;
+
+/** The search over zones. No limit of the caller makes it fail the check: it withdraws, and the other searches decide. */
+class ZoneSearch implements SlicedSearch {
+  readonly localSteps = 0;
+  readonly #portfolio: Portfolio;
+  readonly #run: ZoneRun;
+  readonly #unsuited: string | undefined;
+  readonly #told = new Set<string>();
+  #hasEnded = false;
+
+  constructor(portfolio: Portfolio) {
+    const { model, check, notes } = portfolio;
+    this.#portfolio = portfolio;
+    this.#unsuited = hasOwnBound(check) ? 'the check has a bound' : whyNoZones(model);
+    this.#run = new ZoneRun(withoutDrift(model), undefined, this.#unsuited !== undefined);
+    notes.thresholdsMs = this.#run.steps.terms.branches.thresholds.time;
+  }
+
+  get work(): number {
+    return this.#run.work;
+  }
+
+  advance(): boolean {
+    const [run, { statesMax = Infinity, bytesMax = Infinity }] = [
+      this.#run,
+      this.#portfolio.check.options,
+    ];
+    this.#hasEnded = !run.advance(workOf.slice);
+    const fits = run.store.count <= statesMax && run.bytes <= Math.min(bytesMax / 2, heapBytesMax);
+    return !this.#hasEnded && fits && (this.#unsuited === undefined || run.work < thresholdWork);
+  }
+
+  progress(): CheckProgress {
+    const { store, bytes } = this.#run;
+    return {
+      ...noProgress,
+      distinct: store.count,
+      generated: store.offered,
+      frontier: store.frontier,
+      bytes,
+    };
+  }
+
+  standing(): Standing {
+    const { store } = this.#run;
+    return { states: store.count, isConverging: store.isConverging };
+  }
+
+  newTraces(): readonly EarlyTrace[] {
+    const fresh = [...this.#run.traces].filter(([name]) => !this.#told.has(name));
+    for (const [name] of fresh) this.#told.add(name);
+    return fresh.map(([name, trace]) => ({ name, trace, isShortest: trace.steps.length === 0 }));
+  }
+
+  outcome(): SearchOutcome {
+    const [run, { model, evidence }] = [this.#run, this.#portfolio];
+    const { proof, proved } = run;
+    const properties = evidence.results.map((one) =>
+      proved.has(one.name)
+        ? {
+            ...one,
+            verdict: verdictOn(model.properties[one.name]!, false, {
+              complete: true,
+              bounded: false,
+            }),
+          }
+        : one,
+    );
+    const { store } = proof ?? run;
+    return {
+      model,
+      properties,
+      zones: this.#report(),
+      distinctStates: store.count,
+      generatedStates: store.offered,
+      frontier: store.frontier,
+      bytes: run.bytes,
+      localSteps: run.steps.count,
+      ending: proof === undefined ? 'stopped' : 'complete',
+      isExplored: proof !== undefined,
+      endStates: run.goals.stuckShapes.size,
+      traces: run.traces.size === 0 ? 'shortest' : 'as found',
+      ...{ depth: 0, constrainedStates: 0, symmetry: 1, merging: { made: 0, needed: 0 } },
+      ...{ search: 'breadth-first', isBounded: false, growth: [], unfailing: [] },
+      ...(proof === undefined && run.traces.size === 0
+        ? { assumed: [], knownSteps: [], measureCoverage: unknownCoverage }
+        : this.#audit(properties)),
+    };
+  }
+
+  #report(): ZonesResult {
+    const { proof, store, proved, open, obstacle, steps } = this.#run;
+    const reason = obstacle instanceof Unsupported ? obstacle.why : obstacle?.message;
+    const otherwise = this.#hasEnded
+      ? 'a violation in a zone has no run that replays'
+      : 'there are too many of them';
+    return {
+      count: (proof?.store ?? store).count,
+      proved: [...proved],
+      counters: steps.fields.counterNames,
+      ...(open.size > 0 && { why: this.#unsuited ?? reason ?? otherwise }),
+    };
+  }
+
+  /** The audits need real data, so they get the steps of the random walks. */
+  #audit(
+    properties: SearchOutcome['properties'],
+  ): Pick<SearchOutcome, 'assumed' | 'knownSteps' | 'measureCoverage'> {
+    const run = this.#run;
+    const walks =
+      run.proof === undefined ? [] : run.walkEnds.flatMap((end) => run.runs.find(end, end) ?? []);
+    const system = run.runs.systemAfter(walks);
+    const charts = new Set(run.steps.known.map(({ step }) => step.next.snapshot.machine));
+    return {
+      assumed: [
+        ...new Set([...system.assumed, ...[...charts].flatMap((one) => [...assumedIn(one)])]),
+      ].sort(),
+      knownSteps: [
+        {
+          tables: system.stateSlots,
+          isExplored: false,
+          isRandom: walks.length > 0,
+          properties: [...run.proved],
+        },
+      ],
+      measureCoverage: once(() => zoneCoverage(run, system, properties)),
+    };
+  }
+}

@@ -1,0 +1,50 @@
+import type { PropertyResult, SearchResult } from '../../engine/verdict/verdict.ts';
+import { counted, onOneLine } from '../text-layout.ts';
+
+interface Zoned extends Pick<SearchResult, 'model' | 'zones'> {
+  readonly verdict: string;
+  readonly properties: readonly PropertyResult[];
+}
+
+/** Up to this many counters are named. */
+const countersMax = 3;
+
+/** What follows "holds" if zones have decided all properties that have no trace. Otherwise undefined. */
+export function provedText({ model, zones, properties, verdict }: Zoned): string | undefined {
+  if (zones === undefined || verdict !== 'holds' || zones.proved.length === 0) return undefined;
+  return properties.every(({ name, trace }) => trace ?? zones.proved.includes(name))
+    ? extentText(model, zones)
+    : undefined;
+}
+
+function extentText(
+  { time }: Zoned['model'],
+  { counters, count }: NonNullable<Zoned['zones']>,
+): string {
+  const names =
+    counters.length > countersMax
+      ? [...counters.slice(0, countersMax - 1), 'any other counter']
+      : counters;
+  const parts = [
+    ...(time.timeouts === 'timed' ? ['at every millisecond'] : []),
+    ...(names.length === 0
+      ? []
+      : [`for every ${names.join(', ').replace(/, (?=[^,]*$)/, ' and ')}`]),
+  ];
+  return ` ${onOneLine(parts.join(' and ') || 'in all states')} (${counted(count, 'zone')})`;
+}
+
+/** What zones have proved if the verdict doesn't say so, and why they have proved no more. No sentences beside a violation. */
+export function zoneTexts(result: Zoned): readonly string[] {
+  const { zones, model, verdict } = result;
+  if (zones === undefined || verdict === 'violated' || provedText(result) !== undefined) return [];
+  const { proved, why } = zones;
+  return [
+    ...(proved.length === 0
+      ? []
+      : [`Zones decide ${proved.join(', ')}${extentText(model, zones)}.`]),
+    ...(why === undefined
+      ? []
+      : [`Zones prove nothing${proved.length === 0 ? '' : ' else'}, because ${why}.`]),
+  ].map(onOneLine);
+}
