@@ -2,6 +2,7 @@ import { types } from 'node:util';
 import { getOrMake } from '../maps.ts';
 import { isNative, keyOf, parseFunction } from '../engine/functions/function-source.ts';
 import {
+  coverageTables,
   declaredCode,
   onlyCountsIn,
   outerUses,
@@ -225,7 +226,7 @@ function isCoverageCounter(code: object, name: string, value: unknown): boolean 
   // The nodes of `function () { return actualCoverage; }`, which can't do anything else.
   if (getter?.nodes.length !== 4 || result?.type !== 'Identifier') return false;
   const counters = closureVariable(value, result.name);
-  return ['__coverage__', '__VITEST_COVERAGE__'].some((table) =>
+  return coverageTables.some((table) =>
     Object.values(fieldOf(globalThis, table) ?? {}).includes(counters),
   );
 }

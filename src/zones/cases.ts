@@ -52,7 +52,7 @@ interface Test {
   readonly most: number;
 }
 
-/** A call with more comparisons probably loops up to a time or a counter. */
+/** A call may have this many comparisons and cases. More would keep the search from pausing. */
 const decisionsMax = 1000;
 
 /** Answers the comparisons of the running call, and records them. */

@@ -4,10 +4,11 @@ import { stateWhileDown } from '../engine/reference/reference.ts';
 import { vocabularyOf } from '../engine/statechart/chart.ts';
 import type { LocalState } from '../engine/statechart/local-state.ts';
 import { withContext } from '../engine/xstate.ts';
-import { getOrMake, memoize } from '../maps.ts';
+import { getOrMake, groupedBy, memoize } from '../maps.ts';
 import { countedFaults } from '../protocol/faults.ts';
 import type { Model, MonitorDeclaration } from '../protocol/model.ts';
 import type { Property, PropertyKind } from '../protocol/property.ts';
+import { queueIndex } from '../protocol/server.ts';
 import type { MonitorView, View } from '../protocol/view.ts';
 import { withoutClock } from '../protocol/without-clock.ts';
 import { Cases, type Case } from './cases.ts';
@@ -49,6 +50,8 @@ export class ZoneGoals {
   readonly #names: TimerNames;
   readonly #tick: number;
   readonly #stepInvariants: readonly (readonly [string, Predicate])[];
+  readonly #counts = new Map<Predicate, number>();
+  #messageReads = 0;
   readonly #casesOf = memoize((_: Predicate) => new WeakMap<StateShape, Cases<boolean | number>>());
 
   constructor({ time, properties }: Model, steps: SymbolicSteps) {
@@ -141,7 +144,7 @@ export class ZoneGoals {
   }
 
   #ask(predicate: Predicate, states: readonly ReferenceState[]): boolean {
-    const { reporter, terms } = this.#steps;
+    const { model, reporter, terms } = this.#steps;
     const ask = (shown: readonly ReferenceState[]) => {
       const views = shown.map((state) => this.#viewOf(state));
       const { value, failure, used } = withoutClock(() =>
@@ -152,10 +155,17 @@ export class ZoneGoals {
         throw new Error('A property has no valid result.');
       return value;
     };
+    const messageReads = this.#messageReads;
     const result = ask(states);
+    if (
+      this.#messageReads > messageReads &&
+      ask(states.map((state) => withQueuesReversed(model, state))) !== result
+    )
+      terms.giveUp('depends on the order of unordered messages');
     this.count += 1;
     // Properties run for each shape, so the second guard only follows some of their calls.
-    if (Number.isInteger(Math.sqrt(this.count))) {
+    this.#counts.set(predicate, (this.#counts.get(predicate) ?? 0) + 1);
+    if (Number.isInteger(Math.sqrt(this.#counts.get(predicate)!))) {
       const contexts = states.flatMap(({ processes, monitors }) => [
         ...processes.map(({ state }) => state),
         ...monitors,
@@ -173,17 +183,16 @@ export class ZoneGoals {
   /** A view whose functions a property may call, and which refuses what a check refuses. */
   #viewOf(state: ReferenceState): View {
     const { model, reporter, terms } = this.#steps;
-    const view = viewOfReference(
-      model,
-      this.#names,
-      state,
-      () => void (reporter.clock.isRead = true),
-    );
+    const onTime = () => void (reporter.clock.isRead = true);
+    const view = viewOfReference(model, this.#names, state, {
+      onTime,
+      onMessages: () => void (this.#messageReads += 1),
+    });
     const byName = <Given>(read: (name: Given) => unknown, require?: (name: Given) => void) =>
       reporter.replace(read, (...names: [Given]) => {
         if (names.some((name) => symbolsIn(name).length > 0))
           terms.refuse('makes a name from', names);
-        require?.(names[0]);
+        for (const name of names.slice(0, read.length)) require?.(name);
         return read(...names);
       });
     const adopt = (
@@ -202,25 +211,18 @@ export class ZoneGoals {
       reporter.replace(process.ticksUntil, () => terms.giveUp('counts ticks'));
     }
     for (const monitor of model.monitors) adopt(view.monitor(monitor.id), monitor);
-    for (const read of [view.process, view.inFlight, view.monitor, view.reaches])
-      byName(read as () => unknown);
-    byName(view.all, (role) => requireKnown(this.#roles.includes(role)));
+    for (const read of [view.process, view.inFlight, view.monitor]) byName(read as () => unknown);
+    byName(view.reaches as (id: string) => boolean, view.process);
+    Object.freeze(view.processes);
+    byName(view.all, (role) => requireKnown(rolesOf(model).includes(role)));
     reporter.replace(view.count, (role: string, test: unknown) => {
       const all = reporter.call(view.all, view, [role]) as readonly unknown[];
       return all.filter((one) => reporter.operators.isTruthy(reporter.call(test, undefined, [one])))
         .length;
     });
-    for (const name of this.#uncounted)
+    for (const name of uncountedIn(model))
       Object.defineProperty(view.faults, name, { get: () => requireKnown(false) });
     return view;
-  }
-
-  get #roles(): readonly string[] {
-    return rolesOf(this.#steps.model);
-  }
-
-  get #uncounted(): readonly string[] {
-    return uncountedIn(this.#steps.model);
   }
 }
 
@@ -235,6 +237,15 @@ const uncountedIn = memoize((model: Model) =>
 /** The error with its fix comes from the replay of a real run. */
 function requireKnown(isKnown: boolean): void {
   if (!isKnown) throw new Error('A property asks for something that the model lacks.');
+}
+
+/** Only the messages of one queue have a definite order. Other searches list the rest in another order than a shape does. */
+function withQueuesReversed(model: Model, state: ReferenceState): ReferenceState {
+  const queues = groupedBy(state.letters, (one) => {
+    const index = queueIndex(model, { ...one, type: one.message.type });
+    return index === undefined ? one : `${one.from} ${one.to} ${index}`;
+  });
+  return { ...state, letters: [...queues.values()].reverse().flat() };
 }
 
 /** The data of a state that properties see, at one point. */

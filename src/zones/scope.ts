@@ -4,16 +4,14 @@ import type { Model } from '../protocol/model.ts';
 
 /** The feature of a model that zones can't represent, as a clause. Undefined if its declaration has none. */
 export function whyNoZones(model: Model): string | undefined {
-  const { processes, monitors, network, time } = model;
+  const { processes, monitors, time } = model;
   const invoking = [...processes, ...monitors].find(({ chart }) => hasActors(chart));
   if (invoking !== undefined) return `${invoking.id} has actors`;
   if (time.timeouts !== 'timed') return undefined;
   if (processes.some((one) => canFail(model, 'drift', one))) return 'clocks drift';
-  if (!Number.isInteger(time.tick ?? 1)) return 'the tick is no whole number of milliseconds';
-  const mayWait = network.delivery === 'keeps' || network.ignored === 'deferred';
-  return mayWait && time.delayMax !== undefined
-    ? 'a message that is due may have to wait'
-    : undefined;
+  return Number.isInteger(time.tick ?? 1)
+    ? undefined
+    : 'the tick is no whole number of milliseconds';
 }
 
 /** The same model with exact clocks. */

@@ -54,6 +54,9 @@ export const valueMax = 1e14;
 /** Times are taken to be later than this. `Fields.requireRecentTimes` verifies it. */
 export const timeMin = startTime / 2;
 
+/** A call that compares one difference with more constants is probably a loop. */
+const constantsMax = 24;
+
 /** The symbols of one search, and their arithmetic. */
 export class Terms {
   readonly #terms = new Map<number, Term>();
@@ -139,6 +142,11 @@ export class Terms {
         this.refuse('compares a fixed date with', one, other);
       this.needsRecentTimes = true;
       return plus === this.zero;
+    }
+    if (this.branches.path.length > constantsMax) {
+      const alike = this.branches.path.filter((old) => old.plus === plus && old.minus === minus);
+      if (new Set(alike.map(({ most }) => most)).size > constantsMax)
+        this.refuse('loops up to', one, other);
     }
     if (plus.kind === 'counter') this.onCounterTest?.(test);
     return this.branches.decide(plus, minus, 0 - offset);

@@ -126,7 +126,7 @@ describe('the reference of the JSON output', () => {
         check,
         ofMutation,
         machine,
-        { symbolic: {}, covering: {}, aging: {}, bound: {}, obsolete: {}, searches: [] },
+        { symbolic: {}, covering: {}, zones: {}, aging: {}, bound: {}, obsolete: {}, searches: [] },
         { climbed: [], notes: [] },
       ],
     ],

@@ -6,6 +6,7 @@ import { sourceText } from './function-source.ts';
 declare const process: {
   getBuiltinModule(name: 'node:inspector'): { Session: new () => Session };
   getBuiltinModule(name: 'node:url'): { fileURLToPath(url: string): string };
+  getBuiltinModule(name: 'node:util'): { types: { isProxy(value: unknown): boolean } };
   getBuiltinModule(name: 'node:vm'): { runInThisContext(code: string): unknown };
   getBuiltinModule(name: 'node:module'): { SourceMap: new (payload: unknown) => SourceMap };
 };
@@ -73,6 +74,11 @@ export function boundParts(code: object): readonly unknown[] {
       .flatMap((name) => internal(name) ?? [])
       .map(valueOf),
   );
+}
+
+/** Whether a value is a proxy, which runs hidden code for each key. */
+export function isProxy(value: unknown): boolean {
+  return process.getBuiltinModule('node:util').types.isProxy(value);
 }
 
 /** The values of the fields of an instance whose names begin with `#`. */

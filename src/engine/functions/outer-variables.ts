@@ -143,3 +143,6 @@ function isDiscarded(parsed: ParsedFunction, node: SyntaxNode): boolean {
   if (parent.type === 'UnaryExpression') return parent.operator === 'void';
   return parent.type === 'ExpressionStatement';
 }
+
+/** The global variables in which Istanbul keeps its counters. */
+export const coverageTables = ['__coverage__', '__VITEST_COVERAGE__'] as const;

@@ -12,16 +12,12 @@ import {
   type TimerNames,
 } from './reference-steps.ts';
 
-/**
- * A state as properties see it.
- *
- * @param onTime - Called when a property reads a clock.
- */
+/** A state as properties see it. The last argument hears when a property reads a clock or the messages. */
 export function viewOfReference(
   model: Model,
   names: TimerNames,
   state: ReferenceState,
-  onTime?: () => void,
+  { onTime, onMessages }: { readonly onTime?: () => void; readonly onMessages?: () => void } = {},
 ): View {
   const timeOf = (process: Pick<ReferenceProcess, 'offsets'>) => {
     onTime?.();
@@ -33,7 +29,10 @@ export function viewOfReference(
     processView(model, names, process, () => timeOf(process)),
   );
   // Few properties read them, and there can be thousands.
-  const messages = () => state.letters.map(({ from, to, message }) => ({ ...message, from, to }));
+  const messages = () => {
+    onMessages?.();
+    return state.letters.map(({ from, to, message }) => ({ ...message, from, to }));
+  };
   const named = <Item extends { readonly id: string }>(
     items: readonly Item[],
     name: string,

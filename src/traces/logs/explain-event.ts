@@ -182,7 +182,7 @@ export class EventExplainer {
   #view(state: ReferenceState): View {
     const { loggedNowMax: loggedNow } = state;
     const onTime = () => (this.#needsTimes = true);
-    if (loggedNow === undefined) return viewOfReference(this.model, this.#names, state, onTime);
+    if (loggedNow === undefined) return viewOfReference(this.model, this.#names, state, { onTime });
     const { state: first, inputs } = this.first;
     if (this.#startsReadClock.length === 0) {
       this.#startsReadClock = first.processes.map(
@@ -195,7 +195,7 @@ export class EventExplainer {
       const { step } = this.#startOf({ ...state, loggedNow }, process, inputs[index] ?? 0);
       return { ...process, state: step.next };
     });
-    return viewOfReference(this.model, this.#names, { ...state, processes }, onTime);
+    return viewOfReference(this.model, this.#names, { ...state, processes }, { onTime });
   }
 
   /** Whether a chart or a property has read the clock so far. */

@@ -28,11 +28,11 @@ const moving =
   ({ given, run, refuse }) =>
     mayHoldSymbols(given.slice(from, until)) ? refuse() : run(...given);
 
-/** It also stores its arguments in its object. */
-const storing =
+/** It also changes its object. */
+const changing =
   (rule: Rule): Rule =>
   (call) => {
-    call.operators.requireOwn(call.self, call.given);
+    call.operators.requireOwn(call.self);
     return rule(call);
   };
 
@@ -139,16 +139,18 @@ const rulesByOwner = (): readonly (readonly [object, Readonly<Record<string, Rul
   [
     Array.prototype,
     {
-      'concat pop shift reverse toReversed keys values entries': moving(),
+      'concat toReversed keys values entries': moving(),
       'at slice flat': moving(0, Infinity),
       with: moving(0, 1),
       toSpliced: moving(0, 2),
-      'push unshift': storing(moving()),
-      splice: storing(moving(0, 2)),
-      fill: storing(moving(1, Infinity)),
+      'push unshift pop shift reverse': changing(moving()),
+      splice: changing(moving(0, 2)),
+      copyWithin: changing(moving(0, Infinity)),
+      fill: changing(moving(1, Infinity)),
       'map flatMap forEach reduce reduceRight': mapping,
       'filter find findIndex findLast findLastIndex some every': testing,
-      'sort toSorted': sorting,
+      sort: changing(sorting),
+      toSorted: sorting,
       includes: searching('includes'),
       indexOf: searching('indexOf'),
       lastIndexOf: searching('lastIndexOf'),
@@ -171,18 +173,20 @@ const rulesByOwner = (): readonly (readonly [object, Readonly<Record<string, Rul
   [
     Map.prototype,
     {
-      'get has delete': keyed,
-      set: storing(keyed),
-      'keys values entries clear': moving(),
+      'get has': keyed,
+      'set delete': changing(keyed),
+      clear: changing(moving()),
+      'keys values entries': moving(),
       forEach: mapping,
     },
   ],
   [
     Set.prototype,
     {
-      'has delete': keyed,
-      add: storing(keyed),
-      'values entries clear': moving(),
+      has: keyed,
+      'add delete': changing(keyed),
+      clear: changing(moving()),
+      'values entries': moving(),
       forEach: mapping,
     },
   ],
@@ -192,6 +196,12 @@ const rulesByOwner = (): readonly (readonly [object, Readonly<Record<string, Rul
     Object,
     {
       'keys values entries freeze getPrototypeOf': takingApart,
+      // The getters of another prototype would get symbols without being rewritten.
+      create: ({ given, run, operators }) =>
+        given.length === 1 && given[0] === null ? run(null) : operators.unknownSyntax(),
+      'setPrototypeOf defineProperties getOwnPropertyDescriptor getOwnPropertyDescriptors': ({
+        operators,
+      }) => operators.unknownSyntax(),
       hasOwn: ({ given: [object, key], run, operators }) =>
         run(operators.whole(object), operators.keyIn(object, key)),
       assign: ({ given: [target, ...sources], run, operators }) => {
@@ -216,7 +226,7 @@ const rulesByOwner = (): readonly (readonly [object, Readonly<Record<string, Rul
           ArrayBuffer.isView(object)
         )
           return refuse();
-        operators.requireOwn(object, [field.value]);
+        operators.requireOwn(object);
         return run(object, operators.key(key), field);
       },
       is: ({ given: [one, other], run, operators, refuse }) =>
@@ -281,6 +291,13 @@ const rulesByOwner = (): readonly (readonly [object, Readonly<Record<string, Rul
       startsWith: ifOpen(scanning((text, wanted) => text.startsWith(wanted))),
       endsWith: ifOpen(scanning((text, wanted) => text.endsWith(wanted))),
       includes: ifOpen(scanning((text, wanted) => text.includes(wanted))),
+    },
+  ],
+  [
+    Reflect,
+    {
+      'setPrototypeOf set defineProperty deleteProperty': ({ operators }) =>
+        operators.unknownSyntax(),
     },
   ],
   [JSON, { stringify: stringifying, parse: parsingJson }],

@@ -1,3 +1,4 @@
+import { isProxy } from '../../engine/functions/function-internals.ts';
 import { isCollection, isDate, isPlain, membersOf } from '../../protocol/plain-data.ts';
 import { isObject } from '../../protocol/records.ts';
 import { isOpen, isOpenText, isSymbol, symbolInText, type Terms } from '../terms.ts';
@@ -42,8 +43,10 @@ export class Operators {
   readonly terms: Terms;
   /** The objects that outlast a call, and aren't part of a state: constants, caches and modules. */
   readonly outside = new WeakSet<object>();
-  /** The copies of classes, whose instances count as those of the originals. */
+  /** The copy of each class and of its prototype, and the other way around. Both count as the same object. */
   readonly classCopies = new WeakMap<object, object>();
+  /** The tables in which a coverage tool counts the lines that have run. */
+  readonly coverageCounts = new WeakSet<object>();
   /** The operands of the last {@link isTruthy} and {@link increment}. */
   tested: unknown;
   beforeIncrement: unknown;
@@ -118,6 +121,7 @@ export class Operators {
     if (typeof one === 'number') return this.terms.isEqual(one, other as number);
     if (isOpenText(one) || isOpenText(other))
       return this.#isSameText(one as string, other as string);
+    if (other !== undefined && this.classCopies.get(one as object) === other) return true;
     if (!isObject(one) || !isObject(other)) return one === other;
     // A shape knows which of its own objects are the same. It can't tell a constant from a copy, and properties see no copies.
     const isData = isCollection(one) || (isPlain(one) && !Object.hasOwn(one, 'constructor'));
@@ -153,6 +157,8 @@ export class Operators {
   #isSameText(one: string, other: string): boolean {
     if (one === other) return true;
     if (isNumeral(one) && isNumeral(other)) return this.terms.isEqual(Number(one), Number(other));
+    const isWord = (text: string) => /[^\d.e+-]/.test(text);
+    if (isWord(one) !== isWord(other)) return false;
     const [mine, theirs] = [this.piecesOf(one), this.piecesOf(other)];
     const differing = mine.flatMap((piece, at) =>
       piece === theirs[at] ? [] : [[piece, theirs[at] ?? '']],
@@ -194,6 +200,8 @@ export class Operators {
 
   /** A value that is about to be taken apart. */
   whole<Value>(value: Value): Value {
+    if (isObject(value) && Object.hasOwn(value, Symbol.iterator) && this.outside.has(value))
+      this.unknownSyntax();
     return isOpenText(value)
       ? this.terms.refuse('reads the characters of a text with', value)
       : value;
@@ -205,13 +213,20 @@ export class Operators {
 
   /** The key of an object that equals a value, or else a key that the object lacks. */
   keyIn(object: unknown, key: unknown): PropertyKey {
-    if (!isOpen(key) || !isObject(object) || !isPlain(object)) return this.key(key);
+    if (!isOpen(key) || !isObject(object) || !isPlain(object) || isProxy(object))
+      return this.methodKey(key);
     const text = String(key);
     return Object.getOwnPropertyNames(object).find((own) => this.#isSameText(own, text)) ?? text;
   }
 
   /** A key to write to. Records keep their integer keys sorted, so a symbol would have no definite place. */
   key(key: unknown): PropertyKey {
+    // JavaScript would call the function under such a key by itself, even if it isn't rewritten.
+    return typeof key === 'symbol' ? this.unknownSyntax() : this.methodKey(key);
+  }
+
+  /** The key of a method, whose code is rewritten. */
+  methodKey(key: unknown): PropertyKey {
     return mayHoldSymbols(key) ? this.terms.refuse('makes a key from', key) : (key as PropertyKey);
   }
 
@@ -225,10 +240,11 @@ export class Operators {
   /** The target of an assignment to a member. */
   place(object: Record<PropertyKey, unknown>, written: unknown): { value: unknown } {
     const key = this.key(written);
+    if (this.coverageCounts.has(object)) return { value: 0 };
     const set = (value: unknown) => {
       if (key === '__proto__') this.unknownSyntax();
       if (Array.isArray(object) ? key === 'length' : !mayKeepSymbols(object)) this.key(value);
-      this.requireOwn(object, [value]);
+      this.requireOwn(object);
       object[key] = value;
     };
     return Object.defineProperty({} as { value: unknown }, 'value', {
@@ -238,17 +254,14 @@ export class Operators {
   }
 
   remove(object: Record<PropertyKey, unknown>, key: unknown): boolean {
+    this.requireOwn(object);
     // eslint-disable-next-line @typescript-eslint/no-dynamic-delete -- The user's code does this.
     return delete object[this.keyIn(object, key)];
   }
 
-  /** Keeps symbols out of objects that other searches use, too. Simple values may go there, such as the counts of a coverage tool. */
-  requireOwn(object: unknown, stored: readonly unknown[]): void {
-    if (
-      this.outside.has(object as object) &&
-      stored.some((one) => Object(one) === one || isOpen(one))
-    )
-      this.changeOutside();
+  /** Refuses a change that would outlast the call. */
+  requireOwn(object: unknown): void {
+    if (this.outside.has(object as object)) this.changeOutside();
   }
 
   changeOutside(): never {

@@ -1,8 +1,9 @@
 import { boundParts, variablesAround } from '../../engine/functions/function-internals.ts';
 import { isNative, parseFunction, sourceText } from '../../engine/functions/function-source.ts';
+import { coverageTables } from '../../engine/functions/outer-variables.ts';
 import { isMachine } from '../../engine/xstate.ts';
 import { getOrMake } from '../../maps.ts';
-import { isCollection, membersOf } from '../../protocol/plain-data.ts';
+import { isCollection, membersOf, objectsIn } from '../../protocol/plain-data.ts';
 import type { CodeSite } from '../cases.ts';
 import type { Terms } from '../terms.ts';
 import { builtInRules, knownKey, type Code } from './built-ins.ts';
@@ -31,6 +32,10 @@ export class Reporter {
   constructor(terms: Terms) {
     this.#terms = terms;
     this.operators = new Operators(terms);
+    for (const counts of objectsIn(
+      coverageTables.map((name): unknown => Reflect.get(globals, name)),
+    ))
+      this.operators.coverageCounts.add(counts);
     for (const print of Object.values(globals.console))
       if (typeof print === 'function') this.replace(print as Code, () => undefined);
   }
@@ -113,7 +118,7 @@ export class Reporter {
     if (code.name === 'eval') this.operators.unknownSyntax();
     if (mayHoldSymbols([isStatic || self, given])) terms.refuse('may compute with', self, given);
     const result: unknown = Reflect.apply(code, self, given);
-    // Only a proxy or a function that makes code could return an object that outlasts the call.
+    // `Function` makes code that can reach anything.
     if (typeof result === 'function') this.operators.unknownSyntax();
     return result;
   }
@@ -132,7 +137,8 @@ export class Reporter {
         (map, [key, item]) => map.set(knownKey(this.operators, map, key), item),
         new Map(),
       );
-    if (!isNative(type)) return Reflect.construct(this.baseClass(type, site), given);
+    if (!isNative(type) || known === Error)
+      return Reflect.construct(this.baseClass(type, site), given);
     if (type.name === 'Date' && (given.length === 0 || mayHoldSymbols(given)))
       this.#terms.giveUp('makes a date, and zones only follow the milliseconds of Date.now()');
     if (known === Proxy || mayHoldSymbols(given)) this.#terms.refuse('may compute with', given);
@@ -143,6 +149,8 @@ export class Reporter {
   baseClass(type: Code, site: CodeSite): Code {
     this.#terms.site = site;
     const text = sourceText(type);
+    // An error makes a text of its message.
+    this.operators.hasOpenTexts ||= (type as unknown) === Error;
     if ((type as unknown) === Error || text.includes(rewrittenMark)) return type;
     // A copy has only the members in the text of its class, and would start again with the static ones.
     const members = Object.values(Object.getOwnPropertyDescriptors(type.prototype as object));
@@ -157,8 +165,21 @@ export class Reporter {
     )
       this.operators.unknownSyntax();
     const copy = this.#copyOf(type);
-    this.operators.classCopies.set(type, copy).set(copy, type);
+    const { operators } = this;
+    const [prototype, copied] = [type.prototype as object, copy.prototype as object];
+    if (!operators.isSame(this.parentOf(prototype), this.parentOf(copied)))
+      operators.unknownSyntax();
+    operators.classCopies
+      .set(type, copy)
+      .set(copy, type)
+      .set(prototype, copied)
+      .set(copied, prototype);
     return copy;
+  }
+
+  /** The base of a class or of its prototype. */
+  parentOf(object: object): unknown {
+    return Object.getPrototypeOf(object);
   }
 
   #copyOf(code: object): Code {
@@ -181,6 +202,7 @@ export class Reporter {
         values,
       ) as Code;
       this.operators.outside.add(copy);
+      Object.defineProperty(copy, 'name', { value: (code as Code).name });
       return Object.assign(copy, code);
     });
   }
@@ -211,11 +233,17 @@ export class Reporter {
   }
 }
 
-/** The values in an object. Getters only run in a module, where test runners and compilers define exports with them. */
+/** The values in an object, and around its getters. Test runners and compilers define the exports of a module as getters. */
 function heldBy(object: object): readonly unknown[] {
   if (isCollection(object)) return membersOf(object);
-  const isModule = Reflect.get(object, Symbol.toStringTag) === 'Module' || '__esModule' in object;
-  return Object.keys(object).map((key): unknown =>
-    isModule ? Reflect.get(object, key) : Object.getOwnPropertyDescriptor(object, key)?.value,
-  );
+  const tag: unknown = Reflect.get(object, Symbol.toStringTag);
+  if (tag === 'Module' || '__esModule' in object) return Object.values(object);
+  return Object.keys(object).map((key): unknown => {
+    const { get, value } = Object.getOwnPropertyDescriptor(object, key) as {
+      get?: object;
+      value?: unknown;
+    };
+    const getter = tag === undefined ? parseFunction(get) : undefined;
+    return getter === undefined ? value : variablesAround(get!, rewrite(getter).names);
+  });
 }

@@ -41,7 +41,7 @@ export function reportingModel(model: Model, reporter: Reporter): Model {
       chart: chartOf(chart),
       policy: strictPolicy(),
       chooseStimuli: copier.stimuli(chooseStimuli) as never,
-      awaits: mapFields(awaits, copier.name),
+      awaits: mapFields(awaits, (awaited) => copier.processes(awaited, model)),
       ...(anyOrder && { anyOrder: mapFields(anyOrder, copier.name) }),
     };
   });
@@ -155,6 +155,15 @@ class ChartCopier {
     this.#computed(given, (result) =>
       symbolsIn(result).length > 0 ? this.#refuseName(result) : result,
     );
+
+  /** A function that lists processes. */
+  processes(given: unknown, { processes }: Model): unknown {
+    return this.#computed(given, (listed) => {
+      const ids = this.name([...(listed as Iterable<string>)]) as readonly string[];
+      if (ids.every((id) => processes.some((one) => one.id === id))) return ids;
+      throw new Error('A timer awaits an unknown process.');
+    });
+  }
 
   readonly stimuli: Copy = (given) => this.#computed(given, oneOrMany(this.#requireEvent));
 

@@ -126,21 +126,36 @@ class Rewriter {
         return this.#call('binary', child, 'ℳ', '"==="', this.#value(child));
       return this.#call('isTruthy', child, this.#value(child));
     }
-    if (is('key'))
-      return Reflect.get(node, 'computed')
-        ? this.#call('key', child, this.#value(child))
-        : this.#parsed.textOf(child);
+    if (is('key')) return this.#ownKey(node as NodeOf<'Property'>);
     if (is('left') || node.type === 'ArrayPattern' || node.type === 'RestElement')
       return this.#place(child)[0];
-    if (is('superClass'))
-      return ` ${reporter}.baseClass(${this.#value(child)}, ${this.#site(child)})`;
+    if (is('superClass')) {
+      // The variables that only the head of a class uses are gone once the class is defined.
+      const site = this.#site(child);
+      const base =
+        node === this.#parsed.root ? `${reporter}.parentOf(${site}.code)` : this.#value(child);
+      return ` ${reporter}.baseClass(${base}, ${site})`;
+    }
     if (is('body') && ('params' in node || 'superClass' in node))
       return rewrittenMark + this.write(child);
-    if (node.type === 'SpreadElement' || (node.type === 'ForInStatement' && is('right')))
-      return this.#call('whole', child, this.#value(child));
+    if (isTakenApart(node, child)) return this.#call('whole', child, this.#value(child));
     if (node.type === 'TemplateLiteral' && child.type !== 'TemplateElement')
       return this.#call('text', child, this.#value(child));
     return this.write(child);
+  }
+
+  /** The key of a field or a method in a record or a class. */
+  #ownKey(node: NodeOf<'Property'>): string {
+    const [{ key, value, computed }, parsed] = [node, this.#parsed];
+    if (!computed) return parsed.textOf(key);
+    const isOfRoot =
+      parsed.root.type === 'ClassExpression' && parsed.parentOf(node) === parsed.root.body;
+    if (isOfRoot && !/^Symbol\.\w+$/.test(parsed.textOf(key))) return this.#refusal(key);
+    return this.#call(
+      (value as SyntaxNode | null)?.type === 'FunctionExpression' ? 'methodKey' : 'key',
+      key,
+      this.#value(key),
+    );
   }
 
   #property(node: NodeOf<'Property'>): string {
@@ -253,6 +268,13 @@ class Rewriter {
     const site = { text: this.#parsed.textOf(node), offset: node.start - this.#parsed.root.start };
     return `${sites}[${this.sites.push(site) - 1}]`;
   }
+}
+
+/** Whether a node reads all keys or items of one of its parts. */
+function isTakenApart(node: SyntaxNode, child: SyntaxNode): boolean {
+  if (node.type === 'VariableDeclarator')
+    return node.id.type === 'ObjectPattern' && node.init === child;
+  return node.type === 'SpreadElement' || (node.type === 'ForInStatement' && node.right === child);
 }
 
 /** In code without semicolons, a statement that began with a parenthesis would continue the line before it. */
