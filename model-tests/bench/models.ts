@@ -115,6 +115,21 @@ const growing = (
   runsMax: 1,
 });
 
+/** A check that zones decide. Its goal is a multiple of the yardstick's time. */
+const zoned = (
+  name: string,
+  factor: number,
+  file: string,
+  ...options: readonly string[]
+): BenchModel => ({
+  name: `zones: ${name}`,
+  command: [`model-tests/searches/${file}`, ...options],
+  keepsGrowing: true,
+  goal: [factor, yardstick.name],
+  peakRssBytesMax: 500 * 2 ** 20,
+  runsMax: 1,
+});
+
 /** A design whose bug lies behind a threshold, and its fix. Their goals are multiples of the yardstick's time. */
 const deep = (
   spec: string,
@@ -262,7 +277,26 @@ export const benchModels: readonly BenchModel[] = [
   growing('election', 'fixed', 6),
   growing('jobs', 'bug', 4),
   growing('jobs', 'fixed', 6),
-  growing('short-poll-long-lease', 'bug', 2),
+  zoned('short-poll-long-lease, bug', 2, 'bounds/designs/short-poll-long-lease.ts'),
+  zoned('leader-election, bug', 2, 'zones/designs/leader-election.js'),
+  zoned('leader-election, fixed', 2, 'zones/designs/leader-election.js', '--fixed'),
+  zoned('invariant of jobs, fixed', 3, 'bounds/designs/jobs.ts', '--fixed', '--only', 'fenced'),
+  zoned(
+    'invariant of sync, fixed',
+    3,
+    'bounds/designs/sync.ts',
+    '--fixed',
+    '--only',
+    'cleanIsSynced',
+  ),
+  zoned(
+    'invariant of ricart-agrawala, fixed',
+    3,
+    'bounds/designs/ricart-agrawala.ts',
+    '--fixed',
+    '--only',
+    'mutex',
+  ),
   ...deep('counts.js#give-up'),
   ...deep('counts.js#snapshot'),
   ...deep('counts.js#snapshot', ['--every', '100']),

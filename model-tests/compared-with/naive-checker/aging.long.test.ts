@@ -17,6 +17,7 @@ import { assign, createMachine } from 'xstate';
 import { withProperties } from '../../../src/protocol/protocol.ts';
 import type { View } from '../../../src/protocol/view.ts';
 import { slow } from '../../support/slow.ts';
+import { checkWithoutZones } from '../../support/without-zones.ts';
 
 // For a longer run: `AGING_SEED=$RANDOM AGING_RUNS=500 npm run test:long -- naive-checker/aging`.
 const seed = Number(process.env.AGING_SEED ?? 1);
@@ -207,7 +208,7 @@ function protocolOf(sketch: Sketch, times: Times = 'read', resends = false): Pro
 
 const options = { keepGoing: true, statesMax };
 const withAges = (protocol: Protocol) =>
-  checkSync(protocol, { ...options, agesFirst: true } as never);
+  checkWithoutZones(protocol, { ...options, agesFirst: true });
 const hasAged = ({ aging }: CheckResult) => aging !== undefined && aging.why === undefined;
 const sketches = fc.sample(agingSketch, { seed, numRuns });
 

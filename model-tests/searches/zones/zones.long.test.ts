@@ -130,7 +130,7 @@ describe('A design with real durations and ids', () => {
       on: {
         reply: {
           actions: [
-            emit(({ event }) => ({ type: 'got', token: Reflect.get(event, 'value') as number })),
+            emit(({ event }) => ({ type: 'got', token: (event as { value?: number }).value })),
             send('redis', { type: 'command', args: ['INCR', 'token'] }),
           ],
         },

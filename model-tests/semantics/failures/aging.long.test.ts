@@ -26,6 +26,7 @@ import { startTime } from '../../../src/protocol/clock-time.ts';
 import type { View } from '../../../src/protocol/view.ts';
 import { expectHolds } from '../../../src/testing/index.ts';
 import { linkToTrace, traceOfLink } from '../../../src/traces/files/trace-link.ts';
+import { checkWithoutZones } from '../../support/without-zones.ts';
 
 type Given = { context: Record<string, number>; event: Record<string, number> };
 type Fields = Partial<Parameters<typeof defineProtocol>[0]>;
@@ -44,7 +45,7 @@ const never = (isBad: (view: View) => boolean): Fields => ({
 
 /** The result as the command has it. */
 const checked = (protocol: Protocol, options: CheckOptions = {}) =>
-  checkSync(protocol, { ...options, agesFirst: true } as never);
+  checkWithoutZones(protocol, { ...options, agesFirst: true });
 const textOf = (result: CheckResult) =>
   checkText(result, { columns: 400, unicode: true, palette: plainPalette, seconds: 0 });
 const traceOf = ({ properties }: CheckResult) => properties.find(({ trace }) => trace)!.trace!;
@@ -506,7 +507,7 @@ describe('A lease', () => {
     const { distinctStates } = checkSync(leasing({}), { time: { horizon: 12 } });
     const result = await check(leasing({}));
     expect(checkJson(result, { spec: '', seconds: 0 })).toMatchObject({
-      verdict: 'holds in bounds',
+      verdict: 'holds',
       distinctStates,
       aging: { verdict: 'holds' },
     });

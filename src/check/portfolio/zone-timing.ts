@@ -131,11 +131,13 @@ function isContradicted(check: Scheduler, { zones }: SearchOutcome): boolean {
  * @throws FaultlineError `FL213` if only zones could have decided it, and they have failed.
  */
 export function outcomeOfZones(check: Scheduler): SearchOutcome | undefined {
-  const [decision, others, { oddDelay, options }] = [decisionOfZones(check), inTicks(check), check];
-  const zones = portfolioOf(check, 'zones');
+  const [decision, zones, { oddDelay, stop }] = [
+    decisionOfZones(check),
+    portfolioOf(check, 'zones'),
+    check,
+  ];
   if (oddDelay !== undefined && zones?.isOpen === false) {
-    const outcome =
-      decision ?? (check.stop && zones.outcome && { ...zones.outcome, ending: check.stop });
+    const outcome = decision ?? (stop && zones.outcome && { ...zones.outcome, ending: stop });
     if (outcome !== undefined) return withTurns(check, outcome);
     const why =
       zones.outcome?.zones!.why ?? zones.first.standing.unsuited ?? 'they only decide safety';
@@ -146,20 +148,23 @@ export function outcomeOfZones(check: Scheduler): SearchOutcome | undefined {
     );
     throw oddDelay instanceof SpecError ? new SpecError(error, oddDelay.trace) : error;
   }
-  if (decision === undefined || !others.some(({ isOpen }) => isOpen) || isRefutedInTicks(check))
-    return undefined;
-  const [aging, own] = [
+  return decision && !awaitsOthers(check, decision) ? withTurns(check, decision) : undefined;
+}
+
+/** Whether the searches in ticks go on after zones have decided. Programs rely on their counts and their shortest traces. */
+function awaitsOthers(check: Scheduler, { ending }: SearchOutcome): boolean {
+  const [others, aging, { checkpoint, ignored }] = [
+    inTicks(check),
     portfolioOf(check, 'aging'),
-    others.findLast(({ timing }) => !timing.isFurther),
+    check.options,
   ];
-  // These callers rely on the counts of the search that they have chosen.
-  if ((own && !mayShare(own)) || options.checkpoint !== undefined || options.ignored === 'error')
-    return undefined;
-  if (aging !== undefined && isExact(aging) && decision.ending === 'complete') return undefined;
+  const own = others.findLast(({ timing }) => !timing.isFurther);
+  if (!others.some(({ isOpen }) => isOpen) || isRefutedInTicks(check)) return true;
+  if ((own && !mayShare(own)) || checkpoint !== undefined || ignored === 'error') return true;
+  const { mayBeFinite } = portfolioOf(check, 'zones')!.first.standing;
+  if (ending === 'complete' && (aging ? isExact(aging) : own!.growth && mayBeFinite)) return true;
   const work = others.reduce((sum, one) => sum + one.work, 0);
-  return work >= workFor.others[own && isAsked(own) ? 'asked' : 'usual']
-    ? withTurns(check, decision)
-    : undefined;
+  return work < workFor.others[own && isAsked(own) ? 'asked' : 'usual'];
 }
 
 /** Whether zones have made any further search for bugs pointless. */

@@ -52,6 +52,8 @@ export interface Standing {
   readonly isRedundant?: boolean;
   /** Of zones: whether the queue has begun to shrink. */
   readonly isConverging?: boolean;
+  /** Of zones: whether each counter may stop at a constant of the code. */
+  readonly mayBeFinite?: boolean;
   /** The limit that has ended it without an outcome. */
   readonly limit?: EarlyEnding | undefined;
   /** Why it can't prove some properties, as a clause. */

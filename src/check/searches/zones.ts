@@ -30,6 +30,8 @@ export const zoneSearch: SearchKind = {
 const heapBytesMax = 2 ** 28;
 /** Where zones can't decide, they get this much work to collect thresholds for aging. */
 const thresholdWork = 200_000;
+/** The climb notices any lower ceiling of a counter. */
+const ceilingMin = 16;
 
 /** The search over zones. No limit of the caller makes it fail the check: it withdraws, and the other searches decide. */
 class ZoneSearch implements SlicedSearch {
@@ -74,8 +76,13 @@ class ZoneSearch implements SlicedSearch {
   }
 
   standing(): Standing {
-    const { store } = this.#run;
-    return { states: store.count, isConverging: store.isConverging };
+    const { store, steps } = this.#run;
+    const hasCeiling = Math.max(...steps.terms.branches.thresholds.counter) >= ceilingMin;
+    return {
+      states: store.count,
+      isConverging: store.isConverging,
+      mayBeFinite: hasCeiling || steps.fields.counterNames.length === 0,
+    };
   }
 
   newTraces(): readonly EarlyTrace[] {
