@@ -53,10 +53,11 @@ export class Fields {
   }
 
   /** Notes an ordinary number in a field, and returns whether a counter should replace it. */
-  isCounter(name: string, value: number): boolean {
+  isCounter(name: string, value: number, isInContext: boolean): boolean {
     const field = this.#noted(name, value);
-    if (field.records.rises >= field.risesMax || field.records.falls >= rises.many)
-      this.#promote(field);
+    // Most numbers in messages are copies, or arguments such as a lifetime.
+    const risesMax = isInContext ? field.risesMax : rises.many;
+    if (field.records.rises >= risesMax || field.records.falls >= rises.many) this.#promote(field);
     return field.isCounter;
   }
 
@@ -123,7 +124,7 @@ export class Fields {
       const field = this.#field(name);
       for (const source of field.sources.keys()) names.add(source);
       const { rises: count } = field.records;
-      if (count >= field.risesMax && count < risesMax)
+      if (field.isCounter && count >= field.risesMax && count < risesMax)
         [this.isResetDue, this.version] = [true, this.version + 1];
       field.risesMax = Math.max(field.risesMax, risesMax);
     }

@@ -146,6 +146,7 @@ export class ZoneGoals {
   #ask(predicate: Predicate, states: readonly ReferenceState[]): boolean {
     const { model, reporter, terms } = this.#steps;
     const ask = (shown: readonly ReferenceState[]) => {
+      reporter.viewFunctions.clear();
       const views = shown.map((state) => this.#viewOf(state));
       const { value, failure, used } = withoutClock(() =>
         reporter.call(predicate, undefined, views),
@@ -189,7 +190,7 @@ export class ZoneGoals {
       onMessages: () => void (this.#messageReads += 1),
     });
     const byName = <Given>(read: (name: Given) => unknown, require?: (name: Given) => void) =>
-      reporter.replace(read, (...names: [Given]) => {
+      reporter.viewFunctions.set(read, (...names: [Given]) => {
         if (names.some((name) => symbolsIn(name).length > 0))
           terms.refuse('makes a name from', names);
         for (const name of names.slice(0, read.length)) require?.(name);
@@ -208,14 +209,14 @@ export class ZoneGoals {
     };
     for (const [at, process] of view.processes.entries()) {
       adopt(process as MonitorView, model.processes[at]!);
-      reporter.replace(process.ticksUntil, () => terms.giveUp('counts ticks'));
+      reporter.viewFunctions.set(process.ticksUntil, () => terms.giveUp('counts ticks'));
     }
     for (const monitor of model.monitors) adopt(view.monitor(monitor.id), monitor);
     for (const read of [view.process, view.inFlight, view.monitor]) byName(read as () => unknown);
     byName(view.reaches as (id: string) => boolean, view.process);
     Object.freeze(view.processes);
     byName(view.all, (role) => requireKnown(rolesOf(model).includes(role)));
-    reporter.replace(view.count, (role: string, test: unknown) => {
+    reporter.viewFunctions.set(view.count, (role: string, test: unknown) => {
       const all = reporter.call(view.all, view, [role]) as readonly unknown[];
       return all.filter((one) => reporter.operators.isTruthy(reporter.call(test, undefined, [one])))
         .length;

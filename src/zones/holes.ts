@@ -73,7 +73,10 @@ export class Holes {
     return getOrMake(this.#locals, state, () => {
       const { snapshot, values } = state;
       const role = 'role' in owner ? owner.role : owner.id;
-      const { punch, variables, terms } = this.#puncher(`${'role' in owner} ${owner.id}`, true);
+      const { punch, variables, terms } = this.#puncher(
+        `${'role' in owner} ${owner.id}`,
+        'context',
+      );
       const context = punch<unknown>(snapshot.context, role);
       const timers = state.timers.map(({ id, event, delay }) => ({
         id,
@@ -88,7 +91,7 @@ export class Holes {
 
   /** The durable data of a process that is down. */
   disk({ id, role }: ProcessDeclaration, recovered: Context): Holed<Context> {
-    const { punch, variables, terms } = this.#puncher(`disk ${id}`, true);
+    const { punch, variables, terms } = this.#puncher(`disk ${id}`, 'context');
     const data = punch(recovered, role);
     return {
       id: this.#idOf(`disk ${data === emptyDisk} ${orderedText(data)}`),
@@ -101,14 +104,15 @@ export class Holes {
   /** A message in flight. */
   message({ from, to, message }: ReferenceMessage): HoledMessage {
     return getOrMake(this.#messages, message, () => {
-      const { punch, terms } = this.#puncher('message', false);
-      const id = this.#idOf(`message ${from} ${to} ${orderedText(punch(message, message.type))}`);
+      const { punch, terms } = this.#puncher('message', 'message');
+      const holed = punch(message, message.type);
+      const id = this.#idOf(`message ${from} ${to} ${orderedText(holed)}`);
       const queue = queueIndex(this.#model, { type: message.type, from, to });
       const copies: ReturnType<HoledMessage['copy']>[] = [];
       const copy = getOrMake(
         this.#copies,
         id,
-        () => (index) => (copies[index] ??= this.#copy({ from, to, message }, index)),
+        () => (index) => (copies[index] ??= this.#copy({ from, to, message: holed }, index)),
       );
       return {
         id,
@@ -124,8 +128,8 @@ export class Holes {
     index: number,
   ) {
     // The name outlasts this choice of counters, and so do the steps that receive the message.
-    const name = `${from} ${to} ${orderedText(this.#puncher('message', false).punch(sent, sent.type))} ${index}`;
-    const { punch, variables } = this.#puncher(name, false);
+    const name = `${from} ${to} ${orderedText(sent)} ${index}`;
+    const { punch, variables } = this.#puncher(name, 'copy');
     const message = punch(sent, sent.type);
     const { timeouts, delayMax } = this.#model.time;
     const due =
@@ -139,12 +143,9 @@ export class Holes {
     };
   }
 
-  /**
-   * Makes a function that copies data with holes, and lists them.
-   *
-   * @param isContext - Whether ordinary numbers may become counters. Those in messages are mostly arguments, such as a lifetime.
-   */
-  #puncher(owner: string, isContext: boolean) {
+  /** Makes a function that copies data with holes, and lists them. The `copy` of a message gets no further holes. */
+  #puncher(owner: string, kind: 'context' | 'message' | 'copy') {
+    const isContext = kind === 'context';
     const [variables, terms]: [Variable[], Term[]] = [[], []];
     const copies = new Map<object, unknown>();
     const hole = (value: number, field: string) => {
@@ -159,7 +160,11 @@ export class Holes {
     const punch = (data: unknown, field: string): unknown => {
       if (isOpen(data)) return replaceSymbols(data, (symbol) => hole(symbol, field));
       if (!isObject(data)) {
-        if (!isContext || !isWhole(data) || !this.#fields.isCounter(field, Number(data)))
+        if (
+          kind === 'copy' ||
+          !isWhole(data) ||
+          !this.#fields.isCounter(field, Number(data), isContext)
+        )
           return data;
         const symbol = hole(Number(data), field);
         return typeof data === 'string' ? this.#operators.text(symbol) : symbol;

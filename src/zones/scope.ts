@@ -1,12 +1,17 @@
 import { hasActors } from '../engine/statechart/chart.ts';
 import { canFail } from '../protocol/faults.ts';
 import type { Model } from '../protocol/model.ts';
+import { monitorRules } from '../protocol/observer.ts';
 
 /** The feature of a model that zones can't represent, as a clause. Undefined if its declaration has none. */
 export function whyNoZones(model: Model): string | undefined {
   const { processes, monitors, time } = model;
   const invoking = [...processes, ...monitors].find(({ chart }) => hasActors(chart));
   if (invoking !== undefined) return `${invoking.id} has actors`;
+  const recording = monitors.find(
+    ({ chart }) => (monitorRules.get(chart.config)?.kind ?? 'observer') !== 'observer',
+  );
+  if (recording !== undefined) return `${recording.id} judges whole histories`;
   if (time.timeouts !== 'timed') return undefined;
   if (processes.some((one) => canFail(model, 'drift', one))) return 'clocks drift';
   return Number.isInteger(time.tick ?? 1)

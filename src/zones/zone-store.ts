@@ -57,7 +57,8 @@ export class ZoneStore {
   readonly #byShape = new Map<StateShape, readonly StoredNode[]>();
   readonly #queue: StoredNode[] = [];
   #head = 0;
-  #frontierMax = 0;
+  /** The longest queue so far, and the number of zones that had been queued by then. */
+  #peak = { frontier: 0, queued: 0 };
   #scales: { readonly key: number; readonly time: Scale; readonly counter: Scale } | undefined;
   /** The sum of both limits when something was first forgotten. */
   #forgottenAt = Infinity;
@@ -76,9 +77,10 @@ export class ZoneStore {
     return this.#queue.length - this.#head;
   }
 
-  /** Whether the queue is well below its peak. */
+  /** Whether the queue is below its peak, and that peak is recent. */
   get isConverging(): boolean {
-    return this.#precision !== 'exact' && this.frontier < 0.8 * this.#frontierMax;
+    const { frontier, queued } = this.#peak;
+    return this.frontier < 0.9 * frontier && this.#queue.length < 4 * queued;
   }
 
   /** Whether it has forgotten a difference that matters for a constant which was learned later. */
@@ -115,7 +117,8 @@ export class ZoneStore {
     const node = { shape, zone, origin, merged, group, raises, isReplaced: false };
     this.#byShape.set(shape, [node, ...known.filter(({ isReplaced }) => !isReplaced)]);
     this.#queue.push(node);
-    this.#frontierMax = Math.max(this.#frontierMax, this.frontier);
+    if (this.frontier > this.#peak.frontier)
+      this.#peak = { frontier: this.frontier, queued: this.#queue.length };
     this.count += 1 - merged.length;
     this.bytes += 300 + 8 * zone.length;
   }

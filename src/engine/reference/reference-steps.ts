@@ -847,6 +847,7 @@ function isStimulus({ declaration, state }: ReferenceProcess, event: EventData):
   if (event.type === nonceType) return true;
   // Nor does it declare the values of real clients.
   if (declaration.logRules !== undefined) return true;
+  if (declaration.stimuli.includes(event)) return true;
   const text = canonical(event, 'a stimulus');
   return stimuliIn(declaration, state.snapshot).some(
     (stimulus) => canonical(stimulus, 'a stimulus') === text,

@@ -25,6 +25,8 @@ export class Reporter {
   isOff = false;
   /** The number of functions that were compiled. */
   copyCount = 0;
+  /** Like {@link replace}, for the functions of the views that a property is reading. */
+  readonly viewFunctions = new Map<object, object>();
   readonly #terms: Terms;
   readonly #rules = builtInRules();
   readonly #copies = new WeakMap<object, Code>();
@@ -41,9 +43,8 @@ export class Reporter {
   }
 
   /** Lets the user's code call a function of Faultline or XState as it is, or another one in its place. */
-  replace<Own extends object>(code: Own, replacement: object = code): Own {
+  replace(code: object, replacement = code): void {
     this.#copies.set(code, replacement as Code);
-    return code;
   }
 
   /** Runs some work in which no loop or pattern can take a text with a symbol apart. No operator shows that. */
@@ -63,7 +64,7 @@ export class Reporter {
   /** Calls a function. */
   call(code: unknown, self: unknown, given: readonly unknown[]): unknown {
     if (this.isOff || typeof code !== 'function') return Reflect.apply(code as Code, self, given);
-    const copy = this.#copies.get(code);
+    const copy = (this.viewFunctions.get(code) as Code | undefined) ?? this.#copies.get(code);
     if (copy !== undefined) return Reflect.apply(copy, self, given);
     const rule = this.#rules.get(code);
     if (rule === undefined) {

@@ -197,15 +197,16 @@ class ChartCopier {
     spawn,
   }: Readonly<Record<string, unknown>>): void {
     const reporter = this.#reporter;
-    const adopt = (helper: unknown, copy: Copy) =>
-      typeof helper === 'function' &&
-      reporter.replace(helper, (part: unknown) => (helper as Code)(copy(part)));
+    const adopt = (helper: unknown, copy: Copy) => {
+      if (typeof helper === 'function')
+        reporter.replace(helper, (part: unknown) => (helper as Code)(copy(part)));
+    };
     adopt(check, this.#guard);
     adopt(matches, this.name);
     adopt(hasTag, this.name);
     adopt(spawn, () => reporter.operators.terms.giveUp('starts an actor'));
-    if (!adopt(enqueue, this.#action)) return;
-    for (const [name, method] of Object.entries<Code>(enqueue as never)) {
+    adopt(enqueue, this.#action);
+    for (const [name, method] of Object.entries<Code>((enqueue ?? {}) as never)) {
       const make = Reflect.get(xstate, name) as Code;
       reporter.replace(method, (...given: unknown[]) =>
         (enqueue as Code)(this.#action(make(...given))),
