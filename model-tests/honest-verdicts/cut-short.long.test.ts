@@ -14,6 +14,7 @@ import { bugs } from '../searches/covering/bugs.ts';
 import { everySpec } from '../support/every-spec.ts';
 import { slow } from '../support/slow.ts';
 import { breakingIf, lateBugs, lateRetry, namedByTime, stamped, timed } from './late-bugs.ts';
+import { checkWithoutZones } from '../support/without-zones.ts';
 
 const command = { search: 'auto', agesFirst: true } as const;
 
@@ -96,7 +97,7 @@ describe('A default horizon', () => {
     ],
   ])('passes nothing if a wait outlasts it: %s', async (says, protocol) => {
     // Otherwise, long walks may find the violation.
-    const result = await check(protocol, { search: 'breadth-first' });
+    const result = checkWithoutZones(protocol, { search: 'breadth-first' });
     expect([result.verdict, result.properties[0]!.verdict]).toEqual(['unknown', 'unknown']);
     expect(textOf(result)).toContain(says);
     const advised = Number(/--horizon to (\d+)/.exec(textOf(result))![1]);
@@ -115,11 +116,14 @@ describe('A default horizon', () => {
     expect((await check(protocol, { depthMax: 5 })).verdict).toBe('holds in bounds');
   });
 
-  it('passes no property beside a violated one', async () => {
+  it('passes no property beside a violated one', () => {
     const late = timed({ p: breakingIf((ms) => ms >= 300_000), other });
     const early = propertiesFor().invariant('never', () => false);
     const protocol = { ...late, properties: { ...late.properties, early } } as Protocol;
-    const { properties } = await check(protocol, { keepGoing: true, search: 'breadth-first' });
+    const { properties } = checkWithoutZones(protocol, {
+      keepGoing: true,
+      search: 'breadth-first',
+    });
     expect(properties.map(({ verdict }) => verdict)).toEqual(['unknown', 'violated']);
   });
 

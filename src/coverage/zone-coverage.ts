@@ -42,15 +42,19 @@ export function zoneCoverage(
 function markEdges(run: ZoneRun, log: CoverageLog): void {
   const seen = new Set<unknown>();
   if (run.steps.isTimed) log.mark({ kind: 'fault', role: null, name: 'tick' });
-  for (const [{ state }, { action, local }] of (run.proof ?? run).graph.edges) {
+  for (const [{ state }, { action, locals }] of (run.proof ?? run).graph.edges) {
     if (typeof action === 'number') continue;
     const process = state.processes.find(
       ({ declaration }) => 'process' in action && declaration.id === action.process,
     );
-    const isStep = ['deliver', 'timeout', 'stimulus'].includes(action.kind);
-    if (isStep && seen.size === seen.add(local).size) continue;
-    const step = isStep || action.kind === 'restart' ? local?.step : undefined;
-    for (const mark of marksOf(action, process?.declaration, process?.state, step)) log.mark(mark);
+    // A crash also computes how the process would restart.
+    const steps = ['deliver', 'timeout', 'stimulus'].includes(action.kind)
+      ? locals.filter((one) => one.from !== undefined && seen.size < seen.add(one).size)
+      : [action.kind === 'restart' ? locals[0] : undefined];
+    const marks = steps.flatMap((one) =>
+      marksOf(action, process?.declaration, process?.state, one?.step),
+    );
+    for (const mark of marks) log.mark(mark);
   }
 }
 

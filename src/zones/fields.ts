@@ -86,8 +86,9 @@ export class Fields {
     const field = this.#field(name);
     field.sources.set(plus.field, Math.min(offset, field.sources.get(plus.field) ?? Infinity));
     if (plus.kind === 'time') return;
-    if (offset !== 0) field.counts = true;
     if (isInContext) this.#promote(field);
+    // A message such as `{ args: [attempt + 1] }` is named after its source.
+    if (offset !== 0) (field.isCounter ? field : this.#field(plus.field)).counts = true;
     this.#join(name, plus.field);
   }
 

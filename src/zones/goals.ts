@@ -1,3 +1,4 @@
+// oxlint-disable typescript/unbound-method -- The functions of a view use no `this`, and serve as keys here.
 import { TimerNames, type ReferenceState } from '../engine/reference/reference-steps.ts';
 import { viewOfReference } from '../engine/reference/reference-view.ts';
 import { stateWhileDown } from '../engine/reference/reference.ts';
@@ -215,7 +216,7 @@ export class ZoneGoals {
     for (const read of [view.process, view.inFlight, view.monitor]) byName(read as () => unknown);
     byName(view.reaches as (id: string) => boolean, view.process);
     Object.freeze(view.processes);
-    byName(view.all, (role) => requireKnown(rolesOf(model).includes(role)));
+    byName(view.all, (role: string) => requireKnown(rolesOf(model).includes(role)));
     reporter.viewFunctions.set(view.count, (role: string, test: unknown) => {
       const all = reporter.call(view.all, view, [role]) as readonly unknown[];
       return all.filter((one) => reporter.operators.isTruthy(reporter.call(test, undefined, [one])))

@@ -51,8 +51,8 @@ export class SymbolicSteps implements SymbolRules {
   count = 0;
   /** All branches of all steps so far. */
   readonly known: OwnedStep[] = [];
-  /** The last step of a process that the reference has asked for. */
-  last: OwnedStep | undefined;
+  /** Collects the steps of processes that the reference asks for. */
+  asked: OwnedStep[] | undefined;
   readonly #tableOf = memoize((_: Owner) => new Map<number, Map<string, Cases<OwnedStep>>>());
 
   constructor(model: Model) {
@@ -84,7 +84,7 @@ export class SymbolicSteps implements SymbolRules {
         }),
     );
     const taken = cases.value();
-    if ('role' in owner) this.last = taken;
+    if ('role' in owner) this.asked?.push(taken);
     return taken.step;
   }
 
@@ -119,10 +119,7 @@ export class SymbolicSteps implements SymbolRules {
       this.#requireValid(withSender(event, owner.id) as Envelope);
     terms.site = { text: `a step of ${owner.id}` };
     if (step.next.actors !== undefined) terms.giveUp('starts an actor');
-    if (
-      hasClock &&
-      step.next.timers.some((timer) => mayFail({ declaration: owner as ProcessDeclaration }, timer))
-    )
+    if (hasClock && step.next.timers.some((timer) => mayFail({ declaration: owner }, timer)))
       terms.giveUp('starts a timer that is one of its failures');
     const timers = step.next.timers.map((timer, at) =>
       step.timersBefore[at] === undefined ? this.#started(timer) : timer,

@@ -43,7 +43,8 @@ export interface ShapeEdge extends Update {
   readonly action: Action | number;
   readonly target: StateShape;
   readonly role: 'progress' | 'repair' | 'fault';
-  readonly local: OwnedStep | undefined;
+  /** The steps of charts for its action and its variants. */
+  readonly locals: readonly OwnedStep[];
   /** The step invariants that it violates. */
   readonly violated: readonly string[];
 }
@@ -118,17 +119,23 @@ export class ShapeGraph {
     const actions = this.#reference.candidates(shape.state).filter(({ kind }) => kind !== 'tick');
     return actions.map((candidate) =>
       this.#cases(() => {
-        this.#steps.last = undefined;
+        const locals = (this.#steps.asked = []);
         const found = this.#reference.stepsAmong(shape.state, [candidate]);
+        this.#steps.asked = undefined;
         return found.length === 0
           ? none
-          : found.map(({ action, state }) => this.#edge(shape, action, state));
+          : found.map(({ action, state }) => this.#edge(shape, action, state, locals.slice()));
       }),
     );
   }
 
-  #edge(source: StateShape, action: ShapeEdge['action'], after: ReferenceState): ShapeEdge {
-    const { terms: arithmetic, last: local } = this.#steps;
+  #edge(
+    source: StateShape,
+    action: ShapeEdge['action'],
+    after: ReferenceState,
+    locals: readonly OwnedStep[] = none,
+  ): ShapeEdge {
+    const { terms: arithmetic } = this.#steps;
     const { target, terms } = this.#shapeOf(after);
     const isStart = typeof action === 'number';
     const violated = isStart ? none : this.#judge(source.state, after);
@@ -140,7 +147,7 @@ export class ShapeGraph {
       sources: terms.map(({ plus }) => source.variables.indexOf(plus)),
       offsets: terms.map(({ offset }) => offset),
       role: isStart || this.#reference.isFailure(source.state, action) ? 'fault' : roleOf(action),
-      local,
+      locals,
       violated: violated.length > 0 && target === source && terms.every(isKept) ? none : violated,
     };
     if (edge.sources.includes(-1)) arithmetic.giveUp('gets data from outside the state');

@@ -43,6 +43,8 @@ export class ZoneRun {
   readonly traces = new Map<string, Trace>();
   /** The properties that have no counterexample, or no witness. */
   readonly proved = new Set<string>();
+  /** The properties that have had a goal in some zone. */
+  readonly hinted = new Set<string>();
   /** The last zones that contained all reachable states. */
   proof: { readonly graph: ShapeGraph; readonly store: ZoneStore } | undefined;
   /** The last nodes of the random walks. */
@@ -315,6 +317,7 @@ export class ZoneRun {
     if (this.#onlyLearns) return;
     const count = (counts.get(name) ?? 0) + 1;
     counts.set(name, count);
+    this.hinted.add(name);
     if (!this.open.has(name) || !Number.isInteger(Math.log2(count))) return;
     const run = this.runs.find(node, goal);
     const trace = run && this.runs.traceOf(run, name);
@@ -354,10 +357,10 @@ function predicatesIn(property: LivenessProperty): readonly StatePredicate<View>
 
 /** Whether time may stop. That needs a cycle of deliveries and timeouts which are all due as soon as they are started. */
 function hasInstantCycle({ edges }: ShapeGraph, delayMax: number | undefined): boolean {
-  let left = edges.filter(([, { action, local }]) => {
+  let left = edges.filter(([, { action, locals }]) => {
     if (typeof action === 'number') return false;
     if (action.kind !== 'timeout') return action.kind === 'deliver' && delayMax === 0;
-    return local!.from!.timers.some(({ delay }) => delay === 0);
+    return locals[0]!.from!.timers.some(({ delay }) => delay === 0);
   });
   for (let count = Infinity; left.length < count;) {
     const sources = new Set(left.map(([source]) => source));

@@ -101,7 +101,7 @@ export class ZoneStore {
     this.offered += 1;
     this.work += 1 + reached.length / 80 + known.length / 25;
     if (known.some((old) => includesZone(old.zone, reached))) return;
-    this.work += 2 + reached.length / 20 + known.length / 4;
+    this.work += 2 + reached.length / 20 + (known.length * reached.length) / 200;
     const isHull = this.#precision === 'hull' || this.#precision === 'ordered';
     let zone = this.#precision === 'exact' ? reached : this.#forgetting(shape, reached);
     const group = isHull ? this.#groupOf(shape, zone) : '';

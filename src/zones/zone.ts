@@ -7,8 +7,8 @@
 /** A convex set of points. For n variables, the entry `i * n + j` is the most that `x[i] - x[j]` can be. */
 export type Zone = readonly number[];
 
-/** The indices of the two variables that every zone has. Counters are measured from zero, and times from now. */
-export const [zeroIndex, nowIndex] = [0, 1];
+/** Each zone has zero and now as its first variables. Counters are measured from zero, and times from now. */
+export const nowIndex = 1;
 
 /** The new value of each variable: an old variable plus a constant. */
 export interface Update {

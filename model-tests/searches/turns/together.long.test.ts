@@ -91,7 +91,7 @@ describe('In a model without an end', () => {
       if (names.has('cheapest')) expect(remaining).toBeUndefined();
     };
     await check(growing, { parameters: { ids: true }, search: 'auto', onProgress });
-    expect([...names].sort()).toEqual(['cheapest', 'climb', 'plain', 'walks']);
+    expect([...names].sort()).toEqual(['cheapest', 'climb', 'plain', 'walks', 'zones']);
   });
 
   it.each(['--ids', '--no-ids'])('the command stays within its memory: %s', slow, async (flag) => {

@@ -21,6 +21,7 @@ import { wordedDoubts } from '../../../src/report/worded.fixture.ts';
 import { memoryNetwork, runProcess } from '../../../src/runtime/index.ts';
 import { expectConforms, expectRunsConform } from '../../../src/testing/index.ts';
 import { withDiagrams } from '../../searches/symbolic/comparison.ts';
+import { checkWithoutZones } from '../../support/without-zones.ts';
 
 type Given = { context: MachineContext; event: AnyEventObject };
 type Fields = Partial<Parameters<typeof defineProtocol>[0]>;
@@ -76,8 +77,8 @@ describe('The clock of a process', () => {
     ['drift', { drift: { ticks: 1 } }, 'holds in bounds'],
     ['a pause', { pause: { max: 1 } }, 'violated'],
   ])('agrees with its timers after %s', (_, faults, late) => {
-    expect(checkSync(timed(isEarly), { faults }).verdict).toBe('holds in bounds');
-    expect(checkSync(timed(isLate), { faults }).verdict).toBe(late);
+    expect(checkWithoutZones(timed(isEarly), { faults }).verdict).toBe('holds in bounds');
+    expect(checkWithoutZones(timed(isLate), { faults }).verdict).toBe(late);
   });
 
   it('goes on while the process is down', () => {
@@ -256,7 +257,7 @@ describe('The horizon', () => {
   });
 
   it('names a time between two ticks', () => {
-    expect(doubtsOf(checkSync(waiting(() => false, 2500)))).toEqual([
+    expect(doubtsOf(checkWithoutZones(waiting(() => false, 2500)))).toEqual([
       'The time in "until" of p lies between two ticks of 1000 ms, where nothing is checked. Choose a time.tick that divides all durations.',
     ]);
   });
@@ -277,10 +278,7 @@ describe('The horizon', () => {
   });
 
   it('makes no process hang that only waits for time', () => {
-    expect(verdictsOf(waiting(isOver, 2000, hangs))).toEqual([
-      'holds in bounds',
-      'holds in bounds',
-    ]);
+    expect(verdictsOf(waiting(isOver, 2000, hangs))).toEqual(['holds', 'holds in bounds']);
     const polling = alone(
       {
         a: { on: { go: 'b' } },

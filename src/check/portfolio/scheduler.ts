@@ -133,12 +133,7 @@ export class Scheduler {
     try {
       for (;;) {
         if (this.options.signal?.aborted === true) this.stop ??= 'interrupted';
-        const ages = agesAfterZones(this);
-        if (ages !== undefined) this.#restart(portfolioOf(this, 'aging')!, new AgesTooCoarse(ages));
-        for (const timing of this.oddDelay ? [zoneTiming] : timings) {
-          const model = timing.modelIfDue(this);
-          if (model !== undefined) this.portfolios.push(newPortfolio(this, timing, model));
-        }
+        this.#openDuePortfolios();
         const early = outcomeOfZones(this);
         if (early !== undefined) return early;
         const open = this.portfolios.filter(({ isOpen }) => isOpen);
@@ -156,6 +151,15 @@ export class Scheduler {
     } finally {
       for (const member of this.#running) leave(member);
       if (this.#steps !== this.settings.steps) this.#steps?.release();
+    }
+  }
+
+  #openDuePortfolios(): void {
+    const ages = agesAfterZones(this);
+    if (ages !== undefined) this.#restart(portfolioOf(this, 'aging')!, new AgesTooCoarse(ages));
+    for (const timing of this.oddDelay ? [zoneTiming] : timings) {
+      const model = timing.modelIfDue(this);
+      if (model !== undefined) this.portfolios.push(newPortfolio(this, timing, model));
     }
   }
 

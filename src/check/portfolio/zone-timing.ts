@@ -20,8 +20,8 @@ const workFor = {
   firstAging: 400_000,
   /** Zones go first for this long. That is about a tenth of what the other searches need for a bound. */
   headStart: { untimed: 1_000_000, timed: 3_000_000 },
-  /** They keep the lead up to this, if their end is in sight or no other search can run. */
-  converging: 20_000_000,
+  /** They keep the lead up to this, if they are promising or no other search can run. */
+  promising: 20_000_000,
   /** After zones have decided, the others go on up to this, because they may have exact counts and a shortest trace. */
   others: { usual: 1_000_000, asked: 3_000_000 },
 };
@@ -81,8 +81,8 @@ function inTicks({ portfolios }: Scheduler): readonly Portfolio[] {
 }
 
 function hasLead({ work, first, model, check }: Portfolio): boolean {
-  if (first.standing.isConverging === true || check.oddDelay !== undefined)
-    return work < workFor.converging;
+  if (first.standing.isPromising === true || check.oddDelay !== undefined)
+    return work < workFor.promising;
   return work < workFor.headStart[model.time.timeouts === 'timed' ? 'timed' : 'untimed'];
 }
 
@@ -223,8 +223,7 @@ export function withZones(check: Scheduler, found: SearchOutcome): SearchOutcome
     trace !== undefined || zones.proved.includes(name);
   const isProof =
     outcome.isExplored && properties.every(isSettled) && check.options.ignored !== 'error';
-  const hasCounts =
-    found.ending === 'complete' && found.bound === undefined && found.aging?.verdict === 'holds';
+  const hasCounts = holdsWithAging(found);
   const decision = decisionOfZones(check);
   if (isProof && !hasCounts && found.ending !== 'stopped')
     return withTurns(check, { ...outcome, properties });
@@ -234,6 +233,10 @@ export function withZones(check: Scheduler, found: SearchOutcome): SearchOutcome
   // Aging may only pass once zones have had their turn.
   const isCut = check.stop === 'interrupted' && zones.why !== undefined && isUnviolated(joined);
   return isCut ? { ...joined, ending: 'interrupted', isTooShort: true } : joined;
+}
+
+function holdsWithAging({ ending, bound, aging }: SearchOutcome): boolean {
+  return ending === 'complete' && bound === undefined && aging?.verdict === 'holds';
 }
 
 function isUnrefuted(outcome: SearchOutcome): boolean {

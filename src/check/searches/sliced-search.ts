@@ -50,8 +50,8 @@ export interface Standing {
   readonly hasRepeats?: boolean;
   /** Whether its reduction has turned out not to apply, so that it repeats the plain search. */
   readonly isRedundant?: boolean;
-  /** Of zones: whether the queue has begun to shrink. */
-  readonly isConverging?: boolean;
+  /** Of zones: whether their queue has begun to shrink, or they are following a hint at a violation. */
+  readonly isPromising?: boolean;
   /** Of zones: whether each counter may stop at a constant of the code. */
   readonly mayBeFinite?: boolean;
   /** The limit that has ended it without an outcome. */

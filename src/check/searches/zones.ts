@@ -32,6 +32,8 @@ const heapBytesMax = 2 ** 28;
 const thresholdWork = 200_000;
 /** The climb notices any lower ceiling of a counter. */
 const ceilingMin = 16;
+/** A violation in a widened zone may be a bug that no other search finds. It is worth more work, unless the shapes are many. */
+const suspicion = { shapesMax: 5000, workMax: 6_000_000 };
 
 /** The search over zones. No limit of the caller makes it fail the check: it withdraws, and the other searches decide. */
 class ZoneSearch implements SlicedSearch {
@@ -40,7 +42,6 @@ class ZoneSearch implements SlicedSearch {
   readonly #run: ZoneRun;
   readonly #unsuited: string | undefined;
   readonly #told = new Set<string>();
-  #hasEnded = false;
 
   constructor(portfolio: Portfolio) {
     const { model, check, notes } = portfolio;
@@ -59,9 +60,9 @@ class ZoneSearch implements SlicedSearch {
       this.#run,
       this.#portfolio.check.options,
     ];
-    this.#hasEnded = !run.advance(workOf.slice);
+    const hasMore = run.advance(workOf.slice);
     const fits = run.store.count <= statesMax && run.bytes <= Math.min(bytesMax / 2, heapBytesMax);
-    return !this.#hasEnded && fits && (this.#unsuited === undefined || run.work < thresholdWork);
+    return hasMore && fits && (this.#unsuited === undefined || run.work < thresholdWork);
   }
 
   progress(): CheckProgress {
@@ -76,11 +77,15 @@ class ZoneSearch implements SlicedSearch {
   }
 
   standing(): Standing {
-    const { store, steps } = this.#run;
+    const { store, steps, graph, work } = this.#run;
     const hasCeiling = Math.max(...steps.terms.branches.thresholds.counter) >= ceilingMin;
     return {
       states: store.count,
-      isConverging: store.isConverging,
+      isPromising:
+        store.isConverging ||
+        (this.#suspects.length > 0 &&
+          graph.shapeCount < suspicion.shapesMax &&
+          work < suspicion.workMax),
       mayBeFinite: hasCeiling || steps.fields.counterNames.length === 0,
     };
   }
@@ -130,15 +135,29 @@ class ZoneSearch implements SlicedSearch {
   #report(): ZonesResult {
     const { proof, store, proved, open, obstacle, steps } = this.#run;
     const reason = obstacle instanceof Unsupported ? obstacle.why : obstacle?.message;
-    const otherwise = this.#hasEnded
-      ? 'a violation in a zone has no run that replays'
-      : 'there are too many of them';
     return {
       count: (proof?.store ?? store).count,
       proved: [...proved],
       counters: steps.fields.counterNames,
-      ...(open.size > 0 && { why: this.#unsuited ?? reason ?? otherwise }),
+      ...(open.size > 0 && { why: this.#unsuited ?? reason ?? this.#whyUnfinished() }),
     };
+  }
+
+  /** The open properties that a widened zone violates or witnesses. */
+  get #suspects(): readonly string[] {
+    const { hinted, open } = this.#run;
+    return [...hinted].filter((name) => open.has(name));
+  }
+
+  #whyUnfinished(): string {
+    const { check } = this.#portfolio;
+    if (
+      check.stop !== undefined ||
+      check.portfolios.some(({ evidence }) => evidence.finalViolations.length > 0)
+    )
+      return 'the check has ended first';
+    if (this.#suspects.length === 0) return 'there are too many of them';
+    return `they can neither find nor rule out a run that decides ${this.#suspects.join(', ')}`;
   }
 
   /** The audits need real data, so they get the steps of the random walks. */

@@ -251,7 +251,13 @@ function isStartedBefore(process: ReferenceProcess, one: string, other: string):
  * Whether a timer is the next to fire. Timers fire in the order in which they are due, and those of the same delay in the
  * order in which they were started.
  */
-function isNext(state: ReferenceState, process: ReferenceProcess, id: string): boolean {
+function isNext(
+  { symbols }: ReferenceModel,
+  state: ReferenceState,
+  process: ReferenceProcess,
+  id: string,
+): boolean {
+  if (symbols !== undefined) return symbols.isNext(process, id);
   const { ticks, order } = process;
   const left = ticks[id] ?? Infinity;
   const failures = failingTimers(state, process);
@@ -535,7 +541,7 @@ type MessageAction = Action & { readonly kind: 'deliver' | FaultKindOn<'message'
  * @returns Undefined when the action is not enabled or starts no step.
  */
 export function startedStep(
-  model: ReferenceModel,
+  model: Model,
   names: TimerNames,
   state: ReferenceState,
   action: Action,
@@ -550,9 +556,7 @@ export function startedStep(
         (running) => names.nameOf(process, running) === action.timer,
       );
       if (process === undefined || timer === undefined) return undefined;
-      const isEarly =
-        model.time.timeouts === 'timed' &&
-        !(model.symbols?.isNext(process, timer.id) ?? isNext(state, process, timer.id));
+      const isEarly = model.time.timeouts === 'timed' && !isNext(model, state, process, timer.id);
       if (isEarly || !mayTimeOut(model, state, process, { id: timer.id, name: action.timer }))
         return undefined;
       return stepOf(

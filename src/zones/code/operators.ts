@@ -255,7 +255,6 @@ export class Operators {
 
   remove(object: Record<PropertyKey, unknown>, key: unknown): boolean {
     this.requireOwn(object);
-    // eslint-disable-next-line @typescript-eslint/no-dynamic-delete -- The user's code does this.
     return delete object[this.keyIn(object, key)];
   }
 
