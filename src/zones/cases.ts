@@ -7,7 +7,7 @@ import { placeInFunction } from '../engine/functions/function-internals.ts';
 import { constrained, startZone, type Zone } from './zone.ts';
 
 /** A time or a counter in a state. */
-export interface Variable {
+export interface ZoneVariable {
   readonly kind: 'time' | 'counter';
   /** Where it is stored: see `Fields`. Empty for zero, now and deadlines. */
   readonly field: string;
@@ -24,11 +24,11 @@ export interface CodeSite {
 
 /** Thrown if zones can't represent what a model does. */
 export class Unsupported extends Error {
-  readonly variables: readonly Variable[];
+  readonly variables: readonly ZoneVariable[];
   readonly #site: CodeSite | undefined;
 
   /** @param does - A clause. With a site, it lacks its subject. */
-  constructor(does: string, site?: CodeSite, variables: readonly Variable[] = []) {
+  constructor(does: string, site?: CodeSite, variables: readonly ZoneVariable[] = []) {
     super(does);
     this.#site = site;
     this.variables = variables;
@@ -47,8 +47,8 @@ export class Unsupported extends Error {
 
 /** The test `plus - minus <= most`. */
 interface Test {
-  readonly plus: Variable;
-  readonly minus: Variable;
+  readonly plus: ZoneVariable;
+  readonly minus: ZoneVariable;
   readonly most: number;
 }
 
@@ -56,10 +56,10 @@ interface Test {
 const decisionsMax = 1000;
 
 /** Answers the comparisons of the running call, and records them. */
-export class Branches {
+export class Decider {
   /** The points that agree with all answers so far. */
   zone = startZone;
-  variables: readonly Variable[] = [];
+  variables: readonly ZoneVariable[] = [];
   readonly path: (Test & { readonly isTrue: boolean })[] = [];
   refusal: Unsupported | undefined;
   /** The sizes of the constants with which code has compared differences. */
@@ -68,7 +68,7 @@ export class Branches {
   readonly counts = { calls: 0, decisions: 0 };
 
   /** Whether `plus - minus <= most`. True if both answers are possible: a later call takes the other branch. */
-  decide(plus: Variable, minus: Variable, most: number): boolean {
+  decide(plus: ZoneVariable, minus: ZoneVariable, most: number): boolean {
     const [i, j] = [this.variables.indexOf(plus), this.variables.indexOf(minus)];
     if (i < 0 || j < 0) this.refusal ??= new Unsupported('code keeps data outside its state');
     if (this.path.length > decisionsMax)
@@ -106,12 +106,12 @@ export interface Case<Value> extends Leaf<Value> {
 
 /** The results of a function on symbols. A branch is computed when a zone first reaches it. */
 export class Cases<Value> {
-  readonly #branches: Branches;
+  readonly #decider: Decider;
   readonly #compute: () => Value;
   #root: Tree<Value> | undefined;
 
-  constructor(branches: Branches, compute: () => Value) {
-    this.#branches = branches;
+  constructor(decider: Decider, compute: () => Value) {
+    this.#decider = decider;
     this.#compute = compute;
   }
 
@@ -121,7 +121,7 @@ export class Cases<Value> {
   }
 
   /** Divides a zone by the results. */
-  split(zone: Zone, variables: readonly Variable[]): readonly Case<Value>[] {
+  split(zone: Zone, variables: readonly ZoneVariable[]): readonly Case<Value>[] {
     const found: Case<Value>[] = [];
     if (this.#root === undefined) this.#learnIn(zone, variables);
     this.#collect(this.#root!, zone, variables, found);
@@ -131,7 +131,7 @@ export class Cases<Value> {
   #collect(
     tree: Tree<Value>,
     zone: Zone,
-    variables: readonly Variable[],
+    variables: readonly ZoneVariable[],
     found: Case<Value>[],
   ): void {
     if ('value' in tree) return void found.push({ value: tree.value, error: tree.error, zone });
@@ -148,28 +148,28 @@ export class Cases<Value> {
     if (no) this.#collect(tree.no!, no, variables, found);
   }
 
-  #learnIn(zone: Zone, variables: readonly Variable[]): void {
-    const branches = this.#branches;
-    branches.zone = zone;
-    branches.variables = variables;
+  #learnIn(zone: Zone, variables: readonly ZoneVariable[]): void {
+    const decider = this.#decider;
+    decider.zone = zone;
+    decider.variables = variables;
     this.#learn(0);
   }
 
   /** The result as a part of another call, which then branches wherever this one does. */
   value(): Value {
-    const start = this.#branches.path.length;
+    const start = this.#decider.path.length;
     let tree = this.#root;
     while (tree !== undefined && !('value' in tree))
-      tree = this.#branches.decide(tree.plus, tree.minus, tree.most) ? tree.yes : tree.no;
+      tree = this.#decider.decide(tree.plus, tree.minus, tree.most) ? tree.yes : tree.no;
     const { value, error } = tree ?? this.#learn(start);
-    if (error instanceof Unsupported) this.#branches.refusal ??= error;
+    if (error instanceof Unsupported) this.#decider.refusal ??= error;
     if (error !== undefined) throw error;
     return value as Value;
   }
 
   /** @param start - The number of decisions that belong to the calls around this one. */
   #learn(start: number): Leaf<Value> {
-    const { path } = this.#branches;
+    const { path } = this.#decider;
     if (path.length > start) path.length = start;
     const leaf = this.#call();
     this.#root = this.#inserted(this.#root, start, leaf);
@@ -177,22 +177,22 @@ export class Cases<Value> {
   }
 
   #call(): Leaf<Value> {
-    const branches = this.#branches;
-    branches.counts.calls += 1;
+    const decider = this.#decider;
+    decider.counts.calls += 1;
     try {
       const value = this.#compute();
-      if (branches.refusal !== undefined) throw branches.refusal;
+      if (decider.refusal !== undefined) throw decider.refusal;
       return { value, error: undefined };
     } catch (thrown) {
       const error =
-        branches.refusal ?? (thrown instanceof Error ? thrown : new Error(String(thrown)));
-      branches.refusal = undefined;
+        decider.refusal ?? (thrown instanceof Error ? thrown : new Error(String(thrown)));
+      decider.refusal = undefined;
       return { value: undefined, error };
     }
   }
 
   #inserted(tree: Tree<Value> | undefined, at: number, leaf: Leaf<Value>): Tree<Value> {
-    const decision = this.#branches.path[at];
+    const decision = this.#decider.path[at];
     if (decision === undefined) return tree === undefined ? leaf : unsteady();
     const { plus, minus, most, isTrue } = decision;
     const fork = tree ?? { plus, minus, most, yes: undefined, no: undefined };

@@ -1,6 +1,6 @@
 import { getOrMake } from '../maps.ts';
 import { startTime } from '../protocol/clock-time.ts';
-import { Unsupported, type Variable } from './cases.ts';
+import { Unsupported, type ZoneVariable } from './cases.ts';
 import { timeMin, type Term } from './terms.ts';
 
 /** A place in the data of a role or a message, such as `api.resourceVersion`. All items of a list share one. */
@@ -111,12 +111,12 @@ export class Fields {
   }
 
   /** Whether the order of two counters may matter. */
-  areRelated(one: Variable, other: Variable): boolean {
+  areRelated(one: ZoneVariable, other: ZoneVariable): boolean {
     return this.#field(one.field).family === this.#field(other.field).family;
   }
 
   /** Lets some counters and their sources be ordinary numbers for longer, unless they have already risen further. */
-  demote(variables: readonly Variable[], risesMax = rises.many): void {
+  demote(variables: readonly ZoneVariable[], risesMax = rises.many): void {
     const names = new Set(
       variables.flatMap(({ kind, field }) => (kind === 'counter' && field !== '' ? field : [])),
     );

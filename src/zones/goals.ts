@@ -16,7 +16,7 @@ import { Cases, type Case } from './cases.ts';
 import type { SymbolicSteps } from './local-steps.ts';
 import type { ShapeGraph, StateShape, StepJudge } from './shapes.ts';
 import { symbolsIn, type Terms } from './terms.ts';
-import { nowIndex, type Zone } from './zone.ts';
+import { constrained, nowIndex, type Zone } from './zone.ts';
 
 const zoneKinds = [
   'invariant',
@@ -47,6 +47,8 @@ export class ZoneGoals {
   count = 0;
   /** The shapes in which the protocol may come to an end, as far as a property has asked. */
   readonly stuckShapes = new Set<StateShape>();
+  /** The operations with which calls of properties have ended. A new one means that a property has read further. */
+  readonly lastSites = new Set<unknown>();
   readonly #steps: SymbolicSteps;
   readonly #names: TimerNames;
   readonly #tick: number;
@@ -82,7 +84,9 @@ export class ZoneGoals {
         const stuck = stuckParts(graph, shape, zone);
         if (stuck.length > 0) this.stuckShapes.add(shape);
         return stuck
-          .flatMap((part) => this.partsWhere(property.ends, false, shape, part))
+          .flatMap((part) =>
+            this.partsWhere(property.ends, false, shape, afterCountdowns(shape, part)),
+          )
           .filter((part) => lastsForever(shape, part.zone));
       }
     }
@@ -110,8 +114,8 @@ export class ZoneGoals {
   #violatingWaits(holds: Predicate, shape: StateShape, zone: Zone): readonly ZoneGoal[] {
     const [{ terms }, { state, variables, deadlines }] = [this.#steps, shape];
     const violates = (ms: number) => {
-      const [before, later] = [this.#visible(state), terms.add(terms.now.symbol, ms)];
-      if (this.#ask(holds, [before, { ...before, loggedNowMax: later }])) return false;
+      const later = terms.add(terms.now.symbol, ms);
+      if (this.#ask(holds, [this.#visible(state), this.#visible(state, ms)])) return false;
       const changesState =
         this.#steps.reporter.clock.isRead ||
         variables.filter(({ kind }) => kind === 'time').length > 1;
@@ -126,22 +130,27 @@ export class ZoneGoals {
     const cases = getOrMake(
       this.#casesOf(predicate),
       shape,
-      () => new Cases(this.#steps.terms.branches, compute),
+      () => new Cases(this.#steps.terms.decider, compute),
     );
     return cases.split(zone, shape.variables);
   }
 
   /** A state with the time, and with the contexts with which crashed processes would restart at that time. */
-  #visible(state: ReferenceState): ReferenceState {
-    const { model, terms, isTimed } = this.#steps;
-    const processes = state.processes.map((one) =>
-      one.wake === undefined
-        ? one
-        : { ...one, state: stateWhileDown(model, state, one, one.wake.recovered) },
-    );
-    return isTimed
-      ? { ...state, processes, loggedNowMax: terms.now.symbol }
-      : { ...state, processes };
+  #visible(state: ReferenceState, laterMs = 0): ReferenceState {
+    const { model, reporter, isTimed } = this.#steps;
+    reporter.clock.aheadMs = laterMs;
+    try {
+      const processes = state.processes.map((one) =>
+        one.wake === undefined
+          ? one
+          : { ...one, state: stateWhileDown(model, state, one, one.wake.recovered) },
+      );
+      return isTimed
+        ? { ...state, processes, loggedNowMax: reporter.time }
+        : { ...state, processes };
+    } finally {
+      reporter.clock.aheadMs = 0;
+    }
   }
 
   #ask(predicate: Predicate, states: readonly ReferenceState[]): boolean {
@@ -157,8 +166,10 @@ export class ZoneGoals {
         throw new Error('A property has no valid result.');
       return value;
     };
+    terms.site = undefined;
     const messageReads = this.#messageReads;
     const result = ask(states);
+    this.lastSites.add(terms.site);
     if (
       this.#messageReads > messageReads &&
       ask(states.map((state) => withQueuesReversed(model, state))) !== result
@@ -299,8 +310,17 @@ function stuckParts(
         )
         .map((one) => one.zone);
     }
-    return parts;
+    return parts.filter((part) => lastsForever(shape, part));
   });
+}
+
+/** The part of a lasting zone in which all held messages and timers are due. Until then, a tick still changes the state. */
+function afterCountdowns({ variables }: StateShape, zone: Zone): Zone {
+  return variables.reduce(
+    (part, { kind, field }, at) =>
+      kind === 'time' && field === '' ? constrained(part, at, nowIndex, 0)! : part,
+    zone,
+  );
 }
 
 /** Whether waiting never leaves a zone. */

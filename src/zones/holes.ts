@@ -19,7 +19,7 @@ import {
 import { isObject } from '../protocol/records.ts';
 import { emptyDisk } from '../protocol/role.ts';
 import { queueIndex } from '../protocol/server.ts';
-import type { Variable } from './cases.ts';
+import type { ZoneVariable } from './cases.ts';
 import { isNumeral, type Operators } from './code/operators.ts';
 import type { Fields } from './fields.ts';
 import { isOpen, isSymbol, replaceSymbols, valueMax, type Term } from './terms.ts';
@@ -28,7 +28,7 @@ import { isOpen, isSymbol, replaceSymbols, valueMax, type Term } from './terms.t
 export interface Holed<Data> {
   readonly id: number;
   readonly data: Data;
-  readonly variables: readonly Variable[];
+  readonly variables: readonly ZoneVariable[];
   /** What was in the holes. */
   readonly terms: readonly Term[];
 }
@@ -146,7 +146,7 @@ export class Holes {
   /** Makes a function that copies data with holes, and lists them. The `copy` of a message gets no further holes. */
   #puncher(owner: string, kind: 'context' | 'message' | 'copy') {
     const isContext = kind === 'context';
-    const [variables, terms]: [Variable[], Term[]] = [[], []];
+    const [variables, terms]: [ZoneVariable[], Term[]] = [[], []];
     const copies = new Map<object, unknown>();
     const hole = (value: number, field: string) => {
       const term = this.#storedTerm(value, field);

@@ -53,7 +53,9 @@ export class SymbolicSteps implements SymbolRules {
   readonly known: OwnedStep[] = [];
   /** Collects the steps of processes that the reference asks for. */
   asked: OwnedStep[] | undefined;
-  readonly #tableOf = memoize((_: Owner) => new Map<number, Map<string, Cases<OwnedStep>>>());
+  readonly #tableOf = memoize(
+    (_: Owner) => new Map<number | string, Map<string, Cases<OwnedStep>>>(),
+  );
 
   constructor(model: Model) {
     this.isTimed = model.time.timeouts === 'timed';
@@ -71,14 +73,14 @@ export class SymbolicSteps implements SymbolRules {
     const from = trigger.kind === 'start' ? undefined : state!;
     const table = getOrMake(
       this.#tableOf(owner),
-      from?.form ?? -1,
+      from?.form ?? `start ${this.reporter.clock.aheadMs}`,
       () => new Map<string, Cases<OwnedStep>>(),
     );
     const cases = getOrMake(
       table,
       this.#keyOf(trigger),
       () =>
-        new Cases(this.terms.branches, () => {
+        new Cases(this.terms.decider, () => {
           this.known.push({ owner, from, step: this.#compute(owner, from, trigger) });
           return this.known.at(-1)!;
         }),
@@ -134,7 +136,7 @@ export class SymbolicSteps implements SymbolRules {
           fill(from.timers),
         );
       return resultOf(
-        atTime(hasClock ? fill(terms.now.symbol) : undefined, () =>
+        atTime(hasClock ? fill(reporter.time) : undefined, () =>
           this.#take(owner, state, fill(trigger)),
         ),
       );
@@ -190,7 +192,7 @@ export class SymbolicSteps implements SymbolRules {
     repeat: (fill: ReturnType<Terms['filling']>) => unknown,
   ): void {
     const { terms, reporter } = this;
-    const { zone, variables, counts } = terms.branches;
+    const { zone, variables, counts } = terms.decider;
     const wishes = variables.map(
       ({ kind }, at) => (kind === 'time' ? startTime : 0) + ((at * at * counts.calls) % 1009),
     );

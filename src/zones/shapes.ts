@@ -6,7 +6,7 @@ import type { ReferenceProcess, ReferenceState } from '../engine/reference/refer
 import { deadlinesIn, Reference } from '../engine/reference/reference.ts';
 import { partitionText, roleOf, type Action } from '../engine/system/action.ts';
 import { getOrMake } from '../maps.ts';
-import { Cases, type Variable } from './cases.ts';
+import { Cases, type ZoneVariable } from './cases.ts';
 import { Endless } from './fields.ts';
 import { Holes, type Holed } from './holes.ts';
 import type { OwnedStep, SymbolicSteps } from './local-steps.ts';
@@ -27,7 +27,7 @@ export interface StateShape {
   /** Each of its `ticks` and each `due` is the symbol for a point in time. */
   readonly state: ReferenceState;
   /** The variables of its zones. */
-  readonly variables: readonly Variable[];
+  readonly variables: readonly ZoneVariable[];
   /** The indices of the variables that time can't pass. */
   readonly deadlines: readonly number[];
   /** The steps for each action that could be enabled. */
@@ -112,7 +112,7 @@ export class ShapeGraph {
   }
 
   #cases<Value>(compute: () => Value): Cases<Value> {
-    return new Cases(this.#steps.terms.branches, compute);
+    return new Cases(this.#steps.terms.decider, compute);
   }
 
   #movesOf(shape: StateShape): ShapeMove[] {
@@ -150,7 +150,8 @@ export class ShapeGraph {
       locals,
       violated: violated.length > 0 && target === source && terms.every(isKept) ? none : violated,
     };
-    if (edge.sources.includes(-1)) arithmetic.giveUp('gets data from outside the state');
+    if (edge.sources.includes(-1) || !edge.offsets.every(Number.isSafeInteger))
+      arithmetic.giveUp('leads to a time or a counter that has no exact value');
     for (const { plus, offset } of terms)
       if (offset !== 0 && plus.kind === 'time') this.durations.add(Math.abs(offset));
     this.edges.push([source, edge]);
@@ -203,7 +204,7 @@ export class ShapeGraph {
     return { target, terms };
   }
 
-  #newShape(state: ReferenceState, variables: readonly Variable[]): StateShape {
+  #newShape(state: ReferenceState, variables: readonly ZoneVariable[]): StateShape {
     if (variables.length > variablesMax)
       throw new Endless(`a state has more than ${variablesMax} times and counters`);
     const ends = this.#steps.isTimed ? deadlinesIn(state) : none;

@@ -7,12 +7,12 @@ import { startTime } from '../protocol/clock-time.ts';
 import { isCollection, isPlain, membersOf, withParts } from '../protocol/plain-data.ts';
 import { isObject } from '../protocol/records.ts';
 import { timeRangeMs } from '../protocol/stored-times.ts';
-import { Branches, Unsupported, type CodeSite, type Variable } from './cases.ts';
+import { Decider, Unsupported, type CodeSite, type ZoneVariable } from './cases.ts';
 
 /** What a symbol stands for: `plus - minus + offset`. An absent variable is zero. */
 export interface Term {
-  readonly plus: Variable;
-  readonly minus: Variable;
+  readonly plus: ZoneVariable;
+  readonly minus: ZoneVariable;
   readonly offset: number;
 }
 
@@ -61,10 +61,10 @@ const constantsMax = 24;
 export class Terms {
   readonly #terms = new Map<number, Term>();
   readonly #symbols = new Map<string, number>();
-  readonly #variables = new Map<string, Variable>();
-  readonly zero: Variable = { kind: 'counter', field: '', symbol: 0 };
+  readonly #variables = new Map<string, ZoneVariable>();
+  readonly zero: ZoneVariable = { kind: 'counter', field: '', symbol: 0 };
   readonly now = this.variable('now', 'time', '');
-  readonly branches = new Branches();
+  readonly decider = new Decider();
   /** The code that is running. */
   site: CodeSite | undefined;
   /** Whether a comparison has relied on {@link timeMin}. */
@@ -73,7 +73,7 @@ export class Terms {
   onCounterTest: ((test: Term) => void) | undefined;
 
   /** The variable with a name. Later variables have higher symbols. */
-  variable(name: string, kind: Variable['kind'], field: string): Variable {
+  variable(name: string, kind: ZoneVariable['kind'], field: string): ZoneVariable {
     return getOrMake(this.#variables, `${name} ${kind} ${field}`, () => {
       const plus = { kind, field, symbol: this.#nextSymbol() };
       this.#terms.set(plus.symbol, { plus, minus: this.zero, offset: 0 });
@@ -143,13 +143,13 @@ export class Terms {
       this.needsRecentTimes = true;
       return plus === this.zero;
     }
-    if (this.branches.path.length > constantsMax) {
-      const alike = this.branches.path.filter((old) => old.plus === plus && old.minus === minus);
+    if (this.decider.path.length > constantsMax) {
+      const alike = this.decider.path.filter((old) => old.plus === plus && old.minus === minus);
       if (new Set(alike.map(({ most }) => most)).size > constantsMax)
         this.refuse('loops up to', one, other);
     }
     if (plus.kind === 'counter') this.onCounterTest?.(test);
-    return this.branches.decide(plus, minus, 0 - offset);
+    return this.decider.decide(plus, minus, 0 - offset);
   }
 
   /** Whether `one === other`: see {@link isAtMost}. */
@@ -158,7 +158,10 @@ export class Terms {
   }
 
   /** Makes a function that copies data with the values that its symbols have at a point. */
-  filling(variables: readonly Variable[], point: readonly number[]): <Data>(data: Data) => Data {
+  filling(
+    variables: readonly ZoneVariable[],
+    point: readonly number[],
+  ): <Data>(data: Data) => Data {
     const valueOf = (symbol: number) => {
       const { plus, minus, offset } = this.termOf(symbol);
       return point[variables.indexOf(plus)]! - point[variables.indexOf(minus)]! + offset;
@@ -185,7 +188,7 @@ export class Terms {
   }
 
   /** Ends the running call, even if the user's code catches the error. */
-  giveUp(does: string, variables: readonly Variable[] = []): never {
-    throw (this.branches.refusal ??= new Unsupported(does, this.site, variables));
+  giveUp(does: string, variables: readonly ZoneVariable[] = []): never {
+    throw (this.decider.refusal ??= new Unsupported(does, this.site, variables));
   }
 }

@@ -49,6 +49,8 @@ export class ZoneRun {
   proof: { readonly graph: ShapeGraph; readonly store: ZoneStore } | undefined;
   /** The last nodes of the random walks. */
   readonly walkEnds: ZoneNode[] = [];
+  /** The nodes at which a chart has first entered a state, or a property has first taken a branch. */
+  readonly landmarks: ZoneNode[] = [];
   /** What rules out any proof. The search may still find counterexamples. */
   obstacle: Error | undefined;
   readonly #onlyLearns: boolean;
@@ -56,6 +58,7 @@ export class ZoneRun {
   readonly #otherPredicates: readonly StatePredicate<View>[];
   readonly #rest: Pausable<void>;
   readonly #random = new Random(1);
+  readonly #seenParts = new Set<unknown>();
   #fieldsVersion = 0;
   #earlierWork = 0;
 
@@ -84,7 +87,7 @@ export class ZoneRun {
   /** An estimate of the microseconds so far. */
   get work(): number {
     const { reporter, terms, count } = this.steps;
-    const { calls, decisions } = terms.branches.counts;
+    const { calls, decisions } = terms.decider.counts;
     return (
       this.#earlierWork +
       this.store.work +
@@ -161,7 +164,7 @@ export class ZoneRun {
   #root(): ZoneNode {
     if (this.#isStale) {
       this.steps.fields.reset();
-      this.steps.terms.branches.thresholds.counter.clear();
+      this.steps.terms.decider.thresholds.counter.clear();
       this.#fieldsVersion = this.steps.fields.version;
       this.#earlierWork += this.graph.edges.length * workOf.edge;
       this.graph = new ShapeGraph(this.steps, this.goals.judge);
@@ -235,6 +238,7 @@ export class ZoneRun {
     const isHinted = (name: string) => hints.counts.has(name);
     for (let node: ZoneNode | undefined = root; node !== undefined; node = store.next()) {
       this.#visit(node, hints);
+      this.#noteLandmark(node);
       if (this.#isStale) return false;
       if (this.open.size === 0 && this.proof !== undefined) return true;
       if (hints.gap !== undefined && precision === 'exact') this.obstacle ??= hints.gap;
@@ -247,6 +251,14 @@ export class ZoneRun {
     if (this.obstacle === undefined && !this.#onlyLearns)
       this.#prove([...this.open.keys()].filter((name) => !isHinted(name)));
     return ![...this.open.keys()].some(isHinted);
+  }
+
+  #noteLandmark(node: ZoneNode): void {
+    const { size } = this.#seenParts;
+    for (const part of node.origin?.edge.locals[0]?.step.visited ?? [])
+      if (part.kind === 'state') this.#seenParts.add(part.node);
+    if (this.#seenParts.add(this.goals.lastSites.size).size > size && node.origin)
+      this.landmarks.push(node);
   }
 
   #prove(names: readonly string[]): void {

@@ -3,7 +3,7 @@
  *
  * Source: Daws & Tripakis, "Model checking of real-time reachability properties using abstractions", 1998.
  */
-import type { Variable } from './cases.ts';
+import type { ZoneVariable } from './cases.ts';
 import type { SymbolicSteps } from './local-steps.ts';
 import type { ShapeEdge, ShapeGraph, ShapeMove, StateShape } from './shapes.ts';
 import { closeBounds, convexHull, convexUnion, includesZone, nowIndex, type Zone } from './zone.ts';
@@ -177,8 +177,8 @@ export class ZoneStore {
     return hasJumped ? closeBounds(hull) : hull;
   }
 
-  #currentScales(): Readonly<Record<Variable['kind'], Scale>> {
-    const [{ time, counter }, { durations }] = [this.#steps.terms.branches.thresholds, this.#graph];
+  #currentScales(): Readonly<Record<ZoneVariable['kind'], Scale>> {
+    const [{ time, counter }, { durations }] = [this.#steps.terms.decider.thresholds, this.#graph];
     const key = time.size + counter.size + durations.size;
     if (this.#scales?.key === key) return this.#scales;
     const { delayMax = 0 } = this.#steps.model.time;

@@ -54,3 +54,21 @@ export function stamping(
     }),
   });
 }
+
+/** Processes with these states, each with a stored time and the stimulus `go`. They start in `first`. */
+export function timedStates(charts: Readonly<Record<string, object>>, more: object = {}): Protocol {
+  const chartOf = (states: object) =>
+    createMachine({ context: () => ({ stamp: Date.now() }), initial: 'first', states } as never);
+  const roles = Object.entries(charts).map(([id, states]) => [
+    id,
+    role(chartOf(states), {
+      stimuli: JSON.stringify(states).includes('"go"') ? ['go'] : [],
+    } as never),
+  ]);
+  return defineProtocol({
+    id: 'timed-states',
+    roles: () => Object.fromEntries(roles) as never,
+    time: { timeouts: 'timed', tick: 1000, delayMax: 1 },
+    ...more,
+  });
+}

@@ -51,14 +51,8 @@ import {
   portfolioAfter,
 } from './timings.ts';
 import type { Member, Portfolio } from './portfolio.ts';
-import {
-  agesAfterZones,
-  allowsZones,
-  isDecidedByZones,
-  outcomeOfZones,
-  withZones,
-  zoneTiming,
-} from './zone-timing.ts';
+import { agesAfterZones, allowsZones, decisionOfZones, zoneTiming } from './zone-timing.ts';
+import { outcomeOfZones, withZones } from './zone-outcome.ts';
 
 /** The abilities of a caller, and the limits that only Faultline itself sets. */
 export interface SchedulerSettings {
@@ -147,7 +141,7 @@ export class Scheduler {
       for (const portfolio of this.portfolios)
         portfolio.outcome &&= unlessShortBound(portfolio, portfolio.outcome);
       const found = outcomeForAllTime(this);
-      return withZones(this, isDecidedByZones(this) ? found : yield* finishClimb(this, found));
+      return withZones(this, decisionOfZones(this) ? found : yield* finishClimb(this, found));
     } finally {
       for (const member of this.#running) leave(member);
       if (this.#steps !== this.settings.steps) this.#steps?.release();

@@ -6,8 +6,10 @@ import { Unsupported } from '../../zones/cases.ts';
 import { isZoneProperty } from '../../zones/goals.ts';
 import { whyNoZones, withoutDrift } from '../../zones/scope.ts';
 import { ZoneRun } from '../../zones/zone-run.ts';
+import { portfolioOf } from '../portfolio/all-time.ts';
 import type { Portfolio } from '../portfolio/portfolio.ts';
 import type { SearchKind } from '../portfolio/search-kinds.ts';
+import { endedFirst } from '../portfolio/zone-outcome.ts';
 import { hasOwnBound } from '../portfolio/zone-timing.ts';
 import { once, unknownCoverage, type SearchOutcome } from '../search.ts';
 import { noProgress, type EarlyTrace, type SlicedSearch, type Standing } from './sliced-search.ts';
@@ -48,7 +50,7 @@ class ZoneSearch implements SlicedSearch {
     this.#portfolio = portfolio;
     this.#unsuited = hasOwnBound(check) ? 'the check has a bound' : whyNoZones(model);
     this.#run = new ZoneRun(withoutDrift(model), undefined, this.#unsuited !== undefined);
-    notes.thresholdsMs = this.#run.steps.terms.branches.thresholds.time;
+    notes.thresholdsMs = this.#run.steps.terms.decider.thresholds.time;
   }
 
   get work(): number {
@@ -60,6 +62,7 @@ class ZoneSearch implements SlicedSearch {
       this.#run,
       this.#portfolio.check.options,
     ];
+    if (this.#unsuited !== undefined && !portfolioOf(this.#portfolio.check, 'aging')) return false;
     const hasMore = run.advance(workOf.slice);
     const fits = run.store.count <= statesMax && run.bytes <= Math.min(bytesMax / 2, heapBytesMax);
     return hasMore && fits && (this.#unsuited === undefined || run.work < thresholdWork);
@@ -78,7 +81,7 @@ class ZoneSearch implements SlicedSearch {
 
   standing(): Standing {
     const { store, steps, graph, work } = this.#run;
-    const hasCeiling = Math.max(...steps.terms.branches.thresholds.counter) >= ceilingMin;
+    const hasCeiling = Math.max(...steps.terms.decider.thresholds.counter) >= ceilingMin;
     return {
       states: store.count,
       isPromising:
@@ -139,7 +142,9 @@ class ZoneSearch implements SlicedSearch {
       count: (proof?.store ?? store).count,
       proved: [...proved],
       counters: steps.fields.counterNames,
-      ...(open.size > 0 && { why: this.#unsuited ?? reason ?? this.#whyUnfinished() }),
+      ...((open.size > 0 || (proof === undefined && this.#portfolio.check.oddDelay)) && {
+        why: this.#unsuited ?? reason ?? this.#whyUnfinished(),
+      }),
     };
   }
 
@@ -155,18 +160,20 @@ class ZoneSearch implements SlicedSearch {
       check.stop !== undefined ||
       check.portfolios.some(({ evidence }) => evidence.finalViolations.length > 0)
     )
-      return 'the check has ended first';
+      return endedFirst;
     if (this.#suspects.length === 0) return 'there are too many of them';
     return `they can neither find nor rule out a run that decides ${this.#suspects.join(', ')}`;
   }
 
-  /** The audits need real data, so they get the steps of the random walks. */
+  /** The audits need real data, so they get the random walks, and a run to each landmark. */
   #audit(
     properties: SearchOutcome['properties'],
   ): Pick<SearchOutcome, 'assumed' | 'knownSteps' | 'measureCoverage'> {
     const run = this.#run;
     const walks =
-      run.proof === undefined ? [] : run.walkEnds.flatMap((end) => run.runs.find(end, end) ?? []);
+      run.proof === undefined
+        ? []
+        : [...run.walkEnds, ...run.landmarks].flatMap((end) => run.runs.find(end, end) ?? []);
     const system = run.runs.systemAfter(walks);
     const charts = new Set(run.steps.known.map(({ step }) => step.next.snapshot.machine));
     return {

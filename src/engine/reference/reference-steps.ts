@@ -389,7 +389,9 @@ export function emitAll(model: Model, { state, process, step }: Emitted): Refere
   const { timers } = step.next;
   // A timer that goes on may have another ID after the step.
   const kept = process.order.flatMap((id) => timers[step.timersBefore.indexOf(id)]?.id ?? []);
-  const order = isTimed ? [...kept, ...step.timersStarted] : process.order;
+  // A final state also stops the timers that the step into it starts.
+  const started = timers.length === 0 ? [] : step.timersStarted;
+  const order = isTimed ? [...kept, ...started] : process.order;
   const ticks = isTimed
     ? Object.fromEntries(
         step.next.timers.map(({ id, delay }, at) => {

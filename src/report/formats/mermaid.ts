@@ -102,7 +102,8 @@ function stepLines(step: TakenStep, naming: Naming, reasons: Reasons): readonly 
   const at =
     'process' in action ? (naming.names.get(action.process) as string) : naming.allParticipants;
   const { label, effects } = describeStep(step, { detail: 'note', reasons });
-  const text = `${step.depth} ${label}`;
+  // "5 500 ms pass" would read as one number.
+  const text = `${step.depth}${/^\d/.test(label) ? ':' : ''} ${label}`;
   const changed = effects.map((effect) => effect.text);
   if (!('from' in action)) return [noteLine(at, [text, ...changed])];
   const from = naming.names.get(action.from) as string;

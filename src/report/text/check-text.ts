@@ -540,7 +540,10 @@ function levelLines(
 ): readonly string[] {
   const { faults, broken, distinctStates, generatedStates, depth, isExplored } = level;
   const glyphs = glyphsFor(unicode);
-  const counts = `${counted(distinctStates, 'distinct state')}, ${grouped(generatedStates)} generated, depth ${depth}`;
+  const counts =
+    depth === 0 && generatedStates > 0
+      ? counted(distinctStates, 'zone')
+      : `${counted(distinctStates, 'distinct state')}, ${grouped(generatedStates)} generated, depth ${depth}`;
   const [sign, tint, found] =
     broken.length > 0
       ? (['bad', 'bad', [`violated: ${broken.join(', ')}`]] as const)

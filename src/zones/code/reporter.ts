@@ -19,8 +19,8 @@ const globals = globalThis;
  */
 export class Reporter {
   readonly operators: Operators;
-  /** Whether the running code may read the clock, and whether any code has. */
-  readonly clock = { isOn: false, isRead: false };
+  /** Whether the running code may read the clock, whether any code has, and how far the clock is after now. */
+  readonly clock = { isOn: false, isRead: false, aheadMs: 0 };
   /** While this is true, charts and properties run their original functions, on data without symbols. */
   isOff = false;
   /** The number of functions that were compiled. */
@@ -40,6 +40,11 @@ export class Reporter {
       this.operators.coverageCounts.add(counts);
     for (const print of Object.values(globals.console))
       if (typeof print === 'function') this.replace(print as Code, () => undefined);
+  }
+
+  /** The symbol for what the clock shows. */
+  get time(): number {
+    return this.#terms.add(this.#terms.now.symbol, this.clock.aheadMs);
   }
 
   /** Lets the user's code call a function of Faultline or XState as it is, or another one in its place. */
@@ -105,7 +110,7 @@ export class Reporter {
     const terms = this.#terms;
     if (code === globals.Date.now && this.clock.isOn) {
       this.clock.isRead = true;
-      return terms.now.symbol;
+      return this.time;
     }
     const [target, boundSelf, bound] = code.name.startsWith('bound ') ? boundParts(code) : [];
     if (target !== undefined) {

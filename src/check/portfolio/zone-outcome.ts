@@ -1,0 +1,194 @@
+/** Combines what zones have found with the outcome of the searches in ticks. Nothing here starts a search. */
+import { SpecError } from '../../engine/verdict/trace.ts';
+import type { PropertyResult } from '../../engine/verdict/verdict.ts';
+import { FaultlineError } from '../../errors.ts';
+import { verdictOnProperties } from '../conclude.ts';
+import type { SearchOutcome } from '../search.ts';
+import { agingReportOf, isUnviolated, portfolioOf } from './all-time.ts';
+import type { SearchReport } from './evidence.ts';
+import type { Scheduler } from './scheduler.ts';
+import {
+  awaitsOthers,
+  decisionOfZones,
+  hasAllStates,
+  hasManyTicks,
+  inTicks,
+  isContradicted,
+} from './zone-timing.ts';
+
+/**
+ * The outcome of the check, if zones have decided it and the other searches aren't worth waiting for.
+ *
+ * @throws FaultlineError `FL213` if only zones could have decided it, and they have failed.
+ */
+export function outcomeOfZones(check: Scheduler): SearchOutcome | undefined {
+  const [decision, zones, { oddDelay, stop }] = [
+    decisionOfZones(check),
+    portfolioOf(check, 'zones'),
+    check,
+  ];
+  if (oddDelay !== undefined && zones?.isOpen === false) {
+    const outcome = decision ?? (stop && zones.outcome && { ...zones.outcome, ending: stop });
+    if (outcome !== undefined) return withTurns(check, outcome);
+    const why =
+      zones.outcome?.zones!.why ?? zones.first.standing.unsuited ?? 'they only decide safety';
+    const error = new FaultlineError(
+      oddDelay.code,
+      `${oddDelay.problem} Zones need no tick, but ${why}.`,
+      oddDelay.fix,
+    );
+    throw oddDelay instanceof SpecError ? new SpecError(error, oddDelay.trace) : error;
+  }
+  return decision && !awaitsOthers(check, decision) ? withTurns(check, decision) : undefined;
+}
+
+/** The outcome of zones, with a report on each search that has run. */
+function withTurns(check: Scheduler, ofZones: SearchOutcome): SearchOutcome {
+  const { evidence } = portfolioOf(check, 'declared') ?? {};
+  const shortest = (evidence?.shortestTraces ?? []).map(({ name }) => evidence!.resultOf(name));
+  const properties = ofZones.properties.map((one) =>
+    better(shortest.find(({ name }) => name === one.name) ?? one, one),
+  );
+  const kept = shortest.filter((one) => properties.includes(one));
+  const outcome = { ...ofZones, properties };
+  const members = inTicks(check)
+    .flatMap((one) => one.members)
+    .sort((one, other) => one.standing.states - other.standing.states);
+  const tried = new Map(
+    members.map(({ kind: { name }, standing: { states } }) => [
+      name,
+      {
+        name,
+        states,
+        decided: name === 'plain' ? kept.map((one) => one.name) : [],
+        maybeLonger: [],
+      },
+    ]),
+  );
+  const decided = properties.filter((one) => one.verdict !== 'unknown' && !kept.includes(one));
+  const aging = portfolioOf(check, 'aging');
+  const verdict = verdictOnProperties(outcome);
+  return {
+    ...outcome,
+    traces: decided.some(({ trace }) => trace) ? 'as found' : 'shortest',
+    searches: [...tried.values(), reportOf(outcome, decided)].filter(
+      ({ states, name }) => states > 0 || name === 'zones',
+    ),
+    ...(aging && { aging: { ...agingReportOf(aging), verdict } }),
+  };
+}
+
+function reportOf(
+  { distinctStates }: SearchOutcome,
+  decided: readonly PropertyResult[],
+): SearchReport {
+  return {
+    name: 'zones',
+    states: distinctStates,
+    decided: decided.map(({ name }) => name),
+    maybeLonger: decided.flatMap(({ name, trace }) => (trace === undefined ? [] : name)),
+  };
+}
+
+/** Adds what zones have found to the outcome of the searches in ticks. */
+export function withZones(check: Scheduler, found: SearchOutcome): SearchOutcome {
+  const { outcome } = portfolioOf(check, 'zones') ?? {};
+  if (outcome === undefined || hasAllStates(check) || isContradicted(check, outcome)) return found;
+  const zones = outcome.zones!;
+  if (found.properties.some(({ name, trace }) => trace && zones.proved.includes(name)))
+    return found;
+  const decision = decisionOfZones(check);
+  if (decision?.ending === 'stopped' && isUnrefuted(found)) return withTurns(check, decision);
+  const joined = joinedWith(outcome, found);
+  const isSettled = ({ name, trace }: PropertyResult) =>
+    trace !== undefined || zones.proved.includes(name);
+  const isProof =
+    outcome.isExplored && joined.properties.every(isSettled) && check.options.ignored !== 'error';
+  if (isProof && found.ending !== 'stopped')
+    return holdsWithAging(found) ? withoutBounds(joined) : withCountsOf(outcome, joined);
+  // Aging may only pass once zones have had their turn.
+  const isCut = check.stop !== undefined && zones.why === endedFirst && isUnviolated(joined);
+  return isCut ? { ...joined, ending: check.stop!, isTooShort: true } : joined;
+}
+
+/** Why zones have no proof if they had to stop. */
+export const endedFirst = 'the check has ended first';
+
+/** The outcome of the searches in ticks, with the better result for each property. */
+function joinedWith(ofZones: SearchOutcome, found: SearchOutcome): SearchOutcome {
+  const best = found.properties.map((own, at) => better(own, ofZones.properties[at]!));
+  const taken = best.filter((one, at) => one !== found.properties[at]);
+  const isComplete = found.isExplored && found.aging !== undefined && found.aging.why === undefined;
+  const hasMissed =
+    isComplete && best.some(({ trace }, at) => trace && !found.properties[at]!.trace);
+  const why =
+    'zones have found a run that the search in ticks has missed; check again with a shorter time.tick';
+  const properties = best.map((one): PropertyResult =>
+    hasMissed && !one.trace && !taken.includes(one) ? { ...one, verdict: 'unknown', why } : one,
+  );
+  const { knownSteps, measureCoverage } = hasMissed ? ofZones : found;
+  return withDecisions(
+    { ...found, properties, zones: ofZones.zones, knownSteps, measureCoverage },
+    reportOf(ofZones, taken),
+  );
+}
+
+/** The outcome of zones, with the verdicts and the traces of all searches. */
+function withCountsOf(
+  ofZones: SearchOutcome,
+  { properties, traces, searches, aging }: SearchOutcome,
+): SearchOutcome {
+  const outcome = { ...ofZones, properties, traces, ...(searches && { searches }) };
+  if (aging === undefined) return outcome;
+  const { why: _, horizon: __, ...counts } = aging;
+  return { ...outcome, aging: { ...counts, verdict: verdictOnProperties(outcome) } };
+}
+
+function holdsWithAging({ ending, bound, aging }: SearchOutcome): boolean {
+  return ending === 'complete' && bound === undefined && aging?.verdict === 'holds';
+}
+
+function isUnrefuted(outcome: SearchOutcome): boolean {
+  return verdictOnProperties(outcome) !== 'violated';
+}
+
+/** A run counts more than its absence, and a proof more than a bound. */
+function better(own: PropertyResult, ofZones: PropertyResult): PropertyResult {
+  if (own.trace === undefined) return ofZones.verdict === 'unknown' ? own : ofZones;
+  return hasManyTicks(own) && (ofZones.trace?.steps.length ?? Infinity) < own.trace.steps.length
+    ? ofZones
+    : own;
+}
+
+/** Credits zones with the properties in their report. */
+function withDecisions(outcome: SearchOutcome, report: SearchReport): SearchOutcome {
+  const { searches, aging, traces } = outcome;
+  const isOwn = (name: string) => !report.decided.includes(name);
+  const others = searches?.map((one) => ({
+    ...one,
+    decided: one.decided.filter(isOwn),
+    maybeLonger: one.maybeLonger.filter(isOwn),
+  }));
+  const hasTrace = report.maybeLonger.length > 0;
+  return {
+    ...outcome,
+    traces: hasTrace ? 'as found' : traces,
+    ...(others && report.decided.length > 0 && { searches: [...others, report] }),
+    ...(aging &&
+      aging.verdict !== 'unknown' &&
+      hasTrace && {
+        aging: { ...aging, verdict: verdictOnProperties({ ...outcome, isBounded: false }) },
+      }),
+  };
+}
+
+/** The counts of a search in ticks, without the doubts about what lies between and beyond them. */
+function withoutBounds({ waits, doubts = [], ...outcome }: SearchOutcome): SearchOutcome {
+  return {
+    ...outcome,
+    isBounded: false,
+    isTooShort: false,
+    doubts: doubts.filter(({ kind }) => kind !== 'unchecked half tick'),
+    ...(waits && { waits: { ...waits, between: undefined } }),
+  };
+}
