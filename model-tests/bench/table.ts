@@ -135,7 +135,7 @@ function goalColumns(measured: readonly Measured[]): Columns {
     goal: (one) => {
       const { boundMin, peakRssBytesMax } = modelOf(one);
       const bound = boundMin === undefined ? '' : `k ≥ ${boundMin}, `;
-      const memory = peakRssBytesMax === undefined ? '' : `, ${peakRssBytesMax / 2 ** 30} GiB`;
+      const memory = peakRssBytesMax === undefined ? '' : `, ${peakRssBytesMax / 2 ** 20} MiB`;
       return `${bound}${goalOf(one)[0]} ${unitOf(one)}${memory}`;
     },
     'peak RSS': ({ peakRssBytes }) => `${grouped(peakRssBytes / 2 ** 20)} MiB`,

@@ -14,7 +14,6 @@ import {
   isDate,
   isPlain,
   membersOf,
-  withParts,
 } from '../protocol/plain-data.ts';
 import { isObject } from '../protocol/records.ts';
 import { emptyDisk } from '../protocol/role.ts';
@@ -92,7 +91,7 @@ export class Holes {
   /** The durable data of a process that is down. */
   disk({ id, role }: ProcessDeclaration, recovered: Context): Holed<Context> {
     const { punch, variables, terms } = this.#puncher(`disk ${id}`, 'context');
-    const data = punch(recovered, role);
+    const data = recovered === emptyDisk ? emptyDisk : punch(recovered, role);
     return {
       id: this.#idOf(`disk ${data === emptyDisk} ${orderedText(data)}`),
       data,
@@ -170,13 +169,21 @@ export class Holes {
         return typeof data === 'string' ? this.#operators.text(symbol) : symbol;
       }
       this.#fields.noteSize(field, membersOf(data).length);
-      if (isCollection(data))
-        return getOrMake(copies, data, () => collectionWith(data, (part) => punch(part, field)));
-      return withParts(
-        data,
-        (part, key) => punch(part, Array.isArray(data) ? field : `${field}.${key}`),
-        copies,
-      );
+      // Constants are copied, too. Otherwise a constant and an equal object would make two shapes.
+      return getOrMake(copies, data, () => {
+        if (isCollection(data)) return collectionWith(data, (part) => punch(part, field));
+        if (Array.isArray(data)) return Object.freeze(data.map((item) => punch(item, field)));
+        const entries = Object.entries(data).map(([key, part]) => [
+          key,
+          punch(part, `${field}.${key}`),
+        ]);
+        return Object.freeze(
+          Object.setPrototypeOf(
+            Object.fromEntries(entries),
+            Object.getPrototypeOf(data) as object | null,
+          ) as object,
+        );
+      });
     };
     return { punch: punch as <Data>(data: Data, field: string) => Data, variables, terms };
   }

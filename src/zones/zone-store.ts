@@ -42,6 +42,9 @@ interface StoredNode extends ZoneNode {
 /** A bound between times jumps after a few timeouts, or many other steps. Until then, it may settle at a sum of delays. */
 const patience = { timeout: 8, other: 1, max: 32 };
 
+/** The ups and downs of a shorter queue say nothing about the end of a search. */
+const telltaleFrontierMin = 100;
+
 /** Stores zones with one precision, and queues those that are new. */
 export class ZoneStore {
   /** The number of zones that no other has replaced. */
@@ -60,8 +63,8 @@ export class ZoneStore {
   /** The longest queue so far, and the number of zones that had been queued by then. */
   #peak = { frontier: 0, queued: 0 };
   #scales: { readonly key: number; readonly time: Scale; readonly counter: Scale } | undefined;
-  /** The sum of both limits when something was first forgotten. */
-  #forgottenAt = Infinity;
+  /** The limits with which something was first forgotten. */
+  readonly #forgottenAt = { time: Infinity, counter: Infinity };
 
   constructor(precision: Precision, steps: SymbolicSteps, graph: ShapeGraph) {
     this.#precision = precision;
@@ -80,13 +83,17 @@ export class ZoneStore {
   /** Whether the queue is below its peak, and that peak is recent. */
   get isConverging(): boolean {
     const { frontier, queued } = this.#peak;
-    return this.frontier < 0.9 * frontier && this.#queue.length < 4 * queued;
+    return (
+      frontier >= telltaleFrontierMin &&
+      this.frontier < 0.9 * frontier &&
+      this.#queue.length < 4 * queued
+    );
   }
 
   /** Whether it has forgotten a difference that matters for a constant which was learned later. */
   get isOutdated(): boolean {
     const { time, counter } = this.#currentScales();
-    return time.limit + counter.limit > this.#forgottenAt;
+    return time.limit > this.#forgottenAt.time || counter.limit > this.#forgottenAt.counter;
   }
 
   /** The next node to expand. */
@@ -152,7 +159,8 @@ export class ZoneStore {
       }
     }
     if (bounds === undefined) return zone;
-    this.#forgottenAt = Math.min(this.#forgottenAt, scales.time.limit + scales.counter.limit);
+    for (const kind of ['time', 'counter'] as const)
+      this.#forgottenAt[kind] = Math.min(this.#forgottenAt[kind], scales[kind].limit);
     return closeBounds(bounds);
   }
 

@@ -16,10 +16,12 @@ const workFor = {
   firstAging: 400_000,
   /** Zones go first for this long. That is about a tenth of what the other searches need for a bound. */
   headStart: { untimed: 1_000_000, timed: 3_000_000 },
+  /** In a finite model, they only gain by long waits. Their head start is this much for each tick of the longest one. */
+  tickOfWait: 200,
   /** They keep the lead up to this, if they are promising or no other search can run. */
   promising: 20_000_000,
   /** After zones have decided, the others go on up to this, because they may have exact counts and a shortest trace. */
-  others: { usual: 1_000_000, asked: 3_000_000 },
+  others: { usual: 1_000_000, asked: 2_000_000 },
 };
 
 /** Zones look for a shorter counterexample if one has more ticks than this. */
@@ -38,7 +40,12 @@ export const zoneTiming: Timing = {
     isRefutedInTicks(check) ||
     hasAllStates(check) ||
     (!hasLead(portfolio) && !inTicks(check).some(({ isOpen }) => isOpen)),
-  share: (check) => (hasLead(portfolioOf(check, 'zones')!) ? 1 / shares.rest : shares.rest),
+  share: (check) => {
+    const zones = portfolioOf(check, 'zones')!;
+    if (hasLead(zones)) return 1 / shares.rest;
+    // The head start counts toward their share.
+    return zones.work < shares.rest * workInTicks(check) ? shares.favorite : shares.rest ** 2;
+  },
 };
 
 /** Whether the caller can run zones, and hasn't asked for ticks up to a horizon. */
@@ -77,9 +84,19 @@ export function inTicks({ portfolios }: Scheduler): readonly Portfolio[] {
   return portfolios.filter(({ timing }) => timing !== zoneTiming);
 }
 
+function workInTicks(check: Scheduler): number {
+  return inTicks(check).reduce((sum, { work }) => sum + work, 0);
+}
+
 function hasLead({ work, first, model, check }: Portfolio): boolean {
   if (first.standing.isPromising === true || check.oddDelay !== undefined)
     return work < workFor.promising;
+  const { isOpen, growth } = portfolioOf(check, 'declared') ?? {};
+  if (isOpen === true && growth === undefined)
+    return (
+      work <
+      Math.min(workFor.promising, workFor.tickOfWait * (check.reached.longestWait?.ticks ?? 0))
+    );
   return work < workFor.headStart[model.time.timeouts === 'timed' ? 'timed' : 'untimed'];
 }
 
@@ -136,8 +153,7 @@ export function awaitsOthers(check: Scheduler, { ending }: SearchOutcome): boole
   if ((own && !mayShare(own)) || checkpoint !== undefined || ignored === 'error') return true;
   const { mayBeFinite } = portfolioOf(check, 'zones')!.first.standing;
   if (ending === 'complete' && (aging ? isExact(aging) : own!.growth && mayBeFinite)) return true;
-  const work = others.reduce((sum, one) => sum + one.work, 0);
-  return work < workFor.others[own && isAsked(own) ? 'asked' : 'usual'];
+  return workInTicks(check) < workFor.others[own && isAsked(own) ? 'asked' : 'usual'];
 }
 
 /** The ages with which aging has to start again, because zones have left it a property and have found a threshold beyond its tests. */

@@ -34,8 +34,11 @@ const heapBytesMax = 2 ** 28;
 const thresholdWork = 200_000;
 /** The climb notices any lower ceiling of a counter. */
 const ceilingMin = 16;
-/** A violation in a widened zone may be a bug that no other search finds. It is worth more work, unless the shapes are many. */
-const suspicion = { shapesMax: 5000, workMax: 6_000_000 };
+/**
+ * A violation in a widened zone may be a bug that no other search finds. It is worth more work, unless the shapes or the
+ * constants are many. A counter has many constants if it is compared with a growing ordinary number, which no zone can follow.
+ */
+const suspicion = { constantsMax: 12, shapesMax: 5000, workMax: 6_000_000 };
 
 /** The search over zones. No limit of the caller makes it fail the check: it withdraws, and the other searches decide. */
 class ZoneSearch implements SlicedSearch {
@@ -81,12 +84,14 @@ class ZoneSearch implements SlicedSearch {
 
   standing(): Standing {
     const { store, steps, graph, work } = this.#run;
-    const hasCeiling = Math.max(...steps.terms.decider.thresholds.counter) >= ceilingMin;
+    const constants = steps.terms.decider.thresholds.counter;
+    const hasCeiling = Math.max(...constants) >= ceilingMin;
     return {
       states: store.count,
       isPromising:
         store.isConverging ||
         (this.#suspects.length > 0 &&
+          constants.size < suspicion.constantsMax &&
           graph.shapeCount < suspicion.shapesMax &&
           work < suspicion.workMax),
       mayBeFinite: hasCeiling || steps.fields.counterNames.length === 0,
