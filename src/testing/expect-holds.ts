@@ -118,10 +118,8 @@ function tellBound(result: CheckResult): void {
   const where = bound
     ? `in every run ${runsText(bound)}`
     : `up to a horizon of ${model.time.horizon} ticks`;
-  console.info(
-    `"${model.protocol.id}" holds ${where}.${climbedText(result)}`,
-    ...zoneTexts(result),
-  );
+  const holds = `"${model.protocol.id}" holds ${where}.${climbedText(result)}`;
+  console.info([holds, ...zoneTexts(result)].join(' '));
 }
 
 function warnOfDoubts(result: ExplainedCheck): void {

@@ -99,7 +99,8 @@ export class RealRuns {
     ];
     const nodes = [exact.node];
     // The list grows during the loop. The oldest nodes end up last, and have the shortest runs.
-    for (const { merged } of nodes) nodes.push(...merged);
+    for (const { merged } of nodes)
+      nodes.push(...merged.filter((one) => intersection(one.zone, zone) !== undefined));
     for (const { parent, move, edge } of nodes.reverse().flatMap(({ origin }) => origin ?? [])) {
       const { moves, variables: own } = parent.shape;
       const offered = moves.split(parent.zone, own).find(({ value }) => value?.includes(move))!;

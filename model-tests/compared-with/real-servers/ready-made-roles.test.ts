@@ -20,6 +20,7 @@ import { expectNoViolation } from 'faultline/testing';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, type AnyEventObject, type AnyStateMachine } from 'xstate';
 import { RoleRunner } from './role-runner.ts';
+import { checkWithoutZones } from '../../support/without-zones.ts';
 
 type Roles = ReturnType<Protocol['rolesFor']>;
 type View = ViewOf<Roles>;
@@ -211,7 +212,7 @@ describe('A ready-made server refuses what it does not implement', () => {
 
   it('names a lifetime that is no whole number of ticks', () => {
     const roles = { server: redis(), client: sending({ type: 'set', token }) };
-    expect(() => checkSync(protocolOf(roles, timed))).toThrow(
+    expect(() => checkWithoutZones(protocolOf(roles, timed))).toThrow(
       'server has a key, lease or session that lasts 30 ms',
     );
   });

@@ -47,6 +47,7 @@ describe('The guide to clocks', () => {
     const fixed = { parameters: { checksOwner: true } };
     expect(await check(lock, fixed)).toMatchObject({
       verdict: 'holds in bounds',
+      zones: { proved: ['alone'] },
       distinctStates: 43_856,
       aging: { verdict: 'holds', states: 6408 },
     });

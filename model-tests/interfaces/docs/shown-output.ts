@@ -1,6 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { repositoryRoot } from '../../support/read-tree.ts';
 import { faultline } from '../cli/support/faultline.ts';
 import { codeBlocksIn } from './code-blocks.ts';
 import { readPage } from './page-files.ts';
@@ -9,7 +10,7 @@ import { readPage } from './page-files.ts';
 const leftOut = '…';
 
 /** A command that is alone in a block, and the block with its output after it. */
-const shown = /```sh\n([^\n]+)\n```\n\n```(text|mermaid|json)\n([\s\S]*?)```/g;
+const shown = /```sh\n((?:[^\n]+\\\n)*[^\n]+)\n```\n\n```(text|mermaid|json)\n([\s\S]*?)```/g;
 
 /**
  * Runs every command on a page that is followed by its output, and updates outputs that differ in more than timings.
@@ -28,7 +29,7 @@ export async function withShownOutput(page: string): Promise<string> {
     for (const match of page.matchAll(shown)) {
       const [block, command = '', language = '', old = ''] = match;
       writeFiles(folder, page, page.slice(0, match.index));
-      const { stdout } = await faultline(wordsOf(command), { cwd: folder });
+      const { stdout } = await faultline(wordsOf(joinLines(command)).map(locate), { cwd: folder });
       if (isShownBy(old, stdout)) continue;
       const now = `\`\`\`sh\n${command}\n\`\`\`\n\n\`\`\`${language}\n${stdout}\`\`\``;
       result = result.replace(block, () => now);
@@ -38,6 +39,17 @@ export async function withShownOutput(page: string): Promise<string> {
   } finally {
     rmSync(folder, { recursive: true });
   }
+}
+
+/** Joins the lines that a backslash continues. */
+function joinLines(text: string): string {
+  return text.replace(/\s*\\\n\s*/g, ' ');
+}
+
+/** The full path, if an argument names a model in the repository. */
+function locate(word: string): string {
+  const path = join(repositoryRoot, word);
+  return /\.[jt]s$/.test(word) && existsSync(path) ? path : word;
 }
 
 /** Writes the files of a page, with the changes in a part of it. A change replaces one line by another. */
@@ -54,7 +66,7 @@ async function runOthers(page: string, folder: string): Promise<void> {
   const shownOnes = [...page.matchAll(shown)].map(([, command]) => command);
   for (const { language, text } of codeBlocksIn(page)) {
     if (language !== 'sh' || shownOnes.includes(text.trim())) continue;
-    for (const command of text.replace(/\s*\\\n\s*/g, ' ').split('\n')) {
+    for (const command of joinLines(text).split('\n')) {
       if (!command.startsWith('npx faultline ')) continue;
       const words = wordsOf(command.replace(/ > \S+$/, ''));
       const { code, stderr } = await faultline(words, { cwd: folder });

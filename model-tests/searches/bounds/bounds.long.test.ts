@@ -25,6 +25,7 @@ import {
   rally,
   staleCache,
 } from './protocols.ts';
+import { checkWithoutZones } from '../../support/without-zones.ts';
 
 const timeout = 300_000;
 const verdictsOf = ({ properties }: CheckResult) => properties.map(({ verdict }) => verdict);
@@ -131,7 +132,7 @@ describe('A bound that Faultline chooses', { timeout }, () => {
   });
 
   it('counts steps if messages alone drive the growth', () => {
-    const { verdict, bound } = checkSync(rally);
+    const { verdict, bound } = checkWithoutZones(rally);
     expect([verdict, bound?.counts, bound?.states]).toEqual([
       'holds in bounds',
       'steps',

@@ -49,7 +49,9 @@ describe('Zones find a deadlock', () => {
       };
       const b = { first: { on: { ask: { actions: send('a', { type: 'yes' }) } } } };
       const properties = {
-        answered: deadlockFree('a gets its answer', { ends: (view) => !isIn('asking')(view) }),
+        answered: deadlockFree('a gets its answer', {
+          ends: (view: View) => !isIn('asking')(view),
+        }),
       };
       expect(verdictsOf(timedStates({ a, b }, { properties, faults }))).toEqual(['violated']);
       expect(verdictsOf(timedStates({ a, b }, { properties }))).toEqual(['holds']);
@@ -76,7 +78,7 @@ describe('Beside zones', () => {
     const properties = {
       set: invariant(
         'it has a stamp',
-        (view) => !isIn('rare')(view) || stampOf(view, 'stmap') !== 0,
+        (view: View) => !isIn('rare')(view) || stampOf(view, 'stmap') !== 0,
       ),
     };
     const result = checkSync(
@@ -89,7 +91,8 @@ describe('Beside zones', () => {
     const properties = {
       still: stepInvariant(
         'no stamp changes while a is down',
-        (before, after) => before.process('a').alive || stampOf(before) === stampOf(after),
+        (before: View, after: View) =>
+          before.process('a').alive || stampOf(before) === stampOf(after),
       ),
     };
     const a = { first: { after: { 1001: 'later' } }, later: {} };
@@ -103,7 +106,7 @@ describe('Beside zones', () => {
     const properties = {
       order: invariant(
         'one comes first',
-        ({ messages }) => messages.length < 2 || messages[0]!['type'] === 'one',
+        ({ messages }: View) => messages.length < 2 || messages[0]!.type === 'one',
       ),
     };
     expect(checkSync(timedStates({ a }, { properties }), { keepGoing: true }).zones).toMatchObject({

@@ -14,6 +14,7 @@ import { redis } from 'faultline/specs/redis';
 import { expectHolds } from 'faultline/testing';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
+import type { CheckProgress } from '../../../src/engine/verdict/verdict.ts';
 import { plainPalette } from '../../../src/report/text-layout.ts';
 import type { Unsupported } from '../../../src/zones/cases.ts';
 import { ZoneRun } from '../../../src/zones/zone-run.ts';
@@ -168,7 +169,7 @@ describe('A narrow window of ages', () => {
 
   it('is proved empty', () => {
     expect(checkSync(stamping(isAged(46_300, 46_301)))).toMatchObject({
-      verdict: 'holds',
+      properties: [{ verdict: 'holds' }],
       zones: { count: 1 },
     });
   });
@@ -180,6 +181,19 @@ describe('A narrow window of ages', () => {
       'violated',
     );
   });
+
+  it.each(['safety', 'liveness'] as const)(
+    'lets no %s property pass if the check is interrupted',
+    async (kind) => {
+      const stop = new AbortController();
+      const onProgress = ({ search }: CheckProgress) => search === 'zones' && stop.abort();
+      const { verdict } = await check(stamping(isAged(46_300, 47_000), kind), {
+        onProgress,
+        signal: stop.signal,
+      });
+      expect(verdict).toBe('unknown');
+    },
+  );
 
   it('shows an error in it with its run', () => {
     const throwing = stamping(

@@ -289,7 +289,7 @@ describe('The horizon', () => {
       ['go', 'look'],
       hangs,
     );
-    expect(verdictsOf(polling)).toEqual(['holds in bounds', 'holds in bounds']);
+    expect(verdictsOf(polling)).toEqual(['holds', 'holds in bounds']);
   });
 
   it('leaves a property open that waits for a time beyond it', () => {

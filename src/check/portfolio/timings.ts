@@ -66,6 +66,8 @@ export interface TimeNotes {
   longestWait?: Wait;
   /** The durations with which the code has compared times, as zones report them. */
   thresholdsMs?: ReadonlySet<number>;
+  /** Whether the caller has stopped the check before zones had ended. */
+  wasStopped?: boolean;
 }
 
 const workFor = {

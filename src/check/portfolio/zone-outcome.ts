@@ -92,7 +92,7 @@ function reportOf(
 
 /** Adds what zones have found to the outcome of the searches in ticks. */
 export function withZones(check: Scheduler, found: SearchOutcome): SearchOutcome {
-  const { outcome } = portfolioOf(check, 'zones') ?? {};
+  const { outcome, notes } = portfolioOf(check, 'zones') ?? {};
   if (outcome === undefined || hasAllStates(check) || isContradicted(check, outcome)) return found;
   const zones = outcome.zones!;
   if (found.properties.some(({ name, trace }) => trace && zones.proved.includes(name)))
@@ -105,14 +105,11 @@ export function withZones(check: Scheduler, found: SearchOutcome): SearchOutcome
   const isProof =
     outcome.isExplored && joined.properties.every(isSettled) && check.options.ignored !== 'error';
   if (isProof && found.ending !== 'stopped')
-    return holdsWithAging(found) ? withoutBounds(joined) : withCountsOf(outcome, joined);
+    return holdsWithAging(found) ? withoutDoubts(joined) : withCountsOf(outcome, joined);
   // Aging may only pass once zones have had their turn.
-  const isCut = check.stop !== undefined && zones.why === endedFirst && isUnviolated(joined);
+  const isCut = notes!.wasStopped === true && isUnviolated(joined);
   return isCut ? { ...joined, ending: check.stop!, isTooShort: true } : joined;
 }
-
-/** Why zones have no proof if they had to stop. */
-export const endedFirst = 'the check has ended first';
 
 /** The outcome of the searches in ticks, with the better result for each property. */
 function joinedWith(ofZones: SearchOutcome, found: SearchOutcome): SearchOutcome {
@@ -182,11 +179,10 @@ function withDecisions(outcome: SearchOutcome, report: SearchReport): SearchOutc
   };
 }
 
-/** The counts of a search in ticks, without the doubts about what lies between and beyond them. */
-function withoutBounds({ waits, doubts = [], ...outcome }: SearchOutcome): SearchOutcome {
+/** A search in ticks, without the doubts about what lies between and beyond them. Programs rely on its counts and its overall verdict. */
+function withoutDoubts({ waits, doubts = [], ...outcome }: SearchOutcome): SearchOutcome {
   return {
     ...outcome,
-    isBounded: false,
     isTooShort: false,
     doubts: doubts.filter(({ kind }) => kind !== 'unchecked half tick'),
     ...(waits && { waits: { ...waits, between: undefined } }),

@@ -72,11 +72,11 @@ function needsZones(check: Scheduler): boolean {
   )
     return false;
   if (choosesBound(declared)) return !declared.growth!.isOfMessages;
-  return (
-    declared.isShared &&
-    !isFavored(declared) &&
-    (check.reached.longestWait?.ticks ?? 0) >= longWaitTicks
-  );
+  return declared.isShared && !isFavored(declared) && hasLongWait(check);
+}
+
+function hasLongWait({ reached }: Scheduler): boolean {
+  return (reached.longestWait?.ticks ?? 0) >= longWaitTicks;
 }
 
 /** The portfolios of all other timings. */
@@ -151,9 +151,15 @@ export function awaitsOthers(check: Scheduler, { ending }: SearchOutcome): boole
   const own = others.findLast(({ timing }) => !timing.isFurther);
   if (!others.some(({ isOpen }) => isOpen) || isRefutedInTicks(check)) return true;
   if ((own && !mayShare(own)) || checkpoint !== undefined || ignored === 'error') return true;
-  const { mayBeFinite } = portfolioOf(check, 'zones')!.first.standing;
-  if (ending === 'complete' && (aging ? isExact(aging) : own!.growth && mayBeFinite)) return true;
+  if (ending === 'complete' && (aging ? isExact(aging) : mayCountAll(own!))) return true;
   return workInTicks(check) < workFor.others[own && isAsked(own) ? 'asked' : 'usual'];
+}
+
+/** Whether the model may be finite, and isn't just large because of its ticks. */
+function mayCountAll({ growth, check }: Portfolio): boolean {
+  return growth === undefined
+    ? !hasLongWait(check)
+    : portfolioOf(check, 'zones')!.first.standing.mayBeFinite === true;
 }
 
 /** The ages with which aging has to start again, because zones have left it a property and have found a threshold beyond its tests. */

@@ -9,7 +9,6 @@ import { ZoneRun } from '../../zones/zone-run.ts';
 import { portfolioOf } from '../portfolio/all-time.ts';
 import type { Portfolio } from '../portfolio/portfolio.ts';
 import type { SearchKind } from '../portfolio/search-kinds.ts';
-import { endedFirst } from '../portfolio/zone-outcome.ts';
 import { hasOwnBound } from '../portfolio/zone-timing.ts';
 import { once, unknownCoverage, type SearchOutcome } from '../search.ts';
 import { noProgress, type EarlyTrace, type SlicedSearch, type Standing } from './sliced-search.ts';
@@ -40,7 +39,7 @@ const ceilingMin = 16;
  */
 const suspicion = { constantsMax: 12, shapesMax: 5000, workMax: 6_000_000 };
 
-/** The search over zones. No limit of the caller makes it fail the check: it withdraws, and the other searches decide. */
+/** The search over zones. At the caller's limit on states or memory, it withdraws, and the other searches decide. */
 class ZoneSearch implements SlicedSearch {
   readonly localSteps = 0;
   readonly #portfolio: Portfolio;
@@ -105,7 +104,8 @@ class ZoneSearch implements SlicedSearch {
   }
 
   outcome(): SearchOutcome {
-    const [run, { model, evidence }] = [this.#run, this.#portfolio];
+    const [run, { model, evidence, notes, check }] = [this.#run, this.#portfolio];
+    notes.wasStopped = check.stop !== undefined;
     const { proof, proved } = run;
     const properties = evidence.results.map((one) =>
       proved.has(one.name)
@@ -132,8 +132,14 @@ class ZoneSearch implements SlicedSearch {
       isExplored: proof !== undefined,
       endStates: run.goals.stuckShapes.size,
       traces: run.traces.size === 0 ? 'shortest' : 'as found',
-      ...{ depth: 0, constrainedStates: 0, symmetry: 1, merging: { made: 0, needed: 0 } },
-      ...{ search: 'breadth-first', isBounded: false, growth: [], unfailing: [] },
+      depth: 0,
+      constrainedStates: 0,
+      symmetry: 1,
+      merging: { made: 0, needed: 0 },
+      search: 'breadth-first',
+      isBounded: false,
+      growth: [],
+      unfailing: [],
       ...(proof === undefined && run.traces.size === 0
         ? { assumed: [], knownSteps: [], measureCoverage: unknownCoverage }
         : this.#audit(properties)),
@@ -165,7 +171,7 @@ class ZoneSearch implements SlicedSearch {
       check.stop !== undefined ||
       check.portfolios.some(({ evidence }) => evidence.finalViolations.length > 0)
     )
-      return endedFirst;
+      return 'the check has ended first';
     if (this.#suspects.length === 0) return 'there are too many of them';
     return `they can neither find nor rule out a run that decides ${this.#suspects.join(', ')}`;
   }
