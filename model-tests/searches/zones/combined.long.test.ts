@@ -106,7 +106,8 @@ describe('Beside zones', () => {
     const properties = {
       order: invariant(
         'one comes first',
-        ({ messages }: View) => messages.length < 2 || messages[0]!.type === 'one',
+        ({ messages }: View) =>
+          messages.length < 2 || (messages[0] as { type: string }).type === 'one',
       ),
     };
     expect(checkSync(timedStates({ a }, { properties }), { keepGoing: true }).zones).toMatchObject({

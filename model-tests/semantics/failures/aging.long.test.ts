@@ -507,7 +507,7 @@ describe('A lease', () => {
     const { distinctStates } = checkSync(leasing({}), { time: { horizon: 12 } });
     const result = await check(leasing({}));
     expect(checkJson(result, { spec: '', seconds: 0 })).toMatchObject({
-      verdict: 'holds',
+      verdict: 'holds in bounds',
       distinctStates,
       aging: { verdict: 'holds' },
     });
