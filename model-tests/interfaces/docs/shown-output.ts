@@ -98,6 +98,7 @@ export function isShownBy(text: string, output: string): boolean {
 /** The parts that differ between runs: durations and memory. */
 function withoutTimes(text: string): string {
   return text
+    .replace(/It took\s([\d.]+)\ss\b/g, 'It took $1 s')
     .replace(/(generated, depth \d+;)\s[\s\S]*?(?:iB|bytes\/state)\n/g, '$1 …\n')
     .replace(
       /(\d states in |\d states \(|all others \(|It took )(?:\d+ min )?[\d.]+ s\b/g,
