@@ -48,7 +48,7 @@ function markEdges(run: ZoneRun, log: CoverageLog): void {
       ({ declaration }) => 'process' in action && declaration.id === action.process,
     );
     // A crash also computes how the process would restart.
-    const steps = ['deliver', 'timeout', 'stimulus'].includes(action.kind)
+    const steps = ['deliver', 'timeout', 'stimulus', 'answer'].includes(action.kind)
       ? locals.filter((one) => one.from !== undefined && seen.size < seen.add(one).size)
       : [action.kind === 'restart' ? locals[0] : undefined];
     const marks = steps.flatMap((one) =>

@@ -4,8 +4,8 @@ import {
   type Context,
   type ReferenceMessage,
 } from '../engine/reference/reference-steps.ts';
-import { localState, type LocalState } from '../engine/statechart/local-state.ts';
-import { withContext } from '../engine/xstate.ts';
+import { withActorData } from '../engine/statechart/actor-step.ts';
+import type { LocalState } from '../engine/statechart/local-state.ts';
 import { getOrMake } from '../maps.ts';
 import type { Model, MonitorDeclaration, ProcessDeclaration } from '../protocol/model.ts';
 import {
@@ -70,19 +70,19 @@ export class Holes {
   /** The state of a process or a monitor. */
   local(owner: ProcessDeclaration | MonitorDeclaration, state: LocalState): Holed<LocalState> {
     return getOrMake(this.#locals, state, () => {
-      const { snapshot, values } = state;
       const role = 'role' in owner ? owner.role : owner.id;
       const { punch, variables, terms } = this.#puncher(
         `${'role' in owner} ${owner.id}`,
         'context',
       );
-      const context = punch<unknown>(snapshot.context, role);
-      const timers = state.timers.map(({ id, event, delay }) => ({
-        id,
-        event: punch(event, `${role}.${event.type}`),
-        delay: isSymbol(delay) ? openDelay : delay,
-      }));
-      const made = localState(values, owner, withContext(snapshot, context), timers);
+      const made = withActorData(owner, state, {
+        data: (data, actor) => punch(data, actor === '' ? role : `${role}.${actor}`),
+        timer: ({ id, event, delay }) => ({
+          id,
+          event: punch(event, `${role}.${event.type}`),
+          delay: isSymbol(delay) ? openDelay : delay,
+        }),
+      });
       const id = this.#idOf(`${'role' in owner} ${owner.id} ${made.form}`);
       return { id, data: (this.#interned[id] ??= made), variables, terms };
     });
@@ -168,6 +168,8 @@ export class Holes {
         const symbol = hole(Number(data), field);
         return typeof data === 'string' ? this.#operators.text(symbol) : symbol;
       }
+      // The index in a reference to an actor is no counter.
+      if ('xstate$$type' in data) return data;
       this.#fields.noteSize(field, membersOf(data).length);
       // Constants are copied, too. Otherwise a constant and an equal object would make two shapes.
       return getOrMake(copies, data, () => {

@@ -5,16 +5,16 @@ import type {
   SymbolRules,
 } from '../engine/reference/reference-steps.ts';
 import { mayFail } from '../engine/reference/reference-failures.ts';
+import { withActorData } from '../engine/statechart/actor-step.ts';
 import { greatestCommonDivisor } from '../engine/statechart/chart.ts';
-import { localState, type LocalState, type Timer } from '../engine/statechart/local-state.ts';
+import type { LocalState, Timer } from '../engine/statechart/local-state.ts';
 import type { LocalStep } from '../engine/statechart/local-step.ts';
 import type { Trigger } from '../engine/statechart/trigger.ts';
 import { withTick } from '../engine/system/time/half-tick.ts';
-import { withContext } from '../engine/xstate.ts';
 import { getOrMake, memoize } from '../maps.ts';
 import { startTime } from '../protocol/clock-time.ts';
 import type { Model, MonitorDeclaration, ProcessDeclaration } from '../protocol/model.ts';
-import { isCollection, membersOf, objectsIn } from '../protocol/plain-data.ts';
+import { canonical, isCollection, membersOf, objectsIn } from '../protocol/plain-data.ts';
 import type { Envelope } from '../protocol/role.ts';
 import { withSender } from '../protocol/send.ts';
 import { requireRequest, serverTraits } from '../protocol/server.ts';
@@ -92,6 +92,9 @@ export class SymbolicSteps implements SymbolRules {
 
   /** An input may hold functions and instances, so only its durable data is compared by value. */
   #keyOf(trigger: Trigger): string {
+    // Two errors may differ only in their messages.
+    if (trigger.kind === 'answer')
+      return orderedText([trigger, canonical(trigger, 'an answer', 'any')]);
     if (trigger.kind !== 'start')
       return trigger.kind === 'timer' ? ` ${trigger.id}` : orderedText(trigger);
     const { input } = trigger;
@@ -120,21 +123,14 @@ export class SymbolicSteps implements SymbolRules {
     for (const { event } of step.emissions)
       this.#requireValid(withSender(event, owner.id) as Envelope);
     terms.site = { text: `a step of ${owner.id}` };
-    if (step.next.actors !== undefined) terms.giveUp('starts an actor');
+    if (step.next.actors !== undefined && !('role' in owner)) terms.giveUp('starts an actor');
     if (hasClock && step.next.timers.some((timer) => mayFail({ declaration: owner }, timer)))
       terms.giveUp('starts a timer that is one of its failures');
     const timers = step.next.timers.map((timer, at) =>
       step.timersBefore[at] === undefined ? this.#started(timer) : timer,
     );
-    this.confirm(resultOf(step), [from?.snapshot.context], (fill) => {
-      const state =
-        from &&
-        localState(
-          from.values,
-          owner,
-          withContext(from.snapshot, fill(from.snapshot.context)),
-          fill(from.timers),
-        );
+    this.confirm(resultOf(step), from && dataOf(from), (fill) => {
+      const state = from && withActorData(owner, from, { data: fill, timer: fill });
       return resultOf(
         atTime(hasClock ? fill(reporter.time) : undefined, () =>
           this.#take(owner, state, fill(trigger)),
@@ -231,18 +227,16 @@ export class SymbolicSteps implements SymbolRules {
   }
 }
 
-function resultOf({
-  next: { snapshot, timers },
-  emissions,
-  timersBefore,
-  taken,
-}: LocalStep): unknown {
-  return [
-    snapshot.value,
-    snapshot.context,
-    timers,
-    timersBefore,
-    emissions.map(({ event }) => event),
-    taken,
-  ];
+/** The active states and the data of each actor of a process. */
+function dataOf({ snapshot, actors }: LocalState): unknown {
+  return (
+    actors?.actors.map(({ machineSnapshot, data }): unknown => [machineSnapshot?.value, data]) ?? [
+      snapshot.value,
+      snapshot.context,
+    ]
+  );
+}
+
+function resultOf({ next, emissions, timersBefore, taken }: LocalStep): unknown {
+  return [dataOf(next), next.timers, timersBefore, emissions.map(({ event }) => event), taken];
 }

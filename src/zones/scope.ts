@@ -6,8 +6,8 @@ import { monitorRules } from '../protocol/observer.ts';
 /** The feature of a model that zones can't represent, as a clause. Undefined if its declaration has none. */
 export function whyNoZones(model: Model): string | undefined {
   const { processes, monitors, time } = model;
-  const invoking = [...processes, ...monitors].find(({ chart }) => hasActors(chart));
-  if (invoking !== undefined) return `${invoking.id} has actors`;
+  const invoking = monitors.find(({ chart }) => hasActors(chart));
+  if (invoking !== undefined) return `the monitor ${invoking.id} has actors`;
   const recording = monitors.find(
     ({ chart }) => (monitorRules.get(chart.config)?.kind ?? 'observer') !== 'observer',
   );

@@ -1,5 +1,6 @@
 import { zoneCoverage } from '../../coverage/zone-coverage.ts';
 import { scriptsOfFunctions } from '../../engine/functions/function-internals.ts';
+import { neverFailing } from '../../engine/statechart/environment.ts';
 import { assumedIn } from '../../engine/statechart/plain-actions.ts';
 import { verdictOn, type CheckProgress, type ZonesResult } from '../../engine/verdict/verdict.ts';
 import { Unsupported } from '../../zones/cases.ts';
@@ -139,7 +140,9 @@ class ZoneSearch implements SlicedSearch {
       search: 'breadth-first',
       isBounded: false,
       growth: [],
-      unfailing: [],
+      unfailing: [
+        ...new Set(run.steps.model.processes.flatMap(({ chart }) => [...neverFailing(chart)])),
+      ].sort(),
       ...(proof === undefined && run.traces.size === 0
         ? { assumed: [], knownSteps: [], measureCoverage: unknownCoverage }
         : this.#audit(properties)),

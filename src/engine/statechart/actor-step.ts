@@ -16,7 +16,7 @@ import {
 } from './environment.ts';
 import { Kind } from '../../protocol/values/tuples.ts';
 import type { ValueTable } from '../../protocol/values/value-table.ts';
-import { areSameItems, frozenCopy, isSameData } from '../../protocol/plain-data.ts';
+import { areSameItems, frozenCopy, isSameData, withParts } from '../../protocol/plain-data.ts';
 import { noteUse } from '../../protocol/without-clock.ts';
 import {
   localState,
@@ -33,7 +33,7 @@ import { PassedParts } from './parts.ts';
 import { withContextIn, type Executable, type WritableCopies } from './repeated-step.ts';
 import { explain, placeText, type Place } from './sandbox.ts';
 import { StandIn, UndeclaredError, type Undeclared } from './undeclared.ts';
-import { actorEvents, isOwnType, placesIn, resultEvents } from '../xstate.ts';
+import { actorEvents, isOwnType, placesIn, resultEvents, withContext } from '../xstate.ts';
 
 /** The process that takes a step, and its chart. */
 export interface ActorRunner {
@@ -442,6 +442,36 @@ export function withData(
   }));
   const running = tree.timers.map((timer) => ({ ...timer, event: changed(timer.event) }));
   return stateOf(values, chart, { actors, timers: running }, surroundings);
+}
+
+/**
+ * The same local state with other data and timers. Unlike {@link withData}, it can tell the actors apart, and change delays.
+ *
+ * @param change - `data` gets each context, output and error with the name of its actor, which is empty for the root. Both
+ * functions must keep the references to actors.
+ */
+export function withActorData(
+  owner: ChartRun & DeclaredEnvironment,
+  { values, snapshot, timers, actors: tree }: LocalState,
+  change: {
+    readonly data: (data: unknown, actor: string) => unknown;
+    readonly timer: (timer: Timer) => Timer;
+  },
+): LocalState {
+  if (tree === undefined) {
+    const changed = withContext(snapshot, change.data(snapshot.context, ''));
+    return localState(values, owner, changed, timers.map(change.timer));
+  }
+  const actors = actorNames(tree).map((name, at) => {
+    const actor = tree.actors[at]!;
+    const data = withParts(actor.data, (part) => change.data(part, name));
+    return { ...actor, data: data as RestingActor['data'] };
+  });
+  const running = timerNames(tree).map((name, at) => {
+    const { event, delay } = change.timer(timers.find(({ id }) => id === name)!);
+    return { ...tree.timers[at]!, event, delay };
+  });
+  return stateOf(values, owner.chart, { actors, timers: running }, owner);
 }
 
 /** The key and the form of a tree: see `LocalState`. */

@@ -1,3 +1,4 @@
+import { Actor } from 'xstate';
 import { boundParts, variablesAround } from '../../engine/functions/function-internals.ts';
 import { isNative, parseFunction, sourceText } from '../../engine/functions/function-source.ts';
 import { coverageTables } from '../../engine/functions/outer-variables.ts';
@@ -73,6 +74,7 @@ export class Reporter {
     if (copy !== undefined) return Reflect.apply(copy, self, given);
     const rule = this.#rules.get(code);
     if (rule === undefined) {
+      if (self instanceof Actor) this.#terms.giveUp('calls a method of an actor');
       if (sourceText(code).includes(rewrittenMark)) return Reflect.apply(code, self, given);
       return isNative(code)
         ? this.#callHidden(code as Code, self, given)

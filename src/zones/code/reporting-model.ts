@@ -1,7 +1,8 @@
 import * as xstate from 'xstate';
 import type { AnyStateMachine } from 'xstate';
-import { ownCodeFields } from '../../engine/xstate.ts';
-import { memoize } from '../../maps.ts';
+import { knownKind } from '../../engine/statechart/actor-logic.ts';
+import { ownCodeFields, routeType } from '../../engine/xstate.ts';
+import { getOrMake } from '../../maps.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { strictPolicy } from '../../protocol/policy.ts';
 import { isObject } from '../../protocol/records.ts';
@@ -11,34 +12,36 @@ import { isOpen, symbolsIn } from '../terms.ts';
 import type { Code } from './built-ins.ts';
 import type { Reporter } from './reporter.ts';
 
+/** These functions of XState only keep their arguments until the result is enqueued. */
+const creators = [
+  'assign',
+  'raise',
+  'emit',
+  'cancel',
+  'log',
+  'enqueueActions',
+  'sendTo',
+  'sendParent',
+  'forwardTo',
+  'spawnChild',
+  'stopChild',
+  'and',
+  'or',
+  'not',
+  'stateIn',
+] as const;
+
 /** A copy of a model in which each function of a chart or a role reports its operations. */
 export function reportingModel(model: Model, reporter: Reporter): Model {
   const copier = new ChartCopier(reporter);
-  const chartOf = memoize((chart: AnyStateMachine) => copier.chart(chart));
-  const { assign, raise, emit, cancel, log, enqueueActions, and, or, not, stateIn } = xstate;
-  // These only keep their arguments until the result is enqueued.
-  for (const make of [
-    assign,
-    raise,
-    emit,
-    cancel,
-    log,
-    enqueueActions,
-    and,
-    or,
-    not,
-    stateIn,
-    send,
-    reply,
-    broadcast,
-  ])
+  for (const make of [...creators.map((name) => xstate[name]), send, reply, broadcast])
     reporter.replace(make);
   const processes = model.processes.map((process): ProcessDeclaration => {
     const { chart, inputs, stimuli, chooseStimuli, awaits, anyOrder } = process;
-    reporter.markOutside([inputs, stimuli, stimuli.map(declaredEvent)]);
+    reporter.markOutside([inputs, process.actors, stimuli, stimuli.map(declaredEvent)]);
     return {
       ...process,
-      chart: chartOf(chart),
+      chart: copier.chart(chart),
       policy: strictPolicy(),
       chooseStimuli: copier.stimuli(chooseStimuli) as never,
       awaits: mapFields(awaits, (awaited) => copier.processes(awaited, model)),
@@ -46,7 +49,7 @@ export function reportingModel(model: Model, reporter: Reporter): Model {
     };
   });
   reporter.markOutside(model.monitors.map(({ input }) => input));
-  const monitors = model.monitors.map((one) => ({ ...one, chart: chartOf(one.chart) }));
+  const monitors = model.monitors.map((one) => ({ ...one, chart: copier.chart(one.chart) }));
   return { ...model, processes, monitors };
 }
 
@@ -78,12 +81,14 @@ const each =
 /** Knows each place in a chart at which XState calls a function, and what XState does with the result. */
 class ChartCopier {
   readonly #reporter: Reporter;
+  readonly #copies = new Map<unknown, unknown>();
 
   constructor(reporter: Reporter) {
     this.#reporter = reporter;
   }
 
   chart(chart: AnyStateMachine): AnyStateMachine {
+    if (this.#copies.has(chart)) return this.#copies.get(chart) as AnyStateMachine;
     const { config, implementations } = chart;
     this.#reporter.markOutside([config, implementations]);
     const rules = {
@@ -94,8 +99,36 @@ class ChartCopier {
     const Machine = chart.constructor as new (...given: unknown[]) => AnyStateMachine;
     const copy = new Machine(this.#state(config), copyFields(implementations, rules));
     copy.options = chart.options;
+    // A chart may be among its own actors.
+    this.#copies.set(chart, copy).set(copy, copy);
+    copy.implementations.actors = mapFields(implementations.actors, this.#logic);
     return copy;
   }
+
+  /** What an actor runs, or the name of that logic. The code of promises, callbacks and observables never runs. */
+  readonly #logic: Copy = (logic) => {
+    const kind = knownKind(logic);
+    if (kind === 'machine') return this.chart(logic as AnyStateMachine);
+    if (kind !== 'reducer') return this.#address(logic);
+    const follow: Copy = (code) => this.#reporter.follow(code);
+    return getOrMake(this.#copies, logic, () =>
+      copyFields(logic, { transition: follow, getInitialSnapshot: follow }),
+    );
+  };
+
+  /** An `invoke`, or the options of `spawn`. */
+  readonly #invoke: Copy = (invoke) => {
+    const transitions = oneOrMany(this.#transition);
+    return copyFields(invoke, {
+      src: this.#logic,
+      id: this.name,
+      systemId: this.name,
+      input: this.#data,
+      onDone: transitions,
+      onError: transitions,
+      onSnapshot: transitions,
+    });
+  };
 
   readonly #state: Copy = (state) => {
     const [actions, transitions] = [oneOrMany(this.#action), oneOrMany(this.#transition)];
@@ -107,6 +140,7 @@ class ChartCopier {
       initial: transitions,
       always: transitions,
       onDone: transitions,
+      invoke: oneOrMany(this.#invoke),
       route: transitions,
       on: each(transitions),
       after: each(transitions),
@@ -134,6 +168,10 @@ class ChartCopier {
       params: this.#data,
       delay: this.#data,
       collect: this.#data,
+      input: this.#data,
+      src: this.#logic,
+      to: this.#address,
+      actorRef: this.#address,
       value: (logged) => this.#computed(logged, () => undefined),
       event: (event) => this.#computed(event, this.#requireEvent),
       assignment: (given) =>
@@ -156,6 +194,10 @@ class ChartCopier {
       symbolsIn(result).length > 0 ? this.#refuseName(result) : result,
     );
 
+  /** An actor, or its name. */
+  readonly #address: Copy = (given) =>
+    this.#computed(given, (result) => (isOpen(result) ? this.#refuseName(result) : result));
+
   /** A function that lists processes. */
   processes(given: unknown, { processes }: Model): unknown {
     return this.#computed(given, (listed) => {
@@ -168,13 +210,15 @@ class ChartCopier {
   readonly stimuli: Copy = (given) => this.#computed(given, oneOrMany(this.#requireEvent));
 
   readonly #requireEvent: Copy = (event) => {
-    const names = isObject(event) ? [event.type, event.stateId] : [event];
+    const names = isObject(event)
+      ? [event.type, event.type === routeType && event.stateId]
+      : [event];
     return names.some(isOpen) ? this.#refuseName(names) : event;
   };
 
   #refuseName(name: unknown): never {
     return this.#reporter.operators.terms.refuse(
-      'leads to the name of a timer or an event with',
+      'leads to the name of a timer, an actor or an event with',
       name,
     );
   }
@@ -182,10 +226,12 @@ class ChartCopier {
   /** A value, or a function that computes it. */
   #computed(given: unknown, finish: Copy): unknown {
     if (typeof given !== 'function') return finish(given);
-    return (...parts: unknown[]) => {
+    const compute = (...parts: unknown[]) => {
       if (isObject(parts[0])) this.#adoptHelpers(parts[0]);
       return finish(this.#reporter.call(given, undefined, parts));
     };
+    // The events that a callback may send to a wildcard are guessed from the text of the original.
+    return Object.assign(compute, { original: given });
   }
 
   /** Lets a function call the functions in its argument. The actions and guards that it passes to them must report, too. */
@@ -195,16 +241,20 @@ class ChartCopier {
     matches,
     hasTag,
     spawn,
+    system,
   }: Readonly<Record<string, unknown>>): void {
     const reporter = this.#reporter;
-    const adopt = (helper: unknown, copy: Copy) => {
+    const adopt = (helper: unknown, ...copies: readonly Copy[]) => {
       if (typeof helper === 'function')
-        reporter.replace(helper, (part: unknown) => (helper as Code)(copy(part)));
+        reporter.replace(helper, (...parts: unknown[]) =>
+          (helper as Code)(...copies.map((copy, at) => copy(parts[at]))),
+        );
     };
     adopt(check, this.#guard);
     adopt(matches, this.name);
     adopt(hasTag, this.name);
-    adopt(spawn, () => reporter.operators.terms.giveUp('starts an actor'));
+    adopt(spawn, this.#logic, this.#invoke);
+    if (isObject(system)) adopt(system.get, this.name);
     adopt(enqueue, this.#action);
     for (const [name, method] of Object.entries<Code>((enqueue ?? {}) as never)) {
       const make = Reflect.get(xstate, name) as Code;
