@@ -12,6 +12,8 @@ export interface ZoneVariable {
   /** Where it is stored: see `Fields`. Empty for zero, now and deadlines. */
   readonly field: string;
   readonly symbol: number;
+  /** If present, no zone has this variable. It stands for this symbol, rounded down to a multiple of 1000 ms. */
+  readonly rounds?: number | undefined;
 }
 
 /** An expression in a function of the user's, or the name of a whole step. */
@@ -52,6 +54,31 @@ interface Test {
   readonly most: number;
 }
 
+/** A test with its answer. */
+export interface Decision extends Test {
+  readonly isTrue: boolean;
+}
+
+const noGuesses: readonly Decision[] = [];
+
+/** Whether a test has a rounded time. No zone can answer such a test, so both answers count as possible. */
+function isGuessed({ plus, minus }: Pick<Test, 'plus' | 'minus'>): boolean {
+  return plus.rounds !== undefined || minus.rounds !== undefined;
+}
+
+/** The answer to a test, if it follows from an earlier guess. */
+function impliedAnswer(
+  guesses: readonly Decision[],
+  { plus, minus, most }: Test,
+): boolean | undefined {
+  return guesses.find(
+    (one) =>
+      one.plus === plus &&
+      one.minus === minus &&
+      (one.isTrue ? one.most <= most : one.most >= most),
+  )?.isTrue;
+}
+
 /** A call may have this many comparisons and cases. More would keep the search from pausing. */
 const decisionsMax = 1000;
 
@@ -60,7 +87,9 @@ export class Decider {
   /** The points that agree with all answers so far. */
   zone = startZone;
   variables: readonly ZoneVariable[] = [];
-  readonly path: (Test & { readonly isTrue: boolean })[] = [];
+  readonly path: Decision[] = [];
+  /** The answers to tests of rounded times. They may be wrong for some or all points of the zone. */
+  guesses = noGuesses;
   refusal: Unsupported | undefined;
   /** The sizes of the constants with which code has compared differences. */
   readonly thresholds = { time: new Set<number>(), counter: new Set<number>() };
@@ -69,6 +98,7 @@ export class Decider {
 
   /** Whether `plus - minus <= most`. True if both answers are possible: a later call takes the other branch. */
   decide(plus: ZoneVariable, minus: ZoneVariable, most: number): boolean {
+    if (isGuessed({ plus, minus })) return this.#guess({ plus, minus, most });
     const [i, j] = [this.variables.indexOf(plus), this.variables.indexOf(minus)];
     if (i < 0 || j < 0) this.refusal ??= new Unsupported('code keeps data outside its state');
     if (this.path.length > decisionsMax)
@@ -83,6 +113,14 @@ export class Decider {
     this.thresholds[plus.kind].add(Math.abs(most));
     this.path.push({ plus, minus, most, isTrue: part !== undefined });
     return part !== undefined;
+  }
+
+  #guess(test: Test): boolean {
+    const implied = impliedAnswer(this.guesses, test);
+    const decision = { ...test, isTrue: implied ?? true };
+    if (implied === undefined) this.guesses = [...this.guesses, decision];
+    this.path.push(decision);
+    return decision.isTrue;
   }
 }
 
@@ -102,6 +140,15 @@ type Tree<Value> = Leaf<Value> | Fork<Value>;
 /** A part of a zone in which a call has one result. */
 export interface Case<Value> extends Leaf<Value> {
   readonly zone: Zone;
+  /** With any of these, the result is only possible, and other cases overlap this one: see `Decider.guesses`. */
+  readonly guesses: readonly Decision[];
+}
+
+/** The cases of a zone so far, and the guesses on the way to the present branch. */
+interface Split<Value> {
+  readonly variables: readonly ZoneVariable[];
+  readonly found: Case<Value>[];
+  readonly guesses: readonly Decision[];
 }
 
 /** The results of a function on symbols. A branch is computed when a zone first reaches it. */
@@ -120,36 +167,49 @@ export class Cases<Value> {
     return this.#root !== undefined && 'value' in this.#root ? this.#root.value : undefined;
   }
 
-  /** Divides a zone by the results. */
+  /** Divides a zone by the results. The certain ones come first, because they lead to real runs. */
   split(zone: Zone, variables: readonly ZoneVariable[]): readonly Case<Value>[] {
     const found: Case<Value>[] = [];
-    if (this.#root === undefined) this.#learnIn(zone, variables);
-    this.#collect(this.#root!, zone, variables, found);
+    if (this.#root === undefined) this.#learnIn(zone, variables, noGuesses);
+    this.#collect(this.#root!, zone, { variables, found, guesses: noGuesses });
+    if (found.some(({ guesses }) => guesses.length > 0))
+      found.sort((one, other) => one.guesses.length - other.guesses.length);
     return found;
   }
 
-  #collect(
-    tree: Tree<Value>,
-    zone: Zone,
-    variables: readonly ZoneVariable[],
-    found: Case<Value>[],
-  ): void {
-    if ('value' in tree) return void found.push({ value: tree.value, error: tree.error, zone });
+  #collect(tree: Tree<Value>, zone: Zone, split: Split<Value>): void {
+    const { variables, found, guesses } = split;
+    if ('value' in tree)
+      return void found.push({ value: tree.value, error: tree.error, zone, guesses });
     if (found.length > decisionsMax)
       throw new Unsupported(`a call has over ${decisionsMax} cases`, undefined, [
         tree.plus,
         tree.minus,
       ]);
+    if (isGuessed(tree)) return this.#collectGuesses(tree, zone, split);
     const [i, j] = [variables.indexOf(tree.plus), variables.indexOf(tree.minus)];
     const [yes, no] = [constrained(zone, i, j, tree.most), constrained(zone, j, i, -tree.most - 1)];
-    if (yes && tree.yes === undefined) this.#learnIn(yes, variables);
-    if (yes) this.#collect(tree.yes!, yes, variables, found);
-    if (no && tree.no === undefined) this.#learnIn(no, variables);
-    if (no) this.#collect(tree.no!, no, variables, found);
+    if (yes && tree.yes === undefined) this.#learnIn(yes, variables, guesses);
+    if (yes) this.#collect(tree.yes!, yes, split);
+    if (no && tree.no === undefined) this.#learnIn(no, variables, guesses);
+    if (no) this.#collect(tree.no!, no, split);
   }
 
-  #learnIn(zone: Zone, variables: readonly ZoneVariable[]): void {
+  #collectGuesses(fork: Fork<Value>, zone: Zone, split: Split<Value>): void {
+    const { plus, minus, most } = fork;
+    const implied = impliedAnswer(split.guesses, fork);
+    for (const isTrue of implied === undefined ? [true, false] : [implied]) {
+      const guesses =
+        implied === undefined ? [...split.guesses, { plus, minus, most, isTrue }] : split.guesses;
+      const side = isTrue ? 'yes' : 'no';
+      if (fork[side] === undefined) this.#learnIn(zone, split.variables, guesses);
+      this.#collect(fork[side]!, zone, { ...split, guesses });
+    }
+  }
+
+  #learnIn(zone: Zone, variables: readonly ZoneVariable[], guesses: readonly Decision[]): void {
     const decider = this.#decider;
+    decider.guesses = guesses;
     decider.zone = zone;
     decider.variables = variables;
     this.#learn(0);

@@ -37,6 +37,7 @@ export function isZoneProperty(property: Property): property is ZoneProperty {
 export interface ZoneGoal extends Pick<Case<unknown>, 'zone' | 'error'> {
   /** Present if a step is the violation: a further wait of this length, or with 0 the step into the zone. */
   readonly waitMs?: number | undefined;
+  readonly guesses?: Case<unknown>['guesses'] | undefined;
 }
 
 type Predicate = (...views: View[]) => boolean;

@@ -21,7 +21,15 @@ import { queueIndex } from '../protocol/server.ts';
 import type { ZoneVariable } from './cases.ts';
 import { isNumeral, type Operators } from './code/operators.ts';
 import type { Fields } from './fields.ts';
-import { isOpen, isSymbol, replaceSymbols, valueMax, type Term } from './terms.ts';
+import {
+  isOpen,
+  isOpenDate,
+  isSymbol,
+  replaceSymbols,
+  startOfSecond,
+  valueMax,
+  type Term,
+} from './terms.ts';
 
 /** Some data with holes. Equal data has the same `id` and the same variables. */
 export interface Holed<Data> {
@@ -154,7 +162,7 @@ export class Holes {
       variables.push(
         this.#operators.terms.variable(`${owner} ${terms.length}`, term.plus.kind, field),
       );
-      return variables.at(-1)!.symbol;
+      return this.#shownLike(value, variables.at(-1)!);
     };
     const punch = (data: unknown, field: string): unknown => {
       if (isOpen(data)) return replaceSymbols(data, (symbol) => hole(symbol, field));
@@ -173,6 +181,7 @@ export class Holes {
       this.#fields.noteSize(field, membersOf(data).length);
       // Constants are copied, too. Otherwise a constant and an equal object would make two shapes.
       return getOrMake(copies, data, () => {
+        if (isOpenDate(data)) return replaceSymbols(data, (symbol) => hole(symbol, field));
         if (isCollection(data)) return collectionWith(data, (part) => punch(part, field));
         if (Array.isArray(data)) return Object.freeze(data.map((item) => punch(item, field)));
         const entries = Object.entries(data).map(([key, part]) => [
@@ -190,6 +199,7 @@ export class Holes {
     return { punch: punch as <Data>(data: Data, field: string) => Data, variables, terms };
   }
 
+  /** What the variable for a value gets. For a rounded time, that is the time before rounding. */
   #storedTerm(value: number, field: string): Term {
     const { terms } = this.#operators;
     const term = terms.termOf(value);
@@ -197,7 +207,21 @@ export class Holes {
     if (term.minus !== terms.zero) terms.refuse('holds the distance to', value);
     if (isSymbol(value) && term.plus.kind === 'counter' && Math.abs(term.offset) > counterStepMax)
       terms.refuse('gets a huge number added to', value);
-    return term;
+    const { rounds } = term.plus;
+    return rounds === undefined
+      ? term
+      : this.#storedTerm(terms.add(rounds, startOfSecond(term.offset)), field);
+  }
+
+  /** The symbol that replaces a stored value: its variable, with the rounding and the format of the value. */
+  #shownLike(value: number, { symbol }: ZoneVariable): number {
+    const { terms } = this.#operators;
+    const { plus, offset, format } = terms.termOf(value);
+    if (plus.rounds === undefined) return terms.inFormat(symbol, format);
+    return terms.inFormat(
+      terms.add(terms.roundedDown(symbol), offset - startOfSecond(offset)),
+      format,
+    );
   }
 }
 

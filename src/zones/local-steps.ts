@@ -24,6 +24,7 @@ import { Cases } from './cases.ts';
 import { Reporter } from './code/reporter.ts';
 import { reportingModel } from './code/reporting-model.ts';
 import { Fields } from './fields.ts';
+import { movedToFitGuesses } from './guesses.ts';
 import { openDelay, orderedText } from './holes.ts';
 import { isSymbol, symbolsIn, Terms } from './terms.ts';
 import { pointNear } from './zone.ts';
@@ -169,7 +170,8 @@ export class SymbolicSteps implements SymbolRules {
       if (isTimed) this.commonTick = greatestCommonDivisor(this.commonTick, delay);
       return timer;
     }
-    const { plus, minus } = terms.termOf(delay);
+    const { plus, minus, format } = terms.termOf(delay);
+    if (format ?? plus.rounds) terms.refuse('computes a delay from the seconds of', delay);
     if (isTimed && (plus.kind !== 'time' || minus !== terms.now))
       terms.refuse('computes a delay from', delay);
     if (!terms.isAtMost(0, delay)) throw new Error('A delay is negative.');
@@ -192,7 +194,9 @@ export class SymbolicSteps implements SymbolRules {
     const wishes = variables.map(
       ({ kind }, at) => (kind === 'time' ? startTime : 0) + ((at * at * counts.calls) % 1009),
     );
-    const fill = terms.filling(variables, pointNear(zone, wishes));
+    const point = movedToFitGuesses(terms, pointNear(zone, wishes));
+    if (point === undefined) return;
+    const fill = terms.filling(variables, point);
     // A widened zone has points at which two members of a Set are equal. No run gets there.
     if (
       [...objectsIn(read)].some(

@@ -15,6 +15,7 @@ import { startTime } from '../protocol/clock-time.ts';
 import type { Model } from '../protocol/model.ts';
 import { hasTrait } from '../protocol/property-scopes.ts';
 import type { ZoneGoal } from './goals.ts';
+import { withFittingWaits, type GuessingStage } from './guesses.ts';
 import type { SymbolicSteps } from './local-steps.ts';
 import type { ShapeEdge } from './shapes.ts';
 import type { ZoneNode } from './zone-store.ts';
@@ -29,7 +30,7 @@ import {
 } from './zone.ts';
 
 /** The points of a node from which the rest of a run is possible without waiting first. */
-interface Stage {
+interface Stage extends GuessingStage {
   readonly node: ZoneNode;
   readonly zone: Zone;
   readonly next?: { readonly edge: ShapeEdge; readonly stage: Stage };
@@ -57,13 +58,13 @@ export class RealRuns {
   }
 
   /** A run to a goal, in the roundest times that were found. Undefined if only a widening seems to reach the goal. */
-  find(node: ZoneNode, { zone, waitMs }: Omit<ZoneGoal, 'error'>): ActionPath | undefined {
-    const exact = this.#firstStage({ node, zone }, 1);
+  find(node: ZoneNode, { zone, waitMs, guesses }: Omit<ZoneGoal, 'error'>): ActionPath | undefined {
+    const exact = this.#firstStage({ node, zone, guesses }, 1);
     if (exact === undefined) return undefined;
     const round = this.#units
       .slice(0, -1)
       .reduce<Stage | undefined>(
-        (found, unit) => found ?? this.#firstStage({ node, zone }, unit),
+        (found, unit) => found ?? this.#firstStage({ node, zone, guesses }, unit),
         undefined,
       );
     const { initial, actions } = this.#pathFrom(round ?? exact);
@@ -79,8 +80,12 @@ export class RealRuns {
     for (let deadEnds = 0; open.length > 0 && deadEnds < deadEndsMax;) {
       const { value: stage } = open.at(-1)!.next();
       if (stage === undefined) [open.length, deadEnds] = [open.length - 1, deadEnds + 1];
-      else if (stage.node.origin === undefined) return stage;
-      else open.push(this.#stagesBefore(stage, unit));
+      else if (stage.node.origin !== undefined) open.push(this.#stagesBefore(stage, unit));
+      else {
+        const first = withFittingWaits(this.#steps.terms, stage, unit);
+        if (first !== undefined) return first;
+        deadEnds += 1;
+      }
     }
     return undefined;
   }
@@ -109,7 +114,12 @@ export class RealRuns {
       for (const arrival of arrivals) {
         const before = beforeUpdate(enabled.zone, edge, arrival);
         if (before !== undefined)
-          yield { node: parent, zone: before, next: { edge, stage: { ...exact, zone } } };
+          yield {
+            node: parent,
+            zone: before,
+            guesses: enabled.guesses,
+            next: { edge, stage: { ...exact, zone } },
+          };
       }
     }
   }
@@ -119,7 +129,7 @@ export class RealRuns {
     let point = [0, startTime];
     for (let stage = first; ;) {
       const [earliest, latest] = rangeIn(stage.zone, nowIndex, point).map(
-        (time) => time - point[nowIndex]!,
+        (time) => stage.waitMs ?? time - point[nowIndex]!,
       ) as [number, number];
       if (earliest > 0) {
         const ms = this.#units

@@ -47,6 +47,8 @@ export interface ShapeEdge extends Update {
   readonly locals: readonly OwnedStep[];
   /** The step invariants that it violates. */
   readonly violated: readonly string[];
+  /** Whether it rests on a guess about whole seconds. It may then be impossible at any point of a zone that enables it. */
+  readonly isApproximate: boolean;
 }
 
 /** Lists the step invariants that a step violates. */
@@ -149,6 +151,7 @@ export class ShapeGraph {
       role: isStart || this.#reference.isFailure(source.state, action) ? 'fault' : roleOf(action),
       locals,
       violated: violated.length > 0 && target === source && terms.every(isKept) ? none : violated,
+      isApproximate: arithmetic.decider.guesses.length > 0,
     };
     if (edge.sources.includes(-1) || !edge.offsets.every(Number.isSafeInteger))
       arithmetic.giveUp('leads to a time or a counter that has no exact value');

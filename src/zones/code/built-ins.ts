@@ -1,8 +1,25 @@
 /** What the built-in functions do with symbols. A function that is missing here may only get data without symbols. */
-import { isPlain, objectsIn } from '../../protocol/plain-data.ts';
+import { isPlain, objectsIn, withParts } from '../../protocol/plain-data.ts';
 import { isObject } from '../../protocol/records.ts';
-import { isOpenText, isSymbol, symbolInText, symbolsIn } from '../terms.ts';
+import {
+  dateClass,
+  isOpenDate,
+  isOpenText,
+  isSymbol,
+  symbolInText,
+  symbolsIn,
+  timeInDate,
+} from '../terms.ts';
 import { isNumeral, mayHoldSymbols, type Operators } from './operators.ts';
+import {
+  hasIsoSymbol,
+  isoTextOf,
+  orderedTimes,
+  primitiveOf,
+  rounded,
+  timeFrom,
+  type Rounding,
+} from './time-formats.ts';
 
 /** Any function. */
 export type Code = (this: unknown, ...given: unknown[]) => unknown;
@@ -84,8 +101,16 @@ const extreme =
     return numbers.reduce((best, one) => (operators.binary(best, operator, one) ? best : one));
   };
 
-/** It gives the same answer for all whole numbers, or returns them unchanged. */
+/** It gives the same answer for all finite numbers, or returns them unchanged. */
 const numeric: Rule = ({ given: [value], run, operators }) => run(operators.number(value));
+
+const rounding =
+  (method: Rounding): Rule =>
+  ({ given: [value], operators }) =>
+    rounded(operators.terms, operators.number(value), method);
+
+const testingWhole: Rule = ({ given: [value], run, operators, refuse }) =>
+  operators.terms.isFractional(value) ? refuse() : isSymbol(value) || run(value);
 
 const takingApart: Rule = ({ given, run, operators }) =>
   run(...given.map((one) => operators.whole(one)));
@@ -119,11 +144,21 @@ const scanning =
       : found.map((part) => part.replaceAll('\0', () => symbols.shift()!));
   };
 
+function isoText(operators: Operators, date: unknown): string {
+  operators.hasOpenTexts = true;
+  return isoTextOf(operators.terms, operators.number(date));
+}
+
 const stringifying = ifOpen(({ given, run, operators, refuse }) => {
-  const isData = (object: object) => isPlain(object) && !('toJSON' in object);
+  const isData = (object: object) =>
+    isPlain(object) ? !('toJSON' in object) : primitiveOf(object) !== object;
   if (mayHoldSymbols(given.slice(1)) || ![...objectsIn(given[0])].every(isData)) refuse();
   operators.hasOpenTexts = true;
-  return run(...given);
+  const withTexts = (data: unknown): unknown => {
+    if (isOpenDate(data)) return isoText(operators, data);
+    return isObject(data) ? withParts(data, withTexts) : data;
+  };
+  return run(withTexts(given[0]), ...given.slice(1));
 });
 
 /** Each symbol must arrive unchanged, and not as a part of a key or of another number. */
@@ -257,7 +292,10 @@ const rulesByOwner = (): readonly (readonly [object, Readonly<Record<string, Rul
     {
       min: extreme('<='),
       max: extreme('>='),
-      'floor ceil round trunc': numeric,
+      floor: rounding('floor'),
+      ceil: rounding('ceil'),
+      round: rounding('round'),
+      trunc: rounding('trunc'),
       sign: ({ given: [value], operators }) => signOf(operators, value),
       abs: ifOpen(({ given: [value], operators }) =>
         operators.unary(operators.binary(value, '<', 0) ? '-' : '+', value),
@@ -267,9 +305,10 @@ const rulesByOwner = (): readonly (readonly [object, Readonly<Record<string, Rul
   [
     Number,
     {
-      'isFinite isInteger isNaN': moving(),
-      isSafeInteger: ({ given: [value], run }) => isSymbol(value) || run(value),
-      'parseInt parseFloat': parsingNumber,
+      'isFinite isNaN': moving(),
+      'isInteger isSafeInteger': testingWhole,
+      parseFloat: parsingNumber,
+      parseInt: (call) => rounded(call.operators.terms, parsingNumber(call) as number, 'trunc'),
     },
   ],
   [
@@ -286,7 +325,13 @@ const rulesByOwner = (): readonly (readonly [object, Readonly<Record<string, Rul
   [
     String.prototype,
     {
-      'toString trim toLowerCase': moving(),
+      'toString trim': moving(),
+      toLowerCase: ({ self, run, operators, refuse }) =>
+        hasIsoSymbol(operators.terms, self) ? refuse() : run(),
+      localeCompare: ifOpen(({ self, given, operators: { terms }, refuse }) => {
+        const [one, other] = given.length === 1 ? orderedTimes(terms, self, given[0]) : refuse();
+        return terms.isAtMost(other, one) ? Number(!terms.isAtMost(one, other)) : -1;
+      }),
       split: ifOpen(scanning((text, wanted) => text.split(wanted))),
       startsWith: ifOpen(scanning((text, wanted) => text.startsWith(wanted))),
       endsWith: ifOpen(scanning((text, wanted) => text.endsWith(wanted))),
@@ -298,6 +343,22 @@ const rulesByOwner = (): readonly (readonly [object, Readonly<Record<string, Rul
     {
       'setPrototypeOf set defineProperty deleteProperty': ({ operators }) =>
         operators.unknownSyntax(),
+    },
+  ],
+  [
+    dateClass,
+    {
+      parse: ifOpen(({ given: [text], operators }) =>
+        timeFrom(operators.terms, operators.text(text)),
+      ),
+    },
+  ],
+  [
+    dateClass.prototype,
+    {
+      'getTime valueOf': ({ self, run }) => (isOpenDate(self) ? timeInDate(self as Date) : run()),
+      'toISOString toJSON': ({ self, run, operators, refuse }) =>
+        isOpenDate(self) ? isoText(operators, self) : mayHoldSymbols(self) ? refuse() : run(),
     },
   ],
   [JSON, { stringify: stringifying, parse: parsingJson }],

@@ -1,7 +1,16 @@
 import { isProxy } from '../../engine/functions/function-internals.ts';
 import { isCollection, isDate, isPlain, membersOf } from '../../protocol/plain-data.ts';
 import { isObject } from '../../protocol/records.ts';
-import { isOpen, isOpenText, isSymbol, symbolInText, type Terms } from '../terms.ts';
+import {
+  isOpen,
+  isOpenDate,
+  isOpenText,
+  isSymbol,
+  symbolInText,
+  timeInDate,
+  type Terms,
+} from '../terms.ts';
+import { hasIsoSymbol, orderedTimes, primitiveOf, scaled, timeInIsoText } from './time-formats.ts';
 
 /** JavaScript's own operators, for values without symbols. */
 const plainOperators: Readonly<Record<string, (left: number, right: number) => unknown>> = {
@@ -30,7 +39,7 @@ export function mayHoldSymbols(value: unknown, seen?: Set<object>): boolean {
   if (!isObject(value)) return typeof value === 'function' || isOpen(value);
   if (seen?.has(value) === true || value instanceof RegExp || ArrayBuffer.isView(value))
     return false;
-  if (!isCollection(value) && !isPlain(value)) return true;
+  if ((!isCollection(value) && !isPlain(value)) || isOpenDate(value)) return true;
   const visited = (seen ?? new Set<object>()).add(value);
   return (
     Object.getOwnPropertySymbols(value).length > 0 ||
@@ -89,20 +98,29 @@ export class Operators {
     if (operator === 'instanceof') return this.#isInstance(left, right as ObjectConstructor);
     if (!mayHoldSymbols(left) && !mayHoldSymbols(right))
       return plainOperators[operator]!(left as number, right as number);
+    return operator === '+'
+      ? this.#combine(left, operator, right)
+      : this.#combine(primitiveOf(left), operator, primitiveOf(right));
+  }
+
+  #combine(left: unknown, operator: string, right: unknown): unknown {
     const [isLeftText, isRightText] = [left, right].map((one) => typeof one === 'string');
     if (isObject(left) || isObject(right))
       return this.terms.refuse('combines an object with', left, right);
     if (operator === '+' && (isLeftText || isRightText)) return this.text(left) + this.text(right);
-    if (isLeftText && isRightText && operator !== '-')
-      return this.terms.refuse('orders texts that contain', left, right);
-    return this.#numeric(this.number(left), operator, this.number(right));
+    const [one, other] =
+      isLeftText && isRightText && /^[<>]=?$/.test(operator)
+        ? orderedTimes(this.terms, left, right)
+        : [this.number(left), this.number(right)];
+    return this.#numeric(one, operator, other);
   }
 
   #numeric(left: number, operator: string, right: number): unknown {
     const { terms } = this;
     if (operator === '+' || operator === '-')
       return terms.add(left, right, operator === '+' ? 1 : -1);
-    if (!/^[<>]=?$/.test(operator)) return terms.refuse('computes with', left, right);
+    if (!/^[<>]=?$/.test(operator))
+      return scaled(terms, left, operator, right) ?? terms.refuse('computes with', left, right);
     if (Number.isNaN(left) || Number.isNaN(right)) return false;
     const [low, high] = operator.startsWith('<') ? [left, right] : [right, left];
     return operator.endsWith('=') ? terms.isAtMost(low, high) : !terms.isAtMost(high, low);
@@ -144,7 +162,7 @@ export class Operators {
   isSameData(one: unknown, other: unknown): boolean {
     if (Object.is(one, other)) return true;
     if (!isObject(one) || !isObject(other)) return this.isSame(one, other);
-    if (isDate(one) && isDate(other)) return one.getTime() === other.getTime();
+    if (isDate(one) && isDate(other)) return this.terms.isEqual(timeInDate(one), timeInDate(other));
     if (isCollection(one) || isCollection(other)) return one.size === other.size;
     const keys = [...new Set([...Object.keys(one), ...Object.keys(other)])];
     return (
@@ -157,6 +175,9 @@ export class Operators {
   #isSameText(one: string, other: string): boolean {
     if (one === other) return true;
     if (isNumeral(one) && isNumeral(other)) return this.terms.isEqual(Number(one), Number(other));
+    const times = [one, other].map((text) => timeInIsoText(this.terms, text));
+    if (times.some(isSymbol) && !times.includes(undefined))
+      return this.terms.isEqual(times[0]!, times[1]!);
     const isWord = (text: string) => /[^\d.e+-]/.test(text);
     if (isWord(one) !== isWord(other)) return false;
     const [mine, theirs] = [this.piecesOf(one), this.piecesOf(other)];
@@ -173,6 +194,11 @@ export class Operators {
   /** Divides a text into runs of digits and the runs between them. Each symbol is one whole run of digits. */
   piecesOf(text: string): readonly string[] {
     const symbols = text.match(symbolInText) ?? [];
+    if (
+      hasIsoSymbol(this.terms, text) ||
+      symbols.some((one) => this.terms.isFractional(Number(one)))
+    )
+      this.terms.refuse('reads the characters of a text with', text);
     const between = text.split(symbolInText);
     if (/\d\0|\0[\d\0]/.test(between.join('\0')))
       this.terms.refuse('reads a text in which digits touch', text);
@@ -182,7 +208,8 @@ export class Operators {
   }
 
   /** Converts a value to a number. */
-  number(value: unknown): number {
+  number(given: unknown): number {
+    const value = primitiveOf(given);
     const isExact = isSymbol(value) || (typeof value === 'string' && isNumeral(value));
     if (typeof value === 'bigint' || (!isExact && mayHoldSymbols(value)))
       this.terms.refuse('converts data with', value);

@@ -1,15 +1,17 @@
-import { Actor } from 'xstate';
 import { boundParts, variablesAround } from '../../engine/functions/function-internals.ts';
 import { isNative, parseFunction, sourceText } from '../../engine/functions/function-source.ts';
 import { coverageTables } from '../../engine/functions/outer-variables.ts';
+import { isActor } from '../../engine/statechart/actor-tree.ts';
 import { isMachine } from '../../engine/xstate.ts';
 import { getOrMake } from '../../maps.ts';
 import { isCollection, membersOf, objectsIn } from '../../protocol/plain-data.ts';
+import { isObject } from '../../protocol/records.ts';
 import type { CodeSite } from '../cases.ts';
-import type { Terms } from '../terms.ts';
+import { dateClass, dateOf, isOpenDate, type Terms } from '../terms.ts';
 import { builtInRules, knownKey, type Code } from './built-ins.ts';
 import { mayHoldSymbols, Operators } from './operators.ts';
 import { addedNames, heldName, rewrite, rewrittenMark } from './rewrite.ts';
+import { timeFrom } from './time-formats.ts';
 
 // eslint-disable-next-line no-restricted-globals -- Only to recognize the globals that the user's code takes.
 const globals = globalThis;
@@ -53,16 +55,22 @@ export class Reporter {
     this.#copies.set(code, replacement as Code);
   }
 
-  /** Runs some work in which no loop or pattern can take a text with a symbol apart. No operator shows that. */
+  /** Runs some work in which no loop or pattern can take a text with a symbol apart, and no error can quote a date. No operator shows that. */
   guardingTexts<Value>(work: () => Value): Value {
     const { operators } = this;
     const original = String.prototype[Symbol.iterator];
     String.prototype[Symbol.iterator] = function (this: string) {
       return original.call(operators.whole(this));
     };
+    const dateText = Reflect.get(dateClass.prototype, 'toString');
+    dateClass.prototype.toString = function (this: Date) {
+      return isOpenDate(this) ? operators.text(this) : dateText.call(this);
+    };
+    this.replace(Reflect.get(dateClass.prototype, 'toString'));
     try {
       return work();
     } finally {
+      dateClass.prototype.toString = dateText;
       String.prototype[Symbol.iterator] = original;
     }
   }
@@ -74,7 +82,9 @@ export class Reporter {
     if (copy !== undefined) return Reflect.apply(copy, self, given);
     const rule = this.#rules.get(code);
     if (rule === undefined) {
-      if (self instanceof Actor) this.#terms.giveUp('calls a method of an actor');
+      // In a process with actors, each of them has its own `getSnapshot`.
+      if (isObject(self) && Object.hasOwn(self, 'getSnapshot') && isActor(self))
+        this.#terms.giveUp('calls a method of an actor');
       if (sourceText(code).includes(rewrittenMark)) return Reflect.apply(code, self, given);
       return isNative(code)
         ? this.#callHidden(code as Code, self, given)
@@ -107,13 +117,15 @@ export class Reporter {
     };
   }
 
+  #readClock(): number {
+    this.clock.isRead = true;
+    return this.time;
+  }
+
   /** Calls a function that has neither a text nor a rule. */
   #callHidden(code: Code, self: unknown, given: readonly unknown[]): unknown {
     const terms = this.#terms;
-    if (code === globals.Date.now && this.clock.isOn) {
-      this.clock.isRead = true;
-      return this.time;
-    }
+    if (code === globals.Date.now && this.clock.isOn) return this.#readClock();
     const [target, boundSelf, bound] = code.name.startsWith('bound ') ? boundParts(code) : [];
     if (target !== undefined) {
       const first = Array.from(bound as ArrayLike<unknown>);
@@ -147,8 +159,11 @@ export class Reporter {
       );
     if (!isNative(type) || known === Error)
       return Reflect.construct(this.baseClass(type, site), given);
-    if (type.name === 'Date' && (given.length === 0 || mayHoldSymbols(given)))
-      this.#terms.giveUp('makes a date, and zones only follow the milliseconds of Date.now()');
+    if (type.prototype === dateClass.prototype) {
+      if (given.length === 0 && this.clock.isOn) return dateOf(this.#readClock());
+      if (given.length === 1 && mayHoldSymbols(given))
+        return dateOf(timeFrom(this.#terms, given[0]));
+    }
     if (known === Proxy || mayHoldSymbols(given)) this.#terms.refuse('may compute with', given);
     return Reflect.construct(type, given);
   }
