@@ -42,11 +42,9 @@ export function zoneCoverage(
 function markEdges(run: ZoneRun, log: CoverageLog): void {
   const seen = new Set<unknown>();
   if (run.steps.isTimed) log.mark({ kind: 'fault', role: null, name: 'tick' });
-  for (const [{ state }, { action, locals }] of (run.proof ?? run).graph.edges) {
+  if (run.steps.waits.driftMs > 0) log.mark({ kind: 'fault', role: null, name: 'drift' });
+  for (const { process, action, locals } of (run.proof ?? run).graph.effects) {
     if (typeof action === 'number') continue;
-    const process = state.processes.find(
-      ({ declaration }) => 'process' in action && declaration.id === action.process,
-    );
     // A crash also computes how the process would restart.
     const steps = ['deliver', 'timeout', 'stimulus', 'answer'].includes(action.kind)
       ? locals.filter((one) => one.from !== undefined && seen.size < seen.add(one).size)

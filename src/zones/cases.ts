@@ -4,7 +4,7 @@
  * Source: King, "Symbolic execution and program testing", 1976.
  */
 import { placeInFunction } from '../engine/functions/function-internals.ts';
-import { constrained, startZone, type Zone } from './zone.ts';
+import { constrained, type Zone } from './zone.ts';
 
 /** A time or a counter in a state. */
 export interface ZoneVariable {
@@ -85,7 +85,7 @@ const decisionsMax = 1000;
 /** Answers the comparisons of the running call, and records them. */
 export class Decider {
   /** The points that agree with all answers so far. */
-  zone = startZone;
+  zone: Zone = [];
   variables: readonly ZoneVariable[] = [];
   readonly path: Decision[] = [];
   /** The answers to tests of rounded times. They may be wrong for some or all points of the zone. */

@@ -4,38 +4,49 @@ import { viewOfReference } from '../engine/reference/reference-view.ts';
 import { stateWhileDown } from '../engine/reference/reference.ts';
 import { vocabularyOf } from '../engine/statechart/chart.ts';
 import type { LocalState } from '../engine/statechart/local-state.ts';
+import { countsSteps } from '../engine/verdict/obsolete-reduction.ts';
+import type { FairProperty } from '../engine/verdict/property-kinds.ts';
 import { withContext } from '../engine/xstate.ts';
 import { getOrMake, groupedBy, memoize } from '../maps.ts';
 import { countedFaults } from '../protocol/faults.ts';
 import type { Model, MonitorDeclaration } from '../protocol/model.ts';
-import type { Property, PropertyKind } from '../protocol/property.ts';
+import type { Property } from '../protocol/property.ts';
 import { queueIndex } from '../protocol/server.ts';
 import type { MonitorView, View } from '../protocol/view.ts';
 import { withoutClock } from '../protocol/without-clock.ts';
-import { Cases, type Case } from './cases.ts';
+import { Cases, Unsupported, type Case } from './cases.ts';
 import type { SymbolicSteps } from './local-steps.ts';
-import type { ShapeGraph, StateShape, StepJudge } from './shapes.ts';
+import type { Piles } from './piles.ts';
+import {
+  isSurelyEnabled,
+  stateAfterEffect,
+  type ShapeEdge,
+  type ShapeGraph,
+} from './shape-graph.ts';
+import type { StateShape } from './shapes.ts';
 import { symbolsIn, type Terms } from './terms.ts';
-import { constrained, nowIndex, type Zone } from './zone.ts';
+import { constrained, dimensionOf, nowIndex, zoneWithout, type Zone } from './zone.ts';
 
-const zoneKinds = [
-  'invariant',
-  'stepInvariant',
-  'reachable',
-  'deadlockFree',
-] as const satisfies readonly PropertyKind[];
+/** A safety property that zones can decide. */
+export type ZoneSafety = Extract<
+  Property,
+  { readonly kind: 'invariant' | 'stepInvariant' | 'reachable' | 'deadlockFree' }
+>;
 
 /** A property that zones can decide. */
-export type ZoneProperty = Extract<Property, { readonly kind: (typeof zoneKinds)[number] }>;
+export type ZoneProperty = ZoneSafety | FairProperty;
 
-/** Whether zones can decide a property of this kind. */
+/** Whether zones can decide a property. A wait has no definite number of steps, so a formula with `next` is left out. */
 export function isZoneProperty(property: Property): property is ZoneProperty {
-  return zoneKinds.some((kind) => kind === property.kind);
+  return (
+    property.kind !== 'refines' && property.kind !== 'alwaysReachable' && !countsSteps(property)
+  );
 }
 
 /** A part of a zone in which a counterexample or a witness ends, or in which a property throws an error. */
 export interface ZoneGoal extends Pick<Case<unknown>, 'zone' | 'error'> {
-  /** Present if a step is the violation: a further wait of this length, or with 0 the step into the zone. */
+  /** Present if the violation is this step from the zone, or a wait of this length. */
+  readonly edge?: ShapeEdge;
   readonly waitMs?: number | undefined;
   readonly guesses?: Case<unknown>['guesses'] | undefined;
 }
@@ -52,24 +63,29 @@ export class ZoneGoals {
   readonly lastSites = new Set<unknown>();
   readonly #steps: SymbolicSteps;
   readonly #names: TimerNames;
-  readonly #tick: number;
-  readonly #stepInvariants: readonly (readonly [string, Predicate])[];
+  readonly #piles: Piles;
   readonly #counts = new Map<Predicate, number>();
   #messageReads = 0;
-  readonly #casesOf = memoize((_: Predicate) => new WeakMap<StateShape, Cases<boolean | number>>());
+  #timeReads = 0;
+  /** The predicates that have read messages, and the types that they have read. Undefined stands for all types. */
+  readonly #readers = new Set<Predicate>();
+  readonly #readTypes = new Set<string | undefined>();
+  #readsMessageFaults = false;
+  /** For each table of shapes and each predicate, the results by the parts that it can see. */
+  readonly #casesOf = memoize((_: object) => new Map<Predicate, Map<string, Cases<boolean>>>());
+  /** All cases share one function, which saves memory. It computes the branches of the last question. */
+  #question: () => boolean = () => false;
+  readonly #answer = () => this.#question();
 
-  constructor({ time, properties }: Model, steps: SymbolicSteps) {
+  constructor(steps: SymbolicSteps, piles: Piles) {
     this.#steps = steps;
+    this.#piles = piles;
     this.#names = new TimerNames(steps.model);
-    this.#tick = time.tick ?? 1;
-    this.#stepInvariants = Object.entries(properties).flatMap(([name, property]) =>
-      property.kind === 'stepInvariant' ? [[name, property.holds] as const] : [],
-    );
   }
 
-  /** The goals of a property in a zone. Those of a step invariant on other steps than waits are in the edges. */
+  /** The goals of a property in a zone. For a step invariant, these are only the waits: see {@link violationsOn}. */
   find(
-    property: ZoneProperty,
+    property: ZoneSafety,
     graph: ShapeGraph,
     shape: StateShape,
     zone: Zone,
@@ -82,13 +98,13 @@ export class ZoneGoals {
       case 'stepInvariant':
         return this.#steps.isTimed ? this.#violatingWaits(property.holds, shape, zone) : [];
       case 'deadlockFree': {
-        const stuck = stuckParts(graph, shape, zone);
+        const stuck = this.#stuckParts(graph, shape, zone);
         if (stuck.length > 0) this.stuckShapes.add(shape);
         return stuck
           .flatMap((part) =>
-            this.partsWhere(property.ends, false, shape, afterCountdowns(shape, part)),
+            this.partsWhere(property.ends, false, shape, this.#afterCountdowns(shape, part)),
           )
-          .filter((part) => lastsForever(shape, part.zone));
+          .filter((part) => this.#lastsForever(part.zone));
       }
     }
   }
@@ -100,65 +116,199 @@ export class ZoneGoals {
     shape: StateShape,
     zone: Zone,
   ): readonly ZoneGoal[] {
-    const parts = this.#split(predicate, shape, zone, () =>
-      this.#ask(predicate, [this.#visible(shape.state)]),
-    );
-    return parts.filter(({ value }) => value !== !wanted);
+    return this.#results(predicate, shape, zone).filter(({ value }) => value !== !wanted);
   }
 
-  readonly judge: StepJudge = (before, after) =>
-    this.#stepInvariants.flatMap(([name, holds]) =>
-      this.#ask(holds, [this.#visible(before), this.#visible(after)]) ? [] : name,
+  /**
+   * Divides a zone by the values of a predicate.
+   *
+   * @throws Unsupported if the predicate throws an error.
+   */
+  valuesIn(predicate: Predicate, shape: StateShape, zone: Zone): readonly Case<boolean>[] {
+    const parts = this.#results(predicate, shape, zone);
+    const error = parts.find((one) => one.error)?.error;
+    if (error !== undefined)
+      throw error instanceof Unsupported
+        ? error
+        : new Unsupported('a property throws an error in a zone');
+    return parts.every(({ value }) => value === parts[0]!.value)
+      ? [{ ...parts[0]!, zone, guesses: [] }]
+      : parts;
+  }
+
+  #results(predicate: Predicate, shape: StateShape, zone: Zone) {
+    this.#question = () => this.#ask(predicate, [this.#visible(shape.state)]);
+    return this.#split(predicate, '', shape, zone);
+  }
+
+  /** The parts of the zone of a step in which it violates a step invariant. A step that changes nothing doesn't count. */
+  violationsOn(
+    holds: Predicate,
+    source: StateShape,
+    { effect, zone, target, sources, offsets, isPiling }: ShapeEdge,
+  ): readonly ZoneGoal[] {
+    this.#question = () =>
+      this.#ask(
+        holds,
+        [source.state, stateAfterEffect(source, effect)].map((one) => this.#visible(one)),
+      );
+    const parts = this.#split(holds, `step ${effect.id} `, source, zone).filter(
+      ({ value }) => value !== true,
     );
+    if (
+      parts.length === 0 ||
+      target !== source ||
+      isPiling ||
+      effect.pile ||
+      this.#piles.hasDropped
+    )
+      return parts;
+    const still = sources.reduce<Zone | undefined>(
+      (part, from, at) =>
+        constrained(constrained(part, at, from, offsets[at]!), from, at, -offsets[at]!),
+      zone,
+    );
+    return parts.flatMap((part) =>
+      still ? zoneWithout(part.zone, still).map((one) => ({ ...part, zone: one })) : part,
+    );
+  }
 
   /** A wait counts as a step of one tick, and as one of a millisecond. */
   #violatingWaits(holds: Predicate, shape: StateShape, zone: Zone): readonly ZoneGoal[] {
-    const [{ terms }, { state, variables, deadlines }] = [this.#steps, shape];
-    const violates = (ms: number) => {
-      const later = terms.add(terms.now.symbol, ms);
-      if (this.#ask(holds, [this.#visible(state), this.#visible(state, ms)])) return false;
-      const changesState =
-        this.#steps.reporter.clock.isRead ||
-        variables.filter(({ kind }) => kind === 'time').length > 1;
-      return changesState && deadlines.every((at) => terms.isAtMost(later, variables[at]!.symbol));
-    };
-    return this.#split(holds, shape, zone, () => [this.#tick, 1].find(violates) ?? 0)
-      .filter(({ value }) => value !== 0)
-      .map((part) => ({ ...part, waitMs: part.value as number | undefined }));
+    const { waits, reporter, terms } = this.#steps;
+    return [...new Set([waits.tickMs, 1])].flatMap((waitMs) => {
+      const able = shape.layout.deadlines.reduce<Zone | undefined>(
+        (part, { clock, end, slack }) =>
+          clock === nowIndex ? constrained(part, clock, end, slack - waitMs) : part,
+        zone,
+      );
+      this.#question = () => {
+        const timeReads = this.#timeReads;
+        const result = this.#ask(
+          holds,
+          [0, waitMs].map((ms) => this.#visible(shape.state, ms)),
+        );
+        if (this.#timeReads > timeReads && waits.driftMs > 0)
+          terms.giveUp('reads the time in a step invariant, and clocks drift');
+        return result;
+      };
+      const changesState = () =>
+        reporter.clock.isRead || shape.variables.filter(({ kind }) => kind === 'time').length > 1;
+      return (able ? this.#split(holds, `wait ${waitMs} `, shape, able) : [])
+        .filter(({ value, error }) => error ?? (value === false && changesState()))
+        .map((part) => ({ ...part, waitMs }));
+    });
   }
 
-  #split(predicate: Predicate, shape: StateShape, zone: Zone, compute: () => boolean | number) {
-    const cases = getOrMake(
-      this.#casesOf(predicate),
-      shape,
-      () => new Cases(this.#steps.terms.decider, compute),
+  /** Most predicates read no messages, so all shapes with the same processes share their results. */
+  #split(predicate: Predicate, use: string, { key, layout, variables }: StateShape, zone: Zone) {
+    const { model, terms } = this.#steps;
+    const table = getOrMake(
+      this.#casesOf(layout.table),
+      predicate,
+      () => new Map<string, Cases<boolean>>(),
     );
-    return cases.split(zone, shape.variables);
+    const seen = this.#readers.has(predicate)
+      ? `all ${use}${key}`
+      : use + key.slice(0, 1 + model.processes.length);
+    return getOrMake(table, seen, () => new Cases(terms.decider, this.#answer)).split(
+      zone,
+      variables,
+    );
+  }
+
+  /** @throws Unsupported if a property could have noticed that messages were dropped or merged. */
+  requirePilesUnseen(): void {
+    const { types, hasDropped } = this.#piles;
+    const read = [...types].find(
+      (type) => this.#readTypes.has(type) || this.#readTypes.has(undefined),
+    );
+    if (read !== undefined)
+      throw new Unsupported(`a property reads the messages ${read}, which pile up`);
+    if (hasDropped && this.#readsMessageFaults)
+      throw new Unsupported('a property counts the faults of messages that pile up');
   }
 
   /** A state with the time, and with the contexts with which crashed processes would restart at that time. */
   #visible(state: ReferenceState, laterMs = 0): ReferenceState {
-    const { model, reporter, isTimed } = this.#steps;
+    const { model, reporter, isTimed, terms, waits } = this.#steps;
     reporter.clock.aheadMs = laterMs;
     try {
-      const processes = state.processes.map((one) =>
-        one.wake === undefined
-          ? one
-          : { ...one, state: stateWhileDown(model, state, one, one.wake.recovered) },
-      );
+      const processes = state.processes.map((one) => {
+        const {
+          wake,
+          declaration: { id },
+        } = one;
+        const shown = wake
+          ? { ...one, state: stateWhileDown(model, state, one, wake.recovered) }
+          : one;
+        return waits.drifting.includes(id)
+          ? { ...shown, shownTime: terms.add(waits.clockOf(id).symbol, laterMs) }
+          : shown;
+      });
       return isTimed
-        ? { ...state, processes, loggedNowMax: reporter.time }
+        ? { ...state, processes, loggedNowMax: terms.add(terms.now.symbol, laterMs) }
         : { ...state, processes };
     } finally {
       reporter.clock.aheadMs = 0;
     }
   }
 
+  /** The parts of a zone in which nothing makes progress, however long one waits, and in which each repair may lead to such a part. */
+  #stuckParts(
+    graph: ShapeGraph,
+    shape: StateShape,
+    zone: Zone,
+    repaired: readonly StateShape[] = [],
+  ): readonly Zone[] {
+    if (shape.layout.deadlines.length > 0) return [];
+    if (repaired.includes(shape)) return [zone];
+    const { edges } = graph.expand(shape, zone);
+    const mayStick = (edge: ShapeEdge) =>
+      graph
+        .zonesAfter(edge)
+        .some(
+          (next) => this.#stuckParts(graph, edge.target, next, [...repaired, shape]).length > 0,
+        );
+    let parts = [zone];
+    for (const edge of edges) {
+      const {
+        effect: { role },
+        guesses,
+      } = edge;
+      if (parts.length === 0) break;
+      const helps =
+        role === 'repair'
+          ? guesses.length === 0 && !mayStick(edge)
+          : role === 'progress' && isSurelyEnabled(edge, this.#steps.model);
+      if (helps) parts = parts.flatMap((part) => zoneWithout(part, edge.zone));
+    }
+    return parts.filter((part) => this.#lastsForever(part));
+  }
+
+  /** The part of a lasting zone in which all held messages and timers are due. Until then, a tick still changes the state. */
+  #afterCountdowns({ variables }: StateShape, zone: Zone): Zone {
+    const { length } = this.#steps.waits.variables;
+    return variables.reduce(
+      (part, { field }, at) =>
+        at >= length && field === '' ? constrained(part, at, nowIndex, 0)! : part,
+      zone,
+    );
+  }
+
+  /** Whether waiting never leaves a zone. */
+  #lastsForever(zone: Zone): boolean {
+    const n = dimensionOf(zone);
+    return zone
+      .slice(nowIndex * n + this.#steps.waits.variables.length, (nowIndex + 1) * n)
+      .every((most) => most === Infinity);
+  }
+
   #ask(predicate: Predicate, states: readonly ReferenceState[]): boolean {
     const { model, reporter, terms } = this.#steps;
     const ask = (shown: readonly ReferenceState[]) => {
       reporter.viewFunctions.clear();
-      const views = shown.map((state) => this.#viewOf(state));
+      const views = shown.map((state) => this.#viewOf(state, predicate));
       const { value, failure, used } = withoutClock(() =>
         reporter.call(predicate, undefined, views),
       );
@@ -195,12 +345,18 @@ export class ZoneGoals {
   }
 
   /** A view whose functions a property may call, and which refuses what a check refuses. */
-  #viewOf(state: ReferenceState): View {
+  #viewOf(state: ReferenceState, reader: Predicate): View {
     const { model, reporter, terms } = this.#steps;
-    const onTime = () => void (reporter.clock.isRead = true);
     const view = viewOfReference(model, this.#names, state, {
-      onTime,
-      onMessages: () => void (this.#messageReads += 1),
+      onTime: () => {
+        reporter.clock.isRead = true;
+        this.#timeReads += 1;
+      },
+      onMessages: (type) => {
+        this.#messageReads += 1;
+        this.#readers.add(reader);
+        this.#readTypes.add(type);
+      },
     });
     const byName = <Given>(read: (name: Given) => unknown, require?: (name: Given) => void) =>
       reporter.viewFunctions.set(read, (...names: [Given]) => {
@@ -234,9 +390,20 @@ export class ZoneGoals {
       return all.filter((one) => reporter.operators.isTruthy(reporter.call(test, undefined, [one])))
         .length;
     });
-    for (const name of uncountedIn(model))
-      Object.defineProperty(view.faults, name, { get: () => requireKnown(false) });
-    return view;
+    const faults = new Proxy(view.faults, {
+      get: (counts, name: keyof View['faults']) => this.#readFault(name, counts[name]),
+    });
+    return Object.assign(view, { faults });
+  }
+
+  #readFault(name: string, count: number): number {
+    const { model, waits, terms } = this.#steps;
+    if (name === 'drifts' && waits.driftMs > 0) terms.giveUp('counts the errors of clocks');
+    requireKnown(!uncountedIn(model).includes(name));
+    this.#readsMessageFaults ||=
+      (name === 'drops' && model.network.loss !== undefined) ||
+      (name === 'duplicates' && model.network.duplication !== undefined);
+    return count;
   }
 }
 
@@ -273,60 +440,13 @@ export function filledState(
   });
   return {
     ...state,
-    processes: state.processes.map((one) => ({ ...one, state: filled(one.state) })),
+    processes: state.processes.map((one) => ({
+      ...one,
+      state: filled(one.state),
+      ...(one.shownTime && { shownTime: fill(one.shownTime) }),
+    })),
     monitors: state.monitors.map(filled),
     letters: fill(state.letters),
     ...(state.loggedNowMax !== undefined && { loggedNowMax: fill(state.loggedNowMax) }),
   };
-}
-
-/** The parts of a zone in which nothing makes progress, however long one waits, and in which each repair may lead to such a part. */
-function stuckParts(
-  graph: ShapeGraph,
-  shape: StateShape,
-  zone: Zone,
-  repaired: readonly StateShape[] = [],
-): readonly Zone[] {
-  const { variables, deadlines, moves } = shape;
-  if (deadlines.length > 0) return [];
-  if (repaired.includes(shape)) return [zone];
-  return moves.split(zone, variables).flatMap(({ value: all = [], zone: whole }) => {
-    let parts = [whole];
-    for (const move of all) {
-      parts = parts
-        .flatMap((part) => move.split(part, variables))
-        .filter(
-          ({ value: edges = [], zone: part }) =>
-            lastsForever(shape, part) &&
-            edges.every((edge) =>
-              edge.role === 'repair'
-                ? graph
-                    .zonesAfter(part, edge)
-                    .some(
-                      (next) =>
-                        stuckParts(graph, edge.target, next, [...repaired, shape]).length > 0,
-                    )
-                : edge.role === 'fault',
-            ),
-        )
-        .map((one) => one.zone);
-    }
-    return parts.filter((part) => lastsForever(shape, part));
-  });
-}
-
-/** The part of a lasting zone in which all held messages and timers are due. Until then, a tick still changes the state. */
-function afterCountdowns({ variables }: StateShape, zone: Zone): Zone {
-  return variables.reduce(
-    (part, { kind, field }, at) =>
-      kind === 'time' && field === '' ? constrained(part, at, nowIndex, 0)! : part,
-    zone,
-  );
-}
-
-/** Whether waiting never leaves a zone. */
-function lastsForever({ variables }: StateShape, zone: Zone): boolean {
-  return variables.every(
-    (_, at) => at === nowIndex || zone[nowIndex * variables.length + at] === Infinity,
-  );
 }

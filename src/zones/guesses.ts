@@ -110,17 +110,25 @@ export function movedToFitGuesses(
   terms: Terms,
   point: readonly number[],
 ): readonly number[] | undefined {
-  const { variables, guesses } = terms.decider;
+  const { decider } = terms;
   for (let ms = 0; ms < 1000; ms += 1) {
-    const moved = point.map((value, at) => (variables[at]!.kind === 'time' ? value + ms : value));
-    const valueOf = ({ symbol }: ZoneVariable) =>
-      terms.evaluate(symbol, (one) => moved[variables.indexOf(one)]!);
-    if (
-      guesses.every(
-        ({ plus, minus, most, isTrue }) => valueOf(plus) - valueOf(minus) <= most === isTrue,
-      )
-    )
-      return moved;
+    const moved = point.map((value, at) =>
+      decider.variables[at]!.kind === 'time' ? value + ms : value,
+    );
+    if (fitsGuesses(terms, decider, moved)) return moved;
   }
   return undefined;
+}
+
+/** Whether some guesses are right at a point. */
+export function fitsGuesses(
+  terms: Terms,
+  { variables, guesses }: Pick<Terms['decider'], 'variables' | 'guesses'>,
+  point: readonly number[],
+): boolean {
+  const valueOf = ({ symbol }: ZoneVariable) =>
+    terms.evaluate(symbol, (one) => point[variables.indexOf(one)]!);
+  return guesses.every(
+    ({ plus, minus, most, isTrue }) => valueOf(plus) - valueOf(minus) <= most === isTrue,
+  );
 }

@@ -28,6 +28,8 @@ import { movedToFitGuesses } from './guesses.ts';
 import { openDelay, orderedText } from './holes.ts';
 import { isSymbol, symbolsIn, Terms } from './terms.ts';
 import { pointNear } from './zone.ts';
+import { withoutDrift } from './scope.ts';
+import { Waits } from './waits.ts';
 
 type Owner = ProcessDeclaration | MonitorDeclaration;
 
@@ -43,9 +45,10 @@ export class SymbolicSteps implements SymbolRules {
   readonly terms = new Terms();
   readonly reporter = new Reporter(this.terms);
   readonly fields = new Fields();
-  /** The model for the reference interpreter. Its tick is one millisecond. */
+  /** The model for the reference interpreter. Its tick is one millisecond, and it leaves drift to `waits`. */
   readonly model: ReferenceModel;
   readonly isTimed: boolean;
+  readonly waits: Waits;
   /** The longest tick that divides the declared one and all constant delays so far. */
   commonTick: number;
   /** The number of steps that XState has computed. */
@@ -60,9 +63,10 @@ export class SymbolicSteps implements SymbolRules {
 
   constructor(model: Model) {
     this.isTimed = model.time.timeouts === 'timed';
+    this.waits = new Waits(model, this.terms);
     this.commonTick = model.time.tick ?? 1;
     this.model = {
-      ...reportingModel(this.isTimed ? withTick(model, 1) : model, this.reporter),
+      ...reportingModel(this.isTimed ? withTick(withoutDrift(model), 1) : model, this.reporter),
       symbols: this,
     };
     // The check of a request words each alternative that doesn't fit. Only a real run reports these words.
@@ -115,6 +119,7 @@ export class SymbolicSteps implements SymbolRules {
   #compute(owner: Owner, from: LocalState | undefined, trigger: Trigger): LocalStep {
     const { terms, reporter } = this;
     const hasClock = (reporter.clock.isOn = this.isTimed && 'role' in owner);
+    reporter.clock.symbol = this.waits.clockOf(owner.id).symbol;
     let step;
     try {
       step = this.#take(owner, from, trigger);
@@ -125,8 +130,13 @@ export class SymbolicSteps implements SymbolRules {
       this.#requireValid(withSender(event, owner.id) as Envelope);
     terms.site = { text: `a step of ${owner.id}` };
     if (step.next.actors !== undefined && !('role' in owner)) terms.giveUp('starts an actor');
-    if (hasClock && step.next.timers.some((timer) => mayFail({ declaration: owner }, timer)))
-      terms.giveUp('starts a timer that is one of its failures');
+    if (
+      hasClock &&
+      step.next.timers.some(
+        (timer) => isSymbol(timer.delay) && mayFail({ declaration: owner }, timer),
+      )
+    )
+      terms.giveUp('computes the length of a session from a time');
     const timers = step.next.timers.map((timer, at) =>
       step.timersBefore[at] === undefined ? this.#started(timer) : timer,
     );
@@ -172,7 +182,7 @@ export class SymbolicSteps implements SymbolRules {
     }
     const { plus, minus, format } = terms.termOf(delay);
     if (format ?? plus.rounds) terms.refuse('computes a delay from the seconds of', delay);
-    if (isTimed && (plus.kind !== 'time' || minus !== terms.now))
+    if (isTimed && (plus.kind !== 'time' || minus.symbol !== this.reporter.clock.symbol))
       terms.refuse('computes a delay from', delay);
     if (!terms.isAtMost(0, delay)) throw new Error('A delay is negative.');
     return terms.isAtMost(delay, 0) ? { ...timer, delay: 0 } : timer;
@@ -215,15 +225,18 @@ export class SymbolicSteps implements SymbolRules {
     if (!isSame) terms.refuse('has code that zones cannot see, and that uses', read);
   }
 
-  isNext({ ticks, order, state }: ReferenceProcess, id: string): boolean {
-    const { terms } = this;
+  isNext(process: ReferenceProcess, id: string, failures: readonly string[]): boolean {
+    const [{ terms, waits }, { ticks, order, state, declaration }] = [this, process];
+    const clock = waits.clockOf(declaration.id).symbol;
+    if (failures.includes(id)) return isSymbol(ticks[id]) && terms.isAtMost(ticks[id]!, clock);
     const delayOf = (timer: string) => state.timers.find((one) => one.id === timer)!.delay;
-    const earlier = order.slice(0, order.indexOf(id));
+    const earlier = state.timers.some((timer) => mayFail(process, timer))
+      ? []
+      : order.slice(0, order.indexOf(id));
     if (delayOf(id) !== openDelay && earlier.some((other) => delayOf(other) === delayOf(id)))
       return false;
-    return [terms.now.symbol, ...Object.values(ticks)].every((end) =>
-      terms.isAtMost(ticks[id]!, end),
-    );
+    const ends = order.flatMap((other) => (failures.includes(other) ? [] : ticks[other]!));
+    return [clock, ...ends].every((end) => terms.isAtMost(ticks[id]!, end));
   }
 
   isSameData(one: unknown, other: unknown): boolean {

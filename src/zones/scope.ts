@@ -5,7 +5,7 @@ import { monitorRules } from '../protocol/observer.ts';
 
 /** The feature of a model that zones can't represent, as a clause. Undefined if its declaration has none. */
 export function whyNoZones(model: Model): string | undefined {
-  const { processes, monitors, time } = model;
+  const { monitors, time } = model;
   const invoking = monitors.find(({ chart }) => hasActors(chart));
   if (invoking !== undefined) return `the monitor ${invoking.id} has actors`;
   const recording = monitors.find(
@@ -13,7 +13,6 @@ export function whyNoZones(model: Model): string | undefined {
   );
   if (recording !== undefined) return `${recording.id} judges whole histories`;
   if (time.timeouts !== 'timed') return undefined;
-  if (processes.some((one) => canFail(model, 'drift', one))) return 'clocks drift';
   return Number.isInteger(time.tick ?? 1)
     ? undefined
     : 'the tick is no whole number of milliseconds';

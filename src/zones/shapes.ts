@@ -1,264 +1,308 @@
-/**
- * The graph of shapes. A shape is a state of the reference interpreter with a variable for each time, counter and deadline. The
- * reference takes its steps, so this file knows nothing about faults and networks.
- */
-import type { ReferenceProcess, ReferenceState } from '../engine/reference/reference-steps.ts';
-import { deadlinesIn, Reference } from '../engine/reference/reference.ts';
-import { partitionText, roleOf, type Action } from '../engine/system/action.ts';
-import { getOrMake } from '../maps.ts';
-import { Cases, type ZoneVariable } from './cases.ts';
-import { Endless } from './fields.ts';
-import { Holes, type Holed } from './holes.ts';
-import type { OwnedStep, SymbolicSteps } from './local-steps.ts';
-import type { Term } from './terms.ts';
+/** A shape is a state of the reference interpreter with a variable for each time, counter and deadline. */
+import { failingTimers, isRenewed } from '../engine/reference/reference-failures.ts';
 import {
-  afterUpdate,
-  constrained,
-  nowIndex,
-  untilDeadlines,
-  withNow,
-  type Update,
-  type Zone,
-} from './zone.ts';
+  isDeliverable,
+  type ReferenceMessage,
+  type ReferenceProcess,
+  type ReferenceState,
+} from '../engine/reference/reference-steps.ts';
+import { partitionText } from '../engine/system/action.ts';
+import { getOrMake } from '../maps.ts';
+import type { ZoneVariable } from './cases.ts';
+import { Endless } from './fields.ts';
+import { Holes, type HoledMessage } from './holes.ts';
+import type { SymbolicSteps } from './local-steps.ts';
+import { isSymbol, type Term } from './terms.ts';
+import type { Deadline } from './waits.ts';
+import { nowIndex } from './zone.ts';
 
-/** All states that differ only in their times and counters. */
-export interface StateShape {
+/** A process, a message, or the rest of a state. Equal data has the same `id` and the same variables. */
+export interface ShapePart<Data = unknown> {
   readonly id: number;
-  /** Each of its `ticks` and each `due` is the symbol for a point in time. */
-  readonly state: ReferenceState;
-  /** The variables of its zones. */
+  readonly data: Data;
   readonly variables: readonly ZoneVariable[];
-  /** The indices of the variables that time can't pass. */
-  readonly deadlines: readonly number[];
-  /** The steps for each action that could be enabled. */
-  readonly moves: Cases<ShapeMove[]>;
+  /** The values of its variables after a step, in terms of the variables before it. */
+  readonly terms: readonly Term[];
+  /** The indices of its variables that are deadlines. */
+  readonly ends: readonly number[];
 }
 
-/** The steps for one action. There are several if a crash can interrupt it, or if a list can arrive in any order. */
-export type ShapeMove = Cases<readonly ShapeEdge[]>;
-
-/** A step from a shape. */
-export interface ShapeEdge extends Update {
-  /** Its data has the variables of the source. For a start, the index of the initial state. */
-  readonly action: Action | number;
-  readonly target: StateShape;
-  readonly role: 'progress' | 'repair' | 'fault';
-  /** The steps of charts for its action and its variants. */
-  readonly locals: readonly OwnedStep[];
-  /** The step invariants that it violates. */
-  readonly violated: readonly string[];
-  /** Whether it rests on a guess about whole seconds. It may then be impossible at any point of a zone that enables it. */
-  readonly isApproximate: boolean;
+/** A message in flight, or a pile of them: see `Piles`. */
+export interface OpenMessage {
+  readonly holed: HoledMessage;
+  readonly data: ReferenceMessage;
+  readonly isPile: boolean;
+  /** The values of its holes, and its deadline if it has one. A pile also has the lowest and the highest value of each hole. */
+  readonly terms: readonly Term[];
 }
 
-/** Lists the step invariants that a step violates. */
-export type StepJudge = (before: ReferenceState, after: ReferenceState) => readonly string[];
+/** A message in a shape. */
+export type MessagePart = ShapePart<ReferenceMessage> & OpenMessage;
+
+/** The parts of a state. */
+export interface ShapeParts<Message = MessagePart> {
+  /** Any state with the same faults, monitors and stopped processes. Its first variables are zero and the clocks. */
+  readonly world: ShapePart<ReferenceState>;
+  readonly processes: readonly ShapePart<ReferenceProcess>[];
+  readonly messages: readonly Message[];
+}
+
+/** What the variables of a shape mean for a wait and for piles. Many shapes share one. */
+interface ShapeLayout {
+  readonly table: ShapeTable;
+  readonly deadlines: readonly Deadline[];
+  /** The indices for each hole of each pile. */
+  readonly ranges: readonly {
+    readonly hole: number;
+    readonly low: number;
+    readonly high: number;
+  }[];
+}
+
+/** All states that differ only in their times and counters. There can be millions, so each stores only the ids of its parts. */
+export class StateShape {
+  readonly id: number;
+  /** One character for each part. Empty for the shape before the first steps. */
+  readonly key: string;
+  readonly layout: ShapeLayout;
+
+  constructor(id: number, key: string, layout: ShapeLayout) {
+    this.id = id;
+    this.key = key;
+    this.layout = layout;
+  }
+
+  get parts(): ShapeParts {
+    return this.layout.table.partsOf(this.key);
+  }
+
+  /** The variables of its zones. */
+  get variables(): readonly ZoneVariable[] {
+    return this.layout.table.variablesOf(this.key);
+  }
+
+  /** Each of its `ticks` and each `due` is the symbol for a point in time. */
+  get state(): ReferenceState {
+    return stateOfParts(this.parts);
+  }
+}
+
+/** Puts parts together. */
+export function stateOfParts({ world, processes, messages }: ShapeParts): ReferenceState {
+  return {
+    ...world.data,
+    processes: processes.map(({ data }) => data),
+    letters: messages.map(({ data }) => data),
+  };
+}
+
+/** Thrown if a message has many copies in flight. */
+export class PileUp extends Endless {}
 
 /** Beyond these, a state probably keeps growing. */
 const [copiesMax, variablesMax] = [8, 64];
+/** The id of a part must fit into a character. */
+const partsMax = 2 ** 16;
 
-const none: readonly never[] = [];
-
-/** The shapes for one choice of counters. They are made on demand. */
-export class ShapeGraph {
-  /** The shape before the first steps. It has no state. */
-  readonly root: StateShape;
-  /** All steps that some zone has enabled, each with its source. */
-  readonly edges: (readonly [StateShape, ShapeEdge])[] = [];
-  /** The sizes of the constants that steps add to times. */
-  readonly durations = new Set<number>();
+/** Interns the shapes and their parts for one choice of counters. */
+export class ShapeTable {
+  readonly root = new StateShape(0, '', { table: this, deadlines: [], ranges: [] });
   readonly #steps: SymbolicSteps;
-  readonly #reference: Reference;
   readonly #holes: Holes;
-  readonly #judge: StepJudge;
   readonly #shapes = new Map<string, StateShape>();
-  readonly #processes = new Map<string, Omit<Holed<ReferenceProcess>, 'terms'>>();
-  /** For each process of a shape, itself with the terms that leave it unchanged. */
-  readonly #unchanged = new Map<ReferenceProcess, Holed<ReferenceProcess>>();
-  readonly #worlds = new WeakMap<object, string>();
+  readonly #layouts = new Map<string, ShapeLayout>();
+  readonly #parts: ShapePart[] = [];
+  readonly #partsByKey = new Map<string | number, ShapePart>();
 
-  constructor(steps: SymbolicSteps, judge: StepJudge) {
-    const { model, reporter, fields, terms } = steps;
+  constructor(steps: SymbolicSteps) {
     this.#steps = steps;
-    this.#judge = judge;
-    this.#reference = new Reference(model);
-    this.#holes = new Holes(model, reporter.operators, fields);
-    const starts = this.#cases(() =>
-      this.#reference.starts().map((state, index) => this.#edge(this.root, index, state)),
-    );
-    const variables = [terms.zero, terms.now];
-    this.root = {
-      id: 0,
-      state: undefined as never,
-      variables,
-      deadlines: none,
-      moves: this.#cases(() => [starts]),
-    };
+    this.#holes = new Holes(steps.model, steps.reporter.operators, steps.fields);
   }
 
-  get shapeCount(): number {
+  get count(): number {
     return this.#shapes.size;
   }
 
-  /** The zones after a step and any wait. What is overdue after a pause happens before time goes on, and gets a zone of its own. */
-  zonesAfter(zone: Zone, edge: ShapeEdge): readonly Zone[] {
-    const [next, { deadlines }] = [afterUpdate(zone, edge), edge.target];
-    if (!this.#steps.isTimed) return [next];
-    const later = untilDeadlines(withNow(next, 'later'), deadlines);
-    const zones = later === undefined ? [] : [later];
-    for (const deadline of deadlines) {
-      const overdue = constrained(next, deadline, nowIndex, -1);
-      if (overdue !== undefined) zones.push(overdue);
+  partsOf(key: string): ShapeParts {
+    const { length } = this.#steps.model.processes;
+    const processes: ShapePart[] = [];
+    const messages: ShapePart[] = [];
+    for (let at = 1; at < key.length; at += 1)
+      (at <= length ? processes : messages).push(this.#parts[key.charCodeAt(at)]!);
+    return { world: this.#parts[key.charCodeAt(0)], processes, messages } as never;
+  }
+
+  variablesOf(key: string): readonly ZoneVariable[] {
+    if (key === '') return this.#steps.waits.variables;
+    const variables: ZoneVariable[] = [];
+    for (let at = 0; at < key.length; at += 1)
+      for (const one of this.#parts[key.charCodeAt(at)]!.variables) variables.push(one);
+    return variables;
+  }
+
+  /** The shape with some parts. Its messages must be in the order of their ranks. */
+  shapeOf({ world, processes, messages }: ShapeParts<OpenMessage>): StateShape {
+    const ids = [world.id];
+    for (const { id } of processes) ids.push(id);
+    for (let at = 0; at < messages.length; at += 1) {
+      const { holed } = messages[at]!;
+      let index = 0;
+      for (
+        let before = at - 1;
+        before >= 0 && messages[before]!.holed.rank === holed.rank;
+        before -= 1
+      )
+        if (messages[before]!.holed.id === holed.id) index += 1;
+      ids.push(this.#copy(messages[at]!, index).id);
     }
-    return zones;
-  }
-
-  #cases<Value>(compute: () => Value): Cases<Value> {
-    return new Cases(this.#steps.terms.decider, compute);
-  }
-
-  #movesOf(shape: StateShape): ShapeMove[] {
-    const actions = this.#reference.candidates(shape.state).filter(({ kind }) => kind !== 'tick');
-    return actions.map((candidate) =>
-      this.#cases(() => {
-        const locals = (this.#steps.asked = []);
-        const found = this.#reference.stepsAmong(shape.state, [candidate]);
-        this.#steps.asked = undefined;
-        return found.length === 0
-          ? none
-          : found.map(({ action, state }) => this.#edge(shape, action, state, locals.slice()));
-      }),
-    );
-  }
-
-  #edge(
-    source: StateShape,
-    action: ShapeEdge['action'],
-    after: ReferenceState,
-    locals: readonly OwnedStep[] = none,
-  ): ShapeEdge {
-    const { terms: arithmetic } = this.#steps;
-    const { target, terms } = this.#shapeOf(after);
-    const isStart = typeof action === 'number';
-    const violated = isStart ? none : this.#judge(source.state, after);
-    const isKept = ({ plus, offset }: Term, at: number) =>
-      arithmetic.isEqual(arithmetic.add(plus.symbol, offset), source.variables[at]!.symbol);
-    const edge: ShapeEdge = {
-      action,
-      target,
-      sources: terms.map(({ plus }) => source.variables.indexOf(plus)),
-      offsets: terms.map(({ offset }) => offset),
-      role: isStart || this.#reference.isFailure(source.state, action) ? 'fault' : roleOf(action),
-      locals,
-      violated: violated.length > 0 && target === source && terms.every(isKept) ? none : violated,
-      isApproximate: arithmetic.decider.guesses.length > 0,
-    };
-    if (edge.sources.includes(-1) || !edge.offsets.every(Number.isSafeInteger))
-      arithmetic.giveUp('leads to a time or a counter that has no exact value');
-    for (const { plus, offset } of terms)
-      if (offset !== 0 && plus.kind === 'time') this.durations.add(Math.abs(offset));
-    this.edges.push([source, edge]);
-    return edge;
-  }
-
-  /** The shape of a state, and the value of each of its variables. */
-  #shapeOf(after: ReferenceState): {
-    readonly target: StateShape;
-    readonly terms: readonly Term[];
-  } {
-    const { model, terms: arithmetic } = this.#steps;
-    const processes = after.processes.map((one) => this.#unchanged.get(one) ?? this.#process(one));
-    const monitors = after.monitors.map((one, at) => this.#holes.local(model.monitors[at]!, one));
-    const messages = after.letters
-      .map((letter) => ({ letter, holed: this.#holes.message(letter) }))
-      .sort((one, other) => one.holed.rank - other.holed.rank);
-    const terms = this.root.variables.map(({ symbol }) => arithmetic.termOf(symbol));
-    let key = getOrMake(this.#worlds, after.used, () => Object.entries(after.used).sort().join());
-    if (after.partition !== undefined) key += partitionText(after.partition);
-    for (const part of [...processes, ...monitors]) {
-      key += ` ${part.id}`;
-      terms.push(...part.terms);
-    }
-    for (const { letter, holed } of messages) {
-      key += `${letter.isReceived ? '+' : ' '}${holed.id}`;
-      terms.push(...holed.terms);
-      if (this.#steps.isTimed && letter.due !== Infinity) terms.push(this.#deadline(letter.due));
-    }
-    const target = getOrMake(this.#shapes, key, () => {
-      const letters = messages.map(({ letter: { isReceived, to }, holed }, at) => {
-        const index = messages.slice(0, at).filter((other) => other.holed.id === holed.id).length;
-        if (index >= copiesMax) throw new Endless(`messages to ${to} pile up`);
-        const copy = holed.copy(index);
-        return isReceived ? { ...copy, data: { ...copy.data, isReceived } } : copy;
-      });
-      const state = {
-        processes: processes.map(({ data }) => data),
-        letters: letters.map(({ data }) => data),
-        used: after.used,
-        partition: after.partition,
-        monitors: monitors.map(({ data }) => data),
-      };
-      const parts = [...processes, ...monitors, ...letters];
-      return this.#newShape(
-        state,
-        this.root.variables.concat(...parts.map(({ variables }) => variables)),
-      );
-    });
-    return { target, terms };
-  }
-
-  #newShape(state: ReferenceState, variables: readonly ZoneVariable[]): StateShape {
-    if (variables.length > variablesMax)
-      throw new Endless(`a state has more than ${variablesMax} times and counters`);
-    const ends = this.#steps.isTimed ? deadlinesIn(state) : none;
-    const shape: StateShape = {
-      id: this.#shapes.size + 1,
-      state,
-      variables,
-      deadlines: ends.map((end) => variables.findIndex(({ symbol }) => symbol === end)),
-      moves: this.#cases(() => this.#movesOf(shape)),
-    };
+    const key = String.fromCharCode(...ids);
+    let shape = this.#shapes.get(key);
+    if (shape === undefined)
+      this.#shapes.set(key, (shape = new StateShape(this.count + 1, key, this.#layoutOf(key))));
     return shape;
   }
 
-  #process(process: ReferenceProcess): Holed<ReferenceProcess> {
+  #layoutOf(key: string): ShapeLayout {
+    const { world, processes, messages } = this.partsOf(key);
+    const deadlines: Deadline[] = [];
+    const ranges: ShapeLayout['ranges'][number][] = [];
+    let first = world.variables.length;
+    for (const { data, variables, ends } of processes) {
+      for (const end of ends)
+        deadlines.push(...this.#steps.waits.timerDeadlines(data.declaration.id, first + end));
+      first += variables.length;
+    }
+    for (const { data, variables, ends, isPile, holed } of messages) {
+      const { length } = holed.terms;
+      if (ends.length > 0 && isDeliverable(world.data, data))
+        deadlines.push({ clock: nowIndex, end: first + length, slack: 0 });
+      for (let hole = first; isPile && hole < first + length; hole += 1)
+        ranges.push({
+          hole,
+          low: hole + length + ends.length,
+          high: hole + 2 * length + ends.length,
+        });
+      first += variables.length;
+    }
+    if (first > variablesMax)
+      throw new Endless(`a state has more than ${variablesMax} times and counters`);
+    const indices: number[] = [];
+    for (const { clock, end } of deadlines) indices.push(clock, end);
+    for (const { hole, low } of ranges) indices.push(0, hole, low);
+    return getOrMake(this.#layouts, String.fromCharCode(...indices), () => ({
+      table: this,
+      deadlines,
+      ranges,
+    }));
+  }
+
+  #intern<Made extends Omit<ShapePart, 'id' | 'terms'>>(key: string | number, make: () => Made) {
+    return getOrMake(this.#partsByKey, key, () => {
+      const [made, id] = [make(), this.#parts.length];
+      if (id === partsMax) throw new Endless('the processes have too many states');
+      return (this.#parts[id] = { ...made, id, terms: this.#termsOf(made.variables) });
+    }) as Made & Pick<ShapePart, 'id' | 'terms'>;
+  }
+
+  #termsOf(variables: readonly ZoneVariable[]): readonly Term[] {
+    return variables.map(({ symbol }) => this.#steps.terms.termOf(symbol));
+  }
+
+  /** The faults and the monitors of a state. */
+  world(state: ReferenceState): ShapeParts['world'] {
+    const [{ model, waits }, { used, partition, phases }] = [this.#steps, state];
+    const monitors = state.monitors.map((one, at) => this.#holes.local(model.monitors[at]!, one));
+    const key = [
+      Object.entries(used).sort(),
+      partition && partitionText(partition),
+      state.processes.map(({ wake, paused }) => (wake ? 2 : Number(paused))),
+      monitors.map(({ id }, at) => `${id} ${phases?.[at] === true}`),
+    ].join('|');
+    const part = this.#intern(key, () => ({
+      data: { ...state, monitors: monitors.map(({ data }) => data) },
+      variables: waits.variables.concat(...monitors.map(({ variables }) => variables)),
+      ends: [],
+    }));
+    return {
+      ...part,
+      terms: this.#termsOf(waits.variables).concat(...monitors.map(({ terms }) => terms)),
+    };
+  }
+
+  /** A process of a state. */
+  process(whole: ReferenceState, process: ReferenceProcess): ShapePart<ReferenceProcess> {
     const { declaration, wake, paused, input, suspects, orphans } = process;
-    const { terms } = this.#steps;
+    const { terms, waits, model } = this.#steps;
     const disk = wake && this.#holes.disk(declaration, wake.recovered);
     const local = disk ? undefined : this.#holes.local(declaration, process.state);
     const [own, state] = [disk ?? local!, local?.data ?? process.state];
     // The order in which timers were started only matters if they have the same delay.
     const delayOf = (timer: string) => state.timers.find(({ id }) => id === timer)!.delay;
     const order = process.order.toSorted((one, other) => delayOf(one) - delayOf(other));
+    const failing = order.length === 0 ? [] : failingTimers(whole, process);
+    // Heartbeats keep such a timer at its full duration, so it needs no variable.
+    const renewed = failing.filter((timer) => isRenewed(model, process, timer));
+    if (renewed.some((timer) => isSymbol(process.ticks[timer])))
+      terms.giveUp('makes a running timer await another process');
+    const running = order.filter((timer) => !renewed.includes(timer));
     const suspected = Object.entries(suspects).filter(([, others]) => others.length > 0);
-    const key = `${declaration.id} ${own.id} ${input} ${paused} ${order.join()}|${suspected.join(' ')}|${orphans.join()}`;
-    const { id, data, variables } = getOrMake(this.#processes, key, () => {
-      const ends = order.map((timer) =>
+    const key = `${declaration.id} ${own.id} ${input} ${paused} ${order.join()}|${suspected.join(' ')}|${orphans.join()}|${failing.join()}`;
+    const part = this.#intern(key, () => {
+      const ends = running.map((timer) =>
         terms.variable(`timer ${declaration.id} ${timer}`, 'time', ''),
       );
-      const ticks = Object.fromEntries(order.map((timer, at) => [timer, ends[at]!.symbol]));
-      const made = {
-        id: this.#processes.size,
+      const ticks = Object.fromEntries(
+        order.map((timer) => [timer, ends[running.indexOf(timer)]?.symbol ?? delayOf(timer)]),
+      );
+      return {
         data: { ...process, state, wake: disk && { recovered: disk.data }, order, ticks },
         variables: [...own.variables, ...ends],
+        ends: running.flatMap((timer, at) =>
+          paused || failing.includes(timer) ? [] : own.variables.length + at,
+        ),
       };
-      this.#unchanged.set(made.data, {
-        ...made,
-        terms: made.variables.map(({ symbol }) => terms.termOf(symbol)),
-      });
-      return made;
     });
+    const clock = waits.clockOf(declaration.id);
     return {
-      id,
-      data,
-      variables,
-      terms: [...own.terms, ...order.map((timer) => this.#deadline(process.ticks[timer]!))],
+      ...part,
+      terms: [
+        ...own.terms,
+        ...running.map((timer) => this.#deadline(clock, process.ticks[timer]!)),
+      ],
     };
   }
 
+  /** A message that a step has sent. */
+  message(data: ReferenceMessage): OpenMessage {
+    const [holed, { terms, isTimed }] = [this.#holes.message(data), this.#steps];
+    const due = isTimed && data.due !== Infinity ? [this.#deadline(terms.now, data.due)] : [];
+    return { holed, data, isPile: false, terms: [...holed.terms, ...due] };
+  }
+
+  #copy(message: OpenMessage, index: number): ShapePart {
+    const { holed, data, isPile } = message;
+    if (index >= copiesMax) throw new PileUp(`messages to ${data.to} pile up`);
+    const key = 3 * (holed.id * copiesMax + index) + (isPile ? 2 : Number(data.isReceived));
+    return this.#partsByKey.get(key) ?? this.#newCopy(key, message, index);
+  }
+
+  #newCopy(key: number, { holed, data: { isReceived }, isPile }: OpenMessage, index: number) {
+    const [{ data, variables }, { length }] = [holed.copy(index), holed.terms];
+    const bounds = (isPile ? [1, 2] : []).flatMap((side) =>
+      holed.copy(index + side * copiesMax).variables.slice(0, length),
+    );
+    return this.#intern(key, () => ({
+      holed,
+      isPile,
+      data: { ...data, isReceived },
+      variables: [...variables, ...bounds],
+      ends: variables.length > length ? [length] : [],
+    }));
+  }
+
   /** The reference gives a new timer or message a duration, and leaves the deadline of any other as it is. */
-  #deadline(left: number): Term {
+  #deadline(clock: ZoneVariable, left: number): Term {
     const { terms } = this.#steps;
-    return terms.termOf(terms.isTime(left) ? left : terms.add(terms.now.symbol, left));
+    return terms.termOf(terms.isTime(left) ? left : terms.add(clock.symbol, left));
   }
 }

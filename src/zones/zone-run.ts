@@ -1,6 +1,7 @@
-/** Decides safety properties for all times and counters. See `docs/how-it-works/13-zones.md`. */
+/** Decides properties for all times and counters. See `docs/how-it-works/13-zones.md`. */
 import type { Pausable } from '../engine/explore/pausable.ts';
 import { actionType } from '../engine/system/action.ts';
+import { livenessTermsOf, type FairProperty } from '../engine/verdict/property-kinds.ts';
 import type { Trace } from '../engine/verdict/trace.ts';
 import { getOrMake } from '../maps.ts';
 import type { Model } from '../protocol/model.ts';
@@ -10,17 +11,35 @@ import { Random } from '../random.ts';
 import { Unsupported } from './cases.ts';
 import { Endless } from './fields.ts';
 import { isZoneProperty, ZoneGoals, type ZoneGoal, type ZoneProperty } from './goals.ts';
+import { CellGraph } from './liveness/cells.ts';
+import { productOfCells, suspectComponents } from './liveness/components.ts';
+import { Livelocks } from './liveness/livelock.ts';
 import { SymbolicSteps } from './local-steps.ts';
+import { Piles } from './piles.ts';
 import { RealRuns } from './real-run.ts';
-import { ShapeGraph, type ShapeEdge } from './shapes.ts';
+import { Replays } from './replays.ts';
+import { ShapeGraph, type ShapeEdge } from './shape-graph.ts';
+import { PileUp } from './shapes.ts';
 import { precisions, ZoneStore, type Precision, type ZoneNode } from './zone-store.ts';
-import { afterUpdate, startZone, type Zone } from './zone.ts';
 
 /** Random walks come first. They find most counters and constants, and most data that keeps growing. */
 const scouting = { walks: 6, steps: 100 };
 
 /** The microseconds of each operation, roughly. */
-const workOf = { copy: 2000, step: 200, call: 1.5, decision: 0.5, edge: 15, property: 25 };
+const workOf = {
+  copy: 2000,
+  step: 200,
+  call: 1.5,
+  decision: 0.5,
+  effect: 30,
+  edge: 1.5,
+  property: 25,
+};
+
+/** An unfinished pass looks for livelocks after this much work, and whenever its work has grown by this factor. */
+const earlyLiveness = { work: 1_000_000, factor: 5 };
+/** The walks in search of a livelock. After the first success, a few more look for a shorter one. */
+const livelockWalks = { few: 4, early: 8, most: 24 };
 
 /** What a pass over all zones has met, but can't turn into a real run. */
 interface Hints {
@@ -35,6 +54,7 @@ export class ZoneRun {
   readonly steps: SymbolicSteps;
   readonly goals: ZoneGoals;
   readonly runs: RealRuns;
+  readonly replays: Replays;
   graph: ShapeGraph;
   store: ZoneStore;
   /** The properties that are neither proved nor have a trace. */
@@ -53,12 +73,19 @@ export class ZoneRun {
   readonly landmarks: ZoneNode[] = [];
   /** What rules out any proof. The search may still find counterexamples. */
   obstacle: Error | undefined;
+  /** The liveness properties whose predicates zones can't follow. */
+  readonly unfollowed = new Map<string, Unsupported>();
+  readonly piles: Piles;
+  readonly #model: Model;
   readonly #onlyLearns: boolean;
-  /** Those of liveness properties. They only run for their thresholds. */
+  #cells: CellGraph | undefined;
+  /** Those of liveness properties. During a pass, they run for their thresholds. */
   readonly #otherPredicates: readonly StatePredicate<View>[];
   readonly #rest: Pausable<void>;
   readonly #random = new Random(1);
   readonly #seenParts = new Set<unknown>();
+  /** By their tables of shapes. A random walk may be from an earlier one. */
+  readonly #graphs = new WeakMap<object, ShapeGraph>();
   #fieldsVersion = 0;
   #earlierWork = 0;
 
@@ -72,9 +99,15 @@ export class ZoneRun {
       isLiveness(one) ? predicatesIn(one) : [],
     );
     this.steps = new SymbolicSteps(model);
-    this.goals = new ZoneGoals(model, this.steps);
-    this.runs = new RealRuns(model, this.steps);
-    this.graph = new ShapeGraph(this.steps, this.goals.judge);
+    this.#model = model;
+    this.piles = new Piles(this.steps);
+    this.goals = new ZoneGoals(this.steps, this.piles);
+    this.replays = new Replays(model, this.steps);
+    this.runs = new RealRuns(
+      this.steps,
+      (node) => this.#graphs.get(node.shape.layout.table)!.expand(node.shape, node.zone).edges,
+    );
+    this.graph = this.#newGraph();
     this.store = new ZoneStore('exact', this.steps, this.graph);
     this.open = new Map(
       Object.entries(model.properties).flatMap(([name, one]) =>
@@ -92,7 +125,9 @@ export class ZoneRun {
       this.#earlierWork +
       this.store.work +
       this.runs.work +
-      this.graph.edges.length * workOf.edge +
+      this.replays.work +
+      (this.#cells?.work ?? 0) +
+      workOfGraph(this.graph) +
       this.goals.count * workOf.property +
       reporter.copyCount * workOf.copy +
       count * workOf.step +
@@ -105,8 +140,9 @@ export class ZoneRun {
   get bytes(): number {
     return (
       this.store.bytes +
-      1500 * this.graph.shapeCount +
-      900 * this.graph.edges.length +
+      (this.#cells?.bytes ?? 0) +
+      150 * (this.graph.shapes.count + this.goals.count) +
+      2000 * this.graph.effects.length +
       1000 * this.steps.count
     );
   }
@@ -144,13 +180,13 @@ export class ZoneRun {
     do {
       try {
         if (fields.isResetDue) this.walkEnds.length = 0;
-        this.#root();
+        if (this.#isStale) this.#restart();
         yield* this.#scout();
         if (!this.#isStale) yield* this.#refine(tried);
       } catch (error) {
         if (!(error instanceof Unsupported)) throw error;
         fields.demote(error.variables);
-        if (!fields.isResetDue) return void (this.obstacle ??= error);
+        if (!fields.isResetDue && !this.#startsPiles(error)) return void (this.obstacle ??= error);
       }
     } while (this.#isStale);
   }
@@ -160,16 +196,28 @@ export class ZoneRun {
     return this.#fieldsVersion !== this.steps.fields.version;
   }
 
-  /** The node before the first steps, in a graph for the present choice of counters. */
-  #root(): ZoneNode {
-    if (this.#isStale) {
-      this.steps.fields.reset();
-      this.steps.terms.decider.thresholds.counter.clear();
-      this.#fieldsVersion = this.steps.fields.version;
-      this.#earlierWork += this.graph.edges.length * workOf.edge;
-      this.graph = new ShapeGraph(this.steps, this.goals.judge);
-    }
-    return { shape: this.graph.root, zone: startZone, origin: undefined, merged: [] };
+  #newGraph(): ShapeGraph {
+    const graph = new ShapeGraph(this.steps, this.piles);
+    this.#graphs.set(graph.shapes, graph);
+    return graph;
+  }
+
+  /** Makes a graph for the present choice of counters. */
+  #restart(): void {
+    this.steps.fields.reset();
+    this.steps.terms.decider.thresholds.counter.clear();
+    this.#fieldsVersion = this.steps.fields.version;
+    this.#earlierWork += workOfGraph(this.graph) + this.store.work;
+    this.graph = this.#newGraph();
+    this.store = new ZoneStore('exact', this.steps, this.graph);
+  }
+
+  /** Lets the search start again with piles, if these can help against an error. */
+  #startsPiles(error: Error): boolean {
+    if (!(error instanceof PileUp) || !this.piles.turnOn()) return false;
+    this.steps.fields.version += 1;
+    this.walkEnds.length = 0;
+    return true;
   }
 
   *#scout(): Pausable<void> {
@@ -177,26 +225,24 @@ export class ZoneRun {
     while (this.walkEnds.length < scouting.walks) {
       // Each walk favors other kinds of steps, so that it gets far in one direction.
       const weights = new Map<string, number>();
-      const weightOf = ({ action, role }: ShapeEdge) =>
+      const weightOf = ({ effect: { action, role } }: ShapeEdge) =>
         getOrMake(
           weights,
           typeof action === 'number' ? '' : actionType(action),
           () => 8 ** random.fraction() / (role === 'fault' ? 40 : 1),
         );
-      let node = this.#root();
+      let node = this.store.root;
       for (let count = 0; count < scouting.steps; count += 1) {
         let [next, best] = [node, Infinity];
-        this.#expand(
-          node,
-          ({ error }) => this.#meetOnRun(error!),
-          (part, origin) => {
-            for (const zone of this.graph.zonesAfter(part, origin.edge)) {
-              const draw = -Math.log(random.fraction()) / weightOf(origin.edge);
-              if (draw < best)
-                [next, best] = [{ shape: origin.edge.target, zone, origin, merged: [] }, draw];
-            }
-          },
-        );
+        const { edges, errors } = this.graph.expand(node.shape, node.zone);
+        for (const { error } of errors) this.#meetOnRun(error!);
+        for (const [via, edge] of edges.entries()) {
+          for (const zone of this.graph.zonesAfter(edge)) {
+            const draw = -Math.log(random.fraction()) / weightOf(edge);
+            if (draw < best)
+              [next, best] = [{ shape: edge.target, zone, parent: node, via, merged: [] }, draw];
+          }
+        }
         if (this.#isStale) return;
         node = next;
         yield;
@@ -231,40 +277,89 @@ export class ZoneRun {
 
   /** Searches with one precision. Returns whether finer zones would add nothing. */
   *#pass(precision: Precision): Pausable<boolean> {
-    const root = this.#root();
     this.#earlierWork += this.store.work;
     const store = (this.store = new ZoneStore(precision, this.steps, this.graph));
     const hints: Hints = { counts: new Map(), gap: undefined };
     const isHinted = (name: string) => hints.counts.has(name);
-    for (let node: ZoneNode | undefined = root; node !== undefined; node = store.next()) {
+    let livenessAt = this.work + earlyLiveness.work;
+    for (let node: ZoneNode | undefined = store.root; node !== undefined; node = store.next()) {
       this.#visit(node, hints);
-      this.#noteLandmark(node);
+      if (this.#otherPredicates.length > 0 && this.work > livenessAt && !store.isConverging) {
+        yield* this.#checkLiveness(livelockWalks.early);
+        livenessAt = earlyLiveness.factor * this.work;
+      }
       if (this.#isStale) return false;
       if (this.open.size === 0 && this.proof !== undefined) return true;
       if (hints.gap !== undefined && precision === 'exact') this.obstacle ??= hints.gap;
       const isInDoubt =
         (hints.gap !== undefined && this.obstacle === undefined) ||
-        (this.open.size > 0 && [...this.open.keys()].every(isHinted));
+        (hints.counts.size > 0 && this.open.size > 0 && [...this.open.keys()].every(isHinted));
       if (isInDoubt) return false;
       yield;
     }
-    if (this.obstacle === undefined && !this.#onlyLearns)
-      this.#prove([...this.open.keys()].filter((name) => !isHinted(name)));
-    return ![...this.open.keys()].some(isHinted);
+    this.#prove(
+      [...this.open].flatMap(([name, one]) => (isLiveness(one) || isHinted(name) ? [] : name)),
+    );
+    const kept = yield* this.#checkLiveness(livelockWalks.most);
+    if (this.#isStale) return false;
+    this.#prove(kept);
+    const isSuspect = ([name, one]: [string, ZoneProperty]) =>
+      isLiveness(one)
+        ? !this.#onlyLearns && !kept.includes(name) && !this.unfollowed.has(name)
+        : isHinted(name);
+    return ![...this.open].some(isSuspect);
   }
 
-  #noteLandmark(node: ZoneNode): void {
-    const { size } = this.#seenParts;
-    for (const part of node.origin?.edge.locals[0]?.step.visited ?? [])
-      if (part.kind === 'state') this.#seenParts.add(part.node);
-    if (this.#seenParts.add(this.goals.lastSites.size).size > size && node.origin)
-      this.landmarks.push(node);
+  /** Looks for livelocks in the zones so far. Returns the liveness properties that these zones prove. */
+  *#checkLiveness(walksMax: number): Pausable<readonly string[]> {
+    const kept: string[] = [];
+    for (const [name, property] of this.#onlyLearns ? [] : this.open) {
+      if (!isLiveness(property) || this.#isStale) continue;
+      try {
+        this.unfollowed.delete(name);
+        if (yield* this.#hasNoCycle(name, property, walksMax)) kept.push(name);
+      } catch (error) {
+        if (!(error instanceof Unsupported)) throw error;
+        this.steps.fields.demote(error.variables);
+        this.unfollowed.set(name, error);
+      }
+      this.#earlierWork += this.#cells?.work ?? 0;
+      this.#cells = undefined;
+    }
+    return kept;
+  }
+
+  *#hasNoCycle(name: string, property: FairProperty, walksMax: number): Pausable<boolean> {
+    const terms = livenessTermsOf(this.#model, property);
+    const cells = (this.#cells = new CellGraph(this, terms));
+    const vertices = yield* productOfCells(cells, terms.violations);
+    const components = yield* suspectComponents(cells, vertices);
+    this.goals.requirePilesUnseen();
+    if (components.length === 0) return !cells.hasGap;
+    this.hinted.add(name);
+    const livelocks = new Livelocks(cells, this.runs, vertices, components);
+    let best: Trace | undefined;
+    for (let index = 0; index < (best ? livelockWalks.few : walksMax); index += 1) {
+      const run = yield* livelocks.attempt(index);
+      if (run && run.steps.length + run.cycle!.length < (best?.steps.length ?? Infinity))
+        best = this.replays.traceOf(run, name) ?? best;
+    }
+    this.#noteTrace(name, best);
+    return false;
+  }
+
+  #noteTrace(name: string, trace: Trace | undefined): void {
+    if (trace === undefined) return;
+    this.traces.set(name, trace);
+    this.open.delete(name);
   }
 
   #prove(names: readonly string[]): void {
     const { steps, graph, store } = this;
+    if (this.obstacle !== undefined || this.#onlyLearns) return;
     if (steps.terms.needsRecentTimes) steps.fields.requireRecentTimes();
-    if (steps.isTimed && hasInstantCycle(graph, steps.model.time.delayMax))
+    this.goals.requirePilesUnseen();
+    if (graph.hasInstantCycle())
       return void (this.obstacle = new Unsupported(
         'steps that take no time may follow each other forever',
       ));
@@ -276,51 +371,55 @@ export class ZoneRun {
   }
 
   #visit(node: ZoneNode, hints: Hints): void {
-    const { graph, store } = this;
-    const meet = (goal: ZoneGoal) => this.#meetInZone(node, goal, hints);
-    for (const [name, property] of node.origin === undefined ? [] : this.open) {
-      for (const goal of this.goals.find(property, graph, node.shape, node.zone)) {
+    const { graph, store, goals } = this;
+    const { shape, zone, parent } = node;
+    const { size } = goals.lastSites;
+    const { edges, errors } = graph.expand(shape, zone);
+    for (const [name, property] of parent === undefined ? [] : this.open) {
+      if (isLiveness(property)) continue;
+      for (const goal of goals.find(property, graph, shape, zone)) {
         if (goal.error === undefined) this.#confirm(name, node, goal, hints);
-        else meet(goal);
+        else errors.push(goal);
       }
+      if (property.kind === 'stepInvariant')
+        this.#checkSteps([name, property.holds], node, edges, hints);
     }
-    if (this.steps.isTimed && node.origin !== undefined)
-      for (const one of this.#otherPredicates)
-        this.goals.partsWhere(one, true, node.shape, node.zone);
-    this.#expand(node, meet, (part, origin) => {
-      const { edge } = origin;
-      for (const name of edge.violated) {
-        const zone = afterUpdate(part, edge);
-        this.#confirm(
-          name,
-          { shape: edge.target, zone, origin, merged: [] },
-          { zone, error: undefined, waitMs: 0 },
-          hints,
-        );
-      }
-      for (const zone of graph.zonesAfter(part, edge)) store.add(zone, origin);
-    });
+    for (const goal of errors) this.#meetInZone(node, goal, hints);
+    if (parent !== undefined)
+      for (const one of this.#otherPredicates) goals.partsWhere(one, true, shape, zone);
+    if (goals.lastSites.size > size) this.landmarks.push(node);
+    for (let via = 0; via < edges.length; via += 1) {
+      const edge = edges[via]!;
+      const zones = graph.zonesAfter(edge);
+      for (const next of zones) store.add(next, edge, node, via);
+      if (zones.length > 0 && this.#entersNewState(edge))
+        this.landmarks.push({ shape: edge.target, zone: zones[0]!, parent: node, via, merged: [] });
+    }
   }
 
-  /** Calls a function for each step from a node, with the part of the zone that enables it. */
-  #expand(
+  #entersNewState({
+    effect: {
+      locals: [local],
+    },
+  }: ShapeEdge): boolean {
+    if (local === undefined || this.#seenParts.has(local)) return false;
+    const { size } = this.#seenParts.add(local);
+    for (const part of local.step.visited)
+      if (part.kind === 'state') this.#seenParts.add(part.node);
+    return this.#seenParts.size > size;
+  }
+
+  #checkSteps(
+    [name, holds]: readonly [string, (before: View, after: View) => boolean],
     parent: ZoneNode,
-    onError: (goal: ZoneGoal) => void,
-    onStep: (zone: Zone, origin: NonNullable<ZoneNode['origin']>) => void,
+    edges: readonly ShapeEdge[],
+    hints: Hints,
   ): void {
-    const { moves, variables } = parent.shape;
-    for (const offered of moves.split(parent.zone, variables)) {
-      if (offered.error !== undefined) onError(offered);
-      const all = offered.value ?? [];
-      for (const move of all) {
-        for (const taken of move.split(offered.zone, variables)) {
-          if (taken.error !== undefined) onError(taken);
-          for (const edge of taken.value ?? []) onStep(taken.zone, { parent, move, edge });
-        }
+    for (const edge of edges) {
+      for (const goal of this.goals.violationsOn(holds, parent.shape, edge)) {
+        if (goal.error === undefined) this.#confirm(name, parent, { ...goal, edge }, hints);
+        else this.#meetInZone(parent, goal, hints);
       }
-      // Most candidates are never enabled.
-      const possible = all.filter(({ constant }) => constant?.length !== 0);
-      if (possible.length < all.length) all.splice(0, all.length, ...possible);
     }
   }
 
@@ -331,11 +430,8 @@ export class ZoneRun {
     counts.set(name, count);
     this.hinted.add(name);
     if (!this.open.has(name) || !Number.isInteger(Math.log2(count))) return;
-    const run = this.runs.find(node, goal);
-    const trace = run && this.runs.traceOf(run, name);
-    if (trace === undefined) return;
-    this.traces.set(name, trace);
-    this.open.delete(name);
+    for (const run of this.runs.find(node, goal))
+      if (this.open.has(name)) this.#noteTrace(name, this.replays.traceOf(run, name));
   }
 
   /** Handles a call that has thrown in a zone, which may be widened. */
@@ -349,11 +445,10 @@ export class ZoneRun {
     )
       return;
     hints.gap = error;
-    const run =
-      node.origin === undefined ? { initial: 0, actions: [] } : this.runs.find(node, goal);
+    const [run] = this.runs.find(node, goal);
     if (run === undefined) return;
     if (error instanceof Unsupported) return this.#meetOnRun(error);
-    this.runs.systemAfter([run]);
+    this.replays.systemAfter([run]);
     this.#meetOnRun(
       new Unsupported(
         `code that zones cannot follow has thrown an error (${error.message.split('\n')[0]!})`,
@@ -367,16 +462,6 @@ function predicatesIn(property: LivenessProperty): readonly StatePredicate<View>
   return [property.holds, ...(property.kind === 'leadsTo' ? [property.whenever] : [])];
 }
 
-/** Whether time may stop. That needs a cycle of deliveries and timeouts which are all due as soon as they are started. */
-function hasInstantCycle({ edges }: ShapeGraph, delayMax: number | undefined): boolean {
-  let left = edges.filter(([, { action, locals }]) => {
-    if (typeof action === 'number') return false;
-    if (action.kind !== 'timeout') return action.kind === 'deliver' && delayMax === 0;
-    return locals[0]!.from!.timers.some(({ delay }) => delay === 0);
-  });
-  for (let count = Infinity; left.length < count;) {
-    const sources = new Set(left.map(([source]) => source));
-    [count, left] = [left.length, left.filter(([, { target }]) => sources.has(target))];
-  }
-  return left.length > 0;
+function workOfGraph({ effects, edgeCount }: ShapeGraph): number {
+  return effects.length * workOf.effect + edgeCount * workOf.edge;
 }

@@ -5,8 +5,17 @@
  */
 import type { ZoneVariable } from './cases.ts';
 import type { SymbolicSteps } from './local-steps.ts';
-import type { ShapeEdge, ShapeGraph, ShapeMove, StateShape } from './shapes.ts';
-import { closeBounds, convexHull, convexUnion, includesZone, nowIndex, type Zone } from './zone.ts';
+import type { ShapeEdge, ShapeGraph } from './shape-graph.ts';
+import type { StateShape } from './shapes.ts';
+import {
+  closeBounds,
+  convexHull,
+  convexUnion,
+  dimensionOf,
+  includesZone,
+  nowIndex,
+  type Zone,
+} from './zone.ts';
 
 /**
  * The ways to store zones, the coarsest first. All but the last also contain states that no run reaches.
@@ -26,8 +35,9 @@ export interface ZoneNode {
   readonly shape: StateShape;
   readonly zone: Zone;
   /** Undefined for the root. */
-  readonly origin:
-    { readonly parent: ZoneNode; readonly move: ShapeMove; readonly edge: ShapeEdge } | undefined;
+  readonly parent: ZoneNode | undefined;
+  /** The index of the step among those from the parent. */
+  readonly via: number;
   /** The earlier nodes whose zones are part of this one. */
   readonly merged: readonly ZoneNode[];
 }
@@ -37,7 +47,11 @@ interface StoredNode extends ZoneNode {
   /** How much each bound of a hull has given way: see `patience`. */
   readonly raises: Uint8Array | undefined;
   isReplaced: boolean;
+  /** The next older one of its shape that isn't replaced. */
+  older: StoredNode | undefined;
 }
+
+const none: readonly never[] = [];
 
 /** A bound between times jumps after a few timeouts, or many other steps. Until then, it may settle at a sum of delays. */
 const patience = { timeout: 8, other: 1, max: 32 };
@@ -54,10 +68,15 @@ export class ZoneStore {
   /** Estimates of the microseconds and the memory so far. */
   work = 0;
   bytes = 0;
+  /** The node before the first steps. */
+  readonly root: ZoneNode;
   readonly #precision: Precision;
   readonly #steps: SymbolicSteps;
   readonly #graph: ShapeGraph;
-  readonly #byShape = new Map<StateShape, readonly StoredNode[]>();
+  /** The newest node of each shape, by its id. */
+  readonly #newest: (StoredNode | undefined)[] = [];
+  /** By their hashes. Many shapes have equal zones. */
+  readonly #zones = new Map<number, Zone>();
   readonly #queue: StoredNode[] = [];
   #head = 0;
   /** The longest queue so far, and the number of zones that had been queued by then. */
@@ -70,10 +89,17 @@ export class ZoneStore {
     this.#precision = precision;
     this.#steps = steps;
     this.#graph = graph;
+    this.root = {
+      shape: graph.shapes.root,
+      zone: steps.waits.start,
+      parent: undefined,
+      via: 0,
+      merged: none,
+    };
   }
 
   get nodes(): readonly ZoneNode[] {
-    return [...this.#byShape.values()].flat();
+    return this.#queue.filter(({ isReplaced }) => !isReplaced);
   }
 
   get frontier(): number {
@@ -102,39 +128,76 @@ export class ZoneStore {
     return this.frontier === 0 ? undefined : this.#queue[this.#head++];
   }
 
-  add(reached: Zone, origin: NonNullable<ZoneNode['origin']>): void {
-    const shape = origin.edge.target;
-    const known = this.#byShape.get(shape) ?? [];
+  /** A node that includes a zone. */
+  nodeAround({ id }: StateShape, zone: Zone): ZoneNode | undefined {
+    let node = this.#newest[id];
+    for (; node !== undefined && !includesZone(node.zone, zone); node = node.older)
+      this.work += 1 / 25;
+    return node;
+  }
+
+  /** Stores a zone after a step, unless it is known. */
+  add(reached: Zone, edge: ShapeEdge, parent: ZoneNode, via: number): void {
+    const shape = edge.target;
     this.offered += 1;
-    this.work += 1 + reached.length / 80 + known.length / 25;
-    if (known.some((old) => includesZone(old.zone, reached))) return;
-    this.work += 2 + reached.length / 20 + (known.length * reached.length) / 200;
+    this.work += 0.3 + reached.length / 80;
+    if (this.nodeAround(shape, reached) !== undefined) return;
+    this.work += 1 + reached.length / 30;
     const isHull = this.#precision === 'hull' || this.#precision === 'ordered';
     let zone = this.#precision === 'exact' ? reached : this.#forgetting(shape, reached);
     const group = isHull ? this.#groupOf(shape, zone) : '';
     let raises: Uint8Array | undefined;
-    for (const old of known) {
+    let merged: readonly StoredNode[] = none;
+    const head = { older: this.#newest[shape.id] };
+    for (let kept = head, old = head.older; old !== undefined; old = old.older) {
       if (isHull && old.group === group) {
         raises = old.raises ?? new Uint8Array(zone.length);
-        zone = this.#widened(old.zone, zone, origin.edge, raises);
+        zone = this.#widened(old.zone, zone, edge, raises);
       } else if (!isHull) zone = convexUnion(old.zone, zone) ?? zone;
       old.isReplaced = includesZone(zone, old.zone);
+      if (old.isReplaced) [kept.older, merged] = [old.older, merged.concat(old)];
+      else kept = old;
+      this.work += reached.length / 200;
     }
-    const merged = known.filter(({ isReplaced }) => isReplaced);
-    const node = { shape, zone, origin, merged, group, raises, isReplaced: false };
-    this.#byShape.set(shape, [node, ...known.filter(({ isReplaced }) => !isReplaced)]);
-    this.#queue.push(node);
+    const node = {
+      shape,
+      zone: this.#shared(zone),
+      parent,
+      via,
+      merged,
+      group,
+      raises,
+      isReplaced: false,
+      older: head.older,
+    };
+    while (this.#newest.length < shape.id) this.#newest.push(undefined);
+    this.#queue.push((this.#newest[shape.id] = node));
     if (this.frontier > this.#peak.frontier)
       this.#peak = { frontier: this.frontier, queued: this.#queue.length };
     this.count += 1 - merged.length;
-    this.bytes += 300 + 8 * zone.length;
+    this.bytes += merged === none ? 120 : 300;
+  }
+
+  #shared(zone: Zone): Zone {
+    let hash = 0;
+    for (const most of zone)
+      hash = (Math.imul(hash, 1_000_003) + (most === Infinity ? 7919 : most)) | 0;
+    const known = this.#zones.get(hash);
+    if (known?.length === zone.length && includesZone(known, zone) && includesZone(zone, known))
+      return known;
+    this.#zones.set(hash, zone);
+    this.bytes += 100 + 8 * zone.length;
+    return zone;
   }
 
   /** Zones are joined only if they agree on which deadlines have passed, and for `ordered` on the order of their counters. */
-  #groupOf({ variables, deadlines }: StateShape, zone: Zone): string {
-    const n = variables.length;
-    let group = deadlines.filter((at) => zone[at * n + nowIndex]! < 0).join();
+  #groupOf(shape: StateShape, zone: Zone): string {
+    const n = dimensionOf(zone);
+    let group = '';
+    for (const { clock, end, slack } of shape.layout.deadlines)
+      if (zone[end * n + clock]! < -slack) group += `${end} ${clock},`;
     if (this.#precision === 'hull') return group;
+    const { variables } = shape;
     for (let i = nowIndex + 1; i < n; i += 1) {
       for (let j = nowIndex + 1; j < i; j += 1) {
         if (
@@ -167,7 +230,7 @@ export class ZoneStore {
   #widened(
     old: Zone,
     zone: Zone,
-    { target: { variables }, action }: ShapeEdge,
+    { target: { variables }, effect: { action } }: ShapeEdge,
     raises: Uint8Array,
   ): Zone {
     const [hull, scales] = [convexHull(old, zone), this.#currentScales()];
@@ -190,7 +253,9 @@ export class ZoneStore {
     const key = time.size + counter.size + durations.size;
     if (this.#scales?.key === key) return this.#scales;
     const { delayMax = 0 } = this.#steps.model.time;
-    const times = [0, ...time, ...durations];
+    const { driftMs, tickMs } = this.#steps.waits;
+    const errors = driftMs === 0 ? [0] : [0, tickMs, driftMs, -driftMs, 2 * driftMs, -2 * driftMs];
+    const times = [0, ...time, ...durations].flatMap((ms) => errors.map((error) => ms + error));
     this.#scales = {
       key,
       // Two waits and two round trips can lie between times that are compared later.

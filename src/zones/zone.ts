@@ -16,9 +16,6 @@ export interface Update {
   readonly offsets: readonly number[];
 }
 
-/** The zone before the first steps. */
-export const startZone: Zone = [0, Infinity, Infinity, 0];
-
 /** The number of variables. */
 export function dimensionOf(zone: Zone): number {
   return Math.sqrt(zone.length) | 0;
@@ -133,31 +130,51 @@ export function beforeUpdate(
   return part;
 }
 
-/** The points of a zone at which no deadline has passed. Deadlines are indices of variables. */
-export function untilDeadlines(zone: Zone, deadlines: readonly number[]): Zone | undefined {
-  let part: Zone | undefined = zone;
-  for (const deadline of deadlines) part = constrained(part, nowIndex, deadline, 0);
-  return part;
+/** A point after an update. */
+export function pointAfter(
+  point: readonly number[],
+  { sources, offsets }: Update,
+): readonly number[] {
+  return sources.map((source, at) => point[source]! + offsets[at]!);
 }
 
-/** The points of a zone, with now at any later or any earlier time. */
-export function withNow(zone: Zone, when: 'later' | 'earlier'): Zone {
-  const [n, next] = [dimensionOf(zone), zone.slice()];
-  for (let at = 0; at < n; at += 1)
-    if (at !== nowIndex) next[when === 'later' ? nowIndex * n + at : at * n + nowIndex] = Infinity;
+/** The points of a zone, with any higher or any lower value for each of some variables. */
+export function unbounded(zone: Zone, indices: readonly number[], side: 'above' | 'below'): Zone {
+  const n = dimensionOf(zone);
+  const next = zone.slice();
+  for (const index of indices)
+    for (let at = 0; at < n; at += 1)
+      if (at !== index) next[side === 'above' ? index * n + at : at * n + index] = Infinity;
   return next;
 }
 
-/** The lowest and the highest value of a variable, given the values of the first variables. Its own value is ignored. */
+/** Disjoint zones with the points of one zone that another lacks. */
+export function zoneWithout(zone: Zone, other: Zone): readonly Zone[] {
+  if (includesZone(other, zone)) return [];
+  if (intersection(zone, other) === undefined) return [zone];
+  const n = dimensionOf(zone);
+  // The bound that implies the most other bounds gives the fewest parts.
+  const [first] = other
+    .flatMap((most, at) => {
+      if (most >= zone[at]!) return [];
+      const inside = constrained(zone, (at / n) | 0, at % n, most)!;
+      return { at, inside, left: other.filter((bound, place) => bound < inside[place]!).length };
+    })
+    .sort((one, next) => one.left - next.left);
+  const { at, inside } = first!;
+  return [constrained(zone, at % n, (at / n) | 0, -other[at]! - 1)!, ...zoneWithout(inside, other)];
+}
+
+/** The lowest and the highest value of a variable, given the values of some variables. Its own value is ignored. */
 export function rangeIn(
   zone: Zone,
   index: number,
-  values: readonly number[],
+  values: readonly (number | undefined)[],
 ): readonly [low: number, high: number] {
   const n = dimensionOf(zone);
   let [low, high] = [-Infinity, Infinity];
   for (const [at, value] of values.entries()) {
-    if (at === index) continue;
+    if (at === index || value === undefined) continue;
     low = Math.max(low, value - zone[at * n + index]!);
     high = Math.min(high, value + zone[index * n + at]!);
   }

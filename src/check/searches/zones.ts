@@ -5,7 +5,7 @@ import { assumedIn } from '../../engine/statechart/plain-actions.ts';
 import { verdictOn, type CheckProgress, type ZonesResult } from '../../engine/verdict/verdict.ts';
 import { Unsupported } from '../../zones/cases.ts';
 import { isZoneProperty } from '../../zones/goals.ts';
-import { whyNoZones, withoutDrift } from '../../zones/scope.ts';
+import { whyNoZones } from '../../zones/scope.ts';
 import { ZoneRun } from '../../zones/zone-run.ts';
 import { portfolioOf } from '../portfolio/all-time.ts';
 import type { Portfolio } from '../portfolio/portfolio.ts';
@@ -52,7 +52,7 @@ class ZoneSearch implements SlicedSearch {
     const { model, check, notes } = portfolio;
     this.#portfolio = portfolio;
     this.#unsuited = hasOwnBound(check) ? 'the check has a bound' : whyNoZones(model);
-    this.#run = new ZoneRun(withoutDrift(model), undefined, this.#unsuited !== undefined);
+    this.#run = new ZoneRun(model, undefined, this.#unsuited !== undefined);
     notes.thresholdsMs = this.#run.steps.terms.decider.thresholds.time;
   }
 
@@ -92,7 +92,7 @@ class ZoneSearch implements SlicedSearch {
         store.isConverging ||
         (this.#suspects.length > 0 &&
           constants.size < suspicion.constantsMax &&
-          graph.shapeCount < suspicion.shapesMax &&
+          graph.shapes.count < suspicion.shapesMax &&
           work < suspicion.workMax),
       mayBeFinite: hasCeiling || steps.fields.counterNames.length === 0,
     };
@@ -150,7 +150,8 @@ class ZoneSearch implements SlicedSearch {
   }
 
   #report(): ZonesResult {
-    const { proof, store, proved, open, obstacle, steps } = this.#run;
+    const { proof, store, proved, open, steps, unfollowed } = this.#run;
+    const obstacle = this.#run.obstacle ?? [...unfollowed.values()][0];
     const reason = obstacle instanceof Unsupported ? obstacle.why : obstacle?.message;
     return {
       count: (proof?.store ?? store).count,
@@ -187,8 +188,8 @@ class ZoneSearch implements SlicedSearch {
     const walks =
       run.proof === undefined
         ? []
-        : [...run.walkEnds, ...run.landmarks].flatMap((end) => run.runs.find(end, end) ?? []);
-    const system = run.runs.systemAfter(walks);
+        : [...run.walkEnds, ...run.landmarks].flatMap((end) => run.runs.find(end, end).slice(0, 1));
+    const system = run.replays.systemAfter(walks);
     const charts = new Set(run.steps.known.map(({ step }) => step.next.snapshot.machine));
     return {
       assumed: [

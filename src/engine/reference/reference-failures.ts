@@ -66,15 +66,24 @@ export function withHeartbeats(
  * @param left - Those that an ordinary timer would have left.
  */
 export function ticksOfFailure(
-  { time: { tick = 1, delayMax = Infinity } }: Model,
-  { declaration, state }: ReferenceProcess,
+  model: Model,
+  process: ReferenceProcess,
   id: string,
   left: number,
 ): number {
+  const { delay } = process.state.timers.find((one) => one.id === id)!;
+  return isRenewed(model, process, id) ? delay / (model.time.tick ?? 1) : Math.max(0, left);
+}
+
+/** Whether heartbeats always restart a timer in time, while it is a failure. */
+export function isRenewed(
+  { time: { tick = 1, delayMax = Infinity } }: Model,
+  { declaration, state }: ReferenceProcess,
+  id: string,
+): boolean {
   const timer = state.timers.find((one) => one.id === id)!;
   const name = vocabularyOf(declaration.chart).timerName(timer);
-  const isRenewed = awaitingName(declaration, name) !== undefined && delayMax < timer.delay / tick;
-  return isRenewed ? timer.delay / tick : Math.max(0, left);
+  return awaitingName(declaration, name) !== undefined && delayMax < timer.delay / tick;
 }
 
 function awaitedFor({ declaration, state }: ReferenceProcess, running: Timer): readonly string[] {

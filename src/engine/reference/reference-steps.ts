@@ -48,7 +48,7 @@ export interface SymbolRules {
     trigger: Trigger,
   ): LocalStep;
   /** Whether the timer with this ID is due, and the next to fire. */
-  isNext(process: ReferenceProcess, id: string): boolean;
+  isNext(process: ReferenceProcess, id: string, failures: readonly string[]): boolean;
   isSameData(one: unknown, other: unknown): boolean;
 }
 
@@ -77,6 +77,8 @@ export interface ReferenceProcess {
    * distinguish them. In a model with clocks, there is exactly one.
    */
   readonly offsets: readonly number[];
+  /** In a state with symbols, what properties see on its clock. */
+  readonly shownTime?: number;
   /** See `ClockReading.isWatched`. */
   readonly isWatched?: boolean;
   /**
@@ -257,10 +259,10 @@ function isNext(
   process: ReferenceProcess,
   id: string,
 ): boolean {
-  if (symbols !== undefined) return symbols.isNext(process, id);
+  const failures = failingTimers(state, process);
+  if (symbols !== undefined) return symbols.isNext(process, id, failures);
   const { ticks, order } = process;
   const left = ticks[id] ?? Infinity;
-  const failures = failingTimers(state, process);
   const isBefore = (other: string) =>
     !failures.includes(other) &&
     ((ticks[other] as number) < left || isStartedBefore(process, other, id));
@@ -513,6 +515,11 @@ function transported(event: EventData, from: string): Transported {
 /** Whether the active partition blocks messages from one process to another. */
 export function isCut({ partition }: ReferenceState, from: string, to: string): boolean {
   return partition !== undefined && separates(partition, from, to);
+}
+
+/** Whether neither a stopped receiver nor a partition holds a message up. */
+export function isDeliverable(state: ReferenceState, { from, to }: ReferenceMessage): boolean {
+  return awake(state, to) !== undefined && !isCut(state, from, to);
 }
 
 /** A text key for a message between two processes. */

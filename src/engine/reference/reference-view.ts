@@ -17,11 +17,14 @@ export function viewOfReference(
   model: Model,
   names: TimerNames,
   state: ReferenceState,
-  { onTime, onMessages }: { readonly onTime?: () => void; readonly onMessages?: () => void } = {},
+  {
+    onTime,
+    onMessages,
+  }: { readonly onTime?: () => void; readonly onMessages?: (type?: string) => void } = {},
 ): View {
-  const timeOf = (process: Pick<ReferenceProcess, 'offsets'>) => {
+  const timeOf = (process: Pick<ReferenceProcess, 'offsets' | 'shownTime'>) => {
     onTime?.();
-    const now = state.loggedNowMax ?? nowOf(model, state, process);
+    const now = process.shownTime ?? state.loggedNowMax ?? nowOf(model, state, process);
     if (now === undefined) throw lacksTime();
     return now;
   };
@@ -29,8 +32,8 @@ export function viewOfReference(
     processView(model, names, process, () => timeOf(process)),
   );
   // Few properties read them, and there can be thousands.
-  const messages = () => {
-    onMessages?.();
+  const messages = (type?: string) => {
+    onMessages?.(type);
     return state.letters.map(({ from, to, message }) => ({ ...message, from, to }));
   };
   const named = <Item extends { readonly id: string }>(
@@ -52,6 +55,7 @@ export function viewOfReference(
       matches: (value: string | object) => snapshot.matches(value),
       hasTag: (tag: string) => snapshot.hasTag(tag),
       context: snapshot.context as Readonly<Record<string, unknown>>,
+      phase: state.phases?.[index] === true ? (1 as const) : (0 as const),
     };
   });
   return {
@@ -64,7 +68,7 @@ export function viewOfReference(
     get messages() {
       return messages() as never;
     },
-    inFlight: (type: string) => messages().filter((message) => message.type === type) as never,
+    inFlight: (type: string) => messages(type).filter((message) => message.type === type) as never,
     monitor: (name: string) => named(monitors, name),
     reaches: (from: string, to: string) => !isCut(state, from, to),
     get now() {

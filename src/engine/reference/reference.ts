@@ -38,6 +38,7 @@ import {
   ordersFrom,
   pass,
   isCut,
+  isDeliverable,
   isSpared,
   networkFault,
   offsetsWithin,
@@ -203,12 +204,21 @@ export class Reference {
    * Cost: tries every action that could be enabled.
    */
   successors(state: ReferenceState): readonly ReferenceStep[] {
-    return this.stepsAmong(state, this.candidates(state));
+    return this.stepsAmong(state, [
+      ...candidatesOf(this.#model, this.#names, state),
+      ...networkActions(this.#model),
+      ...ticksOf(this.#model),
+    ]);
   }
 
-  /** Every action that could be enabled in a state, without the variants that {@link stepsAmong} adds. @internal */
-  candidates(state: ReferenceState): readonly Action[] {
-    return candidatesOf(this.#model, this.#names, state);
+  /** The actions of a process, or with null of the network, that could be enabled. {@link stepsAmong} adds their variants. @internal */
+  candidatesOf(state: ReferenceState, process: string | null): readonly Action[] {
+    if (process === null) return networkActions(this.#model);
+    return candidatesOf(this.#model, this.#names, {
+      ...state,
+      processes: state.processes.filter(({ declaration }) => declaration.id === process),
+      letters: state.letters.filter(({ to }) => to === process),
+    });
   }
 
   /** The enabled ones among some actions, also with other orders of their lists and with crashes that interrupt them. @internal */
@@ -386,14 +396,12 @@ function candidatesOf(model: Model, names: TimerNames, state: ReferenceState): r
       ...faultKindsOn('process').flatMap((kind) => processFaults[kind](id)),
     ];
   });
-  const { partition } = model.faults;
-  const partitions = partition === undefined ? [] : partitionsOf(partition, model.processes);
-  const byEnvironment: readonly Action[] = [
-    ...partitions.map((each): Action => ({ kind: 'partition', ...each })),
-    { kind: 'heal' },
-    ...ticksOf(model),
-  ];
-  return [...byNetwork, ...byProcess, ...byEnvironment];
+  return [...byNetwork, ...byProcess];
+}
+
+function networkActions({ faults: { partition }, processes }: Model): readonly Action[] {
+  const partitions = partition === undefined ? [] : partitionsOf(partition, processes);
+  return [...partitions.map((each): Action => ({ kind: 'partition', ...each })), { kind: 'heal' }];
 }
 
 function cutsDuring(
@@ -561,7 +569,7 @@ function ticksOf(model: Model): readonly Action[] {
 }
 
 /** The ticks that are left for each timer and message that time has to wait for. */
-export function deadlinesIn(state: ReferenceState): readonly number[] {
+function deadlinesIn(state: ReferenceState): readonly number[] {
   const ofTimers = state.processes.flatMap((process) => {
     if (awake(state, process.declaration.id) === undefined) return [];
     const failures = failingTimers(state, process);
@@ -570,7 +578,7 @@ export function deadlinesIn(state: ReferenceState): readonly number[] {
     );
   });
   const deliverable = state.letters.filter(
-    ({ due, from, to }) => due < Infinity && awake(state, to) && !isCut(state, from, to),
+    (one) => one.due < Infinity && isDeliverable(state, one),
   );
   return [...ofTimers, ...deliverable.map(({ due }) => due)];
 }
@@ -647,9 +655,9 @@ function withClockLater(
   { count, drift }: { readonly count: number; readonly drift: number },
 ): ReferenceProcess | undefined {
   const isNoticed = later.time !== undefined || Object.keys(process.ticks).length > 0;
-  const moves = isNoticed ? [drift] : [-1, 0, 1];
-  const offsets = offsetsWithin(model).filter((offset) =>
-    moves.some((move) => process.offsets.includes(offset - move)),
+  const [least, most] = isNoticed ? [drift, drift] : [-count, count];
+  const offsets = offsetsWithin(model).filter(
+    (offset) => offset >= process.offsets[0]! + least && offset <= process.offsets.at(-1)! + most,
   );
   if (offsets.length === 0 || (drift !== 0 && !isNoticed)) return undefined;
   if (drift !== 0 && !canFail(model, 'drift', process.declaration)) return undefined;

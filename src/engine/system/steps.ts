@@ -1,4 +1,3 @@
-import { canFail } from '../../protocol/faults.ts';
 import { canonical, jsonData } from '../../protocol/plain-data.ts';
 import { expandSlots, sameSlots, slotsAt, Successors } from '../explore/transition-system.ts';
 import { labelOf, stretchMs, type Action } from './action.ts';
@@ -54,7 +53,7 @@ export function stepsFrom(
  * Takes any action, including a stretch of time, which {@link stepsFrom} never lists. Undefined if the action isn't enabled.
  *
  * A stretch is a whole number of ticks, and costs as much as one. It must change the state, and can't pass a deadline or
- * the horizon. A model with drift has no stretches.
+ * the horizon. No clock drifts during a stretch.
  */
 export function stepFor(
   system: System,
@@ -70,7 +69,6 @@ export function stepFor(
   const count = ms / tick;
   if (!stateSlots.isTimed || !Number.isInteger(count) || count < 1) return undefined;
   if (trueTicks(system, slots) + count > horizon) return undefined;
-  if (model.processes.some((process) => canFail(model, 'drift', process))) return undefined;
   const later = slotsLater(stateSlots, slotsNow(system, slots), count);
   system.refresh();
   if (later === undefined || sameSlots(later, slots)) return undefined;

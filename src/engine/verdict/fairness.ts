@@ -1,4 +1,5 @@
 import { FaultlineError } from '../../errors.ts';
+import { getOrMake } from '../../maps.ts';
 import { FairnessJudge, type FairClasses } from '../explore/liveness/fairness.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
@@ -153,14 +154,45 @@ function mayAct(model: Model, { kind }: ActionClass, id: string): boolean {
   return kind !== 'restart' || model.faults.crash?.restart === true;
 }
 
-/** Whether an assumption applies to the action with this number. A failure is fair only as a stimulus that it names. */
-function isAssumedFair(system: ActionNumbers, id: number, one: ProcessFairness): boolean {
-  if (!isOfClass(system.action(id), one)) return false;
+type ActionRole = ReturnType<System['roleOf']>;
+
+/** Whether an assumption applies to an action. A failure is fair only as a stimulus that it names. */
+function isAssumedFair(action: Action, role: ActionRole, one: ProcessFairness): boolean {
+  if (!isOfClass(action, one)) return false;
   return (
-    system.roleOf(id) !== 'fault' ||
-    system.action(id).kind === 'tick' ||
+    role !== 'fault' ||
+    action.kind === 'tick' ||
     (one.of.kind === 'stimulus' && one.of.event !== undefined)
   );
+}
+
+/**
+ * The fair classes of an action, each with the data that tells it from similar ones. Two assumptions about the same message
+ * share one key.
+ *
+ * @param timer - The id of the timer that fires, if one does.
+ */
+export function fairClassesOf(
+  fairness: readonly ProcessFairness[],
+  action: Action,
+  role: ActionRole,
+  timer: string | undefined,
+): readonly { readonly key: string; readonly isStrong: boolean; readonly data: unknown }[] {
+  return fairness.flatMap((one, at) => {
+    if (!isAssumedFair(action, role, one)) return [];
+    const data = action.kind === 'deliver' ? action.message : choiceOf(action, one);
+    return {
+      key: `${one.kind} ${classKey(action, data, timer) || at}`,
+      isStrong: one.kind === 'strong',
+      data,
+    };
+  });
+}
+
+/** The fields of a stimulus that an assumption names with `each`. */
+function choiceOf(action: Action, { of }: ProcessFairness): unknown {
+  if (action.kind !== 'stimulus' || of.kind !== 'stimulus' || !of.each) return undefined;
+  return of.each === true ? action.event : of.each.map((field) => [field, action.event[field]]);
 }
 
 /** Whether an action is of the class that a fairness assumption is about. */
@@ -203,16 +235,16 @@ function isMeant(given: string | undefined, name: string): boolean {
  * Identifies the class of an action within one assumption. Each message is a class of its own, by sender,
  * receiver and content, and so is each timer, each actor that answers, and with `each`, each choice of a stimulus. All other
  * actions form one class.
- *
- * @param timer - The id of the timer that fires, if one does.
  */
-function classKey(action: Action, { of }: ProcessFairness, timer: string | undefined): string {
+function classKey(action: Action, data: unknown, timer: string | undefined): string {
   const { kind } = action;
-  if (kind === 'stimulus' && of.kind === kind && of.each) {
-    const { process, event } = action;
-    const choice = of.each === true ? event : of.each.map((field) => [field, event[field]]);
-    return JSON.stringify([kind, process, event.type, canonical(choice, 'a stimulus', 'any')]);
-  }
+  if (kind === 'stimulus' && data !== undefined)
+    return JSON.stringify([
+      kind,
+      action.process,
+      action.event.type,
+      canonical(data, 'a stimulus', 'any'),
+    ]);
   if (kind === 'timeout') return JSON.stringify([kind, action.process, timer]);
   if (kind === 'answer') return JSON.stringify([kind, action.process, action.actor]);
   if (kind !== 'deliver') return '';
@@ -249,22 +281,16 @@ export class ActionClasses implements FairClasses {
 
   /** The classes that the action with a number has if its content is that of `action`. */
   ofVariant(id: number, action: Action): readonly number[] {
-    const timer = this.#system.timerOf(id);
-    const classes = this.#fairness.flatMap((one, at) =>
-      isAssumedFair(this.#system, id, one)
-        ? [this.#numberOf(one, at, classKey(action, one, timer))]
-        : [],
+    const system = this.#system;
+    const classes = fairClassesOf(
+      this.#fairness,
+      action,
+      system.roleOf(id),
+      system.timerOf(id),
+    ).map(({ key, isStrong }) =>
+      getOrMake(this.#numbers, key, () => this.isStrong.push(isStrong) - 1),
     );
     return [...new Set(classes)];
-  }
-
-  /** Two assumptions about the same message share one class. */
-  #numberOf({ kind }: ProcessFairness, at: number, message: string): number {
-    const key = `${kind} ${message === '' ? at : message}`;
-    const known = this.#numbers.get(key);
-    if (known !== undefined) return known;
-    this.#numbers.set(key, this.isStrong.length);
-    return this.isStrong.push(kind === 'strong') - 1;
   }
 }
 
@@ -439,7 +465,8 @@ function notAssumed(
     new Map(ids.map((id) => [fullLabelOf(system.timelessAction(id)), id]));
   const [first = new Map<string, number>(), ...others] = enabled.map(byLabel);
   const [isTaken, isChanging] = [byLabel(taken), byLabel(changing)];
-  const isAssumed = (id: number) => fairness.some((one) => isAssumedFair(system, id, one));
+  const isAssumed = (id: number) =>
+    fairness.some((one) => isAssumedFair(system.action(id), system.roleOf(id), one));
   const always = [...first]
     .filter(([label]) => !isTaken.has(label) && others.every((there) => there.has(label)))
     .map(([label, id]) => ({ label, id, action: system.timelessAction(id) }));

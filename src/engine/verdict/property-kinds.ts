@@ -38,6 +38,7 @@ import { packedState, stretchesAlong } from '../system/steps.ts';
 import { clocksAdvance, TimelessRuns, withAgesAlong } from './timeless-runs.ts';
 import type { TraceCycle } from './trace.ts';
 import { hasFineTicks } from '../system/time/half-tick.ts';
+import { judgeShifting, shiftOf } from './shifting-cycle.ts';
 
 /** Tests the last state of a path, given the slots of all its states from an initial state on. */
 export type PathEndTest = (path: readonly Int32Array[]) => boolean;
@@ -248,6 +249,22 @@ export function violatingCycle(
   return repeats ? { start, fairBecause: judged.because } : undefined;
 }
 
+/** Like {@link violatingCycle} for a trace that a check has reported. Its rounds may also differ by a shift. */
+export function reportedCycle(
+  system: System,
+  name: string,
+  property: Property,
+  lasso: SlotLasso,
+): TraceCycle | undefined {
+  if (!isLiveness(property)) return undefined;
+  const shift = shiftOf(system, lasso);
+  if (shift === undefined) return violatingCycle(system, name, property, lasso);
+  const judged = judgeShifting(system, compileLiveness(system, name, property), lasso);
+  return judged?.kind === 'violated'
+    ? { start: lasso.cycleStart, fairBecause: judged.because, shift }
+    : undefined;
+}
+
 /** Whether a cycle returns to its first state, apart from messages that pile up unseen by a property that has judged it. */
 function canRepeat(system: System, name: string, { path, cycleStart }: SlotLasso): boolean {
   const cycle = path.slice(cycleStart);
@@ -292,7 +309,7 @@ export function violatedBy(
     const cycle =
       cycleStart === undefined
         ? undefined
-        : violatingCycle(system, name, property, { ...way, cycleStart });
+        : reportedCycle(system, name, property, { ...way, cycleStart });
     // No check has found this path, so a goal that is only far away must not count.
     const isAtEnd = hasTrait(property, 'needsGoalSearch')
       ? goalAfter(system, name, property, way.path) === 'never'
@@ -350,7 +367,18 @@ function endOf(path: readonly Int32Array[]): Int32Array {
 }
 
 /** The liveness properties that must be true of every fair behavior. */
-type FairProperty = Exclude<LivenessProperty, { readonly kind: KindsWith<'needsGoalSearch'> }>;
+export type FairProperty = Exclude<
+  LivenessProperty,
+  { readonly kind: KindsWith<'needsGoalSearch'> }
+>;
+
+/** All that a search needs to know about a liveness property, whatever its states are. */
+export type LivenessTerms = Pick<CompiledLiveness, 'violations' | 'predicates' | 'fairness'>;
+
+/** The automaton, the predicates and the fairness of a property. It throws what {@link compileLiveness} throws. */
+export function livenessTermsOf(model: Model, property: FairProperty): LivenessTerms {
+  return propertyKinds[property.kind].termsOf(model, property as never);
+}
 
 /** What differs between the kinds of liveness properties. */
 interface LivenessForm<Kind extends FairProperty> {
@@ -366,12 +394,17 @@ function livenessKind<Kind extends FairProperty>({
   predicates,
   premises,
 }: LivenessForm<Kind>) {
+  const termsOf = (model: Model, property: Kind): LivenessTerms => ({
+    violations: violations(property),
+    predicates: predicates(property),
+    fairness: fairnessByProcess(model, property.fairness),
+  });
   const compile = (system: System, name: string, property: Kind): CompiledLiveness => {
     const tests = predicates(property).map((predicate) =>
       compileStatePredicate(system, name, predicate),
     );
     return {
-      violations: violations(property),
+      ...termsOf(system.stateSlots.model, property),
       read: (words, offset) => {
         let label = 0;
         for (let at = 0; at < tests.length; at += 1) {
@@ -379,11 +412,9 @@ function livenessKind<Kind extends FairProperty>({
         }
         return label;
       },
-      predicates: predicates(property),
-      fairness: fairnessByProcess(system.stateSlots.model, property.fairness),
     };
   };
-  return { compile, premises } as const;
+  return { compile, termsOf, premises } as const;
 }
 
 /** The left sides of a formula's implications, if they depend on a single state. */

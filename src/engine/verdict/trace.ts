@@ -1,4 +1,4 @@
-import { initialStates, stepFor, successorsOf, type SystemStep } from '../system/steps.ts';
+import { initialStates, jsonKey, stepFor, successorsOf, type SystemStep } from '../system/steps.ts';
 import { FaultlineError } from '../../errors.ts';
 import type { BreadthFirst } from '../explore/breadth-first.ts';
 import { sameSlots, slotsAt, Successors } from '../explore/transition-system.ts';
@@ -43,6 +43,8 @@ export interface TraceCycle {
   readonly start: number;
   /** Why the cycle satisfies all fairness assumptions, in short phrases. */
   readonly fairBecause: readonly string[];
+  /** Present if zones have found the cycle. Its rounds may differ in their times, or also in their ids. */
+  readonly shift?: 'times' | 'ids';
   /** Whether a run with live processes was judged here, although it may go on. */
   readonly isCalmEnd?: true;
 }
@@ -353,7 +355,7 @@ function without(all: readonly Envelope[], taken: readonly Envelope[]): readonly
  * the tables that the search used. A trace in which times age is replayed once it has real times: see `inRealTime`.
  *
  * @throws FaultlineError `FL402` if an action isn't enabled or leads to a different state, or if a cycle
- * doesn't return to its first state, apart from messages that pile up and times that have passed.
+ * doesn't return to its first state, apart from messages that pile up, times that have passed, and its `shift`.
  */
 export function verifyTrace(trace: Trace): void {
   const { model, initial, start, steps, cycle } = trace;
@@ -373,7 +375,7 @@ export function verifyTrace(trace: Trace): void {
   if (cycle === undefined) return;
   const [first, last] = [stateAfter(trace, cycle.start), stateAfter(trace, steps.length)!];
   const messages = without(last.messages, piledUpIn(trace));
-  const keyOf = model.clocks === undefined ? recordKey : timelessKey;
+  const keyOf = cycle.shift ? numberlessKey : model.clocks === undefined ? recordKey : timelessKey;
   if (first === undefined || keyOf(first, model) !== keyOf({ ...last, messages }, model))
     throw otherState('The cycle');
 }
@@ -381,6 +383,20 @@ export function verifyTrace(trace: Trace): void {
 /** A text that is the same for states that differ only in their times. */
 export function timelessKey(record: StateRecord, model: Model): string {
   return recordKey(withoutTimes(record), model);
+}
+
+/** A text that is the same for states that differ only in their messages, and in the numbers in their contexts. */
+export function numberlessKey({ processes, monitors = [], partition }: StateRecord): string {
+  const parts = [...processes, ...monitors].map((one) => ({
+    ...one,
+    context: withoutNumbers(jsonKey(one.context)),
+  }));
+  return jsonKey([parts, partition]);
+}
+
+/** A text with `#` for each number. */
+export function withoutNumbers(text: string): string {
+  return text.replace(/-?\d+(?:\.\d+)?/g, '#');
 }
 
 function stateAfter({ start, steps }: Trace, stepCount: number): StateRecord | undefined {

@@ -140,10 +140,16 @@ function cycleLines(trace: Trace, options: TraceTextOptions) {
   const hasLaterTimes =
     trace.model.clocks !== undefined &&
     steps.slice(cycle.start).some(({ action }) => action.kind === 'tick');
+  const shifts = [
+    ...(hasLaterTimes ? ['later times'] : []),
+    ...(cycle.shift === 'ids' ? ['other ids or counts'] : []),
+  ];
   const piled = new Set(piledUpIn(trace).map(({ type, to }) => `${type} to ${to}`));
   const piles = `Each round leaves more of these in flight: ${[...piled].join(', ')}.`;
   return [
-    ...(hasLaterTimes ? wrap('Each round has later times than the one before.', columns) : []),
+    ...(shifts.length > 0
+      ? wrap(`Each round has ${shifts.join(' and ')} than the one before.`, columns)
+      : []),
     ...(piled.size === 0 ? [] : wrap(onOneLine(piles), columns)),
     ...repeated.flatMap((text) => wrap(text, columns)).map(palette.strong),
     ...fairnessTexts(cycle, isBrief).flatMap((text) =>

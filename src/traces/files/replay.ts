@@ -12,7 +12,7 @@ import { Merging } from '../../engine/system/forms/merging.ts';
 import { System } from '../../engine/system/system.ts';
 import { stateRecord, type StateRecord } from '../../engine/system/state-record.ts';
 import { judges } from '../../engine/refinement.ts';
-import { testPathEnd, violatingCycle } from '../../engine/verdict/property-kinds.ts';
+import { testPathEnd, reportedCycle } from '../../engine/verdict/property-kinds.ts';
 import { initialStates, successorsOf, jsonKey, stepFor } from '../../engine/system/steps.ts';
 import {
   withoutWords,
@@ -108,7 +108,7 @@ function replayed(
   const lasso = { path: path.slots, actions: path.steps.map(({ action }) => action) };
   const cycle =
     property && cycleStart !== undefined
-      ? violatingCycle(system, property.name, property, { ...lasso, cycleStart })
+      ? reportedCycle(system, property.name, property, { ...lasso, cycleStart })
       : undefined;
   const shows = property === undefined || cycle !== undefined;
   if (!shows && !testPathEnd(system, property.name, property, judges)(path.slots)) return undefined;

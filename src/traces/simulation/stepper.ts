@@ -46,6 +46,7 @@ import { clocksAdvance } from '../../engine/verdict/timeless-runs.ts';
 import { constraintOf } from '../../engine/system/time/horizon.ts';
 import { withProbedHorizon } from '../../engine/system/time/clock-probe.ts';
 import { hasFineTicks, tickDivisor } from '../../engine/system/time/half-tick.ts';
+import { judgeShifting, shiftOf } from '../../engine/verdict/shifting-cycle.ts';
 
 /** An enabled action. */
 export interface Choice extends Omit<TraceStep, 'state'> {
@@ -235,11 +236,13 @@ export class ModelStepper {
   judgeForEver(name: string, lasso: SlotLasso): LassoJudgement | undefined {
     const property = this.model.properties[name];
     if (property === undefined || !isLiveness(property)) return undefined;
-    const aged = clocksAdvance(this.#system) && judgeForever(this.#system, name, property, lasso);
-    if (aged) return aged;
-    const compiled = this.#liveness.get(name) ?? compileLiveness(this.#system, name, property);
+    const system = this.#system;
+    const compiled = this.#liveness.get(name) ?? compileLiveness(system, name, property);
     this.#liveness.set(name, compiled);
-    return judgeLasso(this.#system, compiled, lasso);
+    const judged = shiftOf(system, lasso)
+      ? judgeShifting(system, compiled, lasso)
+      : clocksAdvance(system) && judgeForever(system, name, property, lasso);
+    return judged || judgeLasso(system, compiled, lasso);
   }
 
   /** See {@link violatedBy}. */

@@ -22,8 +22,8 @@ const globals = globalThis;
  */
 export class Reporter {
   readonly operators: Operators;
-  /** Whether the running code may read the clock, whether any code has, and how far the clock is after now. */
-  readonly clock = { isOn: false, isRead: false, aheadMs: 0 };
+  /** Whether the running code may read the clock, whether any code has, the symbol for its clock, and how far to look ahead. */
+  readonly clock = { isOn: false, isRead: false, symbol: 0, aheadMs: 0 };
   /** While this is true, charts and properties run their original functions, on data without symbols. */
   isOff = false;
   /** The number of functions that were compiled. */
@@ -47,7 +47,7 @@ export class Reporter {
 
   /** The symbol for what the clock shows. */
   get time(): number {
-    return this.#terms.add(this.#terms.now.symbol, this.clock.aheadMs);
+    return this.#terms.add(this.clock.symbol, this.clock.aheadMs);
   }
 
   /** Lets the user's code call a function of Faultline or XState as it is, or another one in its place. */

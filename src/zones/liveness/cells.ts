@@ -1,0 +1,250 @@
+/** Divides zones into cells, in which neither the predicates of a property nor the enabled fair actions change. */
+import { TimerNames } from '../../engine/reference/reference-steps.ts';
+import { actionType } from '../../engine/system/action.ts';
+import { fairClassesOf, type ProcessFairness } from '../../engine/verdict/fairness.ts';
+import type { LivenessTerms } from '../../engine/verdict/property-kinds.ts';
+import { getOrMake, groupedBy, memoize } from '../../maps.ts';
+import type { ZoneVariable } from '../cases.ts';
+import type { ZoneGoals } from '../goals.ts';
+import type { SymbolicSteps } from '../local-steps.ts';
+import {
+  arrivalOf,
+  isSurelyEnabled,
+  type ShapeEdge,
+  type ShapeEffect,
+  type ShapeGraph,
+} from '../shape-graph.ts';
+import { symbolsIn } from '../terms.ts';
+import type { ZoneNode, ZoneStore } from '../zone-store.ts';
+import {
+  beforeUpdate,
+  includesZone,
+  intersection,
+  zoneWithout,
+  type Update,
+  type Zone,
+} from '../zone.ts';
+
+/** A part of a stored zone. */
+export interface Cell {
+  readonly node: ZoneNode;
+  readonly variables: readonly ZoneVariable[];
+  readonly zone: Zone;
+  /** The predicates that are true, as bits. */
+  readonly label: number;
+  /** Whether that label is only possible. Another cell then has the same points. */
+  readonly isGuessed?: boolean;
+  /** The classes that each of its points enables. */
+  readonly enabled: readonly ZoneClass[];
+}
+
+/** A step between cells, a wait of one millisecond, or nothing at all. */
+export interface CellLink {
+  readonly kind: 'step' | 'wait' | 'stay';
+  readonly from: Cell;
+  readonly to: Cell;
+  /** Contains all points that can take it. */
+  readonly zone: Zone;
+  readonly update: Update;
+  readonly edge: ShapeEdge | undefined;
+}
+
+/** A class of fair actions. With variables, it stands for one class for each of their values. */
+export interface ZoneClass {
+  readonly isStrong: boolean;
+  readonly variables: readonly ZoneVariable[];
+  /** It is the same for all classes that may be equal for some values. */
+  readonly family: string;
+  readonly timer: { readonly process: string; readonly id: string } | undefined;
+}
+
+/** The zones of a search, and all that has made them. */
+export interface SearchedZones {
+  readonly steps: SymbolicSteps;
+  readonly goals: ZoneGoals;
+  readonly graph: ShapeGraph;
+  readonly store: ZoneStore;
+}
+
+/** The cells for one property. Each real run has a path through them, unless the search is unfinished. */
+export class CellGraph {
+  /** Estimates of the microseconds and the memory so far. */
+  work = 0;
+  bytes = 0;
+  /** Whether a step has thrown an error, or has left the zones. */
+  hasGap = false;
+  /** Whether fairness makes time go on: it covers ticks, and all that they may have to wait for. */
+  readonly hasEndlessTime: boolean;
+  readonly zones: SearchedZones;
+  readonly #property: LivenessTerms;
+  readonly #names: TimerNames;
+  readonly #classes = new Map<string, ZoneClass>();
+  readonly #updates: (readonly [stay: Update, wait: Update])[] = [];
+
+  constructor(zones: SearchedZones, property: LivenessTerms) {
+    const { model } = zones.steps;
+    this.zones = zones;
+    this.#property = property;
+    this.#names = new TimerNames(model);
+    const urgent = model.time.delayMax === undefined ? ['timeout'] : ['timeout', 'deliver'];
+    const mayBlock = (effect: ShapeEffect) =>
+      effect.role === 'progress' &&
+      typeof effect.action !== 'number' &&
+      urgent.includes(effect.action.kind) &&
+      this.classesOf(effect).length === 0;
+    this.hasEndlessTime = property.fairness.some(isOfTicks) && !zones.graph.effects.some(mayBlock);
+  }
+
+  /** The cell before the first steps. */
+  get root(): Cell {
+    const node = this.zones.store.root;
+    return { node, variables: node.shape.variables, zone: node.zone, label: 0, enabled: [] };
+  }
+
+  readonly classesOf = memoize(({ action, role, process }: ShapeEffect): readonly ZoneClass[] => {
+    if (typeof action === 'number') return [];
+    const { terms } = this.zones.steps;
+    const id =
+      action.kind === 'timeout'
+        ? process!.state.timers.find((one) => this.#names.nameOf(process!, one) === action.timer)!
+            .id
+        : undefined;
+    return fairClassesOf(this.#property.fairness, action, role, id).map(({ key, isStrong, data }) =>
+      getOrMake(this.#classes, key, () => ({
+        isStrong,
+        variables: symbolsIn(data)
+          .flatMap((symbol) => [terms.termOf(symbol).plus, terms.termOf(symbol).minus])
+          .filter((one) => one !== terms.zero),
+        family: `${actionType(action)} ${'from' in action ? action.from : ''}`,
+        timer: id === undefined ? undefined : { process: process!.declaration.id, id },
+      })),
+    );
+  });
+
+  /** Whether a step may take an action of a class, or starts its timer anew. */
+  serves({ edge }: CellLink, one: ZoneClass): boolean {
+    if (edge === undefined) return false;
+    const { timer, family, variables, isStrong } = one;
+    const mayBeSame = (own: ZoneClass) =>
+      own === one || (own.family === family && own.variables.length + variables.length > 0);
+    return (
+      this.classesOf(edge.effect).some(mayBeSame) ||
+      (!isStrong &&
+        edge.effect.locals.some(
+          ({ owner, step }) => owner.id === timer?.process && step.timersStarted.includes(timer.id),
+        ))
+    );
+  }
+
+  readonly #edgesOf = memoize(({ shape, zone }: ZoneNode) => {
+    const { edges, errors } = this.zones.graph.expand(shape, zone);
+    this.hasGap ||= errors.length > 0;
+    return edges;
+  });
+
+  readonly #cellsOf = memoize((node: ZoneNode): readonly Cell[] => {
+    const { shape } = node;
+    let cells: readonly Cell[] = [
+      { node, variables: shape.variables, zone: node.zone, label: 0, enabled: [] },
+    ];
+    for (const [at, predicate] of this.#property.predicates.entries()) {
+      cells = cells.flatMap((cell) =>
+        this.zones.goals
+          .valuesIn(predicate, shape, cell.zone)
+          .map(({ zone, value, guesses }) => ({
+            ...cell,
+            zone,
+            isGuessed: cell.isGuessed === true || guesses.length > 0,
+            label: cell.label | (Number(value) << at),
+          })),
+      );
+    }
+    const offers = this.#edgesOf(node)
+      .filter((edge) => isSurelyEnabled(edge, this.zones.steps.model))
+      .flatMap(({ effect, zone }) => this.classesOf(effect).map((one) => ({ one, zone })));
+    for (const [one, own] of groupedBy(offers, (offer) => offer.one)) {
+      // Time can't go on past a timer, so that needs no cells of its own.
+      if (one.timer !== undefined && !one.isStrong && this.hasEndlessTime) continue;
+      const zones = [...new Set(own.map(({ zone }) => zone))];
+      cells = cells.flatMap((cell) => splitByClass(cell, one, zones));
+    }
+    this.work += cells.length * (10 + 2 * offers.length);
+    return cells;
+  });
+
+  /** @throws What a predicate throws in a zone. */
+  readonly linksOf = memoize((from: Cell): readonly CellLink[] => {
+    const links = [
+      ...this.#edgesOf(from.node).flatMap((edge) => this.#stepLinks(from, edge)),
+      ...(from.node.parent === undefined ? [] : this.#idleLinks(from)),
+    ];
+    this.bytes += links.length * (500 + 4 * from.zone.length);
+    return links;
+  });
+
+  #stepLinks(from: Cell, edge: ShapeEdge): readonly CellLink[] {
+    const { graph, store } = this.zones;
+    const part = from.zone === from.node.zone ? edge.zone : intersection(from.zone, edge.zone);
+    const arrival = part && arrivalOf(edge, part);
+    if (part === undefined || arrival === undefined) return [];
+    const nodes = new Set(
+      graph.zonesAfter({ ...edge, zone: part }).map((zone) => store.nodeAround(edge.target, zone)),
+    );
+    if (nodes.delete(undefined)) this.hasGap = true;
+    return [...nodes]
+      .flatMap((node) => this.#cellsOf(node!))
+      .flatMap((to): CellLink | [] => {
+        this.work += 4 + arrival.length / 20;
+        const zone = includesZone(to.zone, arrival)
+          ? part
+          : edge.target.layout.ranges.length > 0
+            ? intersection(arrival, to.zone) && part
+            : beforeUpdate(part, edge, to.zone);
+        return zone ? { kind: 'step', from, to, zone, update: edge, edge } : [];
+      });
+  }
+
+  #idleLinks(from: Cell): readonly CellLink[] {
+    const [
+      { waits, isTimed },
+      {
+        node,
+        variables: { length },
+      },
+    ] = [this.zones.steps, from];
+    const [stay, wait] = (this.#updates[length] ??= [
+      waits.update(length, 0),
+      waits.update(length, 1),
+    ]);
+    const links: CellLink[] = this.hasEndlessTime
+      ? []
+      : [{ kind: 'stay', from, to: from, zone: from.zone, update: stay, edge: undefined }];
+    const later = isTimed ? waits.shifted(from.zone, 1, node.shape.layout.deadlines) : undefined;
+    for (const to of later ? this.#cellsOf(node) : []) {
+      const reached = intersection(later!, to.zone);
+      const earlier = reached && waits.shifted(reached, -1, []);
+      const zone = earlier && intersection(earlier, from.zone);
+      this.work += 4 + from.zone.length / 10;
+      if (zone) links.push({ kind: 'wait', from, to, zone, update: wait, edge: undefined });
+    }
+    return links;
+  }
+}
+
+function isOfTicks({ of }: ProcessFairness): boolean {
+  return of.kind === 'tick';
+}
+
+/** @param zones - Where the class is enabled. */
+function splitByClass(cell: Cell, one: ZoneClass, zones: readonly Zone[]): readonly Cell[] {
+  const rest = zones.reduce(
+    (left, zone) => left.flatMap((part) => zoneWithout(part, zone)),
+    [cell.zone],
+  );
+  const parts =
+    rest.length === 0 ? [cell.zone] : zones.map((zone) => intersection(cell.zone, zone));
+  return [
+    ...parts.flatMap((zone) => (zone ? { ...cell, zone, enabled: [...cell.enabled, one] } : [])),
+    ...rest.map((zone) => ({ ...cell, zone })),
+  ];
+}

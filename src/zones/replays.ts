@@ -1,0 +1,192 @@
+/** Takes the runs that zones have found again, without zones. */
+import { judges } from '../engine/refinement.ts';
+import { greatestCommonDivisor } from '../engine/statechart/chart.ts';
+import type { Action } from '../engine/system/action.ts';
+import { idleTest } from '../engine/system/environment-moves.ts';
+import { stateRecord } from '../engine/system/state-record.ts';
+import { initialStates, slotsNow, stepFor, stepsFrom } from '../engine/system/steps.ts';
+import { System } from '../engine/system/system.ts';
+import { isOddDelay } from '../engine/system/time/clock.ts';
+import { withTick } from '../engine/system/time/half-tick.ts';
+import { horizonAskedBy } from '../engine/system/time/horizon.ts';
+import type { SlotLasso } from '../engine/verdict/liveness.ts';
+import { reportedCycle, testPathEnd } from '../engine/verdict/property-kinds.ts';
+import { SpecError, traceAlong, verifyTrace, type Trace } from '../engine/verdict/trace.ts';
+import { FaultlineError } from '../errors.ts';
+import { hasClocks, type Model } from '../protocol/model.ts';
+import { hasTrait } from '../protocol/property-scopes.ts';
+import type { SymbolicSteps } from './local-steps.ts';
+import type { PointRun, PointStep } from './real-run.ts';
+import { withoutDrift } from './scope.ts';
+import { nowIndex } from './zone.ts';
+
+/** A system has an initial state for each way in which its clocks can be off. With short ticks, these can be too many. */
+const startsMax = 20_000;
+
+/** Replays runs in the plain semantics. */
+export class Replays {
+  /** An estimate of the microseconds so far. */
+  work = 0;
+  readonly #model: Model;
+  readonly #steps: SymbolicSteps;
+
+  constructor(model: Model, steps: SymbolicSteps) {
+    this.#model = model;
+    this.#steps = steps;
+  }
+
+  /**
+   * The trace of a run, if the plain semantics and the reference interpreter agree that it is a counterexample or a witness.
+   *
+   * @throws SpecError if the run shows an error in a chart or a property.
+   */
+  traceOf(run: PointRun, name: string): Trace | undefined {
+    const property = this.#model.properties[name]!;
+    return this.#withSystem([run], (system) => {
+      for (const start of this.#startsOf(system, run)) {
+        let cycle: Trace['cycle'];
+        const shows = (lasso: SlotLasso) =>
+          run.cycle
+            ? (cycle = reportedCycle(system, name, property, lasso)) !== undefined
+            : testPathEnd(system, name, property, judges)(lasso.path);
+        const taken = this.#follow(system, start, run, { shows });
+        if (taken === undefined) continue;
+        const trace = {
+          ...traceAlong(system.stateSlots.model, system, taken.path, taken.actions),
+          ...(cycle && { cycle }),
+        };
+        verifyTrace(trace);
+        return trace;
+      }
+      return undefined;
+    });
+  }
+
+  /**
+   * A system that has taken some runs, and has evaluated the properties on the way and on each step from their ends.
+   *
+   * @throws SpecError if that shows an error in a chart or a property.
+   */
+  systemAfter(runs: readonly PointRun[]): System {
+    return this.#withSystem(runs, (system) => {
+      const tests = Object.entries(this.#model.properties)
+        .filter(([, one]) => !hasTrait(one, 'readsDeadlocks') && !hasTrait(one, 'needsGoalSearch'))
+        .map(([name, property]) => testPathEnd(system, name, property, judges));
+      const visit = (path: readonly Int32Array[]) => tests.forEach((test) => test(path.slice(-2)));
+      const shows = ({ path }: SlotLasso) => {
+        for (const { slots } of stepsFrom(system, path.at(-1)!)) visit([...path, slots]);
+        return true;
+      };
+      for (const run of runs)
+        this.#startsOf(system, run).some((start) =>
+          this.#follow(system, start, run, { visit, shows }),
+        );
+      return system;
+    });
+  }
+
+  /** The initial states in which a run may begin. */
+  #startsOf(system: System, { start, steps }: PointRun): readonly Int32Array[] {
+    const [{ model }, { drifting }] = [system.stateSlots, this.#steps.waits];
+    const all = initialStates(system);
+    const aheadOf = (id: string) =>
+      (start[nowIndex + 1 + drifting.indexOf(id)]! - start[nowIndex]!) / (model.time.tick ?? 1);
+    const index = (steps[0]?.edge!.effect.action ?? 0) as number;
+    if (!hasClocks(model) || drifting.length === 0) return all.slice(index, index + 1);
+    this.work += 30 * all.length;
+    return all.filter((slots) =>
+      stateRecord(system, slots).processes.every(({ id, ahead = 0 }) => ahead === aheadOf(id)),
+    );
+  }
+
+  /** The states of a run. Undefined if an action isn't enabled, or if the run doesn't show what it should. */
+  #follow(
+    system: System,
+    start: Int32Array,
+    { steps, cycle = [] }: PointRun,
+    {
+      visit,
+      shows,
+    }: {
+      readonly visit?: (path: readonly Int32Array[]) => void;
+      readonly shows: (lasso: SlotLasso) => boolean;
+    },
+  ): SlotLasso | undefined {
+    const { stateSlots } = system;
+    const [path, actions]: [Int32Array[], Action[]] = [[start], []];
+    const takes = (action: Action) => {
+      const next = stepFor(system, path.at(-1)!, action);
+      this.work += 300;
+      if (next === undefined)
+        return (
+          action.kind === 'tick' &&
+          !action.drift &&
+          idleTest(stateSlots)(slotsNow(system, path.at(-1)!))
+        );
+      path.push(next.slots);
+      actions.push(action);
+      visit?.(path);
+      return true;
+    };
+    const takesAll = (all: readonly PointStep[]) =>
+      all.every((step) => this.#actionsOf(step, stateSlots.model).every(takes));
+    try {
+      visit?.(path);
+      if (!takesAll(steps.slice(1))) return undefined;
+      const lasso = { path, actions, cycleStart: actions.length };
+      return takesAll(cycle) && shows(lasso) ? lasso : undefined;
+    } catch (error) {
+      if (!(error instanceof FaultlineError)) throw error;
+      throw new SpecError(error, traceAlong(stateSlots.model, system, path, actions));
+    }
+  }
+
+  #actionsOf({ shape, before, after, edge }: PointStep, model: Model): readonly Action[] {
+    const { terms, waits } = this.#steps;
+    if (edge !== undefined)
+      return [terms.filling(shape.variables, before)(edge.effect.action as Action)];
+    const ms = after[nowIndex]! - before[nowIndex]!;
+    const errors = waits.drifting.flatMap((id, at) => {
+      const sign = Math.sign(after[nowIndex + 1 + at]! - before[nowIndex + 1 + at]! - ms);
+      // A clock that nothing measures drifts by itself.
+      const isMeasured =
+        hasClocks(model) ||
+        shape.state.processes.some(
+          ({ declaration, order }) => declaration.id === id && order.length > 0,
+        );
+      return sign !== 0 && isMeasured ? [[id, sign as 1 | -1] as const] : [];
+    });
+    if (errors.length === 0) return [{ kind: 'tick', ms }];
+    return Array.from({ length: ms / (model.time.tick ?? 1) }, () => ({
+      kind: 'tick',
+      drift: Object.fromEntries(errors),
+    }));
+  }
+
+  /** Does some work with the longest tick that can express some runs. */
+  #withSystem<Result>(runs: readonly PointRun[], work: (system: System) => Result): Result {
+    const { isTimed, commonTick, reporter, waits } = this.#steps;
+    if (!isTimed) return work(new System(this.#model));
+    const durations = runs.flatMap(({ start, steps, cycle = [] }) => [
+      ...waits.clocks.map((clock) => Math.abs(start[clock]! - start[nowIndex]!)),
+      ...[...steps, ...cycle].map(({ before, after }) => after[nowIndex]! - before[nowIndex]!),
+    ]);
+    const withClocks = (tick: number) => {
+      const startCount = ((2 * waits.driftMs) / tick + 1) ** waits.drifting.length;
+      return {
+        ...withTick(startCount > startsMax ? withoutDrift(this.#model) : this.#model, tick),
+        clocks: {},
+      };
+    };
+    try {
+      const tick = durations.reduce(greatestCommonDivisor, commonTick);
+      return work(
+        new System(reporter.clock.isRead ? withClocks(tick) : withTick(this.#model, tick)),
+      );
+    } catch (error) {
+      // A system also computes the steps beside the run, which zones may not have seen yet.
+      if (!isOddDelay(error) && horizonAskedBy(error) === undefined) throw error;
+      return work(new System(withClocks(1)));
+    }
+  }
+}
