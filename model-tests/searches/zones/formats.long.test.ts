@@ -174,7 +174,7 @@ describe('Times in other formats', () => {
   it('show a bug of rounding that ticks miss', () => {
     const early = tokens(formats.floor, 28_500);
     expect(checkSync(early).verdict).toBe('violated');
-    expect(zonesOf(early).graph.edges.some(([, edge]) => edge.isApproximate)).toBe(true);
+    expect(zonesOf(early).traces.size).toBe(1);
   });
 
   it('get no proof if a delay ends at a whole second', () => {
