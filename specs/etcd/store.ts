@@ -64,17 +64,21 @@ const targetOf = (comparison: Partial<api.KeyValue>) =>
   compareTargets.find((name) => comparison[name] !== undefined) ?? 'createRevision';
 
 function isTrue(comparison: api.Compare, actual: Omit<api.KeyValue, 'key'>): boolean {
-  const order = orderIn(targetOf(comparison), actual, comparison);
-  const results = { '=': order === 0, '!=': order !== 0, '<': order < 0, '>': order > 0 };
-  return results[comparison.result ?? '='];
+  const [field, { result = '=' }] = [targetOf(comparison), comparison];
+  if (result === '=' || result === '!=')
+    return (comparedIn(field, actual) === comparedIn(field, comparison)) === (result === '=');
+  const order = orderIn(field, actual, comparison);
+  return result === '<' ? order < 0 : order > 0;
+}
+
+function comparedIn(field: keyof api.KeyValue, keyValue: Partial<api.KeyValue>): string | number {
+  if (field === 'key') return keyValue.key?.join('/') ?? '';
+  return (field === 'value' ? storedText(keyValue.value) : keyValue[field]) ?? '';
 }
 
 /** Negative if the field of the first key is less than that of the second. Keys and values are compared as bytes. */
 function orderIn(field: keyof api.KeyValue, ...both: Partial<api.KeyValue>[]): number {
-  const [one = '', other = ''] = both.map((keyValue) => {
-    if (field === 'key') return keyValue.key?.join('/');
-    return field === 'value' ? storedText(keyValue.value) : (keyValue[field] ?? '');
-  });
+  const [one = '', other = ''] = both.map((keyValue) => comparedIn(field, keyValue));
   if (one === other) return 0;
   if (typeof one === 'string' && typeof other === 'string') return byteOrder(one, other);
   return one < other ? -1 : 1;
@@ -185,13 +189,20 @@ export function compacted(store: Store): Store {
 
 /** The changes of the keys with this prefix, at a revision that isn't compacted. */
 export function changesAt(
-  { compactRevision, history }: Store,
+  { compactRevision, history, revision: latest }: Store,
   revision: number,
   under: api.Key,
 ): readonly api.Change[] {
   // Revision 1 has no changes, so the history starts with revision 2 or later.
-  const changes = history[revision - Math.max(compactRevision, 2)] ?? [];
+  if (revision < compactRevision || revision < 2 || revision > latest) return [];
+  const changes =
+    history.toReversed().find((_, age) => revision === latest - age) ?? readForgotten();
   return changes.filter((change) => isUnder(keyOf(change), under));
+}
+
+/** Stands for changes that the history lacks. Only zones shorten the history, and they notice this call. */
+export function readForgotten(): readonly api.Change[] {
+  return [];
 }
 
 /** The key that has changed. */

@@ -7,6 +7,11 @@ import { requireShape, shape, type Shape } from './shape.ts';
 
 /** What sets a ready-made server, such as etcd, apart from other roles. Its functions get events of its own types. */
 export interface ServerTraits {
+  /** A list in the context that only grows. Zones keep its last items, and the chart calls `readForgotten` for an older one. */
+  readonly history?: {
+    readonly path: readonly [string, string];
+    readonly readForgotten: () => unknown;
+  };
   /** Whether the messages between the server and each other process keep their order, whatever the network does. */
   readonly isOrdered: boolean;
   /**

@@ -377,6 +377,9 @@ export class ZoneGoals {
       );
     };
     for (const [at, process] of view.processes.entries()) {
+      Object.assign(process, {
+        context: this.#steps.histories.guarded(model.processes[at]!, process.context),
+      });
       adopt(process as MonitorView, model.processes[at]!);
       reporter.viewFunctions.set(process.ticksUntil, () => terms.giveUp('counts ticks'));
     }

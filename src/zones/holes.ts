@@ -21,6 +21,7 @@ import { queueIndex } from '../protocol/server.ts';
 import type { ZoneVariable } from './cases.ts';
 import { isNumeral, type Operators } from './code/operators.ts';
 import type { Fields } from './fields.ts';
+import { withShortHistory } from './histories.ts';
 import {
   isOpen,
   isOpenDate,
@@ -59,13 +60,15 @@ export class Holes {
   readonly #model: Model;
   readonly #operators: Operators;
   readonly #fields: Fields;
+  readonly #historyLength: number;
   readonly #ids = new Map<string, number>();
   readonly #locals = new WeakMap<object, Holed<LocalState>>();
   readonly #interned: LocalState[] = [];
   readonly #messages = new WeakMap<object, HoledMessage>();
   readonly #copies = new Map<number, HoledMessage['copy']>();
 
-  constructor(model: Model, operators: Operators, fields: Fields) {
+  constructor(model: Model, operators: Operators, fields: Fields, historyLength: number) {
+    this.#historyLength = historyLength;
     this.#model = model;
     this.#operators = operators;
     this.#fields = fields;
@@ -84,7 +87,13 @@ export class Holes {
         'context',
       );
       const made = withActorData(owner, state, {
-        data: (data, actor) => punch(data, actor === '' ? role : `${role}.${actor}`),
+        data: (data, actor) =>
+          punch(
+            'server' in owner
+              ? withShortHistory(owner, data as Context, this.#historyLength)
+              : data,
+            actor === '' ? role : `${role}.${actor}`,
+          ),
         timer: ({ id, event, delay }) => ({
           id,
           event: punch(event, `${role}.${event.type}`),
@@ -97,9 +106,13 @@ export class Holes {
   }
 
   /** The durable data of a process that is down. */
-  disk({ id, role }: ProcessDeclaration, recovered: Context): Holed<Context> {
+  disk(owner: ProcessDeclaration, recovered: Context): Holed<Context> {
+    const { id, role } = owner;
     const { punch, variables, terms } = this.#puncher(`disk ${id}`, 'context');
-    const data = recovered === emptyDisk ? emptyDisk : punch(recovered, role);
+    const data =
+      recovered === emptyDisk
+        ? emptyDisk
+        : punch(withShortHistory(owner, recovered, this.#historyLength), role);
     return {
       id: this.#idOf(`disk ${data === emptyDisk} ${orderedText(data)}`),
       data,

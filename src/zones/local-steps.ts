@@ -25,6 +25,7 @@ import { Reporter } from './code/reporter.ts';
 import { reportingModel } from './code/reporting-model.ts';
 import { Fields } from './fields.ts';
 import { movedToFitGuesses } from './guesses.ts';
+import { Histories } from './histories.ts';
 import { openDelay, orderedText } from './holes.ts';
 import { isSymbol, symbolsIn, Terms } from './terms.ts';
 import { pointNear } from './zone.ts';
@@ -49,6 +50,7 @@ export class SymbolicSteps implements SymbolRules {
   readonly model: ReferenceModel;
   readonly isTimed: boolean;
   readonly waits: Waits;
+  readonly histories: Histories;
   /** The longest tick that divides the declared one and all constant delays so far. */
   commonTick: number;
   /** The number of steps that XState has computed. */
@@ -64,6 +66,7 @@ export class SymbolicSteps implements SymbolRules {
   constructor(model: Model) {
     this.isTimed = model.time.timeouts === 'timed';
     this.waits = new Waits(model, this.terms);
+    this.histories = new Histories(model, this.reporter, this.fields);
     this.commonTick = model.time.tick ?? 1;
     this.model = {
       ...reportingModel(this.isTimed ? withTick(withoutDrift(model), 1) : model, this.reporter),

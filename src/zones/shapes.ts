@@ -116,7 +116,12 @@ export class ShapeTable {
 
   constructor(steps: SymbolicSteps) {
     this.#steps = steps;
-    this.#holes = new Holes(steps.model, steps.reporter.operators, steps.fields);
+    this.#holes = new Holes(
+      steps.model,
+      steps.reporter.operators,
+      steps.fields,
+      steps.histories.length,
+    );
   }
 
   get count(): number {

@@ -205,6 +205,7 @@ export class ZoneRun {
   /** Makes a graph for the present choice of counters. */
   #restart(): void {
     this.steps.fields.reset();
+    this.steps.histories.restart();
     this.steps.terms.decider.thresholds.counter.clear();
     this.#fieldsVersion = this.steps.fields.version;
     this.#earlierWork += workOfGraph(this.graph) + this.store.work;
@@ -235,6 +236,7 @@ export class ZoneRun {
       for (let count = 0; count < scouting.steps; count += 1) {
         let [next, best] = [node, Infinity];
         const { edges, errors } = this.graph.expand(node.shape, node.zone);
+        if (this.#isStale) return;
         for (const { error } of errors) this.#meetOnRun(error!);
         for (const [via, edge] of edges.entries()) {
           for (const zone of this.graph.zonesAfter(edge)) {

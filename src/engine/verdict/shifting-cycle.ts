@@ -21,7 +21,7 @@ import {
 import type { System } from '../system/system.ts';
 import { judgeCycle } from './fairness.ts';
 import type { CompiledLiveness, LassoJudgement, SlotLasso } from './liveness.ts';
-import { numberlessKey, withoutNumbers, type TraceCycle } from './trace.ts';
+import { outlineKey, type TraceCycle } from './trace.ts';
 
 /** The rounds that follow the one in the trace. */
 const furtherRounds = 2;
@@ -44,7 +44,7 @@ export function shiftOf(
   return actions.some((action) => stretchMs(action) !== undefined) ? 'times' : undefined;
 }
 
-/** Decides whether a cycle with a shift satisfies a property. Undefined if the next rounds differ in more than their numbers. */
+/** Decides whether a cycle with a shift satisfies a property. Undefined if the next rounds take other steps. */
 export function judgeShifting(
   system: System,
   { violations, read, fairness }: CompiledLiveness,
@@ -53,7 +53,7 @@ export function judgeShifting(
   const passed = cycleStart === actions.length ? path : path.slice(0, -1);
   const labelOf = (slots: Int32Array) => read(packedState(system, slots), 0);
   const outlineOf = (slots: Int32Array) =>
-    `${labelOf(slots)} ${numberlessKey(stateRecord(system, slots))}`;
+    `${labelOf(slots)} ${outlineKey(stateRecord(system, slots))}`;
   const sink = new Successors();
   const states = passed.slice(cycleStart);
   const enabled = states.map((slots) => stepsFrom(system, slots, sink));
@@ -102,11 +102,11 @@ function counterpart(
   earlier: readonly SystemStep[],
   later: readonly SystemStep[],
 ): SystemStep | undefined {
-  const outline = withoutNumbers(keyOf(action));
+  const outline = withoutNumbers(action);
   const ranked = (steps: readonly SystemStep[]) =>
     steps
       .filter(
-        (one) => one.action.kind === action.kind && withoutNumbers(keyOf(one.action)) === outline,
+        (one) => one.action.kind === action.kind && withoutNumbers(one.action) === outline,
       )
       .sort((one, other) =>
         keyOf(one.action).localeCompare(keyOf(other.action), 'en', { numeric: true }),
@@ -115,6 +115,7 @@ function counterpart(
 }
 
 const keyOf = memoize((action: Action) => jsonKey(action));
+const withoutNumbers = memoize((action: Action) => keyOf(action).replace(/-?\d+(?:\.\d+)?/g, '#'));
 
 /** An action without the fields that differ in a later round. Its fair class then is the same in each round. */
 function commonPart(action: Action, later: Action | undefined): Action {

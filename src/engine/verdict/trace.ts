@@ -375,7 +375,7 @@ export function verifyTrace(trace: Trace): void {
   if (cycle === undefined) return;
   const [first, last] = [stateAfter(trace, cycle.start), stateAfter(trace, steps.length)!];
   const messages = without(last.messages, piledUpIn(trace));
-  const keyOf = cycle.shift ? numberlessKey : model.clocks === undefined ? recordKey : timelessKey;
+  const keyOf = cycle.shift ? outlineKey : model.clocks === undefined ? recordKey : timelessKey;
   if (first === undefined || keyOf(first, model) !== keyOf({ ...last, messages }, model))
     throw otherState('The cycle');
 }
@@ -385,18 +385,9 @@ export function timelessKey(record: StateRecord, model: Model): string {
   return recordKey(withoutTimes(record), model);
 }
 
-/** A text that is the same for states that differ only in their messages, and in the numbers in their contexts. */
-export function numberlessKey({ processes, monitors = [], partition }: StateRecord): string {
-  const parts = [...processes, ...monitors].map((one) => ({
-    ...one,
-    context: withoutNumbers(jsonKey(one.context)),
-  }));
-  return jsonKey([parts, partition]);
-}
-
-/** A text with `#` for each number. */
-export function withoutNumbers(text: string): string {
-  return text.replace(/-?\d+(?:\.\d+)?/g, '#');
+/** A text that is the same for states that differ only in their messages and contexts. */
+export function outlineKey({ processes, monitors = [], partition }: StateRecord): string {
+  return jsonKey([[...processes, ...monitors].map((one) => ({ ...one, context: {} })), partition]);
 }
 
 function stateAfter({ start, steps }: Trace, stepCount: number): StateRecord | undefined {
