@@ -85,7 +85,7 @@ export class Fields {
   noteCopy(name: string, { plus, offset }: Term, isInContext: boolean): void {
     const field = this.#field(name);
     field.sources.set(plus.field, Math.min(offset, field.sources.get(plus.field) ?? Infinity));
-    if (plus.kind === 'time') return;
+    if (plus.kind === 'time') return plus.field === '' ? undefined : this.#join(name, plus.field);
     if (isInContext) this.#promote(field);
     // A message such as `{ args: [attempt + 1] }` is named after its source.
     if (offset !== 0) (field.isCounter ? field : this.#field(plus.field)).counts = true;
@@ -110,9 +110,19 @@ export class Fields {
     for (const member of this.#field(other).family) member.family = family.add(member);
   }
 
-  /** Whether the order of two counters may matter. */
+  /** Whether the order of two variables may matter. A time may serve as a token, too. */
   areRelated(one: ZoneVariable, other: ZoneVariable): boolean {
-    return this.#field(one.field).family === this.#field(other.field).family;
+    return (
+      one.field !== '' &&
+      other.field !== '' &&
+      one.kind === other.kind &&
+      this.#field(one.field).family === this.#field(other.field).family
+    );
+  }
+
+  /** Whether any variables may be related. */
+  get hasRelations(): boolean {
+    return [...this.#fields.values()].some(({ family, counts }) => counts || family.size > 1);
   }
 
   /** Lets some counters and their sources be ordinary numbers for longer, unless they have already risen further. */

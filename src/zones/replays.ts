@@ -166,6 +166,7 @@ export class Replays {
   /** Does some work with the longest tick that can express some runs. */
   #withSystem<Result>(runs: readonly PointRun[], work: (system: System) => Result): Result {
     const { isTimed, commonTick, reporter, waits } = this.#steps;
+    this.work += 10_000;
     if (!isTimed) return work(new System(this.#model));
     const durations = runs.flatMap(({ start, steps, cycle = [] }) => [
       ...waits.clocks.map((clock) => Math.abs(start[clock]! - start[nowIndex]!)),

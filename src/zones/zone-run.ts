@@ -264,11 +264,7 @@ export class ZoneRun {
 
   *#refine(tried: readonly Precision[]): Pausable<void> {
     for (const precision of tried) {
-      if (
-        precision === 'ordered' &&
-        tried.includes('hull') &&
-        this.steps.fields.counterNames.length === 0
-      )
+      if (precision === 'ordered' && tried.includes('hull') && !this.steps.fields.hasRelations)
         continue;
       do {
         const isSettled = yield* this.#pass(precision);

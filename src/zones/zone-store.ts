@@ -21,7 +21,7 @@ import {
  * The ways to store zones, the coarsest first. All but the last also contain states that no run reaches.
  *
  * - `hull`: one zone for each shape. A bound that keeps giving way jumps to the next constant of the code.
- * - `ordered`: the same for each order of related counters.
+ * - `ordered`: the same for each order of related times and counters.
  * - `forgetful`: every zone, without the differences beyond the largest constant.
  * - `exact`: every zone.
  */
@@ -190,7 +190,7 @@ export class ZoneStore {
     return zone;
   }
 
-  /** Zones are joined only if they agree on which deadlines have passed, and for `ordered` on the order of their counters. */
+  /** Zones are joined only if they agree on which deadlines have passed, and for `ordered` on the order of related variables. */
   #groupOf(shape: StateShape, zone: Zone): string {
     const n = dimensionOf(zone);
     let group = '';
@@ -200,10 +200,7 @@ export class ZoneStore {
     const { variables } = shape;
     for (let i = nowIndex + 1; i < n; i += 1) {
       for (let j = nowIndex + 1; j < i; j += 1) {
-        if (
-          variables[i]!.kind === 'counter' &&
-          this.#steps.fields.areRelated(variables[i]!, variables[j]!)
-        )
+        if (this.#steps.fields.areRelated(variables[i]!, variables[j]!))
           group += '?<>='[Number(zone[i * n + j]! <= 0) + 2 * Number(zone[j * n + i]! <= 0)]!;
       }
     }

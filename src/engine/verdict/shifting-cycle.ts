@@ -54,6 +54,8 @@ export function judgeShifting(
   const labelOf = (slots: Int32Array) => read(packedState(system, slots), 0);
   const outlineOf = (slots: Int32Array) =>
     `${labelOf(slots)} ${outlineKey(stateRecord(system, slots))}`;
+  const idle = idleTest(system.stateSlots);
+  const isIdle = (slots: Int32Array) => idle(slotsNow(system, slots));
   const sink = new Successors();
   const states = passed.slice(cycleStart);
   const enabled = states.map((slots) => stepsFrom(system, slots, sink));
@@ -72,7 +74,9 @@ export function judgeShifting(
       );
     const next =
       step.action.kind === 'tick'
-        ? stepFor(system, here, step.action, { sink })
+        ? isIdle(here)
+          ? { slots: here }
+          : stepFor(system, here, step.action, { sink })
         : counterpart(step.action, enabled[at]!, later);
     if (next === undefined || outlineOf(here) !== outlineOf(states[at]!)) return undefined;
     here = next.slots;
@@ -85,13 +89,12 @@ export function judgeShifting(
     roleOf: (id) => system.roleOf(id),
     timerOf: (id) => system.timerOf(id),
   };
-  const isIdle = idleTest(system.stateSlots);
   return judgeCycle(numbers, fairness, {
     enabled: enabled.map((there) => there.map(({ id }) => id)),
     changing: enabled.flatMap((there, at) =>
       there.flatMap(({ id, slots }) => (sameSlots(slots, states[at]!) ? [] : id)),
     ),
-    hasIdleState: states.some((slots) => isIdle(slotsNow(system, slots))),
+    hasIdleState: states.some(isIdle),
     taken: taken.map(({ id }) => id),
   });
 }
@@ -105,9 +108,7 @@ function counterpart(
   const outline = withoutNumbers(action);
   const ranked = (steps: readonly SystemStep[]) =>
     steps
-      .filter(
-        (one) => one.action.kind === action.kind && withoutNumbers(one.action) === outline,
-      )
+      .filter((one) => one.action.kind === action.kind && withoutNumbers(one.action) === outline)
       .sort((one, other) =>
         keyOf(one.action).localeCompare(keyOf(other.action), 'en', { numeric: true }),
       );
