@@ -169,9 +169,12 @@ export class Cases<Value> {
 
   /** Divides a zone by the results. The certain ones come first, because they lead to real runs. */
   split(zone: Zone, variables: readonly ZoneVariable[]): readonly Case<Value>[] {
-    const found: Case<Value>[] = [];
     if (this.#root === undefined) this.#learnIn(zone, variables, noGuesses);
-    this.#collect(this.#root!, zone, { variables, found, guesses: noGuesses });
+    const root = this.#root!;
+    if ('value' in root)
+      return [{ value: root.value, error: root.error, zone, guesses: noGuesses }];
+    const found: Case<Value>[] = [];
+    this.#collect(root, zone, { variables, found, guesses: noGuesses });
     if (found.some(({ guesses }) => guesses.length > 0))
       found.sort((one, other) => one.guesses.length - other.guesses.length);
     return found;

@@ -7,7 +7,7 @@ import type { LocalState } from '../engine/statechart/local-state.ts';
 import { countsSteps } from '../engine/verdict/obsolete-reduction.ts';
 import type { FairProperty } from '../engine/verdict/property-kinds.ts';
 import { withContext } from '../engine/xstate.ts';
-import { getOrMake, groupedBy, memoize } from '../maps.ts';
+import { groupedBy, memoize } from '../maps.ts';
 import { countedFaults } from '../protocol/faults.ts';
 import type { Model, MonitorDeclaration } from '../protocol/model.ts';
 import type { Property } from '../protocol/property.ts';
@@ -15,6 +15,7 @@ import { queueIndex } from '../protocol/server.ts';
 import type { MonitorView, View } from '../protocol/view.ts';
 import { withoutClock } from '../protocol/without-clock.ts';
 import { Cases, Unsupported, type Case } from './cases.ts';
+import { IdLists, listedIdsMax } from './id-lists.ts';
 import type { SymbolicSteps } from './local-steps.ts';
 import type { Piles } from './piles.ts';
 import {
@@ -57,8 +58,8 @@ type Predicate = (...views: View[]) => boolean;
 export class ZoneGoals {
   /** The number of calls of properties so far. */
   count = 0;
-  /** The shapes in which the protocol may come to an end, as far as a property has asked. */
-  readonly stuckShapes = new Set<StateShape>();
+  /** The ids of the shapes in which the protocol may come to an end, as far as a property has asked. */
+  readonly stuckShapes = new Set<number>();
   /** The operations with which calls of properties have ended. A new one means that a property has read further. */
   readonly lastSites = new Set<unknown>();
   readonly #steps: SymbolicSteps;
@@ -71,8 +72,12 @@ export class ZoneGoals {
   readonly #readers = new Set<Predicate>();
   readonly #readTypes = new Set<string | undefined>();
   #readsMessageFaults = false;
-  /** For each table of shapes and each predicate, the results by the parts that it can see. */
-  readonly #casesOf = memoize((_: object) => new Map<Predicate, Map<string, Cases<boolean>>>());
+  /** For each table of shapes, the results by the number of the question and the parts that it can see. */
+  readonly #tableOf = memoize((_: object) => ({
+    keys: new IdLists(),
+    results: [] as Cases<boolean>[],
+  }));
+  readonly #predicates: Predicate[] = [];
   /** All cases share one function, which saves memory. It computes the branches of the last question. */
   #question: () => boolean = () => false;
   readonly #answer = () => this.#question();
@@ -99,7 +104,7 @@ export class ZoneGoals {
         return this.#steps.isTimed ? this.#violatingWaits(property.holds, shape, zone) : [];
       case 'deadlockFree': {
         const stuck = this.#stuckParts(graph, shape, zone);
-        if (stuck.length > 0) this.stuckShapes.add(shape);
+        if (stuck.length > 0) this.stuckShapes.add(shape.id);
         return stuck
           .flatMap((part) =>
             this.partsWhere(property.ends, false, shape, this.#afterCountdowns(shape, part)),
@@ -138,7 +143,7 @@ export class ZoneGoals {
 
   #results(predicate: Predicate, shape: StateShape, zone: Zone) {
     this.#question = () => this.#ask(predicate, [this.#visible(shape.state)]);
-    return this.#split(predicate, '', shape, zone);
+    return this.#split(predicate, 0, shape, zone);
   }
 
   /** The parts of the zone of a step in which it violates a step invariant. A step that changes nothing doesn't count. */
@@ -152,12 +157,12 @@ export class ZoneGoals {
         holds,
         [source.state, stateAfterEffect(source, effect)].map((one) => this.#visible(one)),
       );
-    const parts = this.#split(holds, `step ${effect.id} `, source, zone).filter(
+    const parts = this.#split(holds, 3 + effect.id, source, zone).filter(
       ({ value }) => value !== true,
     );
     if (
       parts.length === 0 ||
-      target !== source ||
+      target.id !== source.id ||
       isPiling ||
       effect.pile ||
       this.#piles.hasDropped
@@ -194,24 +199,35 @@ export class ZoneGoals {
       };
       const changesState = () =>
         reporter.clock.isRead || shape.variables.filter(({ kind }) => kind === 'time').length > 1;
-      return (able ? this.#split(holds, `wait ${waitMs} `, shape, able) : [])
+      return (able ? this.#split(holds, Math.min(waitMs, 2), shape, able) : [])
         .filter(({ value, error }) => error ?? (value === false && changesState()))
         .map((part) => ({ ...part, waitMs }));
     });
   }
 
-  /** Most predicates read no messages, so all shapes with the same processes share their results. */
-  #split(predicate: Predicate, use: string, { key, layout, variables }: StateShape, zone: Zone) {
+  /**
+   * Most predicates read no messages, so all shapes with the same processes share their results.
+   *
+   * @param use - 0 for a state, 1 and 2 for the waits, and from 3 on for the effects of steps.
+   */
+  #split(
+    predicate: Predicate,
+    use: number,
+    { partIds, layout, variables }: StateShape,
+    zone: Zone,
+  ) {
     const { model, terms } = this.#steps;
-    const table = getOrMake(
-      this.#casesOf(layout.table),
-      predicate,
-      () => new Map<string, Cases<boolean>>(),
-    );
-    const seen = this.#readers.has(predicate)
-      ? `all ${use}${key}`
-      : use + key.slice(0, 1 + model.processes.length);
-    return getOrMake(table, seen, () => new Cases(terms.decider, this.#answer)).split(
+    const { keys, results } = this.#tableOf(layout.table);
+    if (!this.#predicates.includes(predicate)) this.#predicates.push(predicate);
+    const seesAll = this.#readers.has(predicate);
+    const key = [
+      2 * this.#predicates.indexOf(predicate) + Number(seesAll),
+      use % listedIdsMax,
+      Math.floor(use / listedIdsMax),
+    ];
+    for (let at = 0; at < (seesAll ? partIds.length : 1 + model.processes.length); at += 1)
+      key.push(partIds[at]!);
+    return (results[keys.numberOf(key)] ??= new Cases(terms.decider, this.#answer)).split(
       zone,
       variables,
     );
@@ -262,7 +278,7 @@ export class ZoneGoals {
     repaired: readonly StateShape[] = [],
   ): readonly Zone[] {
     if (shape.layout.deadlines.length > 0) return [];
-    if (repaired.includes(shape)) return [zone];
+    if (repaired.some(({ id }) => id === shape.id)) return [zone];
     const { edges } = graph.expand(shape, zone);
     const mayStick = (edge: ShapeEdge) =>
       graph

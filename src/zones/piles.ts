@@ -11,7 +11,7 @@ import {
 } from '../engine/reference/reference-steps.ts';
 import { Cases, type ZoneVariable } from './cases.ts';
 import type { SymbolicSteps } from './local-steps.ts';
-import type { OpenMessage, StateShape } from './shapes.ts';
+import { withTerms, type OpenMessage, type StateShape } from './shapes.ts';
 import type { Term } from './terms.ts';
 import { constrained, unbounded, type Zone } from './zone.ts';
 
@@ -88,12 +88,7 @@ export class Piles {
       );
     const low = pick('low');
     this.types.add(older.data.message.type);
-    return {
-      holed: older.holed,
-      data: older.data,
-      isPile: true,
-      terms: [...low, ...pick('due'), ...low, ...pick('high')],
-    };
+    return withTerms({ ...older, isPile: true }, [...low, ...pick('due'), ...low, ...pick('high')]);
   }
 }
 
@@ -104,10 +99,11 @@ export function withRestOfPile(
   after: readonly OpenMessage[],
 ): readonly OpenMessage[] {
   const { low, high, due } = boundsOf(pile);
-  return after.toSpliced(before.indexOf(pile), 0, {
-    ...pile,
-    terms: [...high, ...due, ...low, ...high],
-  });
+  return after.toSpliced(
+    before.indexOf(pile),
+    0,
+    withTerms(pile, [...high, ...due, ...low, ...high]),
+  );
 }
 
 /** The newest copy stays apart, because it is often the only one that its receiver accepts. */

@@ -12,6 +12,7 @@ import { roleOf, type Action } from '../engine/system/action.ts';
 import { getOrMake } from '../maps.ts';
 import type { Model } from '../protocol/model.ts';
 import { Cases, Unsupported, type Case, type Decision, type ZoneVariable } from './cases.ts';
+import { IdLists } from './id-lists.ts';
 import type { OwnedStep, SymbolicSteps } from './local-steps.ts';
 import { withAnyOfPiles, withRestOfPile, type Piles } from './piles.ts';
 import {
@@ -32,8 +33,6 @@ interface Neighborhood {
   /** Indices of processes. */
   readonly processes: readonly number[];
   readonly sees: (message: ReferenceMessage) => boolean;
-  /** By the ids of these parts, the effects of each action that could be enabled. */
-  readonly moves: Map<string, Cases<Cases<readonly ShapeEffect[]>[]>>;
 }
 
 /** What a step makes of its neighborhood. */
@@ -90,7 +89,12 @@ export class ShapeGraph {
   readonly #reference: Reference;
   readonly #neighborhoods: readonly Neighborhood[];
   readonly #starts: Cases<readonly ShapeEffect[]>;
-  readonly #instantTargets = new Map<StateShape, Set<StateShape>>();
+  /** Numbers each neighborhood with the ids of its parts. */
+  readonly #surroundings = new IdLists();
+  /** By these numbers, the effects of each action that could be enabled. */
+  readonly #moves: Cases<Cases<readonly ShapeEffect[]>[]>[] = [];
+  /** By the ids of shapes. */
+  readonly #instantTargets = new Map<number, Set<number>>();
 
   constructor(steps: SymbolicSteps, piles: Piles) {
     const { model } = steps;
@@ -98,7 +102,6 @@ export class ShapeGraph {
       actor: null,
       processes: [...model.processes.keys()],
       sees: () => true,
-      moves: new Map<string, never>(),
     };
     this.#steps = steps;
     this.#piles = piles.isOn ? piles : undefined;
@@ -116,10 +119,9 @@ export class ShapeGraph {
   expand(shape: StateShape, zone: Zone): Expansion {
     const { parts, variables } = shape;
     const found: Expansion = { variables, edges: [], errors: [] };
-    if (shape === this.shapes.root)
-      this.#addEdges(this.#starts, parts, { zone, guesses: [] }, found);
-    for (const neighborhood of shape === this.shapes.root ? [] : this.#neighborhoods) {
-      for (const offered of this.#movesOf(neighborhood, parts).split(zone, variables)) {
+    if (shape.id === 0) this.#addEdges(this.#starts, parts, { zone, guesses: [] }, found);
+    for (let index = 0; shape.id > 0 && index < this.#neighborhoods.length; index += 1) {
+      for (const offered of this.#movesOf(index, parts).split(zone, variables)) {
         if (offered.error !== undefined) found.errors.push(offered);
         const moves = offered.value ?? [];
         for (let at = 0; at < moves.length; at += 1) {
@@ -130,14 +132,16 @@ export class ShapeGraph {
       }
     }
     for (const { effect, target } of found.edges)
-      if (effect.isInstant) getOrMake(this.#instantTargets, shape, () => new Set()).add(target);
+      if (effect.isInstant)
+        getOrMake(this.#instantTargets, shape.id, () => new Set()).add(target.id);
     this.edgeCount += found.edges.length;
     return found;
   }
 
   /** The zones after a step and any wait. */
   zonesAfter(edge: ShapeEdge): readonly Zone[] {
-    const [next, { isTimed, waits }] = [arrivalOf(edge), this.#steps];
+    const { isTimed, waits } = this.#steps;
+    const next = arrivalOf(edge);
     if (next === undefined) return [];
     return isTimed ? waits.after(next, edge.target.layout.deadlines) : [next];
   }
@@ -157,15 +161,12 @@ export class ShapeGraph {
     return new Cases(this.#steps.terms.decider, compute);
   }
 
-  #movesOf(neighborhood: Neighborhood, parts: ShapeParts) {
-    const ids = [parts.world.id];
+  #movesOf(index: number, parts: ShapeParts) {
+    const neighborhood = this.#neighborhoods[index]!;
+    const ids = [index, parts.world.id];
     for (const at of neighborhood.processes) ids.push(parts.processes[at]!.id);
     for (const { id, data } of parts.messages) if (neighborhood.sees(data)) ids.push(id);
-    const key = String.fromCharCode(...ids);
-    let moves = neighborhood.moves.get(key);
-    if (moves === undefined)
-      neighborhood.moves.set(key, (moves = this.#newMoves(neighborhood, parts)));
-    return moves;
+    return (this.#moves[this.#surroundings.numberOf(ids)] ??= this.#newMoves(neighborhood, parts));
   }
 
   #newMoves(neighborhood: Neighborhood, all: ShapeParts) {
@@ -299,7 +300,8 @@ function addUpdate(
   { terms }: Pick<ShapePart, 'terms'>,
   variables: readonly ZoneVariable[],
 ): void {
-  for (const { plus, offset } of terms) {
+  for (let at = 0; at < terms.length; at += 1) {
+    const { plus, offset } = terms[at]!;
     sources.push(variables.indexOf(plus));
     offsets.push(offset);
   }
@@ -344,7 +346,6 @@ function neighborhoodsOf({ processes, time, network, faults }: Model): readonly 
       seesAll || id === actor || failures ? at : [],
     ),
     sees: seesAll ? () => true : sees,
-    moves: new Map(),
   });
   // A set ignores a message that is in flight already.
   const isSet = network.order === 'set';

@@ -6,11 +6,13 @@ import {
   type ReferenceProcess,
   type ReferenceState,
 } from '../engine/reference/reference-steps.ts';
+import { IntList } from '../engine/explore/int-list.ts';
 import { partitionText } from '../engine/system/action.ts';
 import { getOrMake } from '../maps.ts';
 import type { ZoneVariable } from './cases.ts';
 import { Endless } from './fields.ts';
 import { Holes, type HoledMessage } from './holes.ts';
+import { IdLists, listedIdsMax } from './id-lists.ts';
 import type { SymbolicSteps } from './local-steps.ts';
 import { isSymbol, type Term } from './terms.ts';
 import type { Deadline } from './waits.ts';
@@ -59,32 +61,42 @@ interface ShapeLayout {
   }[];
 }
 
-/** All states that differ only in their times and counters. There can be millions, so each stores only the ids of its parts. */
+/** All states that differ only in their times and counters. There can be millions, so these objects are made on demand. */
 export class StateShape {
+  /** 0 for the shape before the first steps, which has no parts. */
   readonly id: number;
-  /** One character for each part. Empty for the shape before the first steps. */
-  readonly key: string;
+  readonly partIds: readonly number[];
   readonly layout: ShapeLayout;
+  #variables: readonly ZoneVariable[] | undefined;
 
-  constructor(id: number, key: string, layout: ShapeLayout) {
+  constructor(id: number, partIds: readonly number[], layout: ShapeLayout) {
     this.id = id;
-    this.key = key;
+    this.partIds = partIds;
     this.layout = layout;
   }
 
   get parts(): ShapeParts {
-    return this.layout.table.partsOf(this.key);
+    return this.layout.table.partsOf(this.partIds);
   }
 
   /** The variables of its zones. */
   get variables(): readonly ZoneVariable[] {
-    return this.layout.table.variablesOf(this.key);
+    return (this.#variables ??= this.layout.table.variablesOf(this.partIds));
   }
 
   /** Each of its `ticks` and each `due` is the symbol for a point in time. */
   get state(): ReferenceState {
     return stateOfParts(this.parts);
   }
+}
+
+/** A part with other values for its variables. All parts have the same fields in the same order, which V8 reads twice as fast. */
+export function withTerms<Part extends { readonly data: unknown }>(
+  part: Part,
+  terms: readonly Term[],
+): Part & Pick<ShapePart, 'terms'> {
+  const { id = -1, data, variables, ends, holed, isPile } = part as Partial<MessagePart>;
+  return { id, data, variables, terms, ends, holed, isPile } as never;
 }
 
 /** Puts parts together. */
@@ -101,21 +113,28 @@ export class PileUp extends Endless {}
 
 /** Beyond these, a state probably keeps growing. */
 const [copiesMax, variablesMax] = [8, 64];
-/** The id of a part must fit into a character. */
-const partsMax = 2 ** 16;
 
 /** Interns the shapes and their parts for one choice of counters. */
 export class ShapeTable {
-  readonly root = new StateShape(0, '', { table: this, deadlines: [], ranges: [] });
   readonly #steps: SymbolicSteps;
   readonly #holes: Holes;
-  readonly #shapes = new Map<string, StateShape>();
-  readonly #layouts = new Map<string, ShapeLayout>();
+  /** Whether a fault can hold a message up. */
+  readonly #mayHold: boolean;
+  readonly #shapes = new IdLists();
+  /** For each shape, the number of its layout. 0 until that is known, and for the first shape. */
+  readonly #layoutNumbers = new IntList();
+  readonly #layoutKeys = new IdLists();
+  readonly #layouts: ShapeLayout[] = [{ table: this, deadlines: [], ranges: [] }];
   readonly #parts: ShapePart[] = [];
+  /** The ids of the parts for messages. The part with the id 0 is a world. */
+  readonly #copyIds = new IntList();
   readonly #partsByKey = new Map<string | number, ShapePart>();
 
   constructor(steps: SymbolicSteps) {
     this.#steps = steps;
+    const { crash, pause, partition } = steps.model.faults;
+    this.#mayHold = (crash ?? pause ?? partition) !== undefined;
+    this.#shapes.numberOf([]);
     this.#holes = new Holes(
       steps.model,
       steps.reporter.operators,
@@ -125,24 +144,35 @@ export class ShapeTable {
   }
 
   get count(): number {
-    return this.#shapes.size;
+    return this.#shapes.count - 1;
   }
 
-  partsOf(key: string): ShapeParts {
+  get bytes(): number {
+    return this.#shapes.bytes + this.#layoutNumbers.bytes + 1000 * this.#parts.length;
+  }
+
+  /** The shape with an id. */
+  shapeAt(id: number, partIds = this.#shapes.listOf(id)): StateShape {
+    return new StateShape(id, partIds, this.#layouts[this.#layoutNumbers.at(id)]!);
+  }
+
+  partsOf(ids: readonly number[]): ShapeParts {
     const { length } = this.#steps.model.processes;
     const processes: ShapePart[] = [];
     const messages: ShapePart[] = [];
-    for (let at = 1; at < key.length; at += 1)
-      (at <= length ? processes : messages).push(this.#parts[key.charCodeAt(at)]!);
-    return { world: this.#parts[key.charCodeAt(0)], processes, messages } as never;
+    for (let at = 1; at < ids.length; at += 1)
+      (at <= length ? processes : messages).push(this.#parts[ids[at]!]!);
+    return { world: this.#parts[ids[0] ?? 0], processes, messages } as never;
   }
 
-  variablesOf(key: string): readonly ZoneVariable[] {
-    if (key === '') return this.#steps.waits.variables;
-    const variables: ZoneVariable[] = [];
-    for (let at = 0; at < key.length; at += 1)
-      for (const one of this.#parts[key.charCodeAt(at)]!.variables) variables.push(one);
-    return variables;
+  variablesOf(ids: readonly number[]): readonly ZoneVariable[] {
+    if (ids.length === 0) return this.#steps.waits.variables;
+    const all: ZoneVariable[] = [];
+    for (const id of ids) {
+      const { variables } = this.#parts[id]!;
+      for (let at = 0; at < variables.length; at += 1) all.push(variables[at]!);
+    }
+    return all;
   }
 
   /** The shape with some parts. Its messages must be in the order of their ranks. */
@@ -158,17 +188,15 @@ export class ShapeTable {
         before -= 1
       )
         if (messages[before]!.holed.id === holed.id) index += 1;
-      ids.push(this.#copy(messages[at]!, index).id);
+      ids.push(this.#idOfCopy(messages[at]!, index));
     }
-    const key = String.fromCharCode(...ids);
-    let shape = this.#shapes.get(key);
-    if (shape === undefined)
-      this.#shapes.set(key, (shape = new StateShape(this.count + 1, key, this.#layoutOf(key))));
-    return shape;
+    const id = this.#shapes.numberOf(ids);
+    if (this.#layoutNumbers.at(id) === 0)
+      this.#layoutNumbers.set(id, this.#layoutNumberOf(this.partsOf(ids)));
+    return this.shapeAt(id, ids);
   }
 
-  #layoutOf(key: string): ShapeLayout {
-    const { world, processes, messages } = this.partsOf(key);
+  #layoutNumberOf({ world, processes, messages }: ShapeParts): number {
     const deadlines: Deadline[] = [];
     const ranges: ShapeLayout['ranges'][number][] = [];
     let first = world.variables.length;
@@ -179,7 +207,7 @@ export class ShapeTable {
     }
     for (const { data, variables, ends, isPile, holed } of messages) {
       const { length } = holed.terms;
-      if (ends.length > 0 && isDeliverable(world.data, data))
+      if (ends.length > 0 && (!this.#mayHold || isDeliverable(world.data, data)))
         deadlines.push({ clock: nowIndex, end: first + length, slack: 0 });
       for (let hole = first; isPile && hole < first + length; hole += 1)
         ranges.push({
@@ -194,18 +222,16 @@ export class ShapeTable {
     const indices: number[] = [];
     for (const { clock, end } of deadlines) indices.push(clock, end);
     for (const { hole, low } of ranges) indices.push(0, hole, low);
-    return getOrMake(this.#layouts, String.fromCharCode(...indices), () => ({
-      table: this,
-      deadlines,
-      ranges,
-    }));
+    const number = 1 + this.#layoutKeys.numberOf(indices);
+    this.#layouts[number] ??= { table: this, deadlines, ranges };
+    return number;
   }
 
   #intern<Made extends Omit<ShapePart, 'id' | 'terms'>>(key: string | number, make: () => Made) {
     return getOrMake(this.#partsByKey, key, () => {
       const [made, id] = [make(), this.#parts.length];
-      if (id === partsMax) throw new Endless('the processes have too many states');
-      return (this.#parts[id] = { ...made, id, terms: this.#termsOf(made.variables) });
+      if (id === listedIdsMax) throw new Endless('the processes have too many states');
+      return (this.#parts[id] = withTerms({ ...made, id }, this.#termsOf(made.variables)));
     }) as Made & Pick<ShapePart, 'id' | 'terms'>;
   }
 
@@ -228,10 +254,10 @@ export class ShapeTable {
       variables: waits.variables.concat(...monitors.map(({ variables }) => variables)),
       ends: [],
     }));
-    return {
-      ...part,
-      terms: this.#termsOf(waits.variables).concat(...monitors.map(({ terms }) => terms)),
-    };
+    return withTerms(
+      part,
+      this.#termsOf(waits.variables).concat(...monitors.map(({ terms }) => terms)),
+    );
   }
 
   /** A process of a state. */
@@ -268,38 +294,37 @@ export class ShapeTable {
       };
     });
     const clock = waits.clockOf(declaration.id);
-    return {
-      ...part,
-      terms: [
-        ...own.terms,
-        ...running.map((timer) => this.#deadline(clock, process.ticks[timer]!)),
-      ],
-    };
+    return withTerms(part, [
+      ...own.terms,
+      ...running.map((timer) => this.#deadline(clock, process.ticks[timer]!)),
+    ]);
   }
 
   /** A message that a step has sent. */
   message(data: ReferenceMessage): OpenMessage {
     const [holed, { terms, isTimed }] = [this.#holes.message(data), this.#steps];
     const due = isTimed && data.due !== Infinity ? [this.#deadline(terms.now, data.due)] : [];
-    return { holed, data, isPile: false, terms: [...holed.terms, ...due] };
+    return withTerms({ holed, data, isPile: false }, [...holed.terms, ...due]);
   }
 
-  #copy(message: OpenMessage, index: number): ShapePart {
+  #idOfCopy(message: OpenMessage, index: number): number {
     const { holed, data, isPile } = message;
     if (index >= copiesMax) throw new PileUp(`messages to ${data.to} pile up`);
     const key = 3 * (holed.id * copiesMax + index) + (isPile ? 2 : Number(data.isReceived));
-    return this.#partsByKey.get(key) ?? this.#newCopy(key, message, index);
+    if (this.#copyIds.at(key) === 0) this.#copyIds.set(key, this.#newCopy(key, message, index).id);
+    return this.#copyIds.at(key);
   }
 
   #newCopy(key: number, { holed, data: { isReceived }, isPile }: OpenMessage, index: number) {
     const [{ data, variables }, { length }] = [holed.copy(index), holed.terms];
+    const { from, to, message, due } = data;
     const bounds = (isPile ? [1, 2] : []).flatMap((side) =>
       holed.copy(index + side * copiesMax).variables.slice(0, length),
     );
     return this.#intern(key, () => ({
       holed,
       isPile,
-      data: { ...data, isReceived },
+      data: { from, to, message, key: data.key, due, isReceived },
       variables: [...variables, ...bounds],
       ends: variables.length > length ? [length] : [],
     }));

@@ -6,7 +6,15 @@ import { canFail } from '../protocol/faults.ts';
 import type { Model } from '../protocol/model.ts';
 import type { ZoneVariable } from './cases.ts';
 import type { Terms } from './terms.ts';
-import { constrained, dimensionOf, nowIndex, unbounded, type Update, type Zone } from './zone.ts';
+import {
+  blankMatrix,
+  constrained,
+  dimensionOf,
+  nowIndex,
+  unbounded,
+  type Update,
+  type Zone,
+} from './zone.ts';
 
 /** Time can't pass beyond `x[clock] - x[end] <= slack`. */
 export interface Deadline {
@@ -35,9 +43,9 @@ export class Waits {
     const own = this.drifting.map((id) => terms.variable(`clock ${id}`, 'time', ''));
     const variables = (this.variables = [terms.zero, terms.now, ...own]);
     this.clocks = [...variables.keys()].slice(nowIndex);
-    this.start = this.#withinDrift(
-      variables.flatMap((one) => variables.map((other) => (one === other ? 0 : Infinity))),
-    )!;
+    const free = blankMatrix(variables.length);
+    for (const at of variables.keys()) free[at * variables.length + at] = 0;
+    this.start = this.#withinDrift(free)!;
   }
 
   /** What `Date.now()` gives in a process. */
@@ -61,25 +69,31 @@ export class Waits {
 
   /** The zones after any wait. What is overdue after a pause happens before time goes on, and gets a zone of its own. */
   after(zone: Zone, deadlines: readonly Deadline[]): readonly Zone[] {
+    const n = dimensionOf(zone);
+    const zones: Zone[] = [];
+    for (const { clock, end, slack } of deadlines)
+      if (zone[clock * n + end]! > slack) zones.push(constrained(zone, end, clock, -slack - 1)!);
+    if (zones.length === 0 && this.driftMs === 0) return [untilFirstEnd(zone, deadlines)];
     const later = this.#timely(unbounded(zone, this.clocks, 'above'), deadlines);
-    const zones = later === undefined ? [] : [later];
-    for (const { clock, end, slack } of deadlines) {
-      const overdue = constrained(zone, end, clock, -slack - 1);
-      if (overdue !== undefined) zones.push(overdue);
-    }
+    if (later !== undefined) zones.unshift(later);
     return zones;
   }
 
   /** The points exactly one millisecond later or earlier. Meanwhile, a clock that drifts moves by zero to two. */
   shifted(zone: Zone, ms: 1 | -1, deadlines: readonly Deadline[]): Zone | undefined {
     const n = dimensionOf(zone);
-    const moved = (at: number) => (this.clocks.includes(at) ? ms : 0);
+    const moved = (at: number) => (at > 0 && at <= this.clocks.length ? ms : 0);
     const play = (at: number) => (at > nowIndex && at <= this.clocks.length ? 1 : 0);
-    const next = zone.map((most, at) => {
-      const [i, j] = [(at / n) | 0, at % n];
-      return i === j ? 0 : most + moved(i) - moved(j) + play(i) + play(j);
-    });
+    const next = zone.slice();
+    for (let i = 0; i < n; i += 1)
+      for (let j = 0; j < n; j += 1)
+        if (i !== j) next[i * n + j]! += moved(i) - moved(j) + play(i) + play(j);
     return this.#timely(next, deadlines);
+  }
+
+  /** A point after a wait in which no clock drifts. */
+  later(point: readonly number[], ms: number): readonly number[] {
+    return point.map((value, at) => (at > 0 && at <= this.clocks.length ? value + ms : value));
   }
 
   /** A wait in which no clock drifts, for a zone with so many variables. */
@@ -118,6 +132,19 @@ export class Waits {
       );
     return part;
   }
+}
+
+/** The usual wait, in which no clock drifts and nothing is overdue. It changes only the upper bounds of now. Cost: O(n²). */
+function untilFirstEnd(zone: Zone, deadlines: readonly Deadline[]): Zone {
+  const n = dimensionOf(zone);
+  const later = zone.slice();
+  const row = nowIndex * n;
+  for (let at = 0; at < n; at += 1) later[row + at] = Infinity;
+  for (const { end } of deadlines)
+    for (let at = 0; at < n; at += 1)
+      if (zone[end * n + at]! < later[row + at]!) later[row + at] = zone[end * n + at]!;
+  later[row + nowIndex] = 0;
+  return later;
 }
 
 /** The milliseconds from a point to its next deadline, if no clock drifts. */

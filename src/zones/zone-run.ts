@@ -20,7 +20,13 @@ import { RealRuns } from './real-run.ts';
 import { Replays } from './replays.ts';
 import { ShapeGraph, type ShapeEdge } from './shape-graph.ts';
 import { PileUp } from './shapes.ts';
-import { precisions, ZoneStore, type Precision, type ZoneNode } from './zone-store.ts';
+import {
+  precisions,
+  ZoneStore,
+  type Precision,
+  type StoredNode,
+  type ZoneNode,
+} from './zone-store.ts';
 
 /** Random walks come first. They find most counters and constants, and most data that keeps growing. */
 const scouting = { walks: 6, steps: 100 };
@@ -38,8 +44,8 @@ const workOf = {
 
 /** An unfinished pass looks for livelocks after this much work, and whenever its work has grown by this factor. */
 const earlyLiveness = { work: 1_000_000, factor: 5 };
-/** The walks in search of a livelock. After the first success, a few more look for a shorter one. */
-const livelockWalks = { few: 4, early: 8, most: 24 };
+/** The walks in search of a livelock: at least, and for each precision. A cycle in coarse zones is often spurious. */
+const livelockWalks = { few: 4, hull: 6, ordered: 8, forgetful: 20, exact: 20 };
 
 /** What a pass over all zones has met, but can't turn into a real run. */
 interface Hints {
@@ -141,7 +147,8 @@ export class ZoneRun {
     return (
       this.store.bytes +
       (this.#cells?.bytes ?? 0) +
-      150 * (this.graph.shapes.count + this.goals.count) +
+      this.graph.shapes.bytes +
+      150 * this.goals.count +
       2000 * this.graph.effects.length +
       1000 * this.steps.count
     );
@@ -164,11 +171,11 @@ export class ZoneRun {
   /** Whether a predicate is true in some zone of the proof. Undefined without a proof, or if zones can't follow it. */
   mayBeTrue(predicate: StatePredicate<View>): boolean | undefined {
     try {
-      return this.steps.reporter.guardingTexts(() =>
-        this.proof?.store.nodes.some(
-          ({ shape, zone }) => this.goals.partsWhere(predicate, true, shape, zone).length > 0,
-        ),
-      );
+      return this.steps.reporter.guardingTexts(() => {
+        for (const { shape, zone } of this.proof?.store.nodes ?? [])
+          if (this.goals.partsWhere(predicate, true, shape, zone).length > 0) return true;
+        return this.proof && false;
+      });
     } catch (error) {
       if (error instanceof Unsupported) return undefined;
       throw error;
@@ -232,7 +239,7 @@ export class ZoneRun {
           typeof action === 'number' ? '' : actionType(action),
           () => 8 ** random.fraction() / (role === 'fault' ? 40 : 1),
         );
-      let node = this.store.root;
+      let node: ZoneNode = this.store.root;
       for (let count = 0; count < scouting.steps; count += 1) {
         let [next, best] = [node, Infinity];
         const { edges, errors } = this.graph.expand(node.shape, node.zone);
@@ -280,10 +287,10 @@ export class ZoneRun {
     const hints: Hints = { counts: new Map(), gap: undefined };
     const isHinted = (name: string) => hints.counts.has(name);
     let livenessAt = this.work + earlyLiveness.work;
-    for (let node: ZoneNode | undefined = store.root; node !== undefined; node = store.next()) {
+    for (let node = store.next(); node !== undefined; node = store.next()) {
       this.#visit(node, hints);
       if (this.#otherPredicates.length > 0 && this.work > livenessAt && !store.isConverging) {
-        yield* this.#checkLiveness(livelockWalks.early);
+        yield* this.#checkLiveness(livelockWalks[precision] / 2);
         livenessAt = earlyLiveness.factor * this.work;
       }
       if (this.#isStale) return false;
@@ -298,7 +305,7 @@ export class ZoneRun {
     this.#prove(
       [...this.open].flatMap(([name, one]) => (isLiveness(one) || isHinted(name) ? [] : name)),
     );
-    const kept = yield* this.#checkLiveness(livelockWalks.most);
+    const kept = yield* this.#checkLiveness(livelockWalks[precision]);
     if (this.#isStale) return false;
     this.#prove(kept);
     const isSuspect = ([name, one]: [string, ZoneProperty]) =>
@@ -368,12 +375,12 @@ export class ZoneRun {
     }
   }
 
-  #visit(node: ZoneNode, hints: Hints): void {
+  #visit(node: StoredNode, hints: Hints): void {
     const { graph, store, goals } = this;
-    const { shape, zone, parent } = node;
+    const { shape, zone } = node;
     const { size } = goals.lastSites;
     const { edges, errors } = graph.expand(shape, zone);
-    for (const [name, property] of parent === undefined ? [] : this.open) {
+    for (const [name, property] of shape.id === 0 ? [] : this.open) {
       if (isLiveness(property)) continue;
       for (const goal of goals.find(property, graph, shape, zone)) {
         if (goal.error === undefined) this.#confirm(name, node, goal, hints);
@@ -383,7 +390,7 @@ export class ZoneRun {
         this.#checkSteps([name, property.holds], node, edges, hints);
     }
     for (const goal of errors) this.#meetInZone(node, goal, hints);
-    if (parent !== undefined)
+    if (shape.id > 0)
       for (const one of this.#otherPredicates) goals.partsWhere(one, true, shape, zone);
     if (goals.lastSites.size > size) this.landmarks.push(node);
     for (let via = 0; via < edges.length; via += 1) {

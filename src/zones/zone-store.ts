@@ -3,7 +3,10 @@
  *
  * Source: Daws & Tripakis, "Model checking of real-time reachability properties using abstractions", 1998.
  */
+import { IntList } from '../engine/explore/int-list.ts';
+import { getOrMake } from '../maps.ts';
 import type { ZoneVariable } from './cases.ts';
+import { IdLists } from './id-lists.ts';
 import type { SymbolicSteps } from './local-steps.ts';
 import type { ShapeEdge, ShapeGraph } from './shape-graph.ts';
 import type { StateShape } from './shapes.ts';
@@ -42,16 +45,59 @@ export interface ZoneNode {
   readonly merged: readonly ZoneNode[];
 }
 
-interface StoredNode extends ZoneNode {
-  readonly group: string;
-  /** How much each bound of a hull has given way: see `patience`. */
-  readonly raises: Uint8Array | undefined;
-  isReplaced: boolean;
-  /** The next older one of its shape that isn't replaced. */
-  older: StoredNode | undefined;
+/** A node in a store. There can be millions, so these objects are made on demand. */
+export class StoredNode implements ZoneNode {
+  readonly index: number;
+  readonly shape: StateShape;
+  readonly zone: Zone;
+  readonly #store: ZoneStore;
+
+  constructor(store: ZoneStore, index: number, shape: StateShape, zone: Zone) {
+    this.#store = store;
+    this.index = index;
+    this.shape = shape;
+    this.zone = zone;
+  }
+
+  get parent(): ZoneNode | undefined {
+    return this.index === 0
+      ? undefined
+      : this.#store.nodeAt(this.#store.read(this.index, Column.parent));
+  }
+
+  get via(): number {
+    return this.#store.read(this.index, Column.via);
+  }
+
+  get merged(): readonly ZoneNode[] {
+    const [store, nodes]: [ZoneStore, ZoneNode[]] = [this.#store, []];
+    for (
+      let old = store.read(this.index, Column.merged);
+      old !== 0;
+      old = ~store.read(old, Column.older)
+    )
+      nodes.unshift(store.nodeAt(old));
+    return nodes;
+  }
 }
 
-const none: readonly never[] = [];
+/**
+ * The numbers that are stored for a node. Through `older`, the nodes of a shape form a list, which ends with 0. A replaced node
+ * moves to the list that starts at `merged` of its successor, and its link is then complemented.
+ */
+const Column = {
+  shape: 0,
+  zone: 1,
+  parent: 2,
+  via: 3,
+  group: 4,
+  older: 5,
+  merged: 6,
+  raises: 7,
+  count: 8,
+} as const;
+/** The nodes are stored in blocks of 2 to the power of this. */
+const blockBits = 12;
 
 /** A bound between times jumps after a few timeouts, or many other steps. Until then, it may settle at a sum of delays. */
 const patience = { timeout: 8, other: 1, max: 32 };
@@ -65,19 +111,27 @@ export class ZoneStore {
   count = 0;
   /** The number of zones that were offered. */
   offered = 0;
-  /** Estimates of the microseconds and the memory so far. */
+  /** An estimate of the microseconds so far. */
   work = 0;
-  bytes = 0;
+  #zoneBytes = 0;
   /** The node before the first steps. */
-  readonly root: ZoneNode;
+  readonly root: StoredNode;
   readonly #precision: Precision;
   readonly #steps: SymbolicSteps;
   readonly #graph: ShapeGraph;
+  /** The nodes in the order in which they were queued. */
+  readonly #blocks: Int32Array[] = [];
+  #queued = 0;
   /** The newest node of each shape, by its id. */
-  readonly #newest: (StoredNode | undefined)[] = [];
-  /** By their hashes. Many shapes have equal zones. */
-  readonly #zones = new Map<number, Zone>();
-  readonly #queue: StoredNode[] = [];
+  readonly #newest = new IntList();
+  /** Many shapes have equal zones. The map has the numbers of zones by their hashes. */
+  readonly #zones: Zone[] = [];
+  readonly #zoneNumbers = new Map<number, number>();
+  readonly #groups = new Map<string, number>();
+  /** Numbers the lists of how much the bounds of a hull have given way: see `patience`. Each index is followed by its amount. */
+  readonly #raises = new IdLists();
+  #lastRaises = this.#raises.numberOf([]);
+  readonly #handedOut = new Map<number, StoredNode>();
   #head = 0;
   /** The longest queue so far, and the number of zones that had been queued by then. */
   #peak = { frontier: 0, queued: 0 };
@@ -89,30 +143,58 @@ export class ZoneStore {
     this.#precision = precision;
     this.#steps = steps;
     this.#graph = graph;
-    this.root = {
-      shape: graph.shapes.root,
-      zone: steps.waits.start,
-      parent: undefined,
-      via: 0,
-      merged: none,
-    };
+    this.root = this.nodeAt(this.#append(steps.waits.start));
   }
 
-  get nodes(): readonly ZoneNode[] {
-    return this.#queue.filter(({ isReplaced }) => !isReplaced);
+  /** Those that no other has replaced. */
+  get nodes(): Iterable<ZoneNode> {
+    return this.#nodes();
+  }
+
+  *#nodes(): Generator<ZoneNode> {
+    for (let index = 1; index < this.#queued; index += 1)
+      if (this.read(index, Column.older) >= 0) yield this.nodeAt(index);
+  }
+
+  nodeAt(index: number): StoredNode {
+    return new StoredNode(
+      this,
+      index,
+      this.#graph.shapes.shapeAt(this.read(index, Column.shape)),
+      this.#zoneAt(index),
+    );
+  }
+
+  read(index: number, column: number): number {
+    return this.#blocks[index >> blockBits]![
+      (index & ((1 << blockBits) - 1)) * Column.count + column
+    ]!;
+  }
+
+  #write(index: number, column: number, value: number): void {
+    this.#blocks[index >> blockBits]![(index & ((1 << blockBits) - 1)) * Column.count + column] =
+      value;
+  }
+
+  #zoneAt(index: number): Zone {
+    return this.#zones[this.read(index, Column.zone)]!;
+  }
+
+  get bytes(): number {
+    return (
+      this.#zoneBytes + 4 * Column.count * this.#queued + this.#newest.bytes + this.#raises.bytes
+    );
   }
 
   get frontier(): number {
-    return this.#queue.length - this.#head;
+    return this.#queued - this.#head;
   }
 
   /** Whether the queue is below its peak, and that peak is recent. */
   get isConverging(): boolean {
     const { frontier, queued } = this.#peak;
     return (
-      frontier >= telltaleFrontierMin &&
-      this.frontier < 0.9 * frontier &&
-      this.#queue.length < 4 * queued
+      frontier >= telltaleFrontierMin && this.frontier < 0.9 * frontier && this.#queued < 4 * queued
     );
   }
 
@@ -123,71 +205,83 @@ export class ZoneStore {
   }
 
   /** The next node to expand. */
-  next(): ZoneNode | undefined {
-    while (this.#queue[this.#head]?.isReplaced === true) this.#head += 1;
-    return this.frontier === 0 ? undefined : this.#queue[this.#head++];
+  next(): StoredNode | undefined {
+    while (this.frontier > 0 && this.read(this.#head, Column.older) < 0) this.#head += 1;
+    return this.frontier === 0 ? undefined : this.nodeAt(this.#head++);
   }
 
-  /** A node that includes a zone. */
-  nodeAround({ id }: StateShape, zone: Zone): ZoneNode | undefined {
-    let node = this.#newest[id];
-    for (; node !== undefined && !includesZone(node.zone, zone); node = node.older)
+  /** A node that includes a zone. For the same node, it is always the same object. */
+  nodeAround(shape: StateShape, zone: Zone): ZoneNode | undefined {
+    const index = this.#indexAround(shape, zone);
+    return index === 0 ? undefined : getOrMake(this.#handedOut, index, () => this.nodeAt(index));
+  }
+
+  #indexAround({ id }: StateShape, zone: Zone): number {
+    let index = this.#newest.at(id);
+    for (
+      ;
+      index !== 0 && !includesZone(this.#zoneAt(index), zone);
+      index = this.read(index, Column.older)
+    )
       this.work += 1 / 25;
-    return node;
+    return index;
   }
 
   /** Stores a zone after a step, unless it is known. */
-  add(reached: Zone, edge: ShapeEdge, parent: ZoneNode, via: number): void {
+  add(reached: Zone, edge: ShapeEdge, parent: StoredNode, via: number): void {
     const shape = edge.target;
     this.offered += 1;
     this.work += 0.3 + reached.length / 80;
-    if (this.nodeAround(shape, reached) !== undefined) return;
+    if (this.#indexAround(shape, reached) !== 0) return;
     this.work += 1 + reached.length / 30;
     const isHull = this.#precision === 'hull' || this.#precision === 'ordered';
     let zone = this.#precision === 'exact' ? reached : this.#forgetting(shape, reached);
-    const group = isHull ? this.#groupOf(shape, zone) : '';
-    let raises: Uint8Array | undefined;
-    let merged: readonly StoredNode[] = none;
-    const head = { older: this.#newest[shape.id] };
-    for (let kept = head, old = head.older; old !== undefined; old = old.older) {
-      if (isHull && old.group === group) {
-        raises = old.raises ?? new Uint8Array(zone.length);
-        zone = this.#widened(old.zone, zone, edge, raises);
-      } else if (!isHull) zone = convexUnion(old.zone, zone) ?? zone;
-      old.isReplaced = includesZone(zone, old.zone);
-      if (old.isReplaced) [kept.older, merged] = [old.older, merged.concat(old)];
-      else kept = old;
+    const group = isHull
+      ? getOrMake(this.#groups, this.#groupOf(shape, zone), () => this.#groups.size)
+      : 0;
+    let merged = 0;
+    this.#lastRaises = 0;
+    for (let kept = 0, old = this.#newest.at(shape.id), older; old !== 0; old = older) {
+      older = this.read(old, Column.older);
       this.work += reached.length / 200;
+      if (!isHull) zone = convexUnion(this.#zoneAt(old), zone) ?? zone;
+      else if (this.read(old, Column.group) === group) zone = this.#widened(old, zone, edge);
+      if (includesZone(zone, this.#zoneAt(old))) {
+        if (kept === 0) this.#newest.set(shape.id, older);
+        else this.#write(kept, Column.older, older);
+        this.#write(old, Column.older, ~merged);
+        merged = old;
+        this.count -= 1;
+      } else kept = old;
     }
-    const node = {
-      shape,
-      zone: this.#shared(zone),
-      parent,
-      via,
-      merged,
-      group,
-      raises,
-      isReplaced: false,
-      older: head.older,
-    };
-    while (this.#newest.length < shape.id) this.#newest.push(undefined);
-    this.#queue.push((this.#newest[shape.id] = node));
+    const index = this.#append(zone);
+    this.#write(index, Column.shape, shape.id);
+    this.#write(index, Column.parent, parent.index);
+    this.#write(index, Column.via, via);
+    this.#write(index, Column.group, group);
+    this.#write(index, Column.older, this.#newest.at(shape.id));
+    this.#write(index, Column.merged, merged);
+    this.#write(index, Column.raises, this.#lastRaises);
+    this.#newest.set(shape.id, index);
+    this.count += 1;
     if (this.frontier > this.#peak.frontier)
-      this.#peak = { frontier: this.frontier, queued: this.#queue.length };
-    this.count += 1 - merged.length;
-    this.bytes += merged === none ? 120 : 300;
+      this.#peak = { frontier: this.frontier, queued: this.#queued };
   }
 
-  #shared(zone: Zone): Zone {
+  /** Queues a node with a zone, and returns its index. */
+  #append(zone: Zone): number {
     let hash = 0;
-    for (const most of zone)
-      hash = (Math.imul(hash, 1_000_003) + (most === Infinity ? 7919 : most)) | 0;
-    const known = this.#zones.get(hash);
-    if (known?.length === zone.length && includesZone(known, zone) && includesZone(zone, known))
-      return known;
-    this.#zones.set(hash, zone);
-    this.bytes += 100 + 8 * zone.length;
-    return zone;
+    for (let at = 0; at < zone.length; at += 1)
+      hash = (Math.imul(hash, 1_000_003) + (zone[at] === Infinity ? 7919 : zone[at]!)) | 0;
+    let number = this.#zoneNumbers.get(hash) ?? 0;
+    const known = this.#zones[number];
+    if (known?.length !== zone.length || !includesZone(known, zone) || !includesZone(zone, known)) {
+      this.#zoneNumbers.set(hash, (number = this.#zones.push(zone) - 1));
+      this.#zoneBytes += 100 + 8 * zone.length;
+    }
+    this.#blocks[this.#queued >> blockBits] ??= new Int32Array(Column.count << blockBits);
+    this.#write(this.#queued, Column.zone, number);
+    return this.#queued++;
   }
 
   /** Zones are joined only if they agree on which deadlines have passed, and for `ordered` on the order of related variables. */
@@ -208,10 +302,11 @@ export class ZoneStore {
   }
 
   #forgetting({ variables }: StateShape, zone: Zone): Zone {
-    const [n, scales] = [variables.length, this.#currentScales()];
+    const n = variables.length;
+    const scales = this.#currentScales();
     let bounds: number[] | undefined;
     for (let i = 0; i < n; i += 1) {
-      const { limit } = scales[variables[i]!.kind];
+      const { limit } = variables[i]!.kind === 'time' ? scales.time : scales.counter;
       for (let at = i * n; at < (i + 1) * n; at += 1) {
         const most = zone[at]!;
         if (most !== Infinity && Math.abs(most) > limit)
@@ -224,29 +319,37 @@ export class ZoneStore {
     return closeBounds(bounds);
   }
 
+  /** The hull of a stored zone and a new one, for the next node. */
   #widened(
-    old: Zone,
+    index: number,
     zone: Zone,
     { target: { variables }, effect: { action } }: ShapeEdge,
-    raises: Uint8Array,
   ): Zone {
-    const [hull, scales] = [convexHull(old, zone), this.#currentScales()];
+    const old = this.#zoneAt(index);
+    const hull = convexHull(old, zone);
+    const scales = this.#currentScales();
+    const before = this.#raises.listOf(this.read(index, Column.raises));
+    const raises: number[] = [];
     const raise =
       patience[typeof action !== 'number' && action.kind === 'timeout' ? 'timeout' : 'other'];
     let hasJumped = false;
-    for (let at = 0; at < hull.length; at += 1) {
+    for (let at = 0, next = 0; at < hull.length; at += 1) {
+      const earlier = next < before.length && before[next] === at ? before[(next += 2) - 1]! : 0;
+      const amount = hull[at] === old[at] ? earlier : Math.min(earlier + raise, patience.max);
+      if (amount > 0) raises.push(at, amount);
       if (hull[at] === old[at]) continue;
       const { kind } = variables[at % variables.length]!;
-      raises[at] = Math.min(raises[at]! + raise, patience.max);
-      if (kind === 'time' && raises[at]! < patience.max) continue;
+      if (kind === 'time' && amount < patience.max) continue;
       hull[at] = scales[kind].constants.find((one) => one >= hull[at]!) ?? Infinity;
       hasJumped = true;
     }
+    this.#lastRaises = this.#raises.numberOf(raises);
     return hasJumped ? closeBounds(hull) : hull;
   }
 
   #currentScales(): Readonly<Record<ZoneVariable['kind'], Scale>> {
-    const [{ time, counter }, { durations }] = [this.#steps.terms.decider.thresholds, this.#graph];
+    const { time, counter } = this.#steps.terms.decider.thresholds;
+    const { durations } = this.#graph;
     const key = time.size + counter.size + durations.size;
     if (this.#scales?.key === key) return this.#scales;
     const { delayMax = 0 } = this.#steps.model.time;

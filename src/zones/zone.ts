@@ -99,14 +99,26 @@ export function closeBounds(bounds: number[]): Zone {
 /** Copying one of these is the fastest way to an unboxed list without spare room. */
 const blanks: Zone[] = [];
 
+/** A matrix for so many variables, with Infinity everywhere. All zones stem from one, so V8 stores them alike. */
+export function blankMatrix(size: number): number[] {
+  if (blanks[size] === undefined) {
+    const blank = [Infinity];
+    while (blank.length < size * size) blank.push(Infinity);
+    blanks[size] = blank;
+  }
+  return blanks[size].slice();
+}
+
 /** The points after an update. */
 export function afterUpdate(zone: Zone, { sources, offsets }: Update): Zone {
-  const [n, size] = [dimensionOf(zone), sources.length];
-  const next = (blanks[size] ??= Array.from({ length: size * size }, () => Infinity)).slice();
+  const n = dimensionOf(zone);
+  const size = sources.length;
+  const next = blankMatrix(size);
   for (let i = 0; i < size; i += 1) {
     const row = sources[i]! * n;
+    const offset = offsets[i]!;
     for (let j = 0; j < size; j += 1)
-      next[i * size + j] = zone[row + sources[j]!]! + offsets[i]! - offsets[j]!;
+      next[i * size + j] = zone[row + sources[j]!]! + (offset - offsets[j]!);
   }
   return next;
 }

@@ -149,14 +149,12 @@ export class CellGraph {
     ];
     for (const [at, predicate] of this.#property.predicates.entries()) {
       cells = cells.flatMap((cell) =>
-        this.zones.goals
-          .valuesIn(predicate, shape, cell.zone)
-          .map(({ zone, value, guesses }) => ({
-            ...cell,
-            zone,
-            isGuessed: cell.isGuessed === true || guesses.length > 0,
-            label: cell.label | (Number(value) << at),
-          })),
+        this.zones.goals.valuesIn(predicate, shape, cell.zone).map(({ zone, value, guesses }) => ({
+          ...cell,
+          zone,
+          isGuessed: cell.isGuessed === true || guesses.length > 0,
+          label: cell.label | (Number(value) << at),
+        })),
       );
     }
     const offers = this.#edgesOf(node)
@@ -176,7 +174,7 @@ export class CellGraph {
   readonly linksOf = memoize((from: Cell): readonly CellLink[] => {
     const links = [
       ...this.#edgesOf(from.node).flatMap((edge) => this.#stepLinks(from, edge)),
-      ...(from.node.parent === undefined ? [] : this.#idleLinks(from)),
+      ...(from.node.shape.id === 0 ? [] : this.#idleLinks(from)),
     ];
     this.bytes += links.length * (500 + 4 * from.zone.length);
     return links;

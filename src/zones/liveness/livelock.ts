@@ -30,8 +30,8 @@ interface Habits {
   readonly noise: () => number;
 }
 
-/** A walk may get longer with each attempt. A 100 ms poll beside a 45 s lease needs over 1,000 steps. */
-const walkSteps = { first: 300, more: 300 };
+/** Each walk may take this many microseconds more than the one before. A 100 ms poll beside a 45 s lease needs over 1,000 steps. */
+const walkWork = 15_000;
 /** The latest visits of a vertex that are tried as the start of a round. */
 const recentVisits = 4;
 
@@ -95,12 +95,10 @@ export class Livelocks {
       );
     };
     const open = [...this.#entries(index)];
-    for (
-      let count = 1;
-      count < walkSteps.first + index * walkSteps.more && open.length > 0;
-      count += 1
-    ) {
+    const workMax = this.#cells.work + (index + 1) * walkWork;
+    for (let count = 1; this.#cells.work < workMax && open.length > 0; count += 1) {
       const visit = open.pop()!;
+      this.#cells.work += 5;
       const arc = visit.last?.arc;
       if (arc !== undefined) {
         lastTaken.set(typeOf(arc.link), count);
@@ -218,7 +216,14 @@ export class Livelocks {
       isTimed && vertex.parent && link.kind !== 'stay'
         ? timeLeftAt(point, vertex.cell.node.shape.layout.deadlines)
         : 0;
-    const [low, high] = spanIn(zone, point, waits.update(point.length, 1).offsets);
+    const [low, high] = spanIn(
+      zone,
+      point,
+      waits.later(
+        point.map(() => 0),
+        1,
+      ),
+    );
     const span = [Math.max(0, low), Math.min(high, left - Number(link.kind === 'wait'))] as const;
     this.#cells.work += 3 + zone.length / 50;
     return span[0] <= span[1] ? span : undefined;
@@ -256,7 +261,7 @@ export class Livelocks {
   }
 
   #later({ point }: Visit, ms: number): readonly number[] {
-    return pointAfter(point, this.#cells.zones.steps.waits.update(point.length, ms));
+    return this.#cells.zones.steps.waits.later(point, ms);
   }
 
   /** The time until the end of each timer and message. */
