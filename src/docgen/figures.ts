@@ -98,6 +98,7 @@ export async function makeFigures(
     states: () => {
       const [check, explored] = [study.sizes[0], study.steps[0]];
       if (check === undefined || explored === undefined) return undefined;
+      if (check.zones !== undefined && explored.layers.length === 0) return undefined;
       const graph = stateGraphFigure(check, explored);
       return { graph, shown: picture('states', 'The graph of its states', graph.svg) };
     },
@@ -322,14 +323,14 @@ const widthMax = 1200;
  * Cost: one more search for a graph of at most 3,000 states.
  */
 function stateGraphFigure(
-  { ending }: Pick<CheckJson, 'ending'>,
+  { ending, searches }: Pick<CheckJson, 'ending' | 'searches'>,
   explored: ExploredSteps,
 ): StateGraphFigure {
   const { model, distinctStates } = explored;
   if (distinctStates > statesToMergeMax) {
     return { drawn: 'layers', view: undefined, svg: graphPictureSvg(layersPicture(explored)) };
   }
-  const statesMax = ending === 'complete' ? undefined : distinctStates;
+  const statesMax = ending === 'complete' && searches === undefined ? undefined : distinctStates;
   const { protocol, size } = model;
   const graph = stateGraph(protocol, { size, statesMax, judge: true });
   const pictures = ([undefined, 'charts', 'counts'] as const).map((view) => ({

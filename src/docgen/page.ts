@@ -7,6 +7,7 @@ import type { CheckJson, CheckJsonProperty } from '../report/formats/check-json.
 import { repeatsText } from '../report/text/covering-text.ts';
 import { boundText } from '../report/text/growth-text.ts';
 import { decidedTexts, turnWarnings } from '../report/text/turns-text.ts';
+import { provedText, zoneTexts } from '../report/text/zones-text.ts';
 import { failureTexts, networkText } from '../report/text/model-text.ts';
 import { counted, shellWord } from '../report/text-layout.ts';
 import { mergedSteps } from '../coverage/explored-steps.ts';
@@ -106,7 +107,7 @@ function sizesSection(protocol: Protocol, study: Study): Part {
       ...(sizes.some(({ ending }) => ending !== 'complete')
         ? ['What is cut off has more states; without `--states-max` the check goes on to the end.']
         : []),
-      ...sizes.flatMap(turnsText),
+      ...sizes.flatMap((check) => [...turnsText(check), ...proofTexts(check)]),
       'Each row is one command:',
     ].join(' '),
     codeBlock('sh', sizes.map(checkCommandLine)),
@@ -152,6 +153,14 @@ function turnsText(check: CheckJson): readonly string[] {
   const repeats = repeatsText({ ...check, model: check }) ?? [];
   const texts = [...decidedTexts(check), ...turnWarnings(check), ...counts].concat(repeats);
   return [`For ${size}, searches took turns.`, ...texts.map(plain)];
+}
+
+/** What zones have proved about a size, or why they have proved nothing. */
+function proofTexts(check: CheckJson): readonly string[] {
+  const [size, zoned] = [code(check.size ?? 'defaults'), { ...check, model: check }];
+  const proved = provedText(zoned);
+  if (proved !== undefined) return [`The size ${size} ${plain(`holds${proved}`)}.`];
+  return zoneTexts(zoned).map((text) => `In ${size}: ${plain(text)}`);
 }
 
 /** The sizes and mutations that the user excluded from this page. */
@@ -295,6 +304,7 @@ function statesText(states: readonly string[]): string {
 function fieldsOf({ steps }: Study): readonly Part[] {
   const merged = mergedSteps(steps);
   const fields = merged === undefined ? [] : messageFields(merged);
+  if (steps.every(({ layers }) => layers.length === 0)) return [];
   if (fields.length === 0) return ['No message has fields but type, sender and receiver.'];
   const rows = fields.map(({ message, name, isOptional, seen }) => [
     code(message),

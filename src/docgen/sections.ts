@@ -2,6 +2,7 @@ import { FaultlineError } from '../errors.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import type { CheckJson, CheckJsonProperty } from '../report/formats/check-json.ts';
 import { propertyText } from '../report/text/check-text.ts';
+import { countsZones } from '../report/text/zones-text.ts';
 import { counted } from '../report/text-layout.ts';
 import type { CatchingSizes } from './catching-sizes.ts';
 import { doubtList, doubtTexts, isVacuity, type SizeDoubts } from './doubts.ts';
@@ -12,7 +13,7 @@ export interface SizeResult
   extends
     SizeDoubts,
     Pick<CheckJson, 'distinctStates' | 'generatedStates' | 'depth'>,
-    Partial<Pick<CheckJson, 'verdict' | 'ending' | 'symbolic'>> {
+    Partial<Pick<CheckJson, 'verdict' | 'ending' | 'symbolic' | 'zones'>> {
   /** Without them, the table of properties leaves this size out. */
   readonly properties?: readonly Outcome[] | undefined;
   readonly cpuSeconds?: number | undefined;
@@ -123,7 +124,9 @@ export function sizesTable(protocol: Protocol, sizes: readonly SizeResult[]): Pa
 }
 
 /** A symbolic search knows only the number of states. */
-function countCells({ symbolic, distinctStates, generatedStates, depth }: SizeResult): string[] {
+function countCells(size: SizeResult): string[] {
+  const { symbolic, distinctStates, generatedStates, depth } = size;
+  if (countsZones(size)) return [counted(distinctStates, 'zone'), '', ''];
   if (symbolic !== undefined) return [groupedDigits(BigInt(symbolic.states)), '', ''];
   return [groupedDigits(distinctStates), groupedDigits(generatedStates), String(depth)];
 }

@@ -12,7 +12,10 @@ import { explainCheck } from '../check/explain.ts';
 import { heapTest } from '../check/memory.ts';
 import { runCheck, type Abilities } from '../check/plan.ts';
 import type { Search } from '../check/search.ts';
+import { zoneSearch } from '../check/searches/zones.ts';
 import type { SearchRun } from '../engine/verdict/search-run.ts';
+import { withProbedClocks } from '../engine/system/time/clock-probe.ts';
+import { searchedRun } from '../traces/simulation/state-graph.ts';
 import { withQualified, type PageCheck } from './doubts.ts';
 import { contradicts, verdictsIn, type RecordedResults } from './recorded.ts';
 import { exploredStepsOf, type ExploredSteps } from '../coverage/explored-steps.ts';
@@ -148,7 +151,8 @@ export async function study(protocol: Protocol, options: StudyOptions): Promise<
       (await answer(protocol, question, options));
     if ((further ?? plain).ending === 'interrupted') break;
     checks.set(name, jsonOfBoth(plain, further, spec));
-    if (choices.mutation === undefined) steps.set(name, countedSteps(run, plain));
+    if (choices.mutation === undefined)
+      steps.set(name, countedSteps(run ?? sampleInTicks(plain, options), plain));
   }
   return {
     checks,
@@ -254,6 +258,21 @@ function countedSteps(
   return { complete: false, distinctStates, layers: [], parts: [], messages: [], contents: {} };
 }
 
+/** The first states of a model that zones have decided, because pictures and tables need real data. */
+function sampleInTicks(
+  { model, zones }: CheckResult,
+  { statesMax }: StudyOptions,
+): SearchRun | undefined {
+  try {
+    return zones && searchedRun(withProbedClocks(model), Math.min(statesMax, tickSampleStatesMax));
+  } catch (error) {
+    // Ticks may not suit the model, for example because they don't divide a delay.
+    if (error instanceof FaultlineError) return undefined;
+    throw error;
+  }
+}
+
+const tickSampleStatesMax = 10_000;
 /** The number of states in the sample of a recorded size. */
 const sampleStatesMax = 2_000;
 
@@ -344,7 +363,7 @@ async function checkForPage(
       const outcome = await runPortfolios(
         searched,
         { ...limits, ...own },
-        { kinds: () => searchKinds, workMax: work },
+        { kinds: () => searchKinds, zones: zoneSearch, workMax: work },
       );
       runs.push(outcome.run);
       return outcome;

@@ -5,6 +5,8 @@ import { runPlan } from '../check/plan.ts';
 import type { Search } from '../check/search.ts';
 import { runPortfolios } from '../check/portfolio/scheduler.ts';
 import { withRunTiming } from '../engine/system/time/clock-probe.ts';
+import { isOddDelay } from '../engine/system/time/clock.ts';
+import { SpecError } from '../engine/verdict/trace.ts';
 import type { SliceOptions } from '../engine/verdict/slices.ts';
 import type { CheckProgress } from '../engine/verdict/verdict.ts';
 import { FaultlineError } from '../errors.ts';
@@ -130,8 +132,10 @@ export async function findAnswer(
     return headline.word === 'No' && word === 'No' && isExact ? { budgets, line } : [];
   });
   const hasMore = [whole, ...others].some(({ checked }) => checked.ending === 'statesMax');
+  const leftOut = [whole, ...others].find(({ checked }) => checked.leftOut)?.checked.leftOut;
   return {
     ...headline,
+    ...(worst === undefined && leftOut && { leftOut }),
     ...(worst === undefined ? { hasMore, covered } : runOf(worst.searched.settings, worst)),
     details,
   };
@@ -245,7 +249,14 @@ async function checkWith(
   const kinds = async () => (await import('../check/portfolio/search-kinds.ts')).searchKinds;
   const search: Search = (model) => runPortfolios(model, options, { kinds, workMax: work });
   const shown = { traces: 'files', coverage: 'unexercised' } as const;
-  return (await runPlan(modelToCheck(protocol, options), options, { search }, shown)).explained;
+  try {
+    return (await runPlan(modelToCheck(protocol, options), options, { search }, shown)).explained;
+  } catch (error) {
+    if (!isOddDelay(error)) throw error;
+    const problem = `${error.problem} A browser needs ticks, but \`npx faultline check\` can do without.`;
+    const extended = new FaultlineError(error.code, problem, error.fix);
+    throw error instanceof SpecError ? new SpecError(extended, error.trace) : extended;
+  }
 }
 
 /** A result as plain data, which a worker can send. */
@@ -279,6 +290,13 @@ function checkedOf(result: ExplainedCheck, spec: string): Omit<CheckedModel, 'op
     repeats: repeatsText(result),
     untaken: Object.fromEntries(untaken),
     doubts: wordDoubts(result),
+    leftOut: leftOutBy(result),
     properties,
   };
+}
+
+function leftOutBy({ aging, bound, model }: ExplainedCheck): CheckedModel['leftOut'] {
+  if (aging !== undefined) return 'times';
+  if (bound?.isChosen !== true) return undefined;
+  return model.time.timeouts === 'timed' ? 'times' : 'counters';
 }

@@ -1,8 +1,10 @@
 import type { AsyncCheckOptions } from '../check/check.ts';
 import { verdictsOf } from '../check/conclude.ts';
 import type { SearchOutcome } from '../check/search.ts';
+import { portfolioOf } from '../check/portfolio/all-time.ts';
 import { searchKinds } from '../check/portfolio/search-kinds.ts';
 import { heapTest } from '../check/memory.ts';
+import { zoneSearch } from '../check/searches/zones.ts';
 import { Scheduler, type SchedulerSettings } from '../check/portfolio/scheduler.ts';
 import type { Pausable } from '../engine/explore/pausable.ts';
 import { nodesOf } from '../engine/statechart/chart.ts';
@@ -11,6 +13,8 @@ import { SharedSteps } from '../engine/system/shared-steps.ts';
 import { System } from '../engine/system/system.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
 import { withProbedHorizon } from '../engine/system/time/clock-probe.ts';
+import { isOddDelay } from '../engine/system/time/clock.ts';
+import { countedEventsOf } from '../engine/verdict/run-bound.ts';
 import type { Trace } from '../engine/verdict/trace.ts';
 import type {
   PropertyResult,
@@ -101,6 +105,8 @@ export class Original {
   readonly #limits: SearchLimits & { readonly statesMax: number };
   /** The parts that no step of the original passes, by role. */
   readonly #unpassed = new Map<string, ReadonlySet<string>>();
+  /** False if the original may pass further parts between two ticks. */
+  readonly #knowsAllSteps: boolean;
   /** The size of the original's largest data: see {@link DataMeter}. */
   readonly #largest: number;
   readonly #texts = new Map<string, number>();
@@ -133,8 +139,14 @@ export class Original {
       0,
       ...knownSteps.map(({ tables }) => new DataMeter().measure(tables).largest),
     );
+    const zones = portfolioOf(scheduler, 'zones')?.outcome;
+    const ofZones = zones?.isExplored === true ? zones.measureCoverage().items : [];
+    this.#knowsAllSteps = zones?.isExplored === true || !portfolioOf(scheduler, 'aging');
     for (const { role, chart } of this.model.processes) {
-      const passed = steps.partsPassed(role);
+      const passed = new Set([
+        ...steps.partsPassed(role),
+        ...ofZones.flatMap((item) => (item.exercised && item.role === role ? item.name : [])),
+      ]);
       const names = partsOf(chart).map(({ name }) => name);
       this.#unpassed.set(role, new Set(names.filter((name) => !passed.has(name))));
     }
@@ -179,7 +191,7 @@ export class Original {
   ): Pausable<Judged, StatesFound> {
     const unsearched = { states: 0, violated: [], open: [] };
     const isPassed = this.#isPassed(mutant);
-    if (!isPassed && this.#needsPassing(mutant)) {
+    if (!isPassed && this.#knowsAllSteps && this.#needsPassing(mutant)) {
       return { ...unsearched, outcome: survives ?? { kind: 'unexercised' } };
     }
     try {
@@ -192,7 +204,10 @@ export class Original {
       };
       const { outcome, isOutgrown } = yield* this.#search(model, mutant.name);
       const found = verdictsOf(outcome);
-      const result = { ...found, properties: found.properties.map((one) => this.#withDoubt(one)) };
+      const result = {
+        ...found,
+        properties: found.properties.map((one) => this.#withDoubt(one, found)),
+      };
       const namesOf = (verdict: PropertyResult['verdict']) =>
         result.properties.filter((one) => one.verdict === verdict).map(({ name }) => name);
       return {
@@ -206,6 +221,11 @@ export class Original {
       };
     } catch (error) {
       if (!(error instanceof FaultlineError)) throw error;
+      if (isOddDelay(error as unknown) && this.result.zones !== undefined) {
+        const why =
+          'no violation was found, and further searches need a time.tick that divides all delays';
+        return { ...unsearched, outcome: { kind: 'cut off', why } };
+      }
       return {
         ...unsearched,
         outcome: { kind: refusals.test(error.code) ? 'refused' : 'throws', error },
@@ -219,7 +239,7 @@ export class Original {
     name: string,
   ): Pausable<{ outcome: SearchOutcome; isOutgrown: boolean }, StatesFound> {
     const [limits, workMax] = [this.#limits, this.#workMax];
-    const { bound } = this.result;
+    const { bound, zones } = this.result;
     const meters = new WeakMap<StateSlots, DataMeter>();
     let [current, hasOutgrown] = [undefined as StateSlots | undefined, false];
     const isOutgrown = (tables: StateSlots) => {
@@ -241,14 +261,21 @@ export class Original {
       steps: this.#steps,
       workMax,
       isOutgrown,
+      prefersZones: zones?.proved.some((property) => property in model.properties),
     });
     return { outcome, isOutgrown: hasOutgrown };
   }
 
   /** A property is undecided if the constraint hides more of the mutant from it than of the original. */
-  #withDoubt(property: PropertyResult): PropertyResult {
+  #withDoubt(property: PropertyResult, { zones }: SearchResult): PropertyResult {
     if (property.verdict !== 'holds in bounds') return property;
     const { verdict, cutOff } = this.result.properties.find(({ name }) => name === property.name)!;
+    if (zones?.why !== undefined && this.result.zones?.proved.includes(property.name))
+      return {
+        ...property,
+        verdict: 'unknown',
+        why: `zones can't decide the mutant, because ${zones.why}`,
+      };
     const trapOf = (cut: PropertyResult['cutOff']) => cut?.trace?.steps.length ?? Infinity;
     const waitsMore =
       property.cutOff !== undefined &&
@@ -286,7 +313,7 @@ export class Original {
       const why = `the limit on ${limit} was reached while it was compared with the original`;
       return { kind: 'cut off', why };
     }
-    const unreached = isOpen && !this.result.bound ? yield* this.#unreachedBy(searched) : [];
+    const unreached = isOpen && !this.comparedRuns ? yield* this.#unreachedBy(searched) : [];
     return { kind: 'unnoticed', difference, ...(unreached.length > 0 && { unreached }) };
   }
 
@@ -295,12 +322,12 @@ export class Original {
     return hasRepeats(this.result) && !this.result.bound ? comparedCopiesMax : undefined;
   }
 
-  /** The bound on the runs that are compared, if the original has one. */
+  /** The bound on the runs that are compared, if the original has one, or has counters without an end. */
   get comparedRuns(): ComparedBounds['runs'] {
-    const { bound } = this.result;
-    return (
-      bound && { counts: bound.counts, max: Math.min(bound.max, comparedRunsMax[bound.counts]) }
-    );
+    const { bound, zones } = this.result;
+    if (bound === undefined && !(zones?.proved.length && zones.counters.length)) return undefined;
+    const { counts = countedEventsOf(this.model), max = Infinity } = bound ?? {};
+    return { counts, max: Math.min(max, comparedRunsMax[counts]) };
   }
 
   /** The milestones that a mutant misses. None unless it is known only to stop progress. */
@@ -371,7 +398,11 @@ function* search(
     onProgress: ({ distinct }) => (states = distinct),
     ...own,
   };
-  const scheduler = new Scheduler(model, options, { ...settings, kinds: () => searchKinds });
+  const scheduler = new Scheduler(model, options, {
+    ...settings,
+    kinds: () => searchKinds,
+    zones: zoneSearch,
+  });
   const work = scheduler.run();
   for (let step = work.next(); ; step = work.next(step.value)) {
     if (step.done === true) return { scheduler, outcome: step.value };

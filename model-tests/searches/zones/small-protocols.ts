@@ -48,8 +48,9 @@ export function stamping(
     roles: () => ({ node: role(chart, { stimuli: ['renew', 'test'] }) }),
     time: { timeouts: 'timed', tick: 100 },
     properties: ({ invariant, alwaysEventually }) => ({
-      safe: (kind === 'safety' ? invariant : alwaysEventually)('the test is never true', (view) =>
-        view.process('node').matches('good'),
+      safe: (kind === 'safety' ? invariant : alwaysEventually)(
+        'the test is never true',
+        (view) => !view.process('node').matches('bad'),
       ),
     }),
   });

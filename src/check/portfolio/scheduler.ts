@@ -62,6 +62,8 @@ export interface SchedulerSettings {
   readonly named?: Pick<SearchKind, 'name' | 'start'> | undefined;
   /** The search over zones. Without it, time only passes in ticks. */
   readonly zones?: SearchKind | undefined;
+  /** For a mutant of a model that zones have proved: zones start at once, and look beyond any bound on runs. */
+  readonly prefersZones?: boolean | undefined;
   /** The default horizon to begin with, if the model is known to read the clock. */
   readonly horizon?: number | undefined;
   /** Ends the check as `statesMax` does, after this much work. A search that was asked for and can finish is exempt. */

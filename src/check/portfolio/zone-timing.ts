@@ -56,12 +56,13 @@ export function allowsZones({ settings, model }: Scheduler): boolean {
 }
 
 /** Whether the user has limited the runs. Zones would look beyond that limit. */
-export function hasOwnBound({ model, options }: Scheduler): boolean {
+export function hasOwnBound({ model, options, settings }: Scheduler): boolean {
+  if (settings.prefersZones === true) return false;
   return (model.protocol.constraint ?? options.eventsMax ?? options.depthMax) !== undefined;
 }
 
 function needsZones(check: Scheduler): boolean {
-  if (check.oddDelay !== undefined) return true;
+  if (check.oddDelay !== undefined || check.settings.prefersZones === true) return true;
   if (isRefutedInTicks(check)) return false;
   const [aging, declared] = [portfolioOf(check, 'aging'), check.portfolios[0]!];
   if (aging !== undefined) return !aging.isOpen || aging.work >= workFor.firstAging;
@@ -92,7 +93,7 @@ function hasLead({ work, first, model, check }: Portfolio): boolean {
   if (first.standing.isPromising === true || check.oddDelay !== undefined)
     return work < workFor.promising;
   const { isOpen, growth } = portfolioOf(check, 'declared') ?? {};
-  if (isOpen === true && growth === undefined)
+  if (isOpen === true && growth === undefined && check.settings.prefersZones !== true)
     return (
       work <
       Math.min(workFor.promising, workFor.tickOfWait * (check.reached.longestWait?.ticks ?? 0))
@@ -150,6 +151,7 @@ export function awaitsOthers(check: Scheduler, { ending }: SearchOutcome): boole
   ];
   const own = others.findLast(({ timing }) => !timing.isFurther);
   if (!others.some(({ isOpen }) => isOpen) || isRefutedInTicks(check)) return true;
+  if (check.settings.prefersZones === true) return false;
   if ((own && !mayShare(own)) || checkpoint !== undefined || ignored === 'error') return true;
   if (ending === 'complete' && (aging ? isExact(aging) : mayCountAll(own!))) return true;
   return workInTicks(check) < workFor.others[own && isAsked(own) ? 'asked' : 'usual'];

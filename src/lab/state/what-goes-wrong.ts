@@ -15,7 +15,7 @@ export interface Searched {
     CheckedModel,
     'verdict' | 'ending' | 'distinct' | 'properties' | 'symbolic'
   > &
-    Partial<Pick<CheckedModel, 'doubts' | 'repeats' | 'isReduced'>>;
+    Partial<Pick<CheckedModel, 'doubts' | 'repeats' | 'isReduced' | 'leftOut'>>;
 }
 
 /** The failures that are tried if a model is safe without them. */
@@ -138,7 +138,8 @@ export function headlineOf(whole: Searched, others: readonly Searched[]): Headli
   const vacuous = doubts.find(({ kind }) => kind === 'vacuous');
   const but = vacuous === undefined ? '' : ` ${vacuous.text.replace(/^The/, 'But the')}`;
   const repeats = whole.checked.repeats === undefined ? '' : ` ${whole.checked.repeats}`;
-  const line = `That holds in ${statesText(whole)}.${repeats}${but}${prices.join('')}${open}${skipped}`;
+  const when = whole.checked.leftOut === 'times' ? ' at sampled times,' : '';
+  const line = `That holds${when} in ${statesText(whole)}.${repeats}${but}${prices.join('')}${open}${skipped}`;
   return { word: 'No', claim: `${capitalized(claim)}.`, line, details };
 }
 

@@ -60,6 +60,7 @@ export interface Headline {
   readonly covered?: readonly (Pick<Settings, 'budgets'> & { readonly line: string })[];
   /** Whether a search with a higher limit could tell more. */
   readonly hasMore?: boolean;
+  readonly leftOut?: LeftOut | undefined;
 }
 
 /** The answer to a report of progress. A check waits for it, so the page can stop it and continue it later. */
@@ -99,6 +100,7 @@ export interface CheckedModel extends Omit<SearchCounters, 'liveness'> {
   readonly never: string | undefined;
   /** The transitions that are never taken, by role; empty if the exploration was incomplete. */
   readonly untaken: Readonly<Record<string, readonly string[]>>;
+  readonly leftOut?: LeftOut | undefined;
   /** What qualifies the verdict. */
   readonly doubts: readonly WordedDoubt[];
   readonly verdict: Verdict;
@@ -225,11 +227,24 @@ function isLimit(number: number | undefined): boolean {
 type Judged = { readonly verdict: Verdict };
 
 /** Describes a verdict, including expected violations, which do not change it. */
-export function verdictText({ verdict, properties }: Judged & { properties: readonly Judged[] }) {
+export function verdictText({
+  verdict,
+  leftOut,
+  properties = [],
+}: Judged & Pick<CheckedModel, 'leftOut'> & { properties?: readonly Judged[] }) {
   const isBroken = properties.some((property) => property.verdict === 'violated');
   const but = isBroken && verdict !== 'violated' ? ', except for expected violations' : '';
-  return verdict + but;
+  return `${verdict}${verdict === 'holds' && leftOut === 'times' ? ' at sampled times' : ''}${but}`;
 }
+
+/** The values of which only zones cover all. Zones need Node's inspector, so they don't run in a browser. */
+export type LeftOut = 'times' | 'counters';
+
+/** What the command adds to a check in the browser. The command follows this text. */
+export const leftOutTexts = {
+  times: 'A browser can miss a bug in a narrow window of time. To check every millisecond, run',
+  counters: 'A browser checks runs up to a bound. To try a proof for all runs, run',
+} satisfies Record<LeftOut, string>;
 
 /**
  * The equivalent command, without the state limit of the browser.
@@ -271,9 +286,11 @@ export function commandFor(
 export function unviolatedText({
   distinct,
   ending,
-}: Pick<CheckedModel, 'distinct' | 'ending'>): string {
+  leftOut,
+}: Pick<CheckedModel, 'distinct' | 'ending' | 'leftOut'>): string {
   const states = `${distinct.toLocaleString('en')} ${distinct === 1 ? 'state' : 'states'}`;
+  const more = leftOut ? ` ${leftOutTexts[leftOut]} “npx faultline check” on this file.` : '';
   return ending === 'complete'
-    ? `No violation in ${states}.`
+    ? `No violation in ${states}.${more}`
     : `No violation in the first ${states}. The others are not checked yet.`;
 }

@@ -8,6 +8,7 @@ import { checking, type OpenModel } from '../state/lab.ts';
 import {
   searchOptions,
   commandFor,
+  leftOutTexts,
   setSearchOptions,
   verdictText,
   type CheckedModel,
@@ -96,7 +97,7 @@ interface ResultProps {
 
 function Result({ checked, seconds, shown }: ResultProps) {
   const { verdict, distinct, generated, depth, ending, properties, never, doubts } = checked;
-  const { bytes, options, symbolic } = checked;
+  const { bytes, options, symbolic, leftOut } = checked;
   return (
     <div data-verdict={verdict}>
       <p>
@@ -105,6 +106,12 @@ function Result({ checked, seconds, shown }: ResultProps) {
         </strong>
       </p>
       {checked.repeats !== undefined && <p>{checked.repeats}</p>}
+      {leftOut && (
+        <p class="warn">
+          {leftOutTexts[leftOut]}{' '}
+          <code>{commandFor(shown.settings, options, shown.entry.path)}</code>
+        </p>
+      )}
       {doubts.map(({ text }) => (
         <p key={text} class="warn" data-doubt>
           {text}
@@ -136,7 +143,7 @@ function Result({ checked, seconds, shown }: ResultProps) {
       )}
       <ul class="properties">
         {properties.map((property) => (
-          <Found key={property.name} property={property} />
+          <Found key={property.name} property={property} leftOut={leftOut} />
         ))}
       </ul>
       <p class="quiet">
@@ -161,12 +168,15 @@ function foundBefore({ entry, settings }: OpenModel): string {
   return ` Faultline's own tests explore all ${count(known.distinct)} states of this size, up to depth ${known.depth}, and every verdict is as the spec expects.`;
 }
 
-function Found({ property }: { readonly property: CheckedProperty }) {
+function Found({
+  property,
+  leftOut,
+}: { readonly property: CheckedProperty } & Pick<CheckedModel, 'leftOut'>) {
   const { name, kind, says, verdict, expected, trace } = property;
   return (
     <li data-found={name}>
       <PropertyText {...{ name, says }} {...marksOf(verdict)}>
-        {verdict}
+        {trace === undefined ? verdictText({ verdict, leftOut }) : verdict}
         {verdict === 'violated' && expected === 'violated' && ', as expected'}
       </PropertyText>
       {trace !== undefined && (

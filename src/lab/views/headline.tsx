@@ -7,7 +7,7 @@ import { isUnsaved } from '../commands/editor.ts';
 import { verdict, type OpenProtocol, type ShownAnswer } from '../state/lab.ts';
 import { isNarrow } from '../state/layout.ts';
 import { harmHeadline, isTradeOff } from '../state/what-goes-wrong.ts';
-import type { Headline } from '../state/worker-messages.ts';
+import { commandFor, leftOutTexts, usualSearch, type Headline } from '../state/worker-messages.ts';
 import { Icon } from './header.tsx';
 import { MutationSelect } from './model-pane.tsx';
 
@@ -26,7 +26,9 @@ const signs = {
 /** The headline: whether the protocol can go wrong, with what was checked below it. */
 export function VerdictHeadline({ shown, children }: VerdictProps) {
   const { entry, model } = shown;
-  const { word, scope, claim, line, details, offer, repeat } = useVerdict(shown);
+  const known = useVerdict(shown);
+  const { word, claim, line, details, offer, repeat, leftOut } = known;
+  const { scope = word === 'No' && leftOut === 'times' ? 'at sampled times' : undefined } = known;
   const sign = signs[word];
   const answer = scope === undefined ? word : `${word}, ${scope}`;
   // An answer about a mutation must not read as one about the protocol.
@@ -51,6 +53,12 @@ export function VerdictHeadline({ shown, children }: VerdictProps) {
       <div class="checked">
         {bug !== undefined && `The bug: ${bug}. `}
         {line}{' '}
+        {leftOut && (
+          <>
+            {leftOutTexts[leftOut]}{' '}
+            <code>{commandFor(shown.settings, usualSearch, entry.path)}</code>{' '}
+          </>
+        )}
         {details.length > 0 && (
           <details>
             <summary>What was checked</summary>

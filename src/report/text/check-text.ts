@@ -6,7 +6,7 @@ import type { ExplainedLevels, FaultLevel } from '../../check/fault-levels.ts';
 import type { Explained, ExplainedCheck } from '../../check/explain.ts';
 import type { Livelock, PropertyResult } from '../../engine/verdict/verdict.ts';
 import { conditionText, doubtLines, withVacuityText, wordDoubts } from './doubts.ts';
-import { provedText, zoneTexts } from './zones-text.ts';
+import { countsZones, provedText, zoneTexts } from './zones-text.ts';
 import { copiesText, coveredText, coveringEndingText } from './covering-text.ts';
 import {
   boundText,
@@ -203,7 +203,7 @@ function figuresOf(result: ExplainedCheck, seconds: number): readonly string[] {
     const nodes = `${states} in decision diagrams with ${counted(symbolic.nodes, 'node')}`;
     return [nodes, `${durationText(seconds)}, ${memoryText(bytes)}`];
   }
-  if (result.zones !== undefined && result.depth === 0)
+  if (countsZones(result))
     return [counted(distinctStates, 'zone'), `${durationText(seconds)}, ${memoryText(bytes)}`];
   const rate = seconds > 0 ? `, ${grouped(distinctStates / seconds)} states/s` : '';
   const counts = `${counted(distinctStates, 'distinct state')}, ${grouped(generatedStates)} generated, depth ${result.depth}`;

@@ -271,6 +271,7 @@ function monitorsOf(original: Trace, mutant: Trace): readonly string[] {
 
 /** What the check of the protocol itself means for the mutants. */
 function originalTexts({
+  model,
   original,
   comparedCopiesMax,
   comparedRunsMax,
@@ -289,7 +290,9 @@ function originalTexts({
     const names = original.properties.filter(isMeant).map(({ name }) => name);
     return names.length === 0 ? [] : [`Left out because ${why}: ${names.join(', ')}.`];
   };
-  const isBounded = original.constrainedStates > 0;
+  const { proved = [] } = original.zones ?? {};
+  const isBounded = original.constrainedStates > 0 && proved.length === 0;
+  const isSampled = proved.length > 0 && (model.time.horizon ?? comparedRunsMax) !== undefined;
   return [
     ...leftOut(
       'the original protocol already violates them, which is unexpected',
@@ -301,6 +304,11 @@ function originalTexts({
       ({ verdict, expected }) => expected === 'holds' && verdict === 'unknown',
     ),
     ...(isBounded ? ['All searches stay within the constraint.'] : []),
+    ...(isSampled
+      ? [
+          `Zones decide ${proved.join(', ')}. Survivors were only compared with the original in short runs, so they may differ later.`,
+        ]
+      : []),
     ...(original.bound === undefined
       ? []
       : [

@@ -1,13 +1,20 @@
-import type { PropertyResult, SearchResult } from '../../engine/verdict/verdict.ts';
+import type { SearchResult } from '../../engine/verdict/verdict.ts';
 import { counted, onOneLine } from '../text-layout.ts';
 
-interface Zoned extends Pick<SearchResult, 'model' | 'zones'> {
+/** What a result and its JSON form have in common. */
+interface Zoned extends Pick<SearchResult, 'zones'> {
+  readonly model: Pick<SearchResult['model'], 'time'>;
   readonly verdict: string;
-  readonly properties: readonly PropertyResult[];
+  readonly properties: readonly { readonly name: string; readonly trace?: unknown }[];
 }
 
 /** Up to this many counters are named. */
 const countersMax = 3;
+
+/** Whether the counts of a result are those of zones, which have no depth. */
+export function countsZones({ zones, depth }: Pick<SearchResult, 'zones' | 'depth'>): boolean {
+  return zones !== undefined && depth === 0;
+}
 
 /** What follows "holds" if zones have decided all properties that have no trace. Otherwise undefined. */
 export function provedText({ model, zones, properties, verdict }: Zoned): string | undefined {
