@@ -1,6 +1,5 @@
 import type { AuditDoubt } from '../audit/audit.ts';
-import { greatestCommonDivisor } from '../engine/statechart/chart.ts';
-import { longWaitTicks, type StartedWait, type Wait } from '../engine/system/time/clock-reads.ts';
+import type { StartedWait, Wait } from '../engine/system/time/clock-reads.ts';
 import { horizonFor } from '../engine/system/time/horizon.ts';
 import type { RunBound } from '../engine/verdict/run-bound.ts';
 import { premisesOf } from '../engine/verdict/property-kinds.ts';
@@ -40,7 +39,6 @@ export type Doubt =
       readonly ticks: number;
       /** The tick at which the wait begins, if it would end in time from the start. Otherwise 0. */
       readonly from: number;
-      readonly tickMs: number;
       /** A horizon within which the wait ends. */
       readonly horizon: number;
     }
@@ -51,15 +49,8 @@ export type Doubt =
       readonly tickMs: number;
     }
   | { readonly kind: 'horizon'; readonly horizon: number; readonly why: string }
-  | {
-      readonly kind: 'short tick';
-      /** The timers and deadlines that force the tick. */
-      readonly short: readonly string[];
-      readonly longest: Wait;
-      readonly tickMs: number;
-      /** A tick that divides all other waits. */
-      readonly longerTickMs: number;
-    }
+  /** Only zones could cover the waits. `why` is their reason to withdraw, as a clause. */
+  | { readonly kind: 'undecided'; readonly why: string; readonly hindrance: Hindrance | undefined }
   // The search has left out some behaviors.
   | {
       readonly kind: 'short bound';
@@ -95,6 +86,12 @@ export type Doubt =
       readonly properties: readonly string[];
     }
   | { readonly kind: 'unjudgeable'; readonly property: string; readonly why: string };
+
+/** What a user can change so that zones decide a model. */
+export type Hindrance =
+  | { readonly kind: 'expression' | 'messages' }
+  | { readonly kind: 'collection'; readonly name: string; readonly size: number }
+  | { readonly kind: 'processes'; readonly role: string; readonly count: number };
 
 /** All doubts about the verdict of a check: those of the audits, and those that follow from the result. */
 export function doubtsAbout(result: CheckResult): readonly Doubt[] {
@@ -270,39 +267,11 @@ export function ofTime({
 export function endlessWait(model: Model, { what, ticks: exact, from }: StartedWait): Doubt {
   const ticks = Math.ceil(exact);
   const horizon = from + horizonFor(model, ticks);
-  return { kind: 'endless wait', what, ticks, from, tickMs: model.time.tick ?? 1, horizon };
+  return { kind: 'endless wait', what, ticks, from, horizon };
 }
 
-/** With the proposed tick, the longest wait has at most this many ticks. */
-const proposedTicksMax = 12;
-
-/** The doubt about a tick that is much shorter than the longest wait. None if no wait is long. */
-export function shortTick(
-  { time: { tick: tickMs = 1 } }: Model,
-  known: Iterable<Wait>,
-): readonly Doubt[] {
-  const [longest, ...others] = [...known].sort((one, other) => other.ticks - one.ticks);
-  if (longest === undefined || longest.ticks < longWaitTicks) return [];
-  // A comparison with `>` waits one tick longer than its duration, so it says little about the tick.
-  const exact = [longest, ...others].filter(({ what }) => /^the timer? /.test(what));
-  let ticks = 0;
-  const short = exact.flatMap(({ what, ticks: own }) => {
-    const common = greatestCommonDivisor(ticks, Math.round(own));
-    if (common * proposedTicksMax < longest.ticks) return what;
-    ticks = common;
-    return [];
-  });
-  ticks ||= Math.round(longest.ticks) - Number(Math.round(longest.ticks) % 5 === 1);
-  // The short timers should stay shorter than the others.
-  const parts = [5, 4, 3, 2].find(
-    (count) => (ticks * tickMs) % count === 0 && longest.ticks * count <= ticks * proposedTicksMax,
-  );
-  return [
-    { kind: 'short tick', short, longest, tickMs, longerTickMs: (ticks * tickMs) / (parts ?? 1) },
-  ];
-}
-
-function ofHorizon({ aging, verdict, isExplored }: CheckResult): readonly Doubt[] {
+function ofHorizon({ aging, verdict, isExplored, audited }: CheckResult): readonly Doubt[] {
+  if (audited?.some(({ kind }) => kind === 'undecided')) return [];
   if (aging?.why === undefined || verdict === 'violated' || !isExplored) return [];
   return [{ kind: 'horizon', horizon: aging.horizon!, why: aging.why }];
 }

@@ -6,25 +6,15 @@ import type { AgingResult, PropertyResult } from '../../engine/verdict/verdict.t
 import { hasTrait, showsWitness } from '../../protocol/property-scopes.ts';
 import { isLiveness } from '../../protocol/property.ts';
 import { verdictOnProperties } from '../conclude.ts';
-import { endlessWait, shortTick, type Doubt } from '../doubts.ts';
+import { endlessWait, type Doubt } from '../doubts.ts';
 import { isCutShort, type SearchOutcome } from '../search.ts';
 import type { Scheduler } from './scheduler.ts';
 import type { Timing } from './timings.ts';
 import type { Portfolio } from './portfolio.ts';
 
-const tooManyStates = 'the search for all time has too many states';
-
 /** The outcome of a check whose portfolios are all closed. */
 export function outcomeForAllTime(check: Scheduler): SearchOutcome {
-  const outcome = withLongWalks(check, unlessBoundIsBetter(check, combined(check)));
-  const isUnfinished = outcome.isTooShort === true || isCutShort(outcome.ending);
-  if (!isUnfinished || verdictOnProperties(outcome) === 'violated') return outcome;
-  const advice = shortTick(check.model, check.reached.waits.values());
-  // A longer horizon is no help if the search can't even finish this one, or if aging has too many states.
-  const isTooLarge = outcome.hasGivenUp ?? outcome.aging?.why === tooManyStates;
-  const isFutile = ({ kind }: Doubt) => kind === 'endless wait' && isTooLarge;
-  const doubts = (outcome.doubts ?? []).filter((doubt) => !isFutile(doubt));
-  return advice.length === 0 ? outcome : { ...outcome, doubts: [...doubts, ...advice] };
+  return withLongWalks(check, unlessBoundIsBetter(check, combined(check)));
 }
 
 /** Adds the counterexamples of the walks beyond the horizon. */
@@ -149,7 +139,7 @@ function whyUndecided({ notes, growth, cutBy, decided }: Portfolio): string {
   if (decided !== undefined) return 'the search for all time needs a bound on copies';
   const cut = cutBy === 'interrupted' ? 'was interrupted' : 'was stopped by a limit';
   if (cutBy !== undefined) return notes.why ?? `the search for all time ${cut}`;
-  return notes.why ?? (growth ? whyEndless(growth) : tooManyStates);
+  return notes.why ?? (growth ? whyEndless(growth) : 'the search for all time has too many states');
 }
 
 /** Why aging can't decide a model for all time, as a clause. */

@@ -32,7 +32,7 @@ const late = { help: 1 / 3, giveUp: 0.7 };
 /** In a model that seems too large, it gives up at this much memory. */
 const patienceBytes = 2 ** 29;
 /** Stands in for the memory of a caller that has no limit. */
-const usualBytesMax = 2 ** 35;
+export const usualBytesMax = 2 ** 35;
 
 /** Whether the caller wants the result of the plain search. A limit on states is about the states of that search. */
 export function isAsked({ options }: Portfolio): boolean {

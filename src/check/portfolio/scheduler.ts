@@ -52,7 +52,7 @@ import {
 } from './timings.ts';
 import type { Member, Portfolio } from './portfolio.ts';
 import { agesAfterZones, allowsZones, decisionOfZones, zoneTiming } from './zone-timing.ts';
-import { outcomeOfZones, withZones } from './zone-outcome.ts';
+import { outcomeOfZones, withNextStep, withZones } from './zone-outcome.ts';
 
 /** The abilities of a caller, and the limits that only Faultline itself sets. */
 export interface SchedulerSettings {
@@ -113,6 +113,8 @@ export class Scheduler {
   stop: EarlyEnding | undefined;
   /** The error about a delay that isn't a multiple of the tick. From then on, only zones run. */
   oddDelay: FaultlineError | undefined;
+  /** What `waitsLong` has found out. */
+  runsLongTimer: boolean | undefined;
   #growthAt = growthAfter;
 
   constructor(model: Model, options: AsyncCheckOptions, settings: SchedulerSettings) {
@@ -143,7 +145,8 @@ export class Scheduler {
       for (const portfolio of this.portfolios)
         portfolio.outcome &&= unlessShortBound(portfolio, portfolio.outcome);
       const found = outcomeForAllTime(this);
-      return withZones(this, decisionOfZones(this) ? found : yield* finishClimb(this, found));
+      const climbed = decisionOfZones(this) ? found : yield* finishClimb(this, found);
+      return withNextStep(this, withZones(this, climbed));
     } finally {
       for (const member of this.#running) leave(member);
       if (this.#steps !== this.settings.steps) this.#steps?.release();

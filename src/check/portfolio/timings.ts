@@ -22,6 +22,7 @@ import { FaultlineError } from '../../errors.ts';
 import type { Model } from '../../protocol/model.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
 import type { AsyncCheckOptions } from '../check.ts';
+import type { Hindrance } from '../doubts.ts';
 import type { SearchOutcome } from '../search.ts';
 import {
   betweenTicks,
@@ -37,7 +38,7 @@ import { choosesBound, mayShare, outlastsHorizon } from './chosen-bound.ts';
 import { isEndInSight, shares } from './shares.ts';
 import type { Scheduler } from './scheduler.ts';
 import { Portfolio } from './portfolio.ts';
-import { zoneTiming } from './zone-timing.ts';
+import { isHopeless, isLeftToZones, zoneTiming } from './zone-timing.ts';
 
 /** When searches treat time in one way, and for how long. Work is about microseconds: see `workOf`. */
 export interface Timing {
@@ -66,6 +67,8 @@ export interface TimeNotes {
   longestWait?: Wait;
   /** The durations with which the code has compared times, as zones report them. */
   thresholdsMs?: ReadonlySet<number>;
+  /** What has kept zones from a proof, if a change of the spec can remove it. */
+  hindrance?: Hindrance | undefined;
   /** Whether the caller has stopped the check before zones had ended. */
   wasStopped?: boolean;
 }
@@ -94,7 +97,7 @@ export const timings: readonly Timing[] = [
     isFurther: false,
     modelIfDue: (check) =>
       check.portfolios.length > 0 || firstHorizon(check) ? undefined : check.model,
-    givesUp: () => false,
+    givesUp: (portfolio) => isHopeless(portfolio),
   },
   {
     name: 'aging',
@@ -105,6 +108,7 @@ export const timings: readonly Timing[] = [
       const { agesFirst = false, search, eventsMax } = check.options;
       const isNamed = search === 'breadth-first' || eventsMax !== undefined;
       const workMax = agesFirst && isNamed ? Infinity : workFor.aging;
+      if (!isNamed && isHopeless(portfolio, workMax)) return true;
       return hasNoEnd(portfolio) || portfolio.work >= workMax || isRefutedInTime(check);
     },
     share: (check) =>
@@ -165,7 +169,7 @@ export const timings: readonly Timing[] = [
         decided?.bound
       )
         return undefined;
-      if (isRefutedInTime(check)) return undefined;
+      if (isRefutedInTime(check) || isLeftToZones(check)) return undefined;
       const horizon = 2 * model.time.horizon!;
       // The next search takes at least twice as long.
       const isCheap =
@@ -185,6 +189,7 @@ export const timings: readonly Timing[] = [
         return undefined;
       if (!outlastsHorizon(portfolio) || isSettled(check) || options.mutant !== undefined)
         return undefined;
+      if (isLeftToZones(check)) return undefined;
       const horizon = Math.ceil(horizonFor(model, reached.longestWait!.ticks));
       return { ...model, time: { ...model.time, horizon: Math.min(horizon, horizonMax) } };
     },
@@ -201,7 +206,7 @@ export const timings: readonly Timing[] = [
     modelIfDue: (check) => {
       const { portfolio, found } =
         (portfolioOf(check, 'half tick') ? undefined : betweenTicks(check)) ?? {};
-      if (found === undefined || readsTicks(found)) return undefined;
+      if (found === undefined || readsTicks(found) || isLeftToZones(check)) return undefined;
       if (portfolio?.timing.name !== 'aging')
         return halfTickModel(portfolioOf(check, 'horizon')!.model);
       const halved = halfTickModel(check.model);

@@ -6,12 +6,14 @@ import { verdictOnProperties } from '../conclude.ts';
 import type { SearchOutcome } from '../search.ts';
 import { agingReportOf, isUnviolated, portfolioOf } from './all-time.ts';
 import type { SearchReport } from './evidence.ts';
+import { hasRealDurations } from './real-durations.ts';
 import type { Scheduler } from './scheduler.ts';
 import {
   awaitsOthers,
   decisionOfZones,
   hasAllStates,
   hasManyTicks,
+  hasOwnBound,
   inTicks,
   isContradicted,
 } from './zone-timing.ts';
@@ -109,6 +111,31 @@ export function withZones(check: Scheduler, found: SearchOutcome): SearchOutcome
   // Aging may only pass once zones have had their turn.
   const isCut = notes!.wasStopped === true && isUnviolated(joined);
   return isCut ? { ...joined, ending: check.stop!, isTooShort: true } : joined;
+}
+
+/** If neither zones nor ticks can cover a long wait, one doubt about zones replaces those about the bounds on ticks. */
+export function withNextStep(check: Scheduler, outcome: SearchOutcome): SearchOutcome {
+  const { zones, isTooShort, hasGivenUp, doubts = [] } = outcome;
+  const isCut = check.stop !== undefined || check.portfolios.some(({ cutBy }) => cutBy);
+  if (zones?.why === undefined || isCut || hasOwnBound(check) || !isUnrefuted(outcome))
+    return outcome;
+  // A higher bound is no help if ticks have too many states already.
+  const isTooLarge =
+    hasRealDurations(check) ||
+    inTicks(check).some(
+      ({ timing, outcome: own }) => ['aging', 'horizon'].includes(timing.name) && own?.hasGivenUp,
+    );
+  if (!isTooLarge || !(hasGivenUp ?? isTooShort)) return outcome;
+  const { hindrance } = portfolioOf(check, 'zones')!.notes;
+  return {
+    ...outcome,
+    doubts: [
+      ...doubts.filter(
+        ({ kind }) => !['endless wait', 'short bound', 'unchecked half tick'].includes(kind),
+      ),
+      { kind: 'undecided', why: zones.why, hindrance },
+    ],
+  };
 }
 
 /** The outcome of the searches in ticks, with the better result for each property. */

@@ -5,19 +5,24 @@ import type { Ages } from '../../protocol/model.ts';
 import type { SearchOutcome } from '../search.ts';
 import { isExact, portfolioOf } from './all-time.ts';
 import { choosesBound, mayShare } from './chosen-bound.ts';
-import { isAsked, isFavored } from './plain-search.ts';
+import { isAsked, isFavored, usualBytesMax } from './plain-search.ts';
 import type { Portfolio } from './portfolio.ts';
+import { hasRealDurations, statesAfterWait, waitsLong } from './real-durations.ts';
 import type { Scheduler } from './scheduler.ts';
-import { shares } from './shares.ts';
+import { isAhead, isEndInSight, shares, workAtEnd } from './shares.ts';
 import type { Timing } from './timings.ts';
 
 const workFor = {
-  /** Aging, before zones join it. Most bugs of small models are found by then. */
-  firstAging: 400_000,
+  /** Aging, before zones join it. That is one turn, in which a tiny model finishes. */
+  firstAging: 100_000,
   /** Zones go first for this long. That is about a tenth of what the other searches need for a bound. */
   headStart: { untimed: 1_000_000, timed: 3_000_000 },
   /** In a finite model, they only gain by long waits. Their head start is this much for each tick of the longest one. */
   tickOfWait: 200,
+  /** Their head start if real durations leave the other searches little hope. */
+  realDurations: 10_000_000,
+  /** With real durations, the other searches get this much work before they may give up. */
+  hopelessTicks: 3_000_000,
   /** They keep the lead up to this, if they are promising or no other search can run. */
   promising: 20_000_000,
   /** After zones have decided, the others go on up to this, because they may have exact counts and a shortest trace. */
@@ -73,6 +78,7 @@ function needsZones(check: Scheduler): boolean {
   )
     return false;
   if (choosesBound(declared)) return !declared.growth!.isOfMessages;
+  if (mayShare(declared) && waitsLong(check)) return true;
   return declared.isShared && !isFavored(declared) && hasLongWait(check);
 }
 
@@ -92,6 +98,7 @@ function workInTicks(check: Scheduler): number {
 function hasLead({ work, first, model, check }: Portfolio): boolean {
   if (first.standing.isPromising === true || check.oddDelay !== undefined)
     return work < workFor.promising;
+  if (first.standing.isBlocked !== true && waitsLong(check)) return work < workFor.realDurations;
   const { isOpen, growth } = portfolioOf(check, 'declared') ?? {};
   if (isOpen === true && growth === undefined && check.settings.prefersZones !== true)
     return (
@@ -99,6 +106,44 @@ function hasLead({ work, first, model, check }: Portfolio): boolean {
       Math.min(workFor.promising, workFor.tickOfWait * (check.reached.longestWait?.ticks ?? 0))
     );
   return work < workFor.headStart[model.time.timeouts === 'timed' ? 'timed' : 'untimed'];
+}
+
+/** Whether zones have decided the check, or still go first. The searches that only stand in for zones then don't start. */
+export function isLeftToZones(check: Scheduler): boolean {
+  const zones = portfolioOf(check, 'zones');
+  if (check.options.ignored === 'error') return false;
+  if (zones === undefined) return allowsZones(check) && needsZones(check);
+  return zones.isOpen ? hasLead(zones) : decisionOfZones(check) !== undefined;
+}
+
+/** Zones are too many from this number on. Ticks then have millions of states. */
+const manyZones = 10_000;
+
+/**
+ * Whether zones have failed, and real durations keep the searches in ticks from finishing.
+ *
+ * @param workMax - The work after which the portfolio gives up anyway.
+ */
+export function isHopeless(portfolio: Portfolio, workMax = Infinity): boolean {
+  const { check, first, work, running } = portfolio;
+  const zones = portfolioOf(check, 'zones')?.members[0]?.standing;
+  if (!zones || work < workFor.hopelessTicks || !first.search || isLeftToZones(check)) return false;
+  const isBusy = running.some(
+    ({ standing }) => standing.hasFinding === true || standing.hasVerdicts,
+  );
+  const isWanted =
+    check.options.statesMax !== undefined || hasOwnBound(check) || !mayShare(portfolio);
+  if (isBusy || isWanted || choosesBound(portfolio) || !waitsLong(check)) return false;
+  const isLarge = zones.states >= manyZones;
+  const factor = statesAfterWait(first) / first.standing.states;
+  if (workMax === Infinity) {
+    const fits = factor * first.search.progress().bytes < (check.options.bytesMax ?? usualBytesMax);
+    return isLarge && !fits && (isAhead(first) || !isEndInSight(portfolio));
+  }
+  // The first states cost most, also after aging has started again.
+  if (running.length > 1 || first.work < workFor.hopelessTicks) return false;
+  if (factor === 1 && workAtEnd(first) < 2 * first.work) return false;
+  return isLarge || zones.isEndless === true || factor * first.work > 2 * workMax;
 }
 
 /** Whether the check ends at a counterexample that zones can't improve. */
@@ -143,7 +188,7 @@ export function isContradicted(check: Scheduler, { zones }: SearchOutcome): bool
 }
 
 /** Whether the searches in ticks go on after zones have decided. Programs rely on their counts and their shortest traces. */
-export function awaitsOthers(check: Scheduler, { ending }: SearchOutcome): boolean {
+export function awaitsOthers(check: Scheduler, { ending, zones }: SearchOutcome): boolean {
   const [others, aging, { checkpoint, ignored }] = [
     inTicks(check),
     portfolioOf(check, 'aging'),
@@ -154,7 +199,14 @@ export function awaitsOthers(check: Scheduler, { ending }: SearchOutcome): boole
   if (check.settings.prefersZones === true) return false;
   if ((own && !mayShare(own)) || checkpoint !== undefined || ignored === 'error') return true;
   if (ending === 'complete' && (aging ? isExact(aging) : mayCountAll(own!))) return true;
-  return workInTicks(check) < workFor.others[own && isAsked(own) ? 'asked' : 'usual'];
+  if (own && isAsked(own))
+    return (
+      workInTicks(check) < workFor.others.asked ||
+      (!aging && hasRealDurations(check) && !own.isShared)
+    );
+  const isEndless = aging !== undefined && zones!.counters.length > 0;
+  if (ending === 'complete' && (isEndless || waitsLong(check))) return false;
+  return workInTicks(check) < workFor.others.usual;
 }
 
 /** Whether the model may be finite, and isn't just large because of its ticks. */

@@ -7,8 +7,6 @@ import { longestWaitIn } from '../../engine/verdict/time.ts';
 export class Reached {
   /** Each with its role: `on.write[0] of store`. */
   readonly transitions = new Set<string>();
-  /** The longest wait of each timer and deadline. */
-  readonly waits = new Map<string, Wait>();
   longestWait: Wait | undefined;
 
   /**
@@ -30,7 +28,6 @@ export class Reached {
   }
 
   #addWait(wait: Wait): void {
-    if (wait.ticks > (this.waits.get(wait.what)?.ticks ?? 0)) this.waits.set(wait.what, wait);
     if (wait.ticks > (this.longestWait?.ticks ?? 0)) this.longestWait = wait;
   }
 }

@@ -52,6 +52,9 @@ export interface Standing {
   readonly isRedundant?: boolean;
   /** Of zones: whether their queue has begun to shrink, or they are following a hint at a violation. */
   readonly isPromising?: boolean;
+  /** Of zones: whether a proof is ruled out, and whether growing data is the reason. */
+  readonly isBlocked?: boolean;
+  readonly isEndless?: boolean;
   /** Of zones: whether each counter may stop at a constant of the code. */
   readonly mayBeFinite?: boolean;
   /** The limit that has ended it without an outcome. */

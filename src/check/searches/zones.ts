@@ -3,10 +3,15 @@ import { scriptsOfFunctions } from '../../engine/functions/function-internals.ts
 import { neverFailing } from '../../engine/statechart/environment.ts';
 import { assumedIn } from '../../engine/statechart/plain-actions.ts';
 import { verdictOn, type CheckProgress, type ZonesResult } from '../../engine/verdict/verdict.ts';
+import { membersOf } from '../../protocol/plain-data.ts';
+import { isObject } from '../../protocol/records.ts';
+import { getOrMake } from '../../maps.ts';
 import { Unsupported } from '../../zones/cases.ts';
 import { isZoneProperty } from '../../zones/goals.ts';
 import { whyNoZones } from '../../zones/scope.ts';
+import { Endless } from '../../zones/fields.ts';
 import { ZoneRun } from '../../zones/zone-run.ts';
+import type { Hindrance } from '../doubts.ts';
 import { portfolioOf } from '../portfolio/all-time.ts';
 import type { Portfolio } from '../portfolio/portfolio.ts';
 import type { SearchKind } from '../portfolio/search-kinds.ts';
@@ -94,6 +99,8 @@ class ZoneSearch implements SlicedSearch {
           constants.size < suspicion.constantsMax &&
           graph.shapes.count < suspicion.shapesMax &&
           work < suspicion.workMax),
+      isBlocked: (this.#unsuited ?? this.#run.obstacle) !== undefined,
+      isEndless: this.#run.obstacle instanceof Endless,
       mayBeFinite: hasCeiling || steps.fields.counterNames.length === 0,
     };
   }
@@ -107,6 +114,7 @@ class ZoneSearch implements SlicedSearch {
   outcome(): SearchOutcome {
     const [run, { model, evidence, notes, check }] = [this.#run, this.#portfolio];
     notes.wasStopped = check.stop !== undefined;
+    notes.hindrance = this.#unsuited === undefined ? hindranceOf(run) : undefined;
     const { proof, proved } = run;
     const properties = evidence.results.map((one) =>
       proved.has(one.name)
@@ -206,4 +214,38 @@ class ZoneSearch implements SlicedSearch {
       measureCoverage: once(() => zoneCoverage(run, system, properties)),
     };
   }
+}
+
+/** The likeliest cause if a search has left properties open. */
+function hindranceOf({ obstacle, steps, proof }: ZoneRun): Hindrance | undefined {
+  if (obstacle !== undefined && !(obstacle instanceof Endless))
+    return obstacle instanceof Unsupported && obstacle.why.startsWith('`')
+      ? { kind: 'expression' }
+      : undefined;
+  if (obstacle?.message.startsWith('messages ')) return { kind: 'messages' };
+  const { role, index } = steps.model.processes.reduce((most, one) =>
+    one.index > most.index ? one : most,
+  );
+  return (
+    (proof ? undefined : growingCollection(steps)) ??
+    (index >= 2 ? { kind: 'processes', role, count: index + 1 } : undefined)
+  );
+}
+
+/** A field of a context that has had more sizes than a list of processes can have. */
+function growingCollection({ known, model }: ZoneRun['steps']): Hindrance | undefined {
+  const sizes = new Map<string, Set<number>>();
+  for (const { owner, step } of known) {
+    for (const [key, value] of Object.entries((step.next.snapshot.context ?? {}) as object)) {
+      const name = `\`${key}\` of ${'role' in owner ? owner.role : owner.id}`;
+      if (isObject(value))
+        getOrMake(sizes, name, () => new Set<number>()).add(
+          value instanceof Map ? value.size : [...membersOf(value)].length,
+        );
+    }
+  }
+  const [most] = [...sizes].sort(([, one], [, other]) => other.size - one.size);
+  if (most === undefined || most[1].size <= Math.max(3, model.processes.length + 1))
+    return undefined;
+  return { kind: 'collection', name: most[0], size: Math.max(...most[1]) };
 }

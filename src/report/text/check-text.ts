@@ -300,12 +300,13 @@ export function completenessText(result: ExplainedCheck): CoverageText {
   const condition = conditionText(result);
   const empty = wordDoubts(result, ['empty']).map(({ text }) => text);
   const isVacuous = wordDoubts(result, ['vacuous']).length > 0;
+  const isUndecided = result.doubts.some(({ kind }) => kind === 'undecided');
   const hasDoubts = condition !== '' || empty.length > 0 || isVacuous;
   const sentence = withVacuityText(verdictText(result, condition), result);
   return {
     text: [
       sentence,
-      ...(provedText(result) === undefined ? [endingText(result)] : []),
+      ...(provedText(result) === undefined && !isUndecided ? [endingText(result)] : []),
       ...empty,
     ].join(' '),
     tint: isVacuous && verdict !== 'violated' ? 'warn' : tints[verdict],

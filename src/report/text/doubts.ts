@@ -100,7 +100,7 @@ const wordings: {
     ({ properties }) =>
       `The bounds cut off behaviors that were still waiting for the goal of ${properties.join(', ')}, so a livelock isn't ruled out.`,
   ],
-  'short tick': ['unexplored', shortTickText],
+  undecided: ['vacuous', undecidedText],
   'short bound': ['unexplored', shortBoundText],
   'beyond bound': [
     'unexplored',
@@ -245,22 +245,15 @@ function subjectOf(what: string): string {
   return what.replace(/^the/, 'The');
 }
 
-/** With a longer wait, longer ticks are the likely fix. */
-const manyTicks = 500;
-
-function endlessWaitText({ what, ticks, from, tickMs, horizon }: DoubtOf<'endless wait'>): string {
-  const fix =
-    ticks > manyTicks
-      ? `If that duration is right, make the ticks longer than ${tickMs} ms, with time.tick`
-      : `Set time.horizon or --horizon to ${horizon}`;
+function endlessWaitText({ what, ticks, from, horizon }: DoubtOf<'endless wait'>): string {
   const start = from === 0 ? '' : ` from tick ${from} on`;
-  return `${subjectOf(what)} waits for ${counted(ticks, 'tick')}${start}, and the check ends before that. ${fix}.`;
+  return `${subjectOf(what)} waits for ${counted(ticks, 'tick')}${start}, and the check ends before that. Set time.horizon or --horizon to ${horizon}.`;
 }
 
 function shortBoundText({ bound: { counts, max }, least, wait }: DoubtOf<'short bound'>): string {
   const problem = `A bound of ${grouped(max)} is too short to pass, because`;
   if (wait !== undefined)
-    return `${problem} ${wait.what} waits for ${counted(Math.ceil(wait.ticks), 'tick')}. To check the end of that wait, make the tick longer, or set --events-max or eventsMax to ${suggestedEvents(wait)} or more.`;
+    return `${problem} ${wait.what} waits for ${counted(Math.ceil(wait.ticks), 'tick')}. To check the end of that wait, set --events-max or eventsMax to ${suggestedEvents(wait)} or more.`;
   const option =
     counts === 'steps'
       ? `--depth-max or depthMax to ${max + 1}`
@@ -268,14 +261,20 @@ function shortBoundText({ bound: { counts, max }, least, wait }: DoubtOf<'short 
   return `${problem} many bugs need ${least}. To accept this bound, set ${option}. A higher value goes deeper.`;
 }
 
-function shortTickText({ short, longest, tickMs, longerTickMs }: DoubtOf<'short tick'>): string {
-  const wait = `${longest.what} waits for ${counted(Math.ceil(longest.ticks), 'tick')}`;
-  const tick = `time.tick to ${longerTickMs}`;
-  if (short.length === 0)
-    return `With ticks of ${tickMs} ms, ${wait}. For fewer states, set ${tick}.`;
-  const [force, durations] =
-    short.length === 1 ? ['forces', 'the short duration'] : ['force', 'the short durations'];
-  return `${subjectOf(short.join(' and '))} ${force} ticks of ${tickMs} ms, so ${wait}. For fewer states, round ${durations} up to a multiple of ${longerTickMs} ms, and set ${tick}.`;
+function undecidedText({ why, hindrance }: DoubtOf<'undecided'>): string {
+  const start = 'Waits this long need zones, which fail because';
+  switch (hindrance?.kind) {
+    case 'expression':
+      return `${start} ${why}. Remove that expression, or rewrite it so that it only compares values and adds constants.`;
+    case 'messages':
+      return `${start} ${why}. Set time.delayMax to 1, so that messages arrive soon.`;
+    case 'collection':
+      return `${start} ${hindrance.name} grows to ${counted(hindrance.size, 'entry', 'entries')} or more. Keep only its last 2 entries.`;
+    case 'processes':
+      return `${start} ${why}. Give the role "${hindrance.role}" a count of 2 instead of ${hindrance.count}.`;
+    case undefined:
+      return `${start} ${why}. To test random runs instead, use \`faultline walk\`.`;
+  }
 }
 
 function outOfReachText({ property, steps, stepsToBounds }: DoubtOf<'out of reach'>): string {

@@ -5,6 +5,7 @@ import { counted, onOneLine } from '../text-layout.ts';
 interface Zoned extends Pick<SearchResult, 'zones'> {
   readonly model: Pick<SearchResult['model'], 'time'>;
   readonly verdict: string;
+  readonly doubts?: readonly { readonly kind: string }[];
   readonly properties: readonly { readonly name: string; readonly trace?: unknown }[];
 }
 
@@ -50,7 +51,7 @@ export function zoneTexts(result: Zoned): readonly string[] {
     ...(proved.length === 0
       ? []
       : [`Zones decide ${proved.join(', ')}${extentText(model, zones)}.`]),
-    ...(why === undefined
+    ...(why === undefined || result.doubts?.some(({ kind }) => kind === 'undecided')
       ? []
       : [`Zones prove nothing${proved.length === 0 ? '' : ' else'}, because ${why}.`]),
   ].map(onOneLine);

@@ -8,6 +8,7 @@ const notes = {
   none: () => ({}),
   remainder: () => ({ bucket: Date.now() % 7 }),
   product: ({ context }) => ({ isLate: (Date.now() - context.grantedAt) * 0.5 > leaseMs }),
+  shortList: ({ context, event }) => ({ log: [...context.log, event.from].slice(-2) }),
   list: ({ context, event }) => ({ log: [...context.log, event.from] }),
 };
 
