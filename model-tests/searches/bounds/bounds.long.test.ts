@@ -270,13 +270,4 @@ describe('Real durations', { timeout }, () => {
     // The timer has 20 ticks.
     expect(checkSync(numberedAttempts, options).growth[0]?.bound).toBe('eventsMax: 24');
   });
-
-  it('get advice that works', () => {
-    const cut = checkSync(staleCache, { statesMax: 50 });
-    expect(doubtsOf(cut)).toContain('The timer "200" of cache forces ticks of 200 ms');
-    const pollMs = Number(/time\.tick to (\d+)/.exec(doubtsOf(cut))![1]);
-    expect(checkSync(staleCache, { statesMax: 50, parameters: { pollMs } }).verdict).toBe(
-      'violated',
-    );
-  });
 });

@@ -2,6 +2,7 @@
 import { longWaitTicks } from '../../engine/system/time/clock-reads.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import type { Ages } from '../../protocol/model.ts';
+import { isLiveness } from '../../protocol/property.ts';
 import type { SearchOutcome } from '../search.ts';
 import { isExact, portfolioOf } from './all-time.ts';
 import { choosesBound, mayShare } from './chosen-bound.ts';
@@ -149,11 +150,14 @@ export function isHopeless(portfolio: Portfolio, workMax = Infinity): boolean {
 /** Whether the check ends at a counterexample that zones can't improve. */
 function isRefutedInTicks(check: Scheduler): boolean {
   const isFinal = ({ evidence, timing }: Portfolio) =>
-    evidence.finalViolations.some((one) =>
-      check.settings.zones!.decides(check.model.properties[one.name]!)
+    evidence.finalViolations.some((one) => {
+      const property = check.model.properties[one.name]!;
+      // A cycle may only be due to the horizon.
+      if (timing.name === 'horizon' && isLiveness(property)) return false;
+      return check.settings.zones!.decides(property)
         ? !hasManyTicks(one)
-        : timing.name !== 'horizon',
-    );
+        : timing.name !== 'horizon';
+    });
   return check.options.keepGoing !== true && inTicks(check).some(isFinal);
 }
 

@@ -217,17 +217,20 @@ class ZoneSearch implements SlicedSearch {
 }
 
 /** The likeliest cause if a search has left properties open. */
-function hindranceOf({ obstacle, steps, proof }: ZoneRun): Hindrance | undefined {
+function hindranceOf(run: ZoneRun): Hindrance | undefined {
+  const { steps, proof, obstacle = [...run.unfollowed.values()][0] } = run;
   if (obstacle !== undefined && !(obstacle instanceof Endless))
     return obstacle instanceof Unsupported && obstacle.why.startsWith('`')
       ? { kind: 'expression' }
       : undefined;
-  if (obstacle?.message.startsWith('messages ')) return { kind: 'messages' };
+  if (obstacle?.message.startsWith('messages '))
+    return steps.model.time.delayMax === undefined ? { kind: 'messages' } : undefined;
+  if (proof !== undefined) return undefined;
   const { role, index } = steps.model.processes.reduce((most, one) =>
     one.index > most.index ? one : most,
   );
   return (
-    (proof ? undefined : growingCollection(steps)) ??
+    growingCollection(steps) ??
     (index >= 2 ? { kind: 'processes', role, count: index + 1 } : undefined)
   );
 }

@@ -7,14 +7,13 @@ const [pollMs, leaseMs] = [100, 45_000];
 const notes = {
   none: () => ({}),
   remainder: () => ({ bucket: Date.now() % 7 }),
-  product: ({ context }) => ({ isLate: (Date.now() - context.grantedAt) * 0.5 > leaseMs }),
   shortList: ({ context, event }) => ({ log: [...context.log, event.from].slice(-2) }),
   list: ({ context, event }) => ({ log: [...context.log, event.from] }),
 };
 
 const server = (obstacle) =>
   createMachine({
-    context: { holder: null, grantedAt: 0, bucket: 0, isLate: false, log: [] },
+    context: { holder: null, grantedAt: 0, bucket: 0, log: [] },
     on: {
       acquire: [
         {

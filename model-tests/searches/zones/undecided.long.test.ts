@@ -1,0 +1,77 @@
+import {
+  checkSync,
+  propertiesFor,
+  send,
+  type CheckOptions,
+  type CheckResult,
+  type Protocol,
+} from '#faultline';
+import { describe, expect, it } from 'vitest';
+import { modelToCheck } from '../../../src/check/check-run.ts';
+import { doubtsAbout } from '../../../src/check/doubts.ts';
+import { runCheck } from '../../../src/check/plan.ts';
+import { runPortfolios } from '../../../src/check/portfolio/scheduler.ts';
+import { searchKinds } from '../../../src/check/portfolio/search-kinds.ts';
+import { zoneSearch } from '../../../src/check/searches/zones.ts';
+import type { View } from '../../../src/protocol/view.ts';
+import { doubtText } from '../../../src/report/text/doubts.ts';
+import { polledLease } from './designs/polled-lease.js';
+import { stamping, timedStates } from './small-protocols.ts';
+
+const asCommand = { search: 'auto', agesFirst: true } as const;
+
+/** Checks with a small part of the usual work. */
+function checkBriefly(protocol: Protocol, own: CheckOptions): CheckResult {
+  const options = { ...asCommand, ...own };
+  const settings = { kinds: () => searchKinds, zones: zoneSearch, scale: 0.02 };
+  return runCheck(modelToCheck(protocol, options), options, {
+    search: (model, given) => runPortfolios(model, given, settings),
+  }) as CheckResult;
+}
+
+describe('A model that nothing decides gets one next step, which leads to a proof', () => {
+  it.each([
+    [
+      /`Date.now\(\) % 7`.* Remove that expression/,
+      { obstacle: 'remainder' },
+      { obstacle: 'none' },
+    ],
+    [
+      /`log` of server .* Keep only its last 2 entries/,
+      { obstacle: 'list' },
+      { obstacle: 'shortList' },
+    ],
+    [/Give the role "client" a count of 2 instead of 9/, { clients: 9 }, { clients: 2 }],
+  ])('%s', (advice, before, after) => {
+    const result = checkBriefly(polledLease, { parameters: { clients: 2, ...before } });
+    expect(result.verdict).toBe('unknown');
+    const doubts = doubtsAbout(result).filter(({ kind }) => kind !== 'beyond bound');
+    expect(doubts.map(doubtText)).toEqual([expect.stringMatching(advice)]);
+    const parameters = { clients: 2, ...after };
+    expect(checkSync(polledLease, { ...asCommand, parameters }).verdict).toBe('holds');
+  });
+
+  it('if messages pile up', () => {
+    const beat = send('b', () => ({ type: 'beat', at: Date.now() }));
+    const a = { first: { after: { 100: { target: 'first', reenter: true, actions: beat } } } };
+    const b = {
+      first: { after: { 45_000: 'alone' }, on: { beat: { target: 'first', reenter: true } } },
+      alone: {},
+    };
+    const properties = {
+      runs: propertiesFor().invariant('a runs', (view: View) => view.process('a').alive),
+    };
+    const time = { timeouts: 'timed', tick: 100 };
+    const result = checkBriefly(timedStates({ a, b }, { properties, time }), {});
+    expect(doubtsAbout(result).map(doubtText).join()).toContain('Set time.delayMax to 1');
+    const changed = timedStates({ a, b }, { properties, time: { ...time, delayMax: 1 } });
+    expect(checkSync(changed, asCommand).verdict).toBe('holds');
+  });
+});
+
+it("Half the tick finds a bug in code that zones can't follow", () => {
+  const isBad = (age: number) => Math.sqrt(age) > Math.sqrt(200) && Math.sqrt(age) < Math.sqrt(300);
+  const result = checkSync(stamping((stamp) => isBad(Date.now() - stamp)));
+  expect(result.verdict).toBe('violated');
+  expect(doubtsAbout(result).map(({ kind }) => kind)).toContain('half tick');
+});
