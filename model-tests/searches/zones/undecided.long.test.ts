@@ -1,11 +1,4 @@
-import {
-  checkSync,
-  propertiesFor,
-  send,
-  type CheckOptions,
-  type CheckResult,
-  type Protocol,
-} from '#faultline';
+import { checkSync, type CheckOptions, type CheckResult, type Protocol } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { modelToCheck } from '../../../src/check/check-run.ts';
 import { doubtsAbout } from '../../../src/check/doubts.ts';
@@ -13,11 +6,11 @@ import { runCheck } from '../../../src/check/plan.ts';
 import { runPortfolios } from '../../../src/check/portfolio/scheduler.ts';
 import { searchKinds } from '../../../src/check/portfolio/search-kinds.ts';
 import { zoneSearch } from '../../../src/check/searches/zones.ts';
-import type { View } from '../../../src/protocol/view.ts';
 import { doubtText } from '../../../src/report/text/doubts.ts';
-import { polledLease } from './designs/polled-lease.js';
-import { stamping, timedStates } from './small-protocols.ts';
+import { stamping } from './small-protocols.ts';
 
+const design = new URL('designs/polled-lease.js', import.meta.url).href;
+const { polledLease } = (await import(design)) as { polledLease: Protocol };
 const asCommand = { search: 'auto', agesFirst: true } as const;
 
 /** Checks with a small part of the usual work. */
@@ -49,23 +42,6 @@ describe('A model that nothing decides gets one next step, which leads to a proo
     expect(doubts.map(doubtText)).toEqual([expect.stringMatching(advice)]);
     const parameters = { clients: 2, ...after };
     expect(checkSync(polledLease, { ...asCommand, parameters }).verdict).toBe('holds');
-  });
-
-  it('if messages pile up', () => {
-    const beat = send('b', () => ({ type: 'beat', at: Date.now() }));
-    const a = { first: { after: { 100: { target: 'first', reenter: true, actions: beat } } } };
-    const b = {
-      first: { after: { 45_000: 'alone' }, on: { beat: { target: 'first', reenter: true } } },
-      alone: {},
-    };
-    const properties = {
-      runs: propertiesFor().invariant('a runs', (view: View) => view.process('a').alive),
-    };
-    const time = { timeouts: 'timed', tick: 100 };
-    const result = checkBriefly(timedStates({ a, b }, { properties, time }), {});
-    expect(doubtsAbout(result).map(doubtText).join()).toContain('Set time.delayMax to 1');
-    const changed = timedStates({ a, b }, { properties, time: { ...time, delayMax: 1 } });
-    expect(checkSync(changed, asCommand).verdict).toBe('holds');
   });
 });
 

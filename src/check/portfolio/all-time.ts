@@ -131,6 +131,7 @@ function upToHorizon(check: Scheduler, aging: Portfolio): SearchOutcome {
   const horizon = longest.model.time.horizon!;
   return {
     ...unlessTooShort(found, [aging, ...portfoliosOf(check, 'longer horizon')]),
+    ...(aging.notes.isHopeless === true && { isTooShort: true }),
     aging: { ...agingReportOf(aging), verdict: 'unknown', why: whyUndecided(aging), horizon },
   };
 }

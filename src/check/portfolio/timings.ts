@@ -67,6 +67,8 @@ export interface TimeNotes {
   longestWait?: Wait;
   /** The durations with which the code has compared times, as zones report them. */
   thresholdsMs?: ReadonlySet<number>;
+  /** Whether aging has given up early. No horizon may pass then, because more work might have found a bug. */
+  isHopeless?: boolean;
   /** What has kept zones from a proof, if a change of the spec can remove it. */
   hindrance?: Hindrance | undefined;
   /** Whether the caller has stopped the check before zones had ended. */
@@ -108,7 +110,9 @@ export const timings: readonly Timing[] = [
       const { agesFirst = false, search, eventsMax } = check.options;
       const isNamed = search === 'breadth-first' || eventsMax !== undefined;
       const workMax = agesFirst && isNamed ? Infinity : workFor.aging;
-      if (!isNamed && isHopeless(portfolio, workMax)) return true;
+      portfolio.notes.isHopeless =
+        !isNamed && outlastsHorizon(portfolio) && isHopeless(portfolio, workMax);
+      if (portfolio.notes.isHopeless) return true;
       return hasNoEnd(portfolio) || portfolio.work >= workMax || isRefutedInTime(check);
     },
     share: (check) =>

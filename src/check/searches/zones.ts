@@ -34,7 +34,7 @@ export const zoneSearch: SearchKind = {
 };
 
 /** Zones are objects, and the heap of Node is smaller than the memory. */
-const heapBytesMax = 2 ** 28;
+const heapBytesMax = 2 ** 29;
 /** Where zones can't decide, they get this much work to collect thresholds for aging. */
 const thresholdWork = 200_000;
 /** The climb notices any lower ceiling of a counter. */
@@ -223,15 +223,15 @@ function hindranceOf(run: ZoneRun): Hindrance | undefined {
     return obstacle instanceof Unsupported && obstacle.why.startsWith('`')
       ? { kind: 'expression' }
       : undefined;
-  if (obstacle?.message.startsWith('messages '))
-    return steps.model.time.delayMax === undefined ? { kind: 'messages' } : undefined;
   if (proof !== undefined) return undefined;
   const { role, index } = steps.model.processes.reduce((most, one) =>
     one.index > most.index ? one : most,
   );
   return (
     growingCollection(steps) ??
-    (index >= 2 ? { kind: 'processes', role, count: index + 1 } : undefined)
+    (index >= 2 && obstacle === undefined
+      ? { kind: 'processes', role, count: index + 1 }
+      : undefined)
   );
 }
 
