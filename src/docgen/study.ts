@@ -272,7 +272,8 @@ function sampleInTicks(
   }
 }
 
-const tickSampleStatesMax = 10_000;
+/** Enough for the fields of most messages. */
+const tickSampleStatesMax = 4_000;
 /** The number of states in the sample of a recorded size. */
 const sampleStatesMax = 2_000;
 

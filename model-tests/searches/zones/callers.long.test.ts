@@ -11,10 +11,9 @@ import {
 } from '../../../src/lab/state/worker-messages.ts';
 import type { View } from '../../../src/protocol/view.ts';
 import { settingsFor } from '../../../src/traces/files/link.ts';
-import { counting, stamping, timedStates } from './small-protocols.ts';
+import { stamping, timedStates } from './small-protocols.ts';
 
 const isInWindow = (stamp: number) => Date.now() - stamp > 46_300 && Date.now() - stamp < 46_310;
-const endless = counting((count) => count < 0);
 
 describe('`mutate`', () => {
   it('catches a mutant whose part only runs in a narrow window', async () => {
@@ -55,8 +54,11 @@ describe('`docs`', () => {
   });
 
   it('counts the zones of a proof, and has states for its pictures', async () => {
-    const { check, steps } = await studied(endless);
-    expect(sizesTable(endless, [check])).toMatch(/holds.* \| 1 zone /);
+    const runs = propertiesFor().invariant('a runs', (view: View) => view.process('a').alive);
+    const a = { first: { after: { 5_000_000: 'late' } }, late: {} };
+    const slow = timedStates({ a }, { properties: { runs } });
+    const { check, steps } = await studied(slow);
+    expect(sizesTable(slow, [check])).toMatch(/holds.* \| 2 zones /);
     expect(steps.layers).not.toEqual([]);
   });
 });

@@ -4,7 +4,7 @@ import { raise } from 'xstate';
 import type { View } from '../../../src/protocol/view.ts';
 import { timedStates } from './small-protocols.ts';
 
-const { deadlockFree, eventuallyAlways, invariant, reachable, stepInvariant } = propertiesFor();
+const { alwaysReachable, deadlockFree, invariant, reachable, stepInvariant } = propertiesFor();
 const verdictsOf = (protocol: Protocol) =>
   checkSync(protocol, { keepGoing: true }).properties.map(({ verdict }) => verdict);
 const isIn = (state: string) => (view: View) => view.process('a').matches(state);
@@ -62,7 +62,7 @@ describe('Zones find a deadlock', () => {
 describe('Beside zones', () => {
   it('nothing passes in ticks that have missed a run', () => {
     const properties = {
-      stays: eventuallyAlways('a stays', isIn('first')),
+      stays: alwaysReachable('a can return', isIn('first')),
       leaves: reachable('a leaves', isIn('gone')),
     };
     expect(

@@ -278,7 +278,7 @@ describe('The horizon', () => {
   });
 
   it('makes no process hang that only waits for time', () => {
-    expect(verdictsOf(waiting(isOver, 2000, hangs))).toEqual(['holds', 'holds in bounds']);
+    expect(verdictsOf(waiting(isOver, 2000, hangs))).toEqual(['holds', 'holds']);
     const polling = alone(
       {
         a: { on: { go: 'b' } },
@@ -289,7 +289,7 @@ describe('The horizon', () => {
       ['go', 'look'],
       hangs,
     );
-    expect(verdictsOf(polling)).toEqual(['holds', 'holds in bounds']);
+    expect(verdictsOf(polling)).toEqual(['holds', 'holds']);
   });
 
   it('leaves a property open that waits for a time beyond it', () => {

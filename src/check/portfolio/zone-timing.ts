@@ -203,7 +203,7 @@ export function awaitsOthers(check: Scheduler, { ending, zones }: SearchOutcome)
   if (check.settings.prefersZones === true) return false;
   if ((own && !mayShare(own)) || checkpoint !== undefined || ignored === 'error') return true;
   if (ending === 'complete' && (aging ? isExact(aging) : mayCountAll(own!))) return true;
-  if (own && isAsked(own))
+  if (own && isAsked(own) && !(aging && check.options.agesFirst === true))
     return (
       workInTicks(check) < workFor.others.asked ||
       (!aging && hasRealDurations(check) && !own.isShared)
