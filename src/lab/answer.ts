@@ -132,13 +132,18 @@ export async function findAnswer(
     return headline.word === 'No' && word === 'No' && isExact ? { budgets, line } : [];
   });
   const hasMore = [whole, ...others].some(({ checked }) => checked.ending === 'statesMax');
-  const leftOut = [whole, ...others].find(({ checked }) => checked.leftOut)?.checked.leftOut;
   return {
     ...headline,
-    ...(worst === undefined && leftOut && { leftOut }),
-    ...(worst === undefined ? { hasMore, covered } : runOf(worst.searched.settings, worst)),
+    ...(worst === undefined
+      ? { hasMore, covered, ...firstLeftOut([whole, ...others]) }
+      : runOf(worst.searched.settings, worst)),
     details,
   };
+}
+
+function firstLeftOut(searches: readonly Searched[]): Pick<Headline, 'leftOut'> {
+  const [leftOut] = searches.flatMap(({ checked }) => checked.leftOut ?? []);
+  return leftOut === undefined ? {} : { leftOut };
 }
 
 /** Whether a model is safe, and small enough for a further failure. One that needed a reduction would then take minutes. */

@@ -221,7 +221,7 @@ export class Original {
       };
     } catch (error) {
       if (!(error instanceof FaultlineError)) throw error;
-      if (isOddDelay(error as unknown) && this.result.zones !== undefined) {
+      if (isOddDelay(error) && this.result.zones !== undefined) {
         const why =
           'no violation was found, and further searches need a time.tick that divides all delays';
         return { ...unsearched, outcome: { kind: 'cut off', why } };

@@ -128,13 +128,8 @@ const manyZones = 10_000;
 export function isHopeless(portfolio: Portfolio, workMax = Infinity): boolean {
   const { check, first, work, running } = portfolio;
   const zones = portfolioOf(check, 'zones')?.members[0]?.standing;
-  if (!zones || work < workFor.hopelessTicks || !first.search || isLeftToZones(check)) return false;
-  const isBusy = running.some(
-    ({ standing }) => standing.hasFinding === true || standing.hasVerdicts,
-  );
-  const isWanted =
-    check.options.statesMax !== undefined || hasOwnBound(check) || !mayShare(portfolio);
-  if (isBusy || isWanted || choosesBound(portfolio) || !waitsLong(check)) return false;
+  if (!zones || work < workFor.hopelessTicks || !first.search) return false;
+  if (mustGoOn(portfolio) || !waitsLong(check)) return false;
   const isLarge = zones.states >= manyZones;
   const factor = statesAfterWait(first) / first.standing.states;
   if (workMax === Infinity) {
@@ -145,6 +140,17 @@ export function isHopeless(portfolio: Portfolio, workMax = Infinity): boolean {
   if (running.length > 1 || first.work < workFor.hopelessTicks) return false;
   if (factor === 1 && workAtEnd(first) < 2 * first.work) return false;
   return isLarge || zones.isEndless === true || factor * first.work > 2 * workMax;
+}
+
+/** Whether a portfolio is about to have a result, has its own limit, was asked for, or still waits for zones. */
+function mustGoOn(portfolio: Portfolio): boolean {
+  const { check, running } = portfolio;
+  const isBusy = running.some(
+    ({ standing }) => standing.hasFinding === true || standing.hasVerdicts,
+  );
+  const isLimited =
+    check.options.statesMax !== undefined || hasOwnBound(check) || choosesBound(portfolio);
+  return isBusy || isLimited || !mayShare(portfolio) || isLeftToZones(check);
 }
 
 /** Whether the check ends at a counterexample that zones can't improve. */
@@ -192,7 +198,7 @@ export function isContradicted(check: Scheduler, { zones }: SearchOutcome): bool
 }
 
 /** Whether the searches in ticks go on after zones have decided. Programs rely on their counts and their shortest traces. */
-export function awaitsOthers(check: Scheduler, { ending, zones }: SearchOutcome): boolean {
+export function awaitsOthers(check: Scheduler, decision: SearchOutcome): boolean {
   const [others, aging, { checkpoint, ignored }] = [
     inTicks(check),
     portfolioOf(check, 'aging'),
@@ -202,7 +208,17 @@ export function awaitsOthers(check: Scheduler, { ending, zones }: SearchOutcome)
   if (!others.some(({ isOpen }) => isOpen) || isRefutedInTicks(check)) return true;
   if (check.settings.prefersZones === true) return false;
   if ((own && !mayShare(own)) || checkpoint !== undefined || ignored === 'error') return true;
-  if (ending === 'complete' && (aging ? isExact(aging) : mayCountAll(own!))) return true;
+  if (decision.ending === 'complete' && (aging ? isExact(aging) : mayCountAll(own!))) return true;
+  return mayFinishSoon(check, own, decision);
+}
+
+/** @param own - The portfolio that the caller's options describe. */
+function mayFinishSoon(
+  check: Scheduler,
+  own: Portfolio | undefined,
+  { ending, zones }: SearchOutcome,
+): boolean {
+  const aging = portfolioOf(check, 'aging');
   if (own && isAsked(own) && !(aging && check.options.agesFirst === true))
     return (
       workInTicks(check) < workFor.others.asked ||

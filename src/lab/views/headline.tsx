@@ -28,7 +28,7 @@ export function VerdictHeadline({ shown, children }: VerdictProps) {
   const { entry, model } = shown;
   const known = useVerdict(shown);
   const { word, claim, line, details, offer, repeat, leftOut } = known;
-  const { scope = word === 'No' && leftOut === 'times' ? 'at sampled times' : undefined } = known;
+  const scope = scopeOf(known);
   const sign = signs[word];
   const answer = scope === undefined ? word : `${word}, ${scope}`;
   // An answer about a mutation must not read as one about the protocol.
@@ -89,6 +89,11 @@ export function VerdictHeadline({ shown, children }: VerdictProps) {
       </div>
     </section>
   );
+}
+
+/** The words that qualify an answer. */
+function scopeOf({ scope, word, leftOut }: ShownAnswer): string | undefined {
+  return scope ?? (word === 'No' && leftOut === 'times' ? 'at sampled times' : undefined);
 }
 
 /** The answer for the open model, which is looked for if there is none. A run that goes wrong comes first. */
