@@ -10,7 +10,13 @@ import { bundleSpec } from '../src/docgen/recorded.ts';
 const generatedMax = 100_000;
 
 /** Each takes as long as all other sizes of several protocols together, so they are slow even after a change. */
-const largest = ['raft five', 'replicated-store large', 'replicated-service-by-lease three'];
+const largest = [
+  'raft five',
+  'replicated-store large',
+  'replicated-service-by-lease three',
+  'leader-lease real',
+  'redlock real',
+];
 
 for (const protocol of everySpec) {
   const { id, sizes } = protocol;

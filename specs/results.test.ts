@@ -29,7 +29,8 @@ const unbroken: Readonly<Record<string, readonly string[]>> = {
   'etcd-kv': ['renewedByRestart'],
   'etcd-lock': ['exclusionByKey', 'endsFree'],
   'etcd-watch': ['neverGoesBack', 'catchesUp'],
-  'leader-lease': ['endsFree'],
+  // Its own tests show that the mutation of `epochUnique` violates `epochsGrow`, too.
+  'leader-lease': ['epochsGrow', 'endsFree'],
   'multi-paxos': ['logsChosen', 'refinesConsensus'],
   paxos: ['validity'],
   redlock: ['exclusionInTime'],

@@ -92,6 +92,11 @@ export function specFile(spec: string): string {
   return fileURLToPath(new URL(`../../specs/${spec}/spec.ts`, import.meta.url));
 }
 
+/** The options with which a size is recorded. The plain search has exact counts, but never finishes with real durations. */
+export function optionsFor(size: string): { readonly size: string; readonly search?: 'auto' } {
+  return size === 'real' ? { size, search: 'auto' } : { size };
+}
+
 /** What was found in one size. */
 export function resultIn(spec: string, size: string): SizeResult {
   const result = resultsOf(spec)[size];

@@ -3,14 +3,14 @@ import { doubtsAbout } from '#faultline/internal';
 import { expect } from 'vitest';
 import { isVerifiedBy } from '../../src/docgen/catching-sizes.ts';
 import { countsOf } from '../compared-with/published-models/counts.ts';
-import { findingsOf, recordOf, resultIn, verdictsOf } from './results.ts';
+import { findingsOf, optionsFor, recordOf, resultIn, verdictsOf } from './results.ts';
 
 /** The protocols that `npm test` checks in size `tiny`. */
 export const mainSpecs = ['two-phase-commit', 'paxos', 'raft', 'redlock', 'lamport-clocks'];
 
 /** Expects the recorded results for a protocol in a size, and no violation that the protocol doesn't declare. */
 export function expectSize(protocol: Protocol, size: string): void {
-  const result = checkSync(protocol, { size });
+  const result = checkSync(protocol, optionsFor(size));
   const { distinct, generated, depth, properties, unexercised } = resultIn(protocol.id, size);
   expect(countsOf(result)).toEqual([distinct, generated, depth]);
   const unexpected = result.properties.filter(

@@ -4,6 +4,7 @@ import type { AnyStateMachine } from 'xstate';
 import { leaderLease } from './spec.ts';
 import { verdictsOf } from '../../model-tests/compared-with/published-models/counts.ts';
 import { caughtBy } from '../../model-tests/support/caught.ts';
+import { slow } from '../../model-tests/support/slow.ts';
 
 describe('A single leader', () => {
   /** The verdict on `singleLeader`, the steps of a shortest counterexample, and the verdict on `epochUnique`. */
@@ -41,6 +42,29 @@ describe('A single leader', () => {
       expect(caughtBy(protocol, 'careful', { drifts })?.verdict).toBe(verdict);
     },
   );
+});
+
+describe('A lease of 12 s', slow, () => {
+  it.each([
+    { ticks: 29, verdict: 'holds' },
+    { ticks: 30, verdict: 'violated' },
+  ])('needs a margin of more than four times the drift: $ticks ms', ({ ticks, verdict }) => {
+    const result = checkSync(leaderLease, {
+      size: 'real',
+      search: 'auto',
+      faults: { drift: { ticks } },
+    });
+    expect(verdictsOf(result)).toMatchObject({ singleLeader: verdict });
+  });
+
+  it('needs a new epoch for each leader', () => {
+    const result = checkSync(leaderLease, {
+      size: 'real',
+      search: 'auto',
+      mutation: 'epoch-not-incremented',
+    });
+    expect(verdictsOf(result)).toMatchObject({ epochsGrow: 'violated' });
+  });
 });
 
 describe('A mutation of a leader lease', () => {

@@ -3,8 +3,6 @@ import {
   boolean,
   defineProtocol,
   integer,
-  monitor,
-  observer,
   reply,
   role,
   send,
@@ -18,10 +16,15 @@ import type { ProcessId, Received, Sent, ValuesOf, ViewOf } from '#faultline';
 import { assign, cancel, emit, enqueueActions, setup } from 'xstate';
 import { areFenced, comesLate, resource } from '../redis-lock/fencing.ts';
 import type { Ack, Stale, Write } from '../redis-lock/fencing.ts';
-import { allowsAny, losingSession, sessionNote } from '../zookeeper/faults.ts';
+import { losingSession, sessionNote } from '../zookeeper/faults.ts';
 import { alarmEffects, type Counted } from './alarms.ts';
+import { realCandidate, realDrift, realStore, realTime } from './durations.ts';
+import { expectations } from './expectations.ts';
 import { looks, sentences } from './lab/looks.ts';
+import { monitors, type Elected } from './monitors.ts';
 import { mutations } from './mutations.ts';
+
+export { monitors };
 
 /** Candidate to store: grant me the lease if it is free. */
 type Acquire = { readonly type: 'acquire' };
@@ -37,9 +40,6 @@ type Renewed = { readonly type: 'renewed' };
 
 /** The sender doesn't have the lease. */
 type Refused = { readonly type: 'refused' };
-
-/** Observed: a candidate becomes leader. */
-type Elected = { readonly type: 'elected'; readonly epoch: number };
 
 /**
  * A store that executes one request after another, and grants one lease that expires.
@@ -261,6 +261,9 @@ const parameters = {
   pauses: integer({ min: 0, max: 2, says: 'how many pauses of candidates in total' }),
   crashes: integer({ min: 0, max: 2, says: 'how many candidates crash' }),
   drifts: integer({ min: 0, max: 2, says: 'how many times a clock drifts by a tick' }),
+  real: boolean({
+    says: 'whether a lease lasts for 12 s and terms are unlimited; replaces terms and drifts',
+  }),
 };
 
 /** The store that grants the lease, the candidates, and the resource that the lease protects. */
@@ -270,36 +273,24 @@ export const roles = ({
   diligent,
   writes,
   crashes,
-}: ValuesOf<typeof parameters>) => ({
-  store: role(store),
-  candidate: role(crashes > 0 ? crashable : candidate, {
-    count: candidates,
-    input: { store: 'store', resource: 'resource', terms, diligent },
-    stimuli: [
-      'stand',
-      'stepDown',
-      ...(diligent ? [] : ['renew' as const]),
-      ...(writes ? ['act' as const] : []),
-    ],
-    symmetric: true,
-  }),
-  resource: role(resource, { input: {}, durable: ['last'] }),
-});
-
-const epochs = observer<{ readonly leaders: Readonly<Record<string, ProcessId>> }>(
-  { leaders: {} },
-  {
-    elected: ({ leaders }, { epoch, from }: Received<Elected>) =>
-      leaders[epoch] === undefined && { leaders: { ...leaders, [epoch]: from } },
-  },
-);
-
-/** What the epochs guarantee, even with failures. */
-export const monitors = {
-  epochUnique: monitor('at most one leader is elected in each epoch, and only once', epochs, {
-    harm: 'an epoch is used twice',
-    source: 'Burrows 2006, §2.4, "lock generation number"',
-  }),
+  real = false,
+}: Omit<ValuesOf<typeof parameters>, 'real'> & { readonly real?: boolean }) => {
+  const chart = crashes > 0 ? crashable : candidate;
+  return {
+    store: role(real ? realStore(store) : store),
+    candidate: role(real ? realCandidate(chart) : chart, {
+      count: candidates,
+      input: { store: 'store', resource: 'resource', terms, diligent },
+      stimuli: [
+        'stand',
+        'stepDown',
+        ...(diligent ? [] : ['renew' as const]),
+        ...(writes ? ['act' as const] : []),
+      ],
+      symmetric: true,
+    }),
+    resource: role(resource, { input: {}, durable: ['last'] }),
+  };
 };
 
 type View = ViewOf<typeof roles>;
@@ -330,8 +321,6 @@ const hasDeposed = (view: View) =>
         (one.matches('late') && one.context.asked !== one.context.leased),
     );
 
-const isPermanent = (partition?: { readonly heal?: boolean }) => partition?.heal === false;
-
 /** Leader election with a lease: the candidate that holds it leads until it expires. */
 export const leaderLease = defineProtocol({
   id: 'leader-lease',
@@ -349,26 +338,29 @@ export const leaderLease = defineProtocol({
     paused: { candidates: 2, pauses: 1, crashes: 1 },
     medium: { candidates: 3 },
     large: { candidates: 2, writes: true, pauses: 1, crashes: 1 },
+    real: { candidates: 2, writes: true, real: true },
   },
   sizeDescriptions: {
     diligent: 'leaders keep renewing, and messages arrive instantly',
     asynchronous: 'timers can fire at any moment',
     drifting: 'a clock drifts by a tick',
     paused: 'one candidate pauses, and one crashes',
+    real: 'a 12 s lease with unlimited terms, and clocks that are off by up to 29 ms',
   },
   roles,
   // A repeated write that is still in flight is not added again.
   network: { order: 'set' },
   // Clock drift needs clocks.
-  faults: ({ timed, pauses, crashes, drifts }) => ({
+  faults: ({ timed, pauses, crashes, drifts, real }) => ({
     pause: { roles: ['candidate'], max: pauses },
     crash: { roles: ['candidate'], max: crashes, diskless: true },
     ...(timed && drifts > 0 && { drift: { ticks: 1, max: drifts } }),
+    ...(timed && real && { drift: realDrift }),
   }),
   faultNote: sessionNote,
-  time: ({ timed, diligent }) =>
+  time: ({ timed, diligent, real }) =>
     timed
-      ? { timeouts: 'timed', tick: 10, ...(diligent && { delayMax: 0 }) }
+      ? { timeouts: 'timed', tick: 10, ...(real && realTime), ...(diligent && { delayMax: 0 }) }
       : { timeouts: 'nondeterministic' },
   // What a lease guarantees to candidates, and situations that can occur.
   properties: ({ invariant, stepInvariant, reachable, leadsTo, deadlockFree }) => ({
@@ -385,6 +377,24 @@ export const leaderLease = defineProtocol({
       {
         harm: 'a former leader writes',
         source: 'Kleppmann 2016, "Making the lock safe with fencing"',
+      },
+    ),
+
+    // Replaces `epochUnique` if terms are unlimited, because that monitor remembers every epoch.
+    epochsGrow: stepInvariant(
+      'a new leader has a greater epoch than all earlier leaders',
+      (before, after) => {
+        const leaders = withTag(before, 'candidate', 'leading').map(({ id }) => id);
+        return withTag(after, 'candidate', 'leading')
+          .filter(({ id }) => !leaders.includes(id))
+          .every(({ context: { epoch } }) =>
+            before.all('candidate').every(({ context }) => context.epoch < epoch),
+          );
+      },
+      {
+        harm: 'an epoch doesn’t grow',
+        asked: ({ real }) => real,
+        source: 'Burrows 2006, §2.4, "lock generation number"',
       },
     ),
 
@@ -406,6 +416,7 @@ export const leaderLease = defineProtocol({
     endsFree: deadlockFree(
       'the protocol stops only when the lease is free and no candidate waits',
       {
+        asked: ({ real }) => !real,
         ends: (view) =>
           view.process('store').context.owner === null &&
           view
@@ -451,26 +462,11 @@ export const leaderLease = defineProtocol({
           ({ context: { epoch, termsLeft } }) =>
             epoch === 2 && termsLeft === view.parameters.terms - 1,
         ),
+      { asked: ({ real }) => !real },
     ),
   }),
-  monitors,
-  expectations: ({ candidates, terms, timed, diligent, writes, pauses, drifts }, allowed) => ({
-    ...(candidates > 1 &&
-      (!timed || (pauses > 0 && allowsAny(allowed, 'pause'))) && { singleLeader: 'violated' }),
-    ...((!timed || !diligent || (pauses + drifts > 0 && allowed.faults.total !== 0)) && {
-      stability: 'violated',
-    }),
-    ...(candidates === 1 && { canLeadInTurn: 'violated' }),
-    ...((candidates === 1 || !allowsAny(allowed, 'crash')) && { canFollowDead: 'violated' }),
-    ...(timed &&
-      diligent &&
-      !allowsAny(allowed, 'pause') && {
-        ...(!allowsAny(allowed, 'partition') && { canBeLate: 'violated', canComeLate: 'violated' }),
-        ...(isPermanent(allowed.faults.partition) && { canComeLate: 'violated' }),
-      }),
-    // A write can only be late if another candidate leads afterwards.
-    ...((candidates * terms === 1 || !writes) && { canComeLate: 'violated' }),
-  }),
+  monitors: ({ real }) => (real ? ({} as typeof monitors) : monitors),
+  expectations,
   promises: [
     {
       asLongAs: 'no leader is paused, and clocks drift by no more than the margin',

@@ -2,7 +2,10 @@ import type { ViewOf } from '#faultline';
 import type { roles } from './spec.ts';
 
 /** The properties that are expected to be violated with these parameters. */
-export function expectations(chosen: Parameters) {
+export function expectations(given: Parameters) {
+  // With real durations, no reply is late and the margin covers the drift.
+  const chosen =
+    given.real === true ? { ...given, attempts: Infinity, delay: 0, drifts: 0, margin: 1 } : given;
   return { ...brokenIn(chosen), ...misfencedIn(chosen), ...outOfReachIn(chosen) };
 }
 

@@ -10,6 +10,9 @@ type Node = ReturnType<typeof nodesOf>[number];
 const { invariant, stepInvariant, reachable, deadlockFree, leadsTo } =
   propertiesFor<typeof roles>();
 
+/** With real durations, clients never stop. Only zones can check that model, and they can't follow `ticksUntil`. */
+const isBounded = ({ real }: View['parameters']) => real !== true;
+
 /** What Redlock guarantees, and situations that can occur. */
 export const properties = {
   // Holds only if clock errors stay below the margin, no client pauses, and no server loses a key.
@@ -28,7 +31,10 @@ export const properties = {
     (view) =>
       withTag(view, 'client', 'holding').filter((client) => client.ticksUntil('validity') !== 0)
         .length <= 1,
-    { source: 'Redis 2024, "The Redlock Algorithm", step 3; Sanfilippo 2016, "Is Redlock safe?"' },
+    {
+      asked: isBounded,
+      source: 'Redis 2024, "The Redlock Algorithm", step 3; Sanfilippo 2016, "Is Redlock safe?"',
+    },
   ),
 
   // Violated in size `fenced`, since each server has its own counter.
@@ -86,11 +92,13 @@ export const properties = {
     },
   ),
 
+  // Only for limited attempts: otherwise clients can take turns so quickly that a majority is never free.
   deadlockFreedom: leadsTo(
     'the lock is eventually free again on a majority of the servers, whatever happens to its holder',
     { whenever: (view) => !isMajorityFree(view), eventually: isMajorityFree },
     {
       harm: 'the lock is never freed',
+      asked: isBounded,
       source: 'Redis 2024, "Safety and Liveness Guarantees", property 2',
       fairness: [weak('deliver'), weak('timeout'), weak('tick'), weak('restart'), weak('resume')],
     },
@@ -130,7 +138,7 @@ export const properties = {
         after.count('node', test) < before.count('node', test);
       return !fewer(isInUse) || fewer(({ alive }) => alive) || fewer(isDue);
     },
-    { source: 'Redis 2024, "Correct Implementation with a Single Instance"' },
+    { asked: isBounded, source: 'Redis 2024, "Correct Implementation with a Single Instance"' },
   ),
 
   // One client is enough to show it. Without this property, servers that only let keys expire would be correct.
@@ -151,6 +159,7 @@ export const properties = {
   endsFree: deadlockFree(
     'the protocol stops only when no running server has a key and no client is waiting',
     {
+      asked: isBounded,
       ends: (view) =>
         view.all('node').every((node) => !node.alive || node.context.key === null) &&
         view.all('client').every((client) => !client.alive || client.matches('idle')),

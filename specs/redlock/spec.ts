@@ -7,6 +7,7 @@ import { file, looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations/mutations.ts';
 import { survivors } from './mutations/survivors.ts';
 import { client } from './options/base.ts';
+import { realClient, realDrift, realServer, realTime } from './options/durations.ts';
 import { forgetfulServer, majorityClient, parallelClient } from './options/options.ts';
 import { properties } from './properties.ts';
 
@@ -50,6 +51,10 @@ const parameters = {
     says: 'whether lock holders write to the protected resource',
     group: 'Fencing tokens',
   }),
+  real: boolean({
+    says: 'whether keys live for 10 s and attempts are unlimited; replaces attempts, delay, drifts and margin',
+    group: 'Real durations',
+  }),
 };
 
 /** Independent servers, clients, and the resource that the lock protects. */
@@ -63,20 +68,22 @@ export const roles = ({
   margin,
   fenced,
   writes,
-}: ValuesOf<typeof parameters>) => {
+  real = false,
+}: Omit<ValuesOf<typeof parameters>, 'real'> & { readonly real?: boolean }) => {
   const asking = {
     all: client,
     majority: majorityClient(client),
     parallel: parallelClient(client),
   }[asks];
   const chart = margin === 2 ? asking.provide({ delays: { validity: 10 } }) : asking;
+  const node = delayed ? forgetfulServer : server;
   return {
-    node: role(delayed ? forgetfulServer : server, {
+    node: role(real ? realServer(node) : node, {
       count: nodes,
       input: {},
       durable: delayed ? [] : ['key', 'fence'],
     }),
-    client: role(chart, {
+    client: role(real ? realClient(asking) : chart, {
       count: clients,
       input: ({ id }) => ({ id, nodes: processIds('node', nodes), attempts, extensions, fenced }),
       stimuli: ['acquire', 'extend', 'release', ...(writes ? ['work' as const] : [])],
@@ -106,6 +113,7 @@ export const redlock = defineProtocol({
     parallel: { nodes: 3, delay: 0, asks: 'parallel' },
     'parallel-delay': { nodes: 3, delay: 1, asks: 'parallel' },
     majority: { nodes: 3, delay: 0, extensions: 1, asks: 'majority' },
+    real: { nodes: 3, fenced: true, real: true },
   },
   sizeDescriptions: {
     extended: 'clients extend the lock',
@@ -115,10 +123,11 @@ export const redlock = defineProtocol({
     parallel: 'clients ask all servers at once',
     'parallel-delay': 'clients ask all servers at once, and messages take time',
     majority: 'clients stop asking at a majority',
+    real: 'a 10 s lock with unlimited attempts, and server clocks that are off by up to 50 ms',
   },
   roles,
   network: { order: 'unordered' },
-  faults: ({ pauses, crashes, amnesias, delayed, drifts }) => ({
+  faults: ({ pauses, crashes, amnesias, delayed, drifts, real }) => ({
     ...(pauses > 0 && { pause: { roles: ['client'], max: pauses } }),
     ...(crashes > 0 && {
       // A delayed server keeps nothing on disk, so it has nothing to lose.
@@ -131,8 +140,9 @@ export const redlock = defineProtocol({
       },
     }),
     ...(drifts > 0 && { drift: { roles: ['node'], ticks: 1, max: drifts } }),
+    ...(real && { drift: realDrift }),
   }),
-  time: ({ delay }) => ({ timeouts: 'timed', tick: 10, delayMax: delay }),
+  time: ({ delay, real }) => (real ? realTime : { timeouts: 'timed', tick: 10, delayMax: delay }),
   properties,
   expectations,
   promises: [

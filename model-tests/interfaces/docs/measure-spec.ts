@@ -8,6 +8,7 @@ import { randomRuns } from '../../support/random-runs.ts';
 import {
   findingsOf,
   hashSpec,
+  optionsFor,
   recordOf,
   resultIn,
   verdictsOf,
@@ -60,7 +61,8 @@ const reportCpu =
 
 async function checkSize(id: string, size: string): Promise<TimedCheck> {
   const [node, main] = program;
-  const command = [node, '--import', reportCpu, main, 'check', id, '--size', size, '--json'];
+  const flags = Object.entries(optionsFor(size)).flatMap(([name, value]) => [`--${name}`, value]);
+  const command = [node, '--import', reportCpu, main, 'check', id, ...flags, '--json'];
   const { stdout, stderr } = await run(command);
   const cpuSeconds = Math.round(Number(/CPU (.+)/.exec(stderr)?.[1]) * 10) / 10;
   return { ...(JSON.parse(stdout) as CheckJson), cpuSeconds };
@@ -79,7 +81,7 @@ function summarize(check: TimedCheck, old: SizeResult | undefined): SizeResult {
 /** The command prints doubts only in words, so a size that has any is checked again for their records. */
 function withDoubts(protocol: Protocol, { size, properties, doubts = [] }: CheckJson) {
   if (doubts.length === 0) return verdictsOf(properties, []);
-  return verdictsOf(properties, doubtsAbout(checkSync(protocol, { size: size ?? undefined })));
+  return verdictsOf(properties, doubtsAbout(checkSync(protocol, optionsFor(size!))));
 }
 
 /** A size with less than a mutation's parameters rarely catches it, so it is tried only if it is this small, or named. */
@@ -104,6 +106,8 @@ async function findSize(
   const { id } = protocol;
   const { violates } = protocol.mutations[mutation]!;
   const holding = Object.keys(protocol.sizes)
+    // The length of a mutation's counterexample comes from the plain search.
+    .filter((size) => optionsFor(size).search === undefined)
     .filter(
       (size) =>
         protocol.expectationsFor(modelOf(protocol, { size }).parameters)[violates] !== 'violated',

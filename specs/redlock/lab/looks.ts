@@ -48,6 +48,7 @@ export const sentences: SentencesOf<typeof roles> = {
     ...lockSentences,
     ...writerSentences,
     nodeTimeout: ({ process }) => `${process} gets no reply in time`,
+    '50*': ({ process }) => `${process} may ask again`,
   },
   resource: fileSentences,
 };

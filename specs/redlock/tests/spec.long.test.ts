@@ -237,3 +237,17 @@ describe('Redlock', () => {
     ]);
   });
 });
+
+describe('A lock of 10 s', () => {
+  it.each([
+    { ticks: 50, verdict: 'holds' },
+    { ticks: 51, verdict: 'violated' },
+  ])('needs a margin of more than twice the drift: $ticks ms', ({ ticks, verdict }) => {
+    const result = checkSync(redlock, {
+      size: 'real',
+      search: 'auto',
+      faults: { drift: { ticks } },
+    });
+    expect(verdictsOf(result)).toMatchObject({ mutualExclusion: verdict });
+  });
+});
