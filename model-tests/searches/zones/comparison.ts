@@ -21,11 +21,15 @@ interface Part {
   readonly numbers: readonly number[];
   /** In a plain state, the milliseconds that are left, or 0 if it is overdue. In a shape, the symbol for a time. */
   readonly due: number | undefined;
+  /** The process on whose clock it is due. */
+  readonly owner: string | undefined;
 }
 
 /** A state of the plain search. */
 export interface PlainState {
   readonly now: number;
+  /** The time on the clock of each process. */
+  readonly clocks: Readonly<Record<string, number>>;
   readonly parts: readonly Part[];
 }
 
@@ -35,9 +39,9 @@ export function plainStatesOf(system: System, statesMax: number): readonly Plain
   const sink = new Successors();
   const states: PlainState[] = [];
   for (const slots of found.values()) {
-    const { now = startTime, ...record } = stateRecord(system, slots);
-    if (now > startTime + comparedMs) continue;
-    if (states.push({ now, parts: partsOf(system.stateSlots.model, record) }) === statesMax) break;
+    const state = plainStateOf(system, slots);
+    if (state.now > startTime + comparedMs) continue;
+    if (states.push(state) === statesMax) break;
     for (const next of successorsOf(system, slots, sink))
       found.set(slotKey(next.slots), next.slots);
   }
@@ -51,9 +55,21 @@ export function walkedStatesOf(system: System, random: Random): readonly PlainSt
   return Array.from({ length: 80 }, () => {
     const steps = successorsOf(system, slots, sink);
     slots = steps[Math.floor(random.fraction() * steps.length)]?.slots ?? slots;
-    const { now = startTime, ...record } = stateRecord(system, slots);
-    return { now, parts: partsOf(system.stateSlots.model, record) };
+    return plainStateOf(system, slots);
   });
+}
+
+function plainStateOf(system: System, slots: Int32Array): PlainState {
+  const { model } = system.stateSlots;
+  const { tick = 1 } = model.time;
+  const { now = startTime, ...record } = stateRecord(system, slots);
+  return {
+    now,
+    clocks: Object.fromEntries(
+      record.processes.map(({ id, ahead = 0 }) => [id, now + ahead * tick]),
+    ),
+    parts: partsOf(model, record).map((part) => ({ ...part, due: part.due && part.due * tick })),
+  };
 }
 
 /** A plain state that no zone contains, if there is one. */
@@ -67,7 +83,7 @@ export function findMissingState(run: ZoneRun, states: readonly PlainState[]): s
     (state) =>
       !nodes
         .get(outlineOf(state.parts))
-        ?.some((node) => contains(node, partsIn(node.shape), state)),
+        ?.some((node) => contains(node, partsIn(node.shape), state, run.steps.waits.drifting)),
   );
   return missing && stateText(missing);
 }
@@ -80,8 +96,9 @@ export function findExtraState(run: ZoneRun, states: readonly PlainState[]): str
       const valueOf = (number: number) =>
         point.find(({ at }) => node.shape.variables[at]!.symbol === number)?.low ?? number;
       const now = valueOf(run.steps.terms.now.symbol);
-      const parts = partsIn(node.shape).map(({ text, numbers, due }) => ({
+      const parts = partsIn(node.shape).map(({ text, numbers, due, owner }) => ({
         text,
+        owner,
         numbers: numbers.map(valueOf),
         due: due && Math.max(0, valueOf(due) - now),
       }));
@@ -92,7 +109,7 @@ export function findExtraState(run: ZoneRun, states: readonly PlainState[]): str
 }
 
 /** Omits the deadlines of messages. Of two equal messages, the plain search delivers the older one, and zones deliver either. */
-function stateText({ now, parts }: PlainState): string {
+function stateText({ now, parts }: Omit<PlainState, 'clocks'>): string {
   const lines = parts.map(
     ({ text, numbers, due }) =>
       `${text} ${numbers.join()} ${text.startsWith('["timer') ? due : ''}`,
@@ -116,10 +133,10 @@ const numberInText = /\d+(?:\.\d+e\+300)?/g;
 
 function partsOf(model: Model, { processes, messages, due, monitors, partition }: StateRecord) {
   const parts: Part[] = [];
-  const add = (data: unknown, left?: number) => {
+  const add = (data: unknown, left?: number, owner?: string) => {
     const text = JSON.stringify(data);
     const numbers = (text.match(numberInText) ?? []).map(Number);
-    parts.push({ text: text.replace(numberInText, '#'), numbers, due: left });
+    parts.push({ text: text.replace(numberInText, '#'), numbers, due: left, owner });
   };
   for (const [at, { id, alive, state, paused, context, timers, ticks }] of processes.entries()) {
     if (id === 'stopwatch') continue;
@@ -129,7 +146,7 @@ function partsOf(model: Model, { processes, messages, due, monitors, partition }
     const data = members ? { ...context, memory: undefined } : context;
     add([id, state, paused, alive ? data : durable.map((key) => context[key])]);
     for (const member of members ?? []) add(['member', id, member]);
-    for (const timer of timers) add(['timer', id, timer], ticks?.[timer]);
+    for (const timer of timers) add(['timer', id, timer], ticks?.[timer], id);
   }
   add([monitors, partition]);
   for (const [at, message] of messages.entries()) {
@@ -156,7 +173,12 @@ function anchorsOf({ variables }: StateShape, now = startTime): readonly Range[]
 }
 
 /** Tries each way to pair the parts of a state with those of a shape. */
-function contains({ shape, zone }: ZoneNode, holed: readonly Part[], { now, parts }: PlainState) {
+function contains(
+  { shape, zone }: ZoneNode,
+  holed: readonly Part[],
+  { now, clocks, parts }: PlainState,
+  drifting: readonly string[],
+) {
   const size = shape.variables.length;
   // An ordinary number is its own distance from the variable zero.
   const rangeOf = (symbol: number, value: number) => {
@@ -175,13 +197,17 @@ function contains({ shape, zone }: ZoneNode, holed: readonly Part[], { now, part
       if (ranges.some(({ at, low }) => at === 0 && low !== 0)) return false;
       if (due !== undefined)
         ranges.push({
-          ...rangeOf(due, now + part.due!),
+          ...rangeOf(due, (part.owner === undefined ? now : clocks[part.owner]!) + part.due!),
           ...(part.due === 0 && { low: -Infinity }),
         });
       return fits(unpaired.toSpliced(index, 1), [...earlier, ...ranges.filter(({ at }) => at > 0)]);
     });
   };
-  return fits(holed, [...anchorsOf(shape, now), exactly(1, now)]);
+  return fits(holed, [
+    ...anchorsOf(shape, now),
+    exactly(1, now),
+    ...drifting.map((id, at) => exactly(2 + at, clocks[id]!)),
+  ]);
 }
 
 function* pointsOf(

@@ -16,7 +16,9 @@ const [idMin, idMax] = [17, 20];
 
 const crash = { max: 1, roles: ['p'], restart: true };
 const partition = { max: 1, roles: ['p', 'q'] };
-const environments = {
+
+/** The networks and faults of the random protocols. */
+export const zoneEnvironments = {
   unordered: {},
   fifo: { network: { order: 'fifo' } },
   set: { network: { order: 'set' } },
@@ -50,7 +52,7 @@ export type ZoneSketch = ReturnType<typeof drawZoneSketch>;
 /** Draws a protocol. In one of 20, `p` begins with a remainder. */
 export function drawZoneSketch(kind: NumberKind, seed: number) {
   const random = new Random(seed);
-  const pick = <const One>(...all: One[]) => all[Math.floor(random.fraction() * all.length)]!;
+  const pick = pickerOf(random);
   const keysOf = <All extends object>(all: All) => Object.keys(all) as (keyof All)[];
   const maybe = <One>(chance: number, one: One) => (random.fraction() < chance ? one : undefined);
   const isTimed = kind === 'time';
@@ -91,7 +93,9 @@ export function drawZoneSketch(kind: NumberKind, seed: number) {
     seed,
     time,
     hasRemainder: seed % 20 === 0,
-    environment: pick(...keysOf(environments)),
+    hasSessions: false,
+    creditsMax: 2,
+    environment: pick(...keysOf(zoneEnvironments)),
     peer: pick('chart', 'chart', 'chart', 'chart', 'table', 'redis'),
     memory: isTimed ? 'text' : pick(...keysOf(memories)),
     p: chart(0.7, 1, 0.3),
@@ -101,6 +105,11 @@ export function drawZoneSketch(kind: NumberKind, seed: number) {
     closing: maybe(isTimed ? 0.15 : 1, { ...move(), guard: undefined, to: 0 as const }),
     tests: { age: test(), pair: test(), goal: test(), step: test(), monitor: test() },
   };
+}
+
+/** A function that returns one of its arguments at random. */
+export function pickerOf(random: Random) {
+  return <const One>(...all: One[]) => all[Math.floor(random.fraction() * all.length)]!;
 }
 
 type Move = NonNullable<ZoneSketch['p']['states'][number]['go']>;
@@ -132,7 +141,7 @@ export function zoneProtocol(sketch: ZoneSketch, extent: 'bounded' | 'unbounded'
   const { kind, peer, tests } = sketch;
   const [isTimed, isBounded] = [kind === 'time', extent === 'bounded'];
   const peers = {
-    chart: () => roleOf(sketch, 'q', isBounded),
+    chart: () => zoneRole(sketch, 'q', isBounded),
     table: () => table({ row: { told: 0 } }),
     redis: () => redis(),
   };
@@ -157,11 +166,11 @@ export function zoneProtocol(sketch: ZoneSketch, extent: 'bounded' | 'unbounded'
   return defineProtocol({
     id: 'random',
     roles: () => ({
-      p: roleOf(sketch, 'p', isBounded),
+      p: zoneRole(sketch, 'p', isBounded),
       q: peers[peer](),
       ...(isTimed && isBounded && { stopwatch: role(stopwatch) }),
     }),
-    ...environments[sketch.environment],
+    ...zoneEnvironments[sketch.environment],
     time: sketch.time,
     monitors: { monitor: monitor('no two observations in a row pass the test', watcher) },
     properties: ({ invariant, stepInvariant, reachable, deadlockFree }) => ({
@@ -190,13 +199,15 @@ export function zoneProtocol(sketch: ZoneSketch, extent: 'bounded' | 'unbounded'
   });
 }
 
-function roleOf(sketch: ZoneSketch, id: 'p' | 'q', isBounded: boolean) {
-  const [{ kind, peer }, { states, delays, startsUnset }] = [sketch, sketch[id]];
+/** Builds one process. Its delays, and the constants that it uses with times, are whole ticks. */
+export function zoneRole(sketch: ZoneSketch, id: 'p' | 'q', isBounded: boolean) {
+  const [{ kind, peer, creditsMax }, { states, delays, startsUnset }] = [sketch, sketch[id]];
+  const { tick = 1 } = sketch.time;
   const other = id === 'p' ? 'q' : 'p';
   const first = () => (kind === 'time' ? Date.now() : isBounded ? idMin : 0);
   const transitions = (move: Move | undefined, creditsGained = 0) => {
     if (move === undefined) return [];
-    const params = { ...move, kind, peer, other, isBounded, creditsGained };
+    const params = { ...move, kind, peer, other, isBounded, creditsGained, creditsMax, tick };
     const target = move.to !== undefined && { target: `s${move.to}`, reenter: true };
     return { ...target, guard: { type: 'isEnabled', params }, actions: { type: 'act', params } };
   };
@@ -214,34 +225,40 @@ function roleOf(sketch: ZoneSketch, id: 'p' | 'q', isBounded: boolean) {
     },
   }));
   const until = ({ context }: Given) => {
-    const ms = Math.max(0, context.kept + 2 - Date.now());
+    const ms = Math.max(0, context.kept + 2 * tick - Date.now());
     // Timers with equal delays fire in order. If one delay is computed, zones allow both orders.
-    return ms === delays[0] ? ms + 1 : ms;
+    return ms === delays[0] * tick ? ms + tick : ms;
   };
-  const second = delays[1] === 'until' ? until : delays[1];
+  const second = delays[1] === 'until' ? until : delays[1] * tick;
   const machine = createMachine(
     {
       context: ({ input }: { input?: { recovered?: object } }) => ({
         kept: startsUnset ? 0 : first(),
         id: kind === 'time' ? 0 : first(),
         memory: memories[sketch.memory](),
-        credits: id === 'p' ? 2 : 0,
+        credits: id === 'p' ? creditsMax : 0,
         ...input?.recovered,
       }),
       initial: 's0',
       states: Object.fromEntries(nodes.map((node, at) => [`s${at}`, node])),
     } as never,
-    { guards: { isEnabled }, actions: { act }, delays: { first: delays[0], second } } as never,
+    {
+      guards: { isEnabled },
+      actions: { act },
+      delays: { first: delays[0] * tick, second },
+    } as never,
   );
   return role(machine, {
     stimuli: ['go'],
     durable: ['id', 'credits', ...(sketch.seed % 4 === 0 ? [] : ['kept'])],
     awaits: { first: () => [other] },
+    ...(sketch.hasSessions && id === 'p' && { failures: ['first'], suspectsPaused: true }),
   } as never);
 }
 
 /** The parameters of a transition. All transitions share their functions, because zones compile each closure anew. */
-interface Step extends Move, Pick<ZoneSketch, 'kind' | 'peer'> {
+interface Step extends Move, Pick<ZoneSketch, 'kind' | 'peer' | 'creditsMax'> {
+  readonly tick: number;
   readonly other: string;
   readonly isBounded: boolean;
   readonly creditsGained: number;
@@ -253,7 +270,8 @@ function read({ context, event }: Given, step: Step, source: Term['source'], plu
   const value = { latest, told, kept: context.kept }[source];
   if (plus === 0) return value;
   // A time of 0 is unset. The limit leaves finitely many states at each moment.
-  if (step.kind === 'time') return value && Math.min(value + plus, latest + 2);
+  if (step.kind === 'time')
+    return value && Math.min(value + plus * step.tick, latest + 2 * step.tick);
   return step.isBounded ? Math.min(value + plus, idMax) : value + plus;
 }
 
@@ -262,7 +280,9 @@ function isEnabled(given: Given, step: Step): boolean {
   if (guard === undefined) return true;
   const one = read(given, step, guard.one);
   const isKnown = kind === 'counter' && knowsId(memory, one);
-  return isKnown !== comparisons[guard.is](one, kept, guard.gap);
+  return (
+    isKnown !== comparisons[guard.is](one, kept, guard.gap * (kind === 'time' ? step.tick : 1))
+  );
 }
 
 function messageTo({ peer, other: to }: Step, told: number) {
@@ -278,7 +298,7 @@ const act = enqueueActions(({ context, event, enqueue }, step: Step) => {
   if (sends && credits >= 0)
     enqueue.emit(messageTo(step, read(given, step, sends.source, sends.plus)));
   enqueue.assign({
-    credits: Math.max(0, Math.min(2, credits)),
+    credits: Math.max(0, Math.min(step.creditsMax, credits)),
     ...(stores && { kept: read(given, step, stores.source, stores.plus) }),
     ...(step.counts && step.other === 'q' && { id: read(given, step, 'latest', 1) }),
     ...(remembers && { memory: rememberId(given.context.memory, read(given, step, remembers)) }),
