@@ -6,6 +6,7 @@ import { benchModels, yardstick, type BenchModel } from './models.ts';
 import type { CheckerRun } from './other-checker.ts';
 import { hasSpin, spinVerifier } from './spin.ts';
 import { markdownTable, tableText, type Measured } from './table.ts';
+import { hasTChecker, runTChecker } from './tchecker.ts';
 import { findTlcProblem, runTlc } from './tlc.ts';
 
 /*
@@ -52,7 +53,7 @@ process.stdout.write(
       : tableText(measured),
 );
 
-type OtherTime = 'spinCpuSeconds' | 'naiveCpuSeconds' | 'tlcCpuSeconds';
+type OtherTime = 'spinCpuSeconds' | 'naiveCpuSeconds' | 'tlcCpuSeconds' | 'tcheckerCpuSeconds';
 type Cost = Omit<Measured, 'model' | OtherTime>;
 
 /** The fields of `faultline check --json` that the tables show. */
@@ -91,7 +92,8 @@ function measure(model: BenchModel): Measured {
     costs.push(cost);
     for (const [at, other] of others.entries()) {
       const { distinct, cpuSeconds } = other.run();
-      if (distinct !== cost.distinct) {
+      // Two checkers divide the same states into different zones.
+      if (distinct !== cost.distinct && model.fischer === undefined) {
         throw new Error(
           `The models of "${name}" differ: ${other.name} has ${distinct} distinct states, and Faultline has ${cost.distinct}.`,
         );
@@ -115,7 +117,14 @@ function median(numbers: readonly number[]): number {
 }
 
 function prepareOtherCheckers(model: BenchModel): readonly OtherChecker[] {
-  const { promela, globalState, bounds } = model;
+  const { promela, globalState, bounds, fischer } = model;
+  if (fischer !== undefined) {
+    if (hasTChecker())
+      return [
+        { name: 'TChecker', field: 'tcheckerCpuSeconds', run: () => runTChecker(...fischer) },
+      ];
+    process.stderr.write('Without tck-reach, this row is not compared with TChecker.\n');
+  }
   if (withSpin && promela !== undefined && model.workers === undefined) {
     return [{ name: 'SPIN', field: 'spinCpuSeconds', ...spinVerifier(promela) }];
   }

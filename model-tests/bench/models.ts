@@ -29,6 +29,8 @@ export interface BenchModel {
   readonly liveness?: boolean;
   /** The equivalent model for SPIN, if there is one. */
   readonly promela?: PromelaModel;
+  /** The size of the equivalent model for TChecker, if there is one. */
+  readonly fischer?: readonly [nodes: number, waitMs: number];
   /** The number of threads. Default: 1. */
   readonly workers?: number;
   /** The maximum number of runs, for models that take minutes. */
@@ -279,7 +281,18 @@ export const benchModels: readonly BenchModel[] = [
   growing('jobs', 'fixed', 6),
   zoned('short-poll-long-lease, bug', 2, 'bounds/designs/short-poll-long-lease.ts'),
   zoned('leader-election, bug', 2, 'zones/designs/leader-election.js'),
-  zoned('leader-election, fixed', 2, 'zones/designs/leader-election.js', '--fixed'),
+  zoned('leader-election, fixed', 0.5, 'zones/designs/leader-election.js', '--fixed'),
+  ...[45_000, 4_500_000].map((ms): BenchModel => ({
+    ...zoned(
+      `Fischer, 5 nodes, ${ms / 1000} s`,
+      4,
+      '../bench/designs/fischer.js',
+      '--nodes=5',
+      `--wait=${ms}`,
+    ),
+    ...(ms === 45_000 && { fischer: [5, ms] as const }),
+    peakRssBytesMax: 300 * 2 ** 20,
+  })),
   zoned(
     'invariant of jobs, fixed',
     3,

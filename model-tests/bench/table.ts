@@ -18,6 +18,8 @@ export interface Measured {
   readonly naiveCpuSeconds?: number;
   /** TLC's CPU time for the equivalent model. Omitted without such a model or without `--tlc`. */
   readonly tlcCpuSeconds?: number;
+  /** TChecker's CPU time for the equivalent model. Omitted without such a model or without TChecker. */
+  readonly tcheckerCpuSeconds?: number;
   /** Of a symbolic search, or of several in turns: the number of states in decimal digits. */
   readonly exactStates?: string;
   /** Of a symbolic search: the verdict on each liveness property, with its name. */
@@ -118,6 +120,9 @@ function growthColumns(measured: readonly Measured[]): Columns {
       bound?.counts === 'steps' ? `${bound.max} steps` : String(bound?.max ?? '-'),
     distinct: ({ bound, distinct }) => grouped(bound?.states ?? distinct),
     ...goalColumns(measured),
+    ...(measured.some((one) => one.tcheckerCpuSeconds) && {
+      'TChecker, CPU s': (one: Measured) => one.tcheckerCpuSeconds?.toFixed(2) ?? '-',
+    }),
   };
 }
 

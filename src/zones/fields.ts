@@ -116,7 +116,7 @@ export class Fields {
       one.field !== '' &&
       other.field !== '' &&
       one.kind === other.kind &&
-      this.#field(one.field).family === this.#field(other.field).family
+      (one.kind === 'time' || this.#field(one.field).family === this.#field(other.field).family)
     );
   }
 

@@ -12,6 +12,7 @@ import { roleOf, type Action } from '../engine/system/action.ts';
 import { getOrMake } from '../maps.ts';
 import type { Model } from '../protocol/model.ts';
 import { Cases, Unsupported, type Case, type Decision, type ZoneVariable } from './cases.ts';
+import { openDelay } from './holes.ts';
 import { IdLists } from './id-lists.ts';
 import type { OwnedStep, SymbolicSteps } from './local-steps.ts';
 import { withAnyOfPiles, withRestOfPile, type Piles } from './piles.ts';
@@ -309,10 +310,14 @@ function addUpdate(
 
 /** Whether each point of the zone of a step enables its action. A guess can only disable an action that a guard may refuse. */
 export function isSurelyEnabled(
-  { guesses, effect: { action } }: ShapeEdge,
+  { guesses, effect: { action, process } }: ShapeEdge,
   { network }: Model,
 ): boolean {
-  if (guesses.length === 0 || typeof action === 'number') return true;
+  if (typeof action === 'number') return true;
+  // Timers with equal delays fire in order. If one delay is computed, zones allow both orders.
+  const timers = action.kind === 'timeout' ? process!.state.timers : [];
+  if (timers.length > 1 && timers.some(({ delay }) => delay === openDelay)) return false;
+  if (guesses.length === 0) return true;
   if (action.kind === 'deliver')
     return network.delivery !== 'keeps' && network.ignored !== 'deferred';
   return action.kind !== 'stimulus' && action.kind !== 'answer';

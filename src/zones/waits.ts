@@ -108,7 +108,9 @@ export class Waits {
       deadlines.map((one) => (one.clock === nowIndex ? one : { ...one, slack }));
     const timely = this.#timely(zone, onClocks(0));
     // Once a timer is due, its clock can't stand still.
-    const earlier = timely && this.#timely(unbounded(timely, this.clocks, 'below'), onClocks(-1));
+    // A wait takes at least a millisecond, or a clock would have to jump between two steps of one instant.
+    const last = timely && this.driftMs > 0 ? this.shifted(timely, -1, onClocks(-1)) : timely;
+    const earlier = last && this.#timely(unbounded(last, this.clocks, 'below'), onClocks(-1));
     return [
       ...(earlier ? [earlier] : []),
       ...(timely === zone && this.driftMs === 0 ? [] : [zone]),

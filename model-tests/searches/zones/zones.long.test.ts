@@ -34,10 +34,10 @@ const designOf = async (name: string) =>
     ({ kind }) => kind === 'protocol',
   )!;
 
-/** Runs zones alone, until all properties are decided. */
+/** Runs zones alone, until all properties are decided or one has a trace. */
 function zonesOf(protocol: Protocol, parameters = {}): ZoneRun {
   const run = new ZoneRun(modelOf(protocol, { parameters }));
-  while (run.open.size > 0 && run.advance(1000));
+  while (run.open.size > 0 && run.traces.size === 0 && run.work < 2e7 && run.advance(1000));
   return run;
 }
 
@@ -114,7 +114,7 @@ describe('A design with real durations and ids', () => {
     async (name) => {
       const design = await designOf(name);
       expect([zonesOf(design).traces.size, zonesOf(design, { fixed: true }).proved.size]).toEqual([
-        1, 1,
+        1, 2,
       ]);
     },
   );
@@ -174,7 +174,7 @@ describe('A narrow window of ages', () => {
     });
   });
 
-  it('is found by aging where zones only report its ends', () => {
+  it('is found for liveness and with drift', () => {
     const window = isAged(46_300, 47_000);
     expect(checkSync(stamping(window, 'liveness')).verdict).toBe('violated');
     expect(checkSync(stamping(window), { faults: { drift: { ticks: 1, max: 1 } } }).verdict).toBe(
@@ -217,10 +217,10 @@ describe('A check without a proof', () => {
   it('refuses a delay between two ticks', () => {
     const options = {
       parameters: { renewDeadline: 13_999, fixed: true },
-      faults: { drift: { ticks: 1, max: 1 } },
+      depthMax: 1000,
     };
     expect(() => checkSync(leaderElection, options)).toThrow(
-      /FL213.*Zones need no tick, but clocks drift/,
+      /FL213.*Zones need no tick, but the check has a bound/,
     );
   });
 

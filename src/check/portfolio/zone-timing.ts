@@ -21,7 +21,7 @@ const workFor = {
   /** In a finite model, they only gain by long waits. Their head start is this much for each tick of the longest one. */
   tickOfWait: 200,
   /** Their head start if real durations leave the other searches little hope. */
-  realDurations: 10_000_000,
+  realDurations: 8_000_000,
   /** With real durations, the other searches get this much work before they may give up. */
   hopelessTicks: 3_000_000,
   /** They keep the lead up to this, if they are promising or no other search can run. */

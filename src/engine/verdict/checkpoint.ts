@@ -105,7 +105,10 @@ export function requireSameModel(
     if (moved !== undefined) throw anotherSearch(`${moved} has another place in the declaration`);
     return;
   }
-  if (isOfOtherVersion === true && !choice.test(changed)) {
+  if (
+    isOfOtherVersion === true &&
+    (!choice.test(changed) || (/parameter/.test(changed) && saved[changed] === undefined))
+  ) {
     throw new OutdatedSearch('another version of Faultline saved it');
   }
   const [before, now] = [saved[changed], present[changed]];

@@ -55,7 +55,10 @@ export interface ZoneClass {
   readonly variables: readonly ZoneVariable[];
   /** It is the same for all classes that may be equal for some values. */
   readonly family: string;
-  readonly timer: { readonly process: string; readonly id: string } | undefined;
+  readonly process: string | undefined;
+  /** The id of the timer that fires, or of the actor that answers. */
+  readonly timer: string | undefined;
+  readonly actor: string | undefined;
 }
 
 /** The zones of a search, and all that has made them. */
@@ -104,6 +107,12 @@ export class CellGraph {
   readonly classesOf = memoize(({ action, role, process }: ShapeEffect): readonly ZoneClass[] => {
     if (typeof action === 'number') return [];
     const { terms } = this.zones.steps;
+    const variablesIn = (symbol: number): readonly ZoneVariable[] => {
+      const { plus, minus } = terms.termOf(symbol);
+      return [plus, minus].flatMap((one) =>
+        one.rounds ? variablesIn(one.rounds) : one === terms.zero ? [] : one,
+      );
+    };
     const id =
       action.kind === 'timeout'
         ? process!.state.timers.find((one) => this.#names.nameOf(process!, one) === action.timer)!
@@ -112,34 +121,53 @@ export class CellGraph {
     return fairClassesOf(this.#property.fairness, action, role, id).map(({ key, isStrong, data }) =>
       getOrMake(this.#classes, key, () => ({
         isStrong,
-        variables: symbolsIn(data)
-          .flatMap((symbol) => [terms.termOf(symbol).plus, terms.termOf(symbol).minus])
-          .filter((one) => one !== terms.zero),
+        variables: symbolsIn(data).flatMap(variablesIn),
         family: `${actionType(action)} ${'from' in action ? action.from : ''}`,
-        timer: id === undefined ? undefined : { process: process!.declaration.id, id },
+        process: process?.declaration.id,
+        timer: id,
+        actor: action.kind === 'answer' ? action.actor : undefined,
       })),
     );
   });
 
-  /** Whether a step may take an action of a class, or starts its timer anew. */
+  /** Whether a step may take an action of a class, or starts its timer or its actor anew. */
   serves({ edge }: CellLink, one: ZoneClass): boolean {
     if (edge === undefined) return false;
-    const { timer, family, variables, isStrong } = one;
+    const { process, timer, actor, family, variables, isStrong } = one;
     const mayBeSame = (own: ZoneClass) =>
       own === one || (own.family === family && own.variables.length + variables.length > 0);
     return (
       this.classesOf(edge.effect).some(mayBeSame) ||
       (!isStrong &&
         edge.effect.locals.some(
-          ({ owner, step }) => owner.id === timer?.process && step.timersStarted.includes(timer.id),
+          ({ owner, step }) =>
+            owner.id === process &&
+            (step.actorsStarted?.some((id) => id === actor) === true ||
+              step.next.timers.some(({ id }, at) => id === timer && step.timersBefore[at] !== id)),
         ))
     );
   }
 
-  readonly #edgesOf = memoize(({ shape, zone }: ZoneNode) => {
-    const { edges, errors } = this.zones.graph.expand(shape, zone);
-    this.hasGap ||= errors.length > 0;
-    return edges;
+  /** Whether a cell may enable fair actions beyond its `enabled`. A cycle through it may then be unfair in a later round. */
+  readonly hasHiddenActions = memoize(({ node, zone }: Cell) => {
+    const { edges, errors } = this.#expansionOf(node);
+    const unsure = edges.filter(
+      (edge) => !isSurelyEnabled(edge, this.zones.steps.model) && this.#offersOf(edge).length > 0,
+    );
+    return [...errors, ...unsure].some((one) => intersection(zone, one.zone) !== undefined);
+  });
+
+  /** Time can't go on past a timer, so its weak fairness needs no cells of its own. */
+  #offersOf({ effect, zone }: ShapeEdge) {
+    return this.classesOf(effect)
+      .filter(({ timer, isStrong }) => timer === undefined || isStrong || !this.hasEndlessTime)
+      .map((one) => ({ one, zone }));
+  }
+
+  readonly #expansionOf = memoize(({ shape, zone }: ZoneNode) => {
+    const expansion = this.zones.graph.expand(shape, zone);
+    this.hasGap ||= expansion.errors.length > 0;
+    return expansion;
   });
 
   readonly #cellsOf = memoize((node: ZoneNode): readonly Cell[] => {
@@ -157,12 +185,10 @@ export class CellGraph {
         })),
       );
     }
-    const offers = this.#edgesOf(node)
-      .filter((edge) => isSurelyEnabled(edge, this.zones.steps.model))
-      .flatMap(({ effect, zone }) => this.classesOf(effect).map((one) => ({ one, zone })));
+    const offers = this.#expansionOf(node)
+      .edges.filter((edge) => isSurelyEnabled(edge, this.zones.steps.model))
+      .flatMap((edge) => this.#offersOf(edge));
     for (const [one, own] of groupedBy(offers, (offer) => offer.one)) {
-      // Time can't go on past a timer, so that needs no cells of its own.
-      if (one.timer !== undefined && !one.isStrong && this.hasEndlessTime) continue;
       const zones = [...new Set(own.map(({ zone }) => zone))];
       cells = cells.flatMap((cell) => splitByClass(cell, one, zones));
     }
@@ -173,7 +199,7 @@ export class CellGraph {
   /** @throws What a predicate throws in a zone. */
   readonly linksOf = memoize((from: Cell): readonly CellLink[] => {
     const links = [
-      ...this.#edgesOf(from.node).flatMap((edge) => this.#stepLinks(from, edge)),
+      ...this.#expansionOf(from.node).edges.flatMap((edge) => this.#stepLinks(from, edge)),
       ...(from.node.shape.id === 0 ? [] : this.#idleLinks(from)),
     ];
     this.bytes += links.length * (500 + 4 * from.zone.length);
@@ -203,13 +229,9 @@ export class CellGraph {
   }
 
   #idleLinks(from: Cell): readonly CellLink[] {
-    const [
-      { waits, isTimed },
-      {
-        node,
-        variables: { length },
-      },
-    ] = [this.zones.steps, from];
+    const { waits, isTimed } = this.zones.steps;
+    const { node } = from;
+    const { length } = from.variables;
     const [stay, wait] = (this.#updates[length] ??= [
       waits.update(length, 0),
       waits.update(length, 1),

@@ -109,8 +109,8 @@ export function repeatableAmong(
 }
 
 /**
- * Whether a step gives a class other ids, such as by the loss of its message. It is then another class. Among finitely many
- * classes, strong fairness still applies to one. As in aging, a class ignores its times.
+ * Whether a step gives a class other times or ids, such as by the loss of its message. It is then another class. Among finitely many
+ * classes, strong fairness still applies to one.
  */
 function replaces(
   { from, link: { to, update } }: VertexArc,
@@ -119,8 +119,7 @@ function replaces(
 ): boolean {
   return one.variables.some((variable) => {
     const [before, after] = [from.cell.variables.indexOf(variable), to.variables.indexOf(variable)];
-    if (variable.kind === 'time' || before < 0 || (one.isStrong && flow.isSteady(from, before)))
-      return false;
+    if (before < 0 || (one.isStrong && flow.isSteady(from, before))) return false;
     return update.sources[after] !== before || update.offsets[after] !== 0;
   });
 }

@@ -3,11 +3,13 @@
  * only shifts them. If that shift moves toward no bound of any step in the round, the round can repeat forever.
  */
 import type { Pausable } from '../../engine/explore/pausable.ts';
+import { isDeliverable } from '../../engine/reference/reference-steps.ts';
 import { actionType } from '../../engine/system/action.ts';
 import { getOrMake, groupedBy, memoize } from '../../maps.ts';
 import { Random } from '../../random.ts';
 import { fitsGuesses } from '../guesses.ts';
 import type { PointRun, PointStep, RealRuns } from '../real-run.ts';
+import type { StateShape } from '../shapes.ts';
 import { timeLeftAt } from '../waits.ts';
 import { beforeUpdate, nowIndex, pointAfter, type Zone } from '../zone.ts';
 import type { CellGraph, CellLink } from './cells.ts';
@@ -85,7 +87,8 @@ export class Livelocks {
         return (
           (isWanted ? -2e9 : arc.link.edge ? -1e8 : -1e9) +
           (lastTaken.get(type) ?? 0) +
-          Math.sign(ms) / 2 +
+          Math.sign(ms) / 2 -
+          Number(vertex.isAccepting) / 4 +
           habits.noise()
         );
       return (
@@ -297,14 +300,18 @@ export class Livelocks {
       return false;
     const round = visitsUpTo(end, start.depth).map(({ last }) => last!);
     this.#cells.work += round.length / 10;
-    if (round[0]?.visit !== start) return false;
+    if (
+      round[0]?.visit !== start ||
+      round.some(({ arc }) => this.#cells.hasHiddenActions(arc.from.cell))
+    )
+      return false;
     const arcs = new Set<VertexArc>();
     let moved = shift;
     for (const { arc, visit, ms: waited } of round) {
       const { link, from } = arc;
       const zone = this.#exactly(link).zone!;
       const { deadlines } = from.cell.node.shape.layout;
-      this.#cells.work += 1 + zone.length / 50;
+      this.#cells.work += 2 + zone.length / 25;
       if (spanIn(zone, this.#later(visit, waited), moved)[1] < Infinity) return false;
       if ((waited > 0 || link.kind === 'wait') && deadlines.some((one) => moved[one.end]! < ms))
         return false;
@@ -353,7 +360,15 @@ export class Livelocks {
 
 /** Whether a point that fits the zone and the guesses of a link really takes it. */
 function isExact({ edge, to }: CellLink): boolean {
+  if (edge?.isPiling === true && hasDuePile(edge.target)) return false;
   return to.isGuessed !== true && edge?.effect.pile === undefined;
+}
+
+/** A pile keeps only its last deadline, so time could pass an earlier one. */
+function hasDuePile({ parts: { world, messages } }: StateShape): boolean {
+  return messages.some(
+    ({ isPile, ends, data }) => isPile && ends.length > 0 && isDeliverable(world.data, data),
+  );
 }
 
 const typeOf = memoize(({ kind, edge }: CellLink) => {
