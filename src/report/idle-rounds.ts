@@ -1,7 +1,7 @@
 import { isSameData } from '../protocol/plain-data.ts';
 import { withoutTimes } from '../protocol/stored-times.ts';
 import { stateText } from '../engine/statechart/chart.ts';
-import { stretchMs, type Action } from '../engine/system/action.ts';
+import { driftText, stretchMs, tickText, type Action } from '../engine/system/action.ts';
 import type { StateRecord } from '../engine/system/state-record.ts';
 import { withoutWords, type Trace } from '../engine/verdict/trace.ts';
 import { stepsOf, type TakenStep } from '../traces/simulation/step.ts';
@@ -38,7 +38,28 @@ export function foldsOf(trace: Trace, reasons: Reasons): readonly Fold[] {
   const counting = countingFolds(trace, reasons.roundStart, idle);
   const isApart = (one: Fold) =>
     counting.every(({ from, until }) => one.until < from || one.from > until);
-  return [...counting, ...idle.filter(isApart)].sort((one, other) => one.from - other.from);
+  return [...counting, ...[...idle, ...driftFolds(trace)].filter(isApart)].sort(
+    (one, other) => one.from - other.from,
+  );
+}
+
+/** The rows of equal ticks in which clocks drift. */
+function driftFolds({ steps, model, cycle }: Trace): readonly Fold[] {
+  const folds: Fold[] = [];
+  for (let [first, end] = [0, 1]; end < steps.length; end += 1) {
+    const { action, label } = steps[first]!;
+    if (steps[end]!.label === label && end !== cycle?.start) continue;
+    if (action.kind === 'tick' && action.drift !== undefined && end - first >= foldedMin) {
+      const whole = { ...action, ms: (end - first) * (model.time.tick ?? 1) };
+      folds.push({
+        from: first + 1,
+        until: end,
+        text: `${tickText(whole)}, clock ${driftText(whole)}`,
+      });
+    }
+    first = end;
+  }
+  return folds;
 }
 
 /** The rounds that return to their first state, apart from the time that has passed, such as polls that find nothing. */

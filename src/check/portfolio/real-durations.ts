@@ -9,7 +9,7 @@ import type { Scheduler } from './scheduler.ts';
 
 /** A zone costs about as much as a hundred states, so zones gain from a wait of this many ticks. */
 const realTicksMin = 100;
-const probing = { runs: 8, steps: 5 * realTicksMin, moreSteps: 7 };
+const probing = { runs: 8, steps: 20 * realTicksMin, moreSteps: 7 };
 
 /** Whether a search has met a wait of very many ticks. */
 export function hasRealDurations({ reached }: Scheduler): boolean {
