@@ -209,7 +209,7 @@ export class ShapeTable {
       const { length } = holed.terms;
       if (ends.length > 0 && (!this.#mayHold || isDeliverable(world.data, data)))
         deadlines.push({ clock: nowIndex, end: first + length, slack: 0 });
-      for (let hole = first; isPile && hole < first + length; hole += 1)
+      for (let hole = first; hole < first + (isPile ? length : 0); hole += 1)
         ranges.push({
           hole,
           low: hole + length + ends.length,

@@ -245,12 +245,13 @@ export class ZoneRun {
         const { edges, errors } = this.graph.expand(node.shape, node.zone);
         if (this.#isStale) return;
         for (const { error } of errors) this.#meetOnRun(error!);
-        for (const [via, edge] of edges.entries()) {
-          for (const zone of this.graph.zonesAfter(edge)) {
-            const draw = -Math.log(random.fraction()) / weightOf(edge);
-            if (draw < best)
-              [next, best] = [{ shape: edge.target, zone, parent: node, via, merged: [] }, draw];
-          }
+        const offers = edges.flatMap((edge, via) =>
+          this.graph.zonesAfter(edge).map((zone) => ({ edge, via, zone })),
+        );
+        for (const { edge, via, zone } of offers) {
+          const draw = -Math.log(random.fraction()) / weightOf(edge);
+          if (draw < best)
+            [next, best] = [{ shape: edge.target, zone, parent: node, via, merged: [] }, draw];
         }
         if (this.#isStale) return;
         node = next;

@@ -107,7 +107,7 @@ export function requireSameModel(
   }
   if (
     isOfOtherVersion === true &&
-    (!choice.test(changed) || (/parameter/.test(changed) && saved[changed] === undefined))
+    (!choice.test(changed) || (changed.startsWith('the parameter') && saved[changed] === undefined))
   ) {
     throw new OutdatedSearch('another version of Faultline saved it');
   }

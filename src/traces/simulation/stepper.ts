@@ -241,8 +241,10 @@ export class ModelStepper {
     this.#liveness.set(name, compiled);
     const judged = shiftOf(system, lasso)
       ? judgeShifting(system, compiled, lasso)
-      : clocksAdvance(system) && judgeForever(system, name, property, lasso);
-    return judged || judgeLasso(system, compiled, lasso);
+      : clocksAdvance(system)
+        ? judgeForever(system, name, property, lasso)
+        : undefined;
+    return judged ?? judgeLasso(system, compiled, lasso);
   }
 
   /** See {@link violatedBy}. */
