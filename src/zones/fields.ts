@@ -34,6 +34,8 @@ export class Fields {
   version = 0;
   /** Whether some counters are to become ordinary numbers again. */
   isResetDue = false;
+  /** Whether stored times count as related. A time that serves as a token needs this for liveness. */
+  ordersTimes = false;
   readonly #fields = new Map<string, Field>();
 
   #field(name: string): Field {
@@ -85,7 +87,7 @@ export class Fields {
   noteCopy(name: string, { plus, offset }: Term, isInContext: boolean): void {
     const field = this.#field(name);
     field.sources.set(plus.field, Math.min(offset, field.sources.get(plus.field) ?? Infinity));
-    if (plus.kind === 'time') return plus.field === '' ? undefined : this.#join(name, plus.field);
+    if (plus.kind === 'time') return;
     if (isInContext) this.#promote(field);
     // A message such as `{ args: [attempt + 1] }` is named after its source.
     if (offset !== 0) (field.isCounter ? field : this.#field(plus.field)).counts = true;
@@ -110,19 +112,11 @@ export class Fields {
     for (const member of this.#field(other).family) member.family = family.add(member);
   }
 
-  /** Whether the order of two variables may matter. A time may serve as a token, too. */
+  /** Whether the order of two variables may matter. */
   areRelated(one: ZoneVariable, other: ZoneVariable): boolean {
-    return (
-      one.field !== '' &&
-      other.field !== '' &&
-      one.kind === other.kind &&
-      (one.kind === 'time' || this.#field(one.field).family === this.#field(other.field).family)
-    );
-  }
-
-  /** Whether any variables may be related. */
-  get hasRelations(): boolean {
-    return [...this.#fields.values()].some(({ family, counts }) => counts || family.size > 1);
+    if (one.field === '' || other.field === '' || one.kind !== other.kind) return false;
+    if (one.kind === 'time') return this.ordersTimes;
+    return this.#field(one.field).family === this.#field(other.field).family;
   }
 
   /** Lets some counters and their sources be ordinary numbers for longer, unless they have already risen further. */

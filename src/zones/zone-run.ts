@@ -271,8 +271,15 @@ export class ZoneRun {
   }
 
   *#refine(tried: readonly Precision[]): Pausable<void> {
+    const { fields, reporter } = this.steps;
     for (const precision of tried) {
-      if (precision === 'ordered' && tried.includes('hull') && !this.steps.fields.hasRelations)
+      fields.ordersTimes = reporter.clock.isRead && [...this.open.values()].every(isLiveness);
+      if (
+        precision === 'ordered' &&
+        tried.includes('hull') &&
+        !fields.ordersTimes &&
+        fields.counterNames.length === 0
+      )
         continue;
       do {
         const isSettled = yield* this.#pass(precision);
