@@ -261,7 +261,7 @@ describe('On random protocols that store, send, compare and subtract times', () 
         'fresh',
         'near',
       ]);
-      const aged = checkSync(protocol, {
+      const aged = checkWithoutZones(protocol, {
         keepGoing: true,
         statesMax: 3000,
         agesFirst: true,
