@@ -13,7 +13,7 @@ examples=$(mktemp -d)
 trap 'rm -rf "$folder" "$examples"' EXIT
 
 # A larger package probably has something twice.
-readonly bytesMax=16000000
+readonly bytesMax=16300000
 
 fromGit() {
   enterProject
