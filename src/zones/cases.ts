@@ -55,11 +55,11 @@ interface Test {
 }
 
 /** A test with its answer. */
-export interface Decision extends Test {
+export interface AnsweredTest extends Test {
   readonly isTrue: boolean;
 }
 
-const noGuesses: readonly Decision[] = [];
+const noGuesses: readonly AnsweredTest[] = [];
 
 /** Whether a test has a rounded time. No zone can answer such a test, so both answers count as possible. */
 function isGuessed({ plus, minus }: Pick<Test, 'plus' | 'minus'>): boolean {
@@ -68,7 +68,7 @@ function isGuessed({ plus, minus }: Pick<Test, 'plus' | 'minus'>): boolean {
 
 /** The answer to a test, if it follows from an earlier guess. */
 function impliedAnswer(
-  guesses: readonly Decision[],
+  guesses: readonly AnsweredTest[],
   { plus, minus, most }: Test,
 ): boolean | undefined {
   return guesses.find(
@@ -87,7 +87,7 @@ export class Decider {
   /** The points that agree with all answers so far. */
   zone: Zone = [];
   variables: readonly ZoneVariable[] = [];
-  readonly path: Decision[] = [];
+  readonly path: AnsweredTest[] = [];
   /** The answers to tests of rounded times. They may be wrong for some or all points of the zone. */
   guesses = noGuesses;
   refusal: Unsupported | undefined;
@@ -141,14 +141,14 @@ type Tree<Value> = Leaf<Value> | Fork<Value>;
 export interface Case<Value> extends Leaf<Value> {
   readonly zone: Zone;
   /** With any of these, the result is only possible, and other cases overlap this one: see `Decider.guesses`. */
-  readonly guesses: readonly Decision[];
+  readonly guesses: readonly AnsweredTest[];
 }
 
 /** The cases of a zone so far, and the guesses on the way to the present branch. */
 interface Split<Value> {
   readonly variables: readonly ZoneVariable[];
   readonly found: Case<Value>[];
-  readonly guesses: readonly Decision[];
+  readonly guesses: readonly AnsweredTest[];
 }
 
 /** The results of a function on symbols. A branch is computed when a zone first reaches it. */
@@ -210,7 +210,7 @@ export class Cases<Value> {
     }
   }
 
-  #learnIn(zone: Zone, variables: readonly ZoneVariable[], guesses: readonly Decision[]): void {
+  #learnIn(zone: Zone, variables: readonly ZoneVariable[], guesses: readonly AnsweredTest[]): void {
     const decider = this.#decider;
     decider.guesses = guesses;
     decider.zone = zone;

@@ -3,7 +3,7 @@
  * which the guesses are right.
  */
 import { startTime } from '../protocol/clock-time.ts';
-import type { Decision, ZoneVariable } from './cases.ts';
+import type { AnsweredTest, ZoneVariable } from './cases.ts';
 import { startOfSecond, type Terms } from './terms.ts';
 import { nowIndex, type Update, type Zone } from './zone.ts';
 
@@ -11,7 +11,7 @@ import { nowIndex, type Update, type Zone } from './zone.ts';
 export interface GuessingStage {
   readonly node: { readonly shape: { readonly variables: readonly ZoneVariable[] } };
   readonly zone: Zone;
-  readonly guesses?: readonly Decision[] | undefined;
+  readonly guesses?: readonly AnsweredTest[] | undefined;
   /** The wait after the step before, if guesses have fixed it. */
   readonly waitMs?: number;
   readonly next?: { readonly edge: Update; readonly stage: GuessingStage };

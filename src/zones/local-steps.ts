@@ -30,7 +30,7 @@ import { openDelay, orderedText } from './holes.ts';
 import { isSymbol, symbolsIn, Terms } from './terms.ts';
 import { pointNear } from './zone.ts';
 import { withoutDrift } from './scope.ts';
-import { Waits } from './waits.ts';
+import { ZoneClocks } from './waits.ts';
 
 type Owner = ProcessDeclaration | MonitorDeclaration;
 
@@ -49,7 +49,7 @@ export class SymbolicSteps implements SymbolRules {
   /** The model for the reference interpreter. Its tick is one millisecond, and it leaves drift to `waits`. */
   readonly model: ReferenceModel;
   readonly isTimed: boolean;
-  readonly waits: Waits;
+  readonly waits: ZoneClocks;
   readonly histories: Histories;
   /** The longest tick that divides the declared one and all constant delays so far. */
   commonTick: number;
@@ -65,7 +65,7 @@ export class SymbolicSteps implements SymbolRules {
 
   constructor(model: Model) {
     this.isTimed = model.time.timeouts === 'timed';
-    this.waits = new Waits(model, this.terms);
+    this.waits = new ZoneClocks(model, this.terms);
     this.histories = new Histories(model, this.reporter, this.fields);
     this.commonTick = model.time.tick ?? 1;
     this.model = {

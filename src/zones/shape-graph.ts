@@ -11,7 +11,7 @@ import { Reference } from '../engine/reference/reference.ts';
 import { roleOf, type Action } from '../engine/system/action.ts';
 import { getOrMake } from '../maps.ts';
 import type { Model } from '../protocol/model.ts';
-import { Cases, Unsupported, type Case, type Decision, type ZoneVariable } from './cases.ts';
+import { Cases, Unsupported, type Case, type AnsweredTest, type ZoneVariable } from './cases.ts';
 import { openDelay } from './holes.ts';
 import { IdLists } from './id-lists.ts';
 import type { OwnedStep, SymbolicSteps } from './local-steps.ts';
@@ -61,7 +61,7 @@ export interface ShapeEdge extends Update {
   readonly effect: ShapeEffect;
   readonly target: StateShape;
   /** With any of these, the step is only possible: see `Decider.guesses`. */
-  readonly guesses: readonly Decision[];
+  readonly guesses: readonly AnsweredTest[];
   /** Whether it adds to a pile. */
   readonly isPiling: boolean;
 }

@@ -24,7 +24,7 @@ export interface Deadline {
 }
 
 /** The clocks of a model. */
-export class Waits {
+export class ZoneClocks {
   /** The first variables of each zone: zero, now, and the clocks of the `drifting` processes. */
   readonly variables: readonly ZoneVariable[];
   readonly drifting: readonly string[];

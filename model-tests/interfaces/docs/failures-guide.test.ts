@@ -51,8 +51,9 @@ describe('The guide to clocks', () => {
       distinctStates: 43_856,
       aging: { verdict: 'holds', states: 6408 },
     });
-    const { trace } = (await check(lock, { ...fixed, faults: { drift: { ticks: 1 } } }))
-      .properties[0]!;
+    const { trace } = (
+      await check(lock, { ...fixed, search: 'breadth-first', faults: { drift: { ticks: 1 } } })
+    ).properties[0]!;
     const property = { name: 'alone', kind: 'invariant', says: '' } as const;
     const text = traceText(trace!, {
       columns: 120,
