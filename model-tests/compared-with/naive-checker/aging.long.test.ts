@@ -265,7 +265,7 @@ describe('On random protocols that store, send, compare and subtract times', () 
         keepGoing: true,
         statesMax: 3000,
         agesFirst: true,
-      } as never);
+      });
       if (!hasAged(aged) || aged.covering === undefined) continue;
       const real = checkSync(protocol, { ...options, search: 'breadth-first', time: { horizon } });
       for (const [at, property] of aged.properties.entries()) {
