@@ -31,6 +31,9 @@ import {
 /** Random walks come first. They find most counters and constants, and most data that keeps growing. */
 const scouting = { walks: 6, steps: 100 };
 
+/** Random walks also come last, if a property is still in doubt. They get longer, so that a short trace is found first. */
+const detours = { walks: 200, firstSteps: 4, work: 500_000 };
+
 /** The microseconds of each operation, roughly. */
 const workOf = {
   copy: 2000,
@@ -229,35 +232,63 @@ export class ZoneRun {
   }
 
   *#scout(): Pausable<void> {
-    const random = this.#random;
     while (this.walkEnds.length < scouting.walks) {
-      // Each walk favors other kinds of steps, so that it gets far in one direction.
-      const weights = new Map<string, number>();
-      const weightOf = ({ effect: { action, role } }: ShapeEdge) =>
-        getOrMake(
-          weights,
-          typeof action === 'number' ? '' : actionType(action),
-          () => 8 ** random.fraction() / (role === 'fault' ? 40 : 1),
-        );
-      let node: ZoneNode = this.store.root;
-      for (let count = 0; count < scouting.steps; count += 1) {
-        let [next, best] = [node, Infinity];
-        const { edges, errors } = this.graph.expand(node.shape, node.zone);
-        if (this.#isStale) return;
-        for (const { error } of errors) this.#meetOnRun(error!);
-        const offers = edges.flatMap((edge, via) =>
-          this.graph.zonesAfter(edge).map((zone) => ({ edge, via, zone })),
-        );
-        for (const { edge, via, zone } of offers) {
-          const draw = -Math.log(random.fraction()) / weightOf(edge);
-          if (draw < best)
-            [next, best] = [{ shape: edge.target, zone, parent: node, via, merged: [] }, draw];
-        }
-        if (this.#isStale) return;
-        node = next;
+      let end: ZoneNode = this.store.root;
+      for (end of this.#walk(scouting.steps)) yield;
+      if (this.#isStale) return;
+      this.walkEnds.push(end);
+    }
+  }
+
+  /** The nodes of a random walk through exact zones. It ends early if the graph gets stale. */
+  *#walk(stepsMax: number): Generator<ZoneNode, void> {
+    const random = this.#random;
+    // Each walk favors other kinds of steps, so that it gets far in one direction.
+    const weights = new Map<string, number>();
+    const weightOf = ({ effect: { action, role } }: ShapeEdge) =>
+      getOrMake(
+        weights,
+        typeof action === 'number' ? '' : actionType(action),
+        () => 8 ** random.fraction() / (role === 'fault' ? 40 : 1),
+      );
+    let node: ZoneNode = this.store.root;
+    for (let count = 0; count < stepsMax; count += 1) {
+      let [next, best] = [node, Infinity];
+      const { edges, errors } = this.graph.expand(node.shape, node.zone);
+      if (this.#isStale) return;
+      for (const { error } of errors) this.#meetOnRun(error!);
+      const offers = edges.flatMap((edge, via) =>
+        this.graph.zonesAfter(edge).map((zone) => ({ edge, via, zone })),
+      );
+      for (const { edge, via, zone } of offers) {
+        const draw = -Math.log(random.fraction()) / weightOf(edge);
+        if (draw < best)
+          [next, best] = [{ shape: edge.target, zone, parent: node, via, merged: [] }, draw];
+      }
+      if (this.#isStale) return;
+      yield (node = next);
+    }
+  }
+
+  /**
+   * Looks for other runs to the goals that the passes have left in doubt. A pass keeps one path to each zone, but zones ignore
+   * where a second begins and how fast a clock drifts. So only a longer path may have real times that fit.
+   */
+  *#tryDetours(): Pausable<void> {
+    const isInDoubt = ([name, one]: [string, ZoneProperty]) =>
+      this.hinted.has(name) && !isLiveness(one);
+    const end = this.work + detours.work;
+    for (
+      let index = 0;
+      index < detours.walks && this.work < end && [...this.open].some(isInDoubt);
+      index += 1
+    ) {
+      const hints: Hints = { counts: new Map(), gap: undefined };
+      for (const node of this.#walk(Math.min(detours.firstSteps + index, scouting.steps))) {
+        this.#checkSafety(node, this.graph.expand(node.shape, node.zone).edges, hints);
         yield;
       }
-      this.walkEnds.push(node);
+      if (this.#isStale) return;
     }
   }
 
@@ -286,6 +317,7 @@ export class ZoneRun {
         if (isSettled || this.#isStale) return;
       } while (this.store.isOutdated);
     }
+    if (tried.includes('exact')) yield* this.#tryDetours();
   }
 
   /** Searches with one precision. Returns whether finer zones would add nothing. */
@@ -388,15 +420,7 @@ export class ZoneRun {
     const { shape, zone } = node;
     const { size } = goals.lastSites;
     const { edges, errors } = graph.expand(shape, zone);
-    for (const [name, property] of shape.id === 0 ? [] : this.open) {
-      if (isLiveness(property)) continue;
-      for (const goal of goals.find(property, graph, shape, zone)) {
-        if (goal.error === undefined) this.#confirm(name, node, goal, hints);
-        else errors.push(goal);
-      }
-      if (property.kind === 'stepInvariant')
-        this.#checkSteps([name, property.holds], node, edges, hints);
-    }
+    errors.push(...this.#checkSafety(node, edges, hints));
     for (const goal of errors) this.#meetInZone(node, goal, hints);
     if (shape.id > 0)
       for (const one of this.#otherPredicates) goals.partsWhere(one, true, shape, zone);
@@ -408,6 +432,21 @@ export class ZoneRun {
       if (zones.length > 0 && this.#entersNewState(edge))
         this.landmarks.push({ shape: edge.target, zone: zones[0]!, parent: node, via, merged: [] });
     }
+  }
+
+  /** Confirms the goals of the open safety properties at a node. Returns the parts of its zone in which one throws an error. */
+  #checkSafety(node: ZoneNode, edges: readonly ShapeEdge[], hints: Hints): readonly ZoneGoal[] {
+    const errors: ZoneGoal[] = [];
+    for (const [name, property] of node.shape.id === 0 ? [] : this.open) {
+      if (isLiveness(property)) continue;
+      for (const goal of this.goals.find(property, this.graph, node.shape, node.zone)) {
+        if (goal.error === undefined) this.#confirm(name, node, goal, hints);
+        else errors.push(goal);
+      }
+      if (property.kind === 'stepInvariant')
+        this.#checkSteps([name, property.holds], node, edges, hints);
+    }
+    return errors;
   }
 
   #entersNewState({

@@ -163,7 +163,7 @@ describe('Times in other formats', () => {
     ['dates', 46_301, 46_300],
     ['ISO texts', 46_301, 46_300],
     ['unrounded seconds', 46_301, 46_300],
-    ['ceil', 47_001, 45_300],
+    ['ceil', 46_301, 45_300],
   ] as const)('are stored: %s have a narrow window', (name, bugMs, fixMs) => {
     expect([bugMs, fixMs].map((ms) => verdictOf(cache(formats[name], 46_300, ms)))).toEqual([
       'violated',
@@ -175,6 +175,16 @@ describe('Times in other formats', () => {
     const early = tokens(formats.floor, 28_500);
     expect(checkSync(early).verdict).toBe('violated');
     expect(zonesOf(early).traces.size).toBe(1);
+  });
+
+  it('show a bug that only a later period of a timer has', () => {
+    // The first period begins with a whole second. The third spans three starts of seconds.
+    const stamp = () => ({ since: seconds() });
+    const guard = ({ context }: { context: { since: number } }) => seconds() - context.since > 2;
+    const again = { target: 'good', reenter: true, actions: assign(stamp) };
+    const periodic = (ms: number) =>
+      alone({ after: { [ms]: [{ guard, target: 'bad' }, again] } }, {}, stamp);
+    expect([2000, 2400].map((ms) => verdictOf(periodic(ms)))).toEqual(['holds', 'violated']);
   });
 
   it('get no proof if a delay ends at a whole second', () => {
