@@ -21,12 +21,12 @@ const [statesMax, localStepsMax, totalStepsMax] = [20_000, 1500, 6000];
  * @param parts - Those that a complete search of the model has not exercised.
  */
 export function withoutTurnedOff(
-  { model, localSteps }: Pick<SearchResult, 'model' | 'localSteps'>,
+  { model, localSteps, zones }: Pick<SearchResult, 'model' | 'localSteps' | 'zones'>,
   parts: readonly CoverageItem[],
 ): UnexplainedParts {
   // The short searches would take their whole time, and still be cut off. The summary then names no part but a durable key.
-  if (localSteps > localStepsMax && parts.every(({ kind }) => kind !== 'durable'))
-    return { parts, isCertain: false };
+  const isLarge = localSteps > localStepsMax || (zones?.counters.length ?? 0) > 0;
+  if (isLarge && parts.every(({ kind }) => kind !== 'durable')) return { parts, isCertain: false };
   let left = parts;
   let isCertain = true;
   let steps = 0;
