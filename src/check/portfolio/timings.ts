@@ -38,7 +38,7 @@ import { choosesBound, mayShare, outlastsHorizon } from './chosen-bound.ts';
 import { isEndInSight, shares } from './shares.ts';
 import type { Scheduler } from './scheduler.ts';
 import { Portfolio } from './portfolio.ts';
-import { isHopeless, isLeftToZones, zoneTiming } from './zone-timing.ts';
+import { isBeyondZones, isHopeless, isLeftToZones, zoneTiming } from './zone-timing.ts';
 
 /** When searches treat time in one way, and for how long. Work is about microseconds: see `workOf`. */
 export interface Timing {
@@ -111,7 +111,9 @@ export const timings: readonly Timing[] = [
       const isNamed = search === 'breadth-first' || eventsMax !== undefined;
       const workMax = agesFirst && isNamed ? Infinity : workFor.aging;
       portfolio.notes.isHopeless =
-        !isNamed && outlastsHorizon(portfolio) && isHopeless(portfolio, workMax);
+        !isNamed &&
+        (isBeyondZones(portfolio) ||
+          (outlastsHorizon(portfolio) && isHopeless(portfolio, workMax)));
       if (portfolio.notes.isHopeless) return true;
       return hasNoEnd(portfolio) || portfolio.work >= workMax || isRefutedInTime(check);
     },
@@ -145,7 +147,7 @@ export const timings: readonly Timing[] = [
       const { decided, work } = portfolioOf(check, 'aging')!;
       const { checkpoint, workers, statesMax } = check.options;
       if (portfolio !== portfolioOf(check, 'horizon') || isRefutedInTime(check)) return true;
-      if (decided === undefined) return isOutOfReach(portfolio);
+      if (decided === undefined) return isOutOfReach(portfolio) || isBeyondZones(portfolio);
       if (refutes(portfolio.evidence.results, decided)) return false;
       // These options only matter if this portfolio goes on.
       const isWanted = (checkpoint ?? workers ?? statesMax) !== undefined;

@@ -142,6 +142,16 @@ export function isHopeless(portfolio: Portfolio, workMax = Infinity): boolean {
   return isLarge || zones.isEndless === true || factor * first.work > 2 * workMax;
 }
 
+/** Whether even zones are too many, so that a long wait gives ticks more states than a model with clocks may take. */
+export function isBeyondZones(portfolio: Portfolio): boolean {
+  const { check, first } = portfolio;
+  const zones = portfolioOf(check, 'zones');
+  if (zones?.isOpen !== true || first.work < workFor.hopelessTicks || !first.search) return false;
+  const { states = 0, isBlocked = false } = zones.members[0]?.standing ?? {};
+  if (isBlocked || states < manyZones || !hasLongWait(check)) return false;
+  return !mustGoOn(portfolio) && workAtEnd(first) >= 2 * first.work;
+}
+
 /** Whether a portfolio is about to have a result, has its own limit, was asked for, or still waits for zones. */
 function mustGoOn(portfolio: Portfolio): boolean {
   const { check, running } = portfolio;
