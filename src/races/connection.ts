@@ -377,7 +377,7 @@ export class HeldConnection {
     const followsClock = step?.task.host.format.controlsServerTimeouts === true;
     if (followsClock) request.timeout = new RequestTimeout(step.task, wire.label);
     const { timeout } = request;
-    const sentAt = realTime();
+    let sentAt = realTime();
     const reply = await this.session.exchange({
       wire,
       bytes,
@@ -386,6 +386,7 @@ export class HeldConnection {
       followsClock,
       hasExpired: () => timeout?.hasExpired === true,
       keepsWaiting: (ms) => timeout?.keepsWaiting(ms) === true,
+      onSend: () => void (sentAt = realTime()),
     });
     timeout?.end();
     request.durationMs = realTime() - sentAt;

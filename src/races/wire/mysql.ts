@@ -259,6 +259,7 @@ class MysqlSession implements Session {
       await this.#setClock(exchange, sql);
     }
     this.#idleTimeout.check(this.#link, this, wire.label);
+    exchange.onSend();
     const sent = exchange.commitsLate
       ? await this.#sendUncommitted(wire, bytes)
       : await this.#link.ask(bytes, wire.isLast);

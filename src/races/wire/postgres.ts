@@ -193,6 +193,7 @@ class PostgresSession implements Session {
     this.#idleTimeout.check(this.#link, this, wire.label);
     const addedCount = batch.length - (firstBatch(bytes)?.length ?? 1);
     const isFlush = messageType(batch.at(-1) ?? sync) === 'H';
+    exchange.onSend();
     const reply = exchange.commitsLate
       ? await this.#sendUncommitted(batch, wire)
       : await this.#link.ask(Buffer.concat(batch), isFlush ? endsFlush(batch) : wire.isLast);

@@ -80,6 +80,8 @@ export interface OutgoingRequest {
   readonly hasExpired: () => boolean;
   /** Whether a timeout of this length is still to come, whatever the server's clock says. */
   readonly keepsWaiting: (timeoutMs: number) => boolean;
+  /** A session calls this after its own questions, so that their time doesn't make the request seem slow. */
+  readonly onSend: () => void;
 }
 
 /** The time after which a server gives up on a blocked request. */
