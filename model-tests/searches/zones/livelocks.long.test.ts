@@ -112,6 +112,10 @@ describe('Liveness on zones', () => {
       'an actor that is always started anew',
       finishing({ invoke: job, after: { 15_000: again(add(1)) } }),
     ],
+    [
+      'a timer that is always started anew',
+      finishing({ after: { 15_000: again(add(1)), 15_010: 'done' } }),
+    ],
     ['a pause without an end', pinged({ declared: pausing })],
   ])('has a livelock for %s', (_, protocol) => {
     expect(verdictOf(protocol)).toBe('violated');
@@ -147,6 +151,21 @@ describe('Liveness on zones', () => {
       pinged({
         fairness: [weak('timeout'), weak('tick')],
         declared: { time: { timeouts: 'timed', tick: 10, delayMax: 100 } },
+      }),
+    ],
+    [
+      'a test of bits',
+      finishing(
+        { after: { 30: again(add(3)) }, on: { go: doneIf(({ count }) => (count & 512) !== 0) } },
+        also(strong('stimulus')),
+      ),
+    ],
+    [
+      'a timer sees the next second',
+      finishing({
+        after: {
+          10: [doneIf(({ since }) => secondOf(Date.now()) !== secondOf(since)), again(stamp)],
+        },
       }),
     ],
   ])('has no cycle that only lasts until %s', (_, protocol) => {
