@@ -1,8 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { setup } from 'xstate';
-import { modelOf, type Model } from '../../protocol/model.ts';
-import { defineProtocol } from '../../protocol/protocol.ts';
-import { role } from '../../protocol/role.ts';
+import type { Model } from '../../protocol/model.ts';
 import {
   effectiveParametersText,
   failureTexts,
@@ -122,25 +119,5 @@ describe('failureTexts', () => {
     expect(failureTexts(accurate)[1]).toBe(
       'Timers that await a process fire only when no message from it can arrive.',
     );
-  });
-
-  it.each([
-    ['much too short', [30_000, 'patience'], 1, 'All delays are multiples of 10000'],
-    ['short enough', [30_000, 'patience'], 5000, undefined],
-    ['as long as can be known', [30_000, 'varying'], 1, undefined],
-    ['of no account', [], 1, undefined],
-  ])('says when a tick is %s', (_, delays, tick, text) => {
-    const chart = setup({ delays: { patience: 20_000, varying: () => 7 } }).createMachine({
-      after: Object.fromEntries(delays.map((delay) => [delay, {}])),
-    });
-    const protocol = defineProtocol({
-      id: 'waiting',
-      title: 'Waiting',
-      time: { timeouts: 'timed', tick },
-      roles: () => ({ waiter: role(chart) }),
-    });
-    const [, , hint] = failureTexts(modelOf(protocol));
-    if (text === undefined) expect(hint).toBeUndefined();
-    else expect(hint).toContain(text);
   });
 });

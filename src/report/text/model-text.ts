@@ -14,7 +14,6 @@ import {
   type PartitionFault,
 } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
-import { tickOfDelays } from '../../engine/statechart/chart.ts';
 import { counted } from '../text-layout.ts';
 import { ticksText } from '../step-words.ts';
 
@@ -140,7 +139,6 @@ export function failureTexts(model: Model): readonly string[] {
     ...Object.values(faultTexts).flatMap((textsOf) => textsOf(faults)),
     ...(total === undefined ? [] : [`At most ${counted(total, 'fault')} in total.`]),
     ...timeTexts(model),
-    ...tickTexts(model),
   ];
 }
 
@@ -198,18 +196,6 @@ function timeTexts(model: Model): readonly string[] {
           : [`Clocks run from the start T up to the horizon, T+${horizon * tick}.`]),
       ];
   }
-}
-
-/** If ticks could be this many times longer, the tick length is probably a mistake. */
-const tickRatioMin = 10;
-
-/** A hint if the delays allow much longer ticks. */
-function tickTexts({ time: { timeouts, tick = 1 }, processes }: Model): readonly string[] {
-  if (timeouts !== 'timed') return [];
-  const common = tickOfDelays(processes.map(({ chart }) => chart));
-  return common >= tickRatioMin * tick
-    ? [`All delays are multiples of ${common}: a tick of that length gives far fewer states.`]
-    : [];
 }
 
 function arrivalText(model: Model): string {
