@@ -89,7 +89,7 @@ export type Doubt =
 
 /** What a user can change so that zones decide a model. */
 export type Hindrance =
-  | { readonly kind: 'expression' }
+  | { readonly kind: 'expression' | 'name' }
   | { readonly kind: 'collection'; readonly name: string; readonly size: number }
   | { readonly kind: 'processes'; readonly role: string; readonly count: number };
 

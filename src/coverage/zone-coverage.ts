@@ -42,7 +42,8 @@ export function zoneCoverage(
 function markEdges(run: ZoneRun, log: CoverageLog): void {
   const seen = new Set<unknown>();
   if (run.steps.isTimed) log.mark({ kind: 'fault', role: null, name: 'tick' });
-  if (run.steps.waits.driftMs > 0) log.mark({ kind: 'fault', role: null, name: 'drift' });
+  for (const { id, role } of run.steps.model.processes)
+    if (run.steps.waits.drifting.includes(id)) log.mark({ kind: 'fault', role, name: 'drift' });
   for (const { process, action, locals } of (run.proof ?? run).graph.effects) {
     if (typeof action === 'number') continue;
     // A crash also computes how the process would restart.

@@ -323,14 +323,17 @@ const widthMax = 1200;
  * Cost: one more search for a graph of at most 3,000 states.
  */
 function stateGraphFigure(
-  { ending, searches }: Pick<CheckJson, 'ending' | 'searches'>,
+  { ending, searches, zones }: Pick<CheckJson, 'ending' | 'searches' | 'zones'>,
   explored: ExploredSteps,
 ): StateGraphFigure {
   const { model, distinctStates } = explored;
   if (distinctStates > statesToMergeMax) {
     return { drawn: 'layers', view: undefined, svg: graphPictureSvg(layersPicture(explored)) };
   }
-  const statesMax = ending === 'complete' && searches === undefined ? undefined : distinctStates;
+  const statesMax =
+    ending === 'complete' && searches === undefined && (zones === undefined || explored.complete)
+      ? undefined
+      : distinctStates;
   const { protocol, size } = model;
   const graph = stateGraph(protocol, { size, statesMax, judge: true });
   const pictures = ([undefined, 'charts', 'counts'] as const).map((view) => ({

@@ -7,7 +7,7 @@ import type { CheckJson, CheckJsonProperty } from '../report/formats/check-json.
 import { repeatsText } from '../report/text/covering-text.ts';
 import { boundText } from '../report/text/growth-text.ts';
 import { decidedTexts, turnWarnings } from '../report/text/turns-text.ts';
-import { provedText, zoneTexts } from '../report/text/zones-text.ts';
+import { countsZones, provedText, zoneTexts } from '../report/text/zones-text.ts';
 import { failureTexts, networkText } from '../report/text/model-text.ts';
 import { counted, shellWord } from '../report/text-layout.ts';
 import { mergedSteps } from '../coverage/explored-steps.ts';
@@ -282,6 +282,9 @@ function messagesSection(study: Study, figures: Figures): Part {
   return joined(
     '## Messages',
     figures.flow(),
+    study.sizes.some(countsZones)
+      ? 'Senders and contents come from the first states only, so those after a long wait may be missing.'
+      : undefined,
     more.length === 0
       ? undefined
       : `The picture shows ${size}, or the size that it names; the tables are of all that were checked.`,

@@ -24,6 +24,7 @@ import {
   type Part,
 } from './markdown.ts';
 import { exercisedIn, monitorsOf, rolesOf, type Charted, type Study } from './study.ts';
+import { countsZones } from '../report/text/zones-text.ts';
 
 /** The roles: the chart of each, with its states, transitions and timers as tables. */
 export function rolesSection(study: Study, figures: Figures): Part {
@@ -158,11 +159,12 @@ export function statesSection({ sizes: [first], steps }: Study, figures: Figures
   const { graph, shown } = states;
   const { ending, size, searches } = first;
   // The picture shows what the plain search had found before others took over.
-  const { distinctStates } = (searches && steps[0]) ?? first;
+  const isSample = searches !== undefined || (countsZones(first) && steps[0]?.complete === false);
+  const { distinctStates } = isSample || countsZones(first) ? (steps[0] ?? first) : first;
   const count = `${groupedDigits(distinctStates)} ${distinctStates === 1 ? 'state' : 'states'}`;
   const subject =
     size !== null ? `${code(size)} has` : distinctStates === 1 ? 'There is' : 'There are';
-  const more = ending === 'complete' && searches === undefined ? '' : ' more than';
+  const more = ending === 'complete' && !isSample ? '' : ' more than';
   return joined(
     '## Its states',
     `${subject}${more} ${count}${says[graph.drawn]}`,

@@ -27,6 +27,7 @@ import {
   mutatedSize,
   type CatchingSizes,
 } from './catching-sizes.ts';
+import { partKey } from '../coverage/coverage.ts';
 
 /** A check that a page is based on. */
 export interface Question {
@@ -150,9 +151,13 @@ export async function study(protocol: Protocol, options: StudyOptions): Promise<
       (await sampleSize(protocol, question, [...checks.values()], options)) ??
       (await answer(protocol, question, options));
     if ((further ?? plain).ending === 'interrupted') break;
-    checks.set(name, jsonOfBoth(plain, further, spec));
+    const check = jsonOfBoth(plain, further, spec);
+    checks.set(name, check);
     if (choices.mutation === undefined)
-      steps.set(name, countedSteps(run ?? sampleInTicks(plain, options), plain));
+      steps.set(
+        name,
+        withoutLateParts(countedSteps(run ?? sampleInTicks(plain, options), plain), check),
+      );
   }
   return {
     checks,
@@ -256,6 +261,16 @@ function countedSteps(
     return counted;
   }
   return { complete: false, distinctStates, layers: [], parts: [], messages: [], contents: {} };
+}
+
+/** Leaves out the parts that only zones have reached, so that no picture calls them "never taken". */
+function withoutLateParts(steps: CountedSteps, { zones, coverage }: PageCheck): CountedSteps {
+  if (zones === undefined) return steps;
+  const exercised = new Set(coverage?.items.filter((item) => item.exercised).map(partKey));
+  return {
+    ...steps,
+    parts: steps.parts.filter((part) => part.count > 0 || !exercised.has(partKey(part))),
+  };
 }
 
 /** The first states of a model that zones have decided, because pictures and tables need real data. */

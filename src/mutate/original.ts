@@ -310,7 +310,7 @@ export class Original {
     if (difference === 'same') return { kind: isPassed ? 'unchanged' : 'unexercised' };
     if (difference === undefined || difference === 'cut off') {
       const limit = difference === undefined ? 'memory' : 'states';
-      const why = `the limit on ${limit} was reached while it was compared with the original`;
+      const why = `it violates no property, but the limit on ${limit} was reached while it was compared with the original`;
       return { kind: 'cut off', why };
     }
     const unreached = isOpen && !this.comparedRuns ? yield* this.#unreachedBy(searched) : [];

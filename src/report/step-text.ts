@@ -98,10 +98,17 @@ function sharedTexts(owned: readonly { id: string; text: string }[], one: string
   );
 }
 
-/** Says what the times of a trace mean, and which clocks are off at the start. Empty for a model without clocks. */
+/** Says what the times of a trace mean, and which clocks are off at the start. */
 export function clockTexts({ model, start, steps, recording }: Trace): readonly string[] {
-  if (start.now === undefined) return [];
   const { tick = 1 } = model.time;
+  if (start.now === undefined) {
+    const { ticks: offMax = 0 } = model.faults.drift ?? {};
+    return offMax > 1
+      ? [
+          `a clock may start up to ${offMax * tick} ms off, so it can gain or lose ${2 * offMax * tick} ms`,
+        ]
+      : [];
+  }
   const off = start.processes.flatMap(({ id, ahead }) =>
     ahead === undefined
       ? []

@@ -60,6 +60,18 @@ describe('`docs`', () => {
     const { check, steps } = await studied(slow);
     expect(sizesTable(slow, [check])).toMatch(/holds.* \| 2 zones /);
     expect(steps.layers).not.toEqual([]);
+    expect(steps.parts.filter(({ count }) => count === 0)).toEqual([]);
+  });
+
+  it('counts drift as exercised', async () => {
+    const runs = propertiesFor().invariant('a runs', (view: View) => view.process('a').alive);
+    const a = { first: { after: { 5_000_000: 'late' } }, late: {} };
+    const { check } = await studied(
+      timedStates({ a }, { properties: { runs }, faults: { drift: { ticks: 1 } } }),
+    );
+    expect(check.coverage?.items.filter(({ name }) => name === 'drift')).toMatchObject([
+      { role: 'a', exercised: true },
+    ]);
   });
 });
 

@@ -425,7 +425,7 @@ describe('Actors', () => {
   });
 
   it.each([
-    ['the name of a timer, an actor', spawnChild(request, { id: () => `job-${Date.now()}` })],
+    ['needs a fixed name', spawnChild(request, { id: () => `job-${Date.now()}` })],
     [
       'calls a method of an actor',
       assign({ status: ({ spawn }) => spawn(request).getSnapshot().status }),

@@ -34,6 +34,11 @@ describe('A model that nothing decides gets one next step, which leads to a proo
       { obstacle: 'list' },
       { obstacle: 'shortList' },
     ],
+    [
+      /needs a fixed name .* Use the same name each time/,
+      { obstacle: 'newName' },
+      { obstacle: 'sameName' },
+    ],
     [/Give the role "client" a count of 2 instead of 9/, { clients: 9 }, { clients: 2 }],
   ])('%s', (advice, before, after) => {
     const result = checkBriefly(polledLease, { parameters: { clients: 2, ...before } });

@@ -19,6 +19,7 @@ import { hasOwnBound } from '../portfolio/zone-timing.ts';
 import { once, unknownCoverage, type SearchOutcome } from '../search.ts';
 import { noProgress, type EarlyTrace, type SlicedSearch, type Standing } from './sliced-search.ts';
 import { workOf } from './work.ts';
+import { needsFixedName } from '../../zones/code/reporting-model.ts';
 
 /** The search of the timing `zones`. It is apart from the `searchKinds`, because it needs Node. */
 export const zoneSearch: SearchKind = {
@@ -219,6 +220,7 @@ class ZoneSearch implements SlicedSearch {
 /** The likeliest cause if a search has left properties open. */
 function hindranceOf(run: ZoneRun): Hindrance | undefined {
   const { steps, proof, obstacle = [...run.unfollowed.values()][0] } = run;
+  if (obstacle?.message.startsWith(needsFixedName) === true) return { kind: 'name' };
   if (obstacle !== undefined && !(obstacle instanceof Endless))
     return obstacle instanceof Unsupported && obstacle.why.startsWith('`')
       ? { kind: 'expression' }

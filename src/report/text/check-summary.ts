@@ -126,6 +126,8 @@ function headline(model: Model): string {
     const max = limitOf(budgetOf({ faults, network }, kind));
     const [one, many] = faultKinds[kind].noun;
     if (max === 0) return [];
+    if (kind === 'drift' && max === Infinity)
+      return `clocks that are off by up to ${faults.drift!.ticks * (model.time.tick ?? 1)} ms`;
     return max === Infinity ? `any number of ${many}` : `up to ${max} ${max === 1 ? one : many}`;
   });
   const about = [

@@ -266,6 +266,8 @@ function undecidedText({ why, hindrance }: DoubtOf<'undecided'>): string {
   switch (hindrance?.kind) {
     case 'expression':
       return `${start} ${why}. Remove that expression, or rewrite it so that it only compares values and adds constants.`;
+    case 'name':
+      return `${start} ${why}. Use the same name each time.`;
     case 'collection':
       return `${start} ${hindrance.name} grows to ${counted(hindrance.size, 'entry', 'entries')} or more. Keep only its last 2 entries.`;
     case 'processes':

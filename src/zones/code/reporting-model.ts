@@ -31,6 +31,10 @@ const creators = [
   'stateIn',
 ] as const;
 
+/** The start of the reason if code puts a time or a counter into a name. The ready-made servers name timers after leases and sessions. */
+export const needsFixedName =
+  'needs a fixed name for a timer, lease, session, actor or event, but gets';
+
 /** A copy of a model in which each function of a chart or a role reports its operations. */
 export function reportingModel(model: Model, reporter: Reporter): Model {
   const copier = new ChartCopier(reporter);
@@ -217,10 +221,7 @@ class ChartCopier {
   };
 
   #refuseName(name: unknown): never {
-    return this.#reporter.operators.terms.refuse(
-      'leads to the name of a timer, an actor or an event with',
-      name,
-    );
+    return this.#reporter.operators.terms.refuse(needsFixedName, name);
   }
 
   /** A value, or a function that computes it. */

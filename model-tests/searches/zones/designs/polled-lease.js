@@ -1,14 +1,19 @@
 // Clients poll every 100 ms for a lease of 45 s. Each obstacle keeps zones from a proof, and ticks have too many states.
 import { choice, defineProtocol, integer, reply, role, send } from '#faultline';
-import { assign, createMachine } from 'xstate';
+import { assign, createMachine, enqueueActions } from 'xstate';
 
 const [pollMs, leaseMs] = [100, 45_000];
 
+const audit = (nameOf) =>
+  enqueueActions(({ enqueue }) => enqueue.raise({ type: 'audit' }, { delay: 1000, id: nameOf() }));
+
 const notes = {
-  none: () => ({}),
-  remainder: () => ({ bucket: Date.now() % 7 }),
-  shortList: ({ context, event }) => ({ log: [...context.log, event.from].slice(-2) }),
-  list: ({ context, event }) => ({ log: [...context.log, event.from] }),
+  none: assign({}),
+  remainder: assign({ bucket: () => Date.now() % 7 }),
+  shortList: assign({ log: ({ context, event }) => [...context.log, event.from].slice(-2) }),
+  list: assign({ log: ({ context, event }) => [...context.log, event.from] }),
+  sameName: audit(() => 'audit'),
+  newName: audit(() => `audit-${Date.now()}`),
 };
 
 const server = (obstacle) =>
@@ -19,7 +24,7 @@ const server = (obstacle) =>
         {
           guard: ({ context }) => !context.holder || Date.now() - context.grantedAt >= leaseMs,
           actions: [
-            assign(notes[obstacle]),
+            notes[obstacle],
             assign(({ event }) => ({ holder: event.from, grantedAt: Date.now() })),
             reply({ type: 'granted' }),
           ],
