@@ -300,7 +300,9 @@ function checkedOf(result: ExplainedCheck, spec: string): Omit<CheckedModel, 'op
   };
 }
 
-function leftOutBy({ aging, bound, model }: ExplainedCheck): CheckedModel['leftOut'] {
+function leftOutBy({ aging, bound, model, verdict }: ExplainedCheck): CheckedModel['leftOut'] {
+  if (verdict === 'unknown' && model.time.timeouts === 'timed' && aging === undefined)
+    return 'waits';
   if (aging !== undefined) return 'times';
   if (bound?.isChosen !== true) return undefined;
   return model.time.timeouts === 'timed' ? 'times' : 'counters';

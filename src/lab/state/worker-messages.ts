@@ -238,11 +238,12 @@ export function verdictText({
 }
 
 /** The values of which only zones cover all. Zones need Node's inspector, so they don't run in a browser. */
-export type LeftOut = 'times' | 'counters';
+export type LeftOut = 'times' | 'waits' | 'counters';
 
 /** What the command adds to a check in the browser. The command follows this text. */
 export const leftOutTexts = {
   times: 'A browser can miss a bug in a narrow window of time. To check every millisecond, run',
+  waits: 'A browser goes tick by tick. To get through long waits, run',
   counters: 'A browser checks runs up to a bound. To try a proof for all runs, run',
 } satisfies Record<LeftOut, string>;
 
