@@ -25,8 +25,9 @@ export function withoutTurnedOff(
   parts: readonly CoverageItem[],
 ): UnexplainedParts {
   // The short searches would take their whole time, and still be cut off. The summary then names no part but a durable key.
-  const isLarge = localSteps > localStepsMax || (zones?.counters.length ?? 0) > 0;
-  if (isLarge && parts.every(({ kind }) => kind !== 'durable')) return { parts, isCertain: false };
+  const isEndless = (zones?.counters.length ?? 0) > 0 && Object.keys(model.parameters).length > 0;
+  if ((isEndless || localSteps > localStepsMax) && parts.every(({ kind }) => kind !== 'durable'))
+    return { parts, isCertain: false };
   let left = parts;
   let isCertain = true;
   let steps = 0;
