@@ -69,7 +69,12 @@ export function wordMutants(result: MutateResult, options: Options): string {
     section('These end in an error, so no property was tested:', of('throws', 'refused')),
     section('These were cut off, so they are neither caught nor survivors:', of('cut off')),
     section('These survive because their part is never exercised:', of('unexercised')),
-    section('These survive because they change no reachable state:', of('unchanged')),
+    section(
+      isSampled(result)
+        ? 'These survive, and change no state in the runs that were compared:'
+        : 'These survive because they change no reachable state:',
+      of('unchanged'),
+    ),
     ...[...reasons].map((reason) =>
       section(
         `The spec allows these to survive: ${reason}`,
@@ -269,6 +274,20 @@ function monitorsOf(original: Trace, mutant: Trace): readonly string[] {
     .map(({ id }) => `the monitor ${id} gets other data`);
 }
 
+/** Whether zones have judged the mutants in more runs than were compared with the original. */
+function isSampled({
+  model,
+  original,
+  comparedRunsMax,
+}: Pick<MutateResult, 'model' | 'original'> & {
+  readonly comparedRunsMax?: number | undefined;
+}): boolean {
+  return (
+    (original?.zones?.proved.length ?? 0) > 0 &&
+    (model.time.horizon ?? comparedRunsMax) !== undefined
+  );
+}
+
 /** What the check of the protocol itself means for the mutants. */
 function originalTexts({
   model,
@@ -292,7 +311,6 @@ function originalTexts({
   };
   const { proved = [] } = original.zones ?? {};
   const isBounded = original.constrainedStates > 0 && proved.length === 0;
-  const isSampled = proved.length > 0 && (model.time.horizon ?? comparedRunsMax) !== undefined;
   return [
     ...leftOut(
       'the original protocol already violates them, which is unexpected',
@@ -304,7 +322,7 @@ function originalTexts({
       ({ verdict, expected }) => expected === 'holds' && verdict === 'unknown',
     ),
     ...(isBounded ? ['All searches stay within the constraint.'] : []),
-    ...(isSampled
+    ...(isSampled({ model, original, comparedRunsMax })
       ? [
           `Zones decide ${proved.join(', ')}. Survivors were only compared with the original in short runs, so they may differ later.`,
         ]
