@@ -132,8 +132,10 @@ export class ShapeGraph {
         }
       }
     }
+    const isUrgent =
+      this.#steps.isTimed && parts.processes.some(({ data }) => hasInstantTimer(data));
     for (const { effect, target } of found.edges)
-      if (effect.isInstant)
+      if (effect.isInstant || (isUrgent && isDelivery(effect)))
         getOrMake(this.#instantTargets, shape.id, () => new Set()).add(target.id);
     this.edgeCount += found.edges.length;
     return found;
@@ -147,7 +149,7 @@ export class ShapeGraph {
     return isTimed ? waits.after(next, edge.target.layout.deadlines) : [next];
   }
 
-  /** Whether time may stop. That needs a cycle of deliveries and timeouts which are all due as soon as they are started. */
+  /** Whether time may stop. That needs a cycle of deliveries and timeouts, during which something without a delay is always due. */
   hasInstantCycle(): boolean {
     const left = new Map([...this.#instantTargets].reverse());
     for (let count = Infinity; left.size < count;) {
@@ -244,7 +246,7 @@ export class ShapeGraph {
   #isInstant({ kind }: Action, process: ReferenceProcess | undefined): boolean {
     const { isTimed, model } = this.#steps;
     if (kind === 'deliver') return model.time.delayMax === 0;
-    return isTimed && kind === 'timeout' && process!.state.timers.some(({ delay }) => delay === 0);
+    return isTimed && kind === 'timeout' && hasInstantTimer(process!);
   }
 
   #addEdges(
@@ -294,6 +296,15 @@ export class ShapeGraph {
       edges.push(edge);
     }
   }
+}
+
+/** Such a timer keeps time from passing, also while other processes act. */
+function hasInstantTimer({ state, paused, wake }: ReferenceProcess): boolean {
+  return !paused && wake === undefined && state.timers.some(({ delay }) => delay === 0);
+}
+
+function isDelivery({ action }: ShapeEffect): boolean {
+  return typeof action !== 'number' && action.kind === 'deliver';
 }
 
 function addUpdate(

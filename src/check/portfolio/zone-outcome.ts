@@ -95,10 +95,12 @@ function reportOf(
 /** Adds what zones have found to the outcome of the searches in ticks. */
 export function withZones(check: Scheduler, found: SearchOutcome): SearchOutcome {
   const { outcome, notes } = portfolioOf(check, 'zones') ?? {};
-  if (outcome === undefined || hasAllStates(check) || isContradicted(check, outcome)) return found;
+  if (outcome === undefined) return found;
   const zones = outcome.zones!;
-  if (found.properties.some(({ name, trace }) => trace && zones.proved.includes(name)))
-    return found;
+  const isDisputed =
+    isContradicted(check, outcome) ||
+    found.properties.some(({ name, trace }) => trace && zones.proved.includes(name));
+  if (isDisputed || hasAllStates(check)) return withRunsOf(outcome, found);
   const decision = decisionOfZones(check);
   if (decision?.ending === 'stopped' && isUnrefuted(found)) return withTurns(check, decision);
   const joined = joinedWith(outcome, found);
@@ -136,6 +138,16 @@ export function withNextStep(check: Scheduler, outcome: SearchOutcome): SearchOu
       { kind: 'undecided', why: zones.why, hindrance },
     ],
   };
+}
+
+/** Ignores the proofs of zones. Their runs still count, because each was replayed. */
+function withRunsOf(ofZones: SearchOutcome, found: SearchOutcome): SearchOutcome {
+  const properties = found.properties.map((own, at) => {
+    const other = ofZones.properties[at]!;
+    return other.trace && !own.trace ? other : own;
+  });
+  if (properties.every((one, at) => one === found.properties[at])) return found;
+  return joinedWith({ ...ofZones, properties, zones: { ...ofZones.zones!, proved: [] } }, found);
 }
 
 /** The outcome of the searches in ticks, with the better result for each property. */

@@ -1,7 +1,7 @@
 /** When zones run, and how long the searches in ticks go on beside them: see ADR 36. */
 import { longWaitTicks } from '../../engine/system/time/clock-reads.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
-import type { Ages } from '../../protocol/model.ts';
+import type { Ages, Model } from '../../protocol/model.ts';
 import { isLiveness } from '../../protocol/property.ts';
 import type { SearchOutcome } from '../search.ts';
 import { isExact, portfolioOf } from './all-time.ts';
@@ -44,7 +44,7 @@ export const zoneTiming: Timing = {
       : undefined,
   givesUp: (portfolio, check) =>
     isRefutedInTicks(check) ||
-    hasAllStates(check) ||
+    (hasAllStates(check) && !hasStronglyFairTimers(check.model)) ||
     (!hasLead(portfolio) && !inTicks(check).some(({ isOpen }) => isOpen)),
   share: (check) => {
     const zones = portfolioOf(check, 'zones')!;
@@ -72,6 +72,7 @@ function needsZones(check: Scheduler): boolean {
   if (isRefutedInTicks(check)) return false;
   const [aging, declared] = [portfolioOf(check, 'aging'), check.portfolios[0]!];
   if (aging !== undefined) return !aging.isOpen || aging.work >= workFor.firstAging;
+  if (hasAllStates(check) && hasStronglyFairTimers(check.model)) return true;
   if (
     !declared.isOpen ||
     hasOwnBound(check) ||
@@ -81,6 +82,21 @@ function needsZones(check: Scheduler): boolean {
   if (choosesBound(declared)) return !declared.growth!.isOfMessages;
   if (mayShare(declared) && waitsLong(check)) return true;
   return declared.isShared && !isFavored(declared) && hasLongWait(check);
+}
+
+/**
+ * Whether a property assumes that a timer fires if it is due again and again. Ticks can make a timer due that a step between
+ * two ticks would always restart in time.
+ */
+function hasStronglyFairTimers({ time: { timeouts, tick = 1 }, properties }: Model): boolean {
+  const assumed = Object.values(properties).flatMap((one) =>
+    'fairness' in one ? one.fairness : [],
+  );
+  return (
+    timeouts === 'timed' &&
+    tick > 1 &&
+    assumed.some(({ kind, of }) => kind === 'strong' && of.kind === 'timeout')
+  );
 }
 
 function hasLongWait({ reached }: Scheduler): boolean {
