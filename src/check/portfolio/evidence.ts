@@ -176,9 +176,14 @@ export class Evidence {
     const property = this.#model.properties[name]!;
     const verdict = verdictOn(property, true, { complete: false, bounded: false });
     const { kind, says, source, expected } = this.resultOf(name);
-    // A run may have gone beyond the horizon, or have real times.
-    const { time, clocks } = trace.model;
-    const model = { ...this.#model, time, ...(clocks && { clocks }) };
+    // A run may have gone beyond the horizon, or have real times. Its drift is counted in its own ticks.
+    const { time, clocks, faults } = trace.model;
+    const model = {
+      ...this.#model,
+      time,
+      ...(this.#model.faults.drift && { faults }),
+      ...(clocks && { clocks }),
+    };
     const result = { name, kind, says, source, verdict, expected, trace: { ...trace, model } };
     this.#add({ result, by, isShortest: isShortest && !deliversObsolete(result, by) });
   }
