@@ -21,12 +21,14 @@ import { withoutDrift } from './scope.ts';
 import { nowIndex } from './zone.ts';
 
 /** A system has an initial state for each way in which its clocks can be off. With short ticks, these can be too many. */
-const startsMax = 20_000;
+const startsMax = { cheap: 2000, traced: 50_000 };
 
 /** Replays runs in the plain semantics. */
 export class Replays {
   /** An estimate of the microseconds so far. */
   work = 0;
+  /** The properties with a run that needs too many initial states for a replay. */
+  readonly skipped = new Set<string>();
   readonly #model: Model;
   readonly #steps: SymbolicSteps;
 
@@ -42,7 +44,10 @@ export class Replays {
    */
   traceOf(run: PointRun, name: string): Trace | undefined {
     const property = this.#model.properties[name]!;
-    return this.#withSystem([run], (system) => {
+    return this.#withSystem([run], startsMax.traced, (system) => {
+      const isLimited = typeof this.#model.faults.drift?.max === 'number';
+      if (!isLimited && !system.stateSlots.model.faults.drift && this.#errorsIn([run]).size > 0)
+        return void this.skipped.add(name);
       for (const start of this.#startsOf(system, run)) {
         let cycle: Trace['cycle'];
         const shows = (lasso: SlotLasso) =>
@@ -68,7 +73,7 @@ export class Replays {
    * @throws SpecError if that shows an error in a chart or a property.
    */
   systemAfter(runs: readonly PointRun[]): System {
-    return this.#withSystem(runs, (system) => {
+    return this.#withSystem(runs, startsMax.cheap, (system) => {
       const tests = Object.entries(this.#model.properties)
         .filter(([, one]) => !hasTrait(one, 'readsDeadlocks') && !hasTrait(one, 'needsGoalSearch'))
         .map(([name, property]) => testPathEnd(system, name, property, judges));
@@ -164,7 +169,11 @@ export class Replays {
   }
 
   /** Does some work with the longest tick that can express some runs. */
-  #withSystem<Result>(runs: readonly PointRun[], work: (system: System) => Result): Result {
+  #withSystem<Result>(
+    runs: readonly PointRun[],
+    countMax: number,
+    work: (system: System) => Result,
+  ): Result {
     const { isTimed, commonTick, reporter, waits } = this.#steps;
     this.work += 10_000;
     if (!isTimed) return work(new System(this.#model));
@@ -172,13 +181,10 @@ export class Replays {
       ...waits.clocks.map((clock) => Math.abs(start[clock]! - start[nowIndex]!)),
       ...[...steps, ...cycle].map(({ before, after }) => after[nowIndex]! - before[nowIndex]!),
     ]);
-    const withClocks = (tick: number) => {
-      const startCount = ((2 * waits.driftMs) / tick + 1) ** waits.drifting.length;
-      return {
-        ...withTick(startCount > startsMax ? withoutDrift(this.#model) : this.#model, tick),
-        clocks: {},
-      };
-    };
+    const withClocks = (tick: number) => ({
+      ...this.#withFewStarts(withTick(this.#model, tick), runs, countMax),
+      clocks: {},
+    });
     try {
       const tick = durations.reduce(greatestCommonDivisor, commonTick);
       return work(
@@ -189,5 +195,33 @@ export class Replays {
       if (!isOddDelay(error) && horizonAskedBy(error) === undefined) throw error;
       return work(new System(withClocks(1)));
     }
+  }
+
+  /** If a model has many initial states, it gets only the drift that some runs need. If they are still too many, it gets none. */
+  #withFewStarts(model: Model, runs: readonly PointRun[], countMax: number): Model {
+    const { drifting, driftMs } = this.#steps.waits;
+    const { tick = 1 } = model.time;
+    if (((2 * driftMs) / tick + 1) ** drifting.length <= startsMax.cheap) return model;
+    const errors = this.#errorsIn(runs);
+    const ticks = Math.max(0, ...errors.values()) / tick;
+    if (ticks === 0 || (2 * ticks + 1) ** errors.size > countMax) return withoutDrift(model);
+    const { roles: _, ...drift } = model.faults.drift!;
+    return {
+      ...model,
+      faults: { ...model.faults, drift: { ...drift, ticks, processes: [...errors.keys()] } },
+    };
+  }
+
+  /** For each process whose clock is off in some runs, the most milliseconds. */
+  #errorsIn(runs: readonly PointRun[]): ReadonlyMap<string, number> {
+    const points = runs.flatMap(({ start, steps }) => [start, ...steps.map(({ after }) => after)]);
+    const errors = this.#steps.waits.drifting.map((id, at) => {
+      const ms = points.reduce(
+        (most, point) => Math.max(most, Math.abs(point[nowIndex + 1 + at]! - point[nowIndex]!)),
+        0,
+      );
+      return [id, ms] as const;
+    });
+    return new Map(errors.filter(([, ms]) => ms > 0));
   }
 }

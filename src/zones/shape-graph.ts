@@ -96,6 +96,8 @@ export class ShapeGraph {
   readonly #moves: Cases<Cases<readonly ShapeEffect[]>[]>[] = [];
   /** By the ids of shapes. */
   readonly #instantTargets = new Map<number, Set<number>>();
+  /** Whether a message or a timer has had no delay. */
+  #mayStopTime = false;
 
   constructor(steps: SymbolicSteps, piles: Piles) {
     const { model } = steps;
@@ -132,10 +134,8 @@ export class ShapeGraph {
         }
       }
     }
-    const isUrgent =
-      this.#steps.isTimed && parts.processes.some(({ data }) => hasInstantTimer(data));
-    for (const { effect, target } of found.edges)
-      if (effect.isInstant || (isUrgent && isDelivery(effect)))
+    for (const { effect, target } of this.#mayStopTime ? found.edges : [])
+      if (holdsTimeUp(effect, parts))
         getOrMake(this.#instantTargets, shape.id, () => new Set()).add(target.id);
     this.edgeCount += found.edges.length;
     return found;
@@ -214,6 +214,8 @@ export class ShapeGraph {
     const role =
       isStart || this.#reference.isFailure(source!.state, action) ? 'fault' : roleOf(action);
     const isInstant = !isStart && this.#isInstant(action, process);
+    this.#mayStopTime ||=
+      isInstant || (this.#steps.isTimed && after.processes.some(hasInstantTimer));
     return [messages, ...(pile ? [withRestOfPile(pile, old, messages)] : [])].map((left) => {
       const id = this.effects.length;
       // A pile is finite, so taking from it can't stop time.
@@ -298,13 +300,17 @@ export class ShapeGraph {
   }
 }
 
-/** Such a timer keeps time from passing, also while other processes act. */
-function hasInstantTimer({ state, paused, wake }: ReferenceProcess): boolean {
-  return !paused && wake === undefined && state.timers.some(({ delay }) => delay === 0);
+/** Whether a step from a shape is a delivery or a timeout before which no time can pass. */
+export function holdsTimeUp(
+  { isInstant, action }: ShapeEffect,
+  { processes }: ShapeParts,
+): boolean {
+  if (isInstant || typeof action === 'number' || action.kind !== 'deliver') return isInstant;
+  return processes.some(({ data }) => hasInstantTimer(data));
 }
 
-function isDelivery({ action }: ShapeEffect): boolean {
-  return typeof action !== 'number' && action.kind === 'deliver';
+function hasInstantTimer({ state, paused, wake }: ReferenceProcess): boolean {
+  return !paused && wake === undefined && state.timers.some(({ delay }) => delay === 0);
 }
 
 function addUpdate(

@@ -73,6 +73,8 @@ export interface TimeNotes {
   hindrance?: Hindrance | undefined;
   /** Whether the caller has stopped the check before zones had ended. */
   wasStopped?: boolean;
+  /** The properties for which zones have a run that they couldn't replay. */
+  unreplayed?: ReadonlySet<string>;
 }
 
 const workFor = {

@@ -14,6 +14,7 @@ import {
   hasAllStates,
   hasManyTicks,
   hasOwnBound,
+  hasStronglyFairTimers,
   inTicks,
   isContradicted,
 } from './zone-timing.ts';
@@ -96,23 +97,62 @@ function reportOf(
 export function withZones(check: Scheduler, found: SearchOutcome): SearchOutcome {
   const { outcome, notes } = portfolioOf(check, 'zones') ?? {};
   if (outcome === undefined) return found;
+  const joined = withoutUnreplayed(combinedWith(check, outcome, found), notes!.unreplayed);
+  // Ticks that can miss a run may only pass once zones have had their turn.
+  const isNeeded = !hasAllStates(check) || hasStronglyFairTimers(check.model);
+  const isCut =
+    notes!.wasStopped === true && isNeeded && !settlesAll(outcome, joined) && isUnviolated(joined);
+  return isCut ? { ...joined, ending: check.stop!, isTooShort: true } : joined;
+}
+
+/** Whether zones have ended, and each property has a proof or a trace. */
+function settlesAll({ isExplored, zones }: SearchOutcome, { properties }: SearchOutcome): boolean {
+  return (
+    isExplored &&
+    properties.every(({ name, trace }) => trace !== undefined || zones!.proved.includes(name))
+  );
+}
+
+/** A run that wasn't replayed is no counterexample, but it rules out a pass. */
+function withoutUnreplayed(
+  outcome: SearchOutcome,
+  names: ReadonlySet<string> | undefined,
+): SearchOutcome {
+  const why =
+    'zones have found a run with too much drift to replay; let fewer clocks drift, or by less';
+  const properties = outcome.properties.map((one): PropertyResult =>
+    names?.has(one.name) === true && !one.trace ? { ...one, verdict: 'unknown', why } : one,
+  );
+  if (properties.every((one, at) => one === outcome.properties[at])) return outcome;
+  const { aging } = outcome;
+  return { ...outcome, properties, ...(aging && { aging: { ...aging, verdict: 'unknown' } }) };
+}
+
+/** @param outcome - That of zones. */
+function combinedWith(
+  check: Scheduler,
+  outcome: SearchOutcome,
+  found: SearchOutcome,
+): SearchOutcome {
   const zones = outcome.zones!;
   const isDisputed =
     isContradicted(check, outcome) ||
     found.properties.some(({ name, trace }) => trace && zones.proved.includes(name));
-  if (isDisputed || hasAllStates(check)) return withRunsOf(outcome, found);
+  if (isDisputed) return withRunsOf(outcome, found);
+  if (hasAllStates(check)) {
+    const isOpen = zones.why !== undefined && hasStronglyFairTimers(check.model);
+    return withRunsOf(outcome, isOpen ? { ...found, zones } : found);
+  }
   const decision = decisionOfZones(check);
   if (decision?.ending === 'stopped' && isUnrefuted(found)) return withTurns(check, decision);
   const joined = joinedWith(outcome, found);
-  const isSettled = ({ name, trace }: PropertyResult) =>
-    trace !== undefined || zones.proved.includes(name);
-  const isProof =
-    outcome.isExplored && joined.properties.every(isSettled) && check.options.ignored !== 'error';
-  if (isProof && found.ending !== 'stopped')
-    return holdsWithAging(found) ? withoutDoubts(joined) : withCountsOf(outcome, joined);
-  // Aging may only pass once zones have had their turn.
-  const isCut = notes!.wasStopped === true && isUnviolated(joined);
-  return isCut ? { ...joined, ending: check.stop!, isTooShort: true } : joined;
+  if (
+    !settlesAll(outcome, joined) ||
+    check.options.ignored === 'error' ||
+    found.ending === 'stopped'
+  )
+    return joined;
+  return holdsWithAging(found) ? withoutDoubts(joined) : withCountsOf(outcome, joined);
 }
 
 /** If neither zones nor ticks can cover a long wait, one doubt about zones replaces those about the bounds on ticks. */

@@ -88,7 +88,10 @@ function needsZones(check: Scheduler): boolean {
  * Whether a property assumes that a timer fires if it is due again and again. Ticks can make a timer due that a step between
  * two ticks would always restart in time.
  */
-function hasStronglyFairTimers({ time: { timeouts, tick = 1 }, properties }: Model): boolean {
+export function hasStronglyFairTimers({
+  time: { timeouts, tick = 1 },
+  properties,
+}: Model): boolean {
   const assumed = Object.values(properties).flatMap((one) =>
     'fairness' in one ? one.fairness : [],
   );

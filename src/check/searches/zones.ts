@@ -15,7 +15,7 @@ import type { Hindrance } from '../doubts.ts';
 import { portfolioOf } from '../portfolio/all-time.ts';
 import type { Portfolio } from '../portfolio/portfolio.ts';
 import type { SearchKind } from '../portfolio/search-kinds.ts';
-import { hasOwnBound } from '../portfolio/zone-timing.ts';
+import { hasAllStates, hasOwnBound } from '../portfolio/zone-timing.ts';
 import { once, unknownCoverage, type SearchOutcome } from '../search.ts';
 import { noProgress, type EarlyTrace, type SlicedSearch, type Standing } from './sliced-search.ts';
 import { workOf } from './work.ts';
@@ -57,7 +57,8 @@ class ZoneSearch implements SlicedSearch {
   constructor(portfolio: Portfolio) {
     const { model, check, notes } = portfolio;
     this.#portfolio = portfolio;
-    this.#unsuited = hasOwnBound(check) ? 'the check has a bound' : whyNoZones(model);
+    this.#unsuited =
+      hasOwnBound(check) && !hasAllStates(check) ? 'the check has a bound' : whyNoZones(model);
     this.#run = new ZoneRun(model, undefined, this.#unsuited !== undefined);
     notes.thresholdsMs = this.#run.steps.terms.decider.thresholds.time;
   }
@@ -115,6 +116,7 @@ class ZoneSearch implements SlicedSearch {
   outcome(): SearchOutcome {
     const [run, { model, evidence, notes, check }] = [this.#run, this.#portfolio];
     notes.wasStopped = check.stop !== undefined;
+    notes.unreplayed = run.replays.skipped;
     notes.hindrance = this.#unsuited === undefined ? hindranceOf(run) : undefined;
     const { proof, proved } = run;
     const properties = evidence.results.map((one) =>

@@ -58,6 +58,7 @@ import {
   type StartedStep,
 } from './reference-steps.ts';
 import type { StateRecord } from '../system/state-record.ts';
+import { getOrMake } from '../../maps.ts';
 
 /**
  * A second, simple implementation of a model's semantics, used to verify results of the fast search
@@ -85,8 +86,9 @@ export class Reference {
   /** The initial states. */
   starts(): readonly ReferenceState[] {
     const offsets = allStartOffsets(this.#model);
+    const known = new Map<string, LocalStep>();
     const starts = this.#model.starts.map((choices) =>
-      offsets.flatMap((each) => this.#startStates(choices, each)),
+      offsets.flatMap((each) => this.#startStates(choices, each, known)),
     );
     return [
       ...starts.map(([first]) => first as ReferenceState),
@@ -105,14 +107,16 @@ export class Reference {
   #startStates(
     chosen: readonly number[],
     ahead: readonly number[] = [],
+    known = new Map<string, LocalStep>(),
   ): readonly ReferenceState[] {
     const model = this.#model;
     const offsetsOf = (index: number) =>
       hasClocks(model) ? [ahead[index] ?? 0] : offsetsWithin(model);
     const steps = model.processes.map((declaration, index) => {
       const start = { kind: 'start', input: declaration.inputs[chosen[index] ?? 0] } as const;
-      return chartStep(model, this.#startTime, { declaration, offsets: offsetsOf(index) }, start)
-        .step;
+      const process = { declaration, offsets: offsetsOf(index) };
+      const key = `${index} ${chosen[index]} ${ahead[index]}`;
+      return getOrMake(known, key, () => chartStep(model, this.#startTime, process, start).step);
     });
     const empty: ReferenceState = {
       ...this.#startTime,

@@ -149,13 +149,17 @@ export class CellGraph {
   }
 
   /** Whether a cell may enable fair actions beyond its `enabled`. A cycle through it may then be unfair in a later round. */
-  readonly hasHiddenActions = memoize(({ node, zone }: Cell) => {
-    const { edges, errors } = this.#expansionOf(node);
-    const unsure = edges.filter(
+  readonly hasHiddenActions = memoize(({ node, zone }: Cell) =>
+    [...this.#expansionOf(node).errors, ...this.#unsureEdgesOf(node)].some(
+      (one) => intersection(zone, one.zone) !== undefined,
+    ),
+  );
+
+  #unsureEdgesOf(node: ZoneNode): readonly ShapeEdge[] {
+    return this.#expansionOf(node).edges.filter(
       (edge) => !isSurelyEnabled(edge, this.zones.steps.model) && this.#offersOf(edge).length > 0,
     );
-    return [...errors, ...unsure].some((one) => intersection(zone, one.zone) !== undefined);
-  });
+  }
 
   /** Time can't go on past a timer, so its weak fairness needs no cells of its own. */
   #offersOf({ effect, zone }: ShapeEdge) {
@@ -190,8 +194,11 @@ export class CellGraph {
       .flatMap((edge) => this.#offersOf(edge));
     for (const [one, own] of groupedBy(offers, (offer) => offer.one)) {
       const zones = [...new Set(own.map(({ zone }) => zone))];
-      cells = cells.flatMap((cell) => splitByClass(cell, one, zones));
+      cells = cells.flatMap((cell) => splitByClasses(cell, [one], zones));
     }
+    // A livelock has to avoid these parts, so they get cells of their own.
+    for (const { zone } of this.#unsureEdgesOf(node))
+      cells = cells.flatMap((cell) => splitByClasses(cell, [], [zone]));
     this.work += cells.length * (10 + 2 * offers.length);
     return cells;
   });
@@ -255,8 +262,12 @@ function isOfTicks({ of }: ProcessFairness): boolean {
   return of.kind === 'tick';
 }
 
-/** @param zones - Where the class is enabled. */
-function splitByClass(cell: Cell, one: ZoneClass, zones: readonly Zone[]): readonly Cell[] {
+/** @param zones - Where the classes are enabled. */
+function splitByClasses(
+  cell: Cell,
+  classes: readonly ZoneClass[],
+  zones: readonly Zone[],
+): readonly Cell[] {
   const rest = zones.reduce(
     (left, zone) => left.flatMap((part) => zoneWithout(part, zone)),
     [cell.zone],
@@ -264,7 +275,9 @@ function splitByClass(cell: Cell, one: ZoneClass, zones: readonly Zone[]): reado
   const parts =
     rest.length === 0 ? [cell.zone] : zones.map((zone) => intersection(cell.zone, zone));
   return [
-    ...parts.flatMap((zone) => (zone ? { ...cell, zone, enabled: [...cell.enabled, one] } : [])),
+    ...parts.flatMap((zone) =>
+      zone ? { ...cell, zone, enabled: [...cell.enabled, ...classes] } : [],
+    ),
     ...rest.map((zone) => ({ ...cell, zone })),
   ];
 }

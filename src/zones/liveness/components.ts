@@ -10,6 +10,7 @@ import { finish, type Pausable } from '../../engine/explore/pausable.ts';
 import { getOrMake, groupedBy } from '../../maps.ts';
 import { nowIndex } from '../zone.ts';
 import type { Cell, CellGraph, CellLink, ZoneClass } from './cells.ts';
+import { holdsTimeUp } from '../shape-graph.ts';
 
 /** A cell with a state of the automaton that accepts violations. */
 export interface Vertex {
@@ -88,14 +89,16 @@ export function repeatableAmong(
 ): readonly VertexArc[] {
   cells.work += arcs.length;
   if (!arcs.some(({ from }) => from.isAccepting)) return [];
-  if (cells.hasEndlessTime && !arcs.some(({ link }) => link.kind === 'wait')) return [];
+  const hasWait = arcs.some(({ link }) => link.kind === 'wait');
+  // Fairness can't make time go on if the charts never let it.
+  if (cells.hasEndlessTime && !hasWait && !arcs.every(stopsClocks)) return arcs.filter(stopsClocks);
   const flow = new ValueFlow(arcs);
   cells.work += 10 + arcs.length * (2 + arcs[0]!.from.cell.variables.length / 4);
   const isPiling = arcs.some(({ link }) => link.edge?.isPiling);
   const kept = arcs.filter(
     (arc) =>
       (isPiling || !arc.link.edge?.effect.pile) &&
-      !(cells.hasEndlessTime && flow.isLimited(arc, nowIndex, 1)) &&
+      !(cells.hasEndlessTime && hasWait && flow.isLimited(arc, nowIndex, 1)) &&
       !flow.countsToLimit(arc),
   );
   if (kept.length < arcs.length) return kept;
@@ -106,6 +109,10 @@ export function repeatableAmong(
       !arcs.some((arc) => cells.serves(arc.link, one) || replaces(arc, one, flow)),
   );
   return arcs.filter(({ from }) => !postponed.some((one) => from.cell.enabled.includes(one)));
+}
+
+function stopsClocks({ link: { edge, from } }: VertexArc): boolean {
+  return edge !== undefined && holdsTimeUp(edge.effect, from.node.shape.parts);
 }
 
 /**

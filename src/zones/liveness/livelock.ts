@@ -291,7 +291,6 @@ export class Livelocks {
   #repeats(start: Visit, end: Visit): boolean {
     const shift = end.point.map((value, at) => value - start.point[at]!);
     const ms = shift[nowIndex]!;
-    if (ms === 0 && this.#cells.hasEndlessTime) return false;
     if (
       start.vertex.cell.variables.some(
         ({ kind }, at) => kind === 'time' && shift[at] !== 0 && shift[at] !== ms,
