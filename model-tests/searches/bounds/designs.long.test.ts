@@ -62,7 +62,11 @@ describe('a check without eventsMax', slow, () => {
 
   for (const { protocol, boundMin } of designs) {
     it(`ends without a violation for the fixed ${protocol.id}`, async () => {
-      const { verdict, bound } = await check(protocol, { parameters, search: 'auto' });
+      const { verdict, bound, zones } = await check(protocol, { parameters, search: 'auto' });
+      if (zones !== undefined && zones.why === undefined && bound === undefined) {
+        expect(verdict).toMatch(/^holds/);
+        return;
+      }
       if (boundMin === undefined) {
         expect(verdict).not.toBe('violated');
         return;
