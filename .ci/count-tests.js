@@ -1,25 +1,19 @@
 // Reads a JSON report of Vitest. It prints "PASSED FAILED SKIPPED WITHOUT_TOOL", and lists skipped tests and the slowest
 // files on stderr. It appends the failures to the file that is its second argument. A test file that did not load is one.
-// The third argument is the filter of the run, `slow`, `!slow` or none. Other jobs run the tests that it leaves out.
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 
-/** These skip a model that is too large to compare, and a bug that only one version of etcd has. All others lack a tool. */
-const skipsForOtherReasons = [
-  'model-tests/searches/turns/turns.long.test.ts',
-  'model-tests/compared-with/real-servers/etcd-lock.long.test.ts',
-];
+/** It skips a bug that only one version of etcd has. All other skipped tests lack a tool. */
+const skipsForOtherReason = 'model-tests/compared-with/real-servers/etcd-lock.long.test.ts';
 
-const [path = '', failuresPath = '', tagsFilter = ''] = process.argv.slice(2);
+const [path = '', failuresPath = ''] = process.argv.slice(2);
 const report = existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : undefined;
 const files = (report?.testResults ?? []).map((file) => ({
   name: relative('.', file.name),
   seconds: (file.endTime - file.startTime) / 1000,
   failures: failuresOf(file),
   isUnloaded: file.status === 'failed' && file.assertionResults.length === 0,
-  skipped: file.assertionResults
-    .filter(isSelected)
-    .filter(({ status }) => !['passed', 'failed'].includes(status)),
+  skipped: file.assertionResults.filter(({ status }) => !['passed', 'failed'].includes(status)),
 }));
 
 console.error('\nThe slowest files, in seconds:');
@@ -36,12 +30,8 @@ console.log(
   report?.numPassedTests ?? 0,
   (report?.numFailedTests ?? 0) + files.filter(({ isUnloaded }) => isUnloaded).length,
   skips.length,
-  skips.filter(({ name }) => !skipsForOtherReasons.includes(name)).length,
+  skips.filter(({ name }) => name !== skipsForOtherReason).length,
 );
-
-function isSelected({ tags }) {
-  return tagsFilter === '' || tags.includes('slow') === (tagsFilter === 'slow');
-}
 
 /** The failed tests of a file, each with the start of its message, or else the error of the file itself. */
 function failuresOf({ status, message = '', assertionResults }) {

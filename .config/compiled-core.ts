@@ -1,10 +1,11 @@
 /*
- * Lets the slow tests load the checker as native modules. Vitest's module runner turns each use of an import into the call
- * of a getter, which slows a search down, and it evaluates 400 modules anew for each isolated file.
+ * Lets the tests load the checker as native modules. Vitest's module runner turns each use of an import into the call
+ * of a getter, which slows a search down, and it takes longer to transform 400 modules than the build does.
  */
 import { execFileSync } from 'node:child_process';
 import { join, relative, sep } from 'node:path';
 import type { Plugin } from 'vitest/config';
+import type { TestProject } from 'vitest/node';
 import { firstWithHost, layers } from './layers.ts';
 import { packageFolder } from '../src/package-files.ts';
 
@@ -40,7 +41,9 @@ export function useCompiledCore(): Plugin {
 }
 
 /** Vitest calls this before the first test of a project. The build has its own process, where no import leads to the old core. */
-export function setup(): void {
-  const argv = ['--import', 'tsx', '.scripts/build-for-tests.ts'];
+export function setup({ name }: TestProject): void {
+  // The quick tests run nothing from dist/.
+  const parts = name === 'quick' ? [] : ['code', 'specs', 'commonjs'];
+  const argv = ['--import', 'tsx', '.scripts/build-for-tests.ts', ...parts];
   execFileSync(process.execPath, argv, { cwd: packageFolder, stdio: 'inherit' });
 }

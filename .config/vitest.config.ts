@@ -4,55 +4,44 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { compiledKernel } from '../.scripts/compiled-kernel.js';
 import { useCompiledCore } from './compiled-core.ts';
 
-// `faultline-source` makes `#faultline` and `faultline` mean src/, so the tests need no build.
+// `faultline-source` makes `#faultline` and `faultline` mean src/.
 // With `module`, Vitest would load another copy of XState than the compiled core does.
 const conditions = ['faultline-source', 'node', 'development|production'];
 const ignored = ['**/node_modules/**', '**/dist/**'];
-/** The parts, and the main protocols in their smallest size. */
-const quickTests = [
-  'src/**/*.test.ts',
-  'specs/results.test.ts',
-  'model-tests/model-based/*.test.ts',
-  'model-tests/saved-formats/saved-schedules.test.ts',
-];
-const modelTests = ['specs/**/*.test.ts', 'model-tests/**/*.test.ts'];
-const longTests = '**/*.long.test.ts';
 
-/** The files that take longest, in this order: one of them left for the end would run alone. */
+/** The end of a file's name says when its tests run: in `npm test`, for every commit, or only in `.ci/run all`. */
+const endings = { quick: '.test.ts', long: '.long.test.ts', slow: '.slow.test.ts' };
+
+type Kind = keyof typeof endings;
+
+function filesOf(kind: Kind): string {
+  return `{src,specs,model-tests}/**/*${endings[kind]}`;
+}
+
+/** These files take minutes, in this order. */
 const slowest = [
-  'lab/lab',
   'specs/results',
-  'lab/openings',
-  'lab/lab-tasks',
-  'lab/lab-lessons',
+  'specs/survival',
+  'bounds/thresholds',
   'specs/mutations',
-  'published-models/published-counts',
-  'random-walks/runs',
-  'conformance/conformance',
-  'docs/generated-pages',
-  'raft/tests/spec',
-  'cluster/cluster',
-  'docs/spec-commands',
-  'cli/docs',
   'lab/site',
-  'cluster/nats',
-  'runtime/outages',
+  'doubts/every-surface',
+  'bounds/designs',
+  'conformance/conformance',
+  'random-walks/runs',
+  'zones/random',
   'explicit/workers',
-].map((name) => `/${name}.long.test.ts`);
+  'lab/openings',
+].map((name) => `/${name}${endings.slow}`);
 
-/**
- * Vitest begins with the largest files: one that is small and takes long would be left for the end, alone.
- * The files of a project follow each other, as only these can share a process.
- */
-class SlowFirst extends BaseSequencer {
+/** Vitest begins with the largest files. One that is small and takes long would be left for the end, and run alone. */
+class SlowestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const rank = ({ moduleId, project }: TestSpecification) => {
-      const index = slowest.findIndex((name) => moduleId.endsWith(name));
-      return index >= 0
-        ? index
-        : slowest.length + ['long', 'models', 'quick'].indexOf(project.name);
-    };
-    return (await super.sort(files)).sort((a, b) => rank(a) - rank(b));
+    const sorted = await super.sort(files);
+    const first = slowest.flatMap((name) =>
+      sorted.filter(({ moduleId }) => moduleId.endsWith(name)),
+    );
+    return [...new Set([...first, ...sorted])];
   }
 }
 
@@ -76,36 +65,40 @@ const v8Flags = [
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-type Project = TestProjectInlineConfiguration;
+/** Watch mode must see each edit, and coverage needs the source. Other runs are faster with the compiled core. */
+const isFromSource = !process.argv.includes('run') || process.argv.includes('--coverage');
 
 /** A project doesn't extend the root, because it would then prefer the root's `maxWorkers` to that of the command line. */
-function defineTests(test: NonNullable<Project['test']>): Project {
+function defineTests(kind: Kind): TestProjectInlineConfiguration {
+  const isCompiled = kind !== 'quick' || !isFromSource;
   return {
     root,
+    plugins: isCompiled ? [useCompiledCore()] : [],
     resolve: { conditions },
     ssr: { resolve: { conditions } },
     define: { kernelIntegers },
     test: {
+      name: kind,
+      include: [filesOf(kind)],
+      exclude: kind === 'quick' ? [...ignored, filesOf('long'), filesOf('slow')] : ignored,
+      globalSetup: [
+        ...(isCompiled ? ['.config/compiled-core.ts'] : []),
+        'model-tests/support/run-folder.ts',
+      ],
       pool: 'forks',
-      // Files share the modules that a worker loads: a fresh set for each costs a minute.
+      // Files share the modules that a worker loads: a fresh set for each file costs minutes in all.
       isolate: false,
-      execArgv: v8Flags,
+      // Node limits its heap to 4 GB. The largest of the published models needs most of it.
+      execArgv: [...v8Flags, '--max-old-space-size=6144'],
       // What is compiled for the quick tests need not be compiled again for the long ones.
       experimental: { fsModuleCache: true },
-      tags: [{ name: 'slow', description: '`.ci/run` leaves these tests to `.ci/run all`.' }],
       setupFiles: ['model-tests/support/fixed-seed.ts'],
       // By default, what a test polls has to come within a second, which it may not on a busy machine.
       expect: { requireAssertions: true, poll: { timeout: 120_000 } },
       testTimeout,
       hookTimeout: testTimeout,
-      ...test,
     },
   };
-}
-
-function defineSlowerTests(test: NonNullable<Project['test']>): Project {
-  const project = defineTests({ ...test, globalSetup: ['.config/compiled-core.ts'] });
-  return { ...project, plugins: [useCompiledCore()] };
 }
 
 export default defineConfig({
@@ -113,24 +106,8 @@ export default defineConfig({
   test: {
     maxWorkers: 2,
     silent: 'passed-only',
-    sequence: { sequencer: SlowFirst },
+    sequence: { sequencer: SlowestFirst },
     coverage: { provider: 'v8', include: ['src/**/*.ts'], exclude: ['**/*.test.ts'] },
-    projects: [
-      defineTests({ name: 'quick', include: quickTests, exclude: [...ignored, longTests] }),
-      defineSlowerTests({
-        name: 'models',
-        include: modelTests,
-        exclude: [...ignored, longTests, ...quickTests],
-      }),
-      defineSlowerTests({
-        name: 'long',
-        include: [longTests],
-        exclude: ignored,
-        // Each file runs in a process of its own: together, they need more memory than one may have.
-        isolate: true,
-        // Node limits its heap to 4 GB. The largest of the published models needs most of it.
-        execArgv: [...v8Flags, '--max-old-space-size=6144'],
-      }),
-    ],
+    projects: [defineTests('quick'), defineTests('long'), defineTests('slow')],
   },
 });

@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { build } from 'rolldown';
 import { coreFolder, isCoreModule } from '../.config/compiled-core.ts';
 import { separateModules } from '../.config/rolldown.config.ts';
-import { hashSources, updateBuild } from '../src/clone-build.ts';
+import { hashSources, updateBuild, type BuildPart } from '../src/clone-build.ts';
 import { ownFolder } from '../src/package-files.ts';
 
-// Builds what the slower tests run, unless it is current.
-await updateBuild('code', 'specs', 'commonjs');
+// Builds the compiled core, and the parts of dist/ that the arguments name, unless they are current.
+await updateBuild(...(process.argv.slice(2) as BuildPart[]));
 await buildCore();
 
 async function buildCore(): Promise<void> {

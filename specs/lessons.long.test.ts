@@ -1,63 +1,78 @@
-// @module-tag slow
-import { checkSync, type CheckResult, type Protocol } from '#faultline';
+import { checkSync, followLesson, stateGraph } from '#faultline';
 import { describe, expect, it } from 'vitest';
+import { pingPong } from './ping-pong/spec.ts';
 import { everyLesson } from '../model-tests/support/every-lesson.ts';
-import { resultIn } from '../model-tests/support/results.ts';
 
-const claims = everyLesson.flatMap(({ protocol, lesson }) =>
-  lesson.stages
-    .flatMap((stage) => stage.claims ?? [])
-    .map(({ size = lesson.size, ...claim }) => ({ protocol, lesson, ...claim, size })),
-);
+const stepsMax = 26;
 
-describe('a claim of a lesson', () => {
-  it.each(claims)(
-    'matches the checker: $lesson.number, $property in size $size, $mutation',
-    ({ protocol, property, size, mutation, verdict, steps, distinct }) => {
-      const found =
-        recorded(protocol, size, mutation, property) ??
-        outcome(checked(protocol, size, mutation), property);
-      expect(found).toEqual({
-        verdict,
-        steps: steps ?? found.steps,
-        distinct: distinct ?? found.distinct,
-      });
-    },
-  );
+it('has a unique number and id for each lesson of the curriculum', () => {
+  const numbers = everyLesson.flatMap(({ lesson }) => lesson.number ?? []);
+  expect(numbers).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14]);
+  expect(new Set(everyLesson.map(({ lesson }) => lesson.id)).size).toBe(everyLesson.length);
 });
 
-/** The recorded result, which results.test.ts and results.long.test.ts compare with the checker. */
-function recorded(
-  { id }: Protocol,
-  size: string | undefined,
-  mutation: string | undefined,
-  property: string,
-) {
-  if (size === undefined || mutation !== undefined) return undefined;
-  const { properties, distinct } = resultIn(id, size);
-  const found = properties?.[property];
-  return found && { verdict: found.verdict, steps: found.steps, distinct };
-}
+it('says what you can do after each lesson of the curriculum', () => {
+  for (const { lesson } of everyLesson) {
+    if (lesson.number !== undefined) expect(lesson.outcome).toMatch(/^[a-z].*[^.]$/);
+  }
+});
 
-function outcome({ properties, distinctStates }: CheckResult, property: string) {
-  const found = properties.find(({ name }) => name === property);
-  return {
-    verdict: found?.verdict,
-    steps: found?.trace?.steps.length,
-    distinct: distinctStates,
+describe.each(everyLesson)('lesson $lesson.number, $lesson.title', ({ protocol, lesson }) => {
+  it('can be solved by its solutions, and no stage is solved from the start', () => {
+    const stages = followLesson(protocol, lesson);
+    const doing = lesson.stages.filter(({ kind }) => kind !== 'ask');
+    expect(stages).toHaveLength(doing.length);
+    for (const stage of stages) {
+      expect(stage).toMatchObject({ isReachedAtOnce: false, isReached: true });
+      expect(stage.length).toBeLessThanOrEqual(stepsMax);
+    }
+  });
+
+  it('says which panes it needs', () => {
+    expect(lesson.panes).toContain('network');
+  });
+
+  it('has an answer to each question, and hints', () => {
+    for (const stage of lesson.stages) {
+      if (stage.kind === 'ask') {
+        expect(stage.choices[stage.answer]).toBeDefined();
+        const refuted = Object.keys(stage.refutations ?? {}).map(Number);
+        // Each wrong choice has a reply of its own.
+        expect(refuted).toEqual([...stage.choices.keys()].filter((at) => at !== stage.answer));
+      } else if (stage.kind === 'tell') {
+        expect(stage.parts.filter(({ steps }) => steps.length === 0)).toEqual([]);
+      } else if (stage.kind !== 'foresee') expect(stage.hints.length).toBeGreaterThan(0);
+      // Only stories may abbreviate steps: tests and printed solutions need the whole text.
+      if (stage.kind === 'do') expect(stage.solution.join()).not.toContain('*');
+    }
+  });
+});
+
+it('reports FL505 if a lesson cannot continue', () => {
+  for (const { protocol, lesson } of everyLesson.slice(0, 1)) {
+    const wrong = { ...lesson, start: ['fly to the moon'] };
+    expect(() => followLesson(protocol, wrong)).toThrow('FL505');
+  }
+});
+
+// Lesson 2 claims 6 orders of three deliveries, and 8 states.
+it('counts the orders of three deliveries right', () => {
+  const { states, edges } = stateGraph(pingPong, { size: 'together' });
+  const begun = edges.find(({ label }) => label === 'stimulus play at pinger')?.to ?? NaN;
+  const seen = new Set<number>();
+  let orders = 0;
+  const visit = (id: number, depth: number) => {
+    seen.add(id);
+    if (depth === 3) orders += 1;
+    const next = edges.filter((edge) => edge.from === id && edge.label.startsWith('deliver ping'));
+    for (const { to } of next) visit(to, depth + 1);
   };
-}
+  visit(begun, 0);
+  expect([orders, seen.size, states.length]).toEqual([6, 8, 91]);
+});
 
-const known = new Map<string, CheckResult>();
-
-/** Checks a model once and caches the result, because several lessons refer to the same one. */
-function checked(
-  protocol: Protocol,
-  size: string | undefined,
-  mutation: string | undefined,
-): CheckResult {
-  const key = [protocol.id, size, mutation].join(' ');
-  const result = known.get(key) ?? checkSync(protocol, { size, mutation, keepGoing: true });
-  known.set(key, result);
-  return result;
-}
+// Lesson 12 claims that symmetry reduces 91 states to 30.
+it('counts the states up to permutations correctly', () => {
+  const { distinctStates } = checkSync(pingPong, { size: 'together', symmetry: true });
+  expect(distinctStates).toBe(30);
+});

@@ -1,36 +1,17 @@
 import { expect, it } from 'vitest';
 import { everySpec } from '../model-tests/support/every-spec.ts';
-import { hasChanged, resultIn, specFile } from '../model-tests/support/results.ts';
-import { expectSize, mainSpecs } from '../model-tests/support/size.ts';
-import { slowIf } from '../model-tests/support/slow.ts';
+import { recordOf, specFile } from '../model-tests/support/results.ts';
+import { expectSize, smallSizes } from '../model-tests/support/size.ts';
 import { behaviorOf } from '../src/docgen/behavior.ts';
-import { bundleSpec } from '../src/docgen/recorded.ts';
+import { bundleSpec, hashCode } from '../src/docgen/recorded.ts';
 
-/** A size with at most so many steps takes about a second. */
-const generatedMax = 100_000;
+it.each(smallSizes)('has the results in results.json: $protocol.id, size $size', expectSize);
 
-/** Each takes as long as all other sizes of several protocols together, so they are slow even after a change. */
-const largest = [
-  'raft five',
-  'replicated-store large',
-  'replicated-service-by-lease three',
-  'leader-lease real',
-  'redlock real',
-];
-
-for (const protocol of everySpec) {
-  const { id, sizes } = protocol;
-  const isChanged = hasChanged(id);
-  for (const size of Object.keys(sizes).filter(
-    (name) => name !== 'tiny' || !mainSpecs.includes(id),
-  )) {
-    const isSmall = size === 'tiny' || resultIn(id, size).generated <= generatedMax;
-    const isSlow = largest.includes(`${id} ${size}`) || !(isSmall || isChanged);
-    it(`has the results in results.json: ${id}, size ${size}`, slowIf(isSlow), () => {
-      expectSize(protocol, size);
-    });
-  }
-}
+// Only the slow tests check the large sizes, so a commit that changes a spec must record them again.
+it.each(everySpec)('has recorded the results of its present behavior: $id', ({ id }) => {
+  const fix = `run \`npm run docs:update -- --record specs/${id}/\``;
+  expect(recordOf(id).codeHash, fix).toBe(hashCode(specFile(id)));
+});
 
 it.each(everySpec)('hashes all names of a spec, and none of its prose: $id', (protocol) => {
   const { id, title, about, source, properties, parameters, mutations, sizes } = protocol;

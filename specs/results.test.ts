@@ -1,19 +1,30 @@
 import { modelOf } from '#faultline';
 import { expect, it } from 'vitest';
+import { caughtBy } from '../model-tests/support/caught.ts';
 import { everySpec } from '../model-tests/support/every-spec.ts';
 import { recordedMutants } from '../model-tests/support/mutants.ts';
 import { resultsOf } from '../model-tests/support/results.ts';
-import { expectSize, mainSpecs } from '../model-tests/support/size.ts';
+import { expectSize, mainSizes } from '../model-tests/support/size.ts';
 
-const quickSpecs = everySpec.filter(({ id }) => mainSpecs.includes(id));
+// The long and slow tests check the other protocols, sizes and mutations.
+it.each(mainSizes)('has the results in results.json: $protocol.id, size $size', expectSize);
 
-// The long tests check the other protocols and sizes, and the mutations.
-it.each(quickSpecs.map((protocol) => [protocol.id, protocol] as const))(
-  'has the results in results.json, in size tiny: %s',
-  (_, protocol) => {
-    expectSize(protocol, 'tiny');
-  },
-);
+const mutationsOfMainSpecs: Readonly<Record<string, string>> = {
+  'two-phase-commit': 'unilateral-abort-after-yes',
+  'three-phase-commit': 'naive-timeouts',
+  paxos: 'no-adopt',
+  raft: 'vote-twice',
+  redlock: 'minority',
+  'lamport-clocks': 'no-ack-wait',
+  'vector-clocks': 'merge-without-increment',
+};
+
+it.each(mainSizes)('catches a mutation of $protocol.id', ({ protocol }) => {
+  const mutation = mutationsOfMainSpecs[protocol.id]!;
+  const { violates, steps } = protocol.mutations[mutation]!;
+  const { name, verdict, trace } = caughtBy(protocol, mutation)!;
+  expect([name, verdict, trace?.steps.length]).toEqual([violates, 'violated', steps]);
+});
 
 it('has results for every size', () => {
   for (const { id, sizes } of everySpec) {

@@ -9,7 +9,14 @@ const script = join(packageFolder, '.scripts/build.ts');
 /** Whether this is a clone of the repository, and not an installed package. */
 export const isClone = existsSync(script);
 
-const tools = ['.config', '.scripts', 'package.json', 'package-lock.json', 'tsconfig.json'];
+const scripts = ['build.ts', 'build-for-tests.ts', 'compiled-kernel.js', 'run-assemblyscript.js'];
+const tools = [
+  '.config',
+  ...scripts.map((name) => `.scripts/${name}`),
+  'package.json',
+  'package-lock.json',
+  'tsconfig.json',
+];
 
 /** The files and folders from which each part of `dist/` is built. The parts are built in this order. */
 export const buildSources = {

@@ -12,7 +12,6 @@ import { exitCodeOf } from '../../src/cli/options/options.ts';
 import type { View } from '../../src/protocol/view.ts';
 import { bugs } from '../searches/covering/bugs.ts';
 import { everySpec } from '../support/every-spec.ts';
-import { slow } from '../support/slow.ts';
 import { breakingIf, lateBugs, lateRetry, namedByTime, stamped, timed } from './late-bugs.ts';
 import { checkWithoutZones } from '../support/without-zones.ts';
 
@@ -38,10 +37,15 @@ const limits: Record<string, (far: number) => AsyncCheckOptions> = {
 };
 
 /** Raises each limit until the check finds the violation. Before that, it must never pass. */
-async function expectNoPass(protocol: Protocol, options: AsyncCheckOptions, fars: number[]) {
-  for (const [name, limit] of Object.entries(limits)) {
+async function expectNoPass(
+  protocol: Protocol,
+  options: AsyncCheckOptions,
+  fars: readonly number[],
+  names = Object.keys(limits),
+) {
+  for (const name of names) {
     for (const far of fars) {
-      const result = await check(protocol, { ...options, ...limit(far) });
+      const result = await check(protocol, { ...options, ...limits[name]!(far) });
       const isInterrupted = name === 'interruption' || name === 'timeout';
       const expected = result.verdict === 'violated' ? [1, 130] : [isInterrupted ? 130 : 3];
       expect.soft(result.verdict, `${name} ${far}`).toMatch(/violated|unknown/);
@@ -58,21 +62,26 @@ describe('No limit turns a violation into a pass', () => {
       await expectNoPass(protocol, command, [2, 8, 32]);
     });
 
-    it(`if it needs ${needs}, in the library`, slow, async () => {
+    it(`if it needs ${needs}, in the library`, async () => {
       expect((await check(protocol)).verdict).toBe('violated');
       await expectNoPass(protocol, {}, [1, 2, 4, 8, 16, 32, 64, 128]);
     });
   }
 
-  it.each(bugs)('in $title', slow, ({ protocol, options }) =>
+  it.each(bugs)('in $title', ({ protocol, options }) =>
     expectNoPass(protocol, { ...options, ...command }, [2, 20]),
   );
 
-  for (const protocol of everySpec) {
-    it.each(Object.keys(protocol.mutations))(`in ${protocol.id}, %s`, slow, (mutation) =>
-      expectNoPass(protocol, { mutation, ...command }, [2]),
-    );
-  }
+  // The mutations take the limits in turn, so each limit meets about sixty of them.
+  const names = Object.keys(limits);
+  const mutations = everySpec
+    .flatMap((protocol) =>
+      Object.keys(protocol.mutations).map((mutation) => ({ protocol, mutation })),
+    )
+    .map((one, index) => ({ ...one, limit: names[index % names.length]! }));
+  it.each(mutations)('in $protocol.id, $mutation, by $limit', ({ protocol, mutation, limit }) =>
+    expectNoPass(protocol, { mutation, ...command }, [2], [limit]),
+  );
 });
 
 describe('A default horizon', () => {

@@ -21,12 +21,12 @@ describe('fast-check, in random runs,', () => {
 
   it('passes the correct server', async () => {
     // Few runs keep this example fast. For your own class, leave out `runs`.
-    const runs = expectRunsConform(raft, { ...options, runs: 3, implementation: correct });
+    const runs = expectRunsConform(raft, { ...options, runs: 5, implementation: correct });
     await expect(runs).resolves.toMatchObject({ timersCompared: true });
   }, 60_000);
 
   it(`catches a server that ${bug}`, async () => {
-    const runs = expectRunsConform(raft, { ...options, runs: 3, implementation: broken });
+    const runs = expectRunsConform(raft, { ...options, runs: 5, implementation: broken });
     await expect(runs).rejects.toThrow(symptom);
   }, 60_000);
 });

@@ -23,7 +23,7 @@ describe('fast-check, in random runs,', () => {
     // Few runs keep this example fast. For your own class, leave out `runs`.
     const runs = expectRunsConform(twoPhaseCommit, {
       ...options,
-      runs: 3,
+      runs: 10,
       implementation: correct,
     });
     await expect(runs).resolves.toMatchObject({ timersCompared: true });

@@ -21,7 +21,7 @@ describe('fast-check, in random runs,', () => {
 
   it('passes the correct process', async () => {
     // Few runs keep this example fast. For your own class, leave out `runs`.
-    const runs = expectRunsConform(vectorClocks, { ...options, runs: 3, implementation: correct });
+    const runs = expectRunsConform(vectorClocks, { ...options, runs: 10, implementation: correct });
     await expect(runs).resolves.toMatchObject({ timersCompared: true });
   }, 60_000);
 

@@ -5,9 +5,38 @@ import {
   traceToJson,
   type PropertyResult,
   type Protocol,
+  type Trace,
 } from '#faultline';
 import { mutatedSize } from '../../src/docgen/catching-sizes.ts';
+import { everySpec } from './every-spec.ts';
 import { resultIn } from './results.ts';
+import { oncePerRun } from './run-folder.ts';
+
+/**
+ * The violated property of a mutation of a bundled spec, with its shortest counterexample. A run of the tests searches for it once.
+ * Every test gets the trace as it is replayed from a file.
+ *
+ * @throws Error if the search finds no violation.
+ */
+export function counterexampleOf(protocol: Protocol, mutation: string): Counterexample {
+  if (!everySpec.includes(protocol)) throw new Error('Use caughtBy for a spec that is changed.');
+  const { property, file } = oncePerRun(`${protocol.id}.${mutation}`, () => {
+    const found = caughtBy(protocol, mutation);
+    if (found?.verdict !== 'violated')
+      throw new Error(`${mutation} ends with "${found?.verdict}".`);
+    const { trace, ...property } = found;
+    return { property, file: traceToJson(trace!, { spec: protocol.id, property }) };
+  });
+  const labels = file.steps.map(({ label }) => label);
+  return { ...property, labels, trace: replayTrace(protocol, file) };
+}
+
+/** A violated property. */
+export interface Counterexample extends PropertyResult {
+  readonly trace: Trace;
+  /** The label of each step, as the search has found it. */
+  readonly labels: readonly string[];
+}
 
 /**
  * Checks the property that a mutation violates, with the mutation's own parameters. Checking the others, too, would take

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { mutate, type MutantResult, type Protocol } from '#faultline';
 
 /**
@@ -35,25 +35,8 @@ export function outcomeText({ outcome, model }: MutantResult): string {
 
 /** Reads `mutants.json` of a protocol, if it has one. */
 export function recordedMutants(spec: string): RecordedMutants | undefined {
-  if (!existsSync(fileOf(spec))) return undefined;
-  return JSON.parse(readFileSync(fileOf(spec), 'utf8')) as RecordedMutants;
-}
-
-/** Runs the mutants of a protocol and writes its `mutants.json`, if it is one of {@link mutatedSpecs}. */
-export async function recordMutants(protocol: Protocol): Promise<void> {
-  const retrySizes = mutatedSpecs[protocol.id];
-  if (retrySizes === undefined) return;
-  // With names, no time goes into finding the properties that catch nothing.
-  const names = await mutantNames(protocol);
-  const { model, mutants } = await mutate(protocol, { retrySizes, mutants: names });
-  const recorded: RecordedMutants = {
-    sizes: [model.size!, ...retrySizes],
-    properties: Object.keys(protocol.properties),
-    mutants: Object.fromEntries(mutants.map((mutant) => [mutant.name, outcomeText(mutant)])),
-  };
-  const { format } = await import('prettier');
-  const style = { parser: 'json', printWidth: 100 };
-  writeFileSync(fileOf(protocol.id), await format(JSON.stringify(recorded), style));
+  if (!existsSync(mutantsFile(spec))) return undefined;
+  return JSON.parse(readFileSync(mutantsFile(spec), 'utf8')) as RecordedMutants;
 }
 
 /** The names of a protocol's mutants in its first size. It checks none of them. */
@@ -62,6 +45,7 @@ export async function mutantNames(protocol: Protocol): Promise<readonly string[]
   return mutants.map(({ name }) => name);
 }
 
-function fileOf(spec: string): URL {
+/** The `mutants.json` of a protocol. */
+export function mutantsFile(spec: string): URL {
   return new URL(`../../specs/${spec}/results/mutants.json`, import.meta.url);
 }

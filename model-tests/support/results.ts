@@ -1,11 +1,8 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { CheckJson, Protocol, Verdict } from '#faultline';
-import { format } from 'prettier';
 import type { CatchingSizes } from '../../src/docgen/catching-sizes.ts';
-import { bundleSpec, hashCode, type RecordedVerdicts } from '../../src/docgen/recorded.ts';
-import { textHash } from '../../src/docgen/text-files.ts';
-import { getOrMake } from '../../src/maps.ts';
+import type { RecordedVerdicts } from '../../src/docgen/recorded.ts';
 
 /** What a check of one size found. */
 export interface SizeResult extends Partial<Findings> {
@@ -34,7 +31,7 @@ export interface Outcome {
 export type Results = Readonly<Record<string, SizeResult>>;
 
 /**
- * Reads `results.json` of a protocol, which `npm run docs:update -- --check` writes. If a count changes, the behavior
+ * Reads `results.json` of a protocol, which `npm run docs:update -- --record` writes. If a count changes, the behavior
  * of the spec has changed.
  *
  * @returns No sizes for a protocol that was never checked.
@@ -44,11 +41,9 @@ export function resultsOf(spec: string): Results {
 }
 
 /** The content of a `results.json`. */
-interface Recorded {
+export interface Recorded {
   /** The hash of the behavior that has these results. */
   readonly codeHash?: string;
-  /** The hash of the code with its prose, which the README quotes. */
-  readonly wordingHash?: string;
   /** The hash of the sentences that `opening` can quote. */
   readonly sentencesHash?: string;
   readonly sizes: Results;
@@ -61,30 +56,8 @@ interface Recorded {
 
 /** Reads all of `results.json` of a protocol. */
 export function recordOf(spec: string): Recorded {
-  if (!existsSync(fileOf(spec))) return { sizes: {} };
-  return JSON.parse(readFileSync(fileOf(spec), 'utf8')) as Recorded;
-}
-
-/** Whether the behavior of a spec has changed since `npm run docs:update -- --check` wrote its `results.json`. */
-export function hasChanged(spec: string): boolean {
-  return recordOf(spec).codeHash !== hashSpec(spec);
-}
-
-/** The hash of a spec's present behavior. */
-export function hashSpec(spec: string): string {
-  return getOrMake(hashes, spec, () => hashCode(specFile(spec)));
-}
-
-const hashes = new Map<string, string>();
-
-/** Whether the prose, looks or behavior of a spec have changed, so that the texts that quote the spec may be outdated. */
-export function isReworded(spec: string): boolean {
-  return recordOf(spec).wordingHash !== hashWording(spec) || hasChanged(spec);
-}
-
-/** The hash of a spec's present code, with its prose and looks. */
-export function hashWording(spec: string): string {
-  return textHash(bundleSpec(specFile(spec))).slice(0, 16);
+  if (!existsSync(resultsFile(spec))) return { sizes: {} };
+  return JSON.parse(readFileSync(resultsFile(spec), 'utf8')) as Recorded;
 }
 
 /** The absolute path of a bundled spec's `spec.ts`. */
@@ -152,12 +125,7 @@ export function verdictsOf(
   return doubts.length === 0 ? names : { ...names, doubts };
 }
 
-/** Replaces parts of `results.json` of a protocol. */
-export async function writeResults(spec: string, parts: Partial<Recorded>): Promise<void> {
-  const style = { parser: 'json', printWidth: 100 };
-  writeFileSync(fileOf(spec), await format(JSON.stringify({ ...recordOf(spec), ...parts }), style));
-}
-
-function fileOf(spec: string): URL {
+/** The `results.json` of a protocol. */
+export function resultsFile(spec: string): URL {
   return new URL(`../../specs/${spec}/results/results.json`, import.meta.url);
 }

@@ -3,24 +3,56 @@ import { doubtsAbout } from '#faultline/internal';
 import { expect } from 'vitest';
 import { isVerifiedBy } from '../../src/docgen/catching-sizes.ts';
 import { countsOf } from '../compared-with/published-models/counts.ts';
+import { everySpec } from './every-spec.ts';
 import { findingsOf, optionsFor, recordOf, resultIn, verdictsOf } from './results.ts';
 
 /** The protocols that `npm test` checks in size `tiny`. */
-export const mainSpecs = ['two-phase-commit', 'paxos', 'raft', 'redlock', 'lamport-clocks'];
+const mainSpecs = [
+  'two-phase-commit',
+  'three-phase-commit',
+  'paxos',
+  'raft',
+  'redlock',
+  'lamport-clocks',
+  'vector-clocks',
+];
+
+const all = everySpec.flatMap((protocol) =>
+  Object.keys(protocol.sizes).map((size) => ({ protocol, size })),
+);
+
+/** The sizes that `npm test` checks. */
+export const mainSizes = all.filter(
+  ({ protocol, size }) => size === 'tiny' && mainSpecs.includes(protocol.id),
+);
+
+/** The other sizes that take about a second at most. */
+export const smallSizes = all
+  .filter((one) => !mainSizes.includes(one))
+  .filter(
+    ({ protocol, size }) => size === 'tiny' || resultIn(protocol.id, size).generated <= 100_000,
+  );
+
+/** All other sizes. */
+export const largeSizes = all.filter((one) => ![...mainSizes, ...smallSizes].includes(one));
 
 /** Expects the recorded results for a protocol in a size, and no violation that the protocol doesn't declare. */
-export function expectSize(protocol: Protocol, size: string): void {
+export function expectSize({
+  protocol,
+  size,
+}: {
+  readonly protocol: Protocol;
+  readonly size: string;
+}): void {
   const result = checkSync(protocol, optionsFor(size));
   const { distinct, generated, depth, properties, unexercised } = resultIn(protocol.id, size);
   expect(countsOf(result)).toEqual([distinct, generated, depth]);
-  const unexpected = result.properties.filter(
-    ({ verdict, expected }) =>
-      verdict !== 'unknown' && verdict.startsWith('holds') !== (expected === 'holds'),
+  const unexpected = result.properties.filter(({ verdict, expected }) =>
+    expected === 'holds' ? !verdict.startsWith('holds') : verdict !== 'violated',
   );
   expect(unexpected.map(({ name, verdict }) => `${name} ${verdict}`)).toEqual([]);
   const { caughtIn = {}, verdicts = {} } = recordOf(protocol.id);
-  if (size in verdicts)
-    expect(verdictsOf(result.properties, doubtsAbout(result))).toEqual(verdicts[size]);
+  expect(verdictsOf(result.properties, doubtsAbout(result))).toEqual(verdicts[size]);
   for (const [name, { violates }] of Object.entries(protocol.mutations)) {
     if (caughtIn[name] === size) expect(isVerifiedBy(result, violates), violates).toBe(true);
   }

@@ -3,7 +3,12 @@ import { describe, expect, it } from 'vitest';
 import { multiPaxos } from './spec.ts';
 import { countsOf, verdictsOf } from '../../model-tests/compared-with/published-models/counts.ts';
 import { naiveSearch } from '../../model-tests/compared-with/published-models/naive-search.ts';
-import { caughtBy, labelsOf, replayedLabels } from '../../model-tests/support/caught.ts';
+import {
+  caughtBy,
+  counterexampleOf,
+  labelsOf,
+  replayedLabels,
+} from '../../model-tests/support/caught.ts';
 
 describe('Multi-Paxos', () => {
   it('has the counts of a search that takes one step at a time', () => {
@@ -88,7 +93,7 @@ describe('Multi-Paxos', () => {
 
 describe('A mutation of Multi-Paxos', () => {
   it('is caught: gaps-left', async () => {
-    const property = caughtBy(multiPaxos, 'gaps-left');
+    const property = counterexampleOf(multiPaxos, 'gaps-left');
     const { steps } = multiPaxos.mutations['gaps-left'] ?? {};
     expect([property?.verdict, property?.trace?.steps.length]).toEqual(['violated', steps]);
     expect(await replayedLabels(multiPaxos, property)).toEqual(labelsOf(property));

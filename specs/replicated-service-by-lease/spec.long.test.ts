@@ -14,6 +14,6 @@ describe('A replicated service whose leaders have leases', () => {
 describe('A mutation of the replicated service whose leaders have leases', () => {
   it('is not caught if both replicas have to join: acts-before-joined', () => {
     const property = caughtBy(replicatedServiceByLease, 'acts-before-joined', { replicas: 2 });
-    expect(property?.verdict).toMatch(/^holds/);
+    expect(property?.verdict).toBe('holds in bounds');
   });
 });

@@ -53,6 +53,6 @@ describe('A mutation of the replicated service', () => {
     { name: 'writes-in-front', parameters: { entries: 1 }, why: 'the log has one entry' },
     { name: 'overtaken', parameters: { ordered: true }, why: 'the network preserves order' },
   ])('is not caught if $why: $name', ({ name, parameters }) => {
-    expect(caughtBy(replicatedService, name, parameters)?.verdict).toMatch(/^holds/);
+    expect(caughtBy(replicatedService, name, parameters)?.verdict).toBe('holds in bounds');
   });
 });

@@ -607,7 +607,12 @@ describe('time fairness', () => {
 
   it('assumes no repair unless declared', () => {
     const faults = { pause: { max: 1 } };
-    expect(timeFairnessAsk({ time: timed, faults })).not.toBe('holds');
+    expect(timeFairnessAsk({ time: timed, faults })).toEqual([
+      'pause waiter',
+      'tick',
+      'tick',
+      'tick',
+    ]);
     const fairness = [weak('timeout'), weak('tick'), weak('resume')];
     expect(timeFairnessAsk({ time: timed, faults, fairness })).toBe('holds');
     expect(timeFairnessAsk({ time: timed, fairness })).toBe('holds');

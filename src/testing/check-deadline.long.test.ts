@@ -1,18 +1,15 @@
-import { describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
 import { defineProtocol } from '../protocol/protocol.ts';
 import { role } from '../protocol/role.ts';
 import { expectHolds } from './expect-holds.ts';
-import { currentTimeout } from './test-timeout.ts';
+import * as testTimeout from './test-timeout.ts';
 
-vi.mock(import('./test-timeout.ts'), async (original) => ({
-  ...(await original()),
-  currentTimeout: vi.fn(),
-}));
+afterEach(() => vi.restoreAllMocks());
 
 /** Lets the check believe that its test has little time, while the real test has plenty. */
 function giveTime(ms: number, isStrict: boolean): void {
-  vi.mocked(currentTimeout).mockReturnValue({
+  vi.spyOn(testTimeout, 'currentTimeout').mockReturnValue({
     ms,
     leftMs: ms,
     isCertain: true,
@@ -80,7 +77,7 @@ describe('expectHolds in a test with a timeout', () => {
   });
 
   it('takes the verdict of another search if the plain one has no time to finish', () => {
-    vi.mocked(currentTimeout).mockReturnValue(undefined);
+    vi.spyOn(testTimeout, 'currentTimeout').mockReturnValue(undefined);
     const late = { timeUsed: () => 0.8 } as object;
     expect(expectHolds(counting(2, 30), late).symbolic?.states).toBe(String(2 ** 30));
   });

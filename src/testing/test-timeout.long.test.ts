@@ -13,6 +13,9 @@ import {
 } from 'vitest';
 import { currentTimeout } from './test-timeout.ts';
 
+// The module follows the tests of a file from its import on, or else from its first call. An earlier file may have imported it.
+currentTimeout();
+
 /** Reads the timeout at the start, in a callback, and after other tests have started or ended. */
 const expectOwn = (ms: number, sleepMs: number) => async (test: TestContext) => {
   const seen = [currentTimeout()];

@@ -76,11 +76,17 @@ describe('Stimuli that depend on the local state', () => {
       }
     });
 
-    it.each(Object.entries(modes))('%s agrees with the plain search of guards', async (_, mode) => {
+    // These protocols aren't symmetric.
+    const suitable = Object.entries(modes).filter(([name]) => name !== 'symmetry');
+
+    it.each(suitable)('%s agrees with the plain search of guards', async (_, mode) => {
       expect(sample).toHaveLength(5);
-      for (const [protocol, plain] of sample) {
-        expect((await contradictions(mode, protocol, plain)) ?? []).toEqual([]);
-      }
+      const found = [];
+      for (const [protocol, plain] of sample)
+        found.push(await contradictions(mode, protocol, plain));
+      const compared = found.filter((one) => one !== undefined);
+      expect(compared.flat()).toEqual([]);
+      expect(compared.length).toBeGreaterThan(0);
     });
   });
 });

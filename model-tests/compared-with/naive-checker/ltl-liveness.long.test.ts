@@ -63,6 +63,7 @@ describe('An LTL property', () => {
         }
         const isBroken = smallLassosOf(sketch).some((lasso) => !isTrue(formula, sketch, lasso));
         if (isBroken) expect([text, verdict]).toEqual([text, 'violated']);
+        expect([text, verdict]).toEqual([text, trace === undefined ? 'holds' : 'violated']);
         seen[verdict === 'holds' ? 'holds' : 'violated'] += 1;
       }),
       { seed, numRuns: 400 },

@@ -5,7 +5,7 @@ import { contradictions, modes, plainCheck } from './modes.ts';
 import { protocolFromSketch } from './protocol-from-sketch.ts';
 import { protocolSketch } from './protocol-sketch.ts';
 
-// For a longer run: `MODES_SEED=$RANDOM MODES_RUNS=500 npm run test:long -- oracle/modes`.
+// For a longer run: `MODES_SEED=$RANDOM MODES_RUNS=500 npm run test:long -- naive-checker/modes`.
 const seed = Number(process.env.MODES_SEED ?? 1);
 const numRuns = Number(process.env.MODES_RUNS ?? 16);
 const statesMax = 500;
@@ -47,6 +47,6 @@ describe('On random protocols', () => {
     const found = await Promise.all(
       sample.map(({ protocol, plain }) => contradictions({ check }, protocol, plain)),
     );
-    expect(found.flat()).not.toEqual([]);
+    expect(found.flatMap((one) => one ?? [])).not.toEqual([]);
   });
 });

@@ -66,7 +66,7 @@ const receiver = setup({
  * The alternating-bit protocol over lossy FIFO channels.
  *
  * Left out: ABTypeInv, which the compiler checks; SentLeadsToRcvd, which is checked in
- * `liveness-of-networks.test.ts`.
+ * `liveness-of-networks.long.test.ts`.
  */
 export const alternatingBit = defineProtocol({
   id: 'published-alternating-bit',

@@ -65,7 +65,7 @@ const ponger = setup({
  * Differs: a delivery may also remove the message, which combines a duplicate and a drop in one step. So
  * the same states are reached by more transitions.
  * Left out: `#in` and `#out`, which Stateright keeps at 0 in the checks whose counts are asserted;
- * "must exceed max"; "must reach max", which is checked in `liveness-of-networks.test.ts`.
+ * "must exceed max"; "must reach max", which is checked in `liveness-of-networks.long.test.ts`.
  */
 export const pingPong = defineProtocol({
   id: 'published-ping-pong',

@@ -3,7 +3,7 @@ import type { Trace, TraceStep } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import type { Txn } from '../../../specs/etcd/messages.ts';
 import { etcdLock } from '../../../specs/etcd-lock/spec.ts';
-import { caughtBy } from '../../support/caught.ts';
+import { counterexampleOf } from '../../support/caught.ts';
 import { EtcdServer, keyText } from './etcd-server.ts';
 import { isInstalled } from './server-process.ts';
 
@@ -77,7 +77,7 @@ describe('The lock of etcd 3.4', () => {
   it('is granted to two clients at once, as the mutation no-recheck predicts', async ({ skip }) => {
     const reason = missing();
     skip(reason !== undefined, reason);
-    const trace = caughtBy(etcdLock, 'no-recheck')?.trace as Trace;
+    const trace = counterexampleOf(etcdLock, 'no-recheck').trace;
     const server = await EtcdServer.start();
     try {
       const clients = new LockClients(server, trace);

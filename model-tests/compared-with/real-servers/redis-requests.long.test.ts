@@ -386,7 +386,7 @@ it('The role of Redis serves blocked clients like Redis', async ({ skip }) => {
       service.sent.length = 0;
     };
     for (const [from, message] of requests) {
-      // The role follows Redis 7.2 and later. `redis-role.test.ts` has fixed cases for these requests.
+      // The role follows Redis 7.2 and later. `redis-role.long.test.ts` has fixed cases for these requests.
       if (!isRecent && dependsOnVersion(message, blocked())) continue;
       const own = blocked().find((pop) => pop.from === from);
       if (own === undefined) {

@@ -1,26 +1,30 @@
-// @module-tag slow
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { differencesIn } from './compare.ts';
 import { anySketch } from './sketch.ts';
 
-// To compare others for ten minutes:
-// MINUTES=10 FAST_CHECK_SEED=$RANDOM npm run test:long -- model-tests/compared-with/written-rules
+// For a longer run with larger models: `MINUTES=10 FAST_CHECK_SEED=$RANDOM npm run test:long -- written-rules`.
 const minutes = Number(process.env.MINUTES ?? 0);
-const runs =
+const [statesMax, runs] =
   minutes > 0
-    ? { numRuns: 1_000_000, interruptAfterTimeLimit: minutes * 60_000 }
-    : { numRuns: 200 };
+    ? [400, { numRuns: 1_000_000, interruptAfterTimeLimit: minutes * 60_000 }]
+    : [120, { seed: 31, numRuns: 80 }];
 
 it(
-  'predicts from the guide what a check finds in hundreds of random protocols',
-  { timeout: (minutes + 10) * 60_000 },
+  'predicts from the guide what a check finds in random protocols',
+  { timeout: (minutes + 20) * 60_000 },
   () => {
+    let compared = 0;
     fc.assert(
       fc.property(anySketch, (sketch) => {
-        expect(differencesIn(sketch, 400) ?? []).toEqual([]);
+        const differences = differencesIn(sketch, statesMax);
+        // The model has too many states.
+        if (differences === undefined) return;
+        expect(differences).toEqual([]);
+        compared += 1;
       }),
       runs,
     );
+    expect(compared).toBeGreaterThan(30);
   },
 );

@@ -1,7 +1,7 @@
 /** A spec as the text of its files. The first one exports it as `protocol`. */
 export interface WrittenSpec {
   readonly files: Readonly<Record<string, string>>;
-  /** What the command must say. Undefined if it may have no doubt. */
+  /** What the command must say. Undefined if it may have no doubt. A text that begins with an error code rejects the spec. */
   readonly says?: string;
   /** What `expectHolds` says instead. */
   readonly librarySays?: string;
@@ -328,7 +328,7 @@ export const stimuliSpecs: Readonly<Record<string, WrittenSpec>> = {
   ),
   'offers only misspelled events': election(
     "({ context }) => (context.disk.term > 0 ? ['wn'] : [])",
-    'wn',
+    '[FL104] The stimuli of "node" name the event "wn"',
   ),
   'misspells a process': election(
     "({ id }) => (id.startsWith('nodes') ? ['win'] : [])",

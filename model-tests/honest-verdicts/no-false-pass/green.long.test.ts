@@ -1,12 +1,15 @@
 import * as testing from 'faultline/testing';
-import { describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 import { commands } from '../../../src/cli/command-table.ts';
-import { readPage } from '../../interfaces/docs/page-files.ts';
+import { readPage } from '../../support/page-files.ts';
 import { checkRows } from './check-rows.ts';
 import { logRows } from './log-rows.ts';
 import { pageRows } from './page-rows.ts';
 import { searchRows } from './search-rows.ts';
 import { testingRows } from './testing-rows.ts';
+import { removeFiles } from './row.ts';
+
+afterAll(removeFiles);
 
 const tests = [checkRows, searchRows, logRows, pageRows, testingRows]
   .flatMap((some) => Object.entries(some))

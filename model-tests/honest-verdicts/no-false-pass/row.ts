@@ -1,6 +1,6 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, expect } from 'vitest';
+import { expect } from 'vitest';
 import { top } from '../../interfaces/cli/support/built.ts';
 import { warmFaultline } from '../../interfaces/cli/support/warm.ts';
 
@@ -14,7 +14,11 @@ export type Rows = Readonly<
 
 // Inside the repository, so that a spec finds its packages.
 const folder = mkdtempSync(join(top, 'node_modules/.cache/faultline-green-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+/** Deletes all files that the rows have written. */
+export function removeFiles(): void {
+  rmSync(folder, { recursive: true, force: true });
+}
 
 /** The path of a file or folder that is deleted after the tests. */
 export function pathOf(name: string): string {

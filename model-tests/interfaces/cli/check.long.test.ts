@@ -1,109 +1,245 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { top } from './support/built.ts';
 import { faultline } from './support/faultline.ts';
 
 const fixtures = 'model-tests/sample-specs';
 const pingPong = `${fixtures}/ping-pong.ts`;
+const abstract = 'two-phase-commit-abstract';
 
 describe('faultline check', () => {
-  it('finds the same with --depth-first', async () => {
-    const words = ['check', pingPong, '--mutation', 'twoBalls', '--depth-first', '--verbose'];
-    const { code, stdout, stderr } = await faultline([...words, '--no-shorten']);
-    expect({ code, stderr }).toEqual({ code: 1, stderr: '' });
-    expect(stdout).toContain(' generated, depth 3; ');
-    const saved = await faultline([...words, '--checkpoint', 'unused']);
-    expect(saved.stderr).toContain("[FL403] A search for low memory can't save a checkpoint");
-  });
-
-  it('says which flags exclude each other, and which have no effect', async () => {
-    const refused = await faultline([
-      'check',
-      pingPong,
-      '--checkpoint',
-      'x',
-      '--faults-up-to',
-      '1',
-    ]);
-    expect(refused.code).toBe(2);
-    expect(refused.stderr).toMatch(/^\[FL403\][^]*--faults-up-to and\s+--checkpoint exclude/);
-    const { code, stderr } = await faultline(['check', pingPong, '--low-memory', '--workers', '2']);
-    expect({ code, stderr }).toEqual({
-      code: 0,
-      stderr: '--workers has no effect with --low-memory.\n',
-    });
-  });
-
-  it('finds the search that can finish', async () => {
-    const words = ['check', 'two-phase-commit-abstract', '--size', 'large'];
-    const { code, stdout } = await faultline(words);
+  it('prints a summary with the verdict last', async () => {
+    const { code, stdout } = await faultline(['check', 'two-phase-commit', '--size', 'small']);
     expect(code).toBe(0);
-    expect(stdout).toMatch(/The symbolic search decided\s[^]*\nHolds in all 10\s340\s352 states/);
+    expect(stdout.replace(/\s\(\d[\d.\smin]*s\)/, ' (1 s)'))
+      .toBe(`Two-phase commit, small: 2 participants, up to 2 crashes
+  ✓ 10 properties hold: agreement, commitValidity, stability, abortValidity,
+    commits, refinesAtomicCommit, termination, decides, forgetsLast, settles
+  ✓ 7 goals are reached (--verbose)
+  ! Known weakness: it can happen that a process blocks forever (neverBlocks).
+    See how:
+  npx faultline check two-phase-commit --size small --only neverBlocks
+Checked all 168 944 states: 10 properties hold; neverBlocks fails, as the spec
+expects (1 s).
+Now break it:
+  npx faultline check two-phase-commit --mutation unilateral-abort-after-yes
+`);
   });
 
-  it('finds the smallest number of faults that violates a property', async () => {
-    const words = ['check', 'two-phase-commit', '--mutation', 'send-before-log'];
-    const levels = [...words, '--faults-up-to', '3'];
-    const { code, stdout, stderr } = await faultline(levels);
+  it('prints every property with --verbose', async () => {
+    const words = ['check', pingPong, '--size', 'tiny', '--verbose'];
+    const { code, stdout, stderr } = await faultline(words);
+    expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
+    const [model, ...rest] = stdout.split('\n\n');
+    expect(model).toBe(`Ping-pong (size tiny)
+  rounds = 1
+  Messages arrive in any order; none is lost or duplicated.
+  No process crashes.`);
+    expect(rest[0]).toBe(`  ✓ oneBall    holds
+      always: at most one ball is in the air
+  ✓ allPlayed  reached in 1 step
+      reachable: every ball is played`);
+    // 1 + 3 states for a single ball. Like TLC, the check counts the initial state as generated.
+    expect(rest[1]).toMatch(/^4 distinct states, 4 generated, depth 4; /);
+    expect(rest[1]).toMatch(/\nHolds\. Every reachable state was visited\.\n$/);
+  });
+
+  it('draws a violation and prints how to replay it, with exit code 1', async () => {
+    const { code, stdout, stderr } = await faultline(['check', pingPong, '--mutation', 'twoBalls']);
     expect({ code, stderr }).toEqual({ code: 1, stderr: '' });
-    expect(stdout).toMatch(/\n {2}✓ 0 faults: [^\n]+\n {2}✗ 1 fault: [^\n]+; violated: agreement,/);
-    expect(stdout).toContain('\nViolated with 1 fault, but not with fewer: agreement, ');
-    expect(stdout).toContain('--faults-up-to 3 --save traces\n');
-    const json = await faultline([...levels, '--json']);
-    expect(JSON.parse(json.stdout)).toMatchObject({ faultsThatBreak: 1, verdict: 'violated' });
-    expect(await faultline([...levels, '--mermaid'])).toMatchObject({
+    expect(stdout).toContain(`
+       server     returner
+       [idle]      [ready]
+ 1        ● serve     │
+      [waiting]       │
+       left=0         │
+     sends ping       │
+ 2 !      ├── ping ──►│
+          │      sends pong
+      [waiting]    [ready]
+
+Still in flight: pong returner → server (2 times)
+! mistake in step 2: a correct returner would send pong instead of pong 2 times
+✗ violated after step 2: at most one ball is in the air (oneBall)
+
+To replay or share it, save it:
+  npx faultline check model-tests/sample-specs/ping-pong.ts --mutation twoBalls --save traces
+Or write one file that plays it:
+  npx faultline check model-tests/sample-specs/ping-pong.ts --mutation twoBalls --format html > bug.html
+To explore it in the lab, start \`npx faultline lab model-tests/sample-specs/ping-pong.ts\` and open:
+  http://localhost:4173/#ping-pong/-?m=twoBalls&t=0.0.0&k=`);
+  });
+
+  it('prints a link to the counterexample, which replays the same steps', async () => {
+    const { stdout } = await faultline(['check', 'ping-pong', '--mutation', 'first-pong-wins']);
+    const [link = ''] = /http:\S+/.exec(stdout) ?? [];
+    const again = await faultline(['replay', link]);
+    expect(again.code).toBe(1);
+    expect(again.stdout).toContain('✗ violated after step 3: every ponger has received a ping');
+    const broken = link.replace('t=0.0', 't=0.9');
+    expect(await faultline(['replay', broken])).toMatchObject({
       code: 2,
-      stderr: expect.stringContaining('[FL601] The option "--format"') as string,
+      stderr: expect.stringContaining('only 0 of its') as string,
     });
-    const none = await faultline(['check', pingPong, '--faults-up-to', '2']);
-    expect(none).toMatchObject({
-      code: 0,
-      stdout: expect.stringContaining('Holds without a fault, and no fault can occur.') as string,
-    });
+    const other = link.replace(/k=\w+/, 'k=000000');
+    expect((await faultline(['replay', other])).stderr).toContain('another version');
   });
-});
 
-describe('a limit that is reached', () => {
-  it('gives the verdict unknown, with exit code 3, and reports what was covered', async () => {
-    const { code, stdout, stderr } = await faultline([
+  it('prints no link if a link cannot encode the chosen options', async () => {
+    const words = [
       'check',
-      pingPong,
-      '--states-max',
-      '5',
-      '--verbose',
-    ]);
-    expect({ code, stderr }).toEqual({ code: 3, stderr: '' });
-    expect(stdout).toContain('  … oneBall    unknown\n');
-    expect(lastLines(stdout)).toContain(
-      'Unknown. The limit on the number of states was reached at depth 5: 4 of the 5 states found were explored; the successors of the other 1 are unknown. Most values: ',
-    );
+      'ping-pong',
+      '--mutation',
+      'first-pong-wins',
+      '--duplicates',
+      'unbounded',
+    ];
+    const { stdout } = await faultline(words);
+    expect(stdout).toContain('To replay or share it, save it:');
+    expect(stdout).not.toContain('http:');
   });
 
-  it('may be the memory limit', async () => {
-    const words = ['two-phase-commit-abstract', '--size', 'large', '--memory-max', '1'];
-    const { code, stdout, stderr } = await faultline(['check', ...words]);
-    expect({ code, stderr }).toEqual({ code: 3, stderr: '' });
-    expect(lastLines(stdout)).toMatch(
-      /^Unknown\. The limit on memory was reached at depth \d+: [\d ]+ of the [\d ]+ states found were explored; the successors of the other [\d ]+ are unknown\./,
-    );
-    expect(stdout).toContain('\nWith --checkpoint <folder>, a check can continue on a larger');
-  });
+  it.each([[['--format', 'html']], [['--format=html']]])(
+    'suggests a command without %j',
+    async (format) => {
+      const { stderr } = await faultline(['check', pingPong, ...format, '--mutation', 'twoBalls']);
+      expect(stderr).toContain(`check ${pingPong} --mutation twoBalls --save traces\nTo explore`);
+    },
+  );
 
-  it('may be the heap size, if the contexts of charts are large', async () => {
-    const words = [`${fixtures}/endless.ts`, '--padding', '8000', '--search', 'plain'];
-    const env = { NODE_OPTIONS: '--max-old-space-size=300' };
-    const { code, stdout } = await faultline(['check', ...words], { env });
-    expect(code).toBe(3);
-    expect(lastLines(stdout)).toContain('Unknown. The limit on memory was reached at depth ');
-  });
-
-  it('may be the memory of the machine', async () => {
-    const words = [`${fixtures}/no-memory.ts`, '--size', 'large'];
-    const { code, stdout, stderr } = await faultline(['check', ...words]);
-    expect({ code, stderr }).toEqual({ code: 3, stderr: '' });
-    expect(lastLines(stdout)).toContain('Unknown. The limit on memory was reached at depth ');
+  it('prints only the diagram with --mermaid, and the verdict to stderr', async () => {
+    const words = ['check', pingPong, '--mutation', 'twoBalls', '--mermaid'];
+    const { code, stdout, stderr } = await faultline(words);
+    expect(code).toBe(1);
+    expect(stdout).toMatch(/^sequenceDiagram\n/);
+    expect(stdout).toContain('server ->> returner: 2 ping\n');
+    expect(stderr).toMatch(/^Ping-pong\n/);
+    expect(stderr).toContain('✗ violated after step 2');
   });
 });
 
-/** The last paragraph, starting from its verdict, on one line. */
-function lastLines(stdout: string): string {
-  return stdout.slice(stdout.lastIndexOf('Unknown.')).trimEnd().replaceAll('\n', ' ');
+describe('faultline check --json', () => {
+  it('prints one object on stdout and nothing else', async () => {
+    const { code, stdout, stderr } = await faultline(['check', abstract, '--json']);
+    expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
+    const { seconds, bytes, localSteps, properties, coverage, ...object } = JSON.parse(
+      stdout,
+    ) as Checked;
+    // Gray & Lamport's figures for three resource managers, as counted by TLC.
+    expect(object).toEqual({
+      schemaVersion: 1,
+      protocol: 'two-phase-commit-abstract',
+      spec: 'two-phase-commit-abstract',
+      size: null,
+      parameters: { resourceManagers: 3 },
+      notAsked: [],
+      mutation: null,
+      network: { order: 'set', delivery: 'keeps' },
+      faults: { crash: { roles: [], max: 0 } },
+      time: { timeouts: 'nondeterministic' },
+      verdict: 'holds',
+      search: 'breadth-first',
+      symmetry: 1,
+      traces: 'shortest',
+      distinctStates: 288,
+      generatedStates: 1146,
+      growth: [],
+      depth: 11,
+      ending: 'complete',
+      frontier: 0,
+      endStates: 0,
+      constrainedStates: 0,
+      assumed: [],
+      unfailing: [],
+      merging: { made: 0, needed: 0 },
+    });
+    for (const figure of [seconds, bytes, localSteps]) expect(figure).toBeGreaterThan(0);
+    // Every part of this spec is exercised.
+    expect(coverage.items.filter(({ exercised }) => !exercised)).toEqual([]);
+    expect(coverage.items.length).toBeGreaterThan(20);
+    expect(properties.map(({ says, trace, ...property }) => property)).toEqual([
+      { name: 'consistent', kind: 'invariant', verdict: 'holds', expected: 'holds', steps: null },
+      { name: 'canCommit', kind: 'reachable', verdict: 'holds', expected: 'holds', steps: 10 },
+      { name: 'canAbort', kind: 'reachable', verdict: 'holds', expected: 'holds', steps: 3 },
+    ]);
+  });
+
+  it('is kept separate from the output of a spec', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'faultline-check-'));
+    const text = `console.log('loading');\nexport { pingPong } from '${top}${pingPong}';\n`;
+    writeFileSync(join(folder, 'talks.ts'), text);
+    const outcome = await faultline(['check', 'talks.ts', '--json'], { cwd: folder });
+    rmSync(folder, { recursive: true });
+    expect(outcome).toMatchObject({ code: 0, stderr: 'loading\n' });
+    expect(JSON.parse(outcome.stdout)).toMatchObject({ protocol: 'ping-pong', verdict: 'holds' });
+  });
+
+  it('prints the counterexample in the object, with exit code 1', async () => {
+    const words = ['check', pingPong, '--mutation', 'twoBalls', '--json'];
+    const { code, stdout, stderr } = await faultline(words);
+    expect({ code, stderr }).toEqual({ code: 1, stderr: '' });
+    expect(JSON.parse(stdout)).toMatchObject({
+      verdict: 'violated',
+      mutation: 'twoBalls',
+      properties: [
+        { name: 'oneBall', verdict: 'violated', steps: 2, trace: { format: 'faultline-trace' } },
+        { name: 'allPlayed', verdict: 'holds', steps: 1 },
+      ],
+    });
+  });
+});
+
+describe('options of faultline check', () => {
+  it('override the parameters of a size', async () => {
+    const object = await checked([pingPong, '--size', 'small', '--rounds', '3']);
+    expect(object).toMatchObject({ size: 'small', parameters: { rounds: 3 }, distinctStates: 10 });
+  });
+
+  it('set a parameter if there is one of that name, and a fault otherwise', async () => {
+    const parameter = ['two-phase-commit', '--participants', '1', '--crashes', '2', '--drops', '1'];
+    expect(await checked([...parameter, '--duplication', 'unbounded'])).toMatchObject({
+      parameters: { participants: 1, crashes: 2, cooperative: false },
+      network: { order: 'set', loss: { max: 1 }, duplication: { max: 'unbounded' } },
+      faults: { crash: { max: 2, restart: true } },
+    });
+    expect(await checked([pingPong, '--crashes', '2', '--restart', '--loss', '1'])).toMatchObject({
+      parameters: { rounds: 2 },
+      network: { order: 'unordered', loss: { max: 1 } },
+      faults: { crash: { max: 2, restart: true } },
+    });
+  });
+
+  it('check only some properties', async () => {
+    const words = [pingPong, '--mutation', 'twoBalls', '--only', 'allPlayed'];
+    const object = await checked(words);
+    expect(object).toMatchObject({ verdict: 'holds', properties: [{ name: 'allPlayed' }] });
+    const { code, stderr } = await faultline(['check', pingPong, '--only', 'oneBal']);
+    expect(code).toBe(2);
+    expect(stderr).toContain('did you mean "oneBall"?');
+  });
+
+  it('limit the depth, with exit code 3 if a verdict is unknown', async () => {
+    // The second and last ball is served only in the fourth step.
+    const { code, stdout } = await faultline(['check', pingPong, '--depth-max', '3', '--json']);
+    expect(code).toBe(3);
+    expect(JSON.parse(stdout)).toMatchObject({
+      verdict: 'unknown',
+      properties: [
+        { name: 'oneBall', verdict: 'holds in bounds' },
+        { name: 'allPlayed', verdict: 'unknown' },
+      ],
+    });
+  });
+});
+
+interface Checked extends Record<string, unknown> {
+  readonly properties: readonly Record<string, unknown>[];
+  readonly coverage: { readonly items: readonly Record<string, unknown>[] };
+}
+
+async function checked(words: readonly string[]): Promise<Checked> {
+  const { stdout } = await faultline(['check', ...words, '--json']);
+  return JSON.parse(stdout) as Checked;
 }

@@ -1,7 +1,7 @@
 import * as faultline from '#faultline';
 import { expect } from 'vitest';
 import { assign, createMachine, emit, fromPromise, setup } from 'xstate';
-import { codeBlocksIn } from './code-blocks.ts';
+import { codeBlocksIn } from '../../support/code-blocks.ts';
 import { runBlock } from './run-block.ts';
 
 /** The text of the first code block of a page that contains these words. */

@@ -4,7 +4,7 @@
 
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { codeBlocksIn } from './code-blocks.ts';
+import { codeBlocksIn } from '../../support/code-blocks.ts';
 
 const [folder = ''] = process.argv.slice(2);
 const pages = [

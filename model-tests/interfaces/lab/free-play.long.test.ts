@@ -1,152 +1,254 @@
-import type { Page } from 'playwright-core';
+import { defineProtocol, integer, modelOf, propertiesFor, role, type Protocol } from '#faultline';
 import { describe, expect, it } from 'vitest';
-import { hasBrowser, playUntil } from '../../support/browser.ts';
-import {
-  clean,
-  doIt,
-  linkOf,
-  opened,
-  openedAnew,
-  openedPaused,
-  placeIn,
-  shot,
-  useLessons,
-} from '../../support/lab-browser.ts';
-import { slow } from '../../support/slow.ts';
+import { assign, createMachine } from 'xstate';
+import { lamportClocks } from '../../../specs/lamport-clocks/spec.ts';
+import { paxos } from '../../../specs/paxos/spec.ts';
+import { raft } from '../../../specs/raft/spec.ts';
+import { redlock } from '../../../specs/redlock/spec.ts';
+import { threePhaseCommit } from '../../../specs/three-phase-commit/spec.ts';
+import { vectorClocks } from '../../../specs/vector-clocks/spec.ts';
+import { findAnswer } from '../../../src/lab/answer.ts';
+import { furtherMoves, withFurtherMove } from '../../../src/lab/session/further-moves.ts';
+import { playOf, type Play } from '../../../src/lab/session/play.ts';
+import { runHeadline } from '../../../src/lab/state/run-headline.ts';
+import { clockRun, pairText } from '../../../src/pictures/spacetime/clock-events.ts';
+import { linkIn, linkText, settingsFor } from '../../../src/traces/files/link.ts';
+import { replayTrace } from '../../../src/traces/files/replay.ts';
+import { traceToJson } from '../../../src/traces/files/trace-file.ts';
+import { linkToRun, openLink } from '../../../src/traces/files/trace-link.ts';
+import { selectStep, tipOf, tipsOf, traceOf } from '../../../src/traces/simulation/run.ts';
+import { fitsAction, follow } from '../../../src/traces/simulation/script.ts';
+import type { Step } from '../../../src/traces/simulation/step.ts';
 
-const screens = [
-  { width: 1366, height: 680 },
-  { width: 390, height: 700 },
-];
+function opened(protocol: Protocol, query = ''): Play {
+  const { settings, session } = openLink(protocol, linkIn(`#${protocol.id}/-?${query}`)!);
+  return playOf(settings, session);
+}
 
-const press = (page: Page, name: string) => page.getByRole('button', { name }).first().click();
+/** Takes moves as the lab does: in the open model if it has them, and otherwise in a larger one. */
+function played(start: Play, labels: readonly string[]): Play {
+  return labels.reduce((before, label) => {
+    const further = furtherMoves(before).find(({ move }) => fitsAction(label, move.action));
+    const play = further === undefined ? before : withFurtherMove(before, further).play;
+    const { session, steps } = follow(play.session, { steps: [label] });
+    expect(steps, label).toBe(1);
+    return { ...play, session };
+  }, start);
+}
 
-describe.skipIf(!hasBrowser)('free play', slow, () => {
-  useLessons();
+const times = (count: number, label: string) => Array<string>(count).fill(label);
 
-  it.each(screens)('rebuilds an exercise on vector clocks at $width px', async (screen) => {
-    const page = await openedAnew('#vector-clocks', screen);
-    await page.locator('#count').selectOption('3');
-    // `1` is an internal event of process1, `1>2` sends a message, and `2<1` receives it.
-    for (const [at, way, other] of '1 2 1>2 2<1 3 1 2>3 3 3<2 3>1 2 1<3'.split(' ')) {
-      const does = way === '>' ? 'sends a message to' : 'receives a message from';
-      await press(
-        page,
-        `process${at} ${way ? `${does} process${other}` : 'has an internal event'}`,
-      );
-    }
-    const clocks =
-      '[1,0,0] [0,1,0] [2,0,0] [2,2,0] [0,0,1] [3,0,0] [2,3,0] [0,0,2] [2,3,3] [2,3,4] [2,4,0] [4,3,4]';
-    expect(await page.locator('.event .clock').allTextContents()).toEqual(clocks.split(' '));
-    const choose = async (step: number) => {
-      await page.locator(`[data-event="${step}"] .dot`).click();
-      return page.locator('.pair').textContent();
-    };
-    await choose(1);
-    expect(await choose(9)).toBe('[1,0,0] at process1 happened before [2,3,3] at process3.');
-    expect(await choose(6)).toContain('[3,0,0] at process1 and [2,3,3] at process3 are concurrent');
-    expect(await page.locator('.answer').textContent()).toBe('No, with 2 processes and 2 rounds.');
-    await shot(page, `exercise-${screen.width}`);
-    await clean(page);
-    const again = await opened(await linkOf(page));
-    expect(await placeIn(again)).toBe('step 12 of 12');
-    expect(await again.locator('.notices').count()).toBe(0);
-  });
-
-  it.each(['redlock', 'three-phase-commit'])('restarts a process of %s twice', async (spec) => {
-    const page = await openedAnew(`#${spec}`);
-    for (const move of ['Request', 'Crash', 'Heal', 'Crash', 'Heal']) await press(page, move);
-    expect(await page.locator('.sentence').textContent()).toMatch(/^5\. .* restarts/);
-    expect(await page.locator('.verdict').textContent()).toBe('Safe so far.');
-  });
-
-  it('marks the mistake of a mutation in the headline, the timeline and the diagram', async () => {
-    const page = await openedAnew(
-      '#two-phase-commit/-?m=send-before-log&t=0.0.2.2.0.1.0.1&k=41c1ea',
-    );
-    expect(await page.locator('#mistake').textContent()).toContain(
-      'Mistake in step 4: a correct coordinator would be in the state committed, not writing.',
-    );
-    expect(await page.locator('.marks li').first().textContent()).toBe('Mistake');
-    expect(await page.locator('.event:has(.mistaken)').getAttribute('data-step')).toBe('4');
-  });
-
-  it('shows earlier votes of Paxos, and keeps a long run when a rule is removed', async () => {
-    const page = await openedAnew(
-      '#paxos/-?q=acceptors:5,ballots:4&t=0.0.2.0.2.0.2.0.2.1.4.1.4.1.5.1.5.0.7.0.7.0.9.0.9.0.3.0.6.0.6.0.9.b.b.b.b.0.a.b.b&k=e90d02',
-    );
-    await page.getByRole('tab', { name: 'Ballots' }).click();
-    const rows = await page.locator('.scene tbody tr').all();
-    expect(await rows[0]!.locator('td').first().textContent()).toContain('v1');
-    const chosen = await Promise.all(rows.map((row) => row.locator('.settled').count()));
-    expect(chosen.map((count) => count > 0)).toEqual([false, false, false, true]);
-    await page.locator('#mutation').selectOption('count-across-ballots');
-    expect(await placeIn(page)).toBe('step 40 of 40');
-  });
-
-  it("doesn't pass a click on a card to the process behind it", async () => {
-    const page = await openedAnew('#redlock/-?t=0.0.1.0.1.0.1.1.1.0.1.0.1&k=307e2e', screens[0]);
-    await page.locator('.stage-picture text', { hasText: /^Redis 3$/ }).click({ force: true });
-    await page.locator('.process-card').getByRole('button', { name: 'Crash' }).click();
-    expect(await placeIn(page)).toBe('step 13 of 13');
-    expect(await page.locator('.process-card').count()).toBe(0);
-  });
-
-  it('keeps the comparison of two events in view below a tall diagram', async () => {
-    const steps = 't=0.0.1.6.3.3.4.1.1.0.0.0.4.3.3.3.5.4.0.0&k=fe0fba';
-    const page = await openedAnew(`#vector-clocks/-?q=processes:3,rounds:6&${steps}`, screens[0]);
-    await page.locator('[data-event="1"] .dot').click();
-    const { y, height } = (await page.locator('.pair').boundingBox())!;
-    expect(y + height).toBeLessThanOrEqual((await page.locator('.timeline').boundingBox())!.y);
-  });
-
-  it('says when a run of Raft has more terms than the check', async () => {
-    const page = await openedAnew('#raft');
-    await press(page, 'All moves');
-    for (let term = 0; term < 3; term += 1) await doIt(page, 'timeout electionTimeout at server1');
-    expect(await page.locator('.checked').textContent()).toMatch(
-      /No, within bounds.* 2 terms.*Your run goes beyond/,
-    );
-  });
-
-  it.each(screens.flatMap((screen) => ['paxos', 'raft'].map((spec) => ({ spec, ...screen }))))(
-    'keeps the picture of $spec in view with its last move at $width px',
-    async ({ spec, ...screen }) => {
-      const page = await openedAnew(`#${spec}`, screen);
-      await press(page, 'All moves');
-      for (const key of '121') await page.keyboard.press(key);
-      await page.locator('.action').last().click({ trial: true });
-      const { y, height } = (await page.locator('.stage-picture').boundingBox())!;
-      expect(y).toBeGreaterThanOrEqual(0);
-      expect(y + height).toBeLessThanOrEqual((await page.locator('.timeline').boundingBox())!.y);
-      const scrolls = `[...document.querySelectorAll('.move, .actions')].some((one) => one.scrollHeight > one.clientHeight + 1)`;
-      expect(await page.evaluate(scrolls)).toBe(false);
+/** Counters that take the next id, up to a limit. */
+function counters(count: number, limit: number) {
+  const chart = createMachine({
+    context: { id: 0 },
+    on: {
+      next: {
+        guard: ({ context }) => context.id < limit,
+        actions: assign({ id: ({ context }) => context.id + 1 }),
+      },
     },
+  });
+  return { counter: role(chart, { count, stimuli: ['next'] }) };
+}
+
+const { invariant } = propertiesFor<ReturnType<typeof counters>>();
+const avoids = (id: number) =>
+  invariant(
+    `no id is ${id}`,
+    (view) => view.all('counter').every(({ context }) => context.id !== id),
+    { harm: `an id is ${id}` },
   );
 
-  /** Holds the button of the mouse down for longer than any step plays. */
-  async function clickSlowly(page: Page, selector: string): Promise<void> {
-    await page.locator(selector).first().hover();
-    await page.mouse.down();
-    await page.clock.runFor(5000);
-    await page.mouse.up();
+const own = defineProtocol({
+  id: 'own',
+  parameters: { ids: integer({ min: 1, max: 1 }) },
+  roles: ({ ids }) => counters(1, ids),
+  properties: { two: avoids(2), four: avoids(4) },
+  freePlay: { bounds: ['ids'] },
+});
+
+describe('moves beyond the model', () => {
+  const printing = [
+    'stimulus want at process1',
+    'deliver request*',
+    'deliver ack*',
+    'stimulus exit*',
+  ];
+  const attempt = [
+    'stimulus acquire at client1',
+    'deliver set*',
+    'deliver ok*',
+    'stimulus release*',
+    'deliver compare*',
+  ];
+  const cases: readonly (readonly [Protocol, string, readonly string[], object])[] = [
+    [own, '', times(3, 'stimulus next*'), { ids: '3' }],
+    [vectorClocks, '', times(6, 'stimulus act at process1'), { rounds: '6' }],
+    [lamportClocks, '', [...printing, 'stimulus want at process1'], { rounds: '2' }],
+    [
+      paxos,
+      '',
+      ['stimulus propose at proposer2', ...times(3, 'stimulus retry at proposer2')],
+      { ballots: '8' },
+    ],
+    [raft, 'f=c1', ['crash server1', 'restart server1 without*'], { amnesias: '1' }],
+    [redlock, 'q=nodes:1', [...attempt, ...attempt, ...attempt], { nodes: '1', attempts: '3' }],
+    [redlock, 'f=c1', ['crash node1', 'restart node1 without*'], { crashes: '1', amnesias: '1' }],
+    [
+      threePhaseCommit,
+      '',
+      ['stimulus begin*', 'crash coordinator', 'restart coordinator'],
+      { variant: 'recovering' },
+    ],
+    [
+      threePhaseCommit,
+      'q=variant:quorum',
+      ['crash participant1', 'restart participant1'],
+      { variant: 'quorum', recovers: 'true' },
+    ],
+    [threePhaseCommit, 'q=partitions:1', ['partition*', 'heal'], { partitions: '1' }],
+  ];
+  for (const [protocol, query, labels, parameters] of cases) {
+    it(`enlarges ${protocol.id} for "${labels.at(-1)}", and its link and its file open again`, () => {
+      const { settings, session } = played(opened(protocol, query), labels);
+      expect(settings.parameters).toEqual(parameters);
+      const again = openLink(protocol, linkIn(linkText(linkToRun(settings, session)))!);
+      expect(again.problems).toEqual([]);
+      expect(tipOf(again.session).state).toEqual(tipOf(session).state);
+      const file = traceToJson(traceOf(session), settings);
+      expect(replayTrace(protocol, file).steps).toHaveLength(labels.length);
+    });
   }
 
-  it('delivers a message that was pressed during a beat', async () => {
-    const page = await openedPaused('#two-phase-commit');
-    for (const key of '11') await page.keyboard.press(key);
-    await page.locator('[data-beat=cause]').waitFor();
-    await clickSlowly(page, '[data-messages][role=button] .around');
-    expect(await placeIn(page)).toBe('step 3 of 3');
-    await playUntil(page.locator('.stage-picture:not([data-beat])'));
+  it('keeps the other branches', () => {
+    const first = played(opened(vectorClocks), ['stimulus act at process2']);
+    const back = { ...first, session: selectStep(first.session, 0) };
+    const { session } = played(back, times(3, 'stimulus act at process1'));
+    expect(tipsOf(session).map(({ depth }) => depth)).toEqual([1, 3]);
   });
 
-  it('takes a move that was pressed while a branch plays', async () => {
-    const page = await openedPaused('#two-phase-commit');
-    for (const key of 'a1111') await page.keyboard.press(key);
-    await page.locator('#run').press('Home');
-    await page.locator('#run').click();
-    await clickSlowly(page, '.action[data-label$="participant3"][data-kind=deliver]');
-    expect(await page.locator('.sentence').textContent()).toMatch(/^2\. .*participant3/);
+  const noticeOf = (play: Play, label: string) =>
+    withFurtherMove(
+      play,
+      furtherMoves(play).find(({ move }) => fitsAction(label, move.action))!,
+    ).notice;
+
+  it('announces another assumption and a branch that it cuts, but not one more request', () => {
+    const first = played(opened(paxos, 'f=c2'), ['crash proposer1']);
+    const second = played({ ...first, session: selectStep(first.session, 0) }, ['crash acceptor1']);
+    expect(noticeOf(second, 'restart acceptor1*')).toBe(
+      'For this move, the model now has amnesias = 1. 1 branch is cut short.',
+    );
+    expect(noticeOf(played(opened(own), ['stimulus next*']), 'stimulus next*')).toBe('');
   });
+
+  it('goes on without a restart if the recovery gives no values', () => {
+    const lost = { ...own, freePlay: { recovery: () => undefined as never } };
+    expect(furtherMoves(played(opened(lost, 'f=c1'), ['crash *']))).toEqual([]);
+  });
+
+  it('offers no restart if the model with restarts lacks a step of the run', () => {
+    const overtaking = [
+      'stimulus begin*',
+      'deliver canCommit*participant1',
+      'stimulus chooseNo*',
+      'deliver no*',
+      'deliver abort*participant2',
+      'crash coordinator',
+    ];
+    expect(furtherMoves(played(opened(threePhaseCommit), overtaking))).toEqual([]);
+    expect(furtherMoves(played(opened(redlock, 'f=c1'), ['crash client1']))).toEqual([]);
+  });
+
+  it('keeps the maximum for checks, for other parameters, and for absurd links', () => {
+    expect(() => modelOf(own, { parameters: { ids: 2 } })).toThrow('FL102');
+    for (const query of ['processes:5', 'rounds:1001']) {
+      expect(openLink(vectorClocks, linkIn(`#vector-clocks?q=${query}`)!).problems).toHaveLength(1);
+    }
+  });
+
+  it.each([
+    [{ bounds: ['idz'] }, 'FL105'],
+    [{ recovery: { ids: 1 } }, 'FL108'],
+  ])('rejects %j', (freePlay, code) => {
+    const declared = { id: 'own', roles: () => counters(1, 1), properties: { two: avoids(2) } };
+    expect(() => defineProtocol({ ...declared, freePlay: freePlay as never })).toThrow(code);
+  });
+});
+
+describe('the headline', () => {
+  it('says what holds in the run, and then what has broken last', () => {
+    const { path } = tipOf(played(opened(own), times(4, 'stimulus next*')).session);
+    expect(path.slice(1).map((step) => Object.values({ ...runHeadline(step) }))).toEqual([
+      ['good', 'Safe so far', 'No id is 2.'],
+      ['bad', 'Broken at step 2', 'An id is 2.'],
+      ['bad', 'Broken at step 2', 'An id is 2.'],
+      ['bad', 'Broken at step 4', 'An id is 4. 1 more property is violated.'],
+    ]);
+  });
+
+  it('calls no run safe without a safety property, or in a cycle that starves', () => {
+    const start = (protocol: Protocol) => tipOf(opened(protocol).session);
+    expect(runHeadline(start({ ...own, properties: {} })).word).toBe('Not judged');
+    expect(runHeadline(start(lamportClocks), { starved: ['noStarvation'] }).tone).toBe('bad');
+  });
+
+  it("calls no run safe after a step that couldn't be judged", () => {
+    const shaky = defineProtocol({
+      id: 'shaky',
+      roles: () => counters(1, 2),
+      properties: ({ invariant }) => ({
+        fine: invariant('it is fine', ({ processes }) => {
+          if (processes[0]!.context.id === 1) throw new Error('unreadable');
+          return true;
+        }),
+      }),
+    });
+    const next = (step: Step) => step.after(0, step.enabled[0]!);
+    expect(runHeadline(next(next(tipOf(opened(shaky).session)))).word).toBe('Stopped');
+  });
+
+  const growing = (count: number, eventsMax?: number) => {
+    const declared = {
+      id: 'ids',
+      roles: () => counters(count, Infinity),
+      properties: { positive: avoids(-1) },
+    };
+    const protocol = defineProtocol({ ...declared, ...(eventsMax && { eventsMax }) });
+    return findAnswer(protocol, settingsFor('ids', undefined), { statesMax: 300 });
+  };
+
+  // With n counters, k events lead to (n + k choose n) states.
+  it.each([
+    [1, '100 timeouts and stimuli (101 states)'],
+    [5, '5 timeouts and stimuli (252 states)'],
+  ])('names the complete bound for %i growing ids', async (count, bound) => {
+    expect(await growing(count)).toMatchObject({
+      word: 'Not known yet',
+      line: `No violation in all runs with up to ${bound}, without failures.`,
+    });
+  });
+
+  it('limits a No to the bound of its check', async () => {
+    expect(await growing(2, 3)).toMatchObject({
+      word: 'No',
+      scope: 'up to a bound',
+      line: expect.stringContaining('Every run with up to 3 timeouts and stimuli (10 states)'),
+    });
+  });
+});
+
+it('compares two events by their messages, not by their numbers', () => {
+  const labels = [
+    'stimulus want at process1',
+    'deliver request*',
+    'stimulus want at process2',
+    'deliver ack*',
+  ];
+  const run = clockRun(tipOf(played(opened(lamportClocks), labels).session), {}, 3);
+  expect(pairText({ ...run, compared: run.events[0] })).toBe(
+    '1 at process1 happened before 3 at process2.',
+  );
+  expect(pairText({ ...run, compared: run.events[3] })).toContain('are concurrent');
 });

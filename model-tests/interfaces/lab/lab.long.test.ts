@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { slow } from '../../support/slow.ts';
 import {
   catalog,
   clean,
@@ -17,38 +16,9 @@ import {
 } from '../../support/lab-browser.ts';
 import { hasBrowser } from '../../support/browser.ts';
 import { faultline } from '../cli/support/faultline.ts';
-import { testAdversary, testReading, testWaysOfAdversary } from './adversary.ts';
-import { testBreaking } from './breaking.ts';
-import { testBranches } from './branches.ts';
-import { testCauses } from './causes.ts';
-import { testCharts } from './charts.ts';
-import { testCheck, testLargeModel } from './check.ts';
-import { testClocks } from './clocks.ts';
-import { testEnvelopes } from './envelopes.ts';
-import { testFigures } from './figures.ts';
-import { testFound } from './found.ts';
-import { testGuards, testHints } from './hints.ts';
-import { testFromDisk } from './from-disk.ts';
-import { testGraph } from './graph.ts';
-import { testKeys } from './keys.ts';
-import { testLongLists } from './long-lists.ts';
-import { testFittedDiagram, testNarrow, testTabs } from './narrow.ts';
-import { ownFile, testOwnFile } from './own-file.ts';
-import { testOwnProtocol } from './own-protocol.ts';
-import { testPartition } from './partition.ts';
-import { testReach } from './reach.ts';
-import { testSavedPictures } from './saved-pictures.ts';
-import { testSimple } from './simple.ts';
-import { testSituations } from './situations.ts';
-import { testSpecViews } from './spec-views.ts';
-import { testStage } from './stage.ts';
-import { testSurvival } from './survival.ts';
-import { testTimeline } from './timeline.ts';
-import { testTwins } from './twins.ts';
 
 describe.skipIf(!hasBrowser)('the lab in a browser', () => {
   useLab();
-  testFromDisk();
 
   it('runs two-phase commit by clicks, with branches, and reopens the run from its link', async () => {
     const page = await opened('#two-phase-commit/tiny');
@@ -126,7 +96,7 @@ describe.skipIf(!hasBrowser)('the lab in a browser', () => {
     await clean(page);
   });
 
-  it('shows an infinite run, also from a link', slow, async () => {
+  it('shows an infinite run, also from a link', async () => {
     const page = await opened('#two-phase-commit/tiny');
     await page.getByRole('button', { name: 'Check every state' }).click();
     await page.locator('[data-verdict=holds]').waitFor();
@@ -174,7 +144,7 @@ describe.skipIf(!hasBrowser)('the lab in a browser', () => {
     );
   });
 
-  it('loads a trace file that is dropped on it, and rejects other files', slow, async () => {
+  it('loads a trace file that is dropped on it, and rejects other files', async () => {
     const page = await opened('#two-phase-commit/tiny');
     await doIt(page, 'stimulus begin at coordinator');
     await page.locator('#export-title').click();
@@ -200,7 +170,7 @@ describe.skipIf(!hasBrowser)('the lab in a browser', () => {
     }
   });
 
-  it('has no accessibility violation in axe', slow, async () => {
+  it('has no accessibility violation in axe', async () => {
     const front = await opened('');
     await clean(front);
     await shot(front, 'front');
@@ -234,49 +204,4 @@ describe.skipIf(!hasBrowser)('the lab in a browser', () => {
       await expect.poll(() => page.locator('.front h1').isVisible()).toBe(true);
     },
   );
-});
-
-describe.skipIf(!hasBrowser)('each part of the lab', slow, () => {
-  useLab();
-  testSimple();
-  testCharts();
-  testAdversary();
-  testWaysOfAdversary();
-  testCauses();
-  testClocks();
-  testKeys();
-  testReach();
-  testTwins();
-  testBranches();
-  testTimeline();
-  testHints();
-  testGuards();
-  testCheck();
-  testLargeModel();
-  testFound();
-  testBreaking();
-  testGraph();
-  testSavedPictures();
-  testReading();
-  testSurvival();
-  testFigures();
-  testSituations();
-  testPartition();
-  testEnvelopes();
-  testStage();
-  testNarrow();
-  testFittedDiagram();
-  testTabs();
-  testLongLists();
-  testSpecViews();
-});
-
-describe.skipIf(!hasBrowser)('the lab with a custom protocol', () => {
-  useLab('model-tests/sample-specs/ping-pong.ts');
-  testOwnProtocol();
-});
-
-describe.skipIf(!hasBrowser)('the lab beside an editor', slow, () => {
-  useLab(ownFile);
-  testOwnFile();
 });

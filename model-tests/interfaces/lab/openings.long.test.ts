@@ -1,52 +1,20 @@
-import type { Protocol } from '#faultline';
 import { modelOf } from '#faultline';
 import { expect, it } from 'vitest';
-import { slowIf } from '../../support/slow.ts';
 import { redlock } from '../../../specs/redlock/spec.ts';
 import { findAnswer } from '../../../src/lab/answer.ts';
-import { linkIn, settingsFor } from '../../../src/traces/files/link.ts';
-import { openLink } from '../../../src/traces/files/trace-link.ts';
+import { settingsFor } from '../../../src/traces/files/link.ts';
 import { loadLab } from '../../../src/cli/lab/archive.ts';
 import type { ListedSpec } from '../../../src/lab/session/served-specs.ts';
-import { judgedOnCycle } from '../../../src/lab/session/violations.ts';
-import { tipOf } from '../../../src/traces/simulation/run.ts';
 import { everySpec } from '../../support/every-spec.ts';
-import { openingOf } from '../../support/openings.ts';
-import { hasChanged, isReworded, recordOf } from '../../support/results.ts';
-
-for (const protocol of everySpec) {
-  const { id } = protocol;
-  const isSlow = id !== 'two-phase-commit' && !isReworded(id);
-  it(`opens with the answer of a real check: ${id}`, slowIf(isSlow), () => expectOpening(protocol));
-}
 
 it('has a recorded answer for each spec, and a page for each story', async () => {
   const lab = await loadLab();
   const specs = JSON.parse(lab.get('specs.json')!) as readonly ListedSpec[];
   const unrecorded = specs.filter(({ opening }) => opening === undefined).map(({ name }) => name);
-  expect(
-    unrecorded.filter((name) => !hasChanged(name)),
-    'Run npm run docs:update -- --answer specs/<protocol>/',
-  ).toEqual([]);
+  expect(unrecorded, 'Run npm run docs:update -- --answer specs/<protocol>/').toEqual([]);
   const stories = [...lab].filter(([path]) => path.startsWith('stories/'));
   expect(stories.filter(([, page]) => /\[FL\d+\]/.test(page))).toEqual([]);
 });
-
-async function expectOpening(protocol: Protocol): Promise<void> {
-  const { id } = protocol;
-  const opening = await openingOf(protocol);
-  expect(opening, `Run npm run docs:update -- --answer specs/${id}/`).toEqual(recordOf(id).opening);
-  const { word, run } = opening.headline;
-  expect(word).toBe(run === undefined ? 'No' : 'Yes');
-  if (run === undefined) return;
-  const link = linkIn(run.link)!;
-  const { session, problems } = openLink(protocol, link);
-  const { path, violated } = tipOf(session);
-  expect(problems).toEqual([]);
-  expect(protocol.properties[run.property]?.harm).toBeDefined();
-  if (link.cycleStart === undefined) expect(violated).toContain(run.property);
-  else expect(judgedOnCycle(path, link.cycleStart, run.property)?.kind).toBe('violated');
-}
 
 it('does not say No if its limit ends the search before a further failure does harm', async () => {
   const question = { statesMax: 5000 };

@@ -9,12 +9,8 @@ import {
   type CheckResult,
   type Protocol,
 } from 'faultline';
-import { study } from 'faultline/docgen';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
-import { checkModel } from '../../../src/lab/answer.ts';
-import { usualSearch } from '../../../src/lab/state/worker-messages.ts';
-import { settingsFor } from '../../../src/traces/files/link.ts';
 import { faultline } from '../../interfaces/cli/support/faultline.ts';
 import { growing } from '../turns/protocols.ts';
 import {
@@ -46,39 +42,6 @@ async function command(id: string, ...flags: string[]) {
 }
 
 describe('A bound that Faultline chooses', { timeout }, () => {
-  it('passes without a warning about livelocks, and names what grows', async () => {
-    const { code, text } = await command('numbered-attempts', '--fixed');
-    expect(text).toMatch(
-      /Holds in every run with up to [\d ]+ timeouts and stimuli \([\d ]+ states\)\. There are longer runs, because `id` of client keeps growing\./,
-    );
-    expect(text).not.toContain('livelock');
-    expect(code).toBe(0);
-  });
-
-  it('reaches the library, the pages, the lab and mutate, and can be set to repeat the check', async () => {
-    const protocol = { ...growing, sizes: { only: {} } };
-    const limits = {
-      spec: 'spec',
-      statesMax: 200_000,
-      mutationStatesMax: 1,
-      search: 'auto',
-    } as const;
-    const result = checkSync(protocol);
-    const page = (await study(protocol, limits)).checks.get('size only');
-    const { original } = await mutate(protocol, { mutants: [] });
-    for (const one of [result, page, original])
-      expect(one).toMatchObject({ verdict: 'holds in bounds', bound: { isChosen: true } });
-    const lab = await checkModel(protocol, settingsFor('spec', 'only'), usualSearch, {});
-    expect([lab.verdict, lab.repeats]).toEqual([
-      'holds in bounds',
-      expect.stringMatching(/^Every run with up to [\d\s]+ timeouts/),
-    ]);
-    expect(checkSync(protocol, { eventsMax: result.bound!.max }).bound).toEqual({
-      ...result.bound,
-      isChosen: false,
-    });
-  });
-
   it.each([false, true])('never passes a livelock that counts (clocks: %s)', (clocks) => {
     const result = checkSync(numberedAttempts, { parameters: { clocks } });
     expect(verdictsOf(result)).toEqual(['unknown', 'unknown', 'unknown']);
@@ -89,8 +52,9 @@ describe('A bound that Faultline chooses', { timeout }, () => {
   it.each([
     ['transition', 'beyond the bound took these transitions: on.write[0] of writer'],
     ['premise', 'The premise of fits is never true within the bound'],
-  ])('names a %s that only a longer run reaches', { tags: ['slow'] }, (surprise, says) => {
-    const result = checkSync(lateSurprise, { parameters: { surprise } });
+  ])('names a %s that only a longer run reaches', (surprise, says) => {
+    // Zones would prove the property.
+    const result = checkWithoutZones(lateSurprise, { parameters: { surprise } });
     expect(result.verdict).toBe('holds in bounds');
     expect(doubtsOf(result)).toContain(says);
   });
@@ -129,15 +93,6 @@ describe('A bound that Faultline chooses', { timeout }, () => {
       search: 'auto',
     });
     expect([verdict, distinctStates]).toEqual(['holds', 56 ** 4]);
-  });
-
-  it('counts steps if messages alone drive the growth', () => {
-    const { verdict, bound } = checkWithoutZones(rally);
-    expect([verdict, bound?.counts, bound?.states]).toEqual([
-      'holds in bounds',
-      'steps',
-      bound!.max + 1,
-    ]);
   });
 
   it("doesn't pass after an interruption, but says what was completed", async () => {

@@ -1,36 +1,6 @@
-import { check, type Protocol } from '#faultline';
+import { check } from '#faultline';
 import { describe, expect, it } from 'vitest';
-import { slow } from '../../support/slow.ts';
-import { abp } from './designs/abp.ts';
-import { watchedElection } from './designs/election.ts';
-import { recurringJob } from './designs/jobs.ts';
-import { retriedReadIndex } from './designs/read-index.ts';
-import { ricartAgrawala } from './designs/ricart-agrawala.ts';
-import { selectiveRepeat } from './designs/selective-repeat.ts';
-import { shortPollLongLease } from './designs/short-poll-long-lease.ts';
-import { stalePromise } from './designs/stale-promise.ts';
-import { calendarSync } from './designs/sync.ts';
-import { walletTopup } from './designs/topup.ts';
-
-interface Design {
-  readonly protocol: Protocol;
-  /** The fewest timeouts and stimuli in a counterexample. */
-  readonly bugEvents?: number;
-  /** The bound that a check of the fixed design must reach by itself. Without one, "unknown" is allowed. */
-  readonly boundMin?: number;
-}
-
-const designs: readonly Design[] = [
-  { protocol: abp, bugEvents: 5, boundMin: 10 },
-  { protocol: selectiveRepeat, bugEvents: 4, boundMin: 7 },
-  { protocol: ricartAgrawala, bugEvents: 2, boundMin: 10 },
-  { protocol: retriedReadIndex, boundMin: 4 },
-  { protocol: walletTopup, bugEvents: 4, boundMin: 10 },
-  { protocol: calendarSync, bugEvents: 3, boundMin: 10 },
-  { protocol: stalePromise, bugEvents: 1 },
-  { protocol: watchedElection, bugEvents: 1 },
-  { protocol: recurringJob },
-];
+import { designs, provedDesigns } from './growing-designs.ts';
 
 const parameters = { fixed: true };
 
@@ -53,27 +23,8 @@ describe('a check with eventsMax', () => {
   }
 });
 
-describe('a check without eventsMax', slow, () => {
-  for (const protocol of [...designs.map((design) => design.protocol), shortPollLongLease]) {
-    it(`finds the bug of ${protocol.id}`, async () => {
-      expect((await check(protocol, { search: 'auto' })).verdict).toBe('violated');
-    });
-  }
-
-  for (const { protocol, boundMin } of designs) {
-    it(`ends without a violation for the fixed ${protocol.id}`, async () => {
-      const { verdict, bound, zones } = await check(protocol, { parameters, search: 'auto' });
-      if (zones !== undefined && zones.why === undefined && bound === undefined) {
-        expect(verdict).toMatch(/^holds/);
-        return;
-      }
-      if (boundMin === undefined) {
-        expect(verdict).not.toBe('violated');
-        return;
-      }
-      expect(verdict).toBe('holds in bounds');
-      expect(bound?.isChosen).toBe(true);
-      expect(bound?.max).toBeGreaterThanOrEqual(boundMin);
-    });
-  }
+it.each(provedDesigns)('Zones prove the fixed $protocol.id', async ({ protocol }) => {
+  const { verdict, bound, zones } = await check(protocol, { parameters, search: 'auto' });
+  expect([verdict, bound, zones?.why]).toEqual(['holds', undefined, undefined]);
+  expect(zones?.proved).toHaveLength(2);
 });

@@ -1,4 +1,5 @@
 import type { Frame, Note, ShardLink } from '#faultline/internal';
+import { onTestFinished } from 'vitest';
 
 /**
  * A broker in memory. It keeps everything that was sent, and delivers it after a pseudorandom time. Like a server after a
@@ -10,11 +11,14 @@ export class MemoryBroker {
   readonly #frames: Frame[][];
   #links = 0;
   #state: number;
+  #isOver = false;
 
   constructor(shardCount: number, seed: number) {
     this.shardCount = shardCount;
     this.#frames = Array.from({ length: shardCount }, () => []);
     this.#state = seed;
+    // A process whose partner has failed would poll forever, during all later tests.
+    onTestFinished(() => void (this.#isOver = true));
   }
 
   /** @param notesMax - After this many notes, the process is dead: nothing that it sends arrives. */
@@ -47,6 +51,7 @@ export class MemoryBroker {
         return frame;
       },
       arrival: async () => {
+        if (this.#isOver) throw new Error('The test has ended.');
         if (isDead()) throw new Killed();
         await new Promise((resolve) => {
           setImmediate(resolve);

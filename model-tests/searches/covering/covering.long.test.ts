@@ -408,9 +408,14 @@ describe('A bound on copies', () => {
   const deferred = { order: 'unordered', ignored: 'deferred' };
 
   it.each([
-    ['at the start', { entry: [sending('vote', 'counter'), sending('vote', 'counter')] }],
+    [
+      'at the start',
+      'violated',
+      { entry: [sending('vote', 'counter'), sending('vote', 'counter')] },
+    ],
     [
       'in a later step',
+      'unknown',
       {
         initial: 'a',
         states: {
@@ -419,7 +424,7 @@ describe('A bound on copies', () => {
         },
       },
     ],
-  ])('passes nothing if every fair behavior exceeds it %s', (_, config) => {
+  ])('passes nothing if every fair behavior exceeds it %s', (_, verdict, config) => {
     const counter = createMachine({
       initial: 'none',
       states: { none: { on: { vote: 'one' } }, one: { on: { vote: 'two' } }, two: {} },
@@ -435,7 +440,7 @@ describe('A bound on copies', () => {
     // It has no work for a second bound.
     const bounded = new CopyBoundSearch(modelOf(protocol), { inference: newInference(4) }, 0);
     while (bounded.advance());
-    expect(bounded.outcome()!.properties[0]!.verdict).toMatch(/unknown|violated/);
+    expect(bounded.outcome()!.properties[0]!.verdict).toBe(verdict);
   });
 
   it('passes a protocol that only the loss of a copy would break', () => {

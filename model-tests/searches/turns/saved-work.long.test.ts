@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
 import { check, defineProtocol, role, send } from 'faultline';
 import type { View } from '../../../src/protocol/view.ts';
-import { boundedElection } from '../../bench/designs/election.ts';
-import { boundedSelectiveRepeat } from '../../bench/designs/selective-repeat.ts';
-import { boundedStalePromise } from '../../bench/designs/stale-promise.ts';
+import { boundedElection } from '../../../.scripts/bench/designs/election.ts';
+import { boundedSelectiveRepeat } from '../../../.scripts/bench/designs/selective-repeat.ts';
+import { boundedStalePromise } from '../../../.scripts/bench/designs/stale-promise.ts';
 
 const fixed = { parameters: { fixed: true }, search: 'auto' } as const;
 

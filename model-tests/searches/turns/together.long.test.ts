@@ -10,7 +10,6 @@ import {
 import { describe, expect, it } from 'vitest';
 import type { CheckProgress } from '../../../src/engine/verdict/verdict.ts';
 import { program, run } from '../../interfaces/cli/support/faultline.ts';
-import { slow } from '../../support/slow.ts';
 import { both, growing, large, livelock, retries } from './protocols.ts';
 
 describe('A timestamp that nothing reads', () => {
@@ -94,7 +93,10 @@ describe('In a model without an end', () => {
     expect([...names].sort()).toEqual(['cheapest', 'climb', 'plain', 'walks', 'zones']);
   });
 
-  it.each(['--ids', '--no-ids'])('the command stays within its memory: %s', slow, async (flag) => {
+  it.each([
+    ['--ids', 0],
+    ['--no-ids', 3],
+  ])('the command stays within its memory: %s', async (flag, exitCode) => {
     const report =
       "data:text/javascript,process.on('exit', () => console.error('peak', process.resourceUsage().maxRSS))";
     const spec = 'model-tests/searches/turns/protocols.ts#growing';
@@ -109,7 +111,7 @@ describe('In a model without an end', () => {
       '--memory-max',
       '100',
     ]);
-    expect([0, 3]).toContain(code);
+    expect(code).toBe(exitCode);
     expect(Number(/peak (\d+)/.exec(stderr)![1]) / 1024).toBeLessThan(1.2 * 100 + 350);
   });
 });

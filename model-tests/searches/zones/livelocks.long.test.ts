@@ -125,7 +125,7 @@ describe('Liveness on zones', () => {
     const states = { racing: { after: { 20: again(stamp), rest: 'done' } } };
     expect(
       verdictOf(finishing({ after: { 10: 'racing' } }, { ...also(strong('timeout')), states })),
-    ).not.toBe('holds');
+    ).toBe('unknown');
   });
 
   it.each([

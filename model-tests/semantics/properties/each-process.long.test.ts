@@ -1,4 +1,3 @@
-// @module-tag slow
 import { checkSync, defineProtocol, modelOf, role, type ViewOf } from '#faultline';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-import { executionAsyncId } from 'node:async_hooks';
+import { createHook, type AsyncHook } from 'node:async_hooks';
 import { readFile } from 'node:fs/promises';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { defineProtocol, reply, role, send } from 'faultline';
@@ -10,7 +10,7 @@ import {
   type Implementation,
   type ImplementedProcess,
 } from 'faultline/testing';
-import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createMachine, emit } from 'xstate';
 
 beforeEach(() => {
@@ -175,11 +175,17 @@ describe('A class with real timers', () => {
   it('leaves the globals as they were, even after a failure', async () => {
     const listGlobals = () => [setTimeout, Date, Reflect.get(Promise, 'race'), console.log];
     const before = listGlobals();
+    // Other files may have left hooks of their own in this process.
+    const hooks = Object.getPrototypeOf(createHook({})) as AsyncHook;
+    const [enable, disable] = [vi.spyOn(hooks, 'enable'), vi.spyOn(hooks, 'disable')];
+    onTestFinished(() => [enable, disable].forEach((spy) => spy.mockRestore()));
     await expect(testBuyer(() => sleep(1))).rejects.toThrow('a timer of 1 ms');
     expect(listGlobals()).toEqual(before);
-    // Promises have ids only while an async hook is enabled.
     await setImmediate();
-    expect(await Promise.resolve().then(executionAsyncId)).toBe(0);
+    expect(enable).toHaveBeenCalled();
+    expect(enable.mock.contexts.filter((hook) => !disable.mock.contexts.includes(hook))).toEqual(
+      [],
+    );
   });
 });
 
@@ -303,7 +309,7 @@ describe("A user's own adapter", () => {
     await expect(testBoth('client', implementation)).resolves.toBeUndefined();
   });
 
-  it('fails if a call never returns', { tags: 'slow', timeout: 0 }, async () => {
+  it('fails if a call never returns', { timeout: 0 }, async () => {
     const implementation = () => adapter(() => ({ receive: () => new Promise(() => undefined) }));
     await expect(testBoth('shop', implementation)).rejects.toThrow(
       '10 seconds.\n"deliver ask client → shop" has not returned',

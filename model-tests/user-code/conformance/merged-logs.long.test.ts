@@ -1,4 +1,3 @@
-// @module-tag slow
 import { describe, expect, it } from 'vitest';
 import { falseAlarms, specsWithCrashes } from './merged-logs.ts';
 

@@ -1,12 +1,12 @@
 // Starts the servers, and runs the tests of this folder against the built package.
 //
-//   npm run build && model-tests/user-code/database-drivers/install.sh && node --import tsx model-tests/user-code/database-drivers/run.ts [PART OF A FILE NAME]
+//   npm run test:clients -- [PATH OF A FILE, OR A PART OF IT]
 import { execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { userInfo } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { delimiter, join, normalize } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { postgres, startPostgres } from '../races/postgres-server.ts';
@@ -18,7 +18,8 @@ import {
 } from '../../compared-with/real-servers/server-process.ts';
 
 const here = fileURLToPath(new URL('.', import.meta.url));
-const [wanted = ''] = process.argv.slice(2);
+const [wanted = here] = process.argv.slice(2);
+const isWanted = (file: string) => join(here, file).includes(normalize(wanted));
 const data = temporaryFolder();
 const stops: (() => Promise<void>)[] = [];
 
@@ -77,12 +78,12 @@ async function installMysql(folder: string): Promise<void> {
 const servers = {
   PostgreSQL: {
     files: [
-      'postgres.test.js',
-      'postgres-clock.test.js',
-      'cursors.test.js',
-      'postgres-clients.test.js',
-      'express.test.js',
-      'random-programs.test.js',
+      'postgres.slow.test.js',
+      'postgres-clock.slow.test.js',
+      'cursors.slow.test.js',
+      'postgres-clients.slow.test.js',
+      'express.slow.test.js',
+      'random-programs.slow.test.js',
     ],
     start: async () => {
       if (postgres === undefined) return undefined;
@@ -92,7 +93,7 @@ const servers = {
     },
   },
   Redis: {
-    files: ['redis.test.js'],
+    files: ['redis.slow.test.js'],
     start: async () => {
       const sockets = ['first.sock', 'second.sock'].map((name) => join(data.path, name));
       const [port] = await Promise.all(
@@ -109,7 +110,7 @@ const servers = {
     },
   },
   'The newer Redis': {
-    files: ['redis-clocks.test.js'],
+    files: ['redis-clocks.slow.test.js'],
     start: async () => {
       const programs = [join(here, 'node_modules/.redis/bin/redis-server')];
       const port = await start(programs, (own) => ['--bind', '127.0.0.1', '--port', String(own)]);
@@ -117,7 +118,7 @@ const servers = {
     },
   },
   MySQL: {
-    files: ['mysql.test.js'],
+    files: ['mysql.slow.test.js'],
     start: async () => {
       const port = await start(
         [mysqld],
@@ -132,7 +133,7 @@ const servers = {
     },
   },
   MariaDB: {
-    files: ['mysql.test.js'],
+    files: ['mysql.slow.test.js'],
     start: async () => {
       // The folder `test` is its database.
       const port = await start(
@@ -148,7 +149,7 @@ const servers = {
     },
   },
   MongoDB: {
-    files: ['mongodb.test.js'],
+    files: ['mongodb.slow.test.js'],
     start: async () => {
       const programs = ['mongod', join(here, 'node_modules/.mongodb/bin/mongod')];
       const port = await start(programs, (own, folder) => [
@@ -172,7 +173,7 @@ async function runFile(node: string, file: string, title: string, variables = {}
 }
 
 async function testServer([name, server]: [string, (typeof servers)[keyof typeof servers]]) {
-  const files = server.files.filter((file) => file.includes(wanted));
+  const files = server.files.filter(isWanted);
   if (files.length === 0) return;
   const variables = await server.start();
   if (variables === undefined)
@@ -181,16 +182,26 @@ async function testServer([name, server]: [string, (typeof servers)[keyof typeof
 }
 
 async function testHooks(): Promise<void> {
-  const file = 'timeouts.test.js';
-  if (file.includes(wanted)) await runFile(process.execPath, file, file);
-  for (const major of 'hooks.test.js'.includes(wanted) ? [20, 22, 24, 26] : []) {
+  const file = 'timeouts.slow.test.js';
+  if (isWanted(file)) await runFile(process.execPath, file, file);
+  for (const major of isWanted('hooks.slow.test.js') ? [20, 22, 24, 26] : []) {
     const node = join(here, `node_modules/.nodes/node_modules/node${major}/bin/node`);
-    await runFile(node, 'hooks.test.js', `hooks.test.js on Node ${major}`);
+    await runFile(node, 'hooks.slow.test.js', `hooks.slow.test.js on Node ${major}`);
   }
 }
 
+if (!readdirSync(here).some((file) => file.endsWith('.test.js') && isWanted(file))) {
+  console.error(`No file of tests has "${wanted}" in its path.`);
+  process.exitCode = 1;
+}
+
 try {
-  await Promise.all([...Object.entries(servers).map(testServer), testHooks()]);
+  // An overloaded server answers so late that a search takes its delay for a lock. So only two groups run at once.
+  const groups = [testHooks, ...Object.entries(servers).map((one) => () => testServer(one))];
+  const runGroups = async () => {
+    for (let group; (group = groups.shift());) await group();
+  };
+  await Promise.all([runGroups(), runGroups()]);
 } finally {
   await Promise.all(stops.map((stop) => stop()));
   data.remove();

@@ -1,15 +1,11 @@
 import * as fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { afterAll } from 'vitest';
+import { inRunFolder } from '../../../support/run-folder.ts';
 import { faultline } from './faultline.ts';
-
-const top = fs.mkdtempSync(join(tmpdir(), 'faultline-scratch-'));
-afterAll(() => fs.rmSync(top, { recursive: true }));
 
 /** A user's project in a temporary folder, with these files. */
 export function scratchProject(files: Readonly<Record<string, string>>) {
-  const folder = fs.mkdtempSync(join(top, 'project-'));
+  const folder = fs.mkdtempSync(inRunFolder('project-'));
   const at = (path: string) => join(folder, path);
   const read = (path: string) => fs.readFileSync(at(path), 'utf8');
   const write = (path: string, text: string | Uint8Array) => {

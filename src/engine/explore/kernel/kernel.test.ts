@@ -34,7 +34,7 @@ describe('A kernel', () => {
   it('in WebAssembly finds the same as in TypeScript, and as when its memory ends during the search', () => {
     expect(kernelCode).toBeDefined();
     const compiled = new KernelMemory();
-    expect(compiled.kernel).not.toBe(plainKernel);
+    expect(Object.values(plainKernel)).not.toContain(compiled.kernel.expand);
     const found = search(compiled);
     expect(found.distinct).toBe(30_000);
     const { numbers } = found;
@@ -47,9 +47,9 @@ describe('A kernel', () => {
     );
     expect(search(new KernelMemory(undefined, []))).toEqual(found);
     const small = new KernelMemory(undefined, [17]);
-    expect(small.kernel).not.toBe(plainKernel);
+    expect(Object.values(plainKernel)).not.toContain(small.kernel.expand);
     expect(search(small)).toEqual(found);
-    expect(small.kernel).toBe(plainKernel);
+    expect(Object.values(plainKernel)).toContain(small.kernel.expand);
     expect(small.isShared).toBe(false);
   });
 

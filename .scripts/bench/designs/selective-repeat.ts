@@ -1,0 +1,8 @@
+import type { Protocol } from 'faultline';
+import { selectiveRepeat } from '../../../model-tests/searches/bounds/designs/selective-repeat.ts';
+
+/** Selective repeat with at most six messages in flight. */
+export const boundedSelectiveRepeat = {
+  ...selectiveRepeat,
+  constraint: (view) => view.messages.length <= 6,
+} satisfies Protocol;

@@ -1,0 +1,8 @@
+import type { Protocol } from 'faultline';
+import { stalePromise } from '../../../model-tests/searches/bounds/designs/stale-promise.ts';
+
+/** Paxos with three ballots. */
+export const boundedStalePromise = {
+  ...stalePromise,
+  constraint: (view) => view.all('proposer').every(({ context }) => Number(context.ballot) <= 3),
+} satisfies Protocol;

@@ -1,0 +1,46 @@
+import { courses, linkOfStep } from '../../docs/.vitepress/questions.ts';
+import { everyLesson } from '../../model-tests/support/every-lesson.ts';
+import { withSection } from 'faultline/docgen';
+import type { GeneratedPage } from './generated-page.ts';
+
+/** The start page for learners, with the courses, and the lessons and stories from the specs. */
+export const lessonPage: GeneratedPage = {
+  path: 'docs/learn/index.md',
+  render: (present) =>
+    Object.entries({ courses: courseList(), lessons: lessonList(), stories: storyTable() }).reduce(
+      (page, [name, text]) => withSection(page, name, text),
+      present,
+    ),
+};
+
+/** The site shows cards in its place. */
+function courseList(): string {
+  return courses
+    .map(
+      ({ id, title, topic, steps }) =>
+        `- [${title}](${id}.md) ${topic}. It begins at \`${linkOfStep(steps[0]!)}\`.`,
+    )
+    .join('\n');
+}
+
+function lessonList(): string {
+  return everyLesson
+    .flatMap(({ protocol, lesson: { id, number, title, about, stages } }) =>
+      number === undefined
+        ? []
+        : `- **${number} · ${title}**: ${protocol.title}, ${stages.length} stages, \`#${protocol.id}?n=${id}\`.\n  ${about}`,
+    )
+    .join('\n');
+}
+
+/** The stories, including those at the start of a numbered lesson. */
+function storyTable(): string {
+  const rows = everyLesson
+    .filter(({ lesson }) => lesson.stages[0]?.kind === 'tell')
+    .sort((one, other) => one.protocol.title.localeCompare(other.protocol.title))
+    .map(
+      ({ protocol, lesson: { id, title } }) =>
+        `| ${protocol.title} | ${title} | \`#${protocol.id}?n=${id}\` |`,
+    );
+  return ['| protocol | story | in the lab |', '| --- | --- | --- |', ...rows].join('\n');
+}

@@ -1,0 +1,77 @@
+import type { Protocol } from '#faultline';
+import { questions } from '../../docs/.vitepress/questions.ts';
+import { everySpec } from '../../model-tests/support/every-spec.ts';
+import { withSection } from 'faultline/docgen';
+import type { GeneratedPage } from './generated-page.ts';
+
+/** The overview of protocols, with links to the pages that `faultline docs` generates. */
+export const protocolPage: GeneratedPage = {
+  path: 'docs/protocols/index.md',
+  render: (present) =>
+    withSection(withSection(present, 'first protocols', firstProtocols()), 'more', moreProtocols()),
+};
+
+/** The protocols to start with. Only the first one about a question names it. */
+function firstProtocols(): string {
+  const rows = questions.flatMap(({ question, protocols }) =>
+    protocols.map((name, index) => {
+      const protocol = everySpec.find(({ id }) => id === name);
+      if (protocol === undefined) throw new Error(`There is no protocol ${name} in specs/.`);
+      return `| ${index === 0 ? `**${question}**` : ''} | ${cellsOf(protocol)} |`;
+    }),
+  );
+  return [
+    '| question | protocol | what it does | source |',
+    '| --- | --- | --- | --- |',
+    ...rows,
+  ].join('\n');
+}
+
+function moreProtocols(): string {
+  const first = new Set(questions.flatMap(({ protocols }) => protocols));
+  const rows = everySpec.filter(({ id }) => !first.has(id)).map((one) => `| ${cellsOf(one)} |`);
+  return ['| protocol | what it does | source |', '| --- | --- | --- |', ...rows].join('\n');
+}
+
+function cellsOf({ id, title, source }: Protocol): string {
+  const purpose = purposes[id];
+  if (purpose === undefined) throw new Error(`Add ${id} to the purposes in protocol-page.ts.`);
+  return [`[${title}](../../specs/${id}/README.md)`, purpose, source ?? ''].join(' | ');
+}
+
+const purposes: Readonly<Record<string, string>> = {
+  'ping-pong': 'Resends a request after a timeout, and gives up if no reply arrives.',
+  raft: 'Elects a leader that replicates a log to the other servers.',
+  'leader-lease': 'Lets one candidate lead until its lease expires.',
+  'redis-lock': 'Implements a lock as an expiring key on one Redis server.',
+  redlock: 'Acquires a lock on a majority of independent Redis servers.',
+  'zookeeper-lock': 'Queues clients for a lock in ZooKeeper.',
+  'two-phase-commit': 'Commits a transaction only if every participant votes yes.',
+  'three-phase-commit':
+    'Adds a phase, so that participants can decide after the coordinator crashes.',
+  saga: 'Runs a transaction in steps, and undoes the finished steps if a later step fails.',
+  'vector-clocks': 'Tells whether one event could have caused another event.',
+  'lamport-clocks': 'Orders requests for a shared resource by logical timestamps.',
+  'causal-broadcast': 'Delivers a message only after the messages that it depends on.',
+  paxos: 'Chooses a single value by majority.',
+  'multi-paxos': 'Uses Paxos to choose a command for each slot of a log.',
+  'atomic-commit': 'Specifies what every commit protocol must guarantee.',
+  'choreographed-saga': 'Runs a saga without a central orchestrator.',
+  consensus: 'Specifies what every consensus protocol must guarantee.',
+  'database-transaction': 'Runs two-phase commit across replicated shards.',
+  'etcd-election': 'Elects a leader through etcd.',
+  'etcd-kv': 'Stores keys that etcd deletes when their lease expires.',
+  'etcd-lock': 'Implements a lock with etcd keys and leases.',
+  'etcd-watch': 'Reports changes to a client, even after the client reconnects.',
+  microservices: 'Lets workers take a lock before they run a saga.',
+  'replicated-group': 'Models a group of replicated servers as a single process.',
+  'replicated-service': 'Elects a leader that copies each write to the replicas.',
+  'replicated-service-by-lease': 'Chooses the leader of a replicated service with a lease.',
+  'replicated-store': 'Serves reads and writes on top of Raft.',
+  'two-phase-commit-abstract': "Follows Lamport's TLA+ model of two-phase commit.",
+  zookeeper: "Models ZooKeeper's nodes, sessions and watches.",
+  'zookeeper-configuration': 'Publishes new settings while clients read them.',
+  'zookeeper-discovery': 'Tells clients which servers are available.',
+  'zookeeper-election': 'Elects a leader through ZooKeeper.',
+  'zookeeper-followers': 'Serves reads from servers that may lag behind the leader.',
+};

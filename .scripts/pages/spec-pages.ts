@@ -1,0 +1,130 @@
+import { checkSync, mermaidSequence, modelOf, type Protocol, type Verdict } from '#faultline';
+import { coreOf } from '#faultline/internal';
+import {
+  hasProtocolSections,
+  sectionsOf,
+  withSection,
+  withSections,
+  type SizeResult,
+} from 'faultline/docgen';
+import { verdictsIn } from '../../src/docgen/recorded.ts';
+import { warmFaultline } from '../../model-tests/interfaces/cli/support/warm.ts';
+import { everySpec } from '../../model-tests/support/every-spec.ts';
+import { recordedMutants } from '../../model-tests/support/mutants.ts';
+import { randomRuns } from '../../model-tests/support/random-runs.ts';
+import { recordOf, resultIn } from '../../model-tests/support/results.ts';
+import type { GeneratedPage } from './generated-page.ts';
+import { mutantsSection } from './mutants-section.ts';
+import { readPage } from '../../model-tests/support/page-files.ts';
+import { picturesIn } from './spec-pictures.ts';
+
+/** The size whose verdicts and traces a README shows, if the smallest one shows too little. */
+const shownSizes: Readonly<Record<string, string>> = { raft: 'deposing' };
+
+/**
+ * The README of every spec, and the page of its options if it has one, with their tables and pictures. If there are two pages,
+ * the tables of the README show the core, and those of the other page show the rest.
+ *
+ * The section `draw redlock --chart client` contains the output of that command, and `check redlock --pauses 1` the
+ * first counterexample that it finds. `replay` with a link shows a trace that takes long to find. A section named after
+ * a property contains its trace. A section that links to pictures keeps its text: see {@link picturesIn}.
+ */
+export const specPages: readonly GeneratedPage[] = everySpec.flatMap((protocol) => {
+  const readme = `specs/${protocol.id}/README.md`;
+  const options = `specs/${protocol.id}/options/README.md`;
+  const pictures = picturesIn(readPage(readme), protocol);
+  if (readPage(options) === '') return [specPage(readme, protocol, 'all'), ...pictures];
+  return [specPage(readme, protocol, 'core'), specPage(options, protocol, 'options'), ...pictures];
+});
+
+/** The part of a protocol that the tables of a page show. */
+type Scope = 'all' | 'core' | 'options';
+
+function specPage(path: string, protocol: Protocol, scope: Scope): GeneratedPage {
+  const render = async (present: string) => {
+    let page = hasProtocolSections(present) ? withTables(present, protocol, scope) : present;
+    const drawn = picturesIn(present, protocol).map(({ command }) => command);
+    for (const name of sectionsOf(present).filter((one) => !drawn.includes(one))) {
+      const text = await sectionText(name, protocol, scope);
+      if (text !== undefined) page = withSection(page, name, text);
+    }
+    return page;
+  };
+  return { path, render };
+}
+
+async function sectionText(name: string, protocol: Protocol, scope: Scope) {
+  if (/^(?:draw|check|replay) /.test(name)) return outputOf(name);
+  if (Object.hasOwn(protocol.properties, name)) return traceOf(name, protocol);
+  const mutants = recordedMutants(protocol.id);
+  if (name !== 'mutants' || mutants === undefined) return undefined;
+  return mutantsSection(protocol, mutants, scope === 'options' ? '../../..' : '../..');
+}
+
+function withTables(page: string, protocol: Protocol, scope: Scope): string {
+  const part = partOf(protocol, scope);
+  const filled = withSections(page, part, recordedSizes(part, scope), {
+    caughtIn: recordOf(protocol.id).caughtIn ?? {},
+    byRandomRuns: Object.keys(randomRuns[protocol.id] ?? {}),
+  });
+  // Most sizes don't ask the property of an option, and the rest of the cell names those that do.
+  return filled.replaceAll('| not asked<br />', '| ');
+}
+
+/** The protocol with only what a page lists. The sizes of the options also set parameters of the core, so they keep all parameters. */
+function partOf(protocol: Protocol, scope: Scope): Protocol {
+  if (scope === 'all') return protocol;
+  const core = coreOf(protocol);
+  const only = <Value>(record: Readonly<Record<string, Value>>, ofCore: readonly string[]) =>
+    Object.fromEntries(
+      Object.entries(record).filter(([name]) => ofCore.includes(name) === (scope === 'core')),
+    );
+  return {
+    ...protocol,
+    parameters: scope === 'core' ? only(protocol.parameters, core.parameters) : protocol.parameters,
+    sizes: only(protocol.sizes, core.sizes),
+    properties: only(protocol.properties, core.properties),
+    mutations: only(protocol.mutations, core.mutations),
+  };
+}
+
+/** The counterexample or witness of a property, in the shown size or else in the first size that asks the property. */
+function traceOf(name: string, protocol: Protocol): string {
+  const size = [shownSizes[protocol.id] ?? 'tiny', ...Object.keys(protocol.sizes)].find((one) =>
+    Object.hasOwn(modelOf(protocol, { size: one }).properties, name),
+  );
+  const property = checkSync(protocol, { size }).properties.find((one) => one.name === name);
+  if (property?.trace === undefined) throw new Error(`"${name}" has no trace.`);
+  return mermaid(mermaidSequence(property.trace, property));
+}
+
+async function outputOf(command: string): Promise<string> {
+  const { stdout, stderr } = await warmFaultline([...command.split(' '), '--format', 'mermaid']);
+  if (stdout === '') throw new Error(`"faultline ${command}" draws nothing. ${stderr}`);
+  return mermaid(stdout);
+}
+
+function mermaid(text: string): string {
+  return `\`\`\`mermaid\n${text}\`\`\``;
+}
+
+/**
+ * What `results.json` says about each size. A README has the verdicts of one size, and the page of the options has those of all
+ * its sizes. The tests of that file accept only expected violations.
+ */
+function recordedSizes({ id, sizes }: Protocol, scope: Scope): readonly SizeResult[] {
+  const { verdicts = {} } = recordOf(id);
+  const expected = 'violated' as const;
+  return Object.keys(sizes).map((size) => {
+    const { distinct, generated, depth, properties = {} } = resultIn(id, size);
+    const counts = { size, distinctStates: distinct, generatedStates: generated, depth };
+    if (scope === 'options') {
+      const outcomes = verdicts[size] && verdictsIn(verdicts[size]);
+      return { ...counts, properties: outcomes?.map((one) => ({ ...one, steps: null, expected })) };
+    }
+    const outcomes = Object.entries(properties).map(([name, { verdict, steps = null }]) => {
+      return { name, verdict: verdict as Verdict, steps, expected };
+    });
+    return size === (shownSizes[id] ?? 'tiny') ? { ...counts, properties: outcomes } : counts;
+  });
+}

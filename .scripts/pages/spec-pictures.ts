@@ -1,0 +1,91 @@
+import { replayTrace, spacetimeSvg, type Protocol, type Trace, type TraceFile } from '#faultline';
+import type { AnyStateMachine } from 'xstate';
+import { loadEngine } from '../../src/docgen/figures.ts';
+import { outlineWithCode } from '../../src/engine/statechart/chart-outline.ts';
+import { chartPicture } from '../../src/pictures/chart/picture.ts';
+import { outlinePages } from '../../src/pictures/chart/subcharts.ts';
+import { clockRun } from '../../src/pictures/spacetime/clock-events.ts';
+import { clockPicture } from '../../src/pictures/spacetime/clock-picture.ts';
+import { pictureText } from '../../src/pictures/svg.ts';
+import { modelOf } from '../../src/protocol/model.ts';
+import type { View } from '../../src/protocol/view.ts';
+import { endOf } from '../../src/traces/simulation/step.ts';
+import { warmFaultline } from '../../model-tests/interfaces/cli/support/warm.ts';
+import type { GeneratedPage } from './generated-page.ts';
+
+/**
+ * The pictures that the generated sections of a README link to. Each is drawn from the command of its section.
+ *
+ * With `draw`, `chart.svg` or `<role>.svg` is the role's chart, from `chart.ts` if that file has it. Any other name is
+ * that of a closed state in this picture. With `check` or `replay`, `clocks.svg` has the clock of each event,
+ * and any other picture is the usual space-time diagram.
+ */
+export function picturesIn(
+  readme: string,
+  protocol: Protocol,
+): readonly (GeneratedPage & { readonly command: string })[] {
+  const sections = [...readme.matchAll(/^<!-- generated: (.+) -->\n([^]*?)^<!-- end -->$/gm)];
+  return sections.flatMap(([, command = '', text = '']) =>
+    [...text.matchAll(/\]\(pictures\/([\w-]+)\.svg\)/g)].map(([, name = '']) => ({
+      command,
+      path: `specs/${protocol.id}/pictures/${name}.svg`,
+      render: async () => {
+        const draw = command.startsWith('draw ') ? drawChart : drawTrace;
+        return compact(await draw(protocol, command.split(' '), name));
+      },
+    })),
+  );
+}
+
+/** The package has these pictures. An image in a page shows no tooltips, and needs no indentation. */
+function compact(svg: string): string {
+  return svg.replaceAll(/^ +/gm, '').replaceAll(/<title>[^<]*<\/title>\n?/g, '');
+}
+
+async function drawChart(
+  protocol: Protocol,
+  argv: readonly string[],
+  name: string,
+): Promise<string> {
+  const { id } = protocol;
+  const role = argv.at(-1)!;
+  const charts = (await import(`../../specs/${id}/chart.ts`)) as Record<string, AnyStateMachine>;
+  const chart = charts[role] ?? modelOf(protocol).processes.find((one) => one.role === role)!.chart;
+  const pages = await outlinePages(outlineWithCode(chart), await loadEngine());
+  const page = name === role ? pages[0] : pages.find(({ inside = 'chart' }) => inside === name);
+  if (page === undefined) throw new Error(`The chart of ${id} has no closed state "${name}".`);
+  return pictureText(chartPicture(page.layout));
+}
+
+async function drawTrace(
+  protocol: Protocol,
+  argv: readonly string[],
+  name: string,
+): Promise<string> {
+  const { stdout } = await warmFaultline([...argv, '--format', 'json']);
+  const printed = JSON.parse(stdout) as
+    TraceFile | { properties: { name: string; verdict: string; trace: TraceFile | null }[] };
+  const aimed = protocol.mutations[argv[argv.indexOf('--mutation') + 1]!]?.violates;
+  const file =
+    'properties' in printed
+      ? printed.properties.find(
+          (one) =>
+            one.verdict === 'violated' && one.trace !== null && one.name === (aimed ?? one.name),
+        )!.trace!
+      : printed;
+  const trace = replayTrace(protocol, file);
+  if (name === 'clocks') return drawClocks(trace);
+  return spacetimeSvg(trace, { property: file.property ?? undefined, isIllustration: true });
+}
+
+function drawClocks(trace: Trace): string {
+  const diagram = (view: View, id: string) => {
+    const { clock } = view.process(id).context as { clock: number | Record<string, number> };
+    return { clock: typeof clock === 'number' ? [clock] : Object.values(clock) };
+  };
+  const looks = { process1: { name: 'A' }, process2: { name: 'B' }, process3: { name: 'C' } };
+  const height = 110 * trace.start.processes.length + 40;
+  return pictureText(
+    clockPicture(clockRun(endOf(trace), { looks, diagram }, 0), { width: 820, height }),
+  );
+}

@@ -1,8 +1,0 @@
-import type { Protocol } from 'faultline';
-import { ricartAgrawala } from '../../searches/bounds/designs/ricart-agrawala.ts';
-
-/** Ricart and Agrawala's algorithm with four tickets. */
-export const boundedRicartAgrawala = {
-  ...ricartAgrawala,
-  constraint: (view) => view.all('node').every(({ context }) => Number(context.ticket) <= 4),
-} satisfies Protocol;

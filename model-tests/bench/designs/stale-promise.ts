@@ -1,8 +1,0 @@
-import type { Protocol } from 'faultline';
-import { stalePromise } from '../../searches/bounds/designs/stale-promise.ts';
-
-/** Paxos with three ballots. */
-export const boundedStalePromise = {
-  ...stalePromise,
-  constraint: (view) => view.all('proposer').every(({ context }) => Number(context.ballot) <= 3),
-} satisfies Protocol;

@@ -1,0 +1,80 @@
+import { CheckRun, FaultlineError, modelOf, type Protocol } from '#faultline';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { orbitCount } from '../../support/orbits.ts';
+import { protocolFromSketch, withServer } from './protocol-from-sketch.ts';
+import { protocolSketch, type ProtocolSketch } from './protocol-sketch.ts';
+
+const statesMax = 300;
+
+/**
+ * A random protocol in which two processes of the same role are declared symmetric. Most messages go to the third process,
+ * because one that always goes to the same of the two is not symmetric.
+ */
+function symmetricFromSketch(sketch: ProtocolSketch): Protocol {
+  const roles = sketch.roles.slice(0, 2).map((each) => ({
+    ...each,
+    count: 2 as const,
+    rules: each.rules.slice(0, 4).map((rule, at) => ({
+      ...rule,
+      effects: rule.effects.map((effect) =>
+        effect.kind === 'send' && at > 0 ? { ...effect, to: 2 } : effect,
+      ),
+    })),
+  }));
+  const protocol = protocolFromSketch({ ...sketch, roles, messagesMax: undefined });
+  const rolesFor: Protocol['rolesFor'] = (parameters) =>
+    Object.fromEntries(
+      Object.entries(protocol.rolesFor(parameters)).map(([name, one]) => [
+        name,
+        { ...one, symmetric: one.count === 2 },
+      ]),
+    );
+  return { ...protocol, rolesFor };
+}
+
+function searched(protocol: Protocol, symmetry: boolean): CheckRun {
+  const run = new CheckRun(modelOf(protocol), { keepGoing: true, statesMax, symmetry });
+  while (run.advance(statesMax));
+  return run;
+}
+
+function findingsOf(run: CheckRun) {
+  const { properties, depth } = run.result();
+  return [
+    depth,
+    ...properties.map(({ name, verdict, trace }) => [name, verdict, trace?.steps.length]),
+  ];
+}
+
+describe('Symmetry', () => {
+  it('is rejected, or finds the same in one state of each class, in random protocols', () => {
+    compareAtRandom((protocol) => protocol);
+  });
+
+  it('does the same if a role is a ready-made server', () => {
+    compareAtRandom((protocol) => withServer(protocol, 1));
+  });
+});
+
+function compareAtRandom(changed: (protocol: Protocol) => Protocol): void {
+  let accepted = 0;
+  fc.assert(
+    fc.property(protocolSketch, (sketch) => {
+      const protocol = changed(symmetricFromSketch(sketch));
+      const plain = searched(protocol, false);
+      if (!plain.result().isExplored) return;
+      try {
+        const merged = searched(protocol, true);
+        expect(findingsOf(merged)).toEqual(findingsOf(plain));
+        expect(merged.result().distinctStates).toBe(orbitCount(plain));
+        accepted += 1;
+      } catch (error) {
+        if (!(error instanceof FaultlineError)) throw error;
+        expect(error.code).toBe('FL404');
+      }
+    }),
+    { seed: 20_261_222, numRuns: 60 },
+  );
+  expect(accepted).toBeGreaterThan(5);
+}

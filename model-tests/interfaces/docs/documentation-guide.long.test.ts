@@ -1,0 +1,41 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { warmFaultline } from '../cli/support/warm.ts';
+import { codeBlocksIn } from '../../support/code-blocks.ts';
+import { readPage } from '../../support/page-files.ts';
+import { runBlock } from './run-block.ts';
+
+it('The documentation guide generates a page and its pictures from a program', async () => {
+  const blocks = codeBlocksIn(readPage('docs/guide/documentation.md'));
+  const { text = '' } = blocks.find(({ name }) => name === 'pages.mts') ?? {};
+  const files = new Map<unknown, unknown>();
+  const console = { log: (path: unknown, length: unknown) => void files.set(path, length) };
+  await runBlock(text, { console });
+  const folder = 'two-phase-commit-abstract/';
+  expect([...files.keys()].slice(0, 6)).toEqual([
+    'two-phase-commit-abstract.md',
+    `${folder}report.md`,
+    ...['good-run', 'chart-transactionManager', 'chart-resourceManager', 'messages'].map(
+      (name) => `${folder}${name}.svg`,
+    ),
+  ]);
+  expect(Math.min(...([...files.values()] as number[]))).toBeGreaterThan(300);
+});
+
+it('The documentation guide generates a page about a single chart', async () => {
+  const blocks = codeBlocksIn(readPage('docs/guide/documentation.md'));
+  const { text = '' } = blocks.find(({ name }) => name === 'crossing.ts') ?? {};
+  const folder = mkdtempSync(join(tmpdir(), 'faultline-guide-'));
+  const file = join(folder, 'crossing.ts');
+  writeFileSync(file, text);
+  expect(await warmFaultline(['docs', file, '--out', folder])).toMatchObject({
+    code: 0,
+    stderr: '',
+  });
+  expect(readFileSync(join(folder, 'crossing.md'), 'utf8')).toContain(
+    '| `red` | `press` | `green` |',
+  );
+  rmSync(folder, { recursive: true });
+});

@@ -1,0 +1,67 @@
+import { check, type CheckOptions } from '#faultline';
+import { describe, expect, it } from 'vitest';
+import { warmFaultline } from '../cli/support/warm.ts';
+import { codeBlocksIn } from '../../support/code-blocks.ts';
+import { readPage } from '../../support/page-files.ts';
+import { blockWith, protocolIn, visitorsWith } from './spec-fragments.ts';
+import { traceText } from '../../../src/exports/reports.ts';
+import { plainPalette } from '../../../src/report/text-layout.ts';
+
+const guide = readPage('docs/guide/failures.md');
+const commands = codeBlocksIn(guide).flatMap(({ language, text }) =>
+  language === 'sh' ? text.trim().split('\n') : [],
+);
+
+describe('The guide to failures', () => {
+  it('declares failures and time in a valid form', async () => {
+    const protocol = await protocolIn(visitorsWith(blockWith(guide, 'network:')));
+    expect((await check(protocol)).verdict).toBe('holds');
+  });
+
+  it('finds the lies that break small quorums', async () => {
+    const voting = await protocolIn(blockWith(guide, 'const lies'));
+    const [agreement] = (await check(voting, { parameters: { quorum: 2 } })).properties;
+    expect(agreement?.trace?.steps).toHaveLength(6);
+    expect(agreement?.trace?.steps.filter(({ action }) => action.kind === 'stimulus')).toHaveLength(
+      4,
+    );
+    expect((await check(voting)).verdict).toBe('holds');
+  });
+
+  it.each(commands)('shows a command with the documented result: %s', async (command) => {
+    const { code, stdout } = await warmFaultline([...command.split(' ').slice(2), '--verbose']);
+    expect(code).toBe(1);
+    expect(stdout).toMatch(/✗ neverBlocks +violated/);
+    expect(stdout).toMatch(/✓ agreement +holds/);
+  });
+});
+
+describe('The guide to clocks', () => {
+  it('finds the late unlock, verifies its fix, and breaks the fix with drift', async () => {
+    const lock = await protocolIn(
+      blockWith(readPage('docs/guide/clocks.md'), 'Date.now()').replace(/^import .*$/gm, ''),
+    );
+    const labelsOf = async (options: CheckOptions) =>
+      (await check(lock, options)).properties[0]?.trace?.steps.map(({ label }) => label);
+    expect((await labelsOf({}))?.filter((label) => label.includes('free'))).toHaveLength(1);
+    const fixed = { parameters: { checksOwner: true } };
+    expect(await check(lock, fixed)).toMatchObject({
+      verdict: 'holds in bounds',
+      zones: { proved: ['alone'] },
+      distinctStates: 43_856,
+      aging: { verdict: 'holds', states: 6408 },
+    });
+    const { trace } = (
+      await check(lock, { ...fixed, search: 'breadth-first', faults: { drift: { ticks: 1 } } })
+    ).properties[0]!;
+    const property = { name: 'alone', kind: 'invariant', says: '' } as const;
+    const text = traceText(trace!, {
+      columns: 120,
+      unicode: true,
+      palette: plainPalette,
+      property,
+    });
+    expect(text).toContain('the clock of node3 starts 1000 ms behind');
+    expect(text).toContain('node2 now=T+2000, until=T+5000; node3 now=T+0, until=T+2000');
+  });
+});

@@ -1,0 +1,56 @@
+import { checkSync, mutate } from 'faultline';
+import { study } from 'faultline/docgen';
+import { describe, expect, it } from 'vitest';
+import { checkModel } from '../../../src/lab/answer.ts';
+import { usualSearch } from '../../../src/lab/state/worker-messages.ts';
+import { settingsFor } from '../../../src/traces/files/link.ts';
+import { faultline } from '../../interfaces/cli/support/faultline.ts';
+import { checkWithoutZones } from '../../support/without-zones.ts';
+import { growing } from '../turns/protocols.ts';
+import { rally } from './protocols.ts';
+
+describe('A bound that Faultline chooses', () => {
+  it('passes without a warning about livelocks, and names what grows', async () => {
+    const spec = 'model-tests/searches/bounds/protocols.ts#numbered-attempts';
+    const { code, stdout, stderr } = await faultline(['check', spec, '--fixed']);
+    const text = (stdout + stderr).replaceAll(/\s+/g, ' ');
+    expect(text).toMatch(
+      /Holds in every run with up to [\d ]+ timeouts and stimuli \([\d ]+ states\)\. There are longer runs, because `id` of client keeps growing\./,
+    );
+    expect(text).not.toContain('livelock');
+    expect(code).toBe(0);
+  });
+
+  it('reaches the library, the pages, the lab and mutate, and can be set to repeat the check', async () => {
+    const protocol = { ...growing, sizes: { only: {} } };
+    const limits = {
+      spec: 'spec',
+      statesMax: 200_000,
+      mutationStatesMax: 1,
+      search: 'auto',
+    } as const;
+    const result = checkSync(protocol);
+    const page = (await study(protocol, limits)).checks.get('size only');
+    const { original } = await mutate(protocol, { mutants: [] });
+    for (const one of [result, page, original])
+      expect(one).toMatchObject({ verdict: 'holds in bounds', bound: { isChosen: true } });
+    const lab = await checkModel(protocol, settingsFor('spec', 'only'), usualSearch, {});
+    expect([lab.verdict, lab.repeats]).toEqual([
+      'holds in bounds',
+      expect.stringMatching(/^Every run with up to [\d\s]+ timeouts/),
+    ]);
+    expect(checkSync(protocol, { eventsMax: result.bound!.max }).bound).toEqual({
+      ...result.bound,
+      isChosen: false,
+    });
+  });
+
+  it('counts steps if messages alone drive the growth', () => {
+    const { verdict, bound } = checkWithoutZones(rally);
+    expect([verdict, bound?.counts, bound?.states]).toEqual([
+      'holds in bounds',
+      'steps',
+      bound!.max + 1,
+    ]);
+  });
+});

@@ -1,0 +1,20 @@
+import { check } from '#faultline';
+import { describe, expect, it } from 'vitest';
+import { shortPollLongLease } from './designs/short-poll-long-lease.ts';
+import { boundedDesigns, designs } from './growing-designs.ts';
+
+describe('a check without eventsMax', () => {
+  it.each([...designs, { protocol: shortPollLongLease }])(
+    'finds the bug of $protocol.id',
+    async ({ protocol }) => {
+      expect((await check(protocol, { search: 'auto' })).verdict).toBe('violated');
+    },
+  );
+
+  it.each(boundedDesigns)('ends with $verdict for the fixed $protocol.id', async (design) => {
+    const options = { parameters: { fixed: true }, search: 'auto' } as const;
+    const { verdict, bound } = await check(design.protocol, options);
+    expect([verdict, bound?.isChosen]).toEqual([design.verdict, true]);
+    expect(bound?.max).toBeGreaterThanOrEqual(design.boundMin);
+  });
+});

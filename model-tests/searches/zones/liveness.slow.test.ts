@@ -1,0 +1,6 @@
+import { it } from 'vitest';
+import { expectSameLiveness } from './liveness-comparison.ts';
+
+it('Zones agree with the plain search on liveness, in 60 protocols for each feature', () => {
+  expectSameLiveness(60);
+});

@@ -1,0 +1,32 @@
+import { checkSync, type Protocol } from '#faultline';
+import { describe, expect, it } from 'vitest';
+
+// Each design names the public bug report that it follows.
+describe.each([
+  ['discord-reconnect-loop', 'recovers', 'holds'],
+  ['dynamodb-ttl-seconds', 'freed', 'holds'],
+  ['redisson-orphan-watchdog', 'freed', 'holds'],
+  ['redlock-expired-on-arrival', 'freshLock', 'holds'],
+  ['sqs-heartbeat-after-delete', 'noInvalidHandle', 'holds'],
+  ['stan-skipped-redelivery', 'acknowledged', 'holds'],
+  // Its endless ids are the names of leases.
+  ['rpcx-dead-lease', 'discoverable', 'holds in bounds'],
+  // Three clocks that drift need more zones than a check allows.
+  ['tikv-lease-ticks', 'noStaleReads', 'unknown'],
+])('The design %s', (file, property, verdictOfFix) => {
+  async function checkDesign(fixed: boolean) {
+    const url = new URL(`designs/${file}.js`, import.meta.url).href;
+    const { design } = (await import(url)) as { design: Protocol };
+    const options = { search: 'auto', agesFirst: true, parameters: { fixed } } as const;
+    return checkSync(design, options);
+  }
+
+  it(`violates ${property}`, async () => {
+    const { properties } = await checkDesign(false);
+    expect(properties.find(({ name }) => name === property)?.verdict).toBe('violated');
+  });
+
+  it(`has a fix with the verdict "${verdictOfFix}"`, async () => {
+    expect((await checkDesign(true)).verdict).toBe(verdictOfFix);
+  });
+});
