@@ -51,6 +51,7 @@ const parameters = {
   candidates: integer({ min: 1, max: 5, default: 3, says: 'how many servers start elections' }),
   terms: integer({ min: 1, max: 6, default: 2, says: 'the highest term explored' }),
   calls: integer({ min: 1, max: 3, says: 'how many calls of each client are explored' }),
+  entries: integer({ min: 0, max: 9, says: 'the longest log explored, or 0 for any length' }),
   crashes: integer({ min: 0, max: 3, says: 'how many crashes in total' }),
   amnesias: integer({ min: 0, max: 2, says: 'how many restarts lose the log' }),
   forgets: choice(['any', 'server', 'client'], { says: 'which role crashes and loses its log' }),
@@ -181,11 +182,12 @@ export const replicatedStore = defineProtocol({
   }),
   // The bounds of the exploration. A server that never starts an election ignores requests, so no client sends it any.
   constraint: (view) => {
-    const { terms, candidates, calls, amnesias } = view.parameters;
+    const { terms, candidates, calls, entries, amnesias } = view.parameters;
     const servers = view.all('server');
     const others = servers.slice(candidates).map(({ id }) => id);
     return (
       servers.every(({ context: { currentTerm } }) => currentTerm <= terms) &&
+      (entries === 0 || servers.every(({ context: { log } }) => log.length <= entries)) &&
       servers.every(({ context: { votedFor } }) => !others.includes(votedFor ?? '')) &&
       view.all('client').every(({ context: { number } }) => number <= calls) &&
       view.all('client').every(({ context }) => !others.includes(context.servers[0] ?? '')) &&

@@ -46,7 +46,8 @@ export const mutations = {
     says: 'a leader answers reads from its own data, although it may have been deposed',
     violates: 'linearizable',
     steps: 15,
-    parameters: { candidates: 2, clients: 2 },
+    // This leader also appends every copy of a write, so its log would have no end.
+    parameters: { candidates: 2, clients: 2, entries: 1 },
     charts: {
       server: handling([
         {
