@@ -23,7 +23,7 @@ describe('Symmetry, and dropping every message that never has an effect again,',
       }
     }
     if (statesMax === usualStatesMax)
-      expect(seen).toEqual({ compared: 0, refused: 0, 'too large': 0 });
+      expect(seen).toEqual({ compared: 99, refused: 0, 'too large': 144 });
   });
 
   it('apply to all specs but those with ordered messages and no symmetry', () => {

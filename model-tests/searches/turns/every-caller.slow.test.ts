@@ -12,13 +12,21 @@ interface Row {
   readonly protocol: Protocol;
   readonly fixed: boolean;
   readonly statesMax?: number;
-  readonly answer: 'holds' | 'violated' | 'unknown';
+  readonly answer: 'holds' | 'holds in bounds' | 'violated' | 'unknown';
 }
+
+const passOf = (protocol: Protocol) =>
+  protocol === deadlines || protocol === both ? 'holds in bounds' : 'holds';
 
 const rows: readonly Row[] = [
   ...[retries, deadlines, both, large].flatMap((protocol): Row[] => [
-    { protocol, fixed: true, answer: 'holds' },
-    { protocol, fixed: true, statesMax: 5000, answer: protocol === large ? 'unknown' : 'holds' },
+    { protocol, fixed: true, answer: passOf(protocol) },
+    {
+      protocol,
+      fixed: true,
+      statesMax: 5000,
+      answer: protocol === large ? 'unknown' : passOf(protocol),
+    },
     { protocol, fixed: false, answer: 'violated' },
   ]),
   { protocol: both, fixed: true, statesMax: 2, answer: 'unknown' },
@@ -84,8 +92,12 @@ const callers: Record<string, (row: Row) => Promise<string | undefined> | string
 for (const row of rows) {
   const { protocol, statesMax = 'any number of', answer } = row;
   it(`Every caller answers "${answer}" for ${protocol.id}, with ${statesMax} states`, async () => {
-    for (const [name, call] of Object.entries(callers))
-      expect.soft(await call(row), name).toBe(answer);
+    for (const [name, call] of Object.entries(callers)) {
+      // These callers keep the bounded verdict of the plain search. An exit code doesn't tell a bound from a proof.
+      const isBounded = ['check', 'expectHolds', 'mutate'].includes(name);
+      const expected = isBounded ? answer : answer.replace(' in bounds', '');
+      expect.soft(await call(row), name).toBe(expected);
+    }
   });
 }
 
