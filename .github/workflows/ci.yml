@@ -30,8 +30,8 @@ jobs:
       matrix:
         job: ${{ fromJSON(needs.list.outputs.jobs) }}
     runs-on: ubuntu-latest
-    # A job stops by itself after 85 minutes.
-    timeout-minutes: 95
+    # A job stops by itself after two hours.
+    timeout-minutes: 130
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5

@@ -105,15 +105,16 @@ describe('the files of the site', () => {
   });
 
   it('show Raft and Redlock with a good run, then promises, then stories and counterexamples', () => {
-    for (const [name, stories] of [
-      ['raft', 3],
-      ['redlock', 1],
+    // Raft's counterexample goes on until the committed entry is overwritten.
+    for (const [name, stories, violated] of [
+      ['raft', 3, 'refinesConsensus'],
+      ['redlock', 1, 'mutualExclusion'],
     ] as const) {
       const text = readFileSync(join(site, `protocols/${name}.html`), 'utf8');
       const [before = '', after = ''] = text.split('id="what-it-guarantees"');
       expect(before).toContain('/good-run.');
       expect(after.match(/<protocol-lab /g)).toHaveLength(stories);
-      expect(after).toMatch(/alt="A trace: (?:leaderCompleteness|mutualExclusion)"/);
+      expect(after).toContain(`alt="A trace: ${violated}"`);
     }
   });
 

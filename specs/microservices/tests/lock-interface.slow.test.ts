@@ -184,13 +184,14 @@ function asOne(protocol: Protocol, refined: typeof own): Protocol {
 
 describe('Lock with fencing tokens (interface)', () => {
   it.each([
-    ['of the microservices', microservices, own],
-    ['of Redis', redisLock, redis],
-    ['of ZooKeeper', zookeeperLock, zookeeper],
-    ['of etcd', etcdLock, etcd],
-  ] as const)('is implemented by the lock %s', (_, protocol, refined) => {
+    // Only this protocol has a constraint, on its fencing tokens.
+    ['of the microservices', microservices, own, 'holds in bounds'],
+    ['of Redis', redisLock, redis, 'holds'],
+    ['of ZooKeeper', zookeeperLock, zookeeper, 'holds'],
+    ['of etcd', etcdLock, etcd, 'holds'],
+  ] as const)('is implemented by the lock %s', (_, protocol, refined, verdict) => {
     const [result] = checkSync(asOne(protocol, refined), { size: 'tiny' }).properties;
-    expect(result?.verdict).toBe('holds in bounds');
+    expect(result?.verdict).toBe(verdict);
   });
 
   it('is violated by a Redis server that loses the key and the fencing token', () => {
