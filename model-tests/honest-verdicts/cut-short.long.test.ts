@@ -47,7 +47,9 @@ async function expectNoPass(
     for (const far of fars) {
       const result = await check(protocol, { ...options, ...limits[name]!(far) });
       const isInterrupted = name === 'interruption' || name === 'timeout';
-      const expected = result.verdict === 'violated' ? [1, 130] : [isInterrupted ? 130 : 3];
+      const ofVerdict = result.verdict === 'violated' ? 1 : 3;
+      // The violation may be found before the interruption.
+      const expected = isInterrupted ? [130, ...(ofVerdict === 1 ? [1] : [])] : [ofVerdict];
       expect.soft(result.verdict, `${name} ${far}`).toMatch(/violated|unknown/);
       expect.soft(expected, `${name} ${far}`).toContain(exitCodeOf(result));
       if (result.verdict === 'violated') break;

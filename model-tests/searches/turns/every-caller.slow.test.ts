@@ -4,6 +4,7 @@ import { expectHolds } from 'faultline/testing';
 import { expect, it } from 'vitest';
 import { checkModel } from '../../../src/lab/answer.ts';
 import { usualSearch } from '../../../src/lab/state/worker-messages.ts';
+import type { CheckJson } from '../../../src/report/formats/check-json.ts';
 import { settingsFor } from '../../../src/traces/files/link.ts';
 import { faultline } from '../../interfaces/cli/support/faultline.ts';
 import { both, deadlines, large, retries } from './protocols.ts';
@@ -32,15 +33,10 @@ const rows: readonly Row[] = [
   { protocol: both, fixed: true, statesMax: 2, answer: 'unknown' },
 ];
 
-async function command({ protocol, fixed, statesMax }: Row, ...flags: string[]) {
+function command({ protocol, fixed, statesMax }: Row, ...flags: string[]) {
   if (fixed) flags.push('--fixed');
   if (statesMax !== undefined) flags.push('--states-max', String(statesMax));
-  const { code, stderr } = await faultline([
-    'check',
-    `model-tests/searches/turns/protocols.ts#${protocol.id}`,
-    ...flags,
-  ]);
-  return ['holds', 'violated', stderr, 'unknown'][code!];
+  return faultline(['check', `model-tests/searches/turns/protocols.ts#${protocol.id}`, ...flags]);
 }
 
 // With its usual memory, the library waits a minute for the plain search of the large model.
@@ -55,8 +51,11 @@ const withSize = ({ protocol, fixed }: Row): Protocol => ({
 });
 
 const callers: Record<string, (row: Row) => Promise<string | undefined> | string> = {
-  command,
-  json: (row) => command(row, '--json'),
+  command: async (row) => {
+    const { code, stderr } = await command(row);
+    return ['holds', 'violated', stderr, 'unknown'][code!];
+  },
+  json: async (row) => (JSON.parse((await command(row, '--json')).stdout) as CheckJson).verdict,
   check: async (row) => (await check(row.protocol, optionsOf(row))).verdict,
   expectHolds: (row) => {
     try {
@@ -94,7 +93,7 @@ for (const row of rows) {
   it(`Every caller answers "${answer}" for ${protocol.id}, with ${statesMax} states`, async () => {
     for (const [name, call] of Object.entries(callers)) {
       // These callers keep the bounded verdict of the plain search. An exit code doesn't tell a bound from a proof.
-      const isBounded = ['check', 'expectHolds', 'mutate'].includes(name);
+      const isBounded = ['json', 'check', 'expectHolds', 'mutate'].includes(name);
       const expected = isBounded ? answer : answer.replace(' in bounds', '');
       expect.soft(await call(row), name).toBe(expected);
     }

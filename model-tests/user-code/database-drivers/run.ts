@@ -181,17 +181,25 @@ async function testServer([name, server]: [string, (typeof servers)[keyof typeof
   for (const file of files) await runFile(process.execPath, file, `${file} (${name})`, variables);
 }
 
+/** The tests that need no server. */
+const [timeoutsFile, hooksFile] = ['timeouts.slow.test.js', 'hooks.slow.test.js'];
+
 async function testHooks(): Promise<void> {
-  const file = 'timeouts.slow.test.js';
-  if (isWanted(file)) await runFile(process.execPath, file, file);
-  for (const major of isWanted('hooks.slow.test.js') ? [20, 22, 24, 26] : []) {
+  if (isWanted(timeoutsFile)) await runFile(process.execPath, timeoutsFile, timeoutsFile);
+  for (const major of isWanted(hooksFile) ? [20, 22, 24, 26] : []) {
     const node = join(here, `node_modules/.nodes/node_modules/node${major}/bin/node`);
-    await runFile(node, 'hooks.slow.test.js', `hooks.slow.test.js on Node ${major}`);
+    await runFile(node, hooksFile, `${hooksFile} on Node ${major}`);
   }
 }
 
-if (!readdirSync(here).some((file) => file.endsWith('.test.js') && isWanted(file))) {
+const testFiles = readdirSync(here).filter((file) => file.endsWith('.test.js') && isWanted(file));
+if (testFiles.length === 0) {
   console.error(`No file of tests has "${wanted}" in its path.`);
+  process.exitCode = 1;
+}
+const listed = [timeoutsFile, hooksFile, ...Object.values(servers).flatMap((one) => one.files)];
+for (const file of testFiles.filter((one) => !listed.includes(one))) {
+  console.error(`${file} doesn't run. In run.ts, add it to the files of its server.`);
   process.exitCode = 1;
 }
 
