@@ -1,4 +1,4 @@
-import { declaredOf, type Model } from '../protocol/model.ts';
+import { declaredOf, notAskedIn, type Model } from '../protocol/model.ts';
 import type { ProcessId } from '../protocol/role.ts';
 import { counted, onOneLine } from '../report/text-layout.ts';
 import { isCheckedInLogs } from '../traces/logs/explain-event.ts';
@@ -43,7 +43,7 @@ export class LogTally {
    * @param explained - The sentence that says so of the events.
    */
   ending(explained: string): { readonly lines: readonly string[]; readonly code: ExitCode } {
-    const { properties, processes } = this.#model;
+    const { properties, processes, protocol } = this.#model;
     const names = Object.keys(properties);
     if (this.#active.size === 0) {
       return {
@@ -54,15 +54,21 @@ export class LogTally {
     const skipped = names.filter((name) => !isCheckedInLogs(properties[name]!));
     const keptCount = names.length - skipped.length - this.#expected.size;
     const idle = processes.map(({ id }) => id).filter((id) => !this.#active.has(id));
+    const hasNone = names.length === skipped.length;
+    const isUnknown =
+      hasNone && notAskedIn(this.#model).some((name) => isCheckedInLogs(protocol.properties[name]!));
+    const none = isUnknown
+      ? 'Unknown: no invariant of the protocol could be checked.'
+      : 'The protocol has no invariant to check.';
     const lines = [
       `✓ ${explained}`,
       ...(keptCount === 0 ? [] : [`✓ No state violates ${counted(keptCount, 'safety property')}.`]),
-      ...(names.length === skipped.length ? ['The protocol has no invariant to check.'] : []),
+      ...(hasNone ? [none] : []),
       ...titledList('Violated, as the spec expects', [...this.#expected]),
       ...titledList('No step was seen of', idle),
       ...titledList('Not checked, because only invariants are', skipped),
     ];
-    return { lines, code: exitCodes.holds };
+    return { lines, code: isUnknown ? exitCodes.unknown : exitCodes.holds };
   }
 }
 

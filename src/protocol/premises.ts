@@ -110,6 +110,9 @@ export function uncountedExcuses(model: AllowedFaults, property: object): readon
 /** Where `view.faults` has what the state records, if it refuses to show the number of some faults. */
 export const recordedFaults = Symbol.for('faultline.recordedFaults');
 
+/** Where a view has the test whether a clock differs from the true time. A clock can start wrong without any step of drift. */
+export const wrongClockTest = Symbol.for('faultline.wrongClockTest');
+
 /** A condition that is also true once one of the faults has occurred. For a step, the state after it decides. */
 export function excused<Views extends View[]>(
   holds: (...views: Views) => boolean,
@@ -121,9 +124,11 @@ export function excused<Views extends View[]>(
     // A result that is no boolean is passed on, so that it is refused.
     const result: unknown = holds(...views);
     if (result !== false) return result as boolean;
-    const shown: FaultCounts & { readonly [recordedFaults]?: FaultCounts } = views.at(-1)!.faults;
+    const view: View & { readonly [wrongClockTest]?: () => boolean } = views.at(-1)!;
+    const shown: FaultCounts & { readonly [recordedFaults]?: FaultCounts } = view.faults;
     const faults = shown[recordedFaults] ?? shown;
-    return kinds.some((kind) => faults[faultKinds[kind].counter] > 0);
+    if (kinds.some((kind) => faults[faultKinds[kind].counter] > 0)) return true;
+    return kinds.includes('drift') && view[wrongClockTest]?.() === true;
   };
 }
 

@@ -59,13 +59,31 @@ export const logRows: Rows = {
       says(`run ${lampSpec('still', neverPressed)} --seconds 1`, 'Nothing was checked'),
   },
   validate: {
-    'a behavior explains every event': async () => {
+    'every invariant is skipped': () => {
       const counting = staysUp.replace(
         '.alive)',
         '.alive, { asked: (_, { crashes }) => crashes })',
       );
       const log = written('counted.log', lines(started, pressed));
-      await says(validate(log, lampSpec('counting', counting)), 'need a limit on faults: up.');
+      return says(
+        validate(log, lampSpec('counting', counting)),
+        'need a limit on faults: up.',
+        'Unknown: no invariant of the protocol could be checked.',
+      );
+    },
+    'a violation needs no fault that would excuse it': async () => {
+      const excused = "properties: ({ invariant }) => ({ dark: invariant('it is dark', isOff, { unlessFault: true }) })";
+      const crashed = written('crashed.log', lines(started, started, pressed));
+      const log = written('unexcused.log', lines(started, pressed));
+      const codes = [
+        await says(validate(crashed, lampSpec('excused', excused)), 'No state violates 1 safety property'),
+        // A process that may crash needn't log it.
+        await says(validate(log, lampSpec('crashing', `${excused}, faults: { crash: { max: 1 } }`)), 'Not checked'),
+      ];
+      expect(codes).toEqual([0, 3]);
+      return says(validate(log, lampSpec('excused', excused)), '(dark): violated after 2 events');
+    },
+    'a behavior explains every event': () => {
       return says(
         validate(written('whole.log', lines(started, pressed)), lampSpec('mixed', mixed)),
         'explains all 2 events.',

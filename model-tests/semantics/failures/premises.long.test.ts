@@ -83,6 +83,23 @@ describe('unlessFault', () => {
     expect(outcomeOf(property, withFault.drop)).toBe('violated');
   });
 
+  it.each([
+    ['behind', (view: View) => view.processes[0]!.now >= view.now],
+    ['ahead', (view: View) => view.processes[0]!.now <= view.now],
+  ])('excuses a clock that starts %s, but not an exact one', (_, holds) => {
+    const options = {
+      time: { timeouts: 'timed', tick: 1, delayMax: 1 },
+      faults: { drift: { ticks: 1, max: 1 } },
+    } as const;
+    const verdicts = [
+      invariant('', holds),
+      invariant('', holds, { unlessFault: ['crash'] }),
+      invariant('', holds, { unlessFault: ['drift'] }),
+      invariant('', (view) => !isServed(view), { unlessFault: ['drift'] }),
+    ].map((tested) => outcomeOf(tested, options));
+    expect(verdicts).toEqual(['violated', 'violated', 'holds in bounds', 'violated']);
+  });
+
   it('applies to a monitor', () => {
     const chart = createMachine({
       initial: 'open',

@@ -1,6 +1,7 @@
 import { FaultlineError } from '../../errors.ts';
 import { faultCounts } from '../../protocol/faults.ts';
-import type { Model } from '../../protocol/model.ts';
+import { hasClocks, type Model } from '../../protocol/model.ts';
+import { mostOf, wrongClockTest } from '../../protocol/premises.ts';
 import type { ProcessView, View } from '../../protocol/view.ts';
 import { timerTest } from '../system/declared-names.ts';
 import { lacksTime } from '../system/chart-views.ts';
@@ -58,7 +59,7 @@ export function viewOfReference(
       phase: state.phases?.[index] === true ? (1 as const) : (0 as const),
     };
   });
-  return {
+  const view: View & { readonly [wrongClockTest]?: () => boolean } = {
     parameters: model.parameters,
     processes,
     process: (id: string) => named(processes, id) as never,
@@ -76,7 +77,11 @@ export function viewOfReference(
     },
     // Faults without any limit are not counted.
     faults: faultCounts((kind) => state.used[kind] ?? 0),
+    ...(hasClocks(model) && mostOf(model, 'drift') > 0 && {
+      [wrongClockTest]: () => state.processes.some(({ offsets }) => !offsets.includes(0)),
+    }),
   };
+  return view;
 }
 
 function processView(

@@ -1,4 +1,5 @@
 import { FaultlineError } from '../../errors.ts';
+import { canFail } from '../../protocol/faults.ts';
 import { hasClocks } from '../../protocol/model.ts';
 import type { MonitorView, ProcessView } from '../../protocol/view.ts';
 import { noteFixedSource } from '../../protocol/without-clock.ts';
@@ -157,6 +158,14 @@ export function timeIn(
     kind: 'time',
     name,
   });
+}
+
+/** Whether the clock of a process differs from the true time. If no code reads a clock, only a step of drift can make it so. */
+export function isClockWrong(seen: Seen, slot: number): boolean {
+  const { model, processes } = seen.stateSlots;
+  if (!hasClocks(model) || !canFail(model, 'drift', model.processes[slot]!)) return false;
+  const isWrong = ({ clock }: ProcessState) => clock.reading!.offset !== 0;
+  return aboutProcess({ seen, slot, table: processes[slot]! }, 'wrong clock', isWrong);
 }
 
 /** The error for a property that reads `now` where no time passes. */

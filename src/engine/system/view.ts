@@ -1,10 +1,10 @@
 import { FaultlineError } from '../../errors.ts';
 import { allFaultKinds, faultKinds, isCounted } from '../../protocol/faults.ts';
-import { recordedFaults } from '../../protocol/premises.ts';
+import { recordedFaults, wrongClockTest } from '../../protocol/premises.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { FaultCounts, MonitorView, ProcessView, View } from '../../protocol/view.ts';
 import { isProvedPure } from '../functions/side-effects.ts';
-import { monitorView, processView, source, timeIn } from './chart-views.ts';
+import { isClockWrong, monitorView, processView, source, timeIn } from './chart-views.ts';
 import { inFlight } from './in-flight.ts';
 import { listingGetters } from './own-getters.ts';
 import type { Showing } from './forms/property-values.ts';
@@ -87,6 +87,11 @@ class ViewOfState implements View {
 
   get now(): number {
     return timeIn(this[source].seen, 0, 'true', ({ time }) => time);
+  }
+
+  [wrongClockTest](): boolean {
+    const { seen } = this[source];
+    return seen.stateSlots.processes.some((_, slot) => isClockWrong(seen, slot));
   }
 }
 

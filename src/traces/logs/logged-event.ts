@@ -6,7 +6,7 @@ import {
   type FaultKindOn,
 } from '../../protocol/faults.ts';
 import { modelOf, withFlags, type Model, type ModelChoices } from '../../protocol/model.ts';
-import { uncountedExcuses } from '../../protocol/premises.ts';
+import { mostOf, uncountedExcuses } from '../../protocol/premises.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import type { ProcessId } from '../../protocol/role.ts';
 import type { EventData } from '../../engine/system/action.ts';
@@ -47,7 +47,8 @@ export type OptionalKind = Exclude<LoggedEvent['kind'], 'started' | 'crashed'>;
  * and with timers that fire at any time.
  */
 export function modelForLogs(protocol: Protocol, choices: ModelChoices = {}): Model {
-  const { network, faults, processes } = modelOf(protocol, choices);
+  const declared = modelOf(protocol, choices);
+  const { network, faults, processes } = declared;
   const max = 'unbounded';
   // A message that a partition drops is lost.
   const isDropped = faults.partition?.messages === 'dropped' && limitOf(faults.partition) > 0;
@@ -87,9 +88,9 @@ export function modelForLogs(protocol: Protocol, choices: ModelChoices = {}): Mo
     faults: { ...chosen, ...(chosen.crash && { crash: withoutLimits(chosen.crash) }) },
     time: { timeouts: 'nondeterministic' },
   };
-  // A log needn't show the fault that would excuse a violation.
-  const judged = Object.entries(model.properties).filter(
-    ([, one]) => uncountedExcuses(real, one).length === 0,
+  // A log needn't show the fault that would excuse a violation. A fault that the protocol doesn't have excuses only if it shows.
+  const judged = Object.entries(model.properties).filter(([, one]) =>
+    uncountedExcuses(real, one).every((kind) => mostOf(declared, kind) === 0),
   );
   return withFlags({ ...real, properties: Object.fromEntries(judged) });
 }

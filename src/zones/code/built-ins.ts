@@ -284,8 +284,10 @@ const rulesByOwner = (): readonly (readonly [object, Readonly<Record<string, Rul
     Function.prototype,
     {
       call: ({ self, given: [object, ...rest], follow }) => follow(self).apply(object, rest),
-      apply: ({ self, given: [object, rest = []], follow }) =>
-        follow(self).apply(object, [...(rest as unknown[])]),
+      apply: ({ self, given: [object, list], follow, operators }) => {
+        operators.key(operators.member(list ?? [], 'length'));
+        return follow(self).apply(object, list as unknown[]);
+      },
     },
   ],
   [

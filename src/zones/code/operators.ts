@@ -290,6 +290,15 @@ export class Operators {
     if (this.outside.has(object as object)) this.changeOutside();
   }
 
+  /**
+   * An error that a `catch` or a `finally` is about to get. JavaScript may have thrown it only because the code is a copy, for
+   * example for a private field of the original class, or for a write that fails silently outside strict mode.
+   */
+  catchable(error: unknown): unknown {
+    const isOfEngine = isObject(error) && /^(?:Type|Reference|Range)Error$/.test(String(error.name));
+    return isOfEngine ? this.terms.giveUp(`catches a ${String(error.name)}`) : error;
+  }
+
   changeOutside(): never {
     return this.terms.giveUp('changes a variable outside the state');
   }

@@ -1,4 +1,4 @@
-import { boundParts, variablesAround } from '../../engine/functions/function-internals.ts';
+import { boundParts, scriptsOfFunctions, variablesAround } from '../../engine/functions/function-internals.ts';
 import { isNative, parseFunction, sourceText } from '../../engine/functions/function-source.ts';
 import { coverageTables } from '../../engine/functions/outer-variables.ts';
 import { isActor } from '../../engine/statechart/actor-tree.ts';
@@ -19,6 +19,8 @@ const globals = globalThis;
 /**
  * Calls functions so that their operations report themselves. When a function is first called, it is compiled again from its
  * own text, with the values of the variables around it. So it can be in any file, package or test.
+ *
+ * A proof rests on each copy doing what its original does. Where that isn't certain, the call is refused.
  */
 export class Reporter {
   readonly operators: Operators;
@@ -175,29 +177,36 @@ export class Reporter {
     // An error makes a text of its message.
     this.operators.hasOpenTexts ||= (type as unknown) === Error;
     if ((type as unknown) === Error || text.includes(rewrittenMark)) return type;
-    // A copy has only the members in the text of its class, and would start again with the static ones.
-    const members = Object.values(Object.getOwnPropertyDescriptors(type.prototype as object));
-    const isWritten = (part: unknown) =>
-      typeof part === 'boolean' ||
-      part === undefined ||
-      (typeof part === 'function' && text.includes(sourceText(part)));
-    if (
-      isNative(type) ||
-      /\bstatic\s+#/.test(text) ||
-      !members.every((one) => Object.values(one).every(isWritten))
-    )
-      this.operators.unknownSyntax();
+    if (isNative(type) || /\bstatic\s+#/.test(text)) this.operators.unknownSyntax();
     const copy = this.#copyOf(type);
     const { operators } = this;
     const [prototype, copied] = [type.prototype as object, copy.prototype as object];
-    if (!operators.isSame(this.parentOf(prototype), this.parentOf(copied)))
-      operators.unknownSyntax();
+    const isFaithful =
+      operators.isSame(this.parentOf(type), this.parentOf(copy)) &&
+      operators.isSame(this.parentOf(prototype), this.parentOf(copied)) &&
+      (operators.classCopies.has(type) || hasWrittenMembers(type, copied));
+    if (!isFaithful) this.#terms.giveUp('uses a class that was changed after its definition');
+    operators.outside.add(prototype).add(copied);
     operators.classCopies
       .set(type, copy)
       .set(copy, type)
       .set(prototype, copied)
       .set(copied, prototype);
     return copy;
+  }
+
+  /** `this` in rewritten code. Outside strict mode, the original would have an object in place of any other value. */
+  receiver(self: unknown, site: CodeSite): unknown {
+    if (Object(self) === self) return self;
+    this.#terms.site = site;
+    this.#requireStrictMode(site.code!);
+    return self;
+  }
+
+  /** Every copy runs in strict mode. */
+  #requireStrictMode(code: object): void {
+    if (scriptsOfFunctions()?.(code)?.isStrict() !== true)
+      this.#terms.giveUp('needs "use strict" at the start of the file that it calls');
   }
 
   /** The base of a class or of its prototype. */
@@ -207,8 +216,13 @@ export class Reporter {
 
   #copyOf(code: object): Code {
     return getOrMake(this.#copies, code, () => {
-      const { text, sites, names } = rewrite(parseFunction(code) ?? this.operators.unknownSyntax());
-      const variables = names.length === 0 ? [] : variablesAround(code, names);
+      const rewritten = rewrite(parseFunction(code) ?? this.operators.unknownSyntax());
+      const { text, sites, names, ownName, needsStrictMode } = rewritten;
+      if (needsStrictMode) this.#requireStrictMode(code);
+      const variables = [
+        ...(names.length === 0 ? [] : variablesAround(code, names)),
+        ...(ownName === undefined ? [] : [this.#ownVariable(code, ownName)]),
+      ];
       const declared = variables.map(({ name }) => name);
       const values = variables.map(({ value }) => value);
       this.copyCount += 1;
@@ -225,9 +239,16 @@ export class Reporter {
         values,
       ) as Code;
       this.operators.outside.add(copy);
-      Object.defineProperty(copy, 'name', { value: (code as Code).name });
-      return Object.assign(copy, code);
+      return copyProperties(code, copy) ? copy : this.operators.unknownSyntax();
     });
+  }
+
+  /** In an expression, a function's name means that function. In a declaration, it means a variable that may have changed. */
+  #ownVariable(code: object, name: string): { readonly name: string; readonly value: unknown } {
+    const [outer] = variablesAround(code, [name]);
+    const isShadowed = outer ? outer.value !== code : (Reflect.get(globals, name) ?? code) !== code;
+    if (isShadowed) this.#terms.giveUp(`calls a function whose name ${name} has another meaning, too`);
+    return { name, value: code };
   }
 
   #compile(names: readonly string[], text: string): Code {
@@ -254,6 +275,50 @@ export class Reporter {
         for (const part of heldBy(object)) open.push(part);
     }
   }
+}
+
+/** Gives a copy the present properties of its original, such as static members. Returns whether that was possible. */
+function copyProperties(original: object, copy: object): boolean {
+  const keys = new Set([...Reflect.ownKeys(original), ...Reflect.ownKeys(copy)]);
+  keys.delete('prototype');
+  return [...keys].every((key) => {
+    const property = Reflect.getOwnPropertyDescriptor(original, key);
+    return property === undefined
+      ? Reflect.deleteProperty(copy, key)
+      : Reflect.defineProperty(copy, key, property);
+  });
+}
+
+/** Whether the prototype of a class still has exactly the members that its text defines, as that of its copy has. */
+function hasWrittenMembers(type: Code, copied: object): boolean {
+  const parsed = parseFunction(type)!;
+  const members = parsed.root.type === 'ClassExpression' ? parsed.root.body.body : [];
+  const texts = members.flatMap((one) =>
+    one.type === 'MethodDefinition' && !one.static ? parsed.textOf(one) : [],
+  );
+  const isWritten = (own: unknown, ofCopy: unknown) => {
+    if (typeof own !== 'function' || typeof ofCopy !== 'function') return own === ofCopy;
+    if (own === type) return ofCopy.prototype === copied;
+    return own.name === ofCopy.name && texts.includes(sourceText(own)) && hasScopeOf(type, own);
+  };
+  const keys = new Set([type.prototype as object, copied].flatMap(Reflect.ownKeys));
+  return [...keys].every((key) => {
+    const own = Reflect.getOwnPropertyDescriptor(type.prototype as object, key);
+    const other = Reflect.getOwnPropertyDescriptor(copied, key);
+    if (own === undefined || other === undefined) return false;
+    return Object.entries(own).every(([field, part]) => isWritten(part, Reflect.get(other, field)));
+  });
+}
+
+/** Whether a method sees the same variables as a class. A function that makes classes gives them all the same text. */
+function hasScopeOf(type: Code, method: object): boolean {
+  const names = rewrite(parseFunction(method)!).names;
+  const shared = names.filter((name) => rewrite(parseFunction(type)!).names.includes(name));
+  if (shared.length === 0) return true;
+  const [own, ofClass] = [variablesAround(method, shared), variablesAround(type, shared)];
+  return (
+    own.length === ofClass.length && own.every(({ value }, at) => Object.is(value, ofClass[at]!.value))
+  );
 }
 
 /** The values in an object, and around its getters. Test runners and compilers define the exports of a module as getters. */

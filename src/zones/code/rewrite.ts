@@ -29,6 +29,10 @@ export interface Rewritten {
   readonly sites: readonly CodeSite[];
   /** The variables that it may take from outside. */
   readonly names: readonly string[];
+  /** The name by which a function refers to itself, if it does. The text takes that variable from outside, too. */
+  readonly ownName: string | undefined;
+  /** Whether the text would mean something else outside strict mode, without throwing an error. */
+  readonly needsStrictMode: boolean;
 }
 
 /** Rewrites a function or a class. */
@@ -42,8 +46,29 @@ export const rewrite = memoize((parsed: ParsedFunction): Rewritten => {
     text: start + writer.write(root),
     sites: writer.sites,
     names: [...new Set(free.map(({ name }) => name))],
+    ownName: ownNameOf(parsed),
+    needsStrictMode: parsed.nodes.some((node) => dependsOnMode(parsed, node)),
   };
 });
+
+/** The text of a function declaration parses as an expression, in which its name is a variable of its own. */
+function ownNameOf(parsed: ParsedFunction): string | undefined {
+  const id = parsed.root.type === 'FunctionExpression' ? parsed.root.id : undefined;
+  const isUsed = id && parsed.variables.some((one) => one !== id && parsed.bindingOf(one)?.id === id);
+  return isUsed ? id.name : undefined;
+}
+
+/**
+ * Outside strict mode, a function in a block is visible after that block, and `arguments` follows the parameters. The value of
+ * `this` is tested when the code runs. All other differences are errors in strict mode. Source: ECMAScript, annex C.
+ */
+function dependsOnMode(parsed: ParsedFunction, node: SyntaxNode): boolean {
+  const isArguments = node.type === 'Identifier' && node.name === 'arguments';
+  if (!isArguments && node.type !== 'FunctionDeclaration') return false;
+  const around = parsed.ancestorsOf(node);
+  if (around.some(({ type }) => type === 'ClassBody')) return false;
+  return isArguments || around[0]!.type !== 'BlockStatement' || !('params' in around[1]!);
+}
 
 type NodeOf<Type> = Extract<SyntaxNode, { readonly type: Type }>;
 type Rules = { readonly [Type in SyntaxNode['type']]?: (node: NodeOf<Type>) => string };
@@ -101,7 +126,7 @@ class Rewriter {
     SwitchStatement: (node) =>
       `{ const ℳ = ${this.#value(node.discriminant)}; switch (true) { ${node.cases.map((one) => this.write(one)).join('\n')} } }`,
     Property: (node) => this.#property(node),
-    ThisExpression: (node) => this.#ofOwnCall(node),
+    ThisExpression: (node) => ` ${reporter}.receiver(${this.#ofOwnCall(node)}, ${this.#site(node)})`,
     Identifier: (node) => (node.name === 'arguments' ? this.#ofOwnCall(node) : node.name),
     TaggedTemplateExpression: (node) => this.#refusal(node),
     ImportExpression: (node) => this.#refusal(node),
@@ -126,6 +151,9 @@ class Rewriter {
         return this.#call('binary', child, 'ℳ', '"==="', this.#value(child));
       return this.#call('isTruthy', child, this.#value(child));
     }
+    if (is('id') && node === this.#parsed.root && node.type === 'FunctionExpression') return '';
+    if (is('block') || (is('body') && node.type === 'CatchClause'))
+      return `{ try ${this.write(child)} catch (ℰ) { throw ${this.#call('catchable', node, 'ℰ')}; } }`;
     if (is('key')) return this.#ownKey(node as NodeOf<'Property'>);
     if (is('left') || node.type === 'ArrayPattern' || node.type === 'RestElement')
       return this.#place(child)[0];
