@@ -105,6 +105,7 @@ const guidePages = {
   },
   Check: {
     counterexamples: 'Read a result',
+    'which-verdict': 'Which verdict will I get?',
     mutants: 'Test your properties',
     'large-models': 'Large models',
   },

@@ -128,7 +128,7 @@ describe('A default horizon', () => {
   });
 
   it('passes no property beside a violated one', () => {
-    const late = timed({ p: breakingIf((ms) => ms >= 300_000), other });
+    const late = timed({ p: breakingIf((ms) => ms >= 86_400_000), other });
     const early = propertiesFor().invariant('never', () => false);
     const protocol = { ...late, properties: { ...late.properties, early } } as Protocol;
     const { properties } = checkWithoutZones(protocol, {

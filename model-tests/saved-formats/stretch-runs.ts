@@ -4,7 +4,7 @@ import { redis } from '../../specs/redis/role.ts';
 import type { Action } from '../../src/engine/system/action.ts';
 import { initialStates, stepFor, stepsFrom } from '../../src/engine/system/steps.ts';
 import { System } from '../../src/engine/system/system.ts';
-import { withTick } from '../../src/engine/system/time/half-tick.ts';
+import { withTick } from '../../src/engine/system/time/tick-length.ts';
 import { traceAlong } from '../../src/engine/verdict/trace.ts';
 import type { Model } from '../../src/protocol/model.ts';
 import { fitsAction } from '../../src/traces/simulation/script.ts';

@@ -14,9 +14,10 @@ import { symmetryReduction } from '../engine/symmetry/representatives.ts';
 import type { Inference } from '../engine/system/live-messages.ts';
 import { isPilingUp } from '../engine/system/pile-up.ts';
 import { auditOutcome } from './audited.ts';
-import { climbForWaits, withLivelocks } from './beyond-bound.ts';
 import type { AsyncCheckOptions, CheckOptions, CheckResult } from './check.ts';
 import { conclude } from './conclude.ts';
+import { entriesOfClimb, ledgerOf } from './entries.ts';
+import { climbForWaits } from './searches/climb.ts';
 import { eventsMaxOf, modesIn, requireCompatible } from './search-modes.ts';
 import { knownStepsOf, once, type SearchOutcome } from './search.ts';
 
@@ -119,7 +120,8 @@ export class CheckRun extends SearchRun {
     const climb = climbForWaits(found);
     climb?.addSuspects(found.properties);
     climb?.advance(Infinity);
-    const outcome = climb ? withLivelocks(found, climb) : found;
+    const ledger = [...ledgerOf(found), ...(climb ? entriesOfClimb(climb) : [])];
+    const outcome = { ...found, ledger };
     return conclude(outcome, auditOutcome(outcome, this.#options), this.#options);
   }
 
@@ -189,6 +191,7 @@ const checkOptionKeys: Keys<AsyncCheckOptions> = {
   isShortOfMemory: true,
   isOutOfTime: true,
   timeUsed: true,
+  isBrief: true,
   mutant: true,
   agesFirst: true,
   isPauseDue: true,

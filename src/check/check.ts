@@ -15,13 +15,12 @@ import type { Model, ModelChoices } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { runPortfolios, type SchedulerSettings } from './portfolio/scheduler.ts';
 import { CheckRun, modelToCheck } from './check-run.ts';
-import type { SearchReport } from './portfolio/evidence.ts';
-import type { Doubt } from './doubts.ts';
+import type { Doubt, Hindrance } from './doubts.ts';
 import type { FaultLevel } from './fault-levels.ts';
 import { searchKinds } from './portfolio/search-kinds.ts';
 import { runCheck } from './plan.ts';
 import { ignoredModes, modesIn, searchModes } from './search-modes.ts';
-import type { SearchOutcome, Search } from './search.ts';
+import type { SearchOutcome, Search, SearchReport } from './search.ts';
 import { SymbolicSearch } from './searches/symbolic.ts';
 import { zoneSearch } from './searches/zones.ts';
 import { perform, wait, type Waiting } from './waiting.ts';
@@ -115,6 +114,8 @@ export interface CheckResult extends Omit<SearchResult, 'isBounded'> {
   readonly searches?: readonly SearchReport[];
   /** Present if the check has ended as at `statesMax` by itself, because no search had an end in sight. @internal */
   readonly hasGivenUp?: true;
+  /** What has kept zones from a proof, if a change of the spec can remove it. @internal */
+  readonly hindrance?: Hindrance;
   /** The options that had no effect because of another, such as `workers`. Present only if there are some. */
   readonly unusedOptions?: readonly string[];
   /** The doubts that only the audits and the search know. `doubtsAbout` lists all. @internal */
@@ -186,8 +187,10 @@ export interface AsyncCheckOptions extends CheckOptions, SliceOptions<CheckProgr
   readonly isOutOfTime?: (() => boolean) | undefined;
   /** The share of its time that the caller has used. A plain search that is late gets the help of the others. @internal */
   readonly timeUsed?: (() => number) | undefined;
+  /** Whether the caller has only some seconds, so that the ladder of grids gets less work. @internal */
+  readonly isBrief?: boolean | undefined;
   /** The name of the mutant, if the model is one. It may need messages that are obsolete in the original. @internal */
   readonly mutant?: string | undefined;
-  /** Reports the search in which times age. By default, a result up to the horizon keeps its verdict and counts if it is right. @internal */
+  /** Reports the search in which times age. By default, a result has the counts up to the horizon. @internal */
   readonly agesFirst?: boolean | undefined;
 }

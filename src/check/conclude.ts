@@ -10,7 +10,9 @@ import { declaredOf, notAskedIn } from '../protocol/model.ts';
 import { showsWitness } from '../protocol/property-scopes.ts';
 import type { AuditedOutcome } from './audited.ts';
 import type { CheckResult } from './check.ts';
-import { unlessSkipping } from './hard-histories.ts';
+import { ledgerOf } from './entries.ts';
+import { whySkipping } from './hard-histories.ts';
+import { resultsFrom, type Ledger, type LedgerEntry } from './ledger.ts';
 import { isCutShort, unknownCoverage, type SearchOutcome } from './search.ts';
 
 /** Turns the outcome of any search into the result of the check. No other function makes one or sets its verdict. */
@@ -25,19 +27,22 @@ export function conclude(
     run,
     doubts,
     isBounded,
-    isTooShort,
+    ledger,
     machine: _,
     ...found
   } = outcome;
   const { assumed, machine } = audited;
-  const judged = audited.properties.map((one) => unlessSkipping(outcome.model, one));
-  const bounded = hasMoreFaults(outcome) ? judged.map(inBounds) : judged;
-  const properties = bounded.map((one) =>
-    isTooShort === true && !outcome.zones?.proved.includes(one.name) ? withoutPass(one) : one,
-  );
+  const properties = resultsFrom(withoutSkipped(outcome), outcome.model).map((own) => {
+    const result = hasMoreFaults(outcome)
+      ? withFewFaults(own, outcome.faultLevels!.earlier.length)
+      : own;
+    const { missing, constants } =
+      audited.properties.find(({ name }) => name === result.name) ?? {};
+    return { ...result, ...(missing && { missing }), ...(constants && { constants }) };
+  });
   const verdict = verdictOf({ ...outcome, properties, machine }, options);
   // The rest of the check could still find an error in a chart, or states that must not be merged.
-  const isUnfinished = isTooShort === true || (machine === undefined && isCutShort(outcome.ending));
+  const isUnfinished = machine === undefined && isCutShort(outcome.ending);
   const fields = {
     ...found,
     verdict: isUnfinished && verdict !== 'violated' ? 'unknown' : verdict,
@@ -74,17 +79,20 @@ function hasMoreFaults({ faultLevels }: SearchOutcome): boolean {
   return faultLevels !== undefined && faultLevels.earlier.length < faultLevels.faultsPossible;
 }
 
-/** With more faults, a property that holds here could be violated, and an unreachable state could be reached. */
-function inBounds(property: PropertyResult): PropertyResult {
-  const { kind, verdict, trace } = property;
-  if (showsWitness(kind)) return trace ? property : { ...property, verdict: 'unknown' };
-  return verdict === 'holds' ? { ...property, verdict: 'holds in bounds' } : property;
+/** The ledger of an outcome. A search whose monitor has let hard histories pass has no scope for that monitor. */
+function withoutSkipped(outcome: SearchOutcome): Ledger {
+  return ledgerOf(outcome).map((entry): LedgerEntry => {
+    if (entry.kind !== 'no run') return entry;
+    const why = whySkipping(outcome.model, entry.property);
+    return why === undefined ? entry : { ...entry, kind: 'undecided', notes: { why } };
+  });
 }
 
-/** A counterexample or a witness is real within any bound. */
-function withoutPass(property: PropertyResult): PropertyResult {
-  const isPassed = property.trace === undefined && property.verdict !== 'violated';
-  return isPassed ? { ...property, verdict: 'unknown' } : property;
+/** Limits a result to some faults. With more, a property that holds could be violated, and an unreached goal could be reached. */
+function withFewFaults({ scope, ...result }: PropertyResult, faults: number): PropertyResult {
+  if (result.trace !== undefined) return result;
+  if (showsWitness(result.kind) || scope === undefined) return { ...result, verdict: 'unknown' };
+  return { ...result, verdict: 'holds in bounds', scope: { ...scope, faults } };
 }
 
 function verdictOf(outcome: SearchOutcome, { ignored }: FindingOptions): Verdict {
@@ -120,6 +128,9 @@ function skipsMutation({
 /**
  * The worst verdict of all properties. A violation that the protocol declares is ignored. The violation that a mutation
  * causes does count, because the broken protocol is the one that was checked.
+ *
+ * A search that hasn't explored the model may have missed an error in a chart, so its verdict is `unknown` at best. Without a
+ * property that counts, the verdict is about such errors.
  */
 export function verdictOnProperties({
   model,
@@ -133,7 +144,8 @@ export function verdictOnProperties({
     .map(({ verdict }) => verdict);
   if (counted.includes('violated')) return 'violated';
   if (counted.includes('unknown') || !isExplored) return 'unknown';
-  return isBounded ? 'holds in bounds' : 'holds';
+  const isInBounds = counted.length === 0 ? isBounded : counted.includes('holds in bounds');
+  return isInBounds ? 'holds in bounds' : 'holds';
 }
 
 /**

@@ -43,12 +43,11 @@ export type Doubt =
       readonly horizon: number;
     }
   | { readonly kind: 'real date'; readonly what: string }
-  | {
-      readonly kind: 'between ticks' | 'unchecked half tick' | 'half tick';
-      readonly what: string;
-      readonly tickMs: number;
-    }
-  | { readonly kind: 'horizon'; readonly horizon: number; readonly why: string }
+  | { readonly kind: 'between ticks'; readonly what: string; readonly tickMs: number }
+  /** The counterexample needs ticks of `finerMs`. */
+  | { readonly kind: 'finer grid'; readonly tickMs: number; readonly finerMs: number }
+  /** A search has ruled out a run that another one has found. */
+  | { readonly kind: 'wrong proof'; readonly properties: readonly string[] }
   /** Only zones could cover the waits. `why` is their reason to withdraw, as a clause. */
   | { readonly kind: 'undecided'; readonly why: string; readonly hindrance: Hindrance | undefined }
   // The search has left out some behaviors.
@@ -97,7 +96,6 @@ export type Hindrance =
 export function doubtsAbout(result: CheckResult): readonly Doubt[] {
   const { made, needed } = result.merging;
   return [
-    ...ofHorizon(result),
     ...(result.audited ?? []),
     ...falsePremises(result),
     ...(result.model.protocol.machine === undefined ? emptiness(result) : ofMachine(result)),
@@ -119,7 +117,7 @@ export function doubtsAboutViolation(result: CheckResult): readonly Doubt[] {
 }
 
 function mayCauseViolation({ kind }: Doubt): boolean {
-  return kind === 'absent reply field' || kind === 'real date' || kind === 'half tick';
+  return ['absent reply field', 'real date', 'finer grid', 'wrong proof'].includes(kind);
 }
 
 /** All doubts about the verdict of random walks. */
@@ -259,7 +257,8 @@ export function ofTime({
   // Where times age or fail to, the searches know more waits, and report their own doubt.
   if (aging === undefined && longest !== undefined && longest.ticks >= horizon)
     doubts.unshift(endlessWait(model, { ...longest, from: 0 }));
-  if (between !== undefined) doubts.push({ kind: 'between ticks', what: between.what, tickMs });
+  if (between !== undefined && verdict !== 'holds')
+    doubts.push({ kind: 'between ticks', what: between.what, tickMs });
   return doubts;
 }
 
@@ -268,12 +267,6 @@ export function endlessWait(model: Model, { what, ticks: exact, from }: StartedW
   const ticks = Math.ceil(exact);
   const horizon = from + horizonFor(model, ticks);
   return { kind: 'endless wait', what, ticks, from, horizon };
-}
-
-function ofHorizon({ aging, verdict, isExplored, audited }: CheckResult): readonly Doubt[] {
-  if (audited?.some(({ kind }) => kind === 'undecided')) return [];
-  if (aging?.why === undefined || verdict === 'violated' || !isExplored) return [];
-  return [{ kind: 'horizon', horizon: aging.horizon!, why: aging.why }];
 }
 
 function cutOff(properties: readonly PropertyResult[]): readonly Doubt[] {

@@ -9,6 +9,7 @@ import {
 } from '../traces/simulation/explain-trace.ts';
 import type { CheckResult } from './check.ts';
 import { doubtsAbout, doubtsAboutViolation, doubtsAboutWalks, type Doubt } from './doubts.ts';
+import { missesMoments } from './entries.ts';
 import { withoutTurnedOff, type UnexplainedParts } from './turned-off.ts';
 import type { WalkedProperty, WalkResult } from './walk/walk.ts';
 
@@ -35,6 +36,8 @@ export interface ExplainedCheck extends Omit<CheckResult, 'coverage' | 'audited'
   readonly unexercised: readonly CoverageItem[];
   /** Those parts of the charts that the chosen parameters don't explain, after a complete search. */
   readonly unexplained?: UnexplainedParts | undefined;
+  /** Whether the counts are those of whole ticks, which miss some moments. */
+  readonly skipsMoments: boolean;
   /** Whether the search of a single machine never left the initial state, although more may be possible. */
   readonly isUntried: boolean;
 }
@@ -72,6 +75,7 @@ export function explainCheck(result: CheckResult, shown: Shown): ExplainedCheck 
     coverage,
     unexercised,
     unexplained: isCompared ? withoutTurnedOff(result, inCharts) : undefined,
+    skipsMoments: result.aging !== undefined || missesMoments(result.model),
     isUntried: result.machine !== undefined && isUntried(result),
   };
 }

@@ -3,6 +3,9 @@
  * pages differ only in the limits and the abilities that they pass.
  */
 import type { VariableAudit, VariableFindings } from '../audit/variable-audit.ts';
+import { requireNoSavedClock } from '../engine/functions/saved-clock.ts';
+import type { ProcessTable } from '../engine/system/process-table.ts';
+import { isRealDate, latestTimeIn } from '../protocol/clock-time.ts';
 import type { Model } from '../protocol/model.ts';
 import { auditOutcome } from './audited.ts';
 import type { AsyncCheckOptions, CheckResult } from './check.ts';
@@ -84,9 +87,24 @@ function* decide(
     outcome.ending === 'bytesMax' && (options.bytesMax ?? options.isShortOfMemory) === undefined;
   const kept = isFull ? { ...outcome, measureCoverage: unknownCoverage } : outcome;
   const result = conclude(kept, auditOutcome(outcome, options, variables), options);
+  const isPassed = result.verdict.startsWith('holds') && model.protocol.machine === undefined;
+  if (isPassed && (variables !== undefined || mayReadClock(outcome))) requireNoSavedClock(model);
   const revised = abilities.revise?.(result);
   if (revised === undefined) return result;
   return yield* decide(revised, options, { ...abilities, variables: undefined });
+}
+
+/** So many states of each process are looked at for a real date. */
+const datedLocalsMax = 200;
+
+/** Whether a model is about time, or has stored a real date. The look for a saved clock takes longer than a small check. */
+function mayReadClock({ model, knownSteps }: SearchOutcome): boolean {
+  const hasRealDate = (table: ProcessTable) =>
+    Array.from({ length: Math.min(table.localCount, datedLocalsMax) }).some((_, local) =>
+      latestTimeIn(table.local(local).state.snapshot.context, isRealDate),
+    );
+  const tables = knownSteps.flatMap((known) => known.tables.processes);
+  return model.time.timeouts === 'timed' || tables.some(hasRealDate);
 }
 
 /** Notes the variables outside the charts, runs a search or random walks, and compares the variables. */

@@ -5,6 +5,7 @@ import type { Model } from '../protocol/model.ts';
 import type { CheckRun } from './check-run.ts';
 import type { AsyncCheckOptions, CheckResult } from './check.ts';
 import type { Doubt } from './doubts.ts';
+import type { Ledger } from './ledger.ts';
 
 /** A way to search a model. Its outcome is a promise only if it has had to wait, such as for `options.pause`. */
 export type Search = (
@@ -21,6 +22,7 @@ export interface SearchOutcome
       | 'growth'
       | 'climbed'
       | 'hasGivenUp'
+      | 'hindrance'
       | 'largest'
       | 'searches'
       | 'profile'
@@ -36,8 +38,46 @@ export interface SearchOutcome
   readonly run?: CheckRun | undefined;
   /** What this kind of search has left out. */
   readonly doubts?: readonly Doubt[];
-  /** Whether the check may not pass, because its bound is one that Faultline chose and knows to be too short. */
-  readonly isTooShort?: boolean;
+  /** The entries that decide the verdicts. Without them, `ledgerOf` reads them off the results of a single search. */
+  readonly ledger?: Ledger;
+}
+
+/**
+ * The searches that can take turns. `reduced` is the explicit search without the messages that it infers to be obsolete.
+ * `symmetric` also merges states that differ only by a permutation of symmetric processes. `covering` decides safety for any
+ * number of equal messages, and `bounded` decides the other properties with a bound on these copies. If something keeps
+ * growing, `cheapest` checks all runs up to a bound on timeouts and stimuli, and the `climb` samples longer runs. `zones`
+ * decide safety for all times and counters. No result has a `long run`: that name remains for programs that mention it.
+ */
+export type SearchName = (typeof searchNames)[number] | 'long run';
+
+/** In the order of a result's `searches`. */
+export const searchNames = [
+  'plain',
+  'symbolic',
+  'reduced',
+  'symmetric',
+  'covering',
+  'bounded',
+  'cheapest',
+  'climb',
+  'walks',
+  'zones',
+] as const;
+
+/** What one of the searches that took turns has done. */
+export interface SearchReport {
+  readonly name: SearchName;
+  /** The number of states that it found. For random walks, the number of steps. */
+  readonly states: number;
+  /** The properties whose verdicts are from this search. */
+  readonly decided: readonly string[];
+  /** Those of them with a trace that may not be a shortest one. */
+  readonly maybeLonger: readonly string[];
+  /** Why it doesn't suit the model, if that has turned out: for example, symmetric processes that aren't alike. */
+  readonly refusal?: string;
+  /** For the covering search: why it wasn't used, or not for some properties. */
+  readonly unsuited?: string;
 }
 
 /** The steps that a search has computed, and the properties that it has decided with them. */

@@ -56,7 +56,8 @@ export class LogTally {
     const idle = processes.map(({ id }) => id).filter((id) => !this.#active.has(id));
     const hasNone = names.length === skipped.length;
     const isUnknown =
-      hasNone && notAskedIn(this.#model).some((name) => isCheckedInLogs(protocol.properties[name]!));
+      hasNone &&
+      notAskedIn(this.#model).some((name) => isCheckedInLogs(protocol.properties[name]!));
     const none = isUnknown
       ? 'Unknown: no invariant of the protocol could be checked.'
       : 'The protocol has no invariant to check.';

@@ -1,4 +1,5 @@
 import type { Pausable } from '../engine/explore/pausable.ts';
+import { comesBeforeTick } from '../engine/verdict/time.ts';
 import { System } from '../engine/system/system.ts';
 import { goalSearchOf } from '../engine/verdict/always-reachable.ts';
 import type { GoalSearch } from '../engine/verdict/goal-search.ts';
@@ -40,6 +41,9 @@ const workFor = { whole: 6_000_000, flat: 300_000 };
 /** So much of the work for a ladder that may have no ceiling counts toward the shares, and toward the whole work. */
 const urgentFactor = 0.2;
 
+/** The climb follows a stored duration for this many ticks. */
+const durationTicksMax = 4096;
+
 /** One way to spend work. */
 interface Task {
   readonly share: number;
@@ -64,6 +68,8 @@ export class Climb {
   readonly #ceiling: CeilingSearch;
   readonly #waits: readonly LivelockSearch[];
   readonly #hasOnlyGoals: boolean;
+  /** The ladders that it has tried to raise by waiting. */
+  readonly #delayed = new Set<MeasureLadder>();
   readonly #tasks: readonly (Task & {
     countedWork: number;
     rest?: Pausable<unknown> | undefined;
@@ -120,6 +126,7 @@ export class Climb {
       { share: 2, isDue, once: () => this.#explore() },
       { share: 2, isDue, once: () => this.#approachAgain() },
       { share: 2, isDue, once: () => this.#stayAtCeiling() },
+      { share: 2, isDue: () => !!this.#undelayed, once: () => this.#delay(this.#undelayed!) },
       ...traps.map(({ name, search }) => ({
         share: 1 / traps.length,
         isDue,
@@ -157,7 +164,8 @@ export class Climb {
   /** Whether it has looked around, and nothing has risen far. */
   get isFlat(): boolean {
     const isWaiting = this.#waits.some(({ isOpen, isBusy }) => isOpen && isBusy);
-    return this.work >= workFor.flat && !isWaiting && !this.#ladders.some(({ isHigh }) => isHigh);
+    if (this.work < workFor.flat || isWaiting || this.#undelayed) return false;
+    return !this.#ladders.some(({ isHigh }) => isHigh);
   }
 
   /** What keeps growing. A ceiling takes this back. */
@@ -297,6 +305,49 @@ export class Climb {
     const isFull = (run: LinkedRun) => ladder.valueOf({ ...run, handicap: undefined }) >= value;
     const start = released(region.draw(random, isFull) ?? top);
     region.work += yield* this.#climber.wander(start, { region, goesOn: isFull });
+  }
+
+  /** A number that may be a stored duration, and that it hasn't yet tried to raise by waiting. */
+  get #undelayed(): MeasureLadder | undefined {
+    const { clocks } = this.runs.system.stateSlots.model;
+    if (this.#options.only !== undefined || !clocks || !this.#hasWork) return undefined;
+    return this.#ladders.find(
+      (one) =>
+        one.measure.source === 'data' &&
+        !one.hasHandicap &&
+        one.rungs.length > 1 &&
+        !this.#delayed.has(one),
+    );
+  }
+
+  /**
+   * Lets more and more time pass before the step that has set a record, for as long as that raises the record. No other try
+   * raises a duration that a process stores once, at the end of a job.
+   */
+  *#delay(ladder: MeasureLadder): Pausable<void> {
+    const { runs } = this;
+    let { run: top, value } = ladder.top;
+    const { shape } = runs.hashesOf(top.action);
+    let run = top.before;
+    for (
+      const start = top.ticks;
+      run?.isOutside === false && run.length < top.length + 4 * durationTicksMax;
+      yield
+    ) {
+      const [steps, waited] = [runs.stepsFrom(run), run.ticks - start];
+      if (run.ticks >= 2 * top.ticks + 2 || waited >= durationTicksMax) {
+        const again = steps.find(({ id }) => runs.hashesOf(id).shape === shape);
+        const raised = again && runs.extend(run, again);
+        if (!raised || ladder.valueOf(raised) <= value || waited >= durationTicksMax) break;
+        [top, value] = [raised, ladder.valueOf(raised)];
+      }
+      const others = steps.filter(({ id }) => runs.hashesOf(id).shape !== shape);
+      const next =
+        others.find(({ action }) => action.kind === 'tick' && !action.drift) ??
+        others.find(({ action }) => comesBeforeTick(action));
+      run = next && runs.extend(run, next);
+    }
+    this.#delayed.add(ladder);
   }
 
   /** Looks for a state from which the goal of `alwaysReachable` can't be reached. */

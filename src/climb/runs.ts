@@ -107,6 +107,8 @@ export class CheckedRuns {
   readonly #hasFaults: boolean;
   readonly #names: readonly string[];
   readonly #checker: Checker;
+  /** Whether a run has left the constraint or the user's bound. */
+  hasLeftBounds = false;
   readonly #isInside: ((words: Int32Array, offset: number) => boolean) | undefined;
   readonly #sink = new Successors();
   readonly #hashes: ActionHashes[] = [];
@@ -162,6 +164,11 @@ export class CheckedRuns {
     const words = packedState(this.system, slots);
     const events = before === undefined ? 0 : before.events + Number(this.#isEvent(id));
     try {
+      const isOutside =
+        before?.isOutside === true ||
+        events > this.#eventsMax ||
+        this.#isInside?.(words, 0) === false;
+      this.hasLeftBounds ||= isOutside;
       return {
         slots,
         before,
@@ -169,10 +176,7 @@ export class CheckedRuns {
         length: (before?.length ?? -1) + 1,
         events,
         ticks: before ? before.ticks + Number(this.system.action(id).kind === 'tick') : 0,
-        isOutside:
-          before?.isOutside === true ||
-          events > this.#eventsMax ||
-          this.#isInside?.(words, 0) === false,
+        isOutside,
         places: this.goals.map((goal, at) => goal.placesAfter(before?.places[at], words)),
         handicap,
         falls: before?.falls ?? new Map(),

@@ -261,7 +261,7 @@ function remarks(guarantees: readonly Guarantee[], { sizes, leftOut }: Study): P
   const sentences = [
     leftOut.sizes.length > 0 && `Of its sizes, this page covers only ${names}.`,
     guarantees.some(({ largest }) => largest.isBounded) &&
-      '*Within bounds* means that the model limits how far a run can go. Nothing is guaranteed beyond these bounds.',
+      '*Within bounds* means that the check has covered only some runs, or only some moments. Nothing is guaranteed beyond these bounds.',
     guarantees.some(({ largest }) => largest.result.isRecorded) &&
       "A *recorded* result comes from a complete check that Faultline's tests repeat, and that takes too long to run for this page.",
     guarantees.some(({ assumesFairness }) => assumesFairness) &&

@@ -90,8 +90,8 @@ export {
 } from '../check/check.ts';
 export type { CoveringResult, ZonesResult } from '../engine/verdict/verdict.ts';
 export type { RunBound } from '../engine/verdict/run-bound.ts';
-export type { Livelock } from '../engine/verdict/verdict.ts';
-export type { SearchName, SearchReport } from '../check/portfolio/evidence.ts';
+export type { Livelock, Scope } from '../engine/verdict/verdict.ts';
+export type { SearchName, SearchReport } from '../check/search.ts';
 export type { Checkpoint, CheckSnapshot } from '../engine/verdict/checkpoint.ts';
 export { searchWorkers } from '../engine/threads/parallel-rounds.ts';
 export type { Workers } from '../engine/explore/workers.ts';

@@ -330,10 +330,13 @@ function checkedOf(result: ExplainedCheck, spec: string): Omit<CheckedModel, 'op
   };
 }
 
-function leftOutBy({ aging, bound, model, verdict }: ExplainedCheck): CheckedModel['leftOut'] {
+function leftOutBy(result: ExplainedCheck): CheckedModel['leftOut'] {
+  const { aging, bound, model, verdict, properties } = result;
   if (verdict === 'unknown' && model.time.timeouts === 'timed' && aging === undefined)
     return 'waits';
-  if (aging !== undefined) return 'times';
+  const missesTimes =
+    model.time.horizon === undefined && properties.some(({ scope }) => scope?.grid);
+  if (aging !== undefined || missesTimes) return 'times';
   if (bound?.isChosen !== true) return undefined;
   return model.time.timeouts === 'timed' ? 'times' : 'counters';
 }

@@ -1,7 +1,8 @@
 import type { AsyncCheckOptions } from '../check/check.ts';
 import { verdictsOf } from '../check/conclude.ts';
+import { drifts } from '../check/entries.ts';
 import type { SearchOutcome } from '../check/search.ts';
-import { portfolioOf } from '../check/portfolio/all-time.ts';
+import { portfolioOf } from '../check/portfolio/portfolio.ts';
 import { searchKinds } from '../check/portfolio/search-kinds.ts';
 import { heapTest } from '../check/memory.ts';
 import { zoneSearch } from '../check/searches/zones.ts';
@@ -141,7 +142,8 @@ export class Original {
     );
     const zones = portfolioOf(scheduler, 'zones')?.outcome;
     const ofZones = zones?.isExplored === true ? zones.measureCoverage().items : [];
-    this.#knowsAllSteps = zones?.isExplored === true || !portfolioOf(scheduler, 'aging');
+    this.#knowsAllSteps =
+      zones?.isExplored === true || !(portfolioOf(scheduler, 'aging') ?? drifts(scheduler.model));
     for (const { role, chart } of this.model.processes) {
       const passed = new Set([
         ...steps.partsPassed(role),
@@ -269,7 +271,7 @@ export class Original {
   /** A property is undecided if the constraint hides more of the mutant from it than of the original. */
   #withDoubt(property: PropertyResult, { zones }: SearchResult): PropertyResult {
     if (property.verdict !== 'holds in bounds') return property;
-    const { verdict, cutOff } = this.result.properties.find(({ name }) => name === property.name)!;
+    const { scope, cutOff } = this.result.properties.find(({ name }) => name === property.name)!;
     if (zones?.why !== undefined && this.result.zones?.proved.includes(property.name))
       return {
         ...property,
@@ -280,7 +282,9 @@ export class Original {
     const waitsMore =
       property.cutOff !== undefined &&
       (cutOff === undefined || trapOf(property.cutOff) < trapOf(cutOff));
-    if (!waitsMore && (verdict !== 'holds' || property.copiesMax !== undefined)) return property;
+    const leavesAlone =
+      property.scope?.constraint === true && scope?.constraint === undefined && !property.copiesMax;
+    if (!waitsMore && !leavesAlone) return property;
     const why = waitsMore
       ? 'the constraint cuts off behaviors that still wait for its goal, which may be a livelock'
       : 'only the mutant leaves the constraint';

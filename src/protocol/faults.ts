@@ -415,6 +415,9 @@ export function canFail(
   return budget !== undefined && limitOf(budget) > 0 && isInScope(budget, process);
 }
 
+/** The longest horizon that a model can declare, in ticks. Walks can afford it as a default. */
+export const horizonMax = 10_000;
+
 /** The maximum of a budget as a number: 0 without a budget, Infinity for `unbounded`. */
 export function limitOf(budget: Budget | undefined): number {
   if (budget === undefined) return 0;

@@ -122,8 +122,8 @@ export interface Model {
 export interface Clocks {
   /** If present, the clocks stand still, and stored times age instead. */
   readonly ages?: Ages | undefined;
-  /** Called with a step or property that gives another result half a tick later. */
-  readonly onBetweenTicks?: ((what: string) => void) | undefined;
+  /** Called if a step or property gives another result half a tick later. */
+  readonly onBetweenTicks?: (() => void) | undefined;
   /** Whether to leave out the probes for the longest wait, because another search reports it. */
   readonly skipsWaits?: boolean;
 }

@@ -16,6 +16,7 @@ import {
   type Network,
   type PartitionFault,
   type Time,
+  horizonMax,
 } from './faults.ts';
 import type { FreePlay } from './free-play.ts';
 import { didYouMean } from './nearest.ts';
@@ -215,7 +216,7 @@ const settingShapes = {
       shape.where('a number greater than 0', (tick) => Number.isFinite(tick) && Number(tick) > 0),
     ),
     delayMax: optionalWhole(0, 1000),
-    horizon: optionalWhole(1, 10_000),
+    horizon: optionalWhole(1, horizonMax),
   },
   faults: { total: optionalWhole(0, 255) },
   crash: { restart: faultSwitch, cutsBroadcast: faultSwitch, atOnce: optionalWhole(1) },

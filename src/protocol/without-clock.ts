@@ -307,6 +307,11 @@ export function refuseTakenClocks(): void {
   taken = { random: Math.random, Date };
 }
 
+/** Whether {@link refuseTakenClocks} was called, so that a saved clock behaves as `Date.now()` does. */
+export function areClocksTaken(): boolean {
+  return taken !== undefined;
+}
+
 /** What the clock of the process shows in the current step. Undefined if it can't be read. */
 let shownTime: number | undefined;
 

@@ -18,7 +18,7 @@ import type { Choice } from '../traces/simulation/stepper.ts';
 import type { StateLooks, TakenStep } from '../traces/simulation/step.ts';
 import { onOneLine, counted, type Glyphs, type Tint } from './text-layout.ts';
 import type { Envelope } from '../protocol/role.ts';
-import { hasFineTicks } from '../engine/system/time/half-tick.ts';
+import { hasFineTicks } from '../engine/system/time/tick-length.ts';
 import type { Model } from '../protocol/model.ts';
 
 /** How one kind of action is shown. */

@@ -9,6 +9,8 @@ import { currentTimeout, realNow } from './test-timeout.ts';
 const growthShare = 0.7;
 /** Any other check ends this share of the time before the timeout, within these milliseconds. */
 const margin = { share: 0.08, minMs: 100, maxMs: 1000 };
+/** A test with a shorter timeout has no time for the whole ladder of grids. */
+const briefMs = 30_000;
 /** Where a late test would pass, only a value of this size counts as growing. */
 const endlessMin = 50;
 
@@ -43,6 +45,7 @@ export class CheckDeadline {
           return isOver();
         },
       },
+      isBrief: isStrict && timeout.ms < briefMs,
       isPauseDue: () => isStrict && isPast(endMs),
       timeUsed: () => (isStrict ? (realNow() - this.#started) / leftMs : 0),
       onGrowth: this.#isAlone ? (findGrowth) => (this.#findGrowth = findGrowth) : undefined,

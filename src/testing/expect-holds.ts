@@ -1,4 +1,3 @@
-import { zoneTexts } from '../report/text/zones-text.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { worstViolation } from '../engine/verdict/verdict.ts';
 import { modelToCheck } from '../check/check-run.ts';
@@ -10,7 +9,8 @@ import { checkText } from '../exports/reports.ts';
 import { shortestTrap, trapLines } from '../report/text/check-text.ts';
 import { doubtLines } from '../report/text/doubts.ts';
 import { ruledOutTexts } from '../report/text/model-text.ts';
-import { climbedText, runsText } from '../report/text/growth-text.ts';
+import { climbedText } from '../report/text/growth-text.ts';
+import { scopeText } from '../report/text/scope-text.ts';
 import { plainPalette, sectionsText } from '../report/text-layout.ts';
 import { CheckDeadline } from './check-deadline.ts';
 import { shareTraceText } from './shared-page.ts';
@@ -21,7 +21,7 @@ import { shareTraceText } from './shared-page.ts';
  *
  * Works with any test runner, because it throws an error. Violations declared in `expectations` are accepted. Reaching
  * a limit before every verdict is known is a failure. So is a check that the test has no time for: the message then says what
- * grows. If Faultline has chosen a bound, one line on the console names it. It also warns on the console of every doubt that `faultline check` tells, such as
+ * grows. If Faultline has chosen the scope, one line on the console names it. It also warns on the console of every doubt that `faultline check` tells, such as
  * a property that could not have failed, or a write to a variable outside the charts.
  *
  * @param protocol - Made by `defineProtocol`.
@@ -113,13 +113,12 @@ function abilities(): Abilities {
 }
 
 function tellBound(result: CheckResult): void {
-  const { model, bound, climbed = [] } = result;
-  if (bound?.isChosen !== true && climbed.length === 0) return;
-  const where = bound
-    ? `in every run ${runsText(bound)}`
-    : `up to a horizon of ${model.time.horizon} ticks`;
-  const holds = `"${model.protocol.id}" holds ${where}.${climbedText(result)}`;
-  console.info([holds, ...zoneTexts(result)].join(' '));
+  const { model, bound, properties, aging } = result;
+  const hasGrid = properties.some(({ scope }) => scope?.grid !== undefined);
+  const isOwnGrid = aging === undefined && model.time.horizon !== undefined;
+  const isChosen = bound?.isChosen === true || (hasGrid && !isOwnGrid);
+  if (result.verdict !== 'holds in bounds' || !isChosen) return;
+  console.info(`"${model.protocol.id}" holds ${scopeText(result)}.${climbedText(result)}`);
 }
 
 function warnOfDoubts(result: ExplainedCheck): void {

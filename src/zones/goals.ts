@@ -4,13 +4,10 @@ import { viewOfReference } from '../engine/reference/reference-view.ts';
 import { stateWhileDown } from '../engine/reference/reference.ts';
 import { vocabularyOf } from '../engine/statechart/chart.ts';
 import type { LocalState } from '../engine/statechart/local-state.ts';
-import { countsSteps } from '../engine/verdict/obsolete-reduction.ts';
-import type { FairProperty } from '../engine/verdict/property-kinds.ts';
 import { withContext } from '../engine/xstate.ts';
 import { groupedBy, memoize } from '../maps.ts';
 import { countedFaults } from '../protocol/faults.ts';
 import type { Model, MonitorDeclaration } from '../protocol/model.ts';
-import type { Property } from '../protocol/property.ts';
 import { queueIndex } from '../protocol/server.ts';
 import type { MonitorView, View } from '../protocol/view.ts';
 import { withoutClock } from '../protocol/without-clock.ts';
@@ -18,6 +15,7 @@ import { Cases, Unsupported, type Case } from './cases.ts';
 import { IdLists, listedIdsMax } from './id-lists.ts';
 import type { SymbolicSteps } from './local-steps.ts';
 import type { Piles } from './piles.ts';
+import type { ZoneSafety } from './scope.ts';
 import {
   isSurelyEnabled,
   stateAfterEffect,
@@ -27,22 +25,6 @@ import {
 import type { StateShape } from './shapes.ts';
 import { symbolsIn, type Terms } from './terms.ts';
 import { constrained, dimensionOf, nowIndex, zoneWithout, type Zone } from './zone.ts';
-
-/** A safety property that zones can decide. */
-export type ZoneSafety = Extract<
-  Property,
-  { readonly kind: 'invariant' | 'stepInvariant' | 'reachable' | 'deadlockFree' }
->;
-
-/** A property that zones can decide. */
-export type ZoneProperty = ZoneSafety | FairProperty;
-
-/** Whether zones can decide a property. A wait has no definite number of steps, so a formula with `next` is left out. */
-export function isZoneProperty(property: Property): property is ZoneProperty {
-  return (
-    property.kind !== 'refines' && property.kind !== 'alwaysReachable' && !countsSteps(property)
-  );
-}
 
 /** A part of a zone in which a counterexample or a witness ends, or in which a property throws an error. */
 export interface ZoneGoal extends Pick<Case<unknown>, 'zone' | 'error'> {
@@ -133,9 +115,7 @@ export class ZoneGoals {
     const parts = this.#results(predicate, shape, zone);
     const error = parts.find((one) => one.error)?.error;
     if (error !== undefined)
-      throw error instanceof Unsupported
-        ? error
-        : new Unsupported('a property throws an error in a zone');
+      throw error instanceof Unsupported ? error : new Unsupported('a property may throw an error');
     return parts.every(({ value }) => value === parts[0]!.value)
       ? [{ ...parts[0]!, zone, guesses: [] }]
       : parts;

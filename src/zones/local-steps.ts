@@ -10,7 +10,7 @@ import { greatestCommonDivisor } from '../engine/statechart/chart.ts';
 import type { LocalState, Timer } from '../engine/statechart/local-state.ts';
 import type { LocalStep } from '../engine/statechart/local-step.ts';
 import type { Trigger } from '../engine/statechart/trigger.ts';
-import { withTick } from '../engine/system/time/half-tick.ts';
+import { withTick } from '../engine/system/time/tick-length.ts';
 import { getOrMake, memoize } from '../maps.ts';
 import { startTime } from '../protocol/clock-time.ts';
 import type { Model, MonitorDeclaration, ProcessDeclaration } from '../protocol/model.ts';

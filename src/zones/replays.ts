@@ -4,20 +4,29 @@ import { greatestCommonDivisor } from '../engine/statechart/chart.ts';
 import type { Action } from '../engine/system/action.ts';
 import { idleTest } from '../engine/system/environment-moves.ts';
 import { stateRecord } from '../engine/system/state-record.ts';
-import { initialStates, slotsNow, stepFor, stepsFrom } from '../engine/system/steps.ts';
+import { compileStatePredicate } from '../engine/system/predicate.ts';
+import {
+  initialStates,
+  packedState,
+  slotsNow,
+  stepFor,
+  stepsFrom,
+} from '../engine/system/steps.ts';
 import { System } from '../engine/system/system.ts';
 import { isOddDelay } from '../engine/system/time/clock.ts';
-import { withTick } from '../engine/system/time/half-tick.ts';
+import { withTick } from '../engine/system/time/tick-length.ts';
 import { horizonAskedBy } from '../engine/system/time/horizon.ts';
 import type { SlotLasso } from '../engine/verdict/liveness.ts';
 import { reportedCycle, testPathEnd } from '../engine/verdict/property-kinds.ts';
 import { SpecError, traceAlong, verifyTrace, type Trace } from '../engine/verdict/trace.ts';
 import { FaultlineError } from '../errors.ts';
+import { memoize } from '../maps.ts';
 import { hasClocks, type Model } from '../protocol/model.ts';
 import { hasTrait } from '../protocol/property-scopes.ts';
 import type { SymbolicSteps } from './local-steps.ts';
 import type { PointRun, PointStep } from './real-run.ts';
-import { withoutDrift } from './scope.ts';
+import { Unsupported } from './cases.ts';
+import { hasBound, withoutDrift } from './scope.ts';
 import { nowIndex } from './zone.ts';
 
 /** A system has an initial state for each way in which its clocks can be off. With short ticks, these can be too many. */
@@ -40,7 +49,7 @@ export class Replays {
   /**
    * The trace of a run, if the plain semantics and the reference interpreter agree that it is a counterexample or a witness.
    *
-   * @throws SpecError if the run shows an error in a chart or a property.
+   * @throws SpecError if the run shows an error in a chart or a property; Unsupported if it leaves the constraint.
    */
   traceOf(run: PointRun, name: string): Trace | undefined {
     const property = this.#model.properties[name]!;
@@ -54,7 +63,7 @@ export class Replays {
           run.cycle
             ? (cycle = reportedCycle(system, name, property, lasso)) !== undefined
             : testPathEnd(system, name, property, judges)(lasso.path);
-        const taken = this.#follow(system, start, run, { shows });
+        const taken = this.#follow(system, start, run, { shows, onOutside: withdraw });
         if (taken === undefined) continue;
         const trace = {
           ...traceAlong(system.stateSlots.model, system, taken.path, taken.actions),
@@ -78,7 +87,9 @@ export class Replays {
         .filter(([, one]) => !hasTrait(one, 'readsDeadlocks') && !hasTrait(one, 'needsGoalSearch'))
         .map(([name, property]) => testPathEnd(system, name, property, judges));
       const visit = (path: readonly Int32Array[]) => tests.forEach((test) => test(path.slice(-2)));
+      const isInside = insideTest(system);
       const shows = ({ path }: SlotLasso) => {
+        if (!isInside(path.at(-1)!)) return true;
         for (const { slots } of stepsFrom(system, path.at(-1)!)) visit([...path, slots]);
         return true;
       };
@@ -112,14 +123,22 @@ export class Replays {
     {
       visit,
       shows,
+      onOutside,
     }: {
       readonly visit?: (path: readonly Int32Array[]) => void;
       readonly shows: (lasso: SlotLasso) => boolean;
+      /** Called if the run would go on from a state outside the constraint. */
+      readonly onOutside?: () => void;
     },
   ): SlotLasso | undefined {
     const { stateSlots } = system;
     const [path, actions]: [Int32Array[], Action[]] = [[start], []];
+    const isInside = insideTest(system);
     const takes = (action: Action) => {
+      if (!isInside(path.at(-1)!)) {
+        onOutside?.();
+        return false;
+      }
       const next = stepFor(system, path.at(-1)!, action);
       this.work += 300;
       if (next === undefined)
@@ -224,4 +243,15 @@ export class Replays {
     });
     return new Map(errors.filter(([, ms]) => ms > 0));
   }
+}
+
+const insideTest = memoize((system: System) => {
+  const { constraint } = system.stateSlots.model.protocol;
+  const test = constraint && compileStatePredicate(system, 'constraint', constraint);
+  return (slots: Int32Array) => test?.(packedState(system, slots), 0) ?? true;
+});
+
+/** Zones ignore the constraint, so they only run while it seems to cut nothing off. */
+function withdraw(): never {
+  throw new Unsupported(hasBound);
 }

@@ -1,7 +1,29 @@
 import { hasActors } from '../engine/statechart/chart.ts';
+import { countsSteps } from '../engine/verdict/obsolete-reduction.ts';
+import type { FairProperty } from '../engine/verdict/property-kinds.ts';
 import { canFail } from '../protocol/faults.ts';
 import type { Model } from '../protocol/model.ts';
 import { monitorRules } from '../protocol/observer.ts';
+import type { Property } from '../protocol/property.ts';
+
+/** A safety property that zones can decide. */
+export type ZoneSafety = Extract<
+  Property,
+  { readonly kind: 'invariant' | 'stepInvariant' | 'reachable' | 'deadlockFree' }
+>;
+
+/** A property that zones can decide. */
+export type ZoneProperty = ZoneSafety | FairProperty;
+
+/** Whether zones can decide a property. A wait has no definite number of steps, so a formula with `next` is left out. */
+export function isZoneProperty(property: Property): property is ZoneProperty {
+  return (
+    property.kind !== 'refines' && property.kind !== 'alwaysReachable' && !countsSteps(property)
+  );
+}
+
+/** Why zones withdraw if a bound of the user cuts off runs. They would look beyond it. */
+export const hasBound = 'the check has a bound';
 
 /** The feature of a model that zones can't represent, as a clause. Undefined if its declaration has none. */
 export function whyNoZones(model: Model): string | undefined {

@@ -10,7 +10,7 @@ import type { View } from '../protocol/view.ts';
 import { Random } from '../random.ts';
 import { Unsupported } from './cases.ts';
 import { Endless } from './fields.ts';
-import { isZoneProperty, ZoneGoals, type ZoneGoal, type ZoneProperty } from './goals.ts';
+import { ZoneGoals, type ZoneGoal } from './goals.ts';
 import { CellGraph } from './liveness/cells.ts';
 import { productOfCells, suspectComponents } from './liveness/components.ts';
 import { Livelocks } from './liveness/livelock.ts';
@@ -18,6 +18,7 @@ import { SymbolicSteps } from './local-steps.ts';
 import { Piles } from './piles.ts';
 import { RealRuns } from './real-run.ts';
 import { Replays } from './replays.ts';
+import { isZoneProperty, type ZoneProperty } from './scope.ts';
 import { ShapeGraph, type ShapeEdge } from './shape-graph.ts';
 import { PileUp } from './shapes.ts';
 import {
@@ -503,7 +504,7 @@ export class ZoneRun {
     this.replays.systemAfter([run]);
     this.#meetOnRun(
       new Unsupported(
-        `code that zones cannot follow has thrown an error (${error.message.split('\n')[0]!})`,
+        `code that a proof cannot follow has thrown an error (${error.message.split('\n')[0]!})`,
       ),
     );
   }

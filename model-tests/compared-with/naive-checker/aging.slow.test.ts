@@ -242,7 +242,7 @@ describe('On random protocols that store, send, compare and subtract times', () 
     }
     expect(seen.filter((one) => one === 'aged').length).toBeGreaterThan(numRuns / 2);
     for (const name of ['apart', 'fresh', 'rises', 'ends', 'stops'])
-      expect(seen).toEqual(expect.arrayContaining([`${name} holds`, `${name} violated`]));
+      expect(seen).toEqual(expect.arrayContaining([`${name} holds in bounds`, `${name} violated`]));
   });
 
   const resending = sketches.map((sketch): Sketch => ({
@@ -275,7 +275,7 @@ describe('On random protocols that store, send, compare and subtract times', () 
         else replayTrace(protocol, traceToJson(trace, { spec: 'aging', property }));
       }
     }
-    expect([...seen]).toEqual(expect.arrayContaining(['holds', 'violated']));
+    expect([...seen]).toEqual(expect.arrayContaining(['holds in bounds', 'violated']));
   });
 
   it(

@@ -72,13 +72,20 @@ export const logRows: Rows = {
       );
     },
     'a violation needs no fault that would excuse it': async () => {
-      const excused = "properties: ({ invariant }) => ({ dark: invariant('it is dark', isOff, { unlessFault: true }) })";
+      const excused =
+        "properties: ({ invariant }) => ({ dark: invariant('it is dark', isOff, { unlessFault: true }) })";
       const crashed = written('crashed.log', lines(started, started, pressed));
       const log = written('unexcused.log', lines(started, pressed));
       const codes = [
-        await says(validate(crashed, lampSpec('excused', excused)), 'No state violates 1 safety property'),
+        await says(
+          validate(crashed, lampSpec('excused', excused)),
+          'No state violates 1 safety property',
+        ),
         // A process that may crash needn't log it.
-        await says(validate(log, lampSpec('crashing', `${excused}, faults: { crash: { max: 1 } }`)), 'Not checked'),
+        await says(
+          validate(log, lampSpec('crashing', `${excused}, faults: { crash: { max: 1 } }`)),
+          'Not checked',
+        ),
       ];
       expect(codes).toEqual([0, 3]);
       return says(validate(log, lampSpec('excused', excused)), '(dark): violated after 2 events');

@@ -49,8 +49,8 @@ export const searchRows: Rows = {
       const line = `check ${lampSpec('shallow', staysDark)} --depth-max 1`;
       expect(await jsonOf(line)).toMatchObject({ verdict: 'holds in bounds', frontier: 1 });
       const constrained = lampSpec('constrained', `${staysUp}, constraint: isOff`);
-      await says(`check ${constrained}`, 'within the constraint, which cut off 1 step');
-      return says(line, 'Holds in bounds', 'on paths of up to 1 state');
+      await says(`check ${constrained}`, 'Holds within the constraint', 'the constraint cut off 1 step');
+      return says(line, 'Holds in every run with up to 0 steps');
     },
     '`--faults-up-to` allows fewer faults than the protocol': async () => {
       const line = `check ${commit} --crashes 1 --faults-up-to 0`;

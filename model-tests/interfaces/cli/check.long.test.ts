@@ -21,6 +21,7 @@ describe('faultline check', () => {
   ! Known weakness: it can happen that a process blocks forever (neverBlocks).
     See how:
   npx faultline check two-phase-commit --size small --only neverBlocks
+  - 1 property wasn't checked, and 1 is expected to fail (--verbose)
 Checked all 168 944 states: 10 properties hold; neverBlocks fails, as the spec
 expects (1 s).
 Now break it:
@@ -160,7 +161,14 @@ describe('faultline check --json', () => {
     expect(coverage.items.filter(({ exercised }) => !exercised)).toEqual([]);
     expect(coverage.items.length).toBeGreaterThan(20);
     expect(properties.map(({ says, trace, ...property }) => property)).toEqual([
-      { name: 'consistent', kind: 'invariant', verdict: 'holds', expected: 'holds', steps: null },
+      {
+        name: 'consistent',
+        kind: 'invariant',
+        verdict: 'holds',
+        scope: {},
+        expected: 'holds',
+        steps: null,
+      },
       { name: 'canCommit', kind: 'reachable', verdict: 'holds', expected: 'holds', steps: 10 },
       { name: 'canAbort', kind: 'reachable', verdict: 'holds', expected: 'holds', steps: 3 },
     ]);

@@ -15,7 +15,7 @@ describe('A bound that Faultline chooses', () => {
     const { code, stdout, stderr } = await faultline(['check', spec, '--fixed']);
     const text = (stdout + stderr).replaceAll(/\s+/g, ' ');
     expect(text).toMatch(
-      /Holds in every run with up to [\d ]+ timeouts and stimuli \([\d ]+ states\)\. There are longer runs, because `id` of client keeps growing\./,
+      /no proof, because `id` of client keeps growing\..* Holds in every run with up to [\d ]+ timeouts and stimuli \([\d ]+ states, /,
     );
     expect(text).not.toContain('livelock');
     expect(code).toBe(0);

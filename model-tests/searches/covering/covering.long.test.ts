@@ -333,7 +333,7 @@ describe('Liveness, deadlocks and traps with resends', () => {
       ...Array<string>(3).fill('holds in bounds'),
     ]);
     expect(textOf(result)).toContain(
-      `Holds in bounds, with at most ${bound} copies of each message in flight.`,
+      `Holds with at most ${bound} copies of each message in flight.`,
     );
     expect(textOf(result)).not.toContain('never stops');
   });

@@ -68,10 +68,11 @@ describe('A liveness property under a constraint', () => {
   it('shows the step after which a growing counter hides a livelock', () => {
     const text = lastLines(livelock);
     expect(text).toMatch(/How the goal of served gets out of reach:\n[^]* 1 .*timeout 100/);
-    expect(text.split('\n').slice(-3)).toEqual([
+    expect(text.split('\n').slice(-4)).toEqual([
       "The bounds cut off behaviors that were still waiting for the goal of served, so a livelock isn't ruled out.",
       "After 1 step, the goal of served can no longer be reached within the bounds. The bounds are still 4 steps away. If larger bounds don't make this path longer, suspect a livelock.",
-      expect.stringMatching(/^Holds in bounds\./),
+      expect.stringMatching(/^This is no proof, because the constraint cut off /),
+      expect.stringMatching(/^Holds within the constraint/),
     ]);
   });
 

@@ -13,20 +13,17 @@ interface Row {
   readonly protocol: Protocol;
   readonly fixed: boolean;
   readonly statesMax?: number;
-  readonly answer: 'holds' | 'holds in bounds' | 'violated' | 'unknown';
+  readonly answer: 'holds' | 'violated' | 'unknown';
 }
-
-const passOf = (protocol: Protocol) =>
-  protocol === deadlines || protocol === both ? 'holds in bounds' : 'holds';
 
 const rows: readonly Row[] = [
   ...[retries, deadlines, both, large].flatMap((protocol): Row[] => [
-    { protocol, fixed: true, answer: passOf(protocol) },
+    { protocol, fixed: true, answer: 'holds' },
     {
       protocol,
       fixed: true,
       statesMax: 5000,
-      answer: protocol === large ? 'unknown' : passOf(protocol),
+      answer: protocol === large ? 'unknown' : 'holds',
     },
     { protocol, fixed: false, answer: 'violated' },
   ]),
@@ -92,9 +89,9 @@ for (const row of rows) {
   const { protocol, statesMax = 'any number of', answer } = row;
   it(`Every caller answers "${answer}" for ${protocol.id}, with ${statesMax} states`, async () => {
     for (const [name, call] of Object.entries(callers)) {
-      // These callers keep the bounded verdict of the plain search. An exit code doesn't tell a bound from a proof.
-      const isBounded = ['json', 'check', 'expectHolds', 'mutate'].includes(name);
-      const expected = isBounded ? answer : answer.replace(' in bounds', '');
+      // The lab can't run zones, so it only has a grid for a model that reads the clock.
+      const hasGrid = name === 'lab' && answer === 'holds' && [deadlines, both].includes(protocol);
+      const expected = hasGrid ? 'holds in bounds' : answer;
       expect.soft(await call(row), name).toBe(expected);
     }
   });

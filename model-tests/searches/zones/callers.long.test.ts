@@ -78,7 +78,7 @@ describe('`docs`', () => {
 it('The lab says that it only samples times, and names the command', async () => {
   const [protocol, settings] = [stamping(isInWindow), settingsFor('x', undefined)];
   const checked = await checkModel(protocol, settings, usualSearch, {});
-  expect(verdictText(checked)).toBe('holds at sampled times');
+  expect(verdictText(checked)).toBe('holds in bounds, at sampled times');
   expect(unviolatedText(checked)).toContain('npx faultline check');
   expect(await findAnswer(protocol, settings, usualSearch)).toMatchObject({
     leftOut: 'times',

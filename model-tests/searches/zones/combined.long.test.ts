@@ -60,14 +60,14 @@ describe('Zones find a deadlock', () => {
 });
 
 describe('Beside zones', () => {
-  it('nothing passes in ticks that have missed a run', () => {
+  it('a finer grid finds the trap that whole ticks miss', () => {
     const properties = {
       stays: alwaysReachable('a can return', isIn('first')),
       leaves: reachable('a leaves', isIn('gone')),
     };
     expect(
       verdictsOf(timedStates({ a: { first: inWindow('gone'), gone: {} } }, { properties })),
-    ).toEqual(['unknown', 'holds']);
+    ).toEqual(['violated', 'holds']);
   });
 
   it('the audit finds a misspelled key that only a rare state reads', () => {

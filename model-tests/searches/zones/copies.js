@@ -27,7 +27,6 @@ function countdown(n, rounds) {
   return rounds > 0 && countdown(n, rounds - 1);
 }
 const firstCountdown = countdown;
-// eslint-disable-next-line no-func-assign -- That is the case under test.
 countdown = (n) => n === 77;
 
 class Sealed {

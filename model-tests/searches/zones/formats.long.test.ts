@@ -14,7 +14,7 @@ import {
   type AnyActorRef,
 } from 'xstate';
 import { System } from '../../../src/engine/system/system.ts';
-import { withTick } from '../../../src/engine/system/time/half-tick.ts';
+import { withTick } from '../../../src/engine/system/time/tick-length.ts';
 import { startTime } from '../../../src/protocol/clock-time.ts';
 import type { View } from '../../../src/protocol/view.ts';
 import { Random } from '../../../src/random.ts';

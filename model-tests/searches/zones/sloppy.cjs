@@ -1,5 +1,4 @@
-// This file isn't in strict mode. Each function is first true at 77, and would never be true in strict mode.
-/* eslint-disable */
+// This file has no 'use strict'. Each function is first true at 77, and would never be true in strict mode.
 const frozen = Object.freeze({ limit: 77 });
 
 module.exports = {

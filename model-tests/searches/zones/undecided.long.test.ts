@@ -50,9 +50,9 @@ describe('A model that nothing decides gets one next step, which leads to a proo
   });
 });
 
-it("Half the tick finds a bug in code that zones can't follow", () => {
+it("A finer grid finds a bug in code that zones can't follow", () => {
   const isBad = (age: number) => Math.sqrt(age) > Math.sqrt(200) && Math.sqrt(age) < Math.sqrt(300);
   const result = checkSync(stamping((stamp) => isBad(Date.now() - stamp)));
   expect(result.verdict).toBe('violated');
-  expect(doubtsAbout(result).map(({ kind }) => kind)).toContain('half tick');
+  expect(doubtsAbout(result).map(({ kind }) => kind)).toContain('finer grid');
 });

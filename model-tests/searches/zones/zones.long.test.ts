@@ -97,9 +97,8 @@ describe('A design with real durations and ids', () => {
       verdict: 'holds',
       zones: { proved: ['oneLeader'], counters: ['resourceVersion'] },
     });
-    expect(textOf(result)).toContain(
-      'Holds at every millisecond and for every resourceVersion (641 zones).',
-    );
+    expect(textOf(result)).toContain('Holds at every millisecond and for every resourceVersion.');
+    expect(result.zones!.count).toBe(641);
   });
 
   it('has an exact limit between two ticks', () => {
@@ -220,7 +219,7 @@ describe('A check without a proof', () => {
       depthMax: 1000,
     };
     expect(() => checkSync(leaderElection, options)).toThrow(
-      /FL213.*Zones need no tick, but the check has a bound/,
+      /FL213.*A proof needs no tick, but the check has a bound/,
     );
   });
 

@@ -273,13 +273,16 @@ describe('A call that reads more with an older time', () => {
     const protocol = gated(
       never((view) => age(view) >= 86_400_000 && isIn('broken', 'gate')(view)),
     );
-    expect(checked(protocol)).toMatchObject({ verdict: 'holds', aging: { exactAgeMs: 0 } });
+    expect(checked(protocol)).toMatchObject({
+      verdict: 'holds in bounds',
+      aging: { exactAgeMs: 0 },
+    });
   });
 
   it('cuts off states if it is a constraint', () => {
     const constraint = (view: View) => !(age(view) >= 6000 && isOpen(view));
     const protocol = gated({ ...never(isIn('broken', 'gate')), constraint });
-    expect(checked(protocol).verdict).toBe('holds in bounds');
+    expect(checked(protocol).properties[0]!.scope?.constraint).toBe(true);
   });
 
   it('is tested although another predicate of its property reads the same data', () => {
@@ -372,7 +375,7 @@ describe('A window of one tick between the thresholds of two times', () => {
   });
 
   it('is closed by a margin', () => {
-    expect(checked(granted(() => Date.now(), {}, 87_000)).verdict).toBe('holds');
+    expect(checked(granted(() => Date.now(), {}, 87_000)).verdict).toBe('holds in bounds');
   });
 });
 
@@ -403,7 +406,7 @@ describe('A message with a time', () => {
   }
 
   it('does not starve while later ones are delivered', () => {
-    expect(checked(pinging('done')).verdict).toBe('holds');
+    expect(checked(pinging('done')).verdict).toBe('holds in bounds');
   });
 
   it('starves at a process that keeps pausing, unless fairness is strong', () => {
@@ -412,7 +415,7 @@ describe('A message with a time', () => {
       const fairness = [fair('deliver'), weak('timeout'), weak('resume'), strong('tick')];
       return checked(pinging('done', fields, fairness)).verdict;
     });
-    expect(verdicts).toEqual(['violated', 'holds']);
+    expect(verdicts).toEqual(['violated', 'holds in bounds']);
   });
 
   it.each([
@@ -476,38 +479,38 @@ describe('A lease', () => {
     ['with pauses', { faults: { pause: { max: 1 } } }],
     ['whose request can be arbitrarily late', { time: { ...time, tick: 5000 } }],
   ])('holds for all time %s, unless a node trusts it for too long', (_, fields) => {
-    expect(checked(leasing({ fields })).verdict).toBe('holds');
+    expect(checked(leasing({ fields })).verdict).toBe('holds in bounds');
     expect(checked(leasing({ fields, trustedMs: 20_000 })).verdict).toBe('violated');
   });
 
   it('needs a margin of twice the drift', () => {
     const fields = { faults: { drift: { ticks: 1, roles: ['node'] } } };
     expect(checked(leasing({ fields, trustedMs: 8000 })).verdict).toBe('violated');
-    expect(checked(leasing({ fields, trustedMs: 6000 })).verdict).toBe('holds');
+    expect(checked(leasing({ fields, trustedMs: 6000 })).verdict).toBe('holds in bounds');
   });
 
   it('is checked with half the tick if it compares strictly', () => {
-    expect(textOf(checked(leasing({ isStrict: true })))).toContain('Holds. Every reachable state');
+    expect(textOf(checked(leasing({ isStrict: true })))).toContain(
+      'Holds at every 2 seconds of the first',
+    );
     // With whole ticks, the row waits one tick longer than it says.
     const result = checked(leasing({ isStrict: true, trustedMs: 12_000 }));
     expect([result.verdict, traceOf(result).model.time.tick]).toEqual(['violated', 1000]);
     expect(textOf(result)).toContain('has ticks of 1000 ms instead of 2000 ms');
   });
 
-  it('says so if the tick has no half', () => {
+  it('is checked at every millisecond if the tick has no other divisor', () => {
     const protocol = looking((given) => ageOf(given) > 0 && ageOf(given) < 5, undefined, {
       time: { ...time, tick: 5 },
     });
-    expect(textOf(checked(protocol))).toContain(
-      'Holds, but the step of p on "look" gives another result between two ticks',
-    );
+    expect(traceOf(checked(protocol)).model.time.tick).toBe(1);
   });
 
   it('keeps its counts in the library, which also finds the bug', async () => {
     const { distinctStates } = checkSync(leasing({}), { time: { horizon: 12 } });
     const result = await check(leasing({}));
     expect(checkJson(result, { spec: '', seconds: 0 })).toMatchObject({
-      verdict: 'holds in bounds',
+      verdict: 'holds',
       distinctStates,
       aging: { verdict: 'holds' },
     });
@@ -570,7 +573,7 @@ const stuck = (kind: 'eventually' | 'deadlockFree' | 'alwaysReachable') =>
 
 describe('A behavior that never ends', () => {
   it('is judged on real cycles', () => {
-    expect(checked(polling(true)).verdict).toBe('holds');
+    expect(checked(polling(true)).verdict).toBe('holds in bounds');
     const result = checkSync(polling(false));
     // One tick comes before the claim, and one is in the cycle. Nothing waits for the 20 seconds.
     expect([result.verdict, ticksIn(result)]).toEqual(['violated', 2]);
@@ -607,7 +610,7 @@ describe('A behavior that never ends', () => {
     const fixed = looking((given) => ageOf(given) >= 40_000, undefined, {
       properties: ({ deadlockFree }) => ({ ends: deadlockFree('p ends', { ends: isIn('z') }) }),
     });
-    expect(checked(fixed).verdict).toBe('holds');
+    expect(checked(fixed).verdict).toBe('holds in bounds');
     expect(() => replayTrace(fixed, file)).toThrow('is not violated');
   });
 
@@ -634,7 +637,9 @@ describe('A step invariant', () => {
     );
 
   it('sees the clock advance in a tick, and no stored time change', () => {
-    expect(withStep((before, after) => since(after) >= since(before)).verdict).toBe('holds');
+    expect(withStep((before, after) => since(after) >= since(before)).verdict).toBe(
+      'holds in bounds',
+    );
     expect(ticksIn(withStep((before, after) => after.now === before.now))).toBe(1);
     expect(
       ticksIn(
@@ -708,9 +713,11 @@ describe('Where times cannot age, the verdict names the horizon and the reason',
     const result = checked(protocol);
     const horizon = result.aging!.horizon!;
     expect(horizon).toBeGreaterThanOrEqual(32);
-    expect(textOf(result).replaceAll(/(?<=\d)\s(?=\d)/gu, '')).toContain(
-      `Holds in bounds, but the check ends at a horizon of ${horizon} ticks, because ${why}`,
-    );
+    expect(result.properties[0]!.scope).toEqual({
+      grid: { tickMs: 1000, untilMs: 1000 * horizon },
+    });
+    expect(textOf(result)).toContain(`This is no proof, because ${why}`);
+    expect(textOf(result)).toContain(`pass --horizon ${2 * horizon}.`);
   });
 
   it('and a longer horizon finds the bug', () => {

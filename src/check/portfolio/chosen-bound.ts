@@ -1,12 +1,11 @@
 /** When a model that keeps growing ends at a bound that Faultline chooses, and when that bound may pass: see ADR 31. */
-import { eventsMin, growthOf, setsWithEqualItems, type Growth } from '../../coverage/growth.ts';
-import type { RunBound } from '../../engine/verdict/run-bound.ts';
-import type { Doubt } from '../doubts.ts';
+import type { ConfirmedGrowth } from '../../climb/climb.ts';
+import { growthOf, setsWithEqualItems, type Growth } from '../../coverage/growth.ts';
+import { leastBound } from '../ledger.ts';
 import { modesIn, takesTurns } from '../search-modes.ts';
 import { isCutShort, type SearchOutcome } from '../search.ts';
 import { ownWorkOf } from '../searches/work.ts';
-import { isUnviolated, portfolioOf } from './all-time.ts';
-import type { Member, Portfolio } from './portfolio.ts';
+import { isUnviolated, portfolioOf, type Member, type Portfolio } from './portfolio.ts';
 import { longWork } from './shares.ts';
 
 /** The work for raising a bound that has passed long ago, that passes, that doesn't pass, and that is about to pass. */
@@ -15,8 +14,6 @@ const raisingWork = { ample: 500_000, passing: 3_000_000, short: 5_000_000, near
 const ampleFactor = 3;
 /** No bound is tried that seems to have more states than this. They take about 500 MiB. */
 const statesMax = 8_000_000;
-/** The lowest bound on all steps that passes. A timeout or a stimulus usually causes a few more steps. */
-const stepsMin = 4 * eventsMin;
 
 /** Whether other searches may join the first one. */
 export function mayShare({ options, model, check, timing }: Portfolio): boolean {
@@ -30,7 +27,7 @@ export function mayShare({ options, model, check, timing }: Portfolio): boolean 
 export function choosesBound(portfolio: Portfolio): boolean {
   const { growth, options, timing, check } = portfolio;
   if (growth === undefined || options.mutant !== undefined || !mayShare(portfolio)) return false;
-  if (timing.name !== 'horizon') return timing.name !== 'half tick';
+  if (timing.name !== 'horizon') return timing.name !== 'grid';
   const { isOpen, outcome } = portfolioOf(check, 'aging')!;
   return !isOpen && outcome?.bound === undefined;
 }
@@ -47,17 +44,17 @@ export function needsBound(portfolio: Portfolio): boolean {
 /** Whether the bound on runs is as high as it will get. A test's timeout has no say, because a lower bound could hide a bug. */
 export function hasFinalBound({ portfolio, standing, search }: Member): boolean {
   if (search === undefined) return true;
-  const [{ check, options, evidence }, work] = [portfolio, ownWorkOf(search)];
+  const [{ check, options, open }, work] = [portfolio, ownWorkOf(search)];
   if (standing.completed === undefined) return work >= raisingWork.short;
   if (portfolio.climb?.hasOnlyLivelocks && work >= raisingWork.passing) return true;
   const { bound, factor, outcome, work: workAtBound } = standing.completed;
-  const least = leastBound(portfolio, bound);
+  const least = leastBound(bound.counts, portfolio.reached.longestWait);
   const states = Math.max(standing.states, bound.states * factor);
   const exceeds = (workMax: number) => workAtBound * factor >= workMax || work >= 1.3 * workMax;
   const hasHorizon =
     isUnviolated(portfolioOf(check, 'horizon')?.decided) && !outlastsHorizon(portfolio);
   const isOpen = outcome.properties.some(
-    ({ name, verdict }) => verdict === 'unknown' && evidence.open.includes(name),
+    ({ name, verdict }) => verdict === 'unknown' && open.includes(name),
   );
   if ((bound.max < least || isOpen) && !hasHorizon) {
     const isNear = Math.max(bound.max + 1, 1.2 * bound.max) >= least && states < statesMax;
@@ -71,7 +68,8 @@ export function hasFinalBound({ portfolio, standing, search }: Member): boolean 
 /** Whether random walks have done their part for a bound. Many bugs of order lie just beyond a low one. */
 export function hasWalkedEnough({ portfolio, search }: Member): boolean {
   const { bound } = runBoundOf(portfolio)?.standing.completed ?? {};
-  const isLow = bound === undefined || bound.max < 2 * leastBound(portfolio, bound);
+  const isLow =
+    bound === undefined || bound.max < 2 * leastBound(bound.counts, portfolio.reached.longestWait);
   return needsBound(portfolio) && ownWorkOf(search) >= raisingWork[isLow ? 'passing' : 'ample'];
 }
 
@@ -97,26 +95,35 @@ export function runBoundOf({ members }: Portfolio): Member | undefined {
 /** Whether the best result to expect is a bound that is too short to pass. */
 export function hasShortBound(portfolio: Portfolio): boolean {
   const { bound } = runBoundOf(portfolio)?.standing.completed ?? {};
-  return needsBound(portfolio) && bound !== undefined && bound.max < leastBound(portfolio, bound);
+  return (
+    needsBound(portfolio) &&
+    bound !== undefined &&
+    bound.max < leastBound(bound.counts, portfolio.reached.longestWait)
+  );
 }
 
-/** Adds the doubts about a chosen bound. Nothing passes if the bound is too short for the waits that all portfolios have met. */
-export function unlessShortBound(portfolio: Portfolio, outcome: SearchOutcome): SearchOutcome {
-  const { bound, reached } = runBoundOf(portfolio)?.standing.completed ?? {};
-  if (!bound || !outcome.bound?.isChosen || outcome.ending !== 'complete') return outcome;
-  const { longestWait: wait, transitions } = portfolio.reached;
-  const doubts: Doubt[] = [...(outcome.doubts ?? [])];
-  const names = [...transitions].filter((name) => !reached!.has(name));
-  if (names.length > 0) doubts.push({ kind: 'beyond bound', names });
-  const least = leastBound(portfolio, bound);
-  if (bound.max >= least) return { ...outcome, doubts };
-  doubts.push({
-    kind: 'short bound',
-    bound,
-    least,
-    wait: wait && wait.ticks + 1 > bound.max ? wait : undefined,
-  });
-  return { ...outcome, isTooShort: true, doubts };
+/** Adds the doubt that some transitions were only taken beyond a chosen bound. */
+export function withBeyondBound(portfolio: Portfolio, outcome: SearchOutcome): SearchOutcome {
+  const { reached } = runBoundOf(portfolio)?.standing.completed ?? {};
+  if (!reached || !outcome.bound?.isChosen || outcome.ending !== 'complete') return outcome;
+  const names = [...portfolio.reached.transitions].filter((name) => !reached.has(name));
+  if (names.length === 0) return outcome;
+  return { ...outcome, doubts: [...(outcome.doubts ?? []), { kind: 'beyond bound', names }] };
+}
+
+/** Whether data keeps growing, or messages do and no search is left that can handle them. */
+export function hasNoEnd(portfolio: Portfolio): boolean {
+  const { growth, running, first } = portfolio;
+  return (
+    growth !== undefined &&
+    !choosesBound(portfolio) &&
+    (!growth.isOfMessages || running.every((one) => one === first))
+  );
+}
+
+/** Why aging can't decide a model for all time, as a clause. */
+export function whyEndless({ what, most }: ConfirmedGrowth): string {
+  return `the search for all time has no end in sight (${what} reached ${most})`;
 }
 
 /** Adds what keeps growing to the outcome of a portfolio, and the bound that was completed. */
@@ -132,8 +139,4 @@ export function withChosenBound(portfolio: Portfolio, outcome: SearchOutcome): S
     growth: [known.find(isMain) ?? main, ...known.filter((one) => !isMain(one))],
     ...(bound && { bound: { ...bound, isChosen: true } }),
   };
-}
-
-function leastBound({ reached }: Portfolio, { counts }: RunBound): number {
-  return Math.max(counts === 'steps' ? stepsMin : eventsMin, (reached.longestWait?.ticks ?? 0) + 1);
 }

@@ -67,13 +67,13 @@ export function needsHelp(portfolio: Portfolio): boolean {
 
 /** Whether the plain search goes on although the others have ended the portfolio, with verdicts, an error or their limit on work. */
 export function isAwaited(portfolio: Portfolio): boolean {
-  const { first, evidence, growth, options } = portfolio;
+  const { first, growth, options } = portfolio;
   if (first.search === undefined || portfolio.timing.only) return false;
   const factor = growthToViolation(portfolio);
   if (!isAsked(portfolio)) {
     const isCheap =
       first.work < alone.usual.work || first.work * (factor ?? Infinity) < longWork / 2;
-    return evidence.hasLongCounterexample && isCheap;
+    return portfolio.hasLongCounterexample && isCheap;
   }
   if (isLate(portfolio, late.giveUp)) return false;
   const { bytes } = first.search.progress();
@@ -81,7 +81,7 @@ export function isAwaited(portfolio: Portfolio): boolean {
   if (needsBound(portfolio))
     return first.work * (factor ?? Infinity) < longWork || first.work < alone.usual.work;
   const mayEnd = canVisitAll(portfolio);
-  if (mayEnd && (growth === undefined || evidence.finalViolations.length === 0)) return true;
+  if (mayEnd && (growth === undefined || portfolio.finalViolations.length === 0)) return true;
   // Only a violation can stop it.
   if (factor === undefined) return mayEnd && first.work < longWork;
   return first.work < longWork || bytes * factor < (options.bytesMax ?? usualBytesMax);
@@ -89,9 +89,9 @@ export function isAwaited(portfolio: Portfolio): boolean {
 
 /** Whether a mutation would end as `unknown` before the caller's limit on states. It declares a bug, so the search goes on to that limit. */
 export function mayFindMutation(portfolio: Portfolio): boolean {
-  const { first, model, evidence, error, check, options } = portfolio;
+  const { first, model, error, check, options } = portfolio;
   const isOpen =
-    model.mutation !== undefined && evidence.finalViolations.length === 0 && error === undefined;
+    model.mutation !== undefined && portfolio.finalViolations.length === 0 && error === undefined;
   const hasRoom =
     first.search !== undefined && options.statesMax !== undefined && !check.settings.workMax;
   return isOpen && hasRoom && hasShortBound(portfolio);
@@ -122,13 +122,13 @@ function canVisitAll({ first: { search, standing }, statesMin, options }: Portfo
 /** By what factor its states will grow until it stops at a known violation or error. Undefined if it wouldn't stop there. */
 function growthToViolation({
   first,
-  evidence,
+  finalViolations,
   options,
   model,
   error,
 }: Portfolio): number | undefined {
   if (error !== undefined) return 1;
-  const depths = evidence.finalViolations.flatMap(({ name, trace }) =>
+  const depths = finalViolations.flatMap(({ name, trace }) =>
     options.keepGoing === true || isLiveness(model.properties[name]!)
       ? []
       : trace!.steps.length + 1,

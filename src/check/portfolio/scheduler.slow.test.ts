@@ -17,7 +17,7 @@ import {
   type CheckResult,
 } from '../check.ts';
 import { searchKinds } from './search-kinds.ts';
-import type { SearchName } from './evidence.ts';
+import type { SearchName } from '../search.ts';
 
 function inShortTurns(protocol: Protocol, only: readonly SearchName[], options: CheckOptions = {}) {
   return checkInTurns(modelOf(protocol, options), options, { scale: 1e-4, only }) as CheckResult;

@@ -3,6 +3,7 @@ import { largestParts } from '../../coverage/value-counts.ts';
 import { SharedSteps } from '../../engine/system/shared-steps.ts';
 import type { StateSlots } from '../../engine/system/state-slots.ts';
 import { AgesTooCoarse } from '../../engine/system/time/ages.ts';
+import { savedHorizon } from '../../engine/verdict/checkpoint.ts';
 import { isOddDelay } from '../../engine/system/time/clock.ts';
 import type { CheckProgress } from '../../engine/verdict/verdict.ts';
 import { FaultlineError } from '../../errors.ts';
@@ -14,14 +15,16 @@ import { finishClimb, lookForGrowth } from '../climbing.ts';
 import { Reached } from '../searches/reached.ts';
 import { workOf } from '../searches/work.ts';
 import { perform, wait, type Waiting } from '../waiting.ts';
-import { outcomeForAllTime, portfolioOf } from './all-time.ts';
+import type { LedgerEntry } from '../ledger.ts';
+import { outcomeOf } from './counts.ts';
+import { reportOn } from './reports.ts';
 import type { SearchKind } from './search-kinds.ts';
 import {
   runBoundOf,
   choosesBound,
   endsAtBound,
   needsBound,
-  unlessShortBound,
+  withBeyondBound,
   withChosenBound,
 } from './chosen-bound.ts';
 import {
@@ -50,9 +53,8 @@ import {
   timings,
   portfolioAfter,
 } from './timings.ts';
-import type { Member, Portfolio } from './portfolio.ts';
-import { agesAfterZones, allowsZones, decisionOfZones, zoneTiming } from './zone-timing.ts';
-import { outcomeOfZones, withNextStep, withZones } from './zone-outcome.ts';
+import { portfolioOf, type Member, type Portfolio } from './portfolio.ts';
+import { agesAfterZones, allowsZones, endsWithZones, zoneTiming } from './zone-timing.ts';
 
 /** The abilities of a caller, and the limits that only Faultline itself sets. */
 export interface SchedulerSettings {
@@ -107,6 +109,10 @@ export class Scheduler {
   readonly settings: SchedulerSettings;
   readonly portfolios: Portfolio[] = [];
   readonly reached: Reached;
+  /** The entries of the ledger that come from no portfolio: see `ledgerSoFar`. */
+  readonly entries: LedgerEntry[] = [];
+  /** Whether zones have ended the check before the searches in ticks could. */
+  isDecidedByZones = false;
   #kinds: readonly SearchKind[] | undefined;
   #steps: SharedSteps | undefined;
   /** Once the caller has stopped the check, each portfolio ends like this, also one that only opens then. */
@@ -132,8 +138,8 @@ export class Scheduler {
       for (;;) {
         if (this.options.signal?.aborted === true) this.stop ??= 'interrupted';
         this.#openDuePortfolios();
-        const early = outcomeOfZones(this);
-        if (early !== undefined) return early;
+        this.isDecidedByZones = endsWithZones(this);
+        if (this.isDecidedByZones) this.portfolios.forEach(cutOff);
         const open = this.portfolios.filter(({ isOpen }) => isOpen);
         if (open.length === 0) break;
         for (const portfolio of open)
@@ -143,14 +149,25 @@ export class Scheduler {
         if (member !== undefined) yield* this.#guarded(member.portfolio, this.#takeTurn(member));
       }
       for (const portfolio of this.portfolios)
-        portfolio.outcome &&= unlessShortBound(portfolio, portfolio.outcome);
-      const found = outcomeForAllTime(this);
-      const climbed = decisionOfZones(this) ? found : yield* finishClimb(this, found);
-      return withNextStep(this, withZones(this, climbed));
+        portfolio.outcome &&= withBeyondBound(portfolio, portfolio.outcome);
+      const wait = this.reached.longestWait;
+      if (wait) this.entries.push({ kind: 'fact', fact: { kind: 'longest wait', wait } });
+      return outcomeOf(this, yield* finishClimb(this, outcomeOf(this)));
     } finally {
       for (const member of this.#running) leave(member);
       if (this.#steps !== this.settings.steps) this.#steps?.release();
     }
+  }
+
+  /** The default horizon to begin with. Undefined unless the model is known to need one. A saved search continues with its own. */
+  get firstHorizon(): number | undefined {
+    const [{ time }, { checkpoint }] = [this.model, this.options];
+    if (time.timeouts !== 'timed' || time.horizon !== undefined) return undefined;
+    return (
+      this.settings.horizon ??
+      (checkpoint?.saved && savedHorizon(checkpoint.saved)) ??
+      this.portfolios[0]?.notes.horizon
+    );
   }
 
   #openDuePortfolios(): void {
@@ -178,7 +195,7 @@ export class Scheduler {
       if (isAboutTime(portfolio, error)) return this.#restart(portfolio, error);
       if (!isOddDelay(error) || !allowsZones(this) || portfolio.timing === zoneTiming) throw error;
       this.oddDelay = error;
-      this.portfolios.filter(({ timing }) => timing !== zoneTiming).forEach(abandon);
+      this.portfolios.filter(({ timing }) => timing !== zoneTiming).forEach(cutOff);
     }
   }
 
@@ -189,11 +206,11 @@ export class Scheduler {
 
   /** Lets searches enter and leave a portfolio, and closes the portfolio if it is over. */
   *#review(portfolio: Portfolio): Waiting<void> {
-    const { evidence, timing, options } = portfolio;
+    const { ended, timing, options } = portfolio;
     if (portfolio.members.length === 0) this.#enter(portfolio, yield* this.#firstKind(portfolio));
     portfolio.isShared ||= !this.stop && needsHelp(portfolio);
     portfolio.running.forEach(takeTraces);
-    const verdicts = evidence.endingByVerdicts(portfolio);
+    const verdicts = endingByVerdicts(portfolio);
     if (
       (this.stop ?? verdicts) === undefined &&
       endsAtBound(portfolio) &&
@@ -206,7 +223,7 @@ export class Scheduler {
     if (portfolio.isShared) yield* this.#changeMembers(portfolio, isSettled);
     if (isLost(portfolio)) closePortfolio(portfolio, verdicts ?? portfolio.limit ?? 'bytesMax');
     else if (timing.givesUp(portfolio, this)) closePortfolio(portfolio, verdicts);
-    else evidence.freeStates(options.ignored === 'error');
+    else ended.freeStates(options.ignored === 'error');
   }
 
   /** The plain search, unless the timing or the options name another search. */
@@ -226,13 +243,13 @@ export class Scheduler {
 
   /** @param isSettled - Whether the portfolio only waits for its plain search. */
   *#changeMembers(portfolio: Portfolio, isSettled: boolean): Waiting<void> {
-    const { evidence, first, members, model } = portfolio;
+    const { ended, first, members, model } = portfolio;
     if (this.#isSpent(portfolio)) return members.slice(1).forEach(leave);
     const kinds = (this.#kinds ??= yield* wait(this.settings.kinds()));
     const isUseful = (kind: SearchKind) =>
       isSettled
         ? kind.countsStates && isAsked(portfolio)
-        : !evidence.explored || evidence.needs(kind.decides);
+        : !ended.explored || portfolio.needs(kind.decides);
     const stays = (one: Member) =>
       one === first ? isAsked(portfolio) || !isFutile(one) : isUseful(one.kind) && !isFutile(one);
     members.filter((one) => !stays(one)).forEach(leave);
@@ -386,6 +403,22 @@ export class Scheduler {
   }
 }
 
+/** How a portfolio ends if it has all the verdicts that it needs. Without an end, `keepGoing` only waits for open properties. */
+function endingByVerdicts(portfolio: Portfolio): SearchOutcome['ending'] | undefined {
+  const { options, growth, first, work, isShared, limit, ended } = portfolio;
+  // A single search keeps its limit as its ending, even if it has found a cycle afterward.
+  if (!isShared && limit !== undefined) return limit;
+  if (ended.final !== undefined) return ended.final.ending;
+  const [isDecided, isRefuted] = [
+    portfolio.open.length === 0,
+    portfolio.finalViolations.length > 0,
+  ];
+  if (isRefuted && options.keepGoing !== true) return 'stopped';
+  if (isDecided && ended.explored?.ending === 'complete') return 'complete';
+  const hasNoEnd = (growth ?? first.standing.hasRepeats) && work > longWork / 3;
+  return isRefuted && isDecided && hasNoEnd ? 'stopped' : undefined;
+}
+
 function shareOf(member: Member): number {
   const { kind, portfolio, standing } = member;
   if (isOnTrial(member) || isResting(member)) return 0;
@@ -439,7 +472,7 @@ function isLost(portfolio: Portfolio): boolean {
 /** A search that is alone keeps its traces until its end. */
 function takeTraces({ search, kind, portfolio }: Member): void {
   if (portfolio.isShared || portfolio.timing.only)
-    for (const trace of search!.newTraces?.() ?? []) portfolio.evidence.addTrace(trace, kind);
+    for (const trace of search!.newTraces?.() ?? []) portfolio.addTrace(trace, kind);
 }
 
 /** Takes the outcome of a member. With an ending, the member stops first. */
@@ -456,7 +489,7 @@ function finish(member: Member, ending?: SearchOutcome['ending']): void {
   leave(member);
   if (outcome === undefined) return;
   if (portfolio.timing === zoneTiming) return seal(portfolio, outcome);
-  portfolio.evidence.addOutcome(outcome, kind);
+  portfolio.addOutcome(outcome, kind);
   const hasFinished = portfolio.isOpen && member === portfolio.first && !isCutShort(outcome.ending);
   if (hasFinished && standsAlone(portfolio)) seal(portfolio, outcome);
 }
@@ -484,12 +517,19 @@ function abandon(portfolio: Portfolio): void {
   portfolio.isOpen = false;
 }
 
+/** Ends a portfolio without an outcome. Its traces still count, if they need no other timing. */
+function cutOff(portfolio: Portfolio): void {
+  if (!portfolio.isOpen) return;
+  abandon(portfolio);
+  if (portfolio.model.clocks?.ages === undefined) portfolio.report = reportOn(portfolio);
+}
+
 /** Frees the memory of a member. Its work is lost, and so doesn't count against the limit of its timing. */
 function postpone(member: Member): void {
   const { search, kind, portfolio } = member;
   if (portfolio.timing === zoneTiming) return finish(member);
   // The portfolio needs some counts, even if it ends before this member starts again.
-  if (member === portfolio.first) portfolio.evidence.addOutcome(search!.outcome('bytesMax')!, kind);
+  if (member === portfolio.first) portfolio.addOutcome(search!.outcome('bytesMax')!, kind);
   if (portfolio.timing.isFurther) portfolio.work -= member.work;
   leave(member);
   member.isPostponed = true;
@@ -502,20 +542,19 @@ function closeAtBound(portfolio: Portfolio): void {
   if (search === undefined) return closePortfolio(portfolio, standing.limit ?? 'bytesMax');
   if (standing.completed === undefined) return closePortfolio(portfolio, undefined);
   portfolio.limit = undefined;
-  portfolio.evidence.addOutcome(standing.completed.outcome, kind);
-  seal(portfolio, withChosenBound(portfolio, portfolio.evidence.outcomeOf(portfolio, 'complete')));
+  portfolio.addOutcome(standing.completed.outcome, kind);
+  seal(portfolio, withChosenBound(portfolio, portfolio.ended.outcome('complete')));
 }
 
 /** Gives a portfolio its outcome. Without an ending, its timing has given up, and no limit of the caller is to blame. */
 function closePortfolio(portfolio: Portfolio, ending: SearchOutcome['ending'] | undefined): void {
-  const { evidence, running } = portfolio;
+  const { ended, running } = portfolio;
   if (portfolio.error !== undefined) throw portfolio.error;
   if (portfolio.timing === zoneTiming) running.forEach((one) => finish(one));
+  // Walks have no outcome, only traces.
+  if (portfolio.timing.only) return cutOff(portfolio);
   portfolio.isOpen = false;
-  // Walks have no outcome. Their traces are in the evidence.
-  if (portfolio.timing.only) return running.forEach(leave);
-  if (ending === 'complete' || evidence.final)
-    return seal(portfolio, evidence.outcomeOf(portfolio, ending!));
+  if (ending === 'complete' || ended.final) return seal(portfolio, ended.outcome(ending!));
   if (ending !== undefined && isCutShort(ending)) portfolio.limit = ending;
   const growth = stopMembers(portfolio, ending);
   const outcome = { ...earlyOutcome(portfolio, ending), ...growth };
@@ -525,16 +564,16 @@ function closePortfolio(portfolio: Portfolio, ending: SearchOutcome['ending'] | 
 
 /** Takes the outcomes of the members that have verdicts or counts, and returns the growth that these outcomes lack. */
 function stopMembers(portfolio: Portfolio, ending: SearchOutcome['ending'] | undefined) {
-  const { evidence, running, first } = portfolio;
+  const { ended, running, first } = portfolio;
   const counting = isAsked(portfolio) && first.search ? first : deepestOf(running);
   // A long search that its timing gives up may have a cycle among its states.
   if (!ending && portfolio.timing.isFurther && counting && counting.work >= longWork)
     counting.search!.run?.findCyclesSoFar();
   // The covering search has the counts, but only a search of single states can tell what grows.
-  const tables = evidence.covered && counting?.search?.tables;
+  const tables = ended.covered && counting?.search?.tables;
   const growth = tables && { growth: growthUntil(ending ?? 'stopped', tables) };
   for (const one of running)
-    if (one.standing.hasVerdicts === true || (one === counting && !evidence.explored))
+    if (one.standing.hasVerdicts === true || (one === counting && !ended.explored))
       finish(one, ending ?? 'stopped');
   return growth;
 }
@@ -543,11 +582,11 @@ function earlyOutcome(
   portfolio: Portfolio,
   ending: SearchOutcome['ending'] | undefined,
 ): SearchOutcome {
-  const { evidence, options, isShared } = portfolio;
+  const { ended, options, isShared } = portfolio;
   // A search may only now have told its counterexample.
-  if (isShared && !options.keepGoing && evidence.finalViolations.length > 0)
-    return evidence.outcomeOf(portfolio, 'stopped');
-  const outcome = evidence.outcomeOf(portfolio, ending ?? 'statesMax');
+  if (isShared && !options.keepGoing && portfolio.finalViolations.length > 0)
+    return ended.outcome('stopped');
+  const outcome = ended.outcome(ending ?? 'statesMax');
   return ending === undefined ? { ...outcome, hasGivenUp: true } : outcome;
 }
 
@@ -555,4 +594,5 @@ function seal(portfolio: Portfolio, outcome: SearchOutcome): void {
   portfolio.isOpen = false;
   portfolio.members.forEach(leave);
   portfolio.outcome = finishedInTime(portfolio, outcome);
+  portfolio.report = reportOn(portfolio);
 }

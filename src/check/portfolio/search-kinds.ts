@@ -14,7 +14,7 @@ import { WalkSearch } from '../searches/walks.ts';
 import { choosesBound, hasFinalBound, hasWalkedEnough, needsBound } from './chosen-bound.ts';
 import { plainSearch, isFavored } from './plain-search.ts';
 import { longWork, needsEveryState, pilesUp } from './shares.ts';
-import type { SearchName } from './evidence.ts';
+import type { SearchName } from '../search.ts';
 import type { Member, Portfolio } from './portfolio.ts';
 
 /** When a search runs, and what it can prove. Work is about microseconds: see `workOf`. */
@@ -52,8 +52,9 @@ export const searchKinds: readonly SearchKind[] = [
     // Without repeats, it has as many states as the search that has reached the limit.
     isFutile: ({ portfolio, standing }) =>
       portfolio.limit === 'statesMax' && !pilesUp(portfolio) && !standing.hasRepeats,
-    start: ({ model, options, evidence }, scale) =>
-      whyNotCovering(model, options) ?? new CoveringSearches(model, options, evidence, scale),
+    start: (portfolio, scale) =>
+      whyNotCovering(portfolio.model, portfolio.options) ??
+      new CoveringSearches(portfolio.model, portfolio.options, portfolio, scale),
   },
   {
     name: 'symbolic',
@@ -65,7 +66,8 @@ export const searchKinds: readonly SearchKind[] = [
     isDue: ({ model, options, first }) =>
       model.processes.length > 1 && options.statesMax === undefined && !first.standing.hasRepeats,
     isFutile: ({ portfolio }) => pilesUp(portfolio),
-    start: ({ model, options, evidence }) => {
+    start: (portfolio) => {
+      const { model, options } = portfolio;
       // Its slices must not depend on the clock. That it has the function tells it to end at once after an interruption.
       const own = {
         ...options,
@@ -76,7 +78,7 @@ export const searchKinds: readonly SearchKind[] = [
         model,
         own,
         { explicitStatesMax: 0 },
-        () => evidence.shortestTraces,
+        () => portfolio.shortestTraces,
       );
     },
   },
@@ -114,8 +116,8 @@ export const searchKinds: readonly SearchKind[] = [
     ages: true,
     dropsObsolete: true,
     isDue: (portfolio) => {
-      const { model, options, evidence, work } = portfolio;
-      const waits = portfolio.member('covering') && evidence.needs(isCoverable) && work < longWork;
+      const { model, options, work } = portfolio;
+      const waits = portfolio.member('covering') && portfolio.needs(isCoverable) && work < longWork;
       return (
         pilesUp(portfolio) &&
         !waits &&
@@ -124,11 +126,11 @@ export const searchKinds: readonly SearchKind[] = [
       );
     },
     start: (portfolio, scale) => {
-      const { model, evidence } = portfolio;
-      const names = evidence.open.filter((name) => !isCoverable(model.properties[name]!));
+      const { model } = portfolio;
+      const names = portfolio.open.filter((name) => !isCoverable(model.properties[name]!));
       return new CopyBoundSearch(
         askingOnly(model, names),
-        { ...inferring(portfolio), covered: evidence.covered },
+        { ...inferring(portfolio), covered: portfolio.ended.covered },
         scale,
       );
     },
@@ -154,7 +156,8 @@ export const searchKinds: readonly SearchKind[] = [
       (portfolio.climb !== undefined &&
         isSampled(portfolio) &&
         dueFindings(portfolio.climb).length > 0),
-    start: ({ climb, reached, evidence }) => new ClimbSearch(climb!, reached, () => evidence.open),
+    start: (portfolio) =>
+      new ClimbSearch(portfolio.climb!, portfolio.reached, () => portfolio.open),
     isDone: ({ portfolio: { climb } }) => climb!.isDone && dueFindings(climb!).length === 0,
   },
   {
@@ -180,10 +183,8 @@ function isSampled(portfolio: Portfolio): boolean {
 }
 
 /** At first, walks leave the witnesses to the searches that find shorter ones. */
-function walkedIn({ model, evidence, work }: Portfolio): readonly string[] {
-  return evidence.open.filter(
-    (name) => work >= longWork || !showsWitness(model.properties[name]!.kind),
-  );
+function walkedIn({ model, open, work }: Portfolio): readonly string[] {
+  return open.filter((name) => work >= longWork || !showsWitness(model.properties[name]!.kind));
 }
 
 function hasMessages({ model, first }: Portfolio): boolean {

@@ -33,7 +33,7 @@ export function isOnTrial(member: Member): boolean {
   if (work >= trials * trialWork || member === portfolio.first || kind.proves !== 'all states')
     return false;
   if (pilesUp(portfolio)) return kind.name === 'covering';
-  return !portfolio.evidence.needs((property) => !kind.decides(property));
+  return !portfolio.needs((property) => !kind.decides(property));
 }
 
 /** Whether a search has more states than the plain one, and some times as many for the same work. */
@@ -55,8 +55,10 @@ function favorsCovering(portfolio: Portfolio): boolean {
 }
 
 /** The best breadth-first search among those that can decide all open properties. */
-function leaderOf({ running, evidence }: Portfolio): Member | undefined {
-  return deepestOf(running.filter(({ kind }) => !evidence.needs((one) => !kind.decides(one))));
+function leaderOf(portfolio: Portfolio): Member | undefined {
+  return deepestOf(
+    portfolio.running.filter(({ kind }) => !portfolio.needs((one) => !kind.decides(one))),
+  );
 }
 
 /** The breadth-first search that gets deepest for the same work. */
@@ -87,8 +89,8 @@ function statesAtSameDepth(...members: readonly [Member, Member]): readonly [num
 }
 
 /** Whether a property is open that the covering search can't decide. */
-export function needsEveryState({ evidence }: Portfolio): boolean {
-  return evidence.needs((property) => !isCoverable(property));
+export function needsEveryState(portfolio: Portfolio): boolean {
+  return portfolio.needs((property) => !isCoverable(property));
 }
 
 /** Whether messages that matter pile up, so that no search can visit every state. */

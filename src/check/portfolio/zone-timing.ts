@@ -1,13 +1,17 @@
 /** When zones run, and how long the searches in ticks go on beside them: see ADR 36. */
 import { longWaitTicks } from '../../engine/system/time/clock-reads.ts';
-import type { PropertyResult } from '../../engine/verdict/verdict.ts';
-import type { Ages, Model } from '../../protocol/model.ts';
-import { isLiveness } from '../../protocol/property.ts';
+import { hasLeftConstraint } from '../../engine/system/time/horizon.ts';
+import { SpecError } from '../../engine/verdict/trace.ts';
+import { endsSearch } from '../../engine/verdict/verdict.ts';
+import { FaultlineError } from '../../errors.ts';
+import type { Ages } from '../../protocol/model.ts';
+import { missesMoments } from '../entries.ts';
+import { hasManyTicks } from '../ledger.ts';
 import type { SearchOutcome } from '../search.ts';
-import { isExact, portfolioOf } from './all-time.ts';
 import { choosesBound, mayShare } from './chosen-bound.ts';
 import { isAsked, isFavored, usualBytesMax } from './plain-search.ts';
-import type { Portfolio } from './portfolio.ts';
+import { isExact, portfolioOf, type Portfolio } from './portfolio.ts';
+import { realRunsOf } from './reports.ts';
 import { hasRealDurations, statesAfterWait, waitsLong } from './real-durations.ts';
 import type { Scheduler } from './scheduler.ts';
 import { isAhead, isEndInSight, shares, workAtEnd } from './shares.ts';
@@ -30,21 +34,15 @@ const workFor = {
   others: { usual: 1_000_000, asked: 2_000_000 },
 };
 
-/** Zones look for a shorter counterexample if one has more ticks than this. */
-const ticksMax = 50;
-
-/** The last of the `timings`. */
+/** Time that passes in stretches of any length. */
 export const zoneTiming: Timing = {
   name: 'zones',
   isFurther: true,
   only: 'zones',
-  modelIfDue: (check) =>
-    !portfolioOf(check, 'zones') && allowsZones(check) && needsZones(check)
-      ? check.model
-      : undefined,
+  modelIfDue: (check) => (areZonesDue(check) ? check.model : undefined),
   givesUp: (portfolio, check) =>
     isRefutedInTicks(check) ||
-    (hasAllStates(check) && !hasStronglyFairTimers(check.model)) ||
+    (hasAllStates(check) && !canAddMoments(check)) ||
     (!hasLead(portfolio) && !inTicks(check).some(({ isOpen }) => isOpen)),
   share: (check) => {
     const zones = portfolioOf(check, 'zones')!;
@@ -61,10 +59,27 @@ export function allowsZones({ settings, model }: Scheduler): boolean {
   );
 }
 
-/** Whether the user has limited the runs. Zones would look beyond that limit. */
-export function hasOwnBound({ model, options, settings }: Scheduler): boolean {
-  if (settings.prefersZones === true) return false;
-  return (model.protocol.constraint ?? options.eventsMax ?? options.depthMax) !== undefined;
+/**
+ * Whether a bound of the user may cut off runs. Zones would look beyond that bound. A bound is none once the searches in ticks
+ * have ended without meeting it.
+ */
+export function hasOwnBound(check: Scheduler): boolean {
+  const { model, options, settings, portfolios } = check;
+  const limitsLength = (options.eventsMax ?? options.depthMax) !== undefined;
+  if (settings.prefersZones === true || !(model.protocol.constraint ?? limitsLength)) return false;
+  const { isOpen, outcome } = portfolioOf(check, 'aging') ?? portfolios[0]!;
+  const horizon = outcome ? undefined : portfolioOf(check, 'horizon');
+  if (isOpen || (outcome?.constrainedStates ?? 0) > 0) return true;
+  if (horizon && hasLeftConstraint(horizon.model)) return true;
+  const hasAllRuns = outcome?.ending === 'complete' && !outcome.bound && outcome.frontier === 0;
+  return limitsLength && !hasAllRuns;
+}
+
+/** Zones run once, or again if the bound that has held them back has turned out to be none. */
+function areZonesDue(check: Scheduler): boolean {
+  const last = portfolioOf(check, 'zones');
+  const isNew = !last || (!last.isOpen && last.notes.isBounded === true && !hasOwnBound(check));
+  return isNew && allowsZones(check) && needsZones(check);
 }
 
 function needsZones(check: Scheduler): boolean {
@@ -72,34 +87,25 @@ function needsZones(check: Scheduler): boolean {
   if (isRefutedInTicks(check)) return false;
   const [aging, declared] = [portfolioOf(check, 'aging'), check.portfolios[0]!];
   if (aging !== undefined) return !aging.isOpen || aging.work >= workFor.firstAging;
-  if (hasAllStates(check) && hasStronglyFairTimers(check.model)) return true;
-  if (
-    !declared.isOpen ||
-    hasOwnBound(check) ||
-    !declared.evidence.needs(check.settings.zones!.decides)
-  )
-    return false;
+  if (hasOwnBound(check)) return false;
+  if (!declared.isOpen) return needsZonesAfter(declared);
+  if (!declared.needs(check.settings.zones!.decides)) return false;
   if (choosesBound(declared)) return !declared.growth!.isOfMessages;
   if (mayShare(declared) && waitsLong(check)) return true;
   return declared.isShared && !isFavored(declared) && hasLongWait(check);
 }
 
-/**
- * Whether a property assumes that a timer fires if it is due again and again. Ticks can make a timer due that a step between
- * two ticks would always restart in time.
- */
-export function hasStronglyFairTimers({
-  time: { timeouts, tick = 1 },
-  properties,
-}: Model): boolean {
-  const assumed = Object.values(properties).flatMap((one) =>
-    'fairness' in one ? one.fairness : [],
-  );
-  return (
-    timeouts === 'timed' &&
-    tick > 1 &&
-    assumed.some(({ kind, of }) => kind === 'strong' && of.kind === 'timeout')
-  );
+/** Whether zones follow a search in ticks that has ended: it has missed moments, or only a constraint has held them back. */
+function needsZonesAfter({ check, outcome, cutBy, decided, growth }: Portfolio): boolean {
+  if (outcome === undefined || cutBy !== undefined) return false;
+  if (decided !== undefined && canAddMoments(check)) return true;
+  const wasHeldBack = check.model.protocol.constraint !== undefined && !hasAllStates(check);
+  return wasHeldBack && (growth?.isOfMessages === false || hasLongWait(check));
+}
+
+/** Whether zones cover moments that matter in a model that reads no clock. */
+export function canAddMoments({ model, settings }: Scheduler): boolean {
+  return missesMoments(model, Object.values(model.properties).filter(settings.zones!.decides));
 }
 
 function hasLongWait({ reached }: Scheduler): boolean {
@@ -132,7 +138,8 @@ function hasLead({ work, first, model, check }: Portfolio): boolean {
 export function isLeftToZones(check: Scheduler): boolean {
   const zones = portfolioOf(check, 'zones');
   if (check.options.ignored === 'error') return false;
-  if (zones === undefined) return allowsZones(check) && needsZones(check);
+  if (areZonesDue(check)) return true;
+  if (zones === undefined) return false;
   return zones.isOpen ? hasLead(zones) : decisionOfZones(check) !== undefined;
 }
 
@@ -184,21 +191,15 @@ function mustGoOn(portfolio: Portfolio): boolean {
 
 /** Whether the check ends at a counterexample that zones can't improve. */
 function isRefutedInTicks(check: Scheduler): boolean {
-  const isFinal = ({ evidence, timing }: Portfolio) =>
-    evidence.finalViolations.some((one) => {
-      const property = check.model.properties[one.name]!;
-      // A cycle may only be due to the horizon.
-      if (timing.name === 'horizon' && isLiveness(property)) return false;
-      return check.settings.zones!.decides(property)
-        ? !hasManyTicks(one)
-        : timing.name !== 'horizon';
-    });
-  return check.options.keepGoing !== true && inTicks(check).some(isFinal);
-}
-
-/** Whether stretches of time would make a trace much shorter. */
-export function hasManyTicks({ trace }: PropertyResult): boolean {
-  return (trace?.steps ?? []).filter(({ action }) => action.kind === 'tick').length > ticksMax;
+  const { model, options, settings } = check;
+  return (
+    options.keepGoing !== true &&
+    realRunsOf(inTicks(check)).some(
+      ({ property, trace }) =>
+        endsSearch(model, property) &&
+        !(settings.zones!.decides(model.properties[property]!) && hasManyTicks(trace!)),
+    )
+  );
 }
 
 /** Whether a search has visited every state of a model that reads no clock. */
@@ -209,25 +210,43 @@ export function hasAllStates(check: Scheduler): boolean {
 
 /** The outcome of zones, if it has all verdicts that the check needs. */
 export function decisionOfZones(check: Scheduler): SearchOutcome | undefined {
-  const { outcome, evidence } = portfolioOf(check, 'zones') ?? {};
+  const { outcome, finalViolations = [] } = portfolioOf(check, 'zones') ?? {};
   if (outcome === undefined || isContradicted(check, outcome)) return undefined;
   if (outcome.isExplored && outcome.properties.every(({ verdict }) => verdict !== 'unknown'))
     return outcome;
   const goesOn = check.options.keepGoing === true && check.oddDelay === undefined;
-  return evidence!.finalViolations.length > 0 && !goesOn
-    ? { ...outcome, ending: 'stopped' }
-    : undefined;
+  return finalViolations.length > 0 && !goesOn ? { ...outcome, ending: 'stopped' } : undefined;
 }
 
 /** Whether another search has a run that zones have ruled out. The run counts. */
-export function isContradicted(check: Scheduler, { zones }: SearchOutcome): boolean {
-  return inTicks(check).some(({ evidence }) =>
-    zones!.proved.some((name) => evidence.resultOf(name).trace !== undefined),
+function isContradicted(check: Scheduler, { zones }: SearchOutcome): boolean {
+  return realRunsOf(inTicks(check)).some(({ property }) => zones!.proved.includes(property));
+}
+
+/**
+ * Whether the check ends with zones, because they have decided it and the other searches aren't worth waiting for, or because
+ * no other search can run.
+ *
+ * @throws FaultlineError `FL213` if only zones could have decided it, and they have failed for another reason than a limit.
+ */
+export function endsWithZones(check: Scheduler): boolean {
+  const [decision, zones] = [decisionOfZones(check), portfolioOf(check, 'zones')];
+  const { oddDelay } = check;
+  if (oddDelay === undefined || zones?.isOpen !== false)
+    return decision !== undefined && !awaitsOthers(check, decision);
+  if (zones.outcome && (decision ?? check.stop ?? zones.notes.limit)) return true;
+  const why =
+    zones.outcome?.zones!.why ?? zones.first.standing.unsuited ?? 'some properties need ticks';
+  const error = new FaultlineError(
+    oddDelay.code,
+    `${oddDelay.problem} A proof needs no tick, but ${why}.`,
+    oddDelay.fix,
   );
+  throw oddDelay instanceof SpecError ? new SpecError(error, oddDelay.trace) : error;
 }
 
 /** Whether the searches in ticks go on after zones have decided. Programs rely on their counts and their shortest traces. */
-export function awaitsOthers(check: Scheduler, decision: SearchOutcome): boolean {
+function awaitsOthers(check: Scheduler, decision: SearchOutcome): boolean {
   const [others, aging, { checkpoint, ignored }] = [
     inTicks(check),
     portfolioOf(check, 'aging'),

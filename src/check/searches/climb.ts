@@ -1,9 +1,10 @@
-import type { Climb } from '../../climb/climb.ts';
+import { Climb } from '../../climb/climb.ts';
 import type { ClimbFinding } from '../../climb/runs.ts';
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import { SpecError } from '../../engine/verdict/trace.ts';
 import type { CheckProgress } from '../../engine/verdict/verdict.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
+import type { SearchOutcome } from '../search.ts';
 import { shortenRounds } from '../walk/shorten.ts';
 import type { Reached } from './reached.ts';
 import { noProgress, type EarlyTrace, type SlicedSearch, type Standing } from './sliced-search.ts';
@@ -72,5 +73,26 @@ export function dueFindings({ runs, isDone }: Climb): readonly ClimbFinding[] {
   const { properties } = runs.system.stateSlots.model;
   return runs.findings.filter(
     ({ about }) => isDone || typeof about !== 'string' || !showsWitness(properties[about]!.kind),
+  );
+}
+
+/** The climb for a bound that the user has set: it only follows the waits that this bound cuts off. Undefined without any. */
+export function climbForWaits(
+  { model, bound, properties }: SearchOutcome,
+  hasClocks = false,
+): Climb | undefined {
+  const waiting = properties.filter(({ cutOff }) => cutOff?.suspects !== undefined);
+  if (bound === undefined || waiting.length === 0) return undefined;
+  // At a horizon, every wait would end.
+  const { horizon, ...time } = model.time;
+  const asked = Object.fromEntries(waiting.map(({ name }) => [name, model.properties[name]!]));
+  return new Climb(
+    {
+      ...model,
+      time,
+      properties: asked,
+      ...((hasClocks || horizon !== undefined) && { clocks: {} }),
+    },
+    { only: 'livelocks', eventsMax: bound.max },
   );
 }

@@ -2,13 +2,12 @@ import { partKey, type SpecCoverage } from '../../coverage/coverage.ts';
 import { coveringCoverage } from '../../coverage/covering-coverage.ts';
 import { CoveringRun } from '../../engine/covering/covering-run.ts';
 import { isCoverable, whyMessagesHinder } from '../../engine/system/pile-up.ts';
-import type { CheckProgress } from '../../engine/verdict/verdict.ts';
+import type { CheckProgress, PropertyResult } from '../../engine/verdict/verdict.ts';
 import type { Model } from '../../protocol/model.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import type { AsyncCheckOptions } from '../check.ts';
 import { askingOnly, type SlicedSearch, type EarlyTrace, type Standing } from './sliced-search.ts';
 import { workOf, workOfTables } from './work.ts';
-import type { Evidence } from '../portfolio/evidence.ts';
 import { knownStepsOf, type EarlyEnding, type SearchOutcome } from '../search.ts';
 import { shortenTrace } from '../walk/shorten.ts';
 
@@ -26,6 +25,13 @@ export function workOfCovering({ effort, controls }: CoveringRun): number {
     effort.moves * workOf.tableEntry +
     workOfTables(controls.system)
   );
+}
+
+/** What the other searches have found so far. */
+interface Findings {
+  /** The names of the undecided properties. */
+  readonly open: readonly string[];
+  readonly results: readonly PropertyResult[];
 }
 
 /** The exact run is alone for this much work, and for as long as its controls have few bags each. */
@@ -47,7 +53,7 @@ export class CoveringSearches implements SlicedSearch {
   work = 0;
   readonly #model: Model;
   readonly #options: AsyncCheckOptions;
-  readonly #evidence: Evidence;
+  readonly #findings: Findings;
   readonly #scale: number;
   readonly #exact: CoveringRun;
   #keeping: CoveringRun | undefined;
@@ -57,10 +63,10 @@ export class CoveringSearches implements SlicedSearch {
   readonly #told = new Set<string>();
 
   /** @param scale - See `SchedulerSettings`. */
-  constructor(model: Model, options: AsyncCheckOptions, evidence: Evidence, scale = 1) {
+  constructor(model: Model, options: AsyncCheckOptions, findings: Findings, scale = 1) {
     this.#model = model;
     this.#options = options;
-    this.#evidence = evidence;
+    this.#findings = findings;
     this.#scale = scale;
     this.#exact = new CoveringRun(askingOnly(model, this.#open), options);
   }
@@ -92,7 +98,7 @@ export class CoveringSearches implements SlicedSearch {
   }
 
   get #open(): readonly string[] {
-    return this.#evidence.open.filter((name) => isCoverable(this.#model.properties[name]!));
+    return this.#findings.open.filter((name) => isCoverable(this.#model.properties[name]!));
   }
 
   advance(): boolean {
@@ -150,11 +156,10 @@ export class CoveringSearches implements SlicedSearch {
   }
 
   #coverageOf(run: CoveringRun): SpecCoverage {
-    const names = Object.keys(this.#model.properties);
-    const results = names.map((name) => {
-      const result = this.#evidence.resultOf(name);
-      return { ...result, trace: result.trace ?? this.#exact.traces.get(name) };
-    });
+    const results = this.#findings.results.map((result) => ({
+      ...result,
+      trace: result.trace ?? this.#exact.traces.get(result.name),
+    }));
     return coveringCoverage(run, results);
   }
 

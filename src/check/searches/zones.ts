@@ -2,20 +2,19 @@ import { zoneCoverage } from '../../coverage/zone-coverage.ts';
 import { scriptsOfFunctions } from '../../engine/functions/function-internals.ts';
 import { neverFailing } from '../../engine/statechart/environment.ts';
 import { assumedIn } from '../../engine/statechart/plain-actions.ts';
-import { verdictOn, type CheckProgress, type ZonesResult } from '../../engine/verdict/verdict.ts';
+import type { CheckProgress, ZonesResult } from '../../engine/verdict/verdict.ts';
 import { membersOf } from '../../protocol/values/object-kinds.ts';
 import { isObject } from '../../protocol/records.ts';
 import { getOrMake } from '../../maps.ts';
 import { Unsupported } from '../../zones/cases.ts';
-import { isZoneProperty } from '../../zones/goals.ts';
-import { whyNoZones } from '../../zones/scope.ts';
+import { hasBound, isZoneProperty, whyNoZones } from '../../zones/scope.ts';
 import { Endless } from '../../zones/fields.ts';
 import { ZoneRun } from '../../zones/zone-run.ts';
 import type { Hindrance } from '../doubts.ts';
-import { portfolioOf } from '../portfolio/all-time.ts';
-import type { Portfolio } from '../portfolio/portfolio.ts';
+import { resultsFrom, type Ledger, type LedgerEntry } from '../ledger.ts';
+import { portfolioOf, type Portfolio } from '../portfolio/portfolio.ts';
 import type { SearchKind } from '../portfolio/search-kinds.ts';
-import { hasAllStates, hasOwnBound } from '../portfolio/zone-timing.ts';
+import { hasOwnBound } from '../portfolio/zone-timing.ts';
 import { once, unknownCoverage, type SearchOutcome } from '../search.ts';
 import { noProgress, type EarlyTrace, type SlicedSearch, type Standing } from './sliced-search.ts';
 import { workOf } from './work.ts';
@@ -30,7 +29,7 @@ export const zoneSearch: SearchKind = {
   isDue: () => true,
   start: (portfolio) =>
     scriptsOfFunctions() === undefined
-      ? 'they need the inspector of Node'
+      ? 'it needs the inspector of Node'
       : new ZoneSearch(portfolio),
 };
 
@@ -57,8 +56,9 @@ class ZoneSearch implements SlicedSearch {
   constructor(portfolio: Portfolio) {
     const { model, check, notes } = portfolio;
     this.#portfolio = portfolio;
-    this.#unsuited =
-      hasOwnBound(check) && !hasAllStates(check) ? 'the check has a bound' : whyNoZones(model);
+    const unsuited = whyNoZones(model);
+    notes.isBounded = unsuited === undefined && hasOwnBound(check);
+    this.#unsuited = notes.isBounded ? hasBound : unsuited;
     this.#run = new ZoneRun(model, undefined, this.#unsuited !== undefined);
     notes.thresholdsMs = this.#run.steps.terms.decider.thresholds.time;
   }
@@ -73,8 +73,10 @@ class ZoneSearch implements SlicedSearch {
       this.#portfolio.check.options,
     ];
     if (this.#unsuited !== undefined && !portfolioOf(this.#portfolio.check, 'aging')) return false;
-    const hasMore = run.advance(workOf.slice);
-    const fits = run.store.count <= statesMax && run.bytes <= Math.min(bytesMax / 2, heapBytesMax);
+    const [hasMore, { notes }] = [run.advance(workOf.slice), this.#portfolio];
+    if (hasMore && run.store.count > statesMax) notes.limit = 'statesMax';
+    else if (hasMore && run.bytes > bytesMax / 2) notes.limit = 'bytesMax';
+    const fits = notes.limit === undefined && run.bytes <= heapBytesMax;
     return hasMore && fits && (this.#unsuited === undefined || run.work < thresholdWork);
   }
 
@@ -114,25 +116,16 @@ class ZoneSearch implements SlicedSearch {
   }
 
   outcome(): SearchOutcome {
-    const [run, { model, evidence, notes, check }] = [this.#run, this.#portfolio];
-    notes.wasStopped = check.stop !== undefined;
-    notes.unreplayed = run.replays.skipped;
+    const [run, { model, notes, check }] = [this.#run, this.#portfolio];
     notes.hindrance = this.#unsuited === undefined ? hindranceOf(run) : undefined;
-    const { proof, proved } = run;
-    const properties = evidence.results.map((one) =>
-      proved.has(one.name)
-        ? {
-            ...one,
-            verdict: verdictOn(model.properties[one.name]!, false, {
-              complete: true,
-              bounded: false,
-            }),
-          }
-        : one,
-    );
+    const { proof } = run;
+    const stop = run.open.size === 0 && proof ? undefined : check.stop;
+    const ledger = [...this.#entries(), ...(stop ? [{ kind: 'stopped', by: stop } as const] : [])];
+    const properties = resultsFrom(ledger, model);
     const { store } = proof ?? run;
     return {
       model,
+      ledger,
       properties,
       zones: this.#report(),
       distinctStates: store.count,
@@ -160,6 +153,36 @@ class ZoneSearch implements SlicedSearch {
     };
   }
 
+  /** Their runs and their proofs, and the runs that they could neither replay nor rule out. */
+  #entries(): Ledger {
+    const { proved, replays, steps } = this.#run;
+    const behind = Math.max(0, ...steps.terms.decider.thresholds.counter);
+    const suspicion = (property: string, why: string) =>
+      ({ kind: 'suspicion', property, by: 'zones', within: {}, notes: { why } }) as const;
+    return [
+      ...this.#portfolio.entries,
+      ...[...proved].map((property): LedgerEntry => ({
+        kind: 'no run',
+        property,
+        by: 'zones',
+        within: {},
+      })),
+      ...[...replays.skipped].map((name) =>
+        suspicion(
+          name,
+          'a run that violates it has too much drift to replay; let fewer clocks drift, or by less',
+        ),
+      ),
+      ...(behind < ceilingMin ? [] : this.#suspects).map((name) => ({
+        ...suspicion(
+          name,
+          `it may be decided only once a counter gets to ${behind}, which no run has reached; check again with that threshold at 2 or 3`,
+        ),
+        behind,
+      })),
+    ];
+  }
+
   #report(): ZonesResult {
     const { proof, store, proved, open, steps, unfollowed } = this.#run;
     const obstacle = this.#run.obstacle ?? [...unfollowed.values()][0];
@@ -184,11 +207,11 @@ class ZoneSearch implements SlicedSearch {
     const { check } = this.#portfolio;
     if (
       check.stop !== undefined ||
-      check.portfolios.some(({ evidence }) => evidence.finalViolations.length > 0)
+      check.portfolios.some(({ finalViolations }) => finalViolations.length > 0)
     )
       return 'the check has ended first';
-    if (this.#suspects.length === 0) return 'there are too many of them';
-    return `they can neither find nor rule out a run that decides ${this.#suspects.join(', ')}`;
+    if (this.#suspects.length === 0) return 'a proof needs too many states';
+    return `a run that decides ${this.#suspects.join(', ')} can be neither found nor ruled out`;
   }
 
   /** The audits need real data, so they get the random walks, and a run to each landmark. */

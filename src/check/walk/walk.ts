@@ -38,7 +38,8 @@ import {
   type PropertyResult,
   type Verdict,
 } from '../../engine/verdict/verdict.ts';
-import { constraintOf, horizonMax, withDefaultHorizon } from '../../engine/system/time/horizon.ts';
+import { constraintOf, withDefaultHorizon } from '../../engine/system/time/horizon.ts';
+import { horizonMax } from '../../protocol/faults.ts';
 import { auditKnownSteps } from '../audited.ts';
 import { assumptions, ofTime, type Doubt } from '../doubts.ts';
 import { skippingHardHistories, unlessSkipping, whySkipping } from '../hard-histories.ts';

@@ -1,6 +1,7 @@
 import { relative } from 'node:path';
 import type { CheckJson } from '../../report/formats/check-json.ts';
 import { copiesText, coveredText } from '../../report/text/covering-text.ts';
+import { commonScope, scopeText } from '../../report/text/scope-text.ts';
 import { runsText } from '../../report/text/growth-text.ts';
 import { findingLines, machineSummary } from '../../report/text/machine-text.ts';
 import {
@@ -183,8 +184,10 @@ function resultText(check: CheckJson): string {
   const doubts = isDoubted(check) && broken.length === 0 ? `. ${check.doubts![0]!.text}` : '';
   const covered =
     verdict === 'holds' ? coveredText({ ...check, model: check }) : copiesText(properties);
+  const { grid } = commonScope(check) ?? {};
+  const moments = grid === undefined ? '' : `, ${scopeText(check, { grid })}`;
   const size = check.bound ? runsText(check.bound) : counted(distinctStates, 'state');
-  return `${verdict}${names}${covered}, ${size}${doubts}`;
+  return `${verdict}${names}${moments}${covered}, ${size}${doubts}`;
 }
 
 function lastLines(lines: readonly Line[]): string {

@@ -179,7 +179,7 @@ function listScripts(): void {
 
 /** The directive at the start of a file, or of the function that a test runner wraps it in. */
 const strictStart =
-  /^(?:#!.*|\(\{"[^"]*":function\([^)]*\)\{|\s|\/\/.*|\/\*[^]*?\*\/)*['"]use strict['"]/;
+  /^(?:#!.*[\r\n]|\(\{"[^"]*":function\([^)]*\)\{|\s|\/\/.*[\r\n]|\/\*(?:(?!\*\/)[^])*\*\/)*['"]use strict['"]/;
 
 function sourceOfScript(scriptId: string): string {
   return withSession((call) => {

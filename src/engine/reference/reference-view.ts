@@ -77,9 +77,10 @@ export function viewOfReference(
     },
     // Faults without any limit are not counted.
     faults: faultCounts((kind) => state.used[kind] ?? 0),
-    ...(hasClocks(model) && mostOf(model, 'drift') > 0 && {
-      [wrongClockTest]: () => state.processes.some(({ offsets }) => !offsets.includes(0)),
-    }),
+    ...(hasClocks(model) &&
+      mostOf(model, 'drift') > 0 && {
+        [wrongClockTest]: () => state.processes.some(({ offsets }) => !offsets.includes(0)),
+      }),
   };
   return view;
 }

@@ -37,7 +37,7 @@ import {
 import { packedState, stretchesAlong } from '../system/steps.ts';
 import { clocksAdvance, TimelessRuns, withAgesAlong } from './timeless-runs.ts';
 import type { TraceCycle } from './trace.ts';
-import { hasFineTicks } from '../system/time/half-tick.ts';
+import { hasFineTicks } from '../system/time/tick-length.ts';
 import { judgeShifting, shiftOf } from './shifting-cycle.ts';
 
 /** Tests the last state of a path, given the slots of all its states from an initial state on. */

@@ -48,6 +48,17 @@ export function inRealTime(aged: System, result: PropertyResult, judges: Judges)
   };
 }
 
+/** The trace of a search with ages that leads to an error, with clocks that advance. Undefined if it can't be taken with these. */
+export function withRealTimes(trace: Trace): Trace | undefined {
+  try {
+    const runs = new TimelessRuns(new System(trace.model));
+    return realTrace(runs, wayOf(runs, trace));
+  } catch (error) {
+    if (error instanceof FaultlineError) return undefined;
+    throw error;
+  }
+}
+
 function wayOf(runs: TimelessRuns, trace: Trace): TimelessWay {
   const steps = retraceActions(runs.system, trace);
   const path = [initialStates(runs.system)[trace.initial]!, ...steps.map(({ slots }) => slots)];

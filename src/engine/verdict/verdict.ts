@@ -16,14 +16,37 @@ import type { Trace } from './trace.ts';
 /**
  * The verdict on a property or a whole check.
  *
- * - `holds`: every reachable state was visited.
- * - `holds in bounds`: every state within the constraint, the horizon, the maximum depth or a bound on runs or copies was visited.
+ * - `holds`: a search has covered all runs.
+ * - `holds in bounds`: a search has covered the runs within a {@link Scope}.
  * - `violated`: there is a counterexample or, for `reachable`, no witness.
  * - `no violation found`: random walks found no counterexample. There may still be one.
  * - `unknown`: the search stopped early, or the constraint or maximum depth cut off the behaviors that a
  *   liveness property needs.
  */
 export type Verdict = 'holds' | 'holds in bounds' | 'violated' | 'no violation found' | 'unknown';
+
+/** The runs that a search has covered. Each field is a limit, so an empty scope has all runs. */
+export interface Scope {
+  /** Steps happened only at the moments of this grid. */
+  readonly grid?: {
+    /** The milliseconds between two moments. */
+    readonly tickMs: number;
+    /** The last moment, in milliseconds after the start. */
+    readonly untilMs?: number;
+    /** Present if the grid has no end, but the code was only tested with samples of dates, and of times older than this. */
+    readonly sampledAfterMs?: number;
+  };
+  /** The most timeouts and stimuli in a run. A timed model counts ticks instead of timeouts. */
+  readonly events?: number;
+  /** The most steps in a run. */
+  readonly depth?: number;
+  /** The most copies of each message in flight. */
+  readonly copies?: number;
+  /** The most faults in a run, if the model allows more. */
+  readonly faults?: number;
+  /** Present if the protocol's `constraint` has cut off some runs. */
+  readonly constraint?: true;
+}
 
 /** The part of a search result that verdicts depend on. */
 export interface Completeness {
@@ -47,6 +70,8 @@ export interface PropertyResult {
    * counterexamples that end in a cycle, which are only short.
    */
   readonly trace: Trace | undefined;
+  /** The runs that were covered. Present if the verdict says that none of them is a counterexample or a witness. */
+  readonly scope?: Scope;
   /** Why the verdict is `unknown` although the search is complete. */
   readonly why?: string;
   /** Present if only behaviors with at most this many copies of each message in flight were checked. */
@@ -276,7 +301,7 @@ export interface CoveringResult {
 
 /** What the search in which stored times age has found. */
 export interface AgingResult {
-  /** The verdict for all time. It can be `holds` where the check itself reports the search up to a horizon. */
+  /** The verdict for all time. Aging tests samples, so it is `holds` only if zones have proved every property. */
   readonly verdict: Verdict;
   /** The number of distinct states that it has found. */
   readonly states: number;

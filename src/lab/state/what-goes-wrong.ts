@@ -212,7 +212,9 @@ function searchText(searched: Searched): string {
   const found = [...harms].join('; ') || 'no violation';
   const undecided = open.length === 0 ? '' : ` Undecided: ${list.format(open)}.`;
   const bounded = properties.some(({ verdict }) => verdict === 'holds in bounds');
-  const bounds = bounded ? ' Runs were followed only within the bounds of the model.' : '';
+  const within =
+    searched.checked.leftOut === 'times' ? 'at sampled times, and within any' : 'within the';
+  const bounds = bounded ? ` Runs were followed only ${within} bounds of the model.` : '';
   return [
     `${capitalized(statesText(searched))}: ${found}.${undecided}${bounds}`,
     ...modelNotes({ ...model, ruledOut }),

@@ -238,7 +238,8 @@ export function verdictText({
 }: Judged & Pick<CheckedModel, 'leftOut'> & { properties?: readonly Judged[] }) {
   const isBroken = properties.some((property) => property.verdict === 'violated');
   const but = isBroken && verdict !== 'violated' ? ', except for expected violations' : '';
-  return `${verdict}${verdict === 'holds' && leftOut === 'times' ? ' at sampled times' : ''}${but}`;
+  const isSampled = verdict === 'holds in bounds' && leftOut === 'times';
+  return `${verdict}${isSampled ? ', at sampled times' : ''}${but}`;
 }
 
 /** The values of which only zones cover all. Zones need Node's inspector, so they don't run in a browser. */

@@ -22,7 +22,7 @@ import {
 } from './diagram.ts';
 import type { Mark } from '../../report/step-words.ts';
 import { chipSizes, chipsHeight } from './lanes.ts';
-import { withDeclaredTick } from '../../engine/system/time/half-tick.ts';
+import { withDeclaredTick } from '../../engine/system/time/tick-length.ts';
 import { correctionText, mistakeTitle } from '../../report/mistake-text.ts';
 
 /** The margin around a picture. */

@@ -28,7 +28,7 @@ import {
   timersText,
   type StepEffectText,
 } from '../../report/step-description.ts';
-import { hasFineTicks } from '../../engine/system/time/half-tick.ts';
+import { hasFineTicks } from '../../engine/system/time/tick-length.ts';
 import { readableLabel } from '../../report/step-words.ts';
 
 /** The height of a chip, and the distance to the next one. */

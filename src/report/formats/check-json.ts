@@ -13,7 +13,16 @@ import type { WalkResult } from '../../check/walk/walk.ts';
 /** One property in the JSON form of a check. */
 export interface CheckJsonProperty extends Pick<
   PropertyResult,
-  'name' | 'kind' | 'says' | 'verdict' | 'why' | 'copiesMax' | 'expected' | 'missing' | 'constants'
+  | 'name'
+  | 'kind'
+  | 'says'
+  | 'verdict'
+  | 'scope'
+  | 'why'
+  | 'copiesMax'
+  | 'expected'
+  | 'missing'
+  | 'constants'
 > {
   /** How many steps the counterexample or witness has; null when there is none. */
   readonly steps: number | null;
@@ -175,6 +184,7 @@ function propertyJson(property: Explained<PropertyResult>, spec: string): CheckJ
     kind,
     says,
     verdict,
+    ...(property.scope && { scope: property.scope }),
     ...(why !== undefined && { why }),
     ...(property.copiesMax !== undefined && { copiesMax: property.copiesMax }),
     expected,

@@ -37,6 +37,7 @@ describe('checkSummary', () => {
       "  ! Known weakness: it isn't always true that nothing bad happens (slow).",
       '  ✓ late  holds, although a violation was expected',
       '      always: nothing bad happens',
+      '  - 1 property is expected to fail (--verbose)',
       'Holds, apart from the known weakness slow. Every reachable state was visited. A',
       'violation was expected and did not happen: late. It took 1.5 s.',
     ]);

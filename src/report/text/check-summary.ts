@@ -3,19 +3,20 @@ import type { TraceExplanation } from '../../traces/simulation/explain-trace.ts'
 import { foldsOf } from '../idle-rounds.ts';
 import { reasonsOf } from '../reasons.ts';
 import { allFaultKinds, budgetOf, faultKinds, limitOf } from '../../protocol/faults.ts';
-import type { Model } from '../../protocol/model.ts';
+import { notAskedIn, type Model } from '../../protocol/model.ts';
 import type { ExplainedCheck } from '../../check/explain.ts';
 import { hasLongerRuns } from '../../check/search.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import {
   completenessText,
+  extentText,
   holdsText,
   obsoleteText,
-  propertyLines,
   shortestTrap,
   traceLines,
   trapLines,
+  verdictLines,
   verdictWords,
   type CheckTextOptions,
 } from './check-text.ts';
@@ -26,8 +27,8 @@ import { growthLines } from './growth-text.ts';
 import { modelNotes } from './model-text.ts';
 import { largestLines } from './profile-text.ts';
 import { costlyText, exactStates } from './symbolic-text.ts';
-import { turnLines } from './turns-text.ts';
-import { provedText, zoneTexts } from './zones-text.ts';
+import { noProofText } from './scope-text.ts';
+import { longerTraceTexts } from './turns-text.ts';
 import { counted, durationText, glyphsFor, hang, onOneLine, wrap } from '../text-layout.ts';
 
 /** What a summary needs besides the result. */
@@ -60,12 +61,17 @@ export function checkSummary(result: ExplainedCheck, options: SummaryOptions): s
   ];
   if (verdict !== 'violated' || worst?.trace === undefined) {
     const odd = result.properties.filter(isSurprising);
-    const surprises =
-      odd.length === 0 ? [] : propertyLines({ model, properties: odd }, options, verdictWords);
+    const surprises = odd.length === 0 ? [] : verdictLines(odd, options, verdictWords);
     // If a known weakness is all that was asked for, its counterexample is the result.
     const shown = result.properties.length === 1 && worst?.trace !== undefined ? worst : undefined;
     const weaknesses = weaknessLines(result, options, shown === undefined);
-    const above = [...head, ...expectedLines(result, options), ...weaknesses, ...surprises];
+    const above = [
+      ...head,
+      ...expectedLines(result, options),
+      ...weaknesses,
+      ...surprises,
+      ...uncheckedLines(result, options),
+    ];
     const below = endLines(result, options);
     const trapped = shortestTrap(result.properties);
     if (trapped === undefined && shown === undefined) return [...above, ...below].join('\n');
@@ -94,7 +100,7 @@ export function checkSummary(result: ExplainedCheck, options: SummaryOptions): s
     ...above,
     ...traceLines(worst, { ...options, isBrief: true, stepRowsMax }).flat(),
     ...doubtLines(result, options),
-    ...turnLines(result, options),
+    ...longerTraceLines(result, options),
   ];
   const { trace, explanation } = worst;
   if (trace.steps.length <= fittedStepsMax) return fitted(lines, linesAfter);
@@ -194,6 +200,32 @@ function expectedLines(
   ];
 }
 
+/** Counts the properties that the verdict says nothing about. */
+function uncheckedLines(
+  { properties, model }: ExplainedCheck,
+  { columns, palette }: SummaryOptions,
+): readonly string[] {
+  const unasked = notAskedIn(model).length;
+  const failing = properties.filter((one) => one.verdict === 'violated' && !isSurprising(one));
+  const parts = [
+    ...(unasked === 0
+      ? []
+      : [`${counted(unasked, "property wasn't", "properties weren't")} checked`]),
+    ...(failing.length === 0
+      ? []
+      : [
+          `${unasked === 0 ? counted(failing.length, 'property is', 'properties are') : counted(failing.length, 'is', 'are')} expected to fail`,
+        ]),
+  ];
+  if (parts.length === 0) return [];
+  return hang('  - ', `${parts.join(', and ')} (--verbose)`, columns).map(palette.dim);
+}
+
+function longerTraceLines(result: ExplainedCheck, { columns, palette }: SummaryOptions) {
+  const texts = longerTraceTexts({ ...result, properties: [result.worst!] });
+  return texts.flatMap((text) => wrap(onOneLine(text), columns)).map(palette.warn);
+}
+
 /** What each known weakness means, and how to see the first one. */
 function weaknessLines(
   { properties, model }: ExplainedCheck,
@@ -241,10 +273,10 @@ function endLines(
 ): readonly string[] {
   const { text, tint, isPlain } = completenessText(result);
   const time = durationText(seconds);
-  const verdict =
-    isPlain && provedText(result) === undefined
-      ? `${plainText(result)} (${time}).`
-      : `${text} It took ${time}.`;
+  const plain = extentText(result) === undefined ? plainText(result) : text.slice(0, -1);
+  const timed = plain.endsWith(')') ? `${plain.slice(0, -1)}, ${time}).` : `${plain} (${time}).`;
+  const verdict = isPlain ? timed : `${text} It took ${time}.`;
+  const noProof = noProofText(result);
   const warnings = [unusedText(result), costlyText(result.symbolic)].filter(
     (one) => one !== undefined,
   );
@@ -255,8 +287,7 @@ function endLines(
     ...warnings.flatMap((warning) => wrap(warning, columns).map(palette.warn)),
     ...doubtLines(result, { columns, palette }, ['unexplored']),
     ...(obsolete === undefined ? [] : wrap(obsolete, columns).map(palette.dim)),
-    ...turnLines(result, { columns, palette }),
-    ...zoneTexts(result).flatMap((sentence) => wrap(sentence, columns)),
+    ...(noProof === undefined ? [] : wrap(noProof, columns)),
     ...wrap(verdict, columns).map((line) => palette[tint](line)),
   ];
 }

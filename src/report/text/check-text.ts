@@ -1,21 +1,16 @@
 import { unreachable } from '../../errors.ts';
 import { notAskedIn, type Model } from '../../protocol/model.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
+import { hasLongerRuns, type EarlyEnding } from '../../check/search.ts';
 import { isLiveness } from '../../protocol/property.ts';
 import type { ExplainedLevels, FaultLevel } from '../../check/fault-levels.ts';
 import type { Explained, ExplainedCheck } from '../../check/explain.ts';
 import type { Livelock, PropertyResult } from '../../engine/verdict/verdict.ts';
 import { conditionText, doubtLines, withVacuityText, wordDoubts } from './doubts.ts';
 import { countsZones, provedText, zoneTexts } from './zones-text.ts';
+import { commonScope, noProofText, scopeText } from './scope-text.ts';
 import { copiesText, coveredText, coveringEndingText } from './covering-text.ts';
-import {
-  boundText,
-  climbedText,
-  valuesText,
-  growthLines,
-  longerRunsText,
-  runsText,
-} from './growth-text.ts';
+import { boundText, climbedText, valuesText, growthLines } from './growth-text.ts';
 import { largestLines } from './profile-text.ts';
 import { machineText } from './machine-text.ts';
 import { failureTexts, modelNotes, networkText, parametersText } from './model-text.ts';
@@ -94,11 +89,25 @@ export function propertyLines<Result extends PropertyResult>(
   options: TextOptions,
   wordsOf: (property: Result) => string,
 ): readonly string[] {
-  const { columns, palette, unicode } = options;
+  const { columns, palette } = options;
+  const results = verdictLines(properties, options, wordsOf);
+  const left = notAskedIn(model).filter(
+    (name) => !model.ruledOut?.some((one) => one.name === name),
+  );
+  const says = onOneLine(`Not checked with these parameters: ${left.join(', ')}.`);
+  return left.length === 0 ? results : [...results, ...hang('  ', says, columns).map(palette.dim)];
+}
+
+/** Each property with its verdict, and what it says. @internal */
+export function verdictLines<Result extends PropertyResult>(
+  properties: readonly Result[],
+  { columns, palette, unicode }: TextOptions,
+  wordsOf: (property: Result) => string,
+): readonly string[] {
   const glyphs = glyphsFor(unicode);
   const names = properties.map(({ name }) => onOneLine(name));
   const nameWidth = Math.min(Math.max(...names.map(widthOf), 0), Math.floor(columns / 2));
-  const results = properties.flatMap((property) => {
+  return properties.flatMap((property) => {
     const { sign, tint } = marks[markOf(property)];
     const name = padded(onOneLine(property.name), nameWidth);
     const says = onOneLine(propertyText(property));
@@ -107,11 +116,6 @@ export function propertyLines<Result extends PropertyResult>(
       ...hang('      ', says, columns).map(palette.dim),
     ];
   });
-  const left = notAskedIn(model).filter(
-    (name) => !model.ruledOut?.some((one) => one.name === name),
-  );
-  const says = onOneLine(`Not checked with these parameters: ${left.join(', ')}.`);
-  return left.length === 0 ? results : [...results, ...hang('  ', says, columns).map(palette.dim)];
 }
 
 /** The verdict on a property in words. @internal */
@@ -219,10 +223,12 @@ function countLines(result: ExplainedCheck, { columns, palette, seconds }: Check
   const order = searchText(result);
   const obsolete = obsoleteText(result);
   const unsuited = unsuitedText(result);
-  const aging = provedText(result) === undefined ? agingText(result) : undefined;
+  const aging = agingText(result);
+  const noProof = noProofText(result);
   return [
     ...hangItems('', figuresOf(result, seconds), columns),
     ...wrap(text, columns).map((line) => palette[tint](line)),
+    ...(noProof === undefined ? [] : wrap(noProof, columns)),
     ...doubtLines(result, { columns, palette }, ['unexplored']),
     ...largestLines(result, columns).map(palette.warn),
     ...growthLines(result, columns).map(palette.warn),
@@ -290,11 +296,11 @@ function roundText({ start, steps, rising }: Livelock, end: number): string {
 export interface CoverageText {
   readonly text: string;
   readonly tint: Tint;
-  /** Whether it holds in all reachable states, and the text says nothing else except that violations were expected. */
+  /** Whether the text is a pass and its scope, and says nothing else except that violations were expected. */
   readonly isPlain: boolean;
 }
 
-/** Says in plain words what a verdict rests on: which states were visited, and which were left out. */
+/** Says in plain words what a verdict rests on: which runs were covered, and which were left out. */
 export function completenessText(result: ExplainedCheck): CoverageText {
   const { verdict, ending } = result;
   const condition = conditionText(result);
@@ -303,15 +309,22 @@ export function completenessText(result: ExplainedCheck): CoverageText {
   const isUndecided = result.doubts.some(({ kind }) => kind === 'undecided');
   const hasDoubts = condition !== '' || empty.length > 0 || isVacuous;
   const sentence = withVacuityText(verdictText(result, condition), result);
+  const isPassed = verdict.startsWith('holds');
+  const hasScope = isPassed && extentText(result) !== undefined;
   return {
-    text: [
-      sentence,
-      ...(provedText(result) === undefined && !isUndecided ? [endingText(result)] : []),
-      ...empty,
-    ].join(' '),
+    text: [sentence, ...(hasScope || isUndecided ? [] : [endingText(result)]), ...empty].join(' '),
     tint: isVacuous && verdict !== 'violated' ? 'warn' : tints[verdict],
-    isPlain: verdict === 'holds' && ending === 'complete' && !hasDoubts,
+    isPlain: isPassed && ending === 'complete' && !hasDoubts && (hasScope || verdict === 'holds'),
   };
+}
+
+/** What follows "holds", unless the search has simply visited every state, or no property has a scope. */
+export function extentText(result: ExplainedCheck): string | undefined {
+  const { verdict, properties, skipsMoments, constrainedStates } = result;
+  if (verdict === 'holds in bounds') return commonScope(result) && ` ${scopeText(result)}`;
+  const hasLeftOut = hasLongerRuns(result) || constrainedStates > 0 || skipsMoments;
+  const hasOnlyGoals = properties.length > 0 && properties.every(({ trace }) => trace);
+  return provedText(result) ?? (hasLeftOut && hasOnlyGoals ? ': every goal is reached' : undefined);
 }
 
 /**
@@ -346,17 +359,13 @@ export function obsoleteText({ obsolete, isExplored }: ExplainedCheck): string |
   return `The search dropped obsolete messages (${grouped(obsolete.messages)} different), and verified that they have no effect.`;
 }
 
-/** What the search in which times age has established, and what it assumes. Undefined if it hasn't proved anything. */
+/** What the search in which times age has established, and what it assumes. Undefined unless a pass rests on it. */
 function agingText({ aging, model }: ExplainedCheck): string | undefined {
-  if (aging?.verdict !== 'holds') return undefined;
+  if (aging?.verdict !== 'holds in bounds') return undefined;
   const { states, exactAgeMs, exactGapMs } = aging;
-  const proof =
-    model.time.horizon === undefined
-      ? 'The verdict is for all time.'
-      : `It also holds for all time, as a search of ${counted(states, 'state')} with aging times shows.`;
   const gaps = exactGapMs === 0 ? '' : `, and of their gaps up to ${grouped(exactGapMs)} ms`;
   const older = exactAgeMs === 0 ? 'past times' : `times older than ${grouped(exactAgeMs)} ms`;
-  return `${proof} It assumes that the steps depend only on the order of ${older}${gaps}: a test of each step with longer gaps and other dates has confirmed this.`;
+  return `Aging found no violation at any tick of ${grouped(model.time.tick ?? 1)} ms (${counted(states, 'state')}). It assumes that the steps depend only on the order of ${older}${gaps}, and has tested that with samples.`;
 }
 
 const tints: Readonly<Record<ExplainedCheck['verdict'], Tint>> = {
@@ -389,29 +398,13 @@ export function holdsText(
   return `${verdict}${where}, apart from the known weakness${weak.length === 1 ? '' : 'es'} ${namesOf(weak)}`;
 }
 
-function inBoundsText({
-  model,
-  properties,
-  aging,
-  bound: runs,
-}: Pick<ExplainedLevels, 'model' | 'properties' | 'aging' | 'bound'>): string {
-  const { tick = 1 } = model.time;
-  const { horizon } = model.time;
-  // If aging has failed, a doubt names the horizon with its reason.
-  const bound =
-    horizon === undefined || aging?.why !== undefined
-      ? ''
-      : `, up to the horizon of ${counted(horizon, 'tick')} (${grouped(horizon * tick)} ms)`;
-  return `Holds in ${runs === undefined ? 'bounds' : `every run ${runsText(runs)}`}${bound}${copiesText(properties)}`;
-}
-
 function verdictText(result: ExplainedCheck, condition: string): string {
   const { verdict, properties } = result;
   switch (verdict) {
     case 'holds':
-      return `${holdsText('Holds', properties, provedText(result) ?? coveredText(result))}${condition}`;
+      return `${holdsText('Holds', properties, extentText(result) ?? coveredText(result))}${condition}`;
     case 'holds in bounds':
-      return `${holdsText(inBoundsText(result), properties)}${condition}`;
+      return `${holdsText('Holds', properties, extentText(result) ?? ' in bounds')}${condition}`;
     case 'no violation found':
       return 'No violation found';
     case 'violated':
@@ -422,14 +415,14 @@ function verdictText(result: ExplainedCheck, condition: string): string {
 }
 
 function endingText(result: ExplainedCheck): string {
-  const { bound, verdict, ending, constrainedStates, model } = result;
+  const { bound, ending, constrainedStates, model } = result;
   if (bound === undefined) return searchEndingText(result) + climbedText(result);
   if (ending !== 'complete') return `${searchEndingText(result)} ${boundText(result)}`;
   const isConstrained = constrainedStates > 0 && model.protocol.constraint !== undefined;
   const rest = isConstrained
     ? ` The constraint cut off ${counted(constrainedStates, 'step')}.`
     : '';
-  return `${verdict === 'holds in bounds' ? longerRunsText(result) : boundText(result)}${rest}`;
+  return `${boundText(result)}${rest}`;
 }
 
 function searchEndingText(result: ExplainedCheck): string {
@@ -438,6 +431,8 @@ function searchEndingText(result: ExplainedCheck): string {
   if (result.symbolic !== undefined) return symbolicEndingText(result);
   const { ending, distinctStates, frontier, depth, model, isExplored } = result;
   if (isExplored && ending !== 'complete') return undecidedText(result);
+  if (countsZones(result) && ending !== 'complete' && ending !== 'stopped')
+    return `${limitText(ending)} before there was a proof.`;
   const covered = `${grouped(distinctStates - frontier)} of the ${counted(distinctStates, 'state')} found were explored`;
   const left = `${covered}; the successors of the other ${grouped(frontier)} are unknown.`;
   switch (ending) {
@@ -456,14 +451,17 @@ function searchEndingText(result: ExplainedCheck): string {
   }
 }
 
+function limitText(ending: EarlyEnding, limited = 'the number of states'): string {
+  if (ending === 'interrupted') return 'The check was interrupted';
+  return `The limit on ${ending === 'bytesMax' ? 'memory' : limited} was reached`;
+}
+
 /** Of a check that found every state, and was then ended while it decided about behaviors or compared merged states. */
 function undecidedText(result: ExplainedCheck): string {
   if (result.ending === 'stopped')
     return `${completeText(result)} The check stopped at a violation.`;
   // A limit on states can't end a search that has all its states, but it can end the next search in time.
-  const limited = result.aging === undefined ? 'time' : 'the number of states';
-  const limit = `The limit on ${result.ending === 'bytesMax' ? 'memory' : limited} was reached`;
-  const what = result.ending === 'interrupted' ? 'The check was interrupted' : limit;
+  const what = limitText(result.ending as EarlyEnding, result.aging ? undefined : 'time');
   if (result.bound !== undefined) return `${what} before the longer runs were tried.`;
   if (result.aging !== undefined) return `${what} in a further search.`;
   const isDecided = result.properties.every(({ verdict }) => verdict !== 'unknown');
@@ -493,6 +491,7 @@ function completeText(result: ExplainedCheck): string {
   ];
   if (covering !== undefined) return coveringEndingText(result, bounds);
   if (isBoundOnCopies) bounds.push('within the bound on copies');
+  if (!hasHorizon && result.skipsMoments) bounds.unshift('at whole ticks');
   if (bounds.length === 0) return 'Every reachable state was visited.';
   return `Every reachable state was visited ${bounds.join(' and ')}.`;
 }
@@ -587,7 +586,7 @@ function closingText(result: ExplainedLevels): string {
     case 'unknown':
       return `Unknown ${withFaults(faults)}: not all properties were decided.`;
     case 'holds in bounds':
-      return holds(inBoundsText(result));
+      return holds(`Holds ${scopeText(result)}`);
     case 'holds':
       return holds(`Holds${coveredText(result)}`);
     case 'no violation found':

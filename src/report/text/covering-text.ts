@@ -1,11 +1,12 @@
 import type { PropertyResult, SearchResult } from '../../engine/verdict/verdict.ts';
 import { counted } from '../text-layout.ts';
 import { boundText, type Bounded } from './growth-text.ts';
+import { commonScope, scopeText } from './scope-text.ts';
 
 /** What a result and its JSON form have in common. */
 interface Covered extends Pick<SearchResult, 'covering' | 'distinctStates'> {
   readonly model: Pick<SearchResult['model'], 'network'>;
-  readonly properties: readonly Pick<PropertyResult, 'name' | 'copiesMax'>[];
+  readonly properties: readonly Pick<PropertyResult, 'name' | 'copiesMax' | 'scope' | 'verdict'>[];
 }
 
 /** What follows "holds" after a covering search. Empty after any other, and if the network counts equal messages as one. */
@@ -46,11 +47,13 @@ export function coveringEndingText(
   return `${hasOthers ? 'Safety was checked' : 'The charts were run'}${repeats}${within && `,${within}`}.`;
 }
 
-/** How many repeated messages and which runs a check covers, in sentences. Undefined if it has visited every state. */
+/** Which moments, how many repeated messages and which runs a check covers, in sentences. Undefined if it has visited every state. */
 export function repeatsText(result: Omit<Covered, 'distinctStates'> & Bounded): string | undefined {
   const bounded = result.properties.filter(({ copiesMax }) => copiesMax !== undefined);
   const covered = coveredText(result);
+  const { grid } = commonScope(result) ?? {};
   const sentences = [
+    ...(grid === undefined ? [] : [`Time was checked ${scopeText(result, { grid })}.`]),
     ...(covered === '' ? [] : [`Safety was checked${covered}.`]),
     ...(bounded.length === 0
       ? []

@@ -62,20 +62,15 @@ const wordings: {
     ({ what, tickMs }) =>
       `${subjectOf(what)} lies between two ticks of ${tickMs} ms, where nothing is checked. Choose a time.tick that divides all durations.`,
   ],
-  'unchecked half tick': [
-    'vacuous',
-    ({ what, tickMs }) =>
-      `${subjectOf(what)} gives another result between two ticks, where nothing was checked. Check again with a time.tick shorter than ${tickMs} ms.`,
-  ],
-  'half tick': [
+  'finer grid': [
     'unexplored',
-    ({ what, tickMs }) =>
-      `The counterexample has ticks of ${tickMs / 2} ms instead of ${tickMs} ms, because ${what} gives another result between two ticks.`,
+    ({ tickMs, finerMs }) =>
+      `The counterexample has ticks of ${finerMs} ms instead of ${tickMs} ms, because it needs the moments between them.`,
   ],
-  horizon: [
-    'vacuous',
-    ({ horizon, why }) =>
-      `The check ends at a horizon of ${counted(horizon, 'tick')}, because ${why}.`,
+  'wrong proof': [
+    'unexplored',
+    ({ properties }) =>
+      `One search has ruled out the run about ${properties.join(', ')} that another has found. The run is real. Please report this bug of Faultline.`,
   ],
   'no properties': [
     'empty',
@@ -262,7 +257,7 @@ function shortBoundText({ bound: { counts, max }, least, wait }: DoubtOf<'short 
 }
 
 function undecidedText({ why, hindrance }: DoubtOf<'undecided'>): string {
-  const start = 'Waits this long need zones, which fail because';
+  const start = 'The waits are too long to check tick by tick, and a proof fails because';
   switch (hindrance?.kind) {
     case 'expression':
       return `${start} ${why}. Remove that expression, or rewrite it so that it only compares values and adds constants.`;

@@ -16,7 +16,7 @@ export function runsText({ counts, max, states }: RunBound): string {
 }
 
 /** Says that a bound has left out some runs, and why there are such runs. */
-export function longerRunsText(result: Bounded): string {
+function longerRunsText(result: Bounded): string {
   const {
     bound,
     growth: [growing],

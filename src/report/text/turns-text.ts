@@ -1,4 +1,4 @@
-import type { SearchName, SearchReport } from '../../check/portfolio/evidence.ts';
+import type { SearchName, SearchReport } from '../../check/search.ts';
 import type { ExplainedCheck } from '../../check/explain.ts';
 import { whyMessagesHinder } from '../../engine/system/pile-up.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
@@ -74,10 +74,10 @@ function effortText({ name, states }: SearchReport): string {
   return `${searchWords[name]} (${name === 'walks' || name === 'climb' ? counted(states, 'step') : count})`;
 }
 
-/** The searches that didn't suit the model, and the traces that may not be shortest ones. */
-export function turnWarnings({ searches = [], properties }: Turns): readonly string[] {
+/** Names the traces that may not be shortest ones. */
+export function longerTraceTexts({ searches = [], properties }: Turns): readonly string[] {
   const longer = searches.flatMap(({ maybeLonger }) => maybeLonger);
-  const texts = (['counterexample', 'witness'] as const).flatMap((noun) => {
+  return (['counterexample', 'witness'] as const).flatMap((noun) => {
     const names = properties
       .filter(
         ({ name, kind }) => longer.includes(name) && showsWitness(kind) === (noun === 'witness'),
@@ -87,8 +87,12 @@ export function turnWarnings({ searches = [], properties }: Turns): readonly str
       ? []
       : `The ${noun} of ${names.join(', ')} may not be a shortest one.`;
   });
-  const refused = searches.flatMap(({ name, refusal }) =>
+}
+
+/** The searches that didn't suit the model, and the traces that may not be shortest ones. */
+export function turnWarnings(result: Turns): readonly string[] {
+  const refused = (result.searches ?? []).flatMap(({ name, refusal }) =>
     refusal === undefined ? [] : `${capitalized(searchWords[name])} gave up. ${refusal}`,
   );
-  return [...refused, ...texts];
+  return [...refused, ...longerTraceTexts(result)];
 }

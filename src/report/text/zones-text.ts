@@ -1,5 +1,5 @@
 import type { SearchResult } from '../../engine/verdict/verdict.ts';
-import { counted, onOneLine } from '../text-layout.ts';
+import { onOneLine } from '../text-layout.ts';
 
 /** What a result and its JSON form have in common. */
 interface Zoned extends Pick<SearchResult, 'zones'> {
@@ -25,10 +25,7 @@ export function provedText({ model, zones, properties, verdict }: Zoned): string
     : undefined;
 }
 
-function extentText(
-  { time }: Zoned['model'],
-  { counters, count }: NonNullable<Zoned['zones']>,
-): string {
+function extentText({ time }: Zoned['model'], { counters }: NonNullable<Zoned['zones']>): string {
   const names =
     counters.length > countersMax
       ? [...counters.slice(0, countersMax - 1), 'any other counter']
@@ -39,7 +36,7 @@ function extentText(
       ? []
       : [`for every ${names.join(', ').replace(/, (?=[^,]*$)/, ' and ')}`]),
   ];
-  return ` ${onOneLine(parts.join(' and ') || 'in all states')} (${counted(count, 'zone')})`;
+  return ` ${onOneLine(parts.join(' and ') || 'in all states')}`;
 }
 
 /** What zones have proved if the verdict doesn't say so, and why they have proved no more. No sentences beside a violation. */

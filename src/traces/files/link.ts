@@ -12,7 +12,7 @@ import { withRoomFor } from '../../protocol/free-play.ts';
 import { modelOf, type Model, type ModelChoices } from '../../protocol/model.ts';
 import { legacyValues } from '../../protocol/parameters.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
-import { withDeclaredTick } from '../../engine/system/time/half-tick.ts';
+import { withDeclaredTick } from '../../engine/system/time/tick-length.ts';
 
 /** The data in a link, so that the recipient sees the same as the sender. */
 export interface Link {

@@ -7,7 +7,7 @@ import { actionType, isFault, type Action, type EventData } from '../../engine/s
 import type { ProcessRecord } from '../../engine/system/state-record.ts';
 import { stepWith } from '../../engine/system/steps.ts';
 import { withoutEach } from '../../engine/verdict/trace.ts';
-import { withDeclaredTick, withTick } from '../../engine/system/time/half-tick.ts';
+import { withDeclaredTick, withTick } from '../../engine/system/time/tick-length.ts';
 import { statePaths } from './chart-now.ts';
 import { Step, type Effects, type StateLooks, type TakenStep } from './step.ts';
 import { ModelStepper } from './stepper.ts';

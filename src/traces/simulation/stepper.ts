@@ -45,7 +45,7 @@ import {
 import { clocksAdvance } from '../../engine/verdict/timeless-runs.ts';
 import { constraintOf } from '../../engine/system/time/horizon.ts';
 import { withProbedHorizon } from '../../engine/system/time/clock-probe.ts';
-import { hasFineTicks, tickDivisor } from '../../engine/system/time/half-tick.ts';
+import { hasFineTicks, tickDivisor } from '../../engine/system/time/tick-length.ts';
 import { judgeShifting, shiftOf } from '../../engine/verdict/shifting-cycle.ts';
 
 /** An enabled action. */

@@ -295,7 +295,8 @@ export class Operators {
    * example for a private field of the original class, or for a write that fails silently outside strict mode.
    */
   catchable(error: unknown): unknown {
-    const isOfEngine = isObject(error) && /^(?:Type|Reference|Range)Error$/.test(String(error.name));
+    const isOfEngine =
+      isObject(error) && /^(?:Type|Reference|Range)Error$/.test(String(error.name));
     return isOfEngine ? this.terms.giveUp(`catches a ${String(error.name)}`) : error;
   }
 

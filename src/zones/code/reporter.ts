@@ -1,4 +1,8 @@
-import { boundParts, scriptsOfFunctions, variablesAround } from '../../engine/functions/function-internals.ts';
+import {
+  boundParts,
+  scriptsOfFunctions,
+  variablesAround,
+} from '../../engine/functions/function-internals.ts';
 import { isNative, parseFunction, sourceText } from '../../engine/functions/function-source.ts';
 import { coverageTables } from '../../engine/functions/outer-variables.ts';
 import { isActor } from '../../engine/statechart/actor-tree.ts';
@@ -247,7 +251,8 @@ export class Reporter {
   #ownVariable(code: object, name: string): { readonly name: string; readonly value: unknown } {
     const [outer] = variablesAround(code, [name]);
     const isShadowed = outer ? outer.value !== code : (Reflect.get(globals, name) ?? code) !== code;
-    if (isShadowed) this.#terms.giveUp(`calls a function whose name ${name} has another meaning, too`);
+    if (isShadowed)
+      this.#terms.giveUp(`calls a function whose name ${name} has another meaning, too`);
     return { name, value: code };
   }
 
@@ -317,7 +322,8 @@ function hasScopeOf(type: Code, method: object): boolean {
   if (shared.length === 0) return true;
   const [own, ofClass] = [variablesAround(method, shared), variablesAround(type, shared)];
   return (
-    own.length === ofClass.length && own.every(({ value }, at) => Object.is(value, ofClass[at]!.value))
+    own.length === ofClass.length &&
+    own.every(({ value }, at) => Object.is(value, ofClass[at]!.value))
   );
 }
 

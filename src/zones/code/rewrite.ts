@@ -54,7 +54,8 @@ export const rewrite = memoize((parsed: ParsedFunction): Rewritten => {
 /** The text of a function declaration parses as an expression, in which its name is a variable of its own. */
 function ownNameOf(parsed: ParsedFunction): string | undefined {
   const id = parsed.root.type === 'FunctionExpression' ? parsed.root.id : undefined;
-  const isUsed = id && parsed.variables.some((one) => one !== id && parsed.bindingOf(one)?.id === id);
+  const isUsed =
+    id && parsed.variables.some((one) => one !== id && parsed.bindingOf(one)?.id === id);
   return isUsed ? id.name : undefined;
 }
 
@@ -126,7 +127,8 @@ class Rewriter {
     SwitchStatement: (node) =>
       `{ const ℳ = ${this.#value(node.discriminant)}; switch (true) { ${node.cases.map((one) => this.write(one)).join('\n')} } }`,
     Property: (node) => this.#property(node),
-    ThisExpression: (node) => ` ${reporter}.receiver(${this.#ofOwnCall(node)}, ${this.#site(node)})`,
+    ThisExpression: (node) =>
+      ` ${reporter}.receiver(${this.#ofOwnCall(node)}, ${this.#site(node)})`,
     Identifier: (node) => (node.name === 'arguments' ? this.#ofOwnCall(node) : node.name),
     TaggedTemplateExpression: (node) => this.#refusal(node),
     ImportExpression: (node) => this.#refusal(node),
@@ -157,19 +159,21 @@ class Rewriter {
     if (is('key')) return this.#ownKey(node as NodeOf<'Property'>);
     if (is('left') || node.type === 'ArrayPattern' || node.type === 'RestElement')
       return this.#place(child)[0];
-    if (is('superClass')) {
-      // The variables that only the head of a class uses are gone once the class is defined.
-      const site = this.#site(child);
-      const base =
-        node === this.#parsed.root ? `${reporter}.parentOf(${site}.code)` : this.#value(child);
-      return ` ${reporter}.baseClass(${base}, ${site})`;
-    }
+    if (is('superClass')) return this.#baseClass(node, child);
     if (is('body') && ('params' in node || 'superClass' in node))
       return rewrittenMark + this.write(child);
     if (isTakenApart(node, child)) return this.#call('whole', child, this.#value(child));
     if (node.type === 'TemplateLiteral' && child.type !== 'TemplateElement')
       return this.#call('text', child, this.#value(child));
     return this.write(child);
+  }
+
+  /** What a class extends. The variables that only the head of a class uses are gone once the class is defined. */
+  #baseClass(node: SyntaxNode, base: SyntaxNode): string {
+    const site = this.#site(base);
+    const value =
+      node === this.#parsed.root ? `${reporter}.parentOf(${site}.code)` : this.#value(base);
+    return ` ${reporter}.baseClass(${value}, ${site})`;
   }
 
   /** The key of a field or a method in a record or a class. */

@@ -303,7 +303,7 @@ export class AgeTests {
       // A test for equal times, as in a compare-and-set, fails on both sides. That isn't a matter of ticks.
       return !areSameItems(later, call.split.shape) && !areSameItems(later, shapeAfter(-halfMs));
     });
-    if (differs) this.#reportHalfTick(call);
+    if (differs) this.#reportHalfTick();
   }
 
   /** Looks for a window between two lengths of a gap that give the same result. No state has these lengths. */
@@ -313,12 +313,12 @@ export class AgeTests {
       return !areSameItems(this.#resultOf(call, 0, stretch).shape, call.split.shape);
     };
     if (this.#seeksHalfTick && multiples(this.#tick, 2 * nearTicks).some(differs))
-      this.#reportHalfTick(call);
+      this.#reportHalfTick();
   }
 
-  #reportHalfTick({ what }: RepeatableCall): void {
+  #reportHalfTick(): void {
     this.#isBetweenFound = true;
-    this.#model.clocks!.onBetweenTicks!(what);
+    this.#model.clocks!.onBetweenTicks!();
   }
 
   #testDates(ages: Ages, call: Tested, kind: string): void {

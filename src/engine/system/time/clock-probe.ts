@@ -6,7 +6,7 @@ import { constraintOf, horizonAskedBy, withDefaultHorizon } from './horizon.ts';
 import { initialStates, slotsNow, successorsOf } from '../steps.ts';
 import { System } from '../system.ts';
 import { viewOf } from '../view.ts';
-import { tickDivisor, withTick } from './half-tick.ts';
+import { tickDivisor, withTick } from './tick-length.ts';
 
 /** The number of states that a probe expands. */
 const probedStatesMax = 1000;

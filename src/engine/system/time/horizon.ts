@@ -15,8 +15,6 @@ export const missingClocks = 'view.now';
 
 /** The limits of a default horizon, in ticks. */
 const [horizonMin, searchedHorizonMax] = [8, 100];
-/** The longest horizon that a model can declare. Walks can afford it as a default. */
-export const horizonMax = 10_000;
 
 /** Thrown if a model needs clocks, or a longer default horizon. */
 export class HorizonNeeded extends FaultlineError {
@@ -117,5 +115,18 @@ export function constraintOf({ protocol, time }: Model): ((view: View) => boolea
   const { constraint } = protocol;
   if (time.horizon === undefined) return constraint;
   const end = timeAfter(time.horizon, time);
-  return (view) => view.now <= end && (constraint === undefined || constraint(view));
+  return (view) => {
+    if (view.now > end) return false;
+    const isInside = constraint === undefined || constraint(view);
+    if (!isInside) constrained.add(time);
+    return isInside;
+  };
+}
+
+/** The models with a horizon in which the protocol's constraint has been false. Copies of a model share their `time`. */
+const constrained = new WeakSet<Time>();
+
+/** Whether the searches of a model with a horizon have met its constraint. They count those states with the ones at the horizon. */
+export function hasLeftConstraint({ time }: Model): boolean {
+  return constrained.has(time);
 }

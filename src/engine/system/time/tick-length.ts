@@ -1,11 +1,22 @@
 import type { Model } from '../../../protocol/model.ts';
 
-/** The same durations and faults in ticks of half the length. Undefined if they can't be expressed in these. */
-export function halfTickModel(model: Model): Model | undefined {
+/**
+ * The same durations and faults in the next shorter ticks: 1000, 500, 250, 125, 25, 5, 1 ms. Undefined if there are none, or if
+ * `faults.total` counts each tick of drift as a fault.
+ */
+export function withShorterTick(model: Model): Model | undefined {
   const { tick = 1 } = model.time;
   const { drift, total } = model.faults;
-  if (tick % 2 !== 0 || (total !== undefined && drift !== undefined)) return undefined;
-  return withTick(model, tick / 2);
+  if (!Number.isInteger(tick) || tick <= 1 || ((total ?? 0) > 0 && drift !== undefined))
+    return undefined;
+  let parts = 2;
+  while (tick % parts !== 0) parts += 1;
+  const ages = model.clocks?.ages;
+  const unitMs = ages?.unitMs === tick ? tick / parts : ages?.unitMs;
+  return {
+    ...withTick(model, tick / parts),
+    ...(ages && { clocks: { ages: { ...ages, unitMs: unitMs! } } }),
+  };
 }
 
 /** The same durations in ticks of another length. `tick` is in milliseconds, and must divide these durations. */

@@ -1,0 +1,186 @@
+/** Turns what a search has found in its own model into entries of the ledger. */
+import type { Climb } from '../climb/climb.ts';
+import { compileStatePredicate } from '../engine/system/predicate.ts';
+import { packedState } from '../engine/system/steps.ts';
+import { System } from '../engine/system/system.ts';
+import { countsSteps } from '../engine/verdict/obsolete-reduction.ts';
+import { livenessTermsOf, type FairProperty } from '../engine/verdict/property-kinds.ts';
+import { readsTime } from '../engine/verdict/time.ts';
+import { retraceActions, type Trace } from '../engine/verdict/trace.ts';
+import type { PropertyResult, Scope } from '../engine/verdict/verdict.ts';
+import { canFail } from '../protocol/faults.ts';
+import { hasClocks, type Model } from '../protocol/model.ts';
+import { hasTrait, showsWitness } from '../protocol/property-scopes.ts';
+import { isLiveness, type Property } from '../protocol/property.ts';
+import { confirmationsOf, isFullScope, type Ledger, type LedgerEntry } from './ledger.ts';
+import type { ResultNotes } from './ledger.ts';
+import type { SearchName, SearchOutcome } from './search.ts';
+
+/** The ledger of an outcome. A search that has run alone has the finest grid, so its violations are confirmed. */
+export function ledgerOf(outcome: SearchOutcome): Ledger {
+  if (outcome.ledger !== undefined) return outcome.ledger;
+  const ledger = entriesOf(outcome, 'plain').map((one) => onGrid(one, outcome.model));
+  return [...ledger, ...confirmationsOf(ledger)];
+}
+
+/**
+ * The entries for the results of a search. They take its ticks for all of time: see {@link onGrid}.
+ *
+ * @param first - The search to credit, unless the outcome names another.
+ */
+export function entriesOf(outcome: SearchOutcome, first: SearchName): Ledger {
+  const { properties, searches, traces, ending } = outcome;
+  return properties.flatMap((result): LedgerEntry | [] => {
+    const { name: property, verdict, trace } = result;
+    const report = searches?.find(({ decided }) => decided.includes(property));
+    const by = report?.name ?? first;
+    if (trace !== undefined) {
+      const isShortest = report ? !report.maybeLonger.includes(property) : traces === 'shortest';
+      return { kind: 'run', property, by, trace, isShortest };
+    }
+    const [within, notes] = [result.scope ?? scopeOf(outcome, result), notesOf(result)];
+    if (verdict !== 'unknown') {
+      const chosen = outcome.bound?.isChosen === true ? limitsOnRuns(within) : [];
+      return { kind: 'no run', property, by, within, chosen, notes };
+    }
+    const hasReason = ending === 'complete' || (notes.why ?? notes.cutOff) !== undefined;
+    const copies = by === 'bounded' && { copies: within.copies ?? 1 };
+    return hasReason
+      ? { kind: 'undecided', property, by, within: { ...within, ...copies }, notes }
+      : [];
+  });
+}
+
+function notesOf({ why, cutOff, copiesMax }: PropertyResult): ResultNotes {
+  return {
+    ...(why !== undefined && { why }),
+    ...(copiesMax !== undefined && { copiesMax }),
+    ...(cutOff && { cutOff }),
+  };
+}
+
+function limitsOnRuns(scope: Scope): readonly (keyof Scope)[] {
+  return (['events', 'depth'] as const).filter((limit) => limit in scope);
+}
+
+function scopeOf(outcome: SearchOutcome, { verdict, copiesMax }: PropertyResult): Scope {
+  if (verdict === 'holds' || verdict === 'violated') return {};
+  const { model, bound, frontier, depth, constrainedStates } = outcome;
+  const grid = model.time.horizon === undefined ? undefined : gridOf(model);
+  const scope: Scope = {
+    ...(grid && { grid }),
+    ...(frontier > 0 && !bound && { depth: depth - 1 }),
+    ...(bound && (bound.counts === 'steps' ? { depth: bound.max } : { events: bound.max })),
+    ...(copiesMax !== undefined && { copies: copiesMax }),
+    ...(constrainedStates > 0 && model.protocol.constraint && { constraint: true }),
+  };
+  // A search that names no limit but says "in bounds" still hasn't covered everything.
+  return isFullScope(scope) && verdict !== 'unknown' ? { constraint: true } : scope;
+}
+
+/**
+ * Limits an entry to the moments that the ticks of a model reach. A cycle, a deadlock or an unreached goal is a claim about
+ * all moments, so on a grid it may only be a suspicion.
+ */
+export function onGrid(entry: LedgerEntry, model: Model): LedgerEntry {
+  if (!('property' in entry)) return entry;
+  const { property: name, by } = entry;
+  const property = model.properties[name]!;
+  if (!missesMoments(model, [property])) return entry;
+  // A run stays within the constraint, so a search within the constraint can dismiss it.
+  const ofRun = model.protocol.constraint && { constraint: true as const };
+  const within = { ...(entry.kind === 'run' ? ofRun : entry.within), grid: gridOf(model) };
+  const suspicion = { kind: 'suspicion', property: name, by, within, notes: onlyInTicks } as const;
+  if (entry.kind === 'run') {
+    const { trace, isShortest } = entry;
+    const violation = { trace, isShortest };
+    return isRealOnAnyGrid(name, property, trace!) ? entry : { ...suspicion, violation };
+  }
+  const isUnreached =
+    entry.kind === 'no run' && showsWitness(property.kind) && isFullScope(entry.within);
+  return isUnreached
+    ? { ...suspicion, violation: { trace: undefined, isShortest: true } }
+    : { ...entry, within };
+}
+
+const onlyInTicks = {
+  why: 'it is violated in whole ticks, and the check ended before it could confirm that',
+};
+
+function gridOf({ time: { tick: tickMs = 1, horizon }, clocks }: Model) {
+  if (horizon !== undefined) return { tickMs, untilMs: horizon * tickMs };
+  return clocks?.ages === undefined
+    ? { tickMs }
+    : { tickMs, sampledAfterMs: clocks.ages.exactAgeMs };
+}
+
+/**
+ * Whether a search in ticks may miss a run that decides one of some properties.
+ *
+ * Ticks cover all of time only if no code reads a clock, no clock drifts, and no timer is strongly fair. Then each run can
+ * be rounded to whole ticks (Henzinger, Manna and Pnueli, "What Good Are Digital Clocks?", 1992). Strong fairness differs,
+ * because ticks can make a timer due that a step between two ticks would always restart in time. And `alwaysReachable` isn't
+ * about single runs: two timers that tie in whole ticks may keep one order forever if one starts between two ticks.
+ */
+export function missesMoments(
+  model: Model,
+  properties: readonly Property[] = Object.values(model.properties),
+): boolean {
+  const { timeouts, tick = 1 } = model.time;
+  if (hasClocks(model)) return true;
+  if (timeouts !== 'timed' || tick <= 1) return false;
+  const isAboutMoments = (one: Property) =>
+    isStronglyFair(one, ['timeout']) || hasTrait(one, 'needsGoalSearch');
+  return drifts(model) || properties.some(isAboutMoments);
+}
+
+/** Whether a clock of a model can drift. */
+export function drifts(model: Model): boolean {
+  return model.faults.total !== 0 && model.processes.some((one) => canFail(model, 'drift', one));
+}
+
+function isStronglyFair(property: Property, kinds: readonly string[]): boolean {
+  const assumed = 'fairness' in property ? property.fairness : [];
+  return assumed.some(({ kind, of }) => kind === 'strong' && kinds.includes(of.kind));
+}
+
+/** Whether a run decides a property, whatever could have happened between and after its ticks. */
+function isRealOnAnyGrid(name: string, property: Property, trace: Trace): boolean {
+  const { model } = trace;
+  if (hasTrait(property, 'needsGoalSearch')) return !hasClocks(model) && !drifts(model);
+  if (!hasClocks(model)) return true;
+  if (!hasTrait(property, 'hasLasso')) return !hasTrait(property, 'readsDeadlocks');
+  // A cycle may only wait for the horizon. A formula with `next` is about the ticks themselves.
+  if (model.time.horizon !== undefined || model.clocks?.ages !== undefined) return false;
+  if (countsSteps(property)) return true;
+  // A guard may enable such a step only between two ticks.
+  return !isStronglyFair(property, ['stimulus', 'answer']) && !readsTimeIn(trace, name, property);
+}
+
+function readsTimeIn(trace: Trace, name: string, property: FairProperty): boolean {
+  const system = new System(trace.model);
+  const steps = retraceActions(system, trace);
+  const states = steps.flatMap(({ before, slots }, at) => (at === 0 ? [before, slots] : [slots]));
+  for (const predicate of livenessTermsOf(trace.model, property).predicates) {
+    const test = compileStatePredicate(system, name, predicate);
+    for (const slots of states) test(packedState(system, slots), 0);
+  }
+  return steps.length === 0 || readsTime(system, name);
+}
+
+/** What a climb has learned beyond a bound: how far it came, and the waits that had no ceiling. */
+export function entriesOfClimb(climb: Climb): Ledger {
+  const { properties } = climb.runs.system.stateSlots.model;
+  const livelocks = Object.entries(properties).flatMap(([property, one]): LedgerEntry | [] => {
+    const cutOff = isLiveness(one) ? climb.livelockOf(property) : undefined;
+    if (cutOff === undefined) return [];
+    const why = cutOff.livelock!.mayEnd
+      ? "a long, fair run hasn't reached the goal yet, although it may be counting down to it"
+      : "a long, fair run doesn't reach the goal, which looks like a livelock, unless it is an even longer job";
+    return { kind: 'suspicion', property, by: 'climb', within: {}, notes: { why, cutOff } };
+  });
+  // If the constraint has stopped it, any higher threshold may lie outside the model.
+  const reached = climb.reach.map((one) => Math.abs(one.most));
+  const most = climb.runs.hasLeftBounds ? Infinity : Math.max(0, ...reached);
+  return [...livelocks, { kind: 'fact', fact: { kind: 'climbed', most } }];
+}

@@ -1,0 +1,238 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import type { Trace } from '../engine/verdict/trace.ts';
+import type { Scope } from '../engine/verdict/verdict.ts';
+import { confirmationsOf, judge, wrongProofsIn, type Ledger, type LedgerEntry } from './ledger.ts';
+
+/** The ledger only reads the length of a trace, and the kinds of its actions. */
+const traceOf = (length: number, kind = 'deliver') =>
+  ({ steps: Array.from({ length }, () => ({ action: { kind } })) }) as unknown as Trace;
+
+const claim = { property: 'p', by: 'plain' } as const;
+const run = (trace = traceOf(3), isShortest = true) =>
+  ({ kind: 'run', ...claim, trace, isShortest }) as const;
+const noRun = (within: Scope, ...chosen: (keyof Scope)[]) =>
+  ({ kind: 'no run', ...claim, within, chosen }) as const;
+const suspicion = (within: Scope) => ({ kind: 'suspicion', ...claim, within }) as const;
+const undecided = (within: Scope) => ({ kind: 'undecided', ...claim, within }) as const;
+const cycleOn = (grid: NonNullable<Scope['grid']>) => ({
+  ...suspicion({ grid }),
+  violation: { trace: traceOf(4), isShortest: true },
+});
+const stop = { kind: 'stopped', by: 'statesMax' } as const;
+const waitUntil = (endMs: number): LedgerEntry => ({
+  kind: 'fact',
+  fact: { kind: 'wait', wait: { what: 'the lease', ticks: endMs / 1000, from: 0 }, endMs },
+});
+const longestWait = (ticks: number): LedgerEntry => ({
+  kind: 'fact',
+  fact: { kind: 'longest wait', wait: { what: 'the lease', ticks } },
+});
+const climbed = (most: number): LedgerEntry => ({ kind: 'fact', fact: { kind: 'climbed', most } });
+
+const verdictOf = (ledger: Ledger, isGoal = false) => judge(ledger, 'p', isGoal).verdict;
+const confirmed = (ledger: Ledger) => [...ledger, ...confirmationsOf(ledger)];
+const seconds = { tickMs: 1000 };
+const firstMinute = { tickMs: 1000, untilMs: 60_000 };
+const threshold = { ...suspicion({}), behind: 5000 };
+
+describe('The verdict on a property', () => {
+  it.each<[string, Ledger, string]>([
+    ['nothing', [], 'unknown'],
+    ['entries about others', [{ ...noRun({}), property: 'q' }], 'unknown'],
+    ['a run', [noRun({ events: 9 }), stop, run()], 'violated'],
+    ['a proof', [stop, suspicion({}), noRun({})], 'holds'],
+    ['a grid', [noRun({ grid: seconds })], 'holds in bounds'],
+    ['a grid and a stop', [noRun({ grid: seconds }), stop], 'unknown'],
+    ['a bound and a suspicion beyond it', [noRun({ events: 9 }), suspicion({})], 'unknown'],
+    [
+      'a larger scope that is undecided',
+      [noRun({ events: 5 }), undecided({ events: 9 })],
+      'unknown',
+    ],
+    [
+      'another scope that is undecided',
+      [noRun({ events: 5 }), undecided({ copies: 1 })],
+      'holds in bounds',
+    ],
+    ["a user's short bound", [noRun({ events: 1 }), longestWait(30)], 'holds in bounds'],
+    ['a chosen short bound', [noRun({ events: 3 }, 'events')], 'unknown'],
+    ['a chosen short depth', [noRun({ depth: 15 }, 'depth')], 'unknown'],
+    ['a chosen bound', [noRun({ events: 4 }, 'events')], 'holds in bounds'],
+    ['a chosen bound and a long wait', [noRun({ events: 9 }, 'events'), longestWait(9)], 'unknown'],
+    ['a horizon', [noRun({ grid: firstMinute }, 'grid'), waitUntil(60_000)], 'holds in bounds'],
+    ['a short horizon', [noRun({ grid: firstMinute }, 'grid'), waitUntil(61_000)], 'unknown'],
+    ['a far threshold', [noRun({ events: 7 }, 'events'), threshold, climbed(1153)], 'unknown'],
+    [
+      'a threshold that runs have reached',
+      [noRun({ events: 7 }, 'events'), threshold, climbed(5000)],
+      'holds in bounds',
+    ],
+  ])('with %s', (_, ledger, verdict) => {
+    expect(verdictOf(ledger)).toBe(verdict);
+  });
+
+  it.each<[Ledger, string]>([
+    [[noRun({}), run()], 'holds'],
+    [[noRun({})], 'violated'],
+    [[noRun({ events: 9 })], 'unknown'],
+  ])('is inverted for a goal, which never holds in bounds: %#', (ledger, verdict) => {
+    expect(verdictOf(ledger, true)).toBe(verdict);
+  });
+
+  it('rests on a shortest trace, unless that one goes tick by tick', () => {
+    const [shortest, found, ticking] = [
+      run(traceOf(5)),
+      run(traceOf(4), false),
+      run(traceOf(51, 'tick')),
+    ];
+    expect(judge([found, shortest], 'p', false).entry).toBe(shortest);
+    expect(judge([ticking, found], 'p', false).entry).toBe(found);
+  });
+
+  it('ignores all scopes of a search whose proof a run refutes', () => {
+    const ofZones = { ...noRun({}), by: 'zones' } as const;
+    const ledger = [ofZones, { ...ofZones, property: 'q' }, { ...run(), property: 'q' }];
+    expect(verdictOf(ledger)).toBe('unknown');
+    expect(wrongProofsIn(ledger)).toEqual([ledger[1]]);
+  });
+});
+
+describe('A cycle on a grid', () => {
+  const inSeconds = cycleOn(seconds);
+
+  it('is no violation before it is confirmed', () => {
+    expect(verdictOf([inSeconds])).toBe('unknown');
+  });
+
+  it.each<[string, Ledger, string]>([
+    ['nothing', [inSeconds], 'violated'],
+    ['a proof', [inSeconds, noRun({})], 'holds'],
+    ['a finer grid', [inSeconds, noRun({ grid: { tickMs: 250 } })], 'holds in bounds'],
+    ['a grid that lacks its moments', [inSeconds, noRun({ grid: { tickMs: 300 } })], 'violated'],
+    ['a shorter grid', [inSeconds, noRun({ grid: { ...firstMinute, tickMs: 1 } })], 'violated'],
+    [
+      'a finer grid with a bound',
+      [inSeconds, noRun({ grid: { tickMs: 1 }, copies: 2 })],
+      'violated',
+    ],
+    ['a coarser grid', [cycleOn({ tickMs: 500 }), noRun({ grid: seconds })], 'violated'],
+    [
+      'a grid without its horizon',
+      [cycleOn(firstMinute), noRun({ grid: seconds })],
+      'holds in bounds',
+    ],
+    [
+      'a grid that samples its ages',
+      [
+        cycleOn({ ...seconds, sampledAfterMs: 9000 }),
+        noRun({ grid: { ...seconds, sampledAfterMs: 0 } }),
+      ],
+      'violated',
+    ],
+  ])('is judged beside %s', (_, ledger, verdict) => {
+    expect(verdictOf(confirmed(ledger))).toBe(verdict);
+  });
+});
+
+describe('Any ledger', () => {
+  const small = fc.integer({ min: 1, max: 20 });
+  const grid = fc.record(
+    {
+      tickMs: fc.constantFrom(125, 500, 1000),
+      untilMs: fc.constantFrom(8000, 64_000),
+      sampledAfterMs: fc.constantFrom(0, 9000),
+    },
+    { requiredKeys: ['tickMs'] },
+  );
+  const limits = {
+    grid,
+    events: small,
+    depth: small,
+    copies: small,
+    constraint: fc.constant(true as const),
+  };
+  const scope: fc.Arbitrary<Scope> = fc.oneof(
+    fc.record(limits, { requiredKeys: [] }),
+    fc.record({ grid }, { requiredKeys: [] }),
+  );
+  const claims: fc.Arbitrary<LedgerEntry> = fc
+    .tuple(
+      fc.oneof(
+        {
+          weight: 1,
+          arbitrary: fc.tuple(small, fc.boolean()).map(([length, is]) => run(traceOf(length), is)),
+        },
+        {
+          weight: 4,
+          arbitrary: fc
+            .tuple(scope, fc.subarray<keyof Scope>(['grid', 'events', 'depth']))
+            .map(([within, chosen]) => noRun(within, ...chosen)),
+        },
+        {
+          weight: 2,
+          arbitrary: fc.oneof(
+            scope.map(suspicion),
+            scope.map(undecided),
+            grid.map(cycleOn),
+            fc.constant(threshold),
+          ),
+        },
+      ),
+      fc.record({
+        property: fc.constantFrom('p', 'p', 'q'),
+        by: fc.constantFrom('plain', 'zones'),
+      }),
+    )
+    .map(([entry, about]) => ({ ...entry, ...about }));
+  const facts = fc.oneof(
+    fc.constant(stop),
+    small.map(longestWait),
+    small.map((count) => waitUntil(4000 * count)),
+    small.map((count) => climbed(400 * count)),
+  );
+  const entry = fc.oneof({ weight: 4, arbitrary: claims }, { weight: 1, arbitrary: facts });
+  const ledger = fc.array(entry, { maxLength: 6 });
+  const options = { numRuns: 500 };
+
+  it('keeps a violation, whatever is appended', () => {
+    const refuted = ledger.map(confirmed).filter((one) => verdictOf(one) === 'violated');
+    const keeps = (before: Ledger, more: Ledger) => {
+      expect(verdictOf([...before, ...more])).toBe('violated');
+    };
+    fc.assert(fc.property(refuted, ledger, keeps), options);
+  });
+
+  it('has the same verdict in any order', () => {
+    const orders = ledger.chain((one) =>
+      fc.tuple(fc.constant(one), fc.shuffledSubarray(one, { minLength: one.length })),
+    );
+    const verdictsOf = (one: Ledger) =>
+      [false, true].flatMap((isGoal) => [
+        verdictOf(one, isGoal),
+        verdictOf(confirmed(one), isGoal),
+      ]);
+    fc.assert(
+      fc.property(orders, ([one, other]) => {
+        expect(verdictsOf(other)).toEqual(verdictsOf(one));
+      }),
+      options,
+    );
+  });
+
+  it('passes only by a scope, and holds only by the full one', () => {
+    fc.assert(
+      fc.property(ledger, (one) => {
+        const scopes = one.flatMap((it) =>
+          it.kind === 'no run' && it.property === 'p' ? it.within : [],
+        );
+        const best = scopes.some((within) => Object.keys(within).length === 0)
+          ? 2
+          : Math.sign(scopes.length);
+        const level = ['holds in bounds', 'holds'].indexOf(verdictOf(one)) + 1;
+        expect(level).toBeLessThanOrEqual(best);
+      }),
+      options,
+    );
+  });
+});

@@ -1,0 +1,289 @@
+/**
+ * The ledger of a check: what its searches have found and covered, and the one function that derives a verdict from that.
+ * A search only appends entries. Nothing passes unless the scope of an entry suffices. See ADR 37.
+ */
+import { eventsMin } from '../coverage/growth.ts';
+import type { StartedWait, Wait } from '../engine/system/time/clock-reads.ts';
+import type { RunBound } from '../engine/verdict/run-bound.ts';
+import type { Trace } from '../engine/verdict/trace.ts';
+import { expectedOf, type PropertyResult, type Scope } from '../engine/verdict/verdict.ts';
+import type { Model } from '../protocol/model.ts';
+import { showsWitness } from '../protocol/property-scopes.ts';
+import type { EarlyEnding, SearchName } from './search.ts';
+
+/** One thing that a search has established. The order of entries never changes a verdict. */
+export type LedgerEntry =
+  | FoundRun
+  | NoRun
+  | Suspicion
+  | Undecided
+  /** A search that was due didn't get its work. With `work`, it gave up by itself. */
+  | { readonly kind: 'stopped'; readonly by: EarlyEnding | 'work' | 'violation' }
+  | { readonly kind: 'fact'; readonly fact: LedgerFact };
+
+/** An entry about one property. */
+interface Claim {
+  readonly property: string;
+  readonly by: SearchName;
+}
+
+/** A counterexample or a witness that was replayed. */
+export interface FoundRun extends Claim {
+  readonly kind: 'run';
+  /** Undefined if the last search has confirmed that a `reachable` property has no witness. */
+  readonly trace: Trace | undefined;
+  readonly isShortest: boolean;
+}
+
+/** A scope that contains no counterexample, or no witness. */
+export interface NoRun extends Claim {
+  readonly kind: 'no run';
+  readonly within: Scope;
+  /** The limits of the scope that Faultline has chosen. They must be large enough. The user's own limits always are. */
+  readonly chosen?: readonly (keyof Scope)[];
+  readonly notes?: ResultNotes;
+}
+
+/** A reason not to pass a property. A search that covers `within` and finds no run dismisses it. */
+export interface Suspicion extends Claim {
+  readonly kind: 'suspicion';
+  readonly within: Scope;
+  /** Present if the property is violated on the grid of `within`, but may hold between or after its moments. */
+  readonly violation?: Pick<FoundRun, 'trace' | 'isShortest'>;
+  /** Present if the suspected run needs a counter to reach this value. It then only keeps a chosen limit from passing. */
+  readonly behind?: number;
+  readonly notes?: ResultNotes;
+}
+
+/** A search has visited all of `within`, and still can't decide the property. So no smaller scope can. */
+export interface Undecided extends Claim {
+  readonly kind: 'undecided';
+  readonly within: Scope;
+  readonly notes?: ResultNotes;
+}
+
+/** What a result says beside its verdict. */
+export type ResultNotes = Pick<PropertyResult, 'why' | 'cutOff' | 'copiesMax'>;
+
+/** What a search has learned about the model. Waits are in the declared ticks. */
+export type LedgerFact =
+  /** A chosen bound on runs has to outlast this wait. */
+  | { readonly kind: 'longest wait'; readonly wait: Wait }
+  /** A chosen horizon has to reach `endMs`. */
+  | { readonly kind: 'wait'; readonly wait: StartedWait; readonly endMs: number }
+  /** Random runs have followed the waits that a bound cuts off, and have taken a counter to `most`. */
+  | { readonly kind: 'climbed'; readonly most: number };
+
+/** A ledger is only read as a whole. */
+export type Ledger = readonly LedgerEntry[];
+
+/** A verdict, and the entry that it rests on. */
+interface Judgment {
+  readonly verdict: Exclude<PropertyResult['verdict'], 'no violation found'>;
+  readonly entry: FoundRun | NoRun | Suspicion | Undecided | undefined;
+}
+
+/**
+ * Derives the verdict on a property. The first rule that applies decides:
+ *
+ * 1. A run decides the property.
+ * 2. So does a search that has covered all runs and found none.
+ * 3. A suspicion or a stop leaves it unknown.
+ * 4. It holds in bounds if a scope without a run is large enough.
+ * 5. Otherwise it is unknown.
+ *
+ * @param isGoal - Whether a run is a witness, and not a counterexample.
+ */
+export function judge(ledger: Ledger, property: string, isGoal: boolean): Judgment {
+  const own = claimsOn(ledger, property);
+  const run = best(ofKind(own, 'run'), rankOfRun);
+  if (run !== undefined)
+    return { verdict: isGoal && run.trace !== undefined ? 'holds' : 'violated', entry: run };
+  const covered = ofKind(own, 'no run');
+  const proof = covered.find(({ within }) => isFullScope(within));
+  if (proof !== undefined) return { verdict: isGoal ? 'violated' : 'holds', entry: proof };
+  const undecided = ofKind(own, 'undecided');
+  const passing = covered.filter(
+    (one) =>
+      shortfallOf(ledger, one) === undefined &&
+      !undecided.some(({ within }) => includes(within, one.within)),
+  );
+  const widest = best(passing, rankOfScope);
+  const standing = undismissed(own).filter((one) => isRelevant(ledger, one, widest));
+  if (standing.length > 0) return { verdict: 'unknown', entry: best(standing, rankOfSuspicion) };
+  const isStopped = ofKind(ledger, 'stopped').length > 0;
+  return widest === undefined || isStopped || isGoal
+    ? { verdict: 'unknown', entry: best(undecided, rankOfSuspicion) }
+    : { verdict: 'holds in bounds', entry: widest };
+}
+
+/** The result for each property of a model. */
+export function resultsFrom(ledger: Ledger, model: Model): readonly PropertyResult[] {
+  const hasClimbed = factsIn(ledger, 'climbed').length > 0;
+  return Object.entries(model.properties).map(([name, { kind, says, source }]) => {
+    const { verdict, entry } = judge(ledger, name, showsWitness(kind));
+    const about = { name, kind, says, source, verdict, expected: expectedOf(model, name) };
+    if (entry === undefined) return { ...about, trace: undefined };
+    if (entry.kind === 'run') return { ...about, trace: entry.trace };
+    const { cutOff, ...notes } = entry.notes ?? {};
+    const isSettled = hasClimbed && cutOff?.suspects !== undefined && !cutOff.livelock;
+    return {
+      ...about,
+      trace: undefined,
+      ...notes,
+      ...(cutOff && !isSettled && { cutOff }),
+      ...(entry.kind === 'no run' && { scope: entry.within }),
+    };
+  });
+}
+
+/**
+ * The runs that confirm the violations on a grid which no finer or longer search has dismissed. Append them once no such
+ * search is left.
+ */
+export function confirmationsOf(ledger: Ledger): readonly FoundRun[] {
+  const suspected = ofKind(ledger, 'suspicion').filter(({ violation }) => violation);
+  return [...new Set(suspected.map(({ property }) => property))].flatMap((property) => {
+    const standing = undismissed(claimsOn(ledger, property)).filter(({ violation }) => violation);
+    const found = best(standing, rankOfSuspicion);
+    return found ? { kind: 'run' as const, property, by: found.by, ...found.violation! } : [];
+  });
+}
+
+/** The proofs that a run refutes. Each is a defect of its search, so no other scope of that search counts either. */
+export function wrongProofsIn(ledger: Ledger): readonly NoRun[] {
+  const refuted = ofKind(ledger, 'run').flatMap(({ property, trace }) => (trace ? property : []));
+  return ofKind(ledger, 'no run').filter(
+    ({ property, within }) => isFullScope(within) && refuted.includes(property),
+  );
+}
+
+/** Whether a scope leaves out no run. */
+export function isFullScope(scope: Scope): boolean {
+  return Object.keys(scope).length === 0;
+}
+
+/** The lowest bound on all steps that passes. A timeout or a stimulus usually causes a few more steps. */
+const stepsMin = 4 * eventsMin;
+
+/** The lowest chosen bound on runs that passes. */
+export function leastBound(counts: RunBound['counts'], longest: Wait | undefined): number {
+  return Math.max(counts === 'steps' ? stepsMin : eventsMin, (longest?.ticks ?? 0) + 1);
+}
+
+/** Why a limit that Faultline has chosen is too short to pass. */
+export type Shortfall =
+  | { readonly kind: 'short bound'; readonly least: number; readonly wait: Wait | undefined }
+  | { readonly kind: 'endless wait'; readonly wait: StartedWait };
+
+/** Why the scope of an entry doesn't suffice. Undefined if it does. */
+export function shortfallOf(ledger: Ledger, { within, chosen = [] }: NoRun): Shortfall | undefined {
+  const longest = best(factsIn(ledger, 'longest wait'), ({ wait }) => [-wait.ticks])?.wait;
+  for (const limit of ['events', 'depth'] as const) {
+    const max = within[limit] ?? Infinity;
+    const least = leastBound(limit === 'depth' ? 'steps' : 'timeouts and stimuli', longest);
+    const wait = longest && longest.ticks + 1 > max ? longest : undefined;
+    if (chosen.includes(limit) && max < least) return { kind: 'short bound', least, wait };
+  }
+  const untilMs = (chosen.includes('grid') ? within.grid?.untilMs : undefined) ?? Infinity;
+  const endless = factsIn(ledger, 'wait').filter(({ endMs }) => endMs > untilMs);
+  const last = best(endless, ({ wait, endMs }) => [Math.sign(wait.from), -endMs]);
+  return last && { kind: 'endless wait', wait: last.wait };
+}
+
+/** The entries of one kind. */
+export function ofKind<Kind extends LedgerEntry['kind']>(ledger: Ledger, kind: Kind) {
+  return ledger.filter((one): one is Extract<LedgerEntry, { kind: Kind }> => one.kind === kind);
+}
+
+function factsIn<Kind extends LedgerFact['kind']>(ledger: Ledger, kind: Kind) {
+  return ofKind(ledger, 'fact')
+    .map(({ fact }) => fact)
+    .filter((fact): fact is Extract<LedgerFact, { kind: Kind }> => fact.kind === kind);
+}
+
+/** The entries about a property, without the scopes of a search that has had a wrong proof. */
+function claimsOn(ledger: Ledger, property: string): Ledger {
+  const wrong = wrongProofsIn(ledger).map(({ by }) => by);
+  return ledger.filter(
+    (one) =>
+      'property' in one &&
+      one.property === property &&
+      !(one.kind === 'no run' && wrong.includes(one.by)),
+  );
+}
+
+/** The suspicions among the entries about a property that none of its scopes dismisses. */
+function undismissed(own: Ledger): readonly Suspicion[] {
+  return ofKind(own, 'suspicion').filter(
+    (one) => !ofKind(own, 'no run').some(({ within }) => includes(within, one.within)),
+  );
+}
+
+/** A suspicion behind a threshold only matters if a chosen limit has kept all runs from that threshold. */
+function isRelevant(ledger: Ledger, { behind }: Suspicion, widest: NoRun | undefined): boolean {
+  if (behind === undefined) return true;
+  const isReached = factsIn(ledger, 'climbed').some(({ most }) => most >= behind);
+  return !isReached && (widest?.chosen ?? []).length > 0;
+}
+
+/** Whether one scope has all the runs of another. */
+function includes(outer: Scope, inner: Scope): boolean {
+  const limits = ['events', 'depth', 'copies', 'faults'] as const;
+  if (limits.some((limit) => (outer[limit] ?? Infinity) < (inner[limit] ?? Infinity))) return false;
+  if (outer.constraint && !inner.constraint) return false;
+  if (outer.grid === undefined || inner.grid === undefined) return outer.grid === undefined;
+  const [own, other] = [outer.grid, inner.grid];
+  if ((own.sampledAfterMs ?? Infinity) < (other.sampledAfterMs ?? 0)) return false;
+  return (
+    other.tickMs % own.tickMs === 0 && (own.untilMs ?? Infinity) >= (other.untilMs ?? Infinity)
+  );
+}
+
+/** The first item with the lowest rank. Ranks are compared number by number. */
+function best<Item>(
+  items: readonly Item[],
+  rankOf: (item: Item) => readonly number[],
+): Item | undefined {
+  const compare = (one: Item, other: Item) => {
+    const [ranks, others] = [rankOf(one), rankOf(other)];
+    const at = ranks.findIndex((rank, index) => rank !== others[index]);
+    return at < 0 ? 0 : ranks[at]! - others[at]!;
+  };
+  return items.toSorted(compare)[0];
+}
+
+/** A trace with more ticks than this is harder to read than one that waits in stretches. */
+const ticksMax = 50;
+
+/** Whether stretches of time would make a trace much shorter. */
+export function hasManyTicks(trace: Trace): boolean {
+  return trace.steps.filter(({ action }) => action.kind === 'tick').length > ticksMax;
+}
+
+function rankOfRun({ trace, isShortest }: FoundRun): readonly number[] {
+  if (trace === undefined) return [Infinity];
+  return [isShortest && !hasManyTicks(trace) ? -1 : trace.steps.length];
+}
+
+/** The best scope to report cuts off no wait, has the fewest limits, rests on no sample, and is the longest and then the finest. */
+function rankOfScope({ within: { grid, ...limits }, notes }: NoRun): readonly number[] {
+  return [
+    Number(notes?.cutOff !== undefined),
+    Object.keys(limits).length,
+    Number(grid?.sampledAfterMs !== undefined),
+    -(grid?.untilMs ?? grid?.sampledAfterMs ?? Infinity),
+    grid?.tickMs ?? 0,
+    ...[limits.events, limits.depth, limits.copies].map((max = Infinity) => -max),
+  ];
+}
+
+/** The best suspicion to report has a run to show, waits for no horizon, and has the longest ticks. */
+function rankOfSuspicion({ notes, within: { grid } }: Suspicion | Undecided): readonly number[] {
+  return [
+    Number(notes?.cutOff?.livelock === undefined),
+    Number(grid?.untilMs !== undefined),
+    -(grid?.tickMs ?? Infinity),
+    Number(notes?.why === undefined),
+  ];
+}
