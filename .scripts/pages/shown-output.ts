@@ -100,8 +100,6 @@ function withoutTimes(text: string): string {
   return text
     .replace(/It took\s([\d.]+)\ss\b/g, 'It took $1 s')
     .replace(/(generated, depth \d+;)\s[\s\S]*?(?:iB|bytes\/state)\n/g, '$1 …\n')
-    .replace(
-      /(\d states in |\d states \(|all others \(|It took )(?:\d+ min )?[\d.]+ s\b/g,
-      '$1… s',
-    );
+    .replace(/(\d states in |It took )(?:\d+ min )?[\d.]+ s\b/g, '$1… s')
+    .replace(/(?:\d+ min )?[\d.]+ s\)\.$/gm, '… s).');
 }

@@ -1,6 +1,7 @@
 import { checkSync, modelOf, type CheckResult, type Protocol } from '#faultline';
 import { Reference } from '#faultline/internal';
 import { isDeepStrictEqual } from 'node:util';
+import { verdictInTicks } from '../../support/established.ts';
 import { naiveSearch, type Findings } from './naive-search.ts';
 import { protocolFromSketch } from './protocol-from-sketch.ts';
 import type { ProtocolSketch } from './protocol-sketch.ts';
@@ -21,8 +22,8 @@ export function findingsOf(result: CheckResult): Findings {
     endStates,
     constrained: constrainedStates,
     properties: Object.fromEntries(
-      result.properties.map(({ name, verdict, trace }) => {
-        return [name, { verdict, steps: trace?.steps.length }];
+      result.properties.map((one) => {
+        return [one.name, { verdict: verdictInTicks(one), steps: one.trace?.steps.length }];
       }),
     ),
   };

@@ -93,8 +93,11 @@ describe('A check that continues from checkpoints', () => {
       fc.property(protocolSketch, fc.integer({ min: 30, max: 200 }), (sketch, part) => {
         const protocol = protocolFromSketch(sketch);
         const options = { keepGoing: true, search: 'breadth-first', statesMax: 500 } as const;
+        // A whole check would go on with zones if a clock drifts.
+        const whole = new CheckRun(modelOf(protocol), options);
+        while (whole.advance(1_000));
         expect(established(checkInParts(protocol, options, part))).toEqual(
-          established(checkSync(protocol, options)),
+          established(whole.result()),
         );
       }),
       { numRuns: 5 },

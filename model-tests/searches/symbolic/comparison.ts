@@ -9,6 +9,7 @@ import { modelToCheck } from '../../../src/check/check-run.ts';
 import { searchKinds } from '../../../src/check/portfolio/search-kinds.ts';
 import { runPortfolios } from '../../../src/check/portfolio/scheduler.ts';
 import { SymbolicSearch } from '../../../src/check/searches/symbolic.ts';
+import { verdictInTicks } from '../../support/established.ts';
 
 /** Checks with diagrams from the start, however small the model is. */
 export async function withDiagrams(
@@ -36,7 +37,8 @@ export function agreedIn(result: CheckResult) {
     distinctStates,
     endStates,
     isBounded: constrainedStates > 0,
-    properties: properties.map(({ name, verdict, why, trace, cutOff }) => {
+    properties: properties.map((one) => {
+      const [{ name, why, trace, cutOff }, verdict] = [one, verdictInTicks(one)];
       // Both take a shortest path to a state in which nothing more happens, but may choose different cycles.
       const hasCycle = trace !== undefined && (trace.cycle?.start ?? Infinity) < trace.steps.length;
       const steps = hasCycle ? 'cycle' : trace?.steps.length;
