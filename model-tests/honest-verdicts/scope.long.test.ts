@@ -406,9 +406,19 @@ describe('The library refuses a saved clock', () => {
   const timeOr = (given: Partial<typeof options>) => (given.now ?? Date.now)();
   const secondsOf = (given: Session) => given.seconds();
   const ttlOf = (given: typeof options) => given.ttl;
-  const expiring = (minutes: () => number, more = {}) => {
+  class Base {
+    static readonly now = SavedDate.now;
+    ms() {
+      return now();
+    }
+  }
+  const derived = new (class extends Base {})();
+  const clocks = new Map([['wall', SavedDate.now]]);
+  const yearOf = (given: { Date: DateConstructor }) => new given.Date().getFullYear();
+  const tools = { Date: SavedDate };
+  const expiring = (minutes: () => number, more = {}, until = () => minutes()) => {
     const guard = ({ context }: Given) => minutes() > context.until! + 60;
-    const login = { target: 'in', actions: assign({ until: () => minutes() }) };
+    const login = { target: 'in', actions: assign({ until }) };
     const states = {
       out: { on: { go: login } },
       in: { on: { go: { guard, target: 'done' } } },
@@ -419,7 +429,7 @@ describe('The library refuses a saved clock', () => {
   /** The start of the year, in seconds. It doesn't change during the test. */
   const coarse = (ms: number) => Math.floor(ms / 3e10) * 3e7;
 
-  it.each<[string, () => number, object?]>([
+  it.each<[string, () => number, object?, (() => number)?]>([
     ['in a record', () => coarse(clock.now())],
     ['in a variable', () => coarse(now())],
     ['in an instance', () => coarse(1000 * session.seconds())],
@@ -427,19 +437,32 @@ describe('The library refuses a saved clock', () => {
     ['in an argument', () => coarse(timeOf(options))],
     ['with a default', () => coarse(timeOr(options))],
     ['in an instance that is passed on', () => coarse(1000 * secondsOf(session))],
+    ['as the function of an assignment', () => 0, {}, SavedDate.now],
+    ['in a static field', () => coarse(timeOf(Base as never))],
+    ['in an inherited method', () => coarse(((given) => given.ms())(derived))],
+    ['in a map', () => coarse(clocks.get('wall')!())],
+    ['that is called with call', () => coarse(clock.now.call(undefined))],
+    ['as a class in a record', () => yearOf(tools)],
     ['as a class', () => coarse(new SavedDate().getTime())],
     ['without timed timeouts', () => coarse(now()), { time: { timeouts: 'nondeterministic' } }],
-  ])('%s', async (_, read, more = {}) => {
-    await expect(check(expiring(read, more))).rejects.toThrow('[FL206]');
+  ])('%s', async (_, read, more = {}, until = undefined) => {
+    // If a millisecond passes during the check, it first notices that a step has two results.
+    await expect(check(expiring(read, more, until))).rejects.toThrow(until ? /FL20[68]/ : /FL206/);
   });
 
-  it('unless nothing calls it', () => {
-    expect(
-      checkSync(
-        expiring(() => ttlOf(options) * Math.min(1, Date.now())),
-        { isBrief: true } as CheckOptions,
-      ).verdict,
-    ).toMatch(/^holds/);
+  it.each<[string, () => number]>([
+    ['in a record', () => ttlOf(options)],
+    ['as a fallback', () => (options.ttl > 0 ? 1 : now())],
+    ['or only to convert a time', () => new SavedDate(0).getTime()],
+  ])('unless nothing calls it: %s', (_, read) => {
+    expect(checkSync(expiring(read)).verdict).toBe('holds');
+  });
+
+  it('also if a goal is out of reach without it', () => {
+    const properties = ({ reachable }: { reachable: (...given: unknown[]) => unknown }) => ({
+      expires: reachable('it expires', (view: View) => view.process('a').matches('done')),
+    });
+    expect(() => checkSync(expiring(() => coarse(now()), { properties }))).toThrow('[FL206]');
   });
 
   it('and finds the bug once the clock is saved as the error says', () => {

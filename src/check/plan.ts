@@ -3,9 +3,10 @@
  * pages differ only in the limits and the abilities that they pass.
  */
 import type { VariableAudit, VariableFindings } from '../audit/variable-audit.ts';
-import { requireNoSavedClock } from '../engine/functions/saved-clock.ts';
+import { savedClocksOf, watchSavedClocks } from '../engine/functions/saved-clock.ts';
 import type { ProcessTable } from '../engine/system/process-table.ts';
 import { isRealDate, latestTimeIn } from '../protocol/clock-time.ts';
+import { hasTrait } from '../protocol/property-scopes.ts';
 import type { Model } from '../protocol/model.ts';
 import { auditOutcome } from './audited.ts';
 import type { AsyncCheckOptions, CheckResult } from './check.ts';
@@ -87,11 +88,39 @@ function* decide(
     outcome.ending === 'bytesMax' && (options.bytesMax ?? options.isShortOfMemory) === undefined;
   const kept = isFull ? { ...outcome, measureCoverage: unknownCoverage } : outcome;
   const result = conclude(kept, auditOutcome(outcome, options, variables), options);
-  const isPassed = result.verdict.startsWith('holds') && model.protocol.machine === undefined;
-  if (isPassed && (variables !== undefined || mayReadClock(outcome))) requireNoSavedClock(model);
+  if (needsRightClock(result) && (variables !== undefined || mayReadClock(outcome)))
+    yield* requireNoSavedClock(model, { ...options, isShortOfMemory }, abilities);
   const revised = abilities.revise?.(result);
   if (revised === undefined) return result;
   return yield* decide(revised, options, { ...abilities, variables: undefined });
+}
+
+/** Whether a clock that stands still could be the cause of a verdict. It can't be that of a violated invariant. */
+function needsRightClock({ verdict, properties, model }: CheckResult): boolean {
+  const isRefuted = properties.some(
+    (one) =>
+      one.verdict === 'violated' &&
+      one.expected !== 'violated' &&
+      hasTrait(model.properties[one.name], 'isAssertion'),
+  );
+  return verdict !== 'unknown' && !isRefuted && model.protocol.machine === undefined;
+}
+
+/** If the code of a model has a saved clock within reach, searches again to see whether it calls that clock. */
+function* requireNoSavedClock(
+  model: Model,
+  options: AsyncCheckOptions,
+  { search }: Abilities,
+): Waiting<void> {
+  const clocks = savedClocksOf(model);
+  if (clocks.length === 0) return;
+  const { checkpoint, restore, workers, ...alone } = options;
+  const end = watchSavedClocks(clocks);
+  try {
+    yield* wait(search(model, alone));
+  } finally {
+    end();
+  }
 }
 
 /** So many states of each process are looked at for a real date. */

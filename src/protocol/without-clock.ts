@@ -229,6 +229,11 @@ export function standingAt<Value>(
 /** The number of nested {@link withoutClock} calls in progress. */
 let depth = 0;
 
+/** Whether the running code is part of a step or of a property. */
+export function isInStep(): boolean {
+  return depth > 0;
+}
+
 /**
  * Makes a function that throws, and that reports the use to {@link withoutClock}.
  *

@@ -49,7 +49,11 @@ export const searchRows: Rows = {
       const line = `check ${lampSpec('shallow', staysDark)} --depth-max 1`;
       expect(await jsonOf(line)).toMatchObject({ verdict: 'holds in bounds', frontier: 1 });
       const constrained = lampSpec('constrained', `${staysUp}, constraint: isOff`);
-      await says(`check ${constrained}`, 'Holds within the constraint', 'the constraint cut off 1 step');
+      await says(
+        `check ${constrained}`,
+        'Holds within the constraint',
+        'the constraint cut off 1 step',
+      );
       return says(line, 'Holds in every run with up to 0 steps');
     },
     '`--faults-up-to` allows fewer faults than the protocol': async () => {

@@ -2,6 +2,7 @@ import { Climb, type ConfirmedGrowth } from '../../climb/climb.ts';
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import { newInference } from '../../engine/system/live-messages.ts';
 import type { StateSlots } from '../../engine/system/state-slots.ts';
+import { goalStatesMax } from '../../engine/verdict/goal-search.ts';
 import { countedEventsOf, countsToward, type RunBound } from '../../engine/verdict/run-bound.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { endsSearch, verdictOn, type CheckProgress } from '../../engine/verdict/verdict.ts';
@@ -153,6 +154,12 @@ export class RunBoundSearch implements SlicedSearch {
       outcome.properties.filter(({ cutOff }) => cutOff).length *
       bound.states *
       workOf.livenessState;
+    // A search for a goal beyond the bound has given up, and each bound repeats it.
+    const unreached = outcome.properties.filter(
+      ({ name, verdict }) =>
+        verdict === 'unknown' && hasTrait(this.#model.properties[name], 'needsGoalSearch'),
+    );
+    this.work += unreached.length * goalStatesMax * workOf.computedStep;
     this.#completed = {
       bound,
       outcome: this.#withFindings(outcome),

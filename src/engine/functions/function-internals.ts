@@ -19,6 +19,7 @@ interface Session {
     event: 'Debugger.scriptParsed',
     listener: (event: { params: { scriptId: string; url: string; isModule?: boolean } }) => void,
   ): void;
+  on(event: 'Debugger.paused', listener: () => void): void;
 }
 
 interface SourceMap {
@@ -141,16 +142,47 @@ export interface LoadedScript {
  * @returns Undefined if the runtime has no inspector.
  */
 export function scriptsOfFunctions(): ((code: object) => LoadedScript | undefined) | undefined {
-  try {
-    locationOf(scriptsOfFunctions);
-  } catch {
-    return undefined;
-  }
+  if (!hasInspector()) return undefined;
   return (code) => {
     const id = locationOf(code)?.scriptId;
     if (id !== undefined && !scripts.has(id)) listScripts();
     return id === undefined ? undefined : getOrMake(scripts, id, () => undefined);
   };
+}
+
+/** Whether the runtime has an inspector. A browser has none. */
+export function hasInspector(): boolean {
+  try {
+    locationOf(hasInspector);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * Reports each call of some functions, also of built-in ones. All code loses its optimizations once, so this is a last resort.
+ *
+ * @param conditionOf - An expression that says which calls count. All do if it is empty.
+ * @param onCall - Returns true once it has seen enough.
+ * @returns A function that ends the reports.
+ */
+export function onCalls(
+  functions: readonly object[],
+  conditionOf: (code: object) => string,
+  onCall: () => boolean,
+): () => void {
+  const { session, call } = openSession();
+  session.on('Debugger.paused', () => {
+    if (onCall()) call('Debugger.setBreakpointsActive', { active: false });
+    call('Debugger.resume', {});
+  });
+  call('Debugger.enable', {});
+  for (const code of functions) {
+    const { objectId } = exchanging(code, () => exchangedObject(call));
+    call('Debugger.setBreakpointOnFunctionCall', { objectId, condition: conditionOf(code) });
+  }
+  return () => session.disconnect();
 }
 
 const scripts = new Map<string, LoadedScript | undefined>();
@@ -214,7 +246,7 @@ interface InspectedFunction {
 
 type Call = <Answer>(method: string, given: object) => Answer;
 
-function withSession<Result>(use: (call: Call, session: Session) => Result): Result {
+function openSession(): { readonly session: Session; readonly call: Call } {
   const session = new (process.getBuiltinModule('node:inspector').Session)();
   session.connect();
   const call: Call = <Answer>(method: string, given: object) => {
@@ -223,6 +255,11 @@ function withSession<Result>(use: (call: Call, session: Session) => Result): Res
     session.post(method, given, (_error, result) => (answer = result));
     return answer as Answer;
   };
+  return { session, call };
+}
+
+function withSession<Result>(use: (call: Call, session: Session) => Result): Result {
+  const { session, call } = openSession();
   try {
     return use(call, session);
   } finally {
@@ -234,13 +271,22 @@ function withSession<Result>(use: (call: Call, session: Session) => Result): Res
 let exchange: { faultline$$exchange?: unknown } | undefined;
 
 function inspect<Result>(object: object, read: (inspected: InspectedFunction) => Result): Result {
+  return exchanging(object, () => withSession((call) => read(inspectExchanged(call))));
+}
+
+function exchanging<Result>(object: object, use: () => Result): Result {
   exchange ??= process.getBuiltinModule('node:vm').runInThisContext('globalThis') as object;
   exchange.faultline$$exchange = object;
   try {
-    return withSession((call) => read(inspectExchanged(call)));
+    return use();
   } finally {
     delete exchange.faultline$$exchange;
   }
+}
+
+function exchangedObject(call: Call): RemoteObject {
+  const expression = 'globalThis.faultline$$exchange';
+  return call<{ readonly result: RemoteObject }>('Runtime.evaluate', { expression }).result;
 }
 
 function inspectExchanged(call: Call): InspectedFunction {
@@ -254,10 +300,7 @@ function inspectExchanged(call: Call): InspectedFunction {
     call('Runtime.callFunctionOn', { objectId, functionDeclaration, arguments: [{ objectId }] });
     return exchange!.faultline$$exchange;
   };
-  const { result } = call<{ readonly result: RemoteObject }>('Runtime.evaluate', {
-    expression: 'globalThis.faultline$$exchange',
-  });
-  const { internalProperties = [], privateProperties = [] } = propertiesOf(result);
+  const { internalProperties = [], privateProperties = [] } = propertiesOf(exchangedObject(call));
   const internal = (wanted: string) =>
     internalProperties.find(({ name }) => name === wanted)?.value;
   const scopes = () => {

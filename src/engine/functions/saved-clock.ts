@@ -6,22 +6,16 @@
 import { FaultlineError } from '../../errors.ts';
 import { memoize } from '../../maps.ts';
 import type { Model } from '../../protocol/model.ts';
-import { areClocksTaken } from '../../protocol/without-clock.ts';
+import { areClocksTaken, isInStep } from '../../protocol/without-clock.ts';
 import {
   boundParts,
+  hasInspector,
   isProxy,
+  onCalls,
   privateFields,
-  scriptsOfFunctions,
   variablesAround,
 } from './function-internals.ts';
-import {
-  isNative,
-  keyOf,
-  mayContain,
-  parseFunction,
-  refersTo,
-  type SyntaxNode,
-} from './function-source.ts';
+import { isNative, keyOf, mayContain, parseFunction, type SyntaxNode } from './function-source.ts';
 import { declaredCode, runFunctionsIn } from './outer-variables.ts';
 
 /** Each function takes a session of the inspector, and a package can have thousands. */
@@ -29,100 +23,84 @@ const functionsMax = 2000;
 /** Of an object that code uses as a whole, so many levels and fields are looked at. */
 const looked = { levels: 3, fields: 50 };
 
-/**
- * Follows the functions of a model to their helpers. It ignores the code of packages, which may never call what it has saved.
- *
- * @throws FaultlineError `FL206` if one of them uses a saved clock.
- */
-export function requireNoSavedClock(model: Model): void {
-  if (areClocksTaken()) return;
-  const scriptOf = scriptsOfFunctions();
-  if (scriptOf === undefined) return;
+/** The built-in `Date` and `Date.now` that the functions of a model can get at through their helpers. They may never call them. */
+export function savedClocksOf(model: Model): readonly object[] {
+  if (areClocksTaken() || !hasInspector()) return [];
   const functions = new Set(runFunctionsIn(declaredCode(model)));
-  const clocks: (UsedFunction & { readonly name: string })[] = [];
   // The set grows during the loop.
   for (const code of functions) {
-    for (const one of functions.size > functionsMax ? [] : functionsUsedBy(code)) {
-      if (!isRealClock(one.used)) functions.add(one.used);
-      else if (!/^node:|[\\/]node_modules[\\/]/.test(scriptOf(code)?.path ?? '')) clocks.push(one);
-    }
+    if (functions.size > functionsMax) break;
+    for (const used of isProxy(code) ? [] : functionsUsedBy(code)) functions.add(used);
   }
-  const read = clocks.find(
-    ({ key }) => key === undefined || [...functions].some((code) => readsKey(code, key)),
-  );
-  if (read === undefined) return;
-  throw new FaultlineError(
-    'FL206',
-    `A chart or a property reads the computer's clock through "${read.name}", which has saved Date.now. A check can't set that clock.`,
-    'save () => Date.now() instead of Date.now.',
-  );
+  return [...functions].filter(isRealClock);
 }
 
-/** A function that some code can get at. */
-interface UsedFunction {
-  readonly used: object;
-  /** Present if it is only a field of an object that the code passes on. It may never be read. */
-  readonly key?: string | undefined;
-}
-
-/** Whether some code may take a function from a field with this name. `Date.now` itself doesn't count. */
-function readsKey(code: object, key: string): boolean {
-  const parsed = parseFunction(code);
-  return (parsed?.nodes ?? []).some((node) => {
-    const parent = parsed!.parentOf(node);
-    if (keyOf(node) !== key) return false;
-    if (node.type !== 'MemberExpression') return parent?.type === 'ObjectPattern';
-    // A time such as `view.now` is computed with.
-    return parent?.type !== 'BinaryExpression' && !refersTo(node.object, 'Date');
-  });
+/**
+ * Watches whether a step or a property calls one of some saved clocks.
+ *
+ * @returns A function that ends the watch, and throws FaultlineError `FL206` if there was a call.
+ */
+export function watchSavedClocks(clocks: readonly object[]): () => void {
+  let isCalled = false;
+  const functions = clocks.flatMap((clock) => [clock, memberOf(clock, 'now') ?? []]).flat();
+  // With arguments, `Date` only converts a time.
+  const conditionOf = (code: object) => (nameOf(code) === 'Date' ? 'arguments.length === 0' : '');
+  const end = onCalls(functions, conditionOf, () => (isCalled ||= isInStep()));
+  return () => {
+    end();
+    if (!isCalled) return;
+    throw new FaultlineError(
+      'FL206',
+      "A chart or a property reads the computer's clock through a Date.now or a Date that was saved before the check. A check can't set that clock.",
+      'save () => Date.now() instead of Date.now, and () => new Date() instead of Date.',
+    );
+  };
 }
 
 /** A proxy is the stand-in that a check has put in place. */
 function isRealClock(code: object): boolean {
-  return !isProxy(code) && isNative(code) && (code as () => void).name === 'now';
+  return !isProxy(code) && ['now', 'Date'].includes(nameOf(code)) && isNative(code);
 }
 
-/** The functions that a function can get from the variables around it, each with the expression that leads there. */
-const functionsUsedBy = memoize((code: object) => {
+/** A class can give itself any `name`. */
+function nameOf(code: object): string {
+  const name = memberOf(code, 'name');
+  return typeof name === 'string' ? name : '';
+}
+
+/** The functions that a function can get from the variables around it, or that it is bound to. */
+const functionsUsedBy = memoize((code: object): readonly object[] => {
+  const isBound = nameOf(code).startsWith('bound ') && isNative(code);
+  if (isBound) return boundParts(code).flatMap((one) => functionsIn(one, looked.levels));
   const parsed = parseFunction(code);
   const free = parsed?.variables.filter((one) => parsed.isFree(one)) ?? [];
   const around =
     free.length === 0 ? [] : variablesAround(code, [...new Set(free.map(({ name }) => name))]);
   return free.flatMap((variable) => {
-    let [name, owner, value]: [string, unknown, unknown] = [
-      variable.name,
-      undefined,
-      around.find((one) => one.name === variable.name)?.value,
+    // Of `tools.clock.read`, only the last member is used, and its owner if that member is a method.
+    let [owner, value] = [undefined, around.find(({ name }) => name === variable.name)?.value] as [
+      unknown,
+      unknown,
     ];
     let use = parsed!.parentOf(variable);
     for (let inner: object = variable; use?.type === 'MemberExpression' && use.object === inner;) {
       const key = keyOf(use);
       const member = key === undefined ? undefined : memberOf(value, key);
       if (member === undefined) break;
-      [name, owner, value, inner, use] = [
-        `${name}.${key}`,
-        value,
-        member,
-        use,
-        parsed!.parentOf(use),
-      ];
+      [owner, value, inner, use] = [value, member, use, parsed!.parentOf(use)];
     }
-    const isMethod = parseFunction(value)?.nodes.some(({ type }) => type === 'ThisExpression');
-    const isNewDate =
-      use?.type === 'NewExpression' && use.arguments.length === 0 && isNativeDate(value);
-    const reached = [value, isMethod && owner, isNewDate && memberOf(value, 'now')];
-    return reached
-      .flatMap((one) => functionsIn(one, looked.levels))
-      .map((one) => ({ ...one, name }));
+    return [value, mayUseOwner(value) && owner].flatMap((one) => functionsIn(one, looked.levels));
   });
 });
 
-function isNativeDate(value: unknown): boolean {
-  return typeof value === 'function' && !isProxy(value) && value.name === 'Date' && isNative(value);
+function mayUseOwner(member: unknown): boolean {
+  if (typeof member !== 'function' || isProxy(member)) return false;
+  const usesOwner = ({ type }: SyntaxNode) => type === 'ThisExpression' || type === 'Super';
+  return isNative(member) || mayContain(member, ['this', 'super'], usesOwner);
 }
 
 /** A field or a method of a value. Only the getters of a module are called, because others could change something. */
-function memberOf(value: unknown, key: string): unknown {
+function memberOf(value: unknown, key: PropertyKey): unknown {
   for (let holder = value; Object(holder) === holder && !isProxy(holder);) {
     const field = Object.getOwnPropertyDescriptor(holder, key);
     if (field?.get && holder === value && isModule(value as object))
@@ -138,26 +116,38 @@ function isModule(object: object): boolean {
   return tag === 'Module' || Object.hasOwn(object, '__esModule');
 }
 
-function functionsIn(value: unknown, levels: number, key?: string): readonly UsedFunction[] {
+/** A value if it is a function, and the functions in its fields, its items and its prototypes. */
+function functionsIn(value: unknown, levels: number): readonly object[] {
   if (Object(value) !== value || levels === 0 || isProxy(value)) return [];
-  const inside = (parts: readonly unknown[], under?: string) =>
-    parts.slice(0, looked.fields).flatMap((one) => functionsIn(one, levels - 1, under));
-  if (typeof value === 'function') {
-    const isBound = value.name.startsWith('bound ') && isNative(value);
-    return isBound ? inside(boundParts(value), key) : [{ used: value, key }];
-  }
-  if (Array.isArray(value) || value instanceof Map) return inside([...value.values()], key);
-  const fields = Object.keys(value as object).slice(0, looked.fields);
-  const { constructor } = (Object.getPrototypeOf(value) ?? {}) as { constructor?: unknown };
-  const type =
-    typeof constructor === 'function' && !isNative(constructor) ? constructor : undefined;
-  const hasPrivate = type !== undefined && mayContain(type, ['#'], isPrivate);
+  const object = value as object;
+  const isFunction = typeof value === 'function';
+  const parts = isFunction && isNative(object) ? [] : partsOf(object).slice(0, looked.fields);
+  const prototype = Object.getPrototypeOf(object) as object | null;
   return [
-    // The code of a class includes its methods.
-    ...(type === undefined ? [] : [{ used: type }]),
-    ...fields.flatMap((field) => functionsIn(memberOf(value, field), levels - 1, field)),
-    ...(hasPrivate ? inside(privateFields(value as object)) : []),
+    ...(isFunction ? [object] : []),
+    ...parts.flatMap((one) => functionsIn(one, levels - 1)),
+    ...(prototype === null || isBuiltIn(prototype) ? [] : functionsIn(prototype, levels)),
   ];
+}
+
+function partsOf(object: object): readonly unknown[] {
+  if (Array.isArray(object)) return object.slice(0, looked.fields);
+  if (object instanceof Map || object instanceof Set) return [...object.values()];
+  if (ArrayBuffer.isView(object)) return [];
+  const type = typeof object === 'function' ? object : memberOf(object, 'constructor');
+  const hasPrivate =
+    typeof type === 'function' && !isProxy(type) && mayContain(type, ['#'], isPrivate);
+  const keys = Reflect.ownKeys(object).slice(0, looked.fields);
+  return [
+    ...(hasPrivate ? privateFields(object) : []),
+    ...keys.map((key) => memberOf(object, key)),
+  ];
+}
+
+function isBuiltIn(prototype: object): boolean {
+  if (isProxy(prototype)) return true;
+  const type: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value;
+  return typeof type === 'function' && (isProxy(type) || isNative(type));
 }
 
 function isPrivate({ type }: SyntaxNode): boolean {
