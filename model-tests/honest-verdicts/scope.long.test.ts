@@ -458,6 +458,11 @@ describe('The library refuses a saved clock', () => {
     expect(checkSync(expiring(read)).verdict).toBe('holds');
   });
 
+  it('but sets a clock that was saved after the test helpers were loaded', () => {
+    const late = { now: Date.now };
+    expect(checkSync(expiring(() => Math.floor(late.now() / 1000))).verdict).toBe('violated');
+  });
+
   it('also if a goal is out of reach without it', () => {
     const properties = ({ reachable }: { reachable: (...given: unknown[]) => unknown }) => ({
       expires: reachable('it expires', (view: View) => view.process('a').matches('done')),

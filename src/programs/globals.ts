@@ -8,6 +8,7 @@ import { performance as nodePerformance } from 'node:perf_hooks';
 import { types } from 'node:util';
 import zlib from 'node:zlib';
 import { controlDate, wrapInvisibly, type DateClock } from '../global-wrappers.ts';
+import { wrapDateNow } from '../protocol/without-clock.ts';
 import type { SandboxedCode } from './sandboxed-code.ts';
 
 /** The key under which a promise or another asynchronous resource keeps the program that has made it. */
@@ -101,6 +102,7 @@ export function wrapFunction([holder, name, virtual]: Override): (() => void) | 
  * `new Map([[Date, encodeDate]])`. Call this before they load.
  */
 export function wrapBeforeLibraries(): void {
+  wrapDateNow();
   wrapSources();
   // Decorators may have recorded the real `Date` as the type of a field, which an ORM later compares with the global one.
   if ('getMetadata' in Reflect) return;

@@ -302,7 +302,7 @@ function guard(
  * command line.
  */
 export function refuseTakenClocks(): void {
-  refuseInSteps(Date, 'now', refuseDateNow);
+  wrapDateNow();
   controlDate(stepClock);
   refuseInSteps(Math, 'random', refuseRandom);
   refuseInSteps(holderOf(performance, 'now'), 'now', refuseNow);
@@ -310,6 +310,11 @@ export function refuseTakenClocks(): void {
   refuseInSteps(holderOf(crypto, 'getRandomValues'), 'getRandomValues', refuseValues);
   if (areRareClocksWrapped) replaceTimers();
   taken = { random: Math.random, Date };
+}
+
+/** Permanently wraps `Date.now`, so that a copy which is saved from now on shows the time of a step. */
+export function wrapDateNow(): void {
+  refuseInSteps(Date, 'now', refuseDateNow);
 }
 
 /** Whether {@link refuseTakenClocks} was called, so that a saved clock behaves as `Date.now()` does. */

@@ -269,7 +269,6 @@ const spend = () => {}, isSpent = () => take().value > 1e6;`,
   'has taken the clock': job(
     'const { now } = Date; const spend = () => {}, isSpent = () => now() < 0;',
     '[FL206]',
-    { librarySays: 'Only `faultline check` can see whether the steps change now.' },
   ),
   'has imported a source of random values': job(
     "import { randomInt } from 'node:crypto'; const spend = () => {}, isSpent = () => randomInt(1e9) === 0;",
