@@ -142,22 +142,16 @@ export interface LoadedScript {
  * @returns Undefined if the runtime has no inspector.
  */
 export function scriptsOfFunctions(): ((code: object) => LoadedScript | undefined) | undefined {
-  if (!hasInspector()) return undefined;
+  try {
+    locationOf(scriptsOfFunctions);
+  } catch {
+    return undefined;
+  }
   return (code) => {
     const id = locationOf(code)?.scriptId;
     if (id !== undefined && !scripts.has(id)) listScripts();
     return id === undefined ? undefined : getOrMake(scripts, id, () => undefined);
   };
-}
-
-/** Whether the runtime has an inspector. A browser has none. */
-export function hasInspector(): boolean {
-  try {
-    locationOf(hasInspector);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 /**

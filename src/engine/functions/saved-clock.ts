@@ -9,10 +9,10 @@ import type { Model } from '../../protocol/model.ts';
 import { areClocksTaken, isInStep } from '../../protocol/without-clock.ts';
 import {
   boundParts,
-  hasInspector,
   isProxy,
   onCalls,
   privateFields,
+  scriptsOfFunctions,
   variablesAround,
 } from './function-internals.ts';
 import { isNative, keyOf, mayContain, parseFunction, type SyntaxNode } from './function-source.ts';
@@ -22,15 +22,19 @@ import { declaredCode, runFunctionsIn } from './outer-variables.ts';
 const functionsMax = 2000;
 /** Of an object that code uses as a whole, so many levels and fields are looked at. */
 const looked = { levels: 3, fields: 50 };
+/** The code of Node and of XState reads no clock for a step. */
+const trustedScripts = /^node:|[\\/]node_modules[\\/]xstate[\\/]/;
 
 /** The built-in `Date` and `Date.now` that the functions of a model can get at through their helpers. They may never call them. */
 export function savedClocksOf(model: Model): readonly object[] {
-  if (areClocksTaken() || !hasInspector()) return [];
+  const scriptOf = areClocksTaken() ? undefined : scriptsOfFunctions();
+  if (scriptOf === undefined) return [];
   const functions = new Set(runFunctionsIn(declaredCode(model)));
   // The set grows during the loop.
   for (const code of functions) {
     if (functions.size > functionsMax) break;
-    for (const used of isProxy(code) ? [] : functionsUsedBy(code)) functions.add(used);
+    if (isProxy(code) || trustedScripts.test(scriptOf(code)?.path ?? '')) continue;
+    for (const used of functionsUsedBy(code)) functions.add(used);
   }
   return [...functions].filter(isRealClock);
 }
@@ -132,7 +136,13 @@ function functionsIn(value: unknown, levels: number): readonly object[] {
 
 function partsOf(object: object): readonly unknown[] {
   if (Array.isArray(object)) return object.slice(0, looked.fields);
-  if (object instanceof Map || object instanceof Set) return [...object.values()];
+  // A subclass may have changed `values`.
+  const prototype: unknown = Object.getPrototypeOf(object);
+  if (
+    (prototype === Map.prototype || prototype === Set.prototype) &&
+    !Object.hasOwn(object, 'constructor')
+  )
+    return [...(object as Set<unknown>).values()];
   if (ArrayBuffer.isView(object)) return [];
   const type = typeof object === 'function' ? object : memberOf(object, 'constructor');
   const hasPrivate =
