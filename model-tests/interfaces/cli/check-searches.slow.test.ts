@@ -36,7 +36,7 @@ describe('faultline check', () => {
     const words = ['check', 'two-phase-commit-abstract', '--size', 'large'];
     const { code, stdout } = await faultline(words);
     expect(code).toBe(0);
-    expect(stdout).toMatch(/The symbolic search decided\s[^]*\nHolds in all 10\s340\s352 states/);
+    expect(stdout).toMatch(/\nHolds in all 10\s340\s352 states/);
   });
 
   it('finds the smallest number of faults that violates a property', async () => {

@@ -24,6 +24,8 @@ const workFor = {
   headStart: { untimed: 1_000_000, timed: 3_000_000 },
   /** In a finite model, they only gain by long waits. Their head start is this much for each tick of the longest one. */
   tickOfWait: 200,
+  /** Zones that can't prove a finite model only look for a run between its ticks, for this long. */
+  betweenTicks: 300_000,
   /** Their head start if real durations leave the other searches little hope. */
   realDurations: 8_000_000,
   /** With real durations, the other searches get this much work before they may give up. */
@@ -122,6 +124,7 @@ function workInTicks(check: Scheduler): number {
 }
 
 function hasLead({ work, first, model, check }: Portfolio): boolean {
+  if (first.standing.isBlocked === true && hasAllStates(check)) return work < workFor.betweenTicks;
   if (first.standing.isPromising === true || check.oddDelay !== undefined)
     return work < workFor.promising;
   if (first.standing.isBlocked !== true && waitsLong(check)) return work < workFor.realDurations;
