@@ -308,7 +308,9 @@ describe('On random protocols that store, send, compare and subtract times', () 
     for (const sketch of sketches.filter(({ network }) => network.order !== 'set')) {
       const stamped = withAges(protocolOf(sketch, 'unread'));
       if (!hasAged(stamped)) continue;
-      const verdictsOf = ({ properties }: CheckResult) => properties.map(({ verdict }) => verdict);
+      // Aging tests samples of times, so it passes only in bounds.
+      const verdictsOf = ({ properties }: CheckResult) =>
+        properties.map(({ verdict }) => verdict.replace(' in bounds', ''));
       expect
         .soft(verdictsOf(stamped), JSON.stringify(sketch))
         .toEqual(verdictsOf(checkSync(protocolOf(sketch, 'none'), options)));

@@ -1,6 +1,7 @@
 import { checkSync, strong, weak, type Fairness } from '#faultline';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { verdictInTicks } from '../../support/established.ts';
 import { claimOf, lively, withClaim } from './lively.ts';
 import { naivelyViolatedKinds } from './naive-behaviors.ts';
 import { kinds } from './naive-lassos.ts';
@@ -58,7 +59,8 @@ describe('The search for fair behaviors', () => {
         fc.pre(checkSync(protocol, { search: 'breadth-first', statesMax }).isExplored);
         const { properties, constrainedStates, model } = checkSync(protocol, { keepGoing: true });
         const violated = naivelyViolatedKinds(protocol, claim);
-        for (const { name, verdict, trace } of properties) {
+        for (const one of properties) {
+          const [{ name, trace }, verdict] = [one, verdictInTicks(one)];
           const holds = constrainedStates > 0 ? 'holds in bounds' : 'holds';
           const isViolated = violated[name as (typeof kinds)[number]];
           // If every behavior leaves the constraint, some may be known to satisfy the property before that.

@@ -9,6 +9,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { droppableProtocols } from '../../compared-with/naive-checker/droppable-protocols.ts';
 import { everySpec } from '../../support/every-spec.ts';
+import { checkWithoutZones } from '../../support/without-zones.ts';
 import { inShortTurns, lineUps, expectSameVerdicts } from './turns-comparison.ts';
 
 // FAULTLINE_COMPARE=all compares every bundled model and ten times the random ones, which takes some minutes.
@@ -42,7 +43,7 @@ describe('Searches that take turns agree with the plain search', () => {
       numRuns: isAll ? 500 : 50,
     });
     for (const [at, protocol] of protocols.entries()) {
-      const plain = checkSync(protocol, {
+      const plain = checkWithoutZones(protocol, {
         keepGoing: true,
         search: 'breadth-first',
         statesMax: 600,

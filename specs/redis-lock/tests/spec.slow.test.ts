@@ -110,7 +110,7 @@ describe('Mutual exclusion by a Redis lock', () => {
     { validity: 30, drifts: 0, verdict: 'violated' },
     { validity: 20, drifts: 0, verdict: 'holds' },
     { validity: 20, drifts: 1, verdict: 'violated' },
-    { validity: 10, drifts: 1, verdict: 'holds' },
+    { validity: 10, drifts: 1, verdict: 'holds in bounds' },
     { validity: 10, drifts: 2, verdict: 'violated' },
   ])(
     'needs a margin of one tick more than the clock drift: $validity of 30, $drifts drifts',
@@ -248,6 +248,7 @@ describe('A Redis lock', () => {
         keepGoing: true,
       },
     );
-    expect(properties.find(({ name }) => name === 'mutualExclusion')?.verdict).toBe('holds');
+    const exclusion = properties.find(({ name }) => name === 'mutualExclusion');
+    expect(exclusion?.verdict).toBe('holds in bounds');
   });
 });

@@ -48,6 +48,9 @@ function coarseLengthOf(labels: readonly string[]): number {
   const sooner = count('timeout ttl') + (count('tick') > 0 ? 1 : 0);
   return labels.length - joined - sooner + 2;
 }
+/** Only zones cover every moment at which a clock can drift, and they can't follow a property that counts ticks. */
+const onGrid = 'holds in bounds';
+
 describe('A fencing token of Redlock', () => {
   it('increases while two clients take turns, but not if a third one keeps servers busy', async () => {
     const two = checkSync(redlock, { parameters: { fenced: true } });
@@ -94,13 +97,13 @@ describe('Mutual exclusion by Redlock', () => {
     { crashes: 1, amnesias: 1, fenced: true, verdicts: ['violated', 'violated'], steps: 16 },
     { crashes: 1, amnesias: 1, delayed: true, verdicts: ['holds', 'holds'] },
     // All three servers have the key, so one that expires early does no harm.
-    { drifts: 1, verdicts: ['holds', 'holds'] },
-    { drifts: 1, crashes: 1, verdicts: ['violated', 'holds'], steps: 18 },
-    { drifts: 1, asks: 'majority', verdicts: ['violated', 'holds'], steps: 15 },
-    { drifts: 1, asks: 'majority', margin: 2, verdicts: ['holds', 'holds'] },
+    { drifts: 1, verdicts: [onGrid, onGrid] },
+    { drifts: 1, crashes: 1, verdicts: ['violated', onGrid], steps: 18 },
+    { drifts: 1, asks: 'majority', verdicts: ['violated', onGrid], steps: 15 },
+    { drifts: 1, asks: 'majority', margin: 2, verdicts: [onGrid, onGrid] },
   ])('holds or is violated as expected: %j', ({ verdicts, steps, ...parameters }) => {
     const { verdict, properties } = checkSync(redlock, { parameters });
-    expect(verdict).toBe('holds');
+    expect(verdict).toBe(verdicts[1] === onGrid ? onGrid : 'holds');
     const [exclusion, inTime] = properties;
     expect([exclusion?.verdict, inTime?.verdict]).toEqual(verdicts);
     expect(exclusion?.trace?.steps.length).toBe(steps);
@@ -160,7 +163,9 @@ describe('A client that asks in parallel', () => {
   it.each([{ extensions: 1 }, { drifts: 1 }, { clients: 1, crashes: 1, margin: 2 }])(
     'has the expected verdicts: %j',
     (more) => {
-      expect(checkSync(redlock, { size: 'parallel', parameters: more }).verdict).toBe('holds');
+      expect(checkSync(redlock, { size: 'parallel', parameters: more }).verdict).toBe(
+        'drifts' in more ? onGrid : 'holds',
+      );
     },
   );
 
