@@ -336,8 +336,11 @@ describe('A client', () => {
     await store.loseLog('client1', { nonce: false });
     for (const call of [pear, read]) await store.call(call);
     await store.loseLog('client1', { nonce: false });
+    // The call has to be open when this run ends.
+    store.drops = ({ to }) => to === 'client1';
     await store.send(pear);
     await store.stop('client1');
+    store.drops = () => false;
     await store.start('client1');
     expect(await store.call({ ...read, value: 'plum' })).toEqual({ value: 'plum', version: 2 });
     expect(store.seen('client1', 'abandoned')).toEqual([{ type: 'abandoned', call: pear }]);

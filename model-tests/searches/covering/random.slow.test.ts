@@ -20,6 +20,8 @@ import { stateRecord } from '../../../src/engine/system/state-record.ts';
 import type { System } from '../../../src/engine/system/system.ts';
 import { storedSlots } from '../../../src/engine/verdict/trace.ts';
 import type { Model } from '../../../src/protocol/model.ts';
+import { verdictInTicks } from '../../support/established.ts';
+import { checkWithoutZones } from '../../support/without-zones.ts';
 import { inShortTurns, expectSameVerdicts } from '../turns/turns-comparison.ts';
 import { randomProtocols, withCopiesMax } from './random-protocols.ts';
 
@@ -68,7 +70,9 @@ function missingIn(found: ReadonlySet<string>, wanted: ReadonlySet<string>): rea
 }
 
 function verdictsOf({ properties }: Pick<CheckResult, 'properties'>, names: readonly string[]) {
-  return names.map((name) => `${name}: ${properties.find((one) => one.name === name)!.verdict}`);
+  return names.map(
+    (name) => `${name}: ${verdictInTicks(properties.find((one) => one.name === name)!)}`,
+  );
 }
 
 function exercisedIn({ items }: CheckResult['coverage']): ReadonlySet<string> {
@@ -127,7 +131,11 @@ describe('The covering search', { timeout: 3_000_000 }, () => {
   it('changes no verdict of a finite protocol when it takes turns', () => {
     const seen = { decided: 0 };
     for (const protocol of protocols) {
-      const plain = checkSync(protocol, { keepGoing: true, search: 'breadth-first', statesMax });
+      const plain = checkWithoutZones(protocol, {
+        keepGoing: true,
+        search: 'breadth-first',
+        statesMax,
+      });
       if (!plain.isExplored) continue;
       const auto = inShortTurns(protocol, { keepGoing: true }, ['covering', 'bounded']);
       expectSameVerdicts(auto, plain);

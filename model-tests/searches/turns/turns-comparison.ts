@@ -5,6 +5,7 @@ import { runPortfolios } from '../../../src/check/portfolio/scheduler.ts';
 import { searchKinds } from '../../../src/check/portfolio/search-kinds.ts';
 import { runCheck } from '../../../src/check/plan.ts';
 import type { Search } from '../../../src/check/search.ts';
+import { verdictInTicks } from '../../support/established.ts';
 
 /** The rivals of the plain search. Without it in the list, it waits after its first slice until the others have ended. */
 export const lineUps: readonly (readonly SearchName[])[] = [
@@ -37,8 +38,10 @@ export function inShortTurns(
 export function expectSameVerdicts(auto: CheckResult, plain: CheckResult): void {
   const maybeLonger = (auto.searches ?? []).flatMap((search) => search.maybeLonger);
   const findings = ({ verdict: overall, properties }: CheckResult) => [
-    overall,
-    ...properties.map(({ name, kind, verdict, trace }) => {
+    overall.replace(' in bounds', ''),
+    ...properties.map((one) => {
+      // Short turns leave no work for finer grids.
+      const [{ name, kind, trace }, verdict] = [one, verdictInTicks(one)];
       // With declared obsolete messages, the plain search also delivers them before a deadlock.
       const isExact = ['invariant', 'stepInvariant', 'reachable', 'refines'].includes(kind);
       const length = isExact && !maybeLonger.includes(name) ? trace?.steps.length : undefined;
