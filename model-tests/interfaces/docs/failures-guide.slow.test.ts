@@ -46,7 +46,7 @@ describe('The guide to clocks', () => {
     expect((await labelsOf({}))?.filter((label) => label.includes('free'))).toHaveLength(1);
     const fixed = { parameters: { checksOwner: true } };
     expect(await check(lock, fixed)).toMatchObject({
-      verdict: 'holds in bounds',
+      verdict: 'holds',
       zones: { proved: ['alone'] },
       distinctStates: 43_856,
       aging: { verdict: 'holds', states: 6408 },

@@ -70,7 +70,7 @@ describe.skipIf(!hasBrowser)('the statecharts', () => {
     const page = await opened('#two-phase-commit/tiny');
     const list = page.locator('[data-chart=participant1] details');
     await list.locator('summary').click();
-    expect(await list.locator('[aria-current=true]').allTextContents()).toHaveLength(2);
+    await expect.poll(() => list.locator('[aria-current=true]').count()).toBe(2);
     expect(await list.locator('[data-path="working.waiting"]').textContent()).toContain(
       'not now, no prepare is in flight to participant1',
     );
