@@ -1,8 +1,9 @@
 import { checkSync } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { withDiagrams } from '../../searches/symbolic/comparison.ts';
+import { verdictInTicks } from '../../support/established.ts';
 import { naiveSearch } from '../naive-checker/naive-search.ts';
-import { countsOf, verdictsOf } from '../published-models/counts.ts';
+import { countsOf } from '../published-models/counts.ts';
 import { faults, locking, times } from './zookeeper-clients.ts';
 
 describe.each(Object.entries(times))('A ZooKeeper session, with %s timeouts,', (_, time) => {
@@ -13,8 +14,8 @@ describe.each(Object.entries(times))('A ZooKeeper session, with %s timeouts,', (
         const protocol = locking(['l/a', 'l/b'], second, { time, faults: fault });
         const result = checkSync(protocol, { keepGoing: true });
         const symbolic = await withDiagrams(protocol, { keepGoing: true });
-        expect([verdictsOf(symbolic), symbolic.distinctStates]).toEqual([
-          verdictsOf(result),
+        expect([symbolic.properties.map(verdictInTicks), symbolic.distinctStates]).toEqual([
+          result.properties.map(verdictInTicks),
           result.distinctStates,
         ]);
       }
