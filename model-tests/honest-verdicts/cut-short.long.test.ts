@@ -107,8 +107,8 @@ describe('A default horizon', () => {
       timed({ p: stamped({ first: waiting('second'), second: waiting('broken') }), other }),
     ],
   ])('passes nothing if a wait outlasts it: %s', async (says, protocol) => {
-    // Otherwise, long walks may find the violation.
-    const result = checkWithoutZones(protocol, { search: 'breadth-first' });
+    // Otherwise, random runs find the violation.
+    const result = checkWithoutZones(protocol, { search: 'breadth-first' }, ['climb']);
     expect([result.verdict, result.properties[0]!.verdict]).toEqual(['unknown', 'unknown']);
     expect(textOf(result)).toContain(says);
     const advised = Number(/--horizon to (\d+)/.exec(textOf(result))![1]);

@@ -1,16 +1,19 @@
 import { modelToCheck } from '../../src/check/check-run.ts';
 import type { AsyncCheckOptions, CheckResult } from '../../src/check/check.ts';
 import { runCheck } from '../../src/check/plan.ts';
-import { runPortfolios } from '../../src/check/portfolio/scheduler.ts';
-import { searchKinds } from '../../src/check/portfolio/search-kinds.ts';
+import { runSchedule } from '../../src/check/schedule/schedule.ts';
+import { portableAttempts } from '../../src/check/schedule/attempts.ts';
+import type { SearchName } from '../../src/check/search.ts';
 import type { Protocol } from '../../src/protocol/protocol.ts';
 
-/** Like `checkSync`, for the tests of the searches that decide where zones can't. */
+/** Like `checkSync`, for the tests of the searches that decide where zones can't. `omitted` names further searches. */
 export function checkWithoutZones(
   protocol: Protocol,
   options: AsyncCheckOptions = {},
+  omitted: readonly SearchName[] = [],
 ): CheckResult {
+  const attempts = () => portableAttempts.filter(({ name }) => !omitted.includes(name));
   return runCheck(modelToCheck(protocol, options), options, {
-    search: (model, given) => runPortfolios(model, given, { kinds: () => searchKinds }),
+    search: (model, given) => runSchedule(model, given, { attempts }),
   }) as CheckResult;
 }

@@ -1,4 +1,4 @@
-import { requireKeys, type Keys } from '../errors.ts';
+import { FaultlineError, requireKeys, requireKind, type Keys } from '../errors.ts';
 import { ObsoleteReduction } from '../engine/verdict/obsolete-reduction.ts';
 import { countedEventsOf } from '../engine/verdict/run-bound.ts';
 import { SearchRun } from '../engine/verdict/search-run.ts';
@@ -8,7 +8,8 @@ import { growthUntil } from '../coverage/growth.ts';
 import { largestParts } from '../coverage/value-counts.ts';
 import { machineStatesMax } from '../machine/findings.ts';
 import { choiceKeys, modelOf, type Model } from '../protocol/model.ts';
-import type { Protocol } from '../protocol/protocol.ts';
+import { didYouMean } from '../protocol/nearest.ts';
+import { withProperties, type Protocol } from '../protocol/protocol.ts';
 import { judges } from '../engine/refinement.ts';
 import { symmetryReduction } from '../engine/symmetry/representatives.ts';
 import type { Inference } from '../engine/system/live-messages.ts';
@@ -31,9 +32,29 @@ const firstProbeStates = 3000;
  */
 export function modelToCheck(protocol: Protocol, options: AsyncCheckOptions): Model {
   requireKeys('What a check is given', options, checkOptionKeys);
-  const model = modelOf(protocol, options);
+  const model = modelOf(withOnly(protocol, options.only), options);
   requireCompatible(modesIn(options), protocol);
   return model;
+}
+
+/** The protocol with the properties that the option `only` names. */
+function withOnly(protocol: Protocol, only: CheckOptions['only']): Protocol {
+  if (only === undefined) return protocol;
+  const known = Object.keys(protocol.properties);
+  const isList = Array.isArray(only) && only.length > 0;
+  requireKind(
+    'The option "only"',
+    only,
+    `a list of names, such as ['${known[0] ?? 'mutex'}']`,
+    isList,
+  );
+  const unknown = only.find((name) => !known.includes(name));
+  if (unknown === undefined) return withProperties(protocol, only);
+  throw new FaultlineError(
+    'FL108',
+    `The option "only" names "${unknown}", which is no property of "${protocol.id}".`,
+    didYouMean(String(unknown), known, `the properties are ${known.join(', ')}.`),
+  );
 }
 
 /** The features that options choose, for a search by one process or by several. */
@@ -67,7 +88,10 @@ export class CheckRun extends SearchRun {
    * @throws FaultlineError `FL303` or `FL305` for an invalid liveness property, `FL403` for a checkpoint of a search that
    * can't save one, `FL404` for processes that are not interchangeable, `FL406` for a checkpoint of another model.
    */
-  constructor(model: Model, options: CheckOptions & CheckRunOptions = {}) {
+  constructor(
+    model: Model,
+    options: Omit<CheckOptions, 'only' | 'timeMax'> & CheckRunOptions = {},
+  ) {
     requireCompatible(modesIn({ ...options, symbolic: false }), model.protocol);
     const { machine } = model.protocol;
     const eventsMax = eventsMaxOf(model, options);
@@ -77,6 +101,7 @@ export class CheckRun extends SearchRun {
         options.order ??
         (eventsMax === undefined ? undefined : { counts: countedEventsOf(model), isEnough }),
       search: options.search === 'auto' ? undefined : options.search,
+      workers: typeof options.workers === 'object' ? options.workers : undefined,
       statesMax: options.statesMax ?? (machine && machineStatesMax(machine)),
       // Some steps of a machine take milliseconds, and it has to stop in time.
       batchMin: 'isOutOfTime' in options ? 1 : undefined,
@@ -117,7 +142,7 @@ export class CheckRun extends SearchRun {
   /** The result. If the check has not ended, the result so far. */
   result(): CheckResult {
     const found = this.outcome();
-    const climb = climbForWaits(found);
+    const climb = found.bound && climbForWaits(found.model, found.bound.max, found.properties);
     climb?.addSuspects(found.properties);
     climb?.advance(Infinity);
     const ledger = [...ledgerOf(found), ...(climb ? entriesOfClimb(climb) : [])];
@@ -171,6 +196,8 @@ const checkOptionKeys: Keys<AsyncCheckOptions> = {
   depthMax: true,
   eventsMax: true,
   bytesMax: true,
+  timeMax: true,
+  only: true,
   keepGoing: true,
   search: true,
   shorten: true,
@@ -190,10 +217,13 @@ const checkOptionKeys: Keys<AsyncCheckOptions> = {
   signal: true,
   isShortOfMemory: true,
   isOutOfTime: true,
+  isTimeUp: true,
+  reportsWholeSlices: true,
   timeUsed: true,
   isBrief: true,
   mutant: true,
   agesFirst: true,
+  endsAtProof: true,
   isPauseDue: true,
   pause: true,
 };

@@ -13,16 +13,18 @@ import type { ValueCount } from '../coverage/value-counts.ts';
 import type { FindingOptions, MachineFindings } from '../machine/finding.ts';
 import type { Model, ModelChoices } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
-import { runPortfolios, type SchedulerSettings } from './portfolio/scheduler.ts';
 import { CheckRun, modelToCheck } from './check-run.ts';
 import type { Doubt, Hindrance } from './doubts.ts';
 import type { FaultLevel } from './fault-levels.ts';
-import { searchKinds } from './portfolio/search-kinds.ts';
+import { readOptions, withPauses } from './given-options.ts';
 import { runCheck } from './plan.ts';
+import type { Attempt } from './schedule/accounts.ts';
+import { plainAttempt } from './schedule/plain.ts';
+import { runSchedule } from './schedule/schedule.ts';
+import { allAttempts } from './schedule/zones.ts';
 import { ignoredModes, modesIn, searchModes } from './search-modes.ts';
 import type { SearchOutcome, Search, SearchReport } from './search.ts';
 import { SymbolicSearch } from './searches/symbolic.ts';
-import { zoneSearch } from './searches/zones.ts';
 import { perform, wait, type Waiting } from './waiting.ts';
 
 export { CheckRun };
@@ -39,12 +41,12 @@ export { CheckRun };
  * const result = checkSync(twoPhaseCommit, { size: 'tiny' });
  */
 export function checkSync(protocol: Protocol, options: CheckOptions = {}): CheckResult {
-  const model = modelToCheck(protocol, options);
-  return runCheck(model, options, { search: searchAtOnce }) as CheckResult;
+  const read = readOptions(options);
+  return runCheck(modelToCheck(protocol, read), read, { search: searchAtOnce }) as CheckResult;
 }
 
 /**
- * Like {@link checkSync}, but runs in slices, reports progress and can be interrupted.
+ * Like {@link checkSync}, but lets timers and other tasks run, reports progress and can be interrupted.
  *
  * @returns The result. If `options.signal` interrupts the check, the result so far.
  */
@@ -52,8 +54,8 @@ export async function check(
   protocol: Protocol,
   options: AsyncCheckOptions = {},
 ): Promise<CheckResult> {
-  const pausing = { ...options, pause: options.pause ?? (() => Promise.resolve()) };
-  return runCheck(modelToCheck(protocol, options), pausing, { search: searchAsChosen });
+  const read = withPauses(readOptions(options));
+  return runCheck(modelToCheck(protocol, read), read, { search: searchAsChosen });
 }
 
 /** Runs the search that the options choose. @internal */
@@ -76,17 +78,17 @@ export const searchAtOnce: Search = (model, options) => {
   return searchAsChosen(model, { ...options, pause: undefined, profile: undefined });
 };
 
-const symbolicAlone: SchedulerSettings['named'] = {
+const symbolicAlone: Attempt = {
+  ...plainAttempt,
   name: 'symbolic',
+  isNamed: true,
   start: ({ model, options }) => new SymbolicSearch(model, options),
 };
 
 function* chosenSearch(model: Model, options: AsyncCheckOptions): Waiting<SearchOutcome> {
   const modes = modesIn(options);
-  const named = options.symbolic === true ? symbolicAlone : undefined;
-  const found = yield* wait(
-    runPortfolios(model, options, { kinds: () => searchKinds, named, zones: zoneSearch }),
-  );
+  const first = options.symbolic === true ? symbolicAlone : undefined;
+  const found = yield* wait(runSchedule(model, options, { attempts: () => allAttempts, first }));
   const unusedOptions = ignoredModes(modes).map(({ mode }) => searchModes[mode].option!);
   const outcome = unusedOptions.length === 0 ? found : { ...found, unusedOptions };
   if (options.profile !== true || outcome.run === undefined) return outcome;
@@ -112,6 +114,8 @@ export interface CheckResult extends Omit<SearchResult, 'isBounded'> {
    * are those of the search that came furthest.
    */
   readonly searches?: readonly SearchReport[];
+  /** Present if `timeMax` has interrupted the check. */
+  readonly isTimeUp?: true;
   /** Present if the check has ended as at `statesMax` by itself, because no search had an end in sight. @internal */
   readonly hasGivenUp?: true;
   /** What has kept zones from a proof, if a change of the spec can remove it. @internal */
@@ -142,7 +146,7 @@ export interface CheckResult extends Omit<SearchResult, 'isBounded'> {
 export interface CheckOptions
   extends
     ModelChoices,
-    Omit<SearchOptions, 'batchMin' | 'copies' | 'isPauseDue' | 'order' | 'search'>,
+    Omit<SearchOptions, 'batchMin' | 'copies' | 'isPauseDue' | 'order' | 'search' | 'workers'>,
     FindingOptions {
   /**
    * `breadth-first` is the plain search, whose depth and counts other tools can reproduce. `depth-first` is the same with less
@@ -159,6 +163,18 @@ export interface CheckOptions
    * it is the protocol's `eventsMax`. Without both, a check chooses a bound only if something keeps growing.
    */
   readonly eventsMax?: number | undefined;
+  /** Checks only the properties with these names. By default, all. */
+  readonly only?: readonly string[] | undefined;
+  /**
+   * Ends the check after this time, with what it has decided by then: a number of milliseconds, or a text such as `'30s'`.
+   * The result then has the ending `interrupted`, and `isTimeUp`.
+   */
+  readonly timeMax?: number | `${number}${'ms' | 's' | 'm' | 'h'}` | undefined;
+  /**
+   * The number of threads for the plain search, or `auto` for one per core. The result is the same for any number. By default,
+   * one thread searches.
+   */
+  readonly workers?: SearchOptions['workers'] | number | 'auto';
   /** Has no effect: the traces of a check are the shortest. */
   readonly shorten?: boolean | undefined;
   /**
@@ -185,6 +201,10 @@ export interface AsyncCheckOptions extends CheckOptions, SliceOptions<CheckProgr
   readonly isShortOfMemory?: (() => boolean) | undefined;
   /** Called regularly. If it returns true, the check stops as it does at `statesMax`. */
   readonly isOutOfTime?: (() => boolean) | undefined;
+  /** Whether `onProgress` isn't called in the pauses that `isPauseDue` causes, so that its calls don't depend on the clock. @internal */
+  readonly reportsWholeSlices?: boolean | undefined;
+  /** Whether `timeMax` has passed. @internal */
+  readonly isTimeUp?: (() => boolean) | undefined;
   /** The share of its time that the caller has used. A plain search that is late gets the help of the others. @internal */
   readonly timeUsed?: (() => number) | undefined;
   /** Whether the caller has only some seconds, so that the ladder of grids gets less work. @internal */
@@ -193,4 +213,6 @@ export interface AsyncCheckOptions extends CheckOptions, SliceOptions<CheckProgr
   readonly mutant?: string | undefined;
   /** Reports the search in which times age. By default, a result has the counts up to the horizon. @internal */
   readonly agesFirst?: boolean | undefined;
+  /** Whether a model with clocks does without the counts up to the horizon once it is proved. @internal */
+  readonly endsAtProof?: boolean | undefined;
 }

@@ -1,4 +1,10 @@
-import { isCoverageCostly, type CoverageItem, type SpecCoverage } from '../coverage/coverage.ts';
+import {
+  isCoverageCostly,
+  partKey,
+  partsOnTrace,
+  type CoverageItem,
+  type SpecCoverage,
+} from '../coverage/coverage.ts';
 import { worstViolation, type PropertyResult } from '../engine/verdict/verdict.ts';
 import { isUntried } from '../machine/findings.ts';
 import { showsWitness } from '../protocol/property-scopes.ts';
@@ -10,6 +16,7 @@ import {
 import type { CheckResult } from './check.ts';
 import { doubtsAbout, doubtsAboutViolation, doubtsAboutWalks, type Doubt } from './doubts.ts';
 import { missesMoments } from './entries.ts';
+import { hasLongerRuns } from './search.ts';
 import { withoutTurnedOff, type UnexplainedParts } from './turned-off.ts';
 import type { WalkedProperty, WalkResult } from './walk/walk.ts';
 
@@ -109,11 +116,15 @@ function withoutCoverage(result: CheckResult): Omit<CheckResult, 'coverage'> {
   return Object.defineProperties({} as CheckResult, fields);
 }
 
-function unexercisedParts(
-  { properties, model }: CheckResult,
-  { items }: SpecCoverage,
-): readonly CoverageItem[] {
-  const never = items.filter((item) => !item.exercised);
+function unexercisedParts(result: CheckResult, { items }: SpecCoverage): readonly CoverageItem[] {
+  const { properties, model } = result;
+  // A run from beyond a bound may pass parts that no run within it has.
+  const beyond = (hasLongerRuns(result) ? properties : [])
+    .flatMap(({ trace, cutOff }) => trace ?? cutOff?.trace ?? [])
+    .map(partsOnTrace);
+  const never = items.filter(
+    (item) => !item.exercised && !beyond.some((parts) => parts.has(partKey(item))),
+  );
   // That a reachable is not reached is its verdict.
   const told = properties.filter(({ kind }) => showsWitness(kind));
   // Few protocols use all of a ready-made server, and its chart isn't the user's.

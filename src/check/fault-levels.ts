@@ -8,6 +8,7 @@ import { searchAsChosen, type AsyncCheckOptions, type CheckResult } from './chec
 import { conclude } from './conclude.ts';
 import { doubtsAbout } from './doubts.ts';
 import { explainProperties, type ExplainedCheck, type Shown } from './explain.ts';
+import { readOptions, withPauses } from './given-options.ts';
 import { runCheck } from './plan.ts';
 import { requireCompatible } from './search-modes.ts';
 import type { SearchOutcome } from './search.ts';
@@ -15,7 +16,7 @@ import type { SearchOutcome } from './search.ts';
 /** The result of a check with a limited number of faults. */
 export interface FaultLevel extends Pick<
   CheckResult,
-  'distinctStates' | 'generatedStates' | 'depth' | 'isExplored' | 'ending'
+  'distinctStates' | 'generatedStates' | 'depth' | 'isExplored' | 'ending' | 'isTimeUp'
 > {
   /** The maximum number of faults of all kinds. */
   readonly faults: number;
@@ -73,9 +74,9 @@ export async function checkFaultLevels(
   protocol: Protocol,
   options: FaultLevelOptions,
 ): Promise<FaultLevels> {
-  const { faultsMax, onLevel, ...asked } = options;
+  const pausing = withPauses(readOptions(options));
+  const { faultsMax, onLevel, ...asked } = pausing;
   if (asked.symbolic === true) requireCompatible(['symbolic', 'faultsUpTo'], protocol);
-  const pausing = { ...options, pause: asked.pause ?? (() => Promise.resolve()) };
   const search = (model: Model) => searchByLevels(model, pausing);
   const last = await runCheck(modelToCheck(protocol, asked), asked, { search });
   return { ...levelsUpTo(last), last };
@@ -138,7 +139,8 @@ function levelOf(result: Omit<CheckResult, 'coverage'>, faults: number): FaultLe
   const broken = properties
     .filter(({ name, verdict }) => verdict === 'violated' && declared[name] !== 'violated')
     .map(({ name }) => name);
-  return { faults, broken, distinctStates, generatedStates, depth, isExplored, ending };
+  const counts = { distinctStates, generatedStates, depth, isExplored, ending };
+  return { faults, broken, ...counts, ...(result.isTimeUp && { isTimeUp: true }) };
 }
 
 /** The maximum number of faults that a model allows. */

@@ -3,7 +3,12 @@
  * A search only appends entries. Nothing passes unless the scope of an entry suffices. See ADR 37.
  */
 import { eventsMin } from '../coverage/growth.ts';
-import type { StartedWait, Wait } from '../engine/system/time/clock-reads.ts';
+import {
+  outlasts,
+  type Durations,
+  type StartedWait,
+  type Wait,
+} from '../engine/system/time/clock-reads.ts';
 import type { RunBound } from '../engine/verdict/run-bound.ts';
 import type { Trace } from '../engine/verdict/trace.ts';
 import { expectedOf, type PropertyResult, type Scope } from '../engine/verdict/verdict.ts';
@@ -18,7 +23,7 @@ export type LedgerEntry =
   | Suspicion
   | Undecided
   /** A search that was due didn't get its work. With `work`, it gave up by itself. */
-  | { readonly kind: 'stopped'; readonly by: EarlyEnding | 'work' | 'violation' }
+  | { readonly kind: 'stopped'; readonly by: EarlyEnding | 'work' }
   | { readonly kind: 'fact'; readonly fact: LedgerFact };
 
 /** An entry about one property. */
@@ -41,6 +46,8 @@ export interface NoRun extends Claim {
   readonly within: Scope;
   /** The limits of the scope that Faultline has chosen. They must be large enough. The user's own limits always are. */
   readonly chosen?: readonly (keyof Scope)[];
+  /** If its bound on events counts no ticks: how long its runs are sure to last. */
+  readonly lasts?: Durations;
   readonly notes?: ResultNotes;
 }
 
@@ -177,8 +184,14 @@ export type Shortfall =
   | { readonly kind: 'endless wait'; readonly wait: StartedWait };
 
 /** Why the scope of an entry doesn't suffice. Undefined if it does. */
-export function shortfallOf(ledger: Ledger, { within, chosen = [] }: NoRun): Shortfall | undefined {
+export function shortfallOf(ledger: Ledger, entry: NoRun): Shortfall | undefined {
+  const { within, chosen = [], lasts } = entry;
   const longest = best(factsIn(ledger, 'longest wait'), ({ wait }) => [-wait.ticks])?.wait;
+  if (lasts !== undefined) {
+    const wait = longest && !outlasts(lasts, longest) ? longest : undefined;
+    const least = wait ? within.events! + 1 : eventsMin;
+    return within.events! < least ? { kind: 'short bound', least, wait } : undefined;
+  }
   for (const limit of ['events', 'depth'] as const) {
     const max = within[limit] ?? Infinity;
     const least = leastBound(limit === 'depth' ? 'steps' : 'timeouts and stimuli', longest);

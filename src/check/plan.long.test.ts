@@ -12,8 +12,8 @@ import { plainPalette } from '../report/text-layout.ts';
 import { checkSummary } from '../report/text/check-summary.ts';
 import { wordCheck } from '../report/text/check-text.ts';
 import { summaryOf } from '../report/worded.fixture.ts';
-import { searchKinds } from './portfolio/search-kinds.ts';
-import { runPortfolios } from './portfolio/scheduler.ts';
+import { only } from './schedule/line-up.fixture.ts';
+import { runSchedule } from './schedule/schedule.ts';
 import { check, checkSync, searchAtOnce } from './check.ts';
 import { checkFaultLevels } from './fault-levels.ts';
 import { runCheck, runPlan, type Abilities, type FinishedPlan } from './plan.ts';
@@ -199,10 +199,10 @@ describe('A violation', () => {
     });
     const options = { ignored: 'error', bytesMax: 4e6 } as const;
     const search: Abilities['search'] = (model) =>
-      runPortfolios(
+      runSchedule(
         model,
         { ...options, search: 'auto' },
-        { scale: 1e-4, kinds: () => [searchKinds[0]!, searchKinds.at(-1)!] },
+        { scale: 1e-4, ...only(['plain', 'walks']) },
       );
     expect(runCheck(modelOf(protocol), options, { search })).toMatchObject({
       verdict: 'violated',

@@ -88,8 +88,12 @@ function* decide(
     outcome.ending === 'bytesMax' && (options.bytesMax ?? options.isShortOfMemory) === undefined;
   const kept = isFull ? { ...outcome, measureCoverage: unknownCoverage } : outcome;
   const result = conclude(kept, auditOutcome(outcome, options, variables), options);
-  if (needsRightClock(result) && (variables !== undefined || mayReadClock(outcome)))
-    yield* requireNoSavedClock(model, { ...options, isShortOfMemory }, abilities);
+  if (needsRightClock(result) && (variables !== undefined || mayReadClock(outcome))) {
+    const again = yield* searchForSavedClock(model, { ...options, isShortOfMemory }, abilities);
+    // The steps that it hasn't repeated may call such a clock.
+    if (again?.ending === 'interrupted')
+      return conclude(again, auditOutcome(again, options), options);
+  }
   const revised = abilities.revise?.(result);
   if (revised === undefined) return result;
   return yield* decide(revised, options, { ...abilities, variables: undefined });
@@ -106,18 +110,18 @@ function needsRightClock({ verdict, properties, model }: CheckResult): boolean {
   return verdict !== 'unknown' && !isRefuted && model.protocol.machine === undefined;
 }
 
-/** If the code of a model has a saved clock within reach, searches again to see whether it calls that clock. */
-function* requireNoSavedClock(
+/** If the code of a model has a saved clock within reach, searches again to see whether it calls that clock, which throws. */
+function* searchForSavedClock(
   model: Model,
   options: AsyncCheckOptions,
   { search }: Abilities,
-): Waiting<void> {
+): Waiting<SearchOutcome | undefined> {
   const clocks = savedClocksOf(model);
-  if (clocks.length === 0) return;
+  if (clocks.length === 0) return undefined;
   const { checkpoint, restore, workers, ...alone } = options;
   const end = watchSavedClocks(clocks);
   try {
-    yield* wait(search(model, alone));
+    return yield* wait(search(model, alone));
   } finally {
     end();
   }

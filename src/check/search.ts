@@ -22,6 +22,7 @@ export interface SearchOutcome
       | 'growth'
       | 'climbed'
       | 'hasGivenUp'
+      | 'isTimeUp'
       | 'hindrance'
       | 'largest'
       | 'searches'

@@ -54,7 +54,7 @@ export function progressLine<Shown>(
 /** One line of progress, without colors. */
 export function progressText(progress: CheckProgress, seconds: number): string {
   const { search, generated, timing = 'declared' } = progress;
-  const time = timing === 'declared' ? '' : `, ${timing}`;
+  const time = timing === 'declared' || timing === 'endless' ? '' : `, ${timing}`;
   if (search === 'walks') return `random walks${time}: ${grouped(generated)} steps`;
   if (search === 'climb') return `climb${time}: ${grouped(generated)} steps`;
   if (search === 'zones')

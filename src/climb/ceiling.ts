@@ -3,10 +3,12 @@ import type { Climber } from './climber.ts';
 import { cheapestOf, type Ladder, type MeasureLadder } from './ladders.ts';
 import { sizeMax } from './runs.ts';
 
+/** Few finite models have a number that rises this often. */
+const manyRungs = 64;
 /** A high ladder that still rises shows growth once it has met any of these. */
 const enough = [
   { rungs: 1024, work: 0 },
-  { rungs: 64, work: 150_000 },
+  { rungs: manyRungs, work: 150_000 },
   { rungs: 0, work: 1_500_000 },
 ];
 /** It is then followed for `workMin`, and beyond 2^12 or 2^16 rungs if `workMax` and `bytesMax` are enough for that. */
@@ -37,6 +39,12 @@ export class CeilingSearch {
   /** Whether the leader has yet to show growth. */
   get isRising(): boolean {
     return this.#leader !== undefined && this.#leader.ladder !== this.growing;
+  }
+
+  /** The ladder that shows growth, or a leader that is likely to. */
+  get risen(): MeasureLadder | undefined {
+    const { ladder } = this.#leader ?? {};
+    return this.growing ?? (ladder && ladder.rungs.length >= manyRungs ? ladder : undefined);
   }
 
   /** Whether the leader shows growth, and should be followed further. */

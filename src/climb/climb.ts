@@ -10,9 +10,12 @@ import { CeilingSearch } from './ceiling.ts';
 import { Climber } from './climber.ts';
 import { cheapestOf, type MeasureLadder } from './ladders.ts';
 import { LivelockSearch } from './livelock.ts';
+import { otherStimuli, probe, searchQuietly } from './quiet.ts';
 import type { Region } from './regions.ts';
 import { CheckedRuns, type LinkedRun } from './runs.ts';
-import { released } from './tactics.ts';
+import { SampledStimuli } from './sampled-stimuli.ts';
+import { Streaks } from './streaks.ts';
+import { justAfterFault, released, type Tactic } from './tactics.ts';
 
 /** A part of the state whose ladder keeps rising. */
 export interface ConfirmedGrowth {
@@ -40,6 +43,9 @@ export interface ClimbOptions {
 const workFor = { whole: 6_000_000, flat: 300_000 };
 /** So much of the work for a ladder that may have no ceiling counts toward the shares, and toward the whole work. */
 const urgentFactor = 0.2;
+
+/** The way to a far threshold is taken this often beside a slow message. */
+const racesMax = 6;
 
 /** The climb follows a stored duration for this many ticks. */
 const durationTicksMax = 4096;
@@ -70,6 +76,7 @@ export class Climb {
   readonly #hasOnlyGoals: boolean;
   /** The ladders that it has tried to raise by waiting. */
   readonly #delayed = new Set<MeasureLadder>();
+  readonly #probed = new WeakSet();
   readonly #tasks: readonly (Task & {
     countedWork: number;
     rest?: Pausable<unknown> | undefined;
@@ -80,8 +87,10 @@ export class Climb {
     const properties = only === 'growth' ? {} : model.properties;
     // A single run needs no ages.
     const ageless = { ...model, ...(model.clocks && { clocks: {} }), properties };
+    const stimuli = new SampledStimuli(ageless);
     // The search repeats the first steps to see that they are pure. A run only adds its sample.
-    this.runs = new CheckedRuns(new System(ageless, { recheckFirst: 0 }), { eventsMax });
+    const system = new System(stimuli.model, { recheckFirst: 0 });
+    this.runs = new CheckedRuns(system, { eventsMax, stimuli });
     this.#climber = new Climber(this.runs);
     this.#ceiling = new CeilingSearch(this.#climber, isNarrow);
     this.#waits = this.runs.goals.map((goal) => new LivelockSearch(this.#climber, goal));
@@ -121,10 +130,20 @@ export class Climb {
         ? { name, search: goalSearchOf(system, name, property) }
         : [],
     );
+    const streaks = new Streaks(this.#climber, this.#waits);
     return [
+      { share: 2, isDue, once: () => streaks.extendOne(), isUrgent: () => streaks.isGrowing },
+      { share: 1, isDue, once: () => this.#keepStill() },
+      { share: 3, isDue: () => isDue() && !!this.#unprobed, once: () => this.#probeNext() },
       { share: 1, isDue, once: () => this.#takeSideTrip() },
       { share: 2, isDue, once: () => this.#explore() },
       { share: 2, isDue, once: () => this.#approachAgain() },
+      {
+        share: 2,
+        isDue: () => isDue() && this.#unraced.length > 0,
+        once: () => this.#overtake(),
+        isUrgent: () => true,
+      },
       { share: 2, isDue, once: () => this.#stayAtCeiling() },
       { share: 2, isDue: () => !!this.#undelayed, once: () => this.#delay(this.#undelayed!) },
       ...traps.map(({ name, search }) => ({
@@ -170,13 +189,26 @@ export class Climb {
 
   /** What keeps growing. A ceiling takes this back. */
   get growth(): ConfirmedGrowth | undefined {
-    const ladder = this.#ceiling.growing;
+    return this.#growthOf(this.#ceiling.growing);
+  }
+
+  /** What keeps growing, or has risen so often that it probably does. */
+  get risen(): ConfirmedGrowth | undefined {
+    return this.#growthOf(this.#ceiling.risen);
+  }
+
+  #growthOf(ladder: MeasureLadder | undefined): ConfirmedGrowth | undefined {
     return ladder && { ...this.#reachOf(ladder), isOfMessages: ladder.measure.source === 'count' };
   }
 
   /** Whether a ladder is high and rising, but has yet to show growth. An answer is then near. */
   get isRising(): boolean {
     return this.#ceiling.isRising;
+  }
+
+  /** Whether it still looks for the ceiling of what keeps growing. */
+  get followsGrowth(): boolean {
+    return this.#ceiling.isFollowing;
   }
 
   /** How far it has raised the numbers and lengths that have got high, the most often raised first. */
@@ -203,7 +235,8 @@ export class Climb {
   /** Has it also follow the waits that the bound of a search has cut off. */
   addSuspects(results: readonly PropertyResult[]): void {
     for (const { goal, suspects } of this.#waits)
-      suspects.push(...(results.find(({ name }) => name === goal.name)?.cutOff?.suspects ?? []));
+      for (const { name, cutOff } of results)
+        if (name === goal.name) suspects.push(...(cutOff?.suspects ?? []));
   }
 
   /** Also looks for growth in numbers that rise only once in hundreds of steps. It may not reach the ceiling of such a number. */
@@ -266,23 +299,98 @@ export class Climb {
     trips.work += yield* this.#climber.wander(released(rungs.at(at)!.run));
   }
 
+  /** Leaves the processes alone behind a threshold, or at the top of a ladder. */
+  *#keepStill(): Pausable<unknown> {
+    const { random, regions } = this.#climber;
+    const far = [
+      ...regions.behindThresholds.map((region) => () => region.draw(random)),
+      ...this.#ladders.flatMap(({ isHigh, top }) => (isHigh ? () => top.run : [])),
+    ];
+    const run = far[Math.floor(random.fraction() * far.length)]?.();
+    return yield* run ? searchQuietly(this.#climber, this.#waits, run) : this.#explore();
+  }
+
   /** Takes the way to a threshold from another state, for example after an early fault, or behind another threshold. */
   *#approachAgain(): Pausable<unknown> {
     const climber = this.#climber;
-    const { random, regions, tactics, patience } = climber;
-    const far = regions.behindThresholds.filter(({ depth }) => depth > 2 * patience);
-    const region = cheapestOf(far, ({ approachWork }) => approachWork);
+    const { random, regions, tactics } = climber;
+    const region = cheapestOf(this.#farRegions, ({ approachWork }) => approachWork);
     const drawn = regions.any().draw(random);
     if (region === undefined || drawn === undefined) return yield* this.#raiseCheapest(false);
-    let last = released(drawn);
-    if (random.fraction() < 0.3) last = tactics.holding(last) ?? last;
-    const end = last.length + region.depth * (1 + random.fraction() / 2);
-    const goesOn = (run: LinkedRun) => (last = run).length < end;
-    region.approachWork += yield* climber.walk(last, tactics.imitating(region.approach!), {
-      goesOn,
-    });
+    const start = released(drawn);
+    const held = random.fraction() < 0.3 ? tactics.holding(start) : undefined;
+    const tactic = tactics.imitating(region.approach!);
+    const last = yield* this.#approach(region, held ?? start, tactic, 1 + random.fraction() / 2);
     for (let trips = 0; trips < 3; trips += 1) yield* climber.wander(released(last), { region });
     return undefined;
+  }
+
+  /** Takes the way to a threshold while a message from the start is still in flight, or lost. A full batch may overtake that message. */
+  *#overtake(): Pausable<unknown> {
+    const climber = this.#climber;
+    const { random, regions, runs } = climber;
+    const region = cheapestOf(this.#unraced, ({ races, depth }) => (races + 1) * depth)!;
+    region.races += 1;
+    const drawEarly = (isWanted: (run: LinkedRun) => boolean) =>
+      regions.start.draw(random, (run) => run.length < 10 && isWanted(run));
+    const faulty =
+      region.races % 2 === 0 ? drawEarly(({ handicap }) => !!handicap?.fault) : undefined;
+    const drawn = faulty ?? drawEarly((run) => runs.inFlight(run) > 0);
+    if (drawn === undefined) return undefined;
+    let start = justAfterFault(released(drawn));
+    for (const step of otherStimuli(climber, start)) {
+      const same = runs.stepsFrom(start).find(({ id }) => id === step.id);
+      start = (same && runs.extend(start, same)) ?? start;
+    }
+    const tactic = climber.tactics.imitating(region.approach!, true);
+    const last = yield* this.#approach(region, start, tactic, 1);
+    return yield* searchQuietly(climber, this.#waits, last);
+  }
+
+  /** Repeats the way to a threshold from some run, for a multiple of its length. Returns the new run. */
+  *#approach(
+    region: Region,
+    start: LinkedRun,
+    tactic: Tactic,
+    factor: number,
+  ): Pausable<LinkedRun> {
+    let last = start;
+    const goesOn = (run: LinkedRun) => (last = run).length <= start.length + factor * region.depth;
+    region.approachWork += yield* this.#climber.walk(start, tactic, { goesOn });
+    return last;
+  }
+
+  /** The far regions to which a run gets by stimuli alone, and that have had few races. */
+  get #unraced(): readonly Region[] {
+    return this.#farRegions.filter(
+      ({ races, approach, depth }) => races < racesMax && approach!.events > 0.9 * depth,
+    );
+  }
+
+  /** The regions that no short run reaches by chance. */
+  get #farRegions(): readonly Region[] {
+    const { regions, patience } = this.#climber;
+    return regions.behindThresholds.filter(({ depth }) => depth > 2 * patience);
+  }
+
+  /** A threshold that a run has crossed, or a list that has got full, if it hasn't been probed. */
+  get #unprobed(): readonly [key: object, run: LinkedRun, items?: number] | undefined {
+    const isNew = (one: object) => !this.#probed.has(one);
+    const region = this.#climber.regions.behindThresholds.findLast(
+      (one) => isNew(one) && one.entry,
+    );
+    if (region !== undefined) return [region, region.entry!];
+    const full = this.#ladders.find(
+      ({ measure, isHigh, failures, top }) =>
+        measure.source === 'data' && measure.isLength && isHigh && failures > 3 && isNew(top.run),
+    );
+    return full && [full.top.run, full.top.run, full.top.value];
+  }
+
+  #probeNext(): Pausable<unknown> {
+    const [key, run, items] = this.#unprobed!;
+    this.#probed.add(key);
+    return probe(this.#climber, this.#waits, run, items);
   }
 
   /** Explores what else can happen while a number stays at its ceiling: during the last attempt, or while a window is full. */

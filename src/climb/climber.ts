@@ -44,7 +44,7 @@ export class Climber {
   get patience(): number {
     const { stateSlots } = this.runs.system;
     const ticks = Math.min(longestWaitIn(stateSlots)?.ticks ?? 0, 1000);
-    return 12 + 4 * stateSlots.processes.length + 4 * ticks;
+    return 12 + 4 * stateSlots.processes.length + Math.ceil(4 * ticks * this.tactics.stepsPerTick);
   }
 
   *walk(start: LinkedRun, tactic: Tactic, options: WalkOptions): Pausable<number> {
@@ -52,7 +52,7 @@ export class Climber {
     const { goesOn, region = regions.start, maySpend = !start.handicap?.isHeld } = options;
     let [work, before] = [0, runs.work];
     for (let run: LinkedRun | undefined = start; ;) {
-      const steps = runs.stepsFrom(run);
+      const steps = this.tactics.stepsFor(run, tactic);
       if (!run.isOutside) regions.note(run, steps);
       run = this.tactics.step(run, steps, tactic, maySpend);
       if (run?.isOutside === false) {

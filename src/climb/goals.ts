@@ -1,12 +1,16 @@
-import { acceptsLasso, sureStates } from '../engine/explore/liveness/find-lasso.ts';
+import { acceptsLasso, sureStates, type Lasso } from '../engine/explore/liveness/find-lasso.ts';
 import { AutomatonMoves } from '../engine/explore/liveness/product.ts';
-import { packedState, type SystemStep } from '../engine/system/steps.ts';
+import { listedGraph } from '../engine/explore/liveness/stored-graph.ts';
+import { finish } from '../engine/explore/pausable.ts';
+import { packedState, slotKey, type SystemStep } from '../engine/system/steps.ts';
 import type { System } from '../engine/system/system.ts';
 import { ActionClasses } from '../engine/verdict/fairness.ts';
 import type { CompiledLiveness } from '../engine/verdict/liveness.ts';
 import { compileLiveness } from '../engine/verdict/property-kinds.ts';
+import { lassoInTime } from '../engine/verdict/time.ts';
 import { getOrMake } from '../maps.ts';
 import { hasTrait } from '../protocol/property-scopes.ts';
+import type { QuietState } from './quiet.ts';
 
 /** How long a run has waited for a goal. A *fair round* is over when each fair action of its start was taken or disabled. */
 export interface GoalWait {
@@ -85,6 +89,45 @@ export class RunGoal {
     const label = read(packedState(this.#system, slots), 0);
     return getOrMake(this.#acceptsStay, `${label} ${places.join()}`, () =>
       acceptsLasso({ ...violations, initial: places }, [label], 0),
+    );
+  }
+
+  /**
+   * A fair cycle among some states that violates the property, and a path to it from the first state.
+   *
+   * @param places - The states of the automaton before it reads the first state.
+   */
+  lassoAmong(
+    states: readonly QuietState[],
+    places: readonly number[] | undefined,
+  ): Lasso | undefined {
+    const { violations, read } = this.#property;
+    const numbers = new Map(states.map(({ run }, at) => [slotKey(run.slots), at]));
+    const steps = states.flatMap((one) => one.steps);
+    const offsets = new Int32Array(states.length + 1);
+    for (const [at, one] of states.entries()) offsets[at + 1] = offsets[at]! + one.steps.length;
+    const transitions = {
+      offsets,
+      targets: Int32Array.from(steps, ({ slots }) => numbers.get(slotKey(slots)) ?? -1),
+      actions: Int32Array.from(steps, ({ id }) => id),
+    };
+    const question = {
+      graph: listedGraph(transitions, { expandedCount: states.length, initialCount: 1 }),
+      cycles: { ...transitions, states: Int32Array.from(states.keys()) },
+      automaton: { ...violations, initial: places ?? violations.initial },
+      labels: Int32Array.from(states, ({ run }) => read(packedState(this.#system, run.slots), 0)),
+      fair: this.fair,
+    };
+    return finish(lassoInTime(this.#system, question, (state) => states[state]!.run.slots));
+  }
+
+  /** The steps without a change that a run has to repeat, so that staying in its state is fair. */
+  loopsToStay(slots: Int32Array, steps: readonly SystemStep[]): readonly SystemStep[] {
+    const enabled = new Set(steps.flatMap(({ id }) => [...this.fair.of(id)]));
+    return steps.filter(
+      (step) =>
+        step.slots === slots &&
+        this.fair.served(step.id).filter((one) => enabled.delete(one)).length > 0,
     );
   }
 

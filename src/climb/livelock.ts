@@ -5,7 +5,7 @@ import { longestWaitIn } from '../engine/verdict/time.ts';
 import type { CutOff, Livelock, ActionPath } from '../engine/verdict/verdict.ts';
 import { withoutTimes } from '../protocol/stored-times.ts';
 import type { Climber } from './climber.ts';
-import type { RunGoal } from './goals.ts';
+import type { GoalWait, RunGoal } from './goals.ts';
 import { Ladder } from './ladders.ts';
 import type { Measure } from './measures.ts';
 import { sizeMax, type CheckedRuns, type LinkedRun } from './runs.ts';
@@ -22,6 +22,8 @@ export class LivelockSearch {
   /** One round of a wait that had no ceiling. */
   found: CutOff | undefined;
   readonly #climber: Climber;
+  /** The same for waits that have outlasted a quiet search. */
+  readonly #starts: LinkedRun[] = [];
   #ladder: Ladder | undefined;
   #suspectsWork = 0;
   /** The most rounds of a wait that has met its ceiling, or a usual number of them. */
@@ -40,7 +42,7 @@ export class LivelockSearch {
   get isBusy(): boolean {
     return (
       this.#ladder !== undefined ||
-      (this.suspects.length > 0 && this.#suspectsWork < workFor.suspects)
+      (this.suspects.length + this.#starts.length > 0 && this.#suspectsWork < workFor.suspects)
     );
   }
 
@@ -49,15 +51,24 @@ export class LivelockSearch {
     return (this.#ladder?.rungs.length ?? 0) > 2 * this.#roundsMax;
   }
 
+  /** The wait that begins at the end of a run, if it waits there. */
+  waitIn({ places }: LinkedRun): GoalWait | undefined {
+    return this.goal.waitAt(places[this.#climber.runs.goals.indexOf(this.goal)]!);
+  }
+
+  /** Has it follow the wait at the end of a run before the random ones. */
+  follow(run: LinkedRun): void {
+    if (this.#suspectsWork < workFor.suspects) this.#starts.push(run);
+  }
+
   /** Prolongs one wait, until it meets a ceiling or counts as endless. */
   *prolongOne(): Pausable<void> {
     const { runs, regions, random } = this.#climber;
-    const waitIn = ({ places }: LinkedRun) =>
-      this.goal.waitAt(places[runs.goals.indexOf(this.goal)]!);
-    const isStart = (run: LinkedRun) => waitIn(run) !== undefined && runs.sizeOf(run) < sizeMax / 8;
-    const suspect = this.suspects.shift();
-    const start = suspect ? this.#replay(suspect) : regions.any().draw(random, isStart);
-    const wait = start && waitIn(start);
+    const isStart = (run: LinkedRun) => !!this.waitIn(run) && runs.sizeOf(run) < sizeMax / 8;
+    const path = this.suspects.shift();
+    const suspect = path ? this.#replay(path) : this.#starts.pop();
+    const start = path || suspect ? suspect : regions.any().draw(random, isStart);
+    const wait = start && this.waitIn(start);
     if (wait === undefined) return;
     const ladder = (this.#ladder = new Ladder((run) => run.wait!.rounds));
     ladder.offer({ ...released(start!), wait }, runs);
@@ -74,7 +85,9 @@ export class LivelockSearch {
       checkedHeight *= 2;
     }
     const end = runs.unfinished.get(this.goal) ?? (ladder.isStuck ? undefined : ladder.top.run);
-    this.found = end && oneRoundOf(runs, end);
+    const round = end && oneRoundOf(runs, end);
+    // A streak has filled its list on purpose, so working that list off takes long.
+    this.found = suspect && !path && round?.livelock!.mayEnd ? undefined : round;
     if (suspect) this.#suspectsWork += ladder.work;
     this.#roundsMax = Math.max(this.#roundsMax, ladder.rungs.length);
     this.#ladder = undefined;

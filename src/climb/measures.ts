@@ -54,6 +54,16 @@ interface Place {
   readonly words: Words;
 }
 
+/** A text without its digits, and the numbers in it. */
+interface TextParts {
+  readonly letters: string;
+  readonly numbers: readonly number[];
+  readonly isTime: boolean;
+}
+
+/** A longer text is rarely an id. */
+const idLengthMax = 64;
+
 const noReading: Measurement = { values: new Map(), kind: 0, size: 0, time: 0 };
 
 /**
@@ -71,6 +81,7 @@ export class Measures {
   readonly #data: Measurement[][] = [];
   readonly #inFlight: Measurement[][] = [];
   readonly #contents: Measurement[] = [];
+  readonly #texts = new Map<string, TextParts>();
   /** The hashes that make up the kind of the reading in progress. */
   readonly #facts = new Set<number>();
 
@@ -199,16 +210,28 @@ export class Measures {
   }
 
   #addText(reading: Measurement, place: Place, text: string): void {
-    if (this.#hasClocks && latestTimeIn(text) !== undefined) return;
+    const { letters, numbers, isTime } = this.#partsOf(text);
+    if (isTime) return;
     reading.size += text.length >> 4;
-    const numbers = text.match(/\d{1,15}/g);
-    const letters = numbers === null ? text : text.replace(/\d+/g, '');
     const word = place.words.numberOf(letters);
     this.#facts.add(combinedHash(place.number.hash, word));
     // The words of a field differ in length, too. Only a text that may be growing needs a ladder.
     if (place.words.areIds || text.length > 12) note(reading, place.length, text.length);
     if (place.words.areIds) note(reading, place.number, place.words.indexOf(text));
-    else for (const digits of numbers ?? []) note(reading, place.number, Number(digits));
+    else for (const number of numbers) note(reading, place.number, number);
+  }
+
+  /** A long list has the same ids in state after state. */
+  #partsOf(text: string): TextParts {
+    const known = this.#texts.get(text);
+    if (known !== undefined) return known;
+    const parts = {
+      letters: text.replace(/\d+/g, ''),
+      numbers: text.match(/\d{1,15}/g)?.map(Number) ?? [],
+      isTime: this.#hasClocks && latestTimeIn(text) !== undefined,
+    };
+    if (text.length <= idLengthMax) this.#texts.set(text, parts);
+    return parts;
   }
 }
 

@@ -26,10 +26,14 @@ interface Sampling {
 export class Region {
   /** The work of the runs that began in it. */
   work = 0;
+  /** The number of runs that have approached it again beside a slow message. */
+  races = 0;
   /** The work of the runs that have approached it again. */
   approachWork = 0;
   /** The shortest run to the threshold. Undefined for the start. */
   approach: LinkedRun | undefined;
+  /** The first run that has crossed the threshold. */
+  entry: LinkedRun | undefined;
   readonly #cells: Cell[] = [];
   readonly #byKind = new Map<number, Cell>();
   readonly #sampling: Sampling;
@@ -149,6 +153,8 @@ export class Regions {
       if (run.length < (region.approach?.length ?? Infinity)) region.approach = run;
       const after = region.depth < depthMin ? undefined : runs.extend(run, step);
       if (after === undefined || after.isOutside) continue;
+      // A run that goes on from there may leave out stimuli, but a probe needs them.
+      if (region.entry === undefined) runs.stepsFrom((region.entry = after));
       this.add(region, after);
       // The bad moment may have to come shortly before the threshold.
       let earlier = run;

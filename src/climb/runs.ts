@@ -6,10 +6,19 @@ import {
   slotsAt,
   Successors,
 } from '../engine/explore/transition-system.ts';
+import { publicStep } from '../engine/reference/public-step.ts';
 import { judges } from '../engine/refinement.ts';
-import { actionShape, actionType, type Action } from '../engine/system/action.ts';
+import { stimuliIn } from '../engine/statechart/stimuli.ts';
+import { actionShape, actionType, stretchMs, type Action } from '../engine/system/action.ts';
+import { DataWork } from '../engine/system/data-work.ts';
 import { compileStatePredicate } from '../engine/system/predicate.ts';
-import { initialStates, packedState, slotsNow, type SystemStep } from '../engine/system/steps.ts';
+import {
+  initialStates,
+  packedState,
+  slotsNow,
+  stepFor,
+  type SystemStep,
+} from '../engine/system/steps.ts';
 import type { System } from '../engine/system/system.ts';
 import { constraintOf, timeAfter } from '../engine/system/time/horizon.ts';
 import {
@@ -19,6 +28,8 @@ import {
   violatingCycle,
 } from '../engine/verdict/property-kinds.ts';
 import { countedEventsOf, countsToward } from '../engine/verdict/run-bound.ts';
+import { countsSteps } from '../engine/verdict/obsolete-reduction.ts';
+import { readsTime } from '../engine/verdict/time.ts';
 import { traceAlong, type Trace, type TraceCycle } from '../engine/verdict/trace.ts';
 import { FaultlineError } from '../errors.ts';
 import { getOrMake } from '../maps.ts';
@@ -26,6 +37,7 @@ import { hasClocks, type Model } from '../protocol/model.ts';
 import { combinedHash, hashText } from '../random.ts';
 import { goalsOf, type RunGoal, type GoalWait } from './goals.ts';
 import { Measures, Words, type Measure } from './measures.ts';
+import type { Focus, SampledStimuli } from './sampled-stimuli.ts';
 
 /** A run, given by its last state. Runs share their beginnings. */
 export interface LinkedRun {
@@ -77,6 +89,8 @@ export interface ActionHashes {
 
 /** Which steps the runs may take, and what they check. */
 interface RunRules {
+  /** Present if the system has only a sample of the stimuli. */
+  readonly stimuli?: SampledStimuli;
   /** Limits the timeouts and stimuli of a run. */
   readonly eventsMax?: number | undefined;
   /** Whether runs take and check the faults of the model. Default: true. */
@@ -103,10 +117,14 @@ export class CheckedRuns {
   stepCount = 0;
   #successorCount = 0;
   readonly #model: Model;
+  readonly #stimuli: SampledStimuli | undefined;
+  /** The types of stimuli, by the hashes of their shapes. */
+  readonly #types = new Map<number, string>();
   readonly #eventsMax: number;
   readonly #hasFaults: boolean;
   readonly #names: readonly string[];
   readonly #checker: Checker;
+  readonly #data: DataWork;
   /** Whether a run has left the constraint or the user's bound. */
   hasLeftBounds = false;
   readonly #isInside: ((words: Int32Array, offset: number) => boolean) | undefined;
@@ -117,10 +135,13 @@ export class CheckedRuns {
   /** The kinds of states in which only the clock advances, and that were tested with aging times. */
   readonly #quietKinds = new Set<number>();
 
-  constructor(system: System, { eventsMax = Infinity, checks, hasFaults = true }: RunRules) {
-    const { model } = system.stateSlots;
+  constructor(system: System, rules: RunRules) {
+    const { stimuli, eventsMax = Infinity, checks, hasFaults = true } = rules;
+    const model = stimuli?.whole ?? system.stateSlots.model;
+    this.#stimuli = stimuli;
     this.system = system;
     this.#model = model;
+    this.#data = new DataWork(system);
     this.#eventsMax = eventsMax;
     this.#hasFaults = hasFaults;
     const constraint = constraintOf(model);
@@ -142,6 +163,7 @@ export class CheckedRuns {
       50 * localSteps +
       20 * calls +
       10 * computed +
+      this.#data.work +
       6 * this.stepCount +
       this.#successorCount +
       0.5 * this.measures.visited +
@@ -175,7 +197,7 @@ export class CheckedRuns {
         action: id,
         length: (before?.length ?? -1) + 1,
         events,
-        ticks: before ? before.ticks + Number(this.system.action(id).kind === 'tick') : 0,
+        ticks: before ? before.ticks + this.#ticksOf(id) : 0,
         isOutside,
         places: this.goals.map((goal, at) => goal.placesAfter(before?.places[at], words)),
         handicap,
@@ -200,7 +222,8 @@ export class CheckedRuns {
     });
     this.stepCount += 1;
     // One round can be drawn out until the state is huge. That says nothing about the wait.
-    if (this.sizeOf(run) > sizeMax) return (run.wait?.rounds ?? 0) < 3 ? [] : this.#giveUp(run);
+    const size = this.sizeOf(run);
+    if (size > sizeMax) return (run.wait?.rounds ?? 0) < 3 ? [] : this.#giveUp(run);
     const { tables } = system.stateSlots;
     if (tables.directory.byteLength > directoryBytesMax) tables.forgetResults();
     let tested = () => run;
@@ -228,7 +251,52 @@ export class CheckedRuns {
     } catch (error) {
       this.#reportError(error, tested());
       return this.#giveUp(run);
+    } finally {
+      this.#data.charge(this.dataSizeOf(run));
     }
+  }
+
+  /** The type of the stimuli with some shape. Undefined for other actions. */
+  stimulusTypeOf(shape: number): string | undefined {
+    return this.#types.get(shape);
+  }
+
+  /** {@link stepsFrom} for a run that has no use for most stimuli. If they are many, they are missing from then on. */
+  focusedSteps(run: LinkedRun, focus: Focus | undefined): readonly SystemStep[] {
+    const stimuli = this.#stimuli;
+    if (stimuli === undefined) return this.stepsFrom(run);
+    stimuli.focus = focus;
+    try {
+      return this.stepsFrom(run);
+    } finally {
+      stimuli.focus = undefined;
+    }
+  }
+
+  /** Whether a run may wait for many ticks in one step, because no bound and no goal notices the ticks in between. */
+  get mayStretch(): boolean {
+    const { system, goals } = this;
+    const { isTimed, isTimerRead } = system.stateSlots;
+    const notices = ({ name }: RunGoal) =>
+      readsTime(system, name) || countsSteps(this.#model.properties[name]!);
+    const isBounded = this.#eventsMax < Infinity || this.#isInside !== undefined;
+    return isTimed && !isBounded && !isTimerRead && !goals.some(notices);
+  }
+
+  /** A step that waits until the last tick before the next timeout, if that takes at least some ticks. */
+  stretchFrom({ slots }: LinkedRun, ticksMin = 2): SystemStep | undefined {
+    const { stateSlots } = this.system;
+    const left = stateSlots.processes.flatMap((table, slot) => [
+      ...table.local(stateSlots.pair(slot, slots[slot]!).local).clock.remaining,
+    ]);
+    const ticks = Math.min(...left) - 1;
+    if (ticks < ticksMin || ticks === Infinity || !this.mayStretch) return undefined;
+    return stepFor(this.system, slots, { kind: 'tick', ms: ticks * (this.#model.time.tick ?? 1) });
+  }
+
+  #ticksOf(id: number): number {
+    const [action, { tick = 1 }] = [this.system.action(id), this.#model.time];
+    return action.kind === 'tick' ? (stretchMs(action) ?? tick) / tick : 0;
   }
 
   #giveUp(run: LinkedRun): [] {
@@ -252,15 +320,39 @@ export class CheckedRuns {
       if (this.hasFound(goal.name)) continue;
       if (goal.isLost(run.places[at]!)) this.report(goal.name, run);
       else if (goal.mayStayWithout(run.places[at]!, run.slots, steps))
-        this.checkCycle(goal, run, run.length);
+        this.#checkStay(goal, run, steps);
     }
     if (steps.some(({ id }) => system.roleOf(id) === 'progress')) return;
     for (const check of this.#checker.find('deadlock', packedState(system, run.slots), 0)) {
       const name = this.#names[check]!;
       const isShown = testPathEnd(system, name, this.#model.properties[name]!, judges);
       const path = hasClocks(this.#model) ? pathTo(run) : [run];
-      if (isShown(path.map(({ slots }) => slots))) this.#close(check, run);
+      if (isShown(path.map(({ slots }) => slots)) && !this.#missesStimulus(run))
+        this.#close(check, run);
     }
+  }
+
+  /** Whether a process would take a stimulus in the last state that the system has left out. */
+  #missesStimulus({ slots }: LinkedRun): boolean {
+    const { stateSlots } = this.system;
+    return stateSlots.processes.some((table, slot) => {
+      const { declaration } = table;
+      const { alive, paused, state } = table.local(stateSlots.pair(slot, slots[slot]!).local);
+      if (declaration.sampleStimuli === undefined || !alive || paused) return false;
+      return stimuliIn(declaration, state.snapshot).some(
+        (event) =>
+          publicStep(declaration.chart, state, { kind: 'event', event }, declaration).taken,
+      );
+    });
+  }
+
+  #checkStay(goal: RunGoal, run: LinkedRun, steps: readonly SystemStep[]): void {
+    const loops = goal.loopsToStay(run.slots, steps);
+    const end = loops.reduce<LinkedRun | undefined>(
+      (last, one) => last && this.extend(last, one),
+      run,
+    );
+    if (end !== undefined) this.checkCycle(goal, end, run.length);
   }
 
   /** A clock that advances makes each tick a change. Only a costly test with aging times tells whether anything else will happen. */
@@ -284,6 +376,7 @@ export class CheckedRuns {
     const lasso = { ...this.#pathOf(run), cycleStart };
     const cycle = violatingCycle(this.system, name, this.#model.properties[name]!, lasso);
     this.#successorCount += run.length;
+    this.#data.charge(this.sizeOf(run) / 2);
     if (cycle !== undefined) this.report(name, run, cycle);
   }
 
@@ -337,6 +430,7 @@ export class CheckedRuns {
     const words = getOrMake(this.#shapes, type, () => new Words());
     const hadIds = words.areIds;
     const shape = combinedHash(type, words.numberOf(actionShape(action)));
+    if (action.kind === 'stimulus') this.#types.set(shape, action.event.type);
     // The earlier shapes of this type were ids, too.
     if (words.areIds && !hadIds) this.#hashes.length = 0;
     return (this.#hashes[id] = { type, shape });
@@ -361,9 +455,14 @@ export class CheckedRuns {
 
   /** The number of values in the last state. A message counts as twenty, because each one is a step to check. */
   sizeOf(run: LinkedRun): number {
-    let size = 20 * this.inFlight(run);
-    for (let slot = 0; slot < run.slots.length; slot += 1)
-      size += this.measures.dataIn(run.slots, slot).size;
+    return this.dataSizeOf(run) + 20 * this.inFlight(run);
+  }
+
+  /** The number of values in the charts of the last state. */
+  dataSizeOf({ slots }: LinkedRun): number {
+    let size = 0;
+    for (let slot = 0; slot < slots.length; slot += 1)
+      size += this.measures.dataIn(slots, slot).size;
     return size;
   }
 

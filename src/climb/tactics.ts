@@ -1,5 +1,6 @@
 import { pathTo } from '../engine/explore/graph-search.ts';
 import type { SystemStep } from '../engine/system/steps.ts';
+import { comesBeforeTick } from '../engine/verdict/time.ts';
 import { handledEvent } from '../engine/verdict/trace.ts';
 import { drawFraction, type Random } from '../random.ts';
 import type { GoalWait } from './goals.ts';
@@ -17,12 +18,22 @@ export interface Tactic {
   readonly script: readonly number[];
   /** The next index in the script. */
   position: number;
+  /** The action of the only stimulus that it takes. If that isn't offered, one of the same shape will do. */
+  readonly stimulus?: number;
+  /** Whether it even delivers all messages first. */
+  readonly isPatient?: boolean;
+  /** Whether it may leave out the stimuli that its script has no use for. Later runs through its states then lack them, too. */
+  readonly isFocused?: true;
   /** Whether it takes the next fault or repair that is possible. */
   isFaultDue?: boolean;
 }
 
 /** With more messages in flight, a tidy run delivers some. Each of them makes every step slower. */
 const inFlightPerProcess = 4;
+/** A run gets through a shorter wait tick by tick. It skips a longer one with this chance in each tick. */
+const [stretchTicksMin, stretchChance] = [8, 0.3];
+/** One skipped day must not shorten the runs through a minute of polls to nothing. */
+const stepsPerTickMin = 0.05;
 
 /**
  * Takes random steps. Each tactic avoids some types of actions, because one action, such as a success, can undo a long streak.
@@ -32,10 +43,17 @@ const inFlightPerProcess = 4;
 export class Tactics {
   readonly #runs: CheckedRuns;
   readonly #random: Random;
+  /** The steps that have let time pass, and their ticks. */
+  readonly #waited = { steps: 1, ticks: 1 };
 
   constructor(runs: CheckedRuns, random: Random) {
     this.#runs = runs;
     this.#random = random;
+  }
+
+  /** The share of a step that a tick has taken so far. It is below 1 if runs have skipped waits. */
+  get stepsPerTick(): number {
+    return Math.max(stepsPerTickMin, this.#waited.steps / this.#waited.ticks);
   }
 
   random(faults: number, script: readonly number[] = []): Tactic {
@@ -65,12 +83,22 @@ export class Tactics {
     return this.random(0, shapes.filter((shape) => shape !== skipped).reverse());
   }
 
-  /** Repeats a whole run, from whatever state. */
-  imitating(model: LinkedRun): Tactic {
-    const script = pathTo(model)
-      .slice(1)
-      .map(({ action }) => this.#runs.hashesOf(action).shape);
-    return { ...this.random(0, script), isTidy: false };
+  /** Repeats a whole run, or only its last stimulus, from whatever state. */
+  imitating(model: LinkedRun, isStreak = false): Tactic {
+    const runs = this.#runs;
+    const all = pathTo(model).slice(1);
+    const stimuli = all.filter(({ action }) => runs.system.action(action).kind === 'stimulus');
+    const script = (isStreak ? stimuli.slice(-1) : all).map(
+      ({ action }) => runs.hashesOf(action).shape,
+    );
+    return { ...this.random(0, script), isTidy: false, isFocused: true };
+  }
+
+  /** The steps among which a tactic chooses. */
+  stepsFor(run: LinkedRun, tactic: Tactic): readonly SystemStep[] {
+    const { script, position, isFocused } = tactic;
+    const type = isFocused && this.#runs.stimulusTypeOf(script[position % script.length]!);
+    return this.#runs.focusedSteps(run, type === undefined ? type : { type, at: sideOf(tactic) });
   }
 
   /**
@@ -86,15 +114,24 @@ export class Tactics {
   ): LinkedRun | undefined {
     const backlog = run.wait?.age === 0 && { backlog: this.#runs.inFlight(run) };
     const wait = run.wait?.goal.waitAmong({ ...run.wait, ...backlog }, run.slots, all);
+    const isAllowed = this.#stimulusTest(tactic, all);
     const steps = all.filter(
       (step) =>
         step.slots !== run.slots &&
+        (step.action.kind !== 'stimulus' || isAllowed(step.id)) &&
         run.handicap?.isHeld?.(step) !== true &&
         (maySpend || !this.#spends(run, step)),
     );
     while (steps.length > 0) {
       const step = this.#choose(run, steps, tactic, wait);
-      const next = this.take(run, step);
+      const next = this.take(
+        run,
+        wait || !maySkip(run, tactic) ? step : this.#stretched(run, step, all),
+      );
+      if (next !== undefined && next.ticks > run.ticks) {
+        this.#waited.steps += 1;
+        this.#waited.ticks += next.ticks - run.ticks;
+      }
       if (wait === undefined && next?.isOutside === false) return next;
       // Beyond the user's bounds, only what has to happen may prolong a wait.
       if (wait && next && (!next.isOutside || wait.goal.fair.of(step.id).length > 0)) {
@@ -104,6 +141,20 @@ export class Tactics {
       steps.splice(steps.indexOf(step), 1);
     }
     return undefined;
+  }
+
+  /** Often replaces a tick by the whole wait for the next timeout, unless the processes have something else to do. */
+  #stretched(run: LinkedRun, step: SystemStep, all: readonly SystemStep[]): SystemStep {
+    const isWaiting =
+      step.action.kind === 'tick' && !all.some(({ action }) => comesBeforeTick(action));
+    const stretch = isWaiting ? this.#runs.stretchFrom(run, stretchTicksMin) : undefined;
+    return stretch !== undefined && this.#random.fraction() < stretchChance ? stretch : step;
+  }
+
+  #stimulusTest({ stimulus }: Tactic, steps: readonly SystemStep[]): (id: number) => boolean {
+    if (stimulus === undefined) return () => true;
+    if (steps.some(({ id }) => id === stimulus)) return (id) => id === stimulus;
+    return (id) => this.#runs.hashesOf(id).shape === this.#runs.hashesOf(stimulus).shape;
   }
 
   /** Extends a run by a step. Its first fault with a budget becomes its handicap. */
@@ -168,7 +219,8 @@ export class Tactics {
     const owed = wait && new Set(wait.owed);
     const isOwed = ({ id }: SystemStep) => wait!.goal.fair.of(id).some((one) => owed!.has(one));
     // Behind a queue that keeps growing, a short wait would look endless.
-    const isCrowded = (tactic.isTidy || wait !== undefined) && runs.inFlight(run) > crowd;
+    const isCrowded =
+      (tactic.isTidy || wait !== undefined) && runs.inFlight(run) > (tactic.isPatient ? 0 : crowd);
     const sudden = tactic.isFaultDue && among(({ id }) => runs.system.roleOf(id) !== 'progress');
     if (sudden) {
       tactic.isFaultDue = isFault(sudden) && random.fraction() < 0.7;
@@ -193,7 +245,7 @@ export class Tactics {
       const shape = script[tactic.position % script.length];
       tactic.position += 1;
       const alike = steps.filter(({ id }) => this.#runs.hashesOf(id).shape === shape);
-      if (alike.length > 0) return alike.at(tactic.seed % 2 === 0 ? 0 : -1);
+      if (alike.length > 0) return alike.at(sideOf(tactic));
     }
     return undefined;
   }
@@ -221,4 +273,26 @@ export class Tactics {
 export function released(run: LinkedRun): LinkedRun {
   const { handicap } = run;
   return { ...run, wait: undefined, handicap: handicap?.isHeld ? handicap.released : handicap };
+}
+
+/** The part of a run up to its first fault. Later, the processes may have recovered from it. */
+export function justAfterFault(run: LinkedRun): LinkedRun {
+  let first = run;
+  while (first.handicap !== undefined && first.before?.handicap?.fault !== undefined)
+    first = first.before;
+  return released(first);
+}
+
+/** Whether a script takes the first or the last of the actions with the same shape. */
+function sideOf({ seed }: Tactic): 0 | -1 {
+  return seed % 2 === 0 ? 0 : -1;
+}
+
+/** A list may only fill up if many requests come within one wait. So half of the runs skip no wait, and a script only an idle one. */
+function maySkip(run: LinkedRun, { seed, script }: Tactic): boolean {
+  if (script.length === 0) return (seed & 2) === 0;
+  let earlier = run;
+  for (let count = 0; count < stretchTicksMin && earlier.before; count += 1)
+    earlier = earlier.before;
+  return run.ticks - earlier.ticks >= stretchTicksMin;
 }

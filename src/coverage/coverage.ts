@@ -35,7 +35,8 @@ import { absent, PairMap } from '../engine/explore/pair-map.ts';
 import { isOwnType, placesIn } from '../engine/xstate.ts';
 import { isTimerCalled, type Action } from '../engine/system/action.ts';
 import { compileStatePredicate } from '../engine/system/predicate.ts';
-import { knownMoves, type KnownMove, type System } from '../engine/system/system.ts';
+import { knownMoves, type KnownMove, System } from '../engine/system/system.ts';
+import { retraceActions, type Trace } from '../engine/verdict/trace.ts';
 import { premisesOf, type Premise } from '../engine/verdict/property-kinds.ts';
 import { expandedAgain, type Explored } from '../engine/explore/explored.ts';
 import type { PropertyResult, SearchResult } from '../engine/verdict/verdict.ts';
@@ -154,6 +155,20 @@ export function coverageOfSearch(system: System, covered: Covered): SpecCoverage
     items: sorted(log.items()),
     ...(unoffered.length > 0 && { unoffered }),
   };
+}
+
+/** The keys of the parts that the steps of a trace exercise. */
+export function partsOnTrace(trace: Trace): ReadonlySet<string> {
+  const system = new System(trace.model);
+  const { stateSlots } = system;
+  const marks = retraceActions(system, trace).flatMap(({ id, action, before }) => {
+    const slot = system.processOf(id);
+    if (slot === undefined) return marksOf(action, undefined, undefined, undefined);
+    const table = stateSlots.processes[slot]!;
+    const { state } = table.local(stateSlots.pair(slot, before[slot]!).local);
+    return marksOf(action, table.declaration, state, system.stepIn(id, before));
+  });
+  return new Set(marks.map(partKey));
 }
 
 /**

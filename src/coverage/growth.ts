@@ -32,8 +32,11 @@ export interface Growth {
 
 /** A value that has reached a new maximum this many times may grow forever. */
 const recordsMin = 6;
-/** The microseconds for the climbs of one hint, which nothing can interrupt. A later call continues them. */
-const hintWork = 800_000;
+/**
+ * The work for the climbs of one hint, which nothing can interrupt: at a limit, during a search, and after Ctrl-C. A later call
+ * continues them.
+ */
+const hintWork = { limit: 800_000, running: 200_000, interrupted: 80_000 };
 /** A value has a ceiling if it doesn't rise after this much work. */
 const ceilingWork = 100_000;
 /** The lowest bound on timeouts and stimuli that Faultline passes by itself. Ten of eleven real bugs that we tried fit into it. */
@@ -59,13 +62,13 @@ function boundFor(stateSlots: StateSlots): string {
  * complete, or stopped because it had found enough.
  */
 export function growthUntil(
-  ending: Ending | 'interrupted',
+  ending: Ending | 'interrupted' | 'running',
   stateSlots: StateSlots,
 ): readonly Growth[] {
   if (ending === 'complete' || ending === 'stopped') return [];
   const sets = setsWithEqualItems(stateSlots);
-  // After Ctrl-C, a user may have to wait for two hints: one during the search, and one at its end.
-  const budget = { work: ending === 'interrupted' ? hintWork / 2 : hintWork };
+  const isLimit = ending !== 'running' && ending !== 'interrupted';
+  const budget = { work: hintWork[isLimit ? 'limit' : ending], isLast: ending === 'interrupted' };
   const others = risingIn(stateSlots)
     .filter(([what]) => !sets.some((set) => set.what === what))
     .filter(([what]) => isMessageCount(what) || isConfirmed(stateSlots, what, budget))
@@ -90,8 +93,16 @@ export function growthOf(
   return { what, most, bound: `eventsMax: ${isEnough ? completed.max : suggestedEvents(longest)}` };
 }
 
+/** Whether a number, a list or an inbox has begun to rise, so that a `Climb` is worth its time. */
+export function mayGrow(stateSlots: StateSlots): boolean {
+  return risingIn(stateSlots, recordsMin / 2).length > 0;
+}
+
 /** The values that have reached a new maximum often and recently, by name, the largest first. */
-function risingIn(stateSlots: StateSlots): readonly (readonly [what: string, sizes: Sizes])[] {
+function risingIn(
+  stateSlots: StateSlots,
+  often = recordsMin,
+): readonly (readonly [what: string, sizes: Sizes])[] {
   // A list of processes, or a message from each, grows up to their number and then no more.
   const usual = stateSlots.processes.length;
   const sizes = new Map<string, Sizes>();
@@ -112,13 +123,17 @@ function risingIn(stateSlots: StateSlots): readonly (readonly [what: string, siz
   return [...sizes]
     .filter(
       ([, { seen, records, lastRecord, most }]) =>
-        records >= recordsMin && lastRecord > seen / 4 && most > usual,
+        records >= often && lastRecord > seen / 4 && most > usual,
     )
     .sort(([, one], [, other]) => other.most - one.most);
 }
 
-/** Continues the climb for a value, as far as the budget allows. */
-function isConfirmed({ model }: StateSlots, field: string, budget: { work: number }): boolean {
+/** Continues the climb for a value, as far as the budget allows. If no time is left, it is enough that the value has risen far. */
+function isConfirmed(
+  { model }: StateSlots,
+  field: string,
+  budget: { work: number; readonly isLast: boolean },
+): boolean {
   const known = getOrMake(climbs, model, () => new Map<string, Climb | boolean>());
   const climb = getOrMake(known, field, () => new Climb(model, { only: 'growth', field }));
   if (typeof climb === 'boolean') return climb;
@@ -127,7 +142,7 @@ function isConfirmed({ model }: StateSlots, field: string, budget: { work: numbe
   while (isOpen() && climb.work < end) climb.advance(1);
   budget.work = end - climb.work;
   if (!isOpen()) known.set(field, climb.growth !== undefined);
-  return climb.growth !== undefined;
+  return (budget.isLast ? climb.risen : climb.growth) !== undefined;
 }
 
 /** The climb or its answer, by the name of the value. A running check asks again and again. */

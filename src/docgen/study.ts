@@ -5,14 +5,13 @@ import { showsWitness } from '../protocol/property-scopes.ts';
 import type { Role } from '../protocol/role.ts';
 import { formatCheck, type CheckJson } from '../report/formats/check-json.ts';
 import { outlineWithCode, type ChartOutline } from '../engine/statechart/chart-outline.ts';
-import { runPortfolios } from '../check/portfolio/scheduler.ts';
+import { runSchedule } from '../check/schedule/schedule.ts';
 import type { AsyncCheckOptions, CheckResult } from '../check/check.ts';
-import { searchKinds } from '../check/portfolio/search-kinds.ts';
+import { allAttempts } from '../check/schedule/zones.ts';
 import { explainCheck } from '../check/explain.ts';
 import { heapTest } from '../check/memory.ts';
 import { runCheck, type Abilities } from '../check/plan.ts';
 import type { Search } from '../check/search.ts';
-import { zoneSearch } from '../check/searches/zones.ts';
 import type { SearchRun } from '../engine/verdict/search-run.ts';
 import { withProbedClocks } from '../engine/system/time/clock-probe.ts';
 import { searchedRun } from '../traces/simulation/state-graph.ts';
@@ -376,10 +375,10 @@ async function checkForPage(
   const runs: (SearchRun | undefined)[] = [];
   const checkWith = (own: AsyncCheckOptions, work: number | undefined) => {
     const search: Search = async (searched) => {
-      const outcome = await runPortfolios(
+      const outcome = await runSchedule(
         searched,
         { ...limits, ...own },
-        { kinds: () => searchKinds, zones: zoneSearch, workMax: work },
+        { attempts: () => allAttempts, workMax: work },
       );
       runs.push(outcome.run);
       return outcome;

@@ -3,7 +3,7 @@ import type { AsyncCheckOptions } from '../check/check.ts';
 import type { ExplainedCheck } from '../check/explain.ts';
 import { runPlan } from '../check/plan.ts';
 import { isCutShort, type Search } from '../check/search.ts';
-import { runPortfolios } from '../check/portfolio/scheduler.ts';
+import { runSchedule } from '../check/schedule/schedule.ts';
 import { withRunTiming } from '../engine/system/time/clock-probe.ts';
 import { isOddDelay } from '../engine/system/time/clock.ts';
 import { SpecError } from '../engine/verdict/trace.ts';
@@ -280,8 +280,8 @@ async function checkWith(
 ): Promise<ExplainedCheck> {
   const options = { ...asked, bytesMax, agesFirst: true };
   // Few models need more than the plain search.
-  const kinds = async () => (await import('../check/portfolio/search-kinds.ts')).searchKinds;
-  const search: Search = (model) => runPortfolios(model, options, { kinds, workMax: work });
+  const attempts = async () => (await import('../check/schedule/attempts.ts')).portableAttempts;
+  const search: Search = (model) => runSchedule(model, options, { attempts, workMax: work });
   const shown = { traces: 'files', coverage: 'unexercised' } as const;
   try {
     return (await runPlan(modelToCheck(protocol, options), options, { search }, shown)).explained;

@@ -2,11 +2,10 @@ import type { AsyncCheckOptions } from '../check/check.ts';
 import { verdictsOf } from '../check/conclude.ts';
 import { drifts } from '../check/entries.ts';
 import type { SearchOutcome } from '../check/search.ts';
-import { portfolioOf } from '../check/portfolio/portfolio.ts';
-import { searchKinds } from '../check/portfolio/search-kinds.ts';
+import type { CheckLedger } from '../check/schedule/accounts.ts';
+import { allAttempts } from '../check/schedule/zones.ts';
 import { heapTest } from '../check/memory.ts';
-import { zoneSearch } from '../check/searches/zones.ts';
-import { Scheduler, type SchedulerSettings } from '../check/portfolio/scheduler.ts';
+import { Scheduler, type SchedulerSettings } from '../check/schedule/schedule.ts';
 import type { Pausable } from '../engine/explore/pausable.ts';
 import { nodesOf } from '../engine/statechart/chart.ts';
 import { partsOf } from '../engine/statechart/parts.ts';
@@ -114,11 +113,11 @@ export class Original {
   /** Found when the first survivor needs it. */
   #progress: { readonly found: ChartProgress | undefined } | undefined;
 
-  private constructor(scheduler: Scheduler, outcome: SearchOutcome, limits: SearchLimits) {
-    const steps = (this.#steps = scheduler.settings.steps!);
+  private constructor(ledger: CheckLedger, outcome: SearchOutcome, limits: SearchLimits) {
+    const steps = (this.#steps = ledger.settings.steps!);
     const { distinctStates, searches = [], aging, symbolic, knownSteps } = outcome;
-    this.#declared = scheduler.model;
-    this.model = withProbedHorizon(scheduler.model);
+    this.#declared = ledger.model;
+    this.model = withProbedHorizon(ledger.model);
     this.result = verdictsOf(outcome);
     this.holding = this.result.properties.filter(isHolding).map(({ name }) => name);
     this.#system = systemOf(outcome, this.model);
@@ -134,16 +133,15 @@ export class Original {
       isShortOfMemory: limits.isShortOfMemory ?? heapTest(),
       statesMax: limits.statesMax ?? statesMax,
     };
-    this.#workMax =
-      symbolic && growthMax * scheduler.portfolios.reduce((sum, { work }) => sum + work, 0);
+    this.#workMax = symbolic && growthMax * ledger.work();
     this.#largest = Math.max(
       0,
       ...knownSteps.map(({ tables }) => new DataMeter().measure(tables).largest),
     );
-    const zones = portfolioOf(scheduler, 'zones')?.outcome;
+    const zones = ledger.fact('isProved') ? ledger.last('zones')!.outcomes[0] : undefined;
     const ofZones = zones?.isExplored === true ? zones.measureCoverage().items : [];
     this.#knowsAllSteps =
-      zones?.isExplored === true || !(portfolioOf(scheduler, 'aging') ?? drifts(scheduler.model));
+      zones?.isExplored === true || !(ledger.readsClock || drifts(ledger.model));
     for (const { role, chart } of this.model.processes) {
       const passed = new Set([
         ...steps.partsPassed(role),
@@ -163,8 +161,8 @@ export class Original {
     const steps = new SharedSteps(model.processes);
     let original: Original | undefined;
     try {
-      const { scheduler, outcome } = yield* search(model, limits, { keepGoing: true }, { steps });
-      return (original = new Original(scheduler, outcome, limits));
+      const { ledger, outcome } = yield* search(model, limits, { keepGoing: true }, { steps });
+      return (original = new Original(ledger, outcome, limits));
     } finally {
       if (original === undefined) steps.release();
     }
@@ -391,8 +389,8 @@ function* search(
   model: Model,
   { statesMax, bytesMax, isPauseDue, isShortOfMemory = heapTest() }: SearchLimits,
   own: AsyncCheckOptions,
-  settings: Omit<SchedulerSettings, 'kinds'>,
-): Pausable<{ scheduler: Scheduler; outcome: SearchOutcome }, StatesFound> {
+  settings: Omit<SchedulerSettings, 'attempts'>,
+): Pausable<{ ledger: CheckLedger; outcome: SearchOutcome }, StatesFound> {
   let states = 0;
   const options: AsyncCheckOptions = {
     statesMax,
@@ -402,14 +400,10 @@ function* search(
     onProgress: ({ distinct }) => (states = distinct),
     ...own,
   };
-  const scheduler = new Scheduler(model, options, {
-    ...settings,
-    kinds: () => searchKinds,
-    zones: zoneSearch,
-  });
-  const work = scheduler.run();
+  const schedule = new Scheduler(model, options, { ...settings, attempts: () => allAttempts });
+  const work = schedule.run();
   for (let step = work.next(); ; step = work.next(step.value)) {
-    if (step.done === true) return { scheduler, outcome: step.value };
+    if (step.done === true) return { ledger: schedule.ledger, outcome: step.value };
     yield states;
   }
 }

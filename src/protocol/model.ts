@@ -1,3 +1,4 @@
+import type { NamedStimulus } from './stimulus-objects.ts';
 import type { AnyStateMachine } from 'xstate';
 import { FaultlineError, type Keys } from '../errors.ts';
 import { memoize } from '../maps.ts';
@@ -45,6 +46,9 @@ import { frozenCopy } from './values/copies.ts';
 import { isObject } from './records.ts';
 import { declaredNames } from './stimulus-objects.ts';
 
+/** Chooses among the stimuli of one local state. It gives the same answer each time. @internal */
+export type StimulusSample = (all: readonly NamedStimulus[]) => readonly NamedStimulus[];
+
 /** One process of a model: its chart and its inputs. */
 export interface ProcessDeclaration {
   readonly id: ProcessId;
@@ -58,6 +62,8 @@ export interface ProcessDeclaration {
   readonly stimuli: readonly { readonly type: string }[];
   /** The role's function `stimuli`, if it reads the local state of this process. */
   readonly chooseStimuli?: ChooseStimuli | undefined;
+  /** Present if a system is to try only some of these. It is called once for each local state. @internal */
+  readonly sampleStimuli?: (() => StimulusSample) | undefined;
   /** The declared answers of the actors that the chart invokes, by name. */
   readonly actors?: Readonly<Record<string, ActorAnswers>> | undefined;
   readonly durable: readonly string[];

@@ -14,7 +14,7 @@ export interface Failures {
 }
 
 /** How a request can be sent: as usual, or with something between its effect and its reply. */
-export type Variant = 'plain' | 'lateReply' | 'lateCommit' | 'kill' | 'loseReply';
+export type ChoiceVariant = 'plain' | 'lateReply' | 'lateCommit' | 'kill' | 'loseReply';
 
 /** What a choice of the schedule does. */
 export type ScheduleAction =
@@ -27,7 +27,7 @@ export type ScheduleAction =
       readonly operation: TaskOperation;
       readonly connection: HeldConnection;
       readonly request: PendingRequest;
-      readonly variant: Variant;
+      readonly variant: ChoiceVariant;
     }
   | {
       readonly kind: 'notify';
@@ -237,7 +237,7 @@ function lateCandidates(
     if (action.kind !== 'send') return [];
     const { session } = action.connection;
     const commits = action.request.wire.mayCommitLate === true && session.isInTransaction === false;
-    const variants: Variant[] = commits ? ['lateCommit', 'lateReply'] : ['lateReply'];
+    const variants: ChoiceVariant[] = commits ? ['lateCommit', 'lateReply'] : ['lateReply'];
     return variants.map((variant) => ({
       ...candidate({ ...action, variant }, preemptions + lateCost),
       isMoot,

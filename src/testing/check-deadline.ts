@@ -7,8 +7,8 @@ import { currentTimeout, realNow } from './test-timeout.ts';
 
 /** After this share of the test's time, a check ends if something grows. The report about that takes time, too. */
 const growthShare = 0.7;
-/** Any other check ends this share of the time before the timeout, within these milliseconds. */
-const margin = { share: 0.08, minMs: 100, maxMs: 1000 };
+/** Any other search ends this share of the time before the timeout, within these milliseconds. The audits of a pass need that time. */
+const margin = { share: 0.25, minMs: 100, maxMs: 1500 };
 /** A test with a shorter timeout has no time for the whole ladder of grids. */
 const briefMs = 30_000;
 /** Where a late test would pass, only a value of this size counts as growing. */
@@ -63,8 +63,9 @@ export class CheckDeadline {
   }
 
   /** The sentences that say why a check has no verdict, if the time of the test is the reason. */
-  excuse({ ending, verdict, growth }: CheckResult): readonly string[] {
-    if (this.#timeout === undefined || ending !== 'interrupted' || verdict !== 'unknown') return [];
+  excuse({ ending, verdict, growth, isTimeUp }: CheckResult): readonly string[] {
+    const isLate = ending === 'interrupted' && verdict === 'unknown' && !isTimeUp;
+    if (this.#timeout === undefined || !isLate) return [];
     const { ms, fix } = this.#timeout;
     const late = `The check didn't finish within the timeout of this test, which is ${ms} ms.`;
     if (growth[0] === undefined) return [`${late}\n  Fix: ${fix}.`];

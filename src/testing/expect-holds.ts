@@ -3,6 +3,7 @@ import { worstViolation } from '../engine/verdict/verdict.ts';
 import { modelToCheck } from '../check/check-run.ts';
 import { searchAtOnce, type CheckOptions, type CheckResult } from '../check/check.ts';
 import type { ExplainedCheck } from '../check/explain.ts';
+import { readOptions } from '../check/given-options.ts';
 import { runCheck, runPlan, type Abilities, type FinishedPlan } from '../check/plan.ts';
 import { SharedVariables } from '../closures/shared-variables.ts';
 import { checkText } from '../exports/reports.ts';
@@ -37,11 +38,11 @@ import { shareTraceText } from './shared-page.ts';
  */
 export function expectHolds(protocol: Protocol, options: CheckOptions = {}): CheckResult {
   const started = performance.now();
-  const model = modelToCheck(protocol, options);
   const deadline = new CheckDeadline();
+  const model = modelToCheck(protocol, options);
   const { result, explained } = runPlan(
     model,
-    deadline.limiting(options),
+    readOptions({ ...deadline.limiting(options), endsAtProof: true }),
     abilities(),
     {},
   ) as FinishedPlan;
@@ -85,7 +86,8 @@ export function expectCaught(
 ): CheckResult {
   const started = performance.now();
   const model = modelToCheck(protocol, { ...options, mutation });
-  const result = runCheck(model, new CheckDeadline().limiting(options), abilities()) as CheckResult;
+  const limited = readOptions(new CheckDeadline().limiting(options));
+  const result = runCheck(model, limited, abilities()) as CheckResult;
   const checked = { result, started };
   const { violates = '', steps } = protocol.mutations[mutation] ?? {};
   const found = checked.result.properties.find(({ name }) => name === violates);

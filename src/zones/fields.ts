@@ -24,6 +24,8 @@ const rises = { few: 3, many: 40 };
 const smallLimitMax = 16;
 /** A list that has grown this often probably grows forever. */
 const growthsMax = 12;
+/** Even short runs end at a list with more items. It may double in each step. */
+const shortSizeMax = 5000;
 
 /**
  * Chooses the numbers that become counters. Every choice is sound: an ordinary number makes one shape for each of its values,
@@ -36,6 +38,10 @@ export class Fields {
   isResetDue = false;
   /** Whether stored times count as related. A time that serves as a token needs this for liveness. */
   ordersTimes = false;
+  /** Whether only short runs are followed. Lists may then grow, and no number has to become a counter. */
+  isForShortRuns = false;
+  /** The items of all lists and records so far. */
+  itemCount = 0;
   readonly #fields = new Map<string, Field>();
 
   #field(name: string): Field {
@@ -56,6 +62,7 @@ export class Fields {
 
   /** Notes an ordinary number in a field, and returns whether a counter should replace it. */
   isCounter(name: string, value: number, isInContext: boolean): boolean {
+    if (this.isForShortRuns) return false;
     const field = this.#noted(name, value);
     // Most numbers in messages are copies, or arguments such as a lifetime.
     const risesMax = isInContext ? field.risesMax : rises.many;
@@ -66,8 +73,10 @@ export class Fields {
   /** @throws Unsupported if a list or a record keeps growing. */
   noteSize(name: string, size: number): void {
     const { records } = this.#noted(`${name} size`, size);
-    if (records.rises >= growthsMax && size === records.high)
-      throw new Endless(`${name} keeps growing`);
+    this.itemCount += size;
+    if (this.isForShortRuns && size > shortSizeMax) throw new Endless(`${name} gets too large`);
+    if (records.rises >= growthsMax && size === records.high && !this.isForShortRuns)
+      throw new GrowingList(`${name} keeps growing`);
   }
 
   #noted(name: string, value: number): Field {
@@ -182,3 +191,6 @@ export class Fields {
 
 /** Thrown if there seem to be infinitely many shapes. */
 export class Endless extends Unsupported {}
+
+/** Thrown if a list or a record keeps growing. */
+export class GrowingList extends Endless {}

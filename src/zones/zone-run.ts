@@ -9,10 +9,10 @@ import { isLiveness, type LivenessProperty, type StatePredicate } from '../proto
 import type { View } from '../protocol/view.ts';
 import { Random } from '../random.ts';
 import { Unsupported } from './cases.ts';
-import { Endless } from './fields.ts';
+import { Endless, GrowingList } from './fields.ts';
 import { ZoneGoals, type ZoneGoal } from './goals.ts';
 import { CellGraph } from './liveness/cells.ts';
-import { productOfCells, suspectComponents } from './liveness/components.ts';
+import { lostAmong, productOfCells, suspectComponents } from './liveness/components.ts';
 import { Livelocks } from './liveness/livelock.ts';
 import { SymbolicSteps } from './local-steps.ts';
 import { Piles } from './piles.ts';
@@ -21,6 +21,7 @@ import { Replays } from './replays.ts';
 import { isZoneProperty, type ZoneProperty } from './scope.ts';
 import { ShapeGraph, type ShapeEdge } from './shape-graph.ts';
 import { PileUp } from './shapes.ts';
+import { ShortRuns, type CoveredRuns } from './short-runs.ts';
 import {
   precisions,
   ZoneStore,
@@ -43,6 +44,7 @@ const workOf = {
   decision: 0.5,
   effect: 30,
   edge: 1.5,
+  item: 15,
   property: 25,
 };
 
@@ -83,12 +85,15 @@ export class ZoneRun {
   readonly landmarks: ZoneNode[] = [];
   /** What rules out any proof. The search may still find counterexamples. */
   obstacle: Error | undefined;
+  /** If a list grows: the highest bound on runs that is complete. */
+  covered: CoveredRuns | undefined;
   /** The liveness properties whose predicates zones can't follow. */
   readonly unfollowed = new Map<string, Unsupported>();
   readonly piles: Piles;
   readonly #model: Model;
   readonly #onlyLearns: boolean;
   #cells: CellGraph | undefined;
+  #shortRuns: ShortRuns | undefined;
   /** Those of liveness properties. During a pass, they run for their thresholds. */
   readonly #otherPredicates: readonly StatePredicate<View>[];
   readonly #rest: Pausable<void>;
@@ -129,7 +134,7 @@ export class ZoneRun {
 
   /** An estimate of the microseconds so far. */
   get work(): number {
-    const { reporter, terms, count } = this.steps;
+    const { reporter, terms, count, fields } = this.steps;
     const { calls, decisions } = terms.decider.counts;
     return (
       this.#earlierWork +
@@ -141,6 +146,7 @@ export class ZoneRun {
       this.goals.count * workOf.property +
       reporter.copyCount * workOf.copy +
       count * workOf.step +
+      (this.isBounded ? fields.itemCount * workOf.item : 0) +
       calls * workOf.call +
       decisions * workOf.decision
     );
@@ -151,6 +157,7 @@ export class ZoneRun {
     return (
       this.store.bytes +
       (this.#cells?.bytes ?? 0) +
+      (this.#shortRuns?.bytes ?? 0) +
       this.graph.shapes.bytes +
       150 * this.goals.count +
       2000 * this.graph.effects.length +
@@ -197,9 +204,59 @@ export class ZoneRun {
       } catch (error) {
         if (!(error instanceof Unsupported)) throw error;
         fields.demote(error.variables);
-        if (!fields.isResetDue && !this.#startsPiles(error)) return void (this.obstacle ??= error);
+        if (fields.isResetDue || this.#startsPiles(error)) continue;
+        const goesOn = error instanceof GrowingList && this.steps.isTimed && !this.#onlyLearns;
+        const isWhole = this.obstacle === undefined;
+        this.obstacle ??= error;
+        for (let isDue = goesOn; isDue;) isDue = yield* this.#coverShortRuns(isWhole);
+        return;
       }
     } while (this.#isStale);
+  }
+
+  /** Whether it has given up a proof, and raises a bound on runs. */
+  get isBounded(): boolean {
+    return this.#shortRuns !== undefined;
+  }
+
+  /**
+   * Visits all short runs at every millisecond, for as long as it gets work.
+   *
+   * @param isWhole - Whether zones could follow all code so far. Otherwise it only looks for runs.
+   * @returns Whether it has to start again, because the code reads further back in a history.
+   */
+  *#coverShortRuns(isWhole: boolean): Pausable<boolean> {
+    const { steps, open } = this;
+    steps.fields.isForShortRuns = true;
+    // Cycles only close if old times are alike.
+    const precision = [...open.values()].some(isLiveness) ? 'forgetful' : 'exact';
+    this.#restart(precision);
+    const [store, hints] = [this.store, { counts: new Map(), gap: undefined } as Hints];
+    const short = (this.#shortRuns = new ShortRuns(steps, store));
+    try {
+      for (let hasGap = !isWhole; open.size > 0; hints.gap = undefined) {
+        for (let node = store.next(); node !== undefined; node = store.next()) {
+          this.#visit(node, hints);
+          if (this.#isStale) return true;
+          yield;
+        }
+        const live = yield* this.#checkLiveness(livelockWalks.few);
+        if (steps.terms.needsRecentTimes) steps.fields.requireRecentTimes();
+        this.goals.requirePilesUnseen();
+        const kept = [...open].flatMap(([name, one]) =>
+          (isLiveness(one) ? live.includes(name) : !hints.counts.has(name)) ? name : [],
+        );
+        if (this.#isStale) return true;
+        hasGap ||= hints.gap !== undefined || this.graph.hasInstantCycle();
+        const [{ eventsMax }, lasts] = [short, short.durations(this.runs)];
+        if (!hasGap) this.covered = { eventsMax, zoneCount: store.count, kept, lasts };
+        yield* short.raise();
+        if (store.frontier === 0) break;
+      }
+    } catch (error) {
+      if (!(error instanceof Unsupported)) throw error;
+    }
+    return false;
   }
 
   /** Whether the graph was made for another choice of counters. */
@@ -214,14 +271,14 @@ export class ZoneRun {
   }
 
   /** Makes a graph for the present choice of counters. */
-  #restart(): void {
+  #restart(precision: Precision = 'exact'): void {
     this.steps.fields.reset();
     this.steps.histories.restart();
-    this.steps.terms.decider.thresholds.counter.clear();
+    if (!this.steps.fields.isForShortRuns) this.steps.terms.decider.thresholds.counter.clear();
     this.#fieldsVersion = this.steps.fields.version;
     this.#earlierWork += workOfGraph(this.graph) + this.store.work;
     this.graph = this.#newGraph();
-    this.store = new ZoneStore('exact', this.steps, this.graph);
+    this.store = new ZoneStore(precision, this.steps, this.graph);
   }
 
   /** Lets the search start again with piles, if these can help against an error. */
@@ -379,9 +436,15 @@ export class ZoneRun {
     const terms = livenessTermsOf(this.#model, property);
     const cells = (this.#cells = new CellGraph(this, terms));
     const vertices = yield* productOfCells(cells, terms.violations);
+    // In a graph that is cut off, a violation that a finite run shows needn't lead to a cycle.
+    const lost = this.isBounded ? lostAmong(vertices, terms.violations) : [];
+    for (const { cell } of lost.slice(0, walksMax))
+      for (const run of this.runs.find(cell.node, cell))
+        if (this.open.has(name)) this.#noteTrace(name, this.replays.traceOf(run, name));
+    if (lost.length > 0) return false;
     const components = yield* suspectComponents(cells, vertices);
     this.goals.requirePilesUnseen();
-    if (components.length === 0) return !cells.hasGap;
+    if (components.length === 0) return !cells.hasGap || this.isBounded;
     this.hinted.add(name);
     const livelocks = new Livelocks(cells, this.runs, vertices, components);
     let best: Trace | undefined;
@@ -429,7 +492,7 @@ export class ZoneRun {
     for (let via = 0; via < edges.length; via += 1) {
       const edge = edges[via]!;
       const zones = graph.zonesAfter(edge);
-      for (const next of zones) store.add(next, edge, node, via);
+      for (const next of zones) (this.#shortRuns ?? store).add(next, edge, node, via);
       if (zones.length > 0 && this.#entersNewState(edge))
         this.landmarks.push({ shape: edge.target, zone: zones[0]!, parent: node, via, merged: [] });
     }

@@ -227,12 +227,12 @@ export class ZoneStore {
     return index;
   }
 
-  /** Stores a zone after a step, unless it is known. */
-  add(reached: Zone, edge: ShapeEdge, parent: StoredNode, via: number): void {
+  /** Stores a zone after a step, and returns the index of its node. Undefined if the zone is known. */
+  add(reached: Zone, edge: ShapeEdge, parent: StoredNode, via: number): number | undefined {
     const shape = edge.target;
     this.offered += 1;
     this.work += 0.3 + reached.length / 80;
-    if (this.#indexAround(shape, reached) !== 0) return;
+    if (this.#indexAround(shape, reached) !== 0) return undefined;
     this.work += 1 + reached.length / 30;
     const isHull = this.#precision === 'hull' || this.#precision === 'ordered';
     let zone = this.#precision === 'exact' ? reached : this.#forgetting(shape, reached);
@@ -266,6 +266,7 @@ export class ZoneStore {
     this.count += 1;
     if (this.frontier > this.#peak.frontier)
       this.#peak = { frontier: this.frontier, queued: this.#queued };
+    return index;
   }
 
   /** Queues a node with a zone, and returns its index. */
@@ -340,7 +341,7 @@ export class ZoneStore {
       if (hull[at] === old[at]) continue;
       const { kind } = variables[at % variables.length]!;
       if (kind === 'time' && amount < patience.max) continue;
-      hull[at] = scales[kind].constants.find((one) => one >= hull[at]!) ?? Infinity;
+      hull[at] = nextConstant(scales[kind], hull[at]!);
       hasJumped = true;
     }
     this.#lastRaises = this.#raises.numberOf(raises);
@@ -371,6 +372,11 @@ interface Scale {
   /** Ascending. */
   readonly constants: readonly number[];
   readonly limit: number;
+}
+
+function nextConstant({ constants }: Scale, bound: number): number {
+  for (const one of constants) if (one >= bound) return one;
+  return Infinity;
 }
 
 function scaleOf(sizes: readonly number[], limit: number): Scale {

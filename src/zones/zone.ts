@@ -160,7 +160,7 @@ export function unbounded(zone: Zone, indices: readonly number[], side: 'above' 
   return next;
 }
 
-/** Disjoint zones with the points of one zone that another lacks. */
+/** Disjoint zones with the points of one zone that another lacks. Cost: O(n⁴) for each of them. */
 export function zoneWithout(zone: Zone, other: Zone): readonly Zone[] {
   if (includesZone(other, zone)) return [];
   if (intersection(zone, other) === undefined) return [zone];
@@ -170,11 +170,18 @@ export function zoneWithout(zone: Zone, other: Zone): readonly Zone[] {
     .flatMap((most, at) => {
       if (most >= zone[at]!) return [];
       const inside = constrained(zone, (at / n) | 0, at % n, most)!;
-      return { at, inside, left: other.filter((bound, place) => bound < inside[place]!).length };
+      return { at, inside, left: tighterCount(other, inside) };
     })
     .sort((one, next) => one.left - next.left);
   const { at, inside } = first!;
   return [constrained(zone, at % n, (at / n) | 0, -other[at]! - 1)!, ...zoneWithout(inside, other)];
+}
+
+/** The number of bounds in which one zone is tighter than another. */
+function tighterCount(one: Zone, other: Zone): number {
+  let count = 0;
+  for (let at = 0; at < one.length; at += 1) if (one[at]! < other[at]!) count += 1;
+  return count;
 }
 
 /** The lowest and the highest value of a variable, given the values of some variables. Its own value is ignored. */

@@ -2,6 +2,7 @@ import { defineProtocol, role } from '#faultline';
 import { expectHolds } from 'faultline/testing';
 import { expect, vi } from 'vitest';
 import { createMachine } from 'xstate';
+import { faultline } from '../../interfaces/cli/support/faultline.ts';
 import { jsonOf, says, written, type Rows } from './row.ts';
 
 const abstract = 'two-phase-commit-abstract --size tiny';
@@ -49,11 +50,13 @@ export const checkRows: Rows = {
       });
       return says(line, 'Holds in all 296 448 states');
     },
-    '`--symbolic` reached the limit on memory': () =>
-      says(
-        'check two-phase-commit --participants 8 --symbolic --memory-max 16',
-        'memory was reached after at least',
-      ),
+    // The limit also applies to the process, and a warm one may have grown beyond it.
+    '`--symbolic` reached the limit on memory': async () => {
+      const line = 'check two-phase-commit --participants 8 --symbolic --memory-max 16';
+      const { code, stdout } = await faultline(line.split(' '));
+      expect(stdout.replaceAll(/\s+/g, ' ')).toContain('memory was reached after at least');
+      return code;
+    },
     'a limit on states or memory was reached': () =>
       says(`check ${abstract} --states-max 10`, 'Unknown.'),
     'a value was still growing at that limit': async () => {

@@ -127,7 +127,7 @@ describe('the reference of the JSON output', () => {
         ofMutation,
         machine,
         { symbolic: {}, covering: {}, zones: {}, aging: {}, bound: {}, obsolete: {}, searches: [] },
-        { climbed: [], notes: [] },
+        { climbed: [], isTimeUp: true, notes: [] },
       ],
     ],
     ['### A property of a check', () => check.properties],

@@ -22,7 +22,14 @@ const protocol = defineProtocol({
 });
 
 it('The climb finds a violation behind a threshold', () => {
-  const search = new ClimbSearch(new Climb(modelOf(protocol)), new Reached(), () => ['fits']);
+  const model = modelOf(protocol);
+  const search = new ClimbSearch(new Climb(model), new Reached(model), {
+    open: () => ['fits'],
+    waits: () => [],
+    isReporting: () => true,
+    isLate: () => false,
+    isJudging: () => true,
+  });
   const found = [];
   while (found.length === 0 && search.advance()) found.push(...search.newTraces());
   expect(found.map(({ name, trace }) => [name, trace.steps.length])).toEqual([['fits', 40]]);

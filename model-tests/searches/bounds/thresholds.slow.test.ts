@@ -64,3 +64,17 @@ describe('A design with a threshold', () => {
     expect([(await check(spec)).code, (await check(`${spec} --fixed`)).code]).toEqual([code, 0]);
   });
 });
+
+describe('A design with batches', () => {
+  it.each([
+    'backup-retention',
+    'changelog-gap',
+    'directory-offset-paging',
+    'reassembly-buffer-full',
+    'registry-gc-backlog',
+    'session-denylist-eviction',
+    'write-behind-overtake',
+  ])('%s is refuted at its real threshold', async (name) => {
+    expect((await check(`../batches/${name}.js`)).code).toBe(1);
+  });
+});

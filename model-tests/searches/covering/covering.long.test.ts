@@ -9,7 +9,7 @@ import { piledUpIn } from '../../../src/engine/verdict/trace.ts';
 import { modelOf } from '../../../src/protocol/model.ts';
 import { propertiesFor } from '../../../src/protocol/property.ts';
 import { plainPalette } from '../../../src/report/text-layout.ts';
-import { inShortTurns } from '../turns/turns-comparison.ts';
+import { inShortTurns } from '../turns/turns-comparison.fixture.ts';
 import {
   client,
   countingServer,

@@ -7,8 +7,8 @@ import {
   type Protocol,
 } from '#faultline';
 import { describe, expect, it } from 'vitest';
-import { runPortfolios } from '../../../src/check/portfolio/scheduler.ts';
-import { only } from '../turns/turns-comparison.ts';
+import { only } from '../../../src/check/schedule/line-up.fixture.ts';
+import { runSchedule } from '../../../src/check/schedule/schedule.ts';
 import { isCoverable } from '../../../src/engine/system/pile-up.ts';
 import { CheckRun } from '../../../src/check/check-run.ts';
 import { runCheck } from '../../../src/check/plan.ts';
@@ -22,7 +22,7 @@ import { storedSlots } from '../../../src/engine/verdict/trace.ts';
 import type { Model } from '../../../src/protocol/model.ts';
 import { verdictInTicks } from '../../support/established.ts';
 import { checkWithoutZones } from '../../support/without-zones.ts';
-import { inShortTurns, expectSameVerdicts } from '../turns/turns-comparison.ts';
+import { inShortTurns, expectSameVerdicts } from '../turns/turns-comparison.fixture.ts';
 import { randomProtocols, withCopiesMax } from './random-protocols.ts';
 
 // FAULTLINE_COMPARE=all compares ten times as many protocols, which takes some minutes.
@@ -210,13 +210,13 @@ it(
   () => {
     const seen = { passes: 0, cycles: 0, traps: 0 };
     const search: Search = (model, options) =>
-      runPortfolios(
+      runSchedule(
         model,
         { ...options, search: 'auto' },
         {
           scale: 0.02,
           workMax: 10_000_000,
-          kinds: only(['plain', 'covering', 'bounded']),
+          ...only(['plain', 'covering', 'bounded']),
         },
       );
     for (const [at, protocol] of protocols.entries()) {

@@ -471,6 +471,8 @@ describe('States are merged only if nothing distinguishes them', () => {
     const result = await check(protocol, {
       compareAll: true,
       signal,
+      // Without this, the clock decides when the comparison first pauses.
+      pause: () => Promise.resolve(),
       onProgress: ({ comparing }) => {
         signal.aborted = comparing !== undefined && comparing.made > 0;
       },

@@ -6,8 +6,9 @@ import { isLiveness } from '../../../src/protocol/property.ts';
 import { runCheck } from '../../../src/check/plan.ts';
 import type { Search } from '../../../src/check/search.ts';
 import { modelToCheck } from '../../../src/check/check-run.ts';
-import { searchKinds } from '../../../src/check/portfolio/search-kinds.ts';
-import { runPortfolios } from '../../../src/check/portfolio/scheduler.ts';
+import { portableAttempts } from '../../../src/check/schedule/attempts.ts';
+import { plainAttempt } from '../../../src/check/schedule/plain.ts';
+import { runSchedule } from '../../../src/check/schedule/schedule.ts';
 import { SymbolicSearch } from '../../../src/check/searches/symbolic.ts';
 import { verdictInTicks } from '../../support/established.ts';
 
@@ -18,9 +19,11 @@ export async function withDiagrams(
   tuning: SymbolicTuning = {},
 ): Promise<CheckResult> {
   const search: Search = (model) =>
-    runPortfolios(model, options, {
-      kinds: () => searchKinds,
-      named: {
+    runSchedule(model, options, {
+      attempts: () => portableAttempts,
+      first: {
+        ...plainAttempt,
+        isNamed: true,
         name: 'symbolic',
         start: ({ model: timed }) =>
           new SymbolicSearch(timed, options, { explicitStatesMax: 0, ...tuning }),

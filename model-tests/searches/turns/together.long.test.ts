@@ -89,14 +89,11 @@ describe('In a model without an end', () => {
       names.add(search);
       if (names.has('cheapest')) expect(remaining).toBeUndefined();
     };
-    await check(growing, { parameters: { ids: true }, search: 'auto', onProgress });
-    expect([...names].sort()).toEqual(['cheapest', 'climb', 'plain', 'walks', 'zones']);
+    await check(growing, { search: 'auto', onProgress });
+    expect([...names]).toEqual(expect.arrayContaining(['cheapest', 'climb', 'plain', 'walks']));
   });
 
-  it.each([
-    ['--ids', 0],
-    ['--no-ids', 3],
-  ])('the command stays within its memory: %s', async (flag, exitCode) => {
+  it.each(['--ids', '--no-ids'])('the command stays within its memory: %s', async (flag) => {
     const report =
       "data:text/javascript,process.on('exit', () => console.error('peak', process.resourceUsage().maxRSS))";
     const spec = 'model-tests/searches/turns/protocols.ts#growing';
@@ -111,7 +108,7 @@ describe('In a model without an end', () => {
       '--memory-max',
       '100',
     ]);
-    expect(code).toBe(exitCode);
+    expect(code).toBe(0);
     expect(Number(/peak (\d+)/.exec(stderr)![1]) / 1024).toBeLessThan(1.2 * 100 + 350);
   });
 });

@@ -10,7 +10,7 @@ import { describe, expect, it } from 'vitest';
 import { droppableProtocols } from '../../compared-with/naive-checker/droppable-protocols.ts';
 import { everySpec } from '../../support/every-spec.ts';
 import { checkWithoutZones } from '../../support/without-zones.ts';
-import { inShortTurns, lineUps, expectSameVerdicts } from './turns-comparison.ts';
+import { inShortTurns, lineUps, expectSameVerdicts } from './turns-comparison.fixture.ts';
 
 // FAULTLINE_COMPARE=all compares every bundled model and ten times the random ones, which takes some minutes.
 const isAll = process.env.FAULTLINE_COMPARE === 'all';

@@ -1,6 +1,6 @@
-import { mutate, propertiesFor, type Protocol } from '#faultline';
+import { checkSync, defineProtocol, mutate, propertiesFor, role, type Protocol } from '#faultline';
 import { describe, expect, it } from 'vitest';
-import { assign } from 'xstate';
+import { assign, createMachine } from 'xstate';
 import { study } from '../../../src/docgen/study.ts';
 import { sizesTable } from '../../../src/docgen/sections.ts';
 import { checkModel, findAnswer } from '../../../src/lab/answer.ts';
@@ -83,5 +83,49 @@ it('The lab says that it only samples times, and names the command', async () =>
   expect(await findAnswer(protocol, settings, usualSearch)).toMatchObject({
     leftOut: 'times',
     line: expect.stringContaining('at sampled times'),
+  });
+});
+
+describe('Once a number has risen', () => {
+  /** Two workers that count their jobs, each for as long as a test allows. */
+  const workers = (mayGoOn: (context: { done: number; left: number }) => boolean, step = 1) => {
+    const chart = createMachine({
+      types: { context: {} as { done: number; left: number } },
+      context: { done: 0, left: 300 },
+      on: {
+        work: {
+          guard: ({ context }) => mayGoOn(context),
+          actions: assign(({ context }) => ({ done: context.done + step, left: context.left - 1 })),
+        },
+      },
+    });
+    return defineProtocol({
+      id: 'workers',
+      roles: () => ({ worker: role(chart, { count: 2, stimuli: ['work'] }) }),
+      properties: ({ invariant }) => ({
+        counts: invariant(
+          'no count is negative',
+          (view) => view.count('worker', ({ context }) => context.done < 0) === 0,
+        ),
+      }),
+    });
+  };
+
+  it('zones prove an endless model before any helper of the plain search starts', () => {
+    const { verdict, searches } = checkSync(
+      workers(() => true),
+      { search: 'auto' },
+    );
+    expect([verdict, searches!.map(({ name }) => name).sort()]).toEqual([
+      'holds',
+      ['climb', 'plain', 'zones'],
+    ]);
+  });
+
+  it.each([
+    ['another number', workers(({ left }) => left > 0)],
+    ['a limit that it steps over', workers(({ done }) => done < 2995, 10)],
+  ])('a model that is finite by %s keeps its counts', (_, protocol) => {
+    expect(checkSync(protocol).distinctStates).toBe(301 ** 2);
   });
 });

@@ -3,9 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { modelToCheck } from '../../../src/check/check-run.ts';
 import { doubtsAbout } from '../../../src/check/doubts.ts';
 import { runCheck } from '../../../src/check/plan.ts';
-import { runPortfolios } from '../../../src/check/portfolio/scheduler.ts';
-import { searchKinds } from '../../../src/check/portfolio/search-kinds.ts';
-import { zoneSearch } from '../../../src/check/searches/zones.ts';
+import { runSchedule } from '../../../src/check/schedule/schedule.ts';
+import { allAttempts } from '../../../src/check/schedule/zones.ts';
 import { doubtText } from '../../../src/report/text/doubts.ts';
 import { stamping } from './small-protocols.ts';
 
@@ -16,23 +15,18 @@ const asCommand = { search: 'auto', agesFirst: true } as const;
 /** Checks with a small part of the usual work. */
 function checkBriefly(protocol: Protocol, own: CheckOptions): CheckResult {
   const options = { ...asCommand, ...own };
-  const settings = { kinds: () => searchKinds, zones: zoneSearch, scale: 0.02 };
+  const settings = { attempts: () => allAttempts, scale: 0.02 };
   return runCheck(modelToCheck(protocol, options), options, {
-    search: (model, given) => runPortfolios(model, given, settings),
+    search: (model, given) => runSchedule(model, given, settings),
   }) as CheckResult;
 }
 
 describe('A model that nothing decides gets one next step, which leads to a proof', () => {
   it.each([
     [
-      /`Date.now\(\) % 7`.* Remove that expression/,
+      /`Date.now\(\) % 7`.* with comparisons and added constants alone/,
       { obstacle: 'remainder' },
       { obstacle: 'none' },
-    ],
-    [
-      /`log` of server .* Keep only its last 2 entries/,
-      { obstacle: 'list' },
-      { obstacle: 'shortList' },
     ],
     [
       /needs a fixed name .* Use the same name each time/,
@@ -48,6 +42,15 @@ describe('A model that nothing decides gets one next step, which leads to a proo
     const parameters = { clients: 2, ...after };
     expect(checkSync(polledLease, { ...asCommand, parameters }).verdict).toBe('holds');
   });
+});
+
+it('A growing list gets no advice that changes the design', () => {
+  const result = checkBriefly(polledLease, { parameters: { clients: 2, obstacle: 'list' } });
+  const doubts = doubtsAbout(result).filter(({ kind }) => kind === 'undecided');
+  expect(result.verdict).toBe('unknown');
+  expect(doubts.map(doubtText)).toEqual([
+    expect.stringMatching(/`log` of server grows to \d+ entries or more\. To test random runs/),
+  ]);
 });
 
 it("A finer grid finds a bug in code that zones can't follow", () => {

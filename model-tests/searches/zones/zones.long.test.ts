@@ -223,6 +223,14 @@ describe('A check without a proof', () => {
     );
   });
 
+  it('blames the limit that has stopped zones, even if only a later search meets such a delay', () => {
+    const options = { parameters: { renewDeadline: 13_999, fixed: true }, statesMax: 10 };
+    expect(checkSync(leaderElection, options)).toMatchObject({
+      verdict: 'unknown',
+      ending: 'statesMax',
+    });
+  });
+
   it.each([
     ['interrupted', 'signal'],
     ['bytesMax', 'memory'],

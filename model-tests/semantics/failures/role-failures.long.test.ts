@@ -13,11 +13,11 @@ import {
 import type { Fairness, Protocol } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
-import { runPortfolios } from '../../../src/check/portfolio/scheduler.ts';
+import { only } from '../../../src/check/schedule/line-up.fixture.ts';
+import { runSchedule } from '../../../src/check/schedule/schedule.ts';
 import { naiveSearch } from '../../compared-with/naive-checker/naive-search.ts';
 import { countsOf, verdictsOf } from '../../compared-with/published-models/counts.ts';
 import { withDiagrams } from '../../searches/symbolic/comparison.ts';
-import { only } from '../../searches/turns/turns-comparison.ts';
 import { runCheck } from '../../../src/check/plan.ts';
 
 /** A lease that only the stimulus `expire` ends. */
@@ -182,7 +182,7 @@ describe('A list that arrives in any order', () => {
       {},
       {
         search: (model) =>
-          runPortfolios(model, { search: 'auto' }, { scale: 1e-4, kinds: only(['reduced']) }),
+          runSchedule(model, { search: 'auto' }, { scale: 1e-4, ...only(['reduced']) }),
       },
     ) as ReturnType<typeof checkSync>;
     for (const result of [checkSync(protocol), await withDiagrams(protocol), reduced]) {

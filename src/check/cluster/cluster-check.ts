@@ -23,8 +23,9 @@ import {
 } from '../../engine/verdict/search-result.ts';
 import type { AsyncCheckOptions, CheckResult } from '../check.ts';
 import { finishedSearch } from '../searches/sliced-search.ts';
-import { searchKinds } from '../portfolio/search-kinds.ts';
-import { runPortfolios } from '../portfolio/scheduler.ts';
+import { portableAttempts } from '../schedule/attempts.ts';
+import { plainAttempt } from '../schedule/plain.ts';
+import { runSchedule } from '../schedule/schedule.ts';
 import { runCheck } from '../plan.ts';
 import { knownStepsOf, unknownCoverage, type SearchOutcome } from '../search.ts';
 import { featuresFor } from '../check-run.ts';
@@ -72,12 +73,12 @@ export async function searchTogether(
   if (probed.time.horizon === model.time.horizon || outcome.ending === 'interrupted')
     return outcome;
   // Each process lets times age by itself, so that all have the same verdict.
-  return runPortfolios(
+  return runSchedule(
     model,
     { ...options, onProgress: undefined, pause: undefined },
     {
-      kinds: () => searchKinds,
-      named: { name: 'plain', start: () => finishedSearch(outcome) },
+      attempts: () => portableAttempts,
+      first: { ...plainAttempt, isNamed: true, start: () => finishedSearch(outcome) },
       horizon: probed.time.horizon,
     },
   );
@@ -128,7 +129,12 @@ class ClusterRun {
 
   #begin(round: number): void {
     const { link, digest, isShortOfMemory, sampledStates } = this.#options;
-    const prepared = prepareSearch(this.#model, this.#options, this.#features, this.#merging);
+    const prepared = prepareSearch(
+      this.#model,
+      { ...this.#options, workers: undefined },
+      this.#features,
+      this.#merging,
+    );
     const { system } = prepared;
     this.#system = system;
     this.#form = prepared.form;

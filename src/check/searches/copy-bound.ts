@@ -76,7 +76,7 @@ export class CopyBoundSearch implements SlicedSearch {
 
   /**
    * @param model - Has only the properties to decide.
-   * @param scale - See `SchedulerSettings`.
+   * @param scale - See `ScheduleSettings`.
    */
   constructor(model: Model, options: BoundedOptions, scale = 1) {
     this.#model = model;

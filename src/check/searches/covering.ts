@@ -30,8 +30,8 @@ export function workOfCovering({ effort, controls }: CoveringRun): number {
 /** What the other searches have found so far. */
 interface Findings {
   /** The names of the undecided properties. */
-  readonly open: readonly string[];
-  readonly results: readonly PropertyResult[];
+  readonly open: () => readonly string[];
+  readonly results: () => readonly PropertyResult[];
 }
 
 /** The exact run is alone for this much work, and for as long as its controls have few bags each. */
@@ -62,7 +62,7 @@ export class CoveringSearches implements SlicedSearch {
   /** The properties whose traces it has handed over. */
   readonly #told = new Set<string>();
 
-  /** @param scale - See `SchedulerSettings`. */
+  /** @param scale - See `ScheduleSettings`. */
   constructor(model: Model, options: AsyncCheckOptions, findings: Findings, scale = 1) {
     this.#model = model;
     this.#options = options;
@@ -98,7 +98,7 @@ export class CoveringSearches implements SlicedSearch {
   }
 
   get #open(): readonly string[] {
-    return this.#findings.open.filter((name) => isCoverable(this.#model.properties[name]!));
+    return this.#findings.open().filter((name) => isCoverable(this.#model.properties[name]!));
   }
 
   advance(): boolean {
@@ -156,7 +156,7 @@ export class CoveringSearches implements SlicedSearch {
   }
 
   #coverageOf(run: CoveringRun): SpecCoverage {
-    const results = this.#findings.results.map((result) => ({
+    const results = this.#findings.results().map((result) => ({
       ...result,
       trace: result.trace ?? this.#exact.traces.get(result.name),
     }));

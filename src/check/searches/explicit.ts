@@ -1,4 +1,6 @@
+import { mayGrow } from '../../coverage/growth.ts';
 import { judges } from '../../engine/refinement.ts';
+import { DataWork } from '../../engine/system/data-work.ts';
 import type { StateSlots } from '../../engine/system/state-slots.ts';
 import { initialStates } from '../../engine/system/steps.ts';
 import { System } from '../../engine/system/system.ts';
@@ -18,7 +20,7 @@ import {
   type EarlyTrace,
   type Standing,
 } from './sliced-search.ts';
-import { workOfSearch } from './work.ts';
+import { ownWorkOf, workOfSearch } from './work.ts';
 
 /** Starts the explicit search that the options describe. A machine that throws an error when it starts has no states. */
 export function startExplicit(model: Model, options: AsyncCheckOptions): SlicedSearch {
@@ -36,6 +38,8 @@ const sliceWork = 30_000;
 const [firstSliceStates, sliceStatesMax] = [20, 1000];
 /** With a time limit, slices are shorter: a state with many events can take a tenth of a second. */
 const timedSliceStates = 5;
+/** The look for cycles among the states so far is worth its time after this much work. */
+const cyclesWorkMin = 15_000_000;
 
 /** The breadth-first search, with or without reductions. */
 export class ExplicitSearch implements SlicedSearch {
@@ -50,12 +54,16 @@ export class ExplicitSearch implements SlicedSearch {
   /** The properties whose shortest traces it has reported. */
   readonly #told = new Set<string>();
   #beforeRestart = { work: 0, localSteps: 0 };
+  #data: DataWork;
   #slice = firstSliceStates;
   #isCutByStates = false;
+  /** The work at which it next looks for growth. Infinite once it has found some. */
+  #growthAt = 0;
 
   constructor(model: Model, options: AsyncCheckOptions & CheckRunOptions) {
     this.#options = options;
     this.run = new CheckRun(model, options);
+    this.#data = new DataWork(this.run.system);
     this.#seen = { system: this.run.system, search: this.run.search, levels: 0, findings: 0 };
   }
 
@@ -74,7 +82,8 @@ export class ExplicitSearch implements SlicedSearch {
     if (hasMore && checkpoint?.isDue() === true) this.#save();
     if (run.isInSlice) return hasMore;
     const sorted = symmetry === true ? run.model.processes.length : 0;
-    this.work = this.#beforeRestart.work + workOfSearch(this.#seen, sorted);
+    this.#data.charge();
+    this.work = this.#beforeRestart.work + workOfSearch(this.#seen, sorted) + this.#data.work;
     this.localSteps = this.#beforeRestart.localSteps + this.#seen.system.localSteps;
     const statesMax = Math.max(sliceStatesMax, run.search.store.count >> 9);
     const isLong = this.work - before > sliceWork;
@@ -82,6 +91,7 @@ export class ExplicitSearch implements SlicedSearch {
     if (run.system !== this.#seen.system) {
       this.#seen = { system: run.system, search: run.search, levels: 0, findings: 0 };
       this.#beforeRestart = { work: this.work, localSteps: this.localSteps };
+      this.#data = new DataWork(run.system);
       this.#slice = firstSliceStates;
     }
     return hasMore;
@@ -103,9 +113,15 @@ export class ExplicitSearch implements SlicedSearch {
     const { levelStarts, store, ending } = seen.search;
     for (; seen.levels < levelStarts.length; seen.levels += 1)
       this.#statesBefore[seen.levels] = levelStarts[seen.levels]!;
+    if (this.work >= this.#growthAt)
+      this.#growthAt = mayGrow(this.tables) ? Infinity : 1.5 * this.work;
     return {
       states: store.count,
+      ...(this.#growthAt === Infinity && { mayGrow: true }),
       statesBefore: this.#statesBefore,
+      // Each state has a parent and an entry in the hash table.
+      stateBytes: this.tables.obsolete === undefined ? 4 * (store.layout.wordCount + 2) : 0,
+      hasMessages: !this.tables.messageTable.isEmpty,
       hasVerdicts: ending !== undefined,
       hasRepeats: this.run.isEndless(this.#isCutByStates),
       isRedundant: this.#options.inference !== undefined && this.tables.obsolete === undefined,
@@ -120,6 +136,12 @@ export class ExplicitSearch implements SlicedSearch {
     const traces = [...this.run.tracesSoFar(this.#told)].filter((entry) => isConfirmed(...entry));
     if (!hasMissed) for (const [name] of traces) this.#told.add(name);
     return traces.map(([name, trace]) => ({ name, trace, isShortest: !hasMissed }));
+  }
+
+  /** A long search may have a cycle among its states. */
+  giveUp(): SearchOutcome {
+    if (ownWorkOf(this) >= cyclesWorkMin) this.run.findCyclesSoFar();
+    return this.outcome('stopped');
   }
 
   outcome(ending?: SearchOutcome['ending']): SearchOutcome {

@@ -21,6 +21,8 @@ import { ownWorkOf, workOf } from './work.ts';
 const decided = { boundMax: 10, factor: 1.5 };
 /** Once a bound has taken `workMin`, a climb gets `share` of the work, to find out whether that bound can be completed. */
 const doubted = { workMin: 200_000, share: 0.08 };
+/** It tells its work in multiples of this, so that its last bound doesn't depend on where its turns end. */
+const milestoneWork = 50_000;
 
 /**
  * Checks every run with at most k timeouts and stimuli, for rising k: up to `eventsMax`, or for as long as it gets turns. If
@@ -29,6 +31,8 @@ const doubted = { workMin: 200_000, share: 0.08 };
 export class RunBoundSearch implements SlicedSearch {
   work = 0;
   localSteps = 0;
+  isAtMilestone = false;
+  readonly #mayPass: () => boolean;
   readonly #model: Model;
   readonly #options: AsyncCheckOptions;
   readonly #rest = this.#raiseBound();
@@ -46,7 +50,9 @@ export class RunBoundSearch implements SlicedSearch {
   /** What grows within the bound that was set. */
   #growth: ConfirmedGrowth | undefined;
 
-  constructor(model: Model, options: AsyncCheckOptions) {
+  /** @param mayPass - Whether a bound that it has chosen is the best result to expect. */
+  constructor(model: Model, options: AsyncCheckOptions, mayPass = () => false) {
+    this.#mayPass = mayPass;
     this.#model = model;
     this.#options = options;
     this.#begin(countedEventsOf(model));
@@ -61,7 +67,14 @@ export class RunBoundSearch implements SlicedSearch {
   }
 
   advance(): boolean {
-    return this.#rest.next().done !== true;
+    const [completed, work] = [this.#completed, this.#roundedWork];
+    const hasMore = this.#rest.next().done !== true;
+    this.isAtMilestone = this.#completed !== completed || this.#roundedWork !== work;
+    return hasMore;
+  }
+
+  get #roundedWork(): number {
+    return milestoneWork * Math.floor(ownWorkOf(this) / milestoneWork);
   }
 
   #begin(counts: RunBound['counts']): void {
@@ -70,7 +83,7 @@ export class RunBoundSearch implements SlicedSearch {
       this.#options.search !== 'breadth-first' && processes.every(({ obsolete }) => !obsolete);
     this.#counts = counts;
     this.#completed = undefined;
-    this.#within = new Reached();
+    this.#within = new Reached(this.#model);
     this.#search = new ExplicitSearch(this.#model, {
       ...this.#options,
       // An inference of its own gives the same counts whether the bound was set or chosen.
@@ -138,7 +151,7 @@ export class RunBoundSearch implements SlicedSearch {
       ) {
         climb.advance(workOf.slice);
         this.work += workOf.slice;
-        // The portfolio has a climb of its own, which looks for a ceiling.
+        // The check has a climb of its own, which looks for a ceiling.
         if (climb.growth !== undefined && this.#options.eventsMax === undefined) break;
         yield;
       }
@@ -212,15 +225,24 @@ export class RunBoundSearch implements SlicedSearch {
       states: this.#search.run.search.store.count,
       completed: this.#completed,
       hasFinding: this.#isShortening,
-      hasVerdicts: this.#isShortening,
+      hasVerdicts: this.#isShortening || this.#completed !== undefined,
+      isPromising: this.#search.run.search.ending !== undefined && this.#outcome === undefined,
+      ownWork: this.#roundedWork,
     };
   }
 
+  giveUp(): SearchOutcome | undefined {
+    if (this.#options.eventsMax !== undefined) return this.outcome('stopped');
+    const { outcome, bound } = (this.#mayPass() ? this.#completed : undefined) ?? {};
+    return outcome && { ...outcome, bound: { ...bound!, isChosen: true } };
+  }
+
   /** If the search is cut short, its outcome has no pass, but names the bound that it has completed. */
-  outcome(ending?: SearchOutcome['ending']): SearchOutcome {
+  outcome(ending?: SearchOutcome['ending']): SearchOutcome | undefined {
+    const isChosen = this.#options.eventsMax === undefined;
+    if (isChosen && ending !== undefined && !this.#isShortening) return undefined;
     const cut = this.#growth === undefined ? ending : 'statesMax';
     const found = this.#withFindings(this.#outcome ?? this.#search.outcome(cut));
-    const isChosen = this.#options.eventsMax === undefined;
     if (cut === undefined && !isCutShort(found.ending) && !(isChosen && found.bound)) return found;
     const bound = this.#completed?.bound;
     return {

@@ -1,9 +1,11 @@
+import type { Climb } from '../../climb/climb.ts';
 import type { StateSlots } from '../../engine/system/state-slots.ts';
 import type { RunBound } from '../../engine/verdict/run-bound.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import type { CheckProgress } from '../../engine/verdict/verdict.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { CheckRun } from '../check-run.ts';
+import type { Ledger } from '../ledger.ts';
 import type { EarlyEnding, SearchOutcome } from '../search.ts';
 
 /** A search of one model that advances in slices, so that it can take turns with other searches. */
@@ -18,6 +20,8 @@ export interface SlicedSearch {
   readonly run?: CheckRun;
   /** True after a pause that depends on the clock. If a turn ended there, the result would depend on the clock, too. */
   readonly isInSlice?: boolean;
+  /** True if its turn has to end here, so that every caller gets the same result. */
+  readonly isAtMilestone?: boolean;
   /**
    * Works for some milliseconds, and returns whether there is more to do.
    *
@@ -30,14 +34,22 @@ export interface SlicedSearch {
   newTraces?(): readonly EarlyTrace[];
   /** What it has decided, if anything. With an ending, it stops first. */
   outcome(ending?: SearchOutcome['ending']): SearchOutcome | undefined;
+  /** Takes the place of `outcome('stopped')` if it has had all its work, although properties are open. */
+  giveUp?(): SearchOutcome | undefined;
+  /** What it adds to the ledger at its end, without an outcome. */
+  lastEntries?(): Ledger;
 }
 
-/** How far a search has come. */
+/** How far a search has come, and the facts that it has found out about the model. */
 export interface Standing {
   /** The number of states that it has found. For random walks, the number of steps. */
   readonly states: number;
   /** Of a breadth-first search: for each depth, the number of states before it. */
   readonly statesBefore?: readonly number[];
+  /** The least memory for each state of the model. 0 if it leaves out some states. */
+  readonly stateBytes?: number;
+  /** Its work as if no other search had computed local steps for it: see `ownWorkOf`. */
+  readonly ownWork?: number;
   /** A proved lower bound on the number of reachable states. */
   readonly statesMin?: number;
   /** Whether it has verdicts to report if the check ends now. */
@@ -48,17 +60,41 @@ export interface Standing {
   readonly completed?: CompletedBound | undefined;
   /** Whether it has found a loop that adds messages, and can be repeated forever. */
   readonly hasRepeats?: boolean;
+  /** Whether its states have a number, a list or an inbox that may keep growing. */
+  readonly mayGrow?: true;
+  /** Whether any message has been sent. */
+  readonly hasMessages?: boolean;
   /** Whether its reduction has turned out not to apply, so that it repeats the plain search. */
   readonly isRedundant?: boolean;
-  /** Of zones: whether their queue has begun to shrink, or they are following a hint at a violation. */
+  /** Whether it is about to end, or follows a hint at a violation. */
   readonly isPromising?: boolean;
-  /** Of zones: whether a proof is ruled out, and whether growing data is the reason. */
+  /** Whether a proof is ruled out, and whether a bound of the user is the reason. */
   readonly isBlocked?: boolean;
-  readonly isEndless?: boolean;
-  /** Of zones: whether each counter may stop at a constant of the code. */
-  readonly mayBeFinite?: boolean;
+  readonly isHeldBack?: boolean;
+  /** Whether it has covered all runs, at every moment and with any counters. */
+  readonly isProved?: boolean;
+  /** Whether even zones are many. Ticks then have millions of states. */
+  readonly hasManyZones?: boolean;
+  /** Whether some number counts, and the highest constant with which the code compares a counter. */
+  readonly hasCounters?: boolean;
+  readonly ceiling?: number;
+  /** The durations with which the code compares times. */
+  readonly thresholdsMs?: ReadonlySet<number>;
+  /** What random runs have shown: see `Climb`. */
+  readonly growth?: Climb['growth'];
+  readonly risen?: Climb['risen'];
+  readonly reach?: Climb['reach'];
+  readonly isRising?: boolean;
+  readonly isFlat?: boolean;
+  readonly isDone?: boolean;
+  readonly followsGrowth?: boolean;
+  readonly hasOnlyLivelocks?: boolean;
+  /** The number of results whose waits it has taken over. */
+  readonly followedWaits?: number;
   /** The limit that has ended it without an outcome. */
   readonly limit?: EarlyEnding | undefined;
+  /** The limit at which it has left the decision to other searches. */
+  readonly withdrawnAt?: EarlyEnding | undefined;
   /** Why it can't prove some properties, as a clause. */
   readonly unsuited?: string | undefined;
 }

@@ -27,7 +27,7 @@ export class SymbolicSearch implements SlicedSearch {
     tuning?: SymbolicTuning,
     known?: () => readonly EarlyTrace[],
   ) {
-    const own = { ...options, search: undefined, symbolic: true };
+    const own = { ...options, search: undefined, workers: undefined, symbolic: true };
     this.#explicit = new CheckRun(model, own);
     this.#run = new SymbolicRun(this.#explicit, own, tuning);
     this.#known = known;

@@ -1,4 +1,5 @@
 import type { Pausable } from '../../engine/explore/pausable.ts';
+import { DataWork } from '../../engine/system/data-work.ts';
 import type { System } from '../../engine/system/system.ts';
 import { needsLaterTimes } from '../../engine/verdict/search-result.ts';
 import type { CheckProgress } from '../../engine/verdict/verdict.ts';
@@ -61,9 +62,11 @@ export class WalkSearch implements SlicedSearch {
     const before = { localSteps: this.localSteps, steps: this.#stepCount, work: 0, findings: 0 };
     // A long walk has new local states at each tick.
     const bytesMax = seriesMax.bytes * (system.stateSlots.isTimed ? 4 : 1);
-    for (let hasMore = true; hasMore;) {
+    const data = new DataWork(system);
+    for (let [hasMore, count] = [true, 0]; hasMore; count += 1) {
       hasMore = walked.advance(walk, 1);
-      const work = workOfTables(system);
+      if (count % 16 === 0) data.charge();
+      const work = workOfTables(system) + data.work;
       if (work > before.work) hasMore &&= (this.#bytes = system.bytes) < bytesMax;
       this.work += stepWork + work - before.work;
       before.work = work;
@@ -92,7 +95,7 @@ export class WalkSearch implements SlicedSearch {
   }
 
   standing(): Standing {
-    return { states: this.#stepCount, hasFinding: this.#isShortening };
+    return { states: this.#stepCount, hasFinding: this.#isShortening, ownWork: ownWorkOf(this) };
   }
 
   newTraces(): readonly EarlyTrace[] {

@@ -1,42 +1,46 @@
 import { zoneCoverage } from '../../coverage/zone-coverage.ts';
-import { scriptsOfFunctions } from '../../engine/functions/function-internals.ts';
 import { neverFailing } from '../../engine/statechart/environment.ts';
 import { assumedIn } from '../../engine/statechart/plain-actions.ts';
+import { outlasts, type Wait } from '../../engine/system/time/clock-reads.ts';
 import type { CheckProgress, ZonesResult } from '../../engine/verdict/verdict.ts';
+import type { Model } from '../../protocol/model.ts';
 import { membersOf } from '../../protocol/values/object-kinds.ts';
 import { isObject } from '../../protocol/records.ts';
 import { getOrMake } from '../../maps.ts';
 import { Unsupported } from '../../zones/cases.ts';
-import { hasBound, isZoneProperty, whyNoZones } from '../../zones/scope.ts';
+import { hasBound, whyNoZones } from '../../zones/scope.ts';
 import { Endless } from '../../zones/fields.ts';
 import { ZoneRun } from '../../zones/zone-run.ts';
 import type { Hindrance } from '../doubts.ts';
+import { eventsMin } from '../../coverage/growth.ts';
 import { resultsFrom, type Ledger, type LedgerEntry } from '../ledger.ts';
-import { portfolioOf, type Portfolio } from '../portfolio/portfolio.ts';
-import type { SearchKind } from '../portfolio/search-kinds.ts';
-import { hasOwnBound } from '../portfolio/zone-timing.ts';
-import { once, unknownCoverage, type SearchOutcome } from '../search.ts';
+import { once, unknownCoverage, type EarlyEnding, type SearchOutcome } from '../search.ts';
 import { noProgress, type EarlyTrace, type SlicedSearch, type Standing } from './sliced-search.ts';
 import { workOf } from './work.ts';
 import { needsFixedName } from '../../zones/code/reporting-model.ts';
 
-/** The search of the timing `zones`. It is apart from the `searchKinds`, because it needs Node. */
-export const zoneSearch: SearchKind = {
-  name: 'zones',
-  proves: 'all states',
-  decides: isZoneProperty,
-  ages: false,
-  isDue: () => true,
-  start: (portfolio) =>
-    scriptsOfFunctions() === undefined
-      ? 'it needs the inspector of Node'
-      : new ZoneSearch(portfolio),
-};
+/** What zones have to know about their check. */
+interface ZoneOrders {
+  readonly statesMax: number | undefined;
+  readonly bytesMax: number | undefined;
+  /** Whether a bound of the user may cut off runs. Zones would look beyond it, so they then decide nothing. */
+  readonly isHeldBack: boolean;
+  /** Whether aging needs the thresholds of the code, even if zones can't decide. */
+  readonly learns: boolean;
+  /** The longest wait that any search has met. */
+  readonly wait: () => Wait | undefined;
+  /** Whether no other search can take over. */
+  readonly isAlone: () => boolean;
+}
 
+/** From this number on, zones are many. */
+const manyZones = 10_000;
 /** Zones are objects, and the heap of Node is smaller than the memory. */
 const heapBytesMax = 2 ** 29;
 /** Where zones can't decide, they get this much work to collect thresholds for aging. */
 const thresholdWork = 200_000;
+/** The work for raising a bound on runs that passes. */
+const shortRunsWork = 2_000_000;
 /** The climb notices any lower ceiling of a counter. */
 const ceilingMin = 16;
 /**
@@ -46,21 +50,20 @@ const ceilingMin = 16;
 const suspicion = { constantsMax: 12, shapesMax: 5000, workMax: 6_000_000 };
 
 /** The search over zones. At the caller's limit on states or memory, it withdraws, and the other searches decide. */
-class ZoneSearch implements SlicedSearch {
+export class ZoneSearch implements SlicedSearch {
   readonly localSteps = 0;
-  readonly #portfolio: Portfolio;
+  readonly #model: Model;
+  readonly #orders: ZoneOrders;
   readonly #run: ZoneRun;
   readonly #unsuited: string | undefined;
   readonly #told = new Set<string>();
+  #limit: EarlyEnding | undefined;
 
-  constructor(portfolio: Portfolio) {
-    const { model, check, notes } = portfolio;
-    this.#portfolio = portfolio;
-    const unsuited = whyNoZones(model);
-    notes.isBounded = unsuited === undefined && hasOwnBound(check);
-    this.#unsuited = notes.isBounded ? hasBound : unsuited;
+  constructor(model: Model, orders: ZoneOrders) {
+    this.#model = model;
+    this.#orders = orders;
+    this.#unsuited = whyNoZones(model) ?? (orders.isHeldBack ? hasBound : undefined);
     this.#run = new ZoneRun(model, undefined, this.#unsuited !== undefined);
-    notes.thresholdsMs = this.#run.steps.terms.decider.thresholds.time;
   }
 
   get work(): number {
@@ -68,16 +71,27 @@ class ZoneSearch implements SlicedSearch {
   }
 
   advance(): boolean {
-    const [run, { statesMax = Infinity, bytesMax = Infinity }] = [
-      this.#run,
-      this.#portfolio.check.options,
-    ];
-    if (this.#unsuited !== undefined && !portfolioOf(this.#portfolio.check, 'aging')) return false;
-    const [hasMore, { notes }] = [run.advance(workOf.slice), this.#portfolio];
-    if (hasMore && run.store.count > statesMax) notes.limit = 'statesMax';
-    else if (hasMore && run.bytes > bytesMax / 2) notes.limit = 'bytesMax';
-    const fits = notes.limit === undefined && run.bytes <= heapBytesMax;
-    return hasMore && fits && (this.#unsuited === undefined || run.work < thresholdWork);
+    const [run, { statesMax = Infinity, bytesMax = Infinity, learns }] = [this.#run, this.#orders];
+    if (this.#unsuited !== undefined && !learns) return false;
+    const hasMore = run.advance(workOf.slice);
+    if (hasMore && run.store.count > statesMax) this.#limit = 'statesMax';
+    else if (hasMore && run.bytes > bytesMax / 2) this.#limit = 'bytesMax';
+    const fits = this.#limit === undefined && run.bytes <= heapBytesMax;
+    return (
+      hasMore &&
+      fits &&
+      !this.#hasFinalBound &&
+      (this.#unsuited === undefined || run.work < thresholdWork)
+    );
+  }
+
+  /** Whether its bound on runs lets every wait end, and it has had its work for that. */
+  get #hasFinalBound(): boolean {
+    const { covered, work } = this.#run;
+    if (covered === undefined || covered.eventsMax < eventsMin || work < shortRunsWork)
+      return false;
+    const wait = this.#orders.wait();
+    return wait === undefined || outlasts(covered.lasts, wait);
   }
 
   progress(): CheckProgress {
@@ -92,20 +106,26 @@ class ZoneSearch implements SlicedSearch {
   }
 
   standing(): Standing {
-    const { store, steps, graph, work } = this.#run;
-    const constants = steps.terms.decider.thresholds.counter;
-    const hasCeiling = Math.max(...constants) >= ceilingMin;
+    const { store, steps, graph, work, proof } = this.#run;
+    const { counter: constants, time: thresholdsMs } = steps.terms.decider.thresholds;
     return {
-      states: store.count,
+      states: (proof?.store ?? store).count,
+      hasVerdicts: true,
       isPromising:
-        store.isConverging ||
+        (store.isConverging && !this.#run.isBounded) ||
         (this.#suspects.length > 0 &&
           constants.size < suspicion.constantsMax &&
           graph.shapes.count < suspicion.shapesMax &&
           work < suspicion.workMax),
-      isBlocked: (this.#unsuited ?? this.#run.obstacle) !== undefined,
-      isEndless: this.#run.obstacle instanceof Endless,
-      mayBeFinite: hasCeiling || steps.fields.counterNames.length === 0,
+      isBlocked: (this.#unsuited ?? this.#run.obstacle) !== undefined && !this.#run.isBounded,
+      isHeldBack: this.#unsuited === hasBound,
+      isProved: proof !== undefined,
+      hasManyZones: store.count >= manyZones && this.#run.obstacle === undefined,
+      hasCounters: steps.fields.counterNames.length > 0,
+      ceiling: steps.fields.counterNames.length === 0 ? Infinity : Math.max(0, ...constants),
+      thresholdsMs,
+      limit: this.#orders.isAlone() ? this.#limit : undefined,
+      withdrawnAt: this.#limit,
     };
   }
 
@@ -115,26 +135,39 @@ class ZoneSearch implements SlicedSearch {
     return fresh.map(([name, trace]) => ({ name, trace, isShortest: trace.steps.length === 0 }));
   }
 
-  outcome(): SearchOutcome {
-    const [run, { model, notes, check }] = [this.#run, this.#portfolio];
-    notes.hindrance = this.#unsuited === undefined ? hindranceOf(run) : undefined;
+  giveUp(): SearchOutcome {
+    return this.outcome();
+  }
+
+  outcome(ending?: SearchOutcome['ending']): SearchOutcome {
+    const [run, model] = [this.#run, this.#model];
+    const hindrance = this.#unsuited === undefined ? hindranceOf(run) : undefined;
     const { proof } = run;
-    const stop = run.open.size === 0 && proof ? undefined : check.stop;
-    const ledger = [...this.#entries(), ...(stop ? [{ kind: 'stopped', by: stop } as const] : [])];
+    const covered = ending === undefined && run.open.size > 0 ? run.covered : undefined;
+    const ledger = this.#entries(covered);
     const properties = resultsFrom(ledger, model);
     const { store } = proof ?? run;
     return {
       model,
       ledger,
       properties,
-      zones: this.#report(),
+      zones: this.#report(ending !== undefined),
+      ...(hindrance && { hindrance }),
       distinctStates: store.count,
       generatedStates: store.offered,
       frontier: store.frontier,
       bytes: run.bytes,
       localSteps: run.steps.count,
-      ending: proof === undefined ? 'stopped' : 'complete',
-      isExplored: proof !== undefined,
+      ending: (proof ?? covered) === undefined ? 'stopped' : 'complete',
+      isExplored: (proof ?? covered) !== undefined,
+      ...(covered && {
+        bound: {
+          counts: 'timeouts and stimuli',
+          max: covered.eventsMax,
+          states: covered.zoneCount,
+          isChosen: true,
+        },
+      }),
       endStates: run.goals.stuckShapes.size,
       traces: run.traces.size === 0 ? 'shortest' : 'as found',
       depth: 0,
@@ -142,31 +175,47 @@ class ZoneSearch implements SlicedSearch {
       symmetry: 1,
       merging: { made: 0, needed: 0 },
       search: 'breadth-first',
-      isBounded: false,
+      isBounded: covered !== undefined,
       growth: [],
       unfailing: [
         ...new Set(run.steps.model.processes.flatMap(({ chart }) => [...neverFailing(chart)])),
       ].sort(),
-      ...(proof === undefined && run.traces.size === 0
+      ...((proof ?? covered) === undefined && run.traces.size === 0
         ? { assumed: [], knownSteps: [], measureCoverage: unknownCoverage }
         : this.#audit(properties)),
     };
   }
 
   /** Their runs and their proofs, and the runs that they could neither replay nor rule out. */
-  #entries(): Ledger {
-    const { proved, replays, steps } = this.#run;
+  #entries(covered: ZoneRun['covered']): Ledger {
+    const { proved, replays, steps, traces } = this.#run;
     const behind = Math.max(0, ...steps.terms.decider.thresholds.counter);
     const suspicion = (property: string, why: string) =>
       ({ kind: 'suspicion', property, by: 'zones', within: {}, notes: { why } }) as const;
     return [
-      ...this.#portfolio.entries,
+      ...[...traces].map(([property, trace]): LedgerEntry => ({
+        kind: 'run',
+        property,
+        by: 'zones',
+        trace,
+        isShortest: trace.steps.length === 0,
+      })),
       ...[...proved].map((property): LedgerEntry => ({
         kind: 'no run',
         property,
         by: 'zones',
         within: {},
       })),
+      ...(covered?.kept ?? [])
+        .filter((property) => !traces.has(property))
+        .map((property): LedgerEntry => ({
+          kind: 'no run',
+          property,
+          by: 'zones',
+          within: { events: covered!.eventsMax },
+          chosen: ['events'],
+          lasts: covered!.lasts,
+        })),
       ...[...replays.skipped].map((name) =>
         suspicion(
           name,
@@ -183,7 +232,7 @@ class ZoneSearch implements SlicedSearch {
     ];
   }
 
-  #report(): ZonesResult {
+  #report(isEarly: boolean): ZonesResult {
     const { proof, store, proved, open, steps, unfollowed } = this.#run;
     const obstacle = this.#run.obstacle ?? [...unfollowed.values()][0];
     const reason = obstacle instanceof Unsupported ? obstacle.why : obstacle?.message;
@@ -191,8 +240,11 @@ class ZoneSearch implements SlicedSearch {
       count: (proof?.store ?? store).count,
       proved: [...proved],
       counters: steps.fields.counterNames,
-      ...((open.size > 0 || (proof === undefined && this.#portfolio.check.oddDelay)) && {
-        why: this.#unsuited ?? reason ?? this.#whyUnfinished(),
+      ...((open.size > 0 || (proof === undefined && this.#orders.isAlone())) && {
+        why:
+          this.#unsuited ??
+          reason ??
+          (isEarly ? 'the check has ended first' : this.#whyUnfinished()),
       }),
     };
   }
@@ -204,12 +256,6 @@ class ZoneSearch implements SlicedSearch {
   }
 
   #whyUnfinished(): string {
-    const { check } = this.#portfolio;
-    if (
-      check.stop !== undefined ||
-      check.portfolios.some(({ finalViolations }) => finalViolations.length > 0)
-    )
-      return 'the check has ended first';
     if (this.#suspects.length === 0) return 'a proof needs too many states';
     return `a run that decides ${this.#suspects.join(', ')} can be neither found nor ruled out`;
   }
@@ -219,10 +265,8 @@ class ZoneSearch implements SlicedSearch {
     properties: SearchOutcome['properties'],
   ): Pick<SearchOutcome, 'assumed' | 'knownSteps' | 'measureCoverage'> {
     const run = this.#run;
-    const walks =
-      run.proof === undefined
-        ? []
-        : [...run.walkEnds, ...run.landmarks].flatMap((end) => run.runs.find(end, end).slice(0, 1));
+    const ends = run.proof ? [...run.walkEnds, ...run.landmarks] : run.covered ? run.landmarks : [];
+    const walks = ends.flatMap((end) => run.runs.find(end, end).slice(0, 1));
     const system = run.replays.systemAfter(walks);
     const charts = new Set(run.steps.known.map(({ step }) => step.next.snapshot.machine));
     return {
@@ -247,7 +291,8 @@ function hindranceOf(run: ZoneRun): Hindrance | undefined {
   const { steps, proof, obstacle = [...run.unfollowed.values()][0] } = run;
   if (obstacle?.message.startsWith(needsFixedName) === true) return { kind: 'name' };
   if (obstacle !== undefined && !(obstacle instanceof Endless))
-    return obstacle instanceof Unsupported && obstacle.why.startsWith('`')
+    // A loop only compares already.
+    return obstacle instanceof Unsupported && /^`(?!.* loops up to )/.test(obstacle.why)
       ? { kind: 'expression' }
       : undefined;
   if (proof !== undefined) return undefined;

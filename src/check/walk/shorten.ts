@@ -8,6 +8,7 @@ import { actionShape, actionType, stretchMs, type Action } from '../../engine/sy
 import { System } from '../../engine/system/system.ts';
 import { judges } from '../../engine/refinement.ts';
 import { fairnessReasons } from '../../engine/verdict/liveness.ts';
+import { isCostlyToRetrace } from '../../engine/verdict/retrace-cost.ts';
 import { memoizeLast } from '../../traces/simulation/memoize-last.ts';
 import {
   compileLiveness,
@@ -111,7 +112,9 @@ export function* shortenInSlices(
     onSteps?.(wanted.length);
     return attempt(wanted);
   };
-  const lean = work.ignoresIds ? yield* withoutTypes(whole, counted, work) : whole;
+  const lean = work.ignoresIds
+    ? yield* withoutRepeats(yield* withoutTypes(whole, counted, work), counted, work)
+    : whole;
   const loopless = yield* withoutLoops(lean, counted, work);
   // A long wait needs its ticks, but few of the steps between them.
   const waits = loopless.actions.filter(isTick).length >= longWaitTicks;
@@ -135,10 +138,11 @@ export function* shortenRounds(
   property: string,
   onSteps: (count: number) => void,
 ): Pausable<Trace> {
-  // Each attempt would need a search of its own, or the trace mostly counts up to some number.
+  // Each attempt would need a search of its own or would take seconds, or the trace mostly counts up to some number.
   if (
     hasTrait(trace.model.properties[property], 'needsGoalSearch') ||
-    trace.steps.length > 20_000
+    trace.steps.length > 20_000 ||
+    isCostlyToRetrace(trace)
   ) {
     verifyTrace(trace);
     return trace;
@@ -175,6 +179,25 @@ function* withoutTypes(whole: Path, attempt: Attempt, work: Work): Pausable<Path
           best.actions.filter(({ action }, at) => at >= end || actionType(action) !== type),
         ) ?? best;
     }
+  }
+  return best;
+}
+
+/** Keeps only the first of equal stimuli that a process gets in a row. A run that raises a number takes many that only count. */
+function* withoutRepeats(whole: Path, attempt: Attempt, work: Work): Pausable<Path> {
+  let best = whole;
+  const stimuli = whole.actions.filter(({ action }) => action.kind === 'stimulus');
+  for (const type of new Set(stimuli.map(({ action }) => actionType(action)))) {
+    const lastOf = new Map<unknown, string>();
+    const rest = best.actions.filter(({ action }) => {
+      const [process, own] = ['process' in action && action.process, actionType(action)];
+      const isRepeat = own === type && lastOf.get(process) === own;
+      if (action.kind === 'stimulus') lastOf.set(process, own);
+      return !isRepeat;
+    });
+    if (work.stepsLeft <= 0 || rest.length === best.actions.length) continue;
+    yield;
+    best = attempt(rest) ?? best;
   }
   return best;
 }

@@ -2,9 +2,11 @@ import type { CommandDeclaration, InputOf } from '../options/declaration.ts';
 import {
   choiceOption,
   countOption,
+  durationOption,
   pathOption,
   switchOption,
   textOption,
+  threadsOption,
 } from '../options/option-kinds.ts';
 import {
   closedPipeExit,
@@ -59,6 +61,9 @@ export const checkDeclaration = {
           0,
         ),
         memoryMax: memoryOption,
+        timeMax: durationOption(
+          'stop after this time, such as 30s or 5m, with the verdicts so far; in a folder, each spec gets this time',
+        ),
         keepGoing: switchOption('continue after a violation until every property is decided'),
         checkpoint: pathOption(
           '<folder>',
@@ -118,7 +123,9 @@ export const checkDeclaration = {
         compareAll: switchOption(
           "verify for every state that key order and shared objects don't affect a chart (by default, a large check verifies a sample)",
         ),
-        workers: countOption('use up to n threads in a large breadth-first search (default: 1)'),
+        workers: threadsOption(
+          'use up to n threads in a large breadth-first search, or "auto" for all cores (default: 1)',
+        ),
         lowMemory: {
           ...switchOption(
             'save 4 bytes per state by not storing its predecessor; a counterexample then takes longer to build',

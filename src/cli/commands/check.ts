@@ -1,5 +1,3 @@
-import { availableParallelism } from 'node:os';
-import { Worker } from 'node:worker_threads';
 import { FaultlineError } from '../../errors.ts';
 import type { Model } from '../../protocol/model.ts';
 import { withProperties, type Protocol } from '../../protocol/protocol.ts';
@@ -15,13 +13,20 @@ import {
   type CheckOptions,
   type CheckResult,
 } from '../../check/check.ts';
+import { readOptions } from '../../check/given-options.ts';
 import { runPlan } from '../../check/plan.ts';
 import { eventsMaxOf, requireCompatible } from '../../check/search-modes.ts';
 import type { SearchOutcome, Search } from '../../check/search.ts';
 import type { CheckProgress } from '../../engine/verdict/verdict.ts';
 import type { ClusterShare } from '../cluster/cluster.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
-import { exitCodeOf, memoryOptions, refuse, type CommandRun } from '../options/options.ts';
+import {
+  exitCodeOf,
+  memoryOptions,
+  refuse,
+  refuseOption,
+  type CommandRun,
+} from '../options/options.ts';
 import type { ExitCode } from '../../exit.ts';
 import { chooseSearch, modeFlag, type SearchChoice } from '../options/search-flags.ts';
 import { growthHint, largestHint } from '../growth-hint.ts';
@@ -84,7 +89,7 @@ interface SearchSetup {
 async function setUpSearch({ given, found, protocol, output }: CheckRequest): Promise<SearchSetup> {
   const { written } = given;
   const chosen = chooseSearch(given, protocol, output.format === 'json');
-  const limits = { ...(await limitsOf(given)), search: chosen.search };
+  const limits = { ...limitsOf(given), search: chosen.search };
   requireMachine(found, limits);
   for (const note of chosen.notes) writeLine(process.stderr, note);
   const choices = await modelChoices({ found, given });
@@ -92,6 +97,7 @@ async function setUpSearch({ given, found, protocol, output }: CheckRequest): Pr
   const cluster =
     (written.cluster ?? written.job ?? written.shards ?? written.clusterShards) &&
     (await import('../cluster/cluster.ts')).clusterOf(given, protocol);
+  if (cluster && written.timeMax) refuseOption(written.timeMax, 'leave it out with --cluster.');
   const faultsMax = given.options.faultsUpTo;
   const checkpoint =
     (written.checkpoint ?? written.resume) &&
@@ -180,11 +186,8 @@ async function codeToSave(given: CheckInput): Promise<string | undefined> {
   return importedCode();
 }
 
-async function limitsOf(given: CheckInput): Promise<AsyncCheckOptions> {
-  const workers = given.options.workers ?? 1;
-  // More threads than cores would only wait for each other.
-  const threads = Math.min(workers, availableParallelism());
-  return {
+function limitsOf(given: CheckInput): AsyncCheckOptions {
+  return readOptions({
     statesMax: given.options.statesMax,
     depthMax: given.options.depthMax,
     eventsMax: given.options.eventsMax,
@@ -194,14 +197,12 @@ async function limitsOf(given: CheckInput): Promise<AsyncCheckOptions> {
     symmetry: given.options.symmetry,
     symbolic: given.options.symbolic,
     compareAll: given.options.compareAll,
-    workers:
-      workers === 1
-        ? undefined
-        : (await import('../../engine/threads/parallel-rounds.ts')).searchWorkers(Worker, threads),
+    workers: given.options.workers,
+    timeMax: given.options.timeMax,
     stuck: given.options.stuck ?? 'warning',
     ignored: given.options.ignored ?? 'note',
     restore: given.options.restore,
-  };
+  });
 }
 
 /** Searches with a line of progress, until the end or Ctrl-C. */

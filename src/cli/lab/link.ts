@@ -1,3 +1,4 @@
+import { isCostlyToRetrace } from '../../engine/verdict/retrace-cost.ts';
 import { shellWord } from '../../report/text-layout.ts';
 import { linkTextTo } from '../../traces/files/trace-link.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
@@ -18,7 +19,8 @@ export const labPort = 4173;
 export function labHint(violated: readonly PropertyResult[], spec: string): string | undefined {
   const isBundled = bundledNames().includes(spec);
   const links = violated.flatMap(({ name, trace }) => {
-    const link = trace && linkTextTo(trace, isBundled ? spec : trace.model.protocol.id);
+    if (trace === undefined || isCostlyToRetrace(trace)) return [];
+    const link = linkTextTo(trace, isBundled ? spec : trace.model.protocol.id);
     if (link === undefined) return [];
     const what = violated.length === 1 ? '' : `${name}: `;
     return [`  ${what}http://localhost:${labPort}/${link}`];

@@ -1,3 +1,5 @@
+import { availableParallelism } from 'node:os';
+import { durationMsOf } from '../../check/durations.ts';
 import type { Budget } from '../../protocol/faults.ts';
 import type { OptionDeclaration } from './declaration.ts';
 import { asNumber, refuse, type WrittenValue } from './options.ts';
@@ -100,9 +102,50 @@ export function budgetOption(says: string): OptionDeclaration<Budget['max']> {
 }
 
 function readCount(written: WrittenValue, name: string, min: number, fix: string): number {
-  const value = asNumber(written);
+  const value = asNumber(withoutSeparators(written));
   const isCount = typeof value === 'number' && Number.isSafeInteger(value) && value >= min;
   return isCount ? value : refuse(name, value, fix);
+}
+
+/** Digits may be grouped as in JavaScript: `1_000_000`. */
+function withoutSeparators(written: WrittenValue): WrittenValue {
+  return typeof written === 'string' ? written.replace(/(?<=\d)_(?=\d)/g, '') : written;
+}
+
+/** An option with a number of threads, or `auto` for one per core. */
+export function threadsOption(says: string): OptionDeclaration<number> {
+  const fix = 'give a whole number, 1 or more, or "auto".';
+  return {
+    value: '<n>',
+    says,
+    read: (written, name) =>
+      written === 'auto' ? availableParallelism() : readCount(written, name, 1, fix),
+  };
+}
+
+const mebibytesOf: Readonly<Record<string, number>> = { m: 1, g: 2 ** 10, t: 2 ** 20 };
+
+/** An option with an amount of memory, such as `500MB` or `6GB`. Its value and a bare number are in MiB. */
+export function memorySizeOption(says: string): OptionDeclaration<number> {
+  const fix = 'give a size such as 500MB or 6GB, or a whole number of MiB.';
+  const read = (written: WrittenValue, name: string) => {
+    const text = String(withoutSeparators(written));
+    const [, amount, unit = ''] = /^(\d+(?:\.\d+)?) ?([mgt])(?:i?b)?$/i.exec(text) ?? [];
+    const size = Math.floor(Number(amount) * (mebibytesOf[unit.toLowerCase()] ?? NaN));
+    return size >= 1 ? size : readCount(written, name, 1, fix);
+  };
+  return { value: '<size>', says, read };
+}
+
+/** An option with a duration, such as `30s` or `5m`. Its value is in milliseconds, and a bare number is in seconds. */
+export function durationOption(says: string): OptionDeclaration<number> {
+  const read = (written: WrittenValue, name: string) => {
+    const ms =
+      typeof written === 'string' && (durationMsOf(written) ?? durationMsOf(`${written}s`));
+    if (typeof ms === 'number' && ms > 0) return ms;
+    return refuse(name, asNumber(written), 'give a time such as 500ms, 30s, 5m or 2h.');
+  };
+  return { value: '<time>', says, read };
 }
 
 /** An option with any number, 0 or more. */

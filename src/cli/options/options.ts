@@ -127,8 +127,9 @@ function whatIsWrong(value: unknown): string {
 }
 
 /** The exit code for the result of a check or of random walks. */
-export function exitCodeOf({ ending, verdict }: Pick<CheckResult, 'ending' | 'verdict'>): ExitCode {
-  if (ending === 'interrupted') return exitCodes.interrupted;
+export function exitCodeOf(result: Pick<CheckResult, 'ending' | 'verdict' | 'isTimeUp'>): ExitCode {
+  const { ending, verdict, isTimeUp } = result;
+  if (ending === 'interrupted' && !isTimeUp) return exitCodes.interrupted;
   if (verdict === 'violated') return exitCodes.violated;
   return verdict === 'unknown' ? exitCodes.unknown : exitCodes.holds;
 }

@@ -4,7 +4,7 @@ import { mergeOptions, type OptionDeclaration, type OptionDeclarations } from '.
 import {
   budgetOption,
   choiceOption,
-  countOption,
+  memorySizeOption,
   pathOption,
   requireText,
   switchOption,
@@ -29,12 +29,9 @@ export const themeOption = choiceOption(
   "the colors of an SVG: light, dark, or auto (default), which follows the reader's system",
 );
 /** `--memory-max`. */
-export const memoryOption = {
-  ...countOption(
-    "stop when the states take this much memory (default: 60% of the computer's memory)",
-  ),
-  value: '<MiB>',
-};
+export const memoryOption = memorySizeOption(
+  "stop when the states take this much memory, such as 6GB; a bare number is in MiB (default: 60% of the computer's memory)",
+);
 /** `--coverage`, for commands that record what they visit. */
 export const coverageOption = pathOption(
   '<file>',

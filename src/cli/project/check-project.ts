@@ -42,6 +42,7 @@ const sharedOptions = [
   'depthMax',
   'eventsMax',
   'memoryMax',
+  'timeMax',
   'stuck',
   'ignored',
   'size',

@@ -10,6 +10,8 @@ it.each<[string, boolean]>([
   ["import { roll } from './dice.js'; setup({ actions: { log: () => roll() } });", false],
   ['const load = fromPromise(async () => Math.random());', false],
   ["it.each([1])('works', () => { const started = Date.now(); });", false],
+  ['const chart = { entry: [(0, xstate.assign)(() => ({ at: Date.now() }))] };', false],
+  ['const chart = { entry: send("peer", () => ({ id: Math.random() })) };', false],
   ['class Clock { read() { return Date.now(); } }', false],
   ['const chart = randomChart(7), epoch = new Date(0);', false],
 ])('%s: %s', (source, isRandom) => {

@@ -55,9 +55,9 @@ function functionNamesAround(parsed: ParsedFunction, node: SyntaxNode): readonly
   return name === undefined ? functionNamesAround(parsed, around) : [name];
 }
 
-/** Functions whose callbacks run later. */
+/** Functions whose callbacks run later: those of test runners, and those that make actors and actions. */
 const deferring =
-  /(?:^|\.)(?:it|test|(?:before|after)(?:Each|All)|from(?:Promise|Callback|\w*Observable))\b/;
+  /(?:^|\.)(?:it|test|(?:before|after)(?:Each|All)|from(?:Promise|Callback|Transition|\w*Observable)|assign|enqueueActions|emit|raise|log|send(?:To|Parent)?|reply|broadcast)\b/;
 
 /** @param followed - The functions on the way here, which may call themselves. */
 function runsAtLoad(

@@ -120,7 +120,7 @@ export class StepTable {
     const { stimuli } = this.#tabled;
     if (stimuli === undefined) return noStimuli;
     const known = this.#ofState.at(stateLength * state + offersAt);
-    const list = known > 0 ? known - 1 : stimuli.listIn(() => this.states.stateAt(state));
+    const list = known > 0 ? known - 1 : stimuli.triedIn(() => this.states.stateAt(state));
     this.#ofState.set(stateLength * state + offersAt, list + 1);
     this.#lastState = state;
     return (this.#lastStimuli = stimuli.list(list));

@@ -1,5 +1,5 @@
 import { FaultlineError } from '../../errors.ts';
-import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
+import type { Model, ProcessDeclaration, StimulusSample } from '../../protocol/model.ts';
 import { canonical } from '../../protocol/plain-data.ts';
 import { transportedCopy } from '../../protocol/values/copies.ts';
 import type { NamedStimulus } from '../../protocol/stimulus-objects.ts';
@@ -78,17 +78,18 @@ export class StimulusTable {
   /**
    * The number of the list of stimuli that can arrive in a state.
    *
+   * @param sample - Chooses the stimuli of the list. By default, it has all.
    * @throws FaultlineError `FL208` if the role's function gives two answers, and the errors of `callStimuli`.
    */
-  listIn(state: () => LocalState): number {
+  listIn(state: () => LocalState, sample?: StimulusSample): number {
     if (this.#process.chooseStimuli === undefined) return 0;
     const from = state();
     const { snapshot } = from;
-    const offered = this.#listOf(from);
+    const offered = this.#listOf(from, sample);
     this.#stateCount += 1;
 
     if (!isRechecked(this.#stateCount) && !this.#hidesWrites && !noticesAllWrites()) return offered;
-    if (this.#listOf(from) !== offered) {
+    if (this.#listOf(from, sample) !== offered) {
       throw new FaultlineError(
         'FL208',
         `${placeText(placeOfStimuli(this.#process, snapshot))} gave two answers when it was called twice for the same state.`,
@@ -97,6 +98,11 @@ export class StimulusTable {
     }
     this.#requireNoWrites(snapshot);
     return offered;
+  }
+
+  /** {@link listIn} for the stimuli that a system tries. */
+  triedIn(state: () => LocalState): number {
+    return this.listIn(state, this.#process.sampleStimuli?.());
   }
 
   /** The list with this number, in the order of the declaration. */
@@ -149,12 +155,13 @@ export class StimulusTable {
     }
   }
 
-  #listOf(from: LocalState, areEventsKnown = true): number {
+  #listOf(from: LocalState, sample?: StimulusSample, areEventsKnown = true): number {
     const { tuples } = this.#values;
     const knownCount = this.all.length;
     this.#listCount += 1;
     const indices: number[] = [];
-    for (const stimulus of chosenIn(this.#process, from.snapshot, areEventsKnown).all) {
+    const { all } = chosenIn(this.#process, from.snapshot, areEventsKnown);
+    for (const stimulus of sample?.(all) ?? all) {
       const { name, twinOf } = stimulus;
       if (twinOf !== undefined && this.#haveOneResult(from, stimulus, twinOf)) continue;
       const number = this.#values.numberOfCopy(name, this.#source);
@@ -163,7 +170,7 @@ export class StimulusTable {
       this.#lastLists[index] = this.#listCount;
     }
     const hasNew = areEventsKnown && this.all.length > knownCount;
-    return hasNew ? this.#listOf(from, false) : tuples.of(Kind.list, indices);
+    return hasNew ? this.#listOf(from, sample, false) : tuples.of(Kind.list, indices);
   }
 
   /** Whether two stimuli with equal data are one choice, because the chart doesn't tell their objects apart. */

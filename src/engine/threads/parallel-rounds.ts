@@ -34,7 +34,7 @@ const defaultShape: RoundShape = {
 };
 
 /**
- * Lets a breadth-first search use several threads of Node.
+ * Lets a breadth-first search use several threads of Node, even more than there are cores. Usually, `workers: 2` is enough.
  *
  * @param Worker - The class from `node:worker_threads`.
  * @param count - The number of threads, including the one that searches: 1 or more.

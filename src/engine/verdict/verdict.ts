@@ -36,7 +36,7 @@ export interface Scope {
     /** Present if the grid has no end, but the code was only tested with samples of dates, and of times older than this. */
     readonly sampledAfterMs?: number;
   };
-  /** The most timeouts and stimuli in a run. A timed model counts ticks instead of timeouts. */
+  /** The most timeouts and stimuli in a run. A timed model counts ticks instead of timeouts, unless zones have covered them. */
   readonly events?: number;
   /** The most steps in a run. */
   readonly depth?: number;
@@ -380,7 +380,7 @@ export interface SearchOptions {
   /** Segment sizes of the state store, for tests. */
   readonly shape?: StoreShape | undefined;
   /**
-   * The threads of a breadth-first search without symmetry, from `searchWorkers`. The result is the same for any
+   * The threads of a breadth-first search without symmetry. The result is the same for any
    * number. By default, one thread searches.
    */
   readonly workers?: Workers | undefined;

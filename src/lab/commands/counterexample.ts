@@ -178,7 +178,7 @@ export function endAttempt(): void {
 }
 
 /** The status of an attempt to avoid a violation. */
-export type Attempt = Avoiding &
+export type CounterexampleAttempt = Avoiding &
   (
     | {
         /**
@@ -193,7 +193,7 @@ export type Attempt = Avoiding &
   );
 
 /** The status of the attempt; undefined if there is none, or if the reader is back at the violation. */
-export function attemptIn(shown: OpenProtocol): Attempt | undefined {
+export function attemptIn(shown: OpenProtocol): CounterexampleAttempt | undefined {
   const { session } = shown;
   const aim = avoiding.value;
   // The node belongs to another model.

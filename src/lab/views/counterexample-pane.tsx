@@ -13,7 +13,7 @@ import {
   shortening,
   tryToAvoid,
   tryToLeaveCycle,
-  type Attempt,
+  type CounterexampleAttempt,
   type DecidingStep,
 } from '../commands/counterexample.ts';
 import { inWordsOfLesson, isToJudge } from '../commands/lesson.ts';
@@ -170,9 +170,14 @@ export function AttemptPane({ shown }: { readonly shown: OpenProtocol }) {
   );
 }
 
-type Awaiting = Extract<Attempt, { kind: 'awaiting' }>;
+type Awaiting = Extract<CounterexampleAttempt, { kind: 'awaiting' }>;
 
-function textOf({ kind, steps, isForEver, node: { depth } }: Exclude<Attempt, Awaiting>): string {
+function textOf({
+  kind,
+  steps,
+  isForEver,
+  node: { depth },
+}: Exclude<CounterexampleAttempt, Awaiting>): string {
   switch (kind) {
     case 'asked':
       return isForEver

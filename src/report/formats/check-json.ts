@@ -118,6 +118,7 @@ export interface CheckJson
       | 'aging'
       | 'bound'
       | 'climbed'
+      | 'isTimeUp'
       | 'searches'
       | 'machine'
       | 'largest'
@@ -153,6 +154,7 @@ export function formatCheck(result: ExplainedCheck, about: AboutCheck): CheckJso
     ...(result.zones !== undefined && { zones: result.zones }),
     ...(result.aging !== undefined && { aging: result.aging }),
     ...(result.bound !== undefined && { bound: result.bound }),
+    ...(result.isTimeUp && { isTimeUp: true }),
     ...(result.climbed !== undefined && { climbed: result.climbed }),
     ...(result.searches !== undefined && { searches: result.searches }),
     properties: result.properties.map((property) => propertyJson(property, about.spec)),

@@ -428,6 +428,8 @@ function endingText(result: ExplainedCheck): string {
 function searchEndingText(result: ExplainedCheck): string {
   if (result.hasGivenUp)
     return `The check gave up after ${counted(result.distinctStates, 'state')}, with no end in sight.`;
+  if (result.isTimeUp)
+    return `The time was up after ${counted(result.distinctStates, 'state')}. To check more, raise --time-max or timeMax.`;
   if (result.symbolic !== undefined) return symbolicEndingText(result);
   const { ending, distinctStates, frontier, depth, model, isExplored } = result;
   if (isExplored && ending !== 'complete') return undecidedText(result);
@@ -549,7 +551,11 @@ function levelLines(
       ? (['bad', 'bad', [`violated: ${broken.join(', ')}`]] as const)
       : isExplored
         ? (['good', 'good', []] as const)
-        : (['unknown', 'warn', ['not fully explored']] as const);
+        : ([
+            'unknown',
+            'warn',
+            [level.isTimeUp ? 'the time was up' : 'not fully explored'],
+          ] as const);
   const text = onOneLine([`${counted(faults, 'fault')}: ${counts}`, ...found].join('; '));
   return hang(`  ${glyphs[sign]} `, text, columns).map(palette[tint]);
 }

@@ -100,7 +100,7 @@ const wordings: {
   'beyond bound': [
     'unexplored',
     ({ names }) =>
-      `Only random runs beyond the bound took these transitions: ${listText(names, 3)}.`,
+      `Only random runs beyond the bound took these transitions: ${listText(names, 3)}. If a threshold comes before them, check again with that threshold at 2 or 3.`,
   ],
   'endless bound': [
     'unexplored',
@@ -125,7 +125,7 @@ const wordings: {
   'unsteady file': [
     'unexplored',
     ({ file }) =>
-      `Only \`faultline check\` can see whether the protocol differs each time that ${file} is loaded.`,
+      `Only \`faultline check\` can see whether the protocol differs each time that ${file} is loaded. That file reads a clock or a random number while it loads: move that call into a step, a test or another file.`,
   ],
   'first states': [
     'unexplored',
@@ -256,19 +256,21 @@ function shortBoundText({ bound: { counts, max }, least, wait }: DoubtOf<'short 
   return `${problem} many bugs need ${least}. To accept this bound, set ${option}. A higher value goes deeper.`;
 }
 
+const walkStep = 'To test random runs instead, use `faultline walk`.';
+
 function undecidedText({ why, hindrance }: DoubtOf<'undecided'>): string {
   const start = 'The waits are too long to check tick by tick, and a proof fails because';
   switch (hindrance?.kind) {
     case 'expression':
-      return `${start} ${why}. Remove that expression, or rewrite it so that it only compares values and adds constants.`;
+      return `${start} ${why}. A proof can follow the same logic if it is written with comparisons and added constants alone, without a loop. ${walkStep}`;
     case 'name':
       return `${start} ${why}. Use the same name each time.`;
     case 'collection':
-      return `${start} ${hindrance.name} grows to ${counted(hindrance.size, 'entry', 'entries')} or more. Keep only its last 2 entries.`;
+      return `${start} ${hindrance.name} grows to ${counted(hindrance.size, 'entry', 'entries')} or more. ${walkStep}`;
     case 'processes':
       return `${start} ${why}. Give the role "${hindrance.role}" a count of 2 instead of ${hindrance.count}.`;
     case undefined:
-      return `${start} ${why}. To test random runs instead, use \`faultline walk\`.`;
+      return `${start} ${why}. ${walkStep}`;
   }
 }
 

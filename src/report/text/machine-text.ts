@@ -430,6 +430,7 @@ function questionLines(
 function exploredText(result: ExplainedCheck, seconds: number): string {
   const { distinctStates, constrainedStates, isExplored, depth } = result;
   const states = `${counted(distinctStates, 'state')} in ${durationText(seconds)}`;
+  if (result.isTimeUp) return `Visited ${states}, and then the time was up.`;
   if (isExplored && constrainedStates > 0)
     return `Visited ${states}: all with lists of bounded length.`;
   const isOpen = result.machine?.findings.some(({ kind }) => kind === 'notExplored') === true;

@@ -5,9 +5,10 @@ import type { PropertyResult, Scope } from '../../engine/verdict/verdict.ts';
 import { isZoneProperty } from '../../zones/scope.ts';
 import { counted, grouped, onOneLine } from '../text-layout.ts';
 import { climbedText, keepsGrowingText, runsText, type Bounded } from './growth-text.ts';
+import { countsZones } from './zones-text.ts';
 
 /** What a result and its JSON form have in common. */
-interface Scoped extends Pick<Bounded, 'bound'> {
+interface Scoped extends Pick<Bounded, 'bound'>, Partial<Pick<ExplainedCheck, 'zones' | 'depth'>> {
   readonly properties: readonly Pick<PropertyResult, 'scope' | 'verdict'>[];
 }
 
@@ -43,10 +44,9 @@ function lowest<Key extends string>(
 export function scopeText(result: Scoped, scope = commonScope(result) ?? {}): string {
   const { grid, events, depth, copies, constraint } = scope;
   const { bound } = result;
-  const until = grid?.untilMs === undefined ? '' : ` of the first ${spanText(grid.untilMs)}`;
   const isBound = bound !== undefined && bound.max === (bound.counts === 'steps' ? depth : events);
   const parts = [
-    grid && `at every ${stepText(grid.tickMs)}${until}`,
+    grid ? gridText(grid) : isBound && hasBoundOfZones(result) && 'at every millisecond',
     isBound && `in every run ${runsText(bound)}`,
     !isBound && events !== undefined && `in every run with up to ${counted(events, 'event')}`,
     depth !== undefined &&
@@ -59,6 +59,16 @@ export function scopeText(result: Scoped, scope = commonScope(result) ?? {}): st
       `with waits of over ${spanText(grid.sampledAfterMs)} only sampled`,
   ];
   return parts.filter((part) => typeof part === 'string').join(', ') || 'in bounds';
+}
+
+/** Whether a bound counts timeouts although the model is timed. `eventsMax` would count ticks. */
+function hasBoundOfZones({ zones, depth = 1, bound }: Scoped): boolean {
+  return bound !== undefined && countsZones({ zones, depth });
+}
+
+function gridText({ tickMs, untilMs }: NonNullable<Scope['grid']>): string {
+  const until = untilMs === undefined ? '' : ` of the first ${spanText(untilMs)}`;
+  return `at every ${stepText(tickMs)}${until}`;
 }
 
 function stepText(ms: number): string {
@@ -108,6 +118,11 @@ function ofChosenLimit(result: ExplainedCheck, scope: Scope): Advice | undefined
     return [zones.why, 'For a proof, only compare times and counters, and add constants to them'];
   if (zones?.why !== undefined && hindrance?.kind === 'name')
     return [zones.why, 'For a proof, use the same name each time'];
+  if (hasBoundOfZones(result))
+    return [
+      growth[0] ? keepsGrowingText(growth[0].what) : zones!.why!,
+      'To test longer runs at random, use `faultline walk`',
+    ];
   if (bound?.isChosen === true) {
     const [what, higher] = [growth[0]?.what ?? 'the state', bound.max + 1];
     const option =

@@ -1,6 +1,7 @@
 import type { KeyPath } from '../../audit/recorder.ts';
 import { monitorRules } from '../../protocol/observer.ts';
 import { abstractTrace, type AbstractTrace } from '../../engine/refinement.ts';
+import { isCostlyToRetrace } from '../../engine/verdict/retrace-cost.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
 import type { TraceProperty } from '../files/trace-file.ts';
@@ -76,7 +77,7 @@ function explainReads(trace: Trace, name: string): TraceExplanation {
   const { model, steps, cycle } = trace;
   const property = model.properties[name];
   if (property === undefined) return {};
-  const isRetraced = steps.length <= retracedMax;
+  const isRetraced = steps.length <= retracedMax && !isCostlyToRetrace(trace);
   const end = endOf(trace);
   const judged = cycle ? end.path : end.path.slice(hasTrait(property, 'readsStep') ? -2 : -1);
   const paths = pathsRead(

@@ -194,14 +194,34 @@ export class CellGraph {
       .flatMap((edge) => this.#offersOf(edge));
     for (const [one, own] of groupedBy(offers, (offer) => offer.one)) {
       const zones = [...new Set(own.map(({ zone }) => zone))];
-      cells = cells.flatMap((cell) => splitByClasses(cell, [one], zones));
+      cells = cells.flatMap((cell) => this.#split(cell, [one], zones));
     }
     // A livelock has to avoid these parts, so they get cells of their own.
     for (const { zone } of this.#unsureEdgesOf(node))
-      cells = cells.flatMap((cell) => splitByClasses(cell, [], [zone]));
+      cells = cells.flatMap((cell) => this.#split(cell, [], [zone]));
     this.work += cells.length * (10 + 2 * offers.length);
     return cells;
   });
+
+  /** @param zones - Where the classes are enabled. */
+  #split(cell: Cell, classes: readonly ZoneClass[], zones: readonly Zone[]): readonly Cell[] {
+    let rest: readonly Zone[] = [cell.zone];
+    for (const zone of zones) {
+      const before = new Set(rest);
+      rest = rest.flatMap((part) => zoneWithout(part, zone));
+      // With a list of times, this is most of the work.
+      const newCount = rest.filter((part) => !before.has(part)).length;
+      this.work += (before.size * zone.length) / 100 + (newCount * zone.length ** 2) / 1000;
+    }
+    const parts =
+      rest.length === 0 ? [cell.zone] : zones.map((zone) => intersection(cell.zone, zone));
+    return [
+      ...parts.flatMap((zone) =>
+        zone ? { ...cell, zone, enabled: [...cell.enabled, ...classes] } : [],
+      ),
+      ...rest.map((zone) => ({ ...cell, zone })),
+    ];
+  }
 
   /** @throws What a predicate throws in a zone. */
   readonly linksOf = memoize((from: Cell): readonly CellLink[] => {
@@ -260,24 +280,4 @@ export class CellGraph {
 
 function isOfTicks({ of }: ProcessFairness): boolean {
   return of.kind === 'tick';
-}
-
-/** @param zones - Where the classes are enabled. */
-function splitByClasses(
-  cell: Cell,
-  classes: readonly ZoneClass[],
-  zones: readonly Zone[],
-): readonly Cell[] {
-  const rest = zones.reduce(
-    (left, zone) => left.flatMap((part) => zoneWithout(part, zone)),
-    [cell.zone],
-  );
-  const parts =
-    rest.length === 0 ? [cell.zone] : zones.map((zone) => intersection(cell.zone, zone));
-  return [
-    ...parts.flatMap((zone) =>
-      zone ? { ...cell, zone, enabled: [...cell.enabled, ...classes] } : [],
-    ),
-    ...rest.map((zone) => ({ ...cell, zone })),
-  ];
 }

@@ -5,6 +5,7 @@
  * emptiness check for timed Büchi automata", 2010, for times that are never renewed.
  */
 import type { Buchi } from '../../engine/explore/liveness/buchi.ts';
+import { sureStates } from '../../engine/explore/liveness/find-lasso.ts';
 import { strongComponents } from '../../engine/explore/liveness/strong-components.ts';
 import { finish, type Pausable } from '../../engine/explore/pausable.ts';
 import { getOrMake, groupedBy } from '../../maps.ts';
@@ -36,15 +37,9 @@ export function* productOfCells(cells: CellGraph, automaton: Buchi): Pausable<re
     { id: 0, cell: cells.root, state: -1, isAccepting: false, arcs: [], parent: undefined },
   ];
   const known = new Map<Cell, Vertex[]>();
-  const after = (state: number, { label }: Cell) =>
-    automaton.edges[state]!.filter(
-      ({ requires, forbids }) => (label & requires) === requires && (label & forbids) === 0,
-    );
   // The list grows during the loop.
   for (const from of all) {
-    const states = from.parent
-      ? after(from.state, from.cell).map(({ to }) => to)
-      : automaton.initial;
+    const states = from.parent ? statesAfter(automaton, from) : automaton.initial;
     for (const link of states.length === 0 ? [] : cells.linksOf(from.cell)) {
       const vertices = getOrMake(known, link.to, () => []);
       for (const state of states) {
@@ -64,6 +59,20 @@ export function* productOfCells(cells: CellGraph, automaton: Buchi): Pausable<re
     yield;
   }
   return all;
+}
+
+function statesAfter({ edges }: Buchi, { state, cell: { label } }: Vertex): readonly number[] {
+  return edges[state]!.filter(
+    ({ requires, forbids }) => (label & requires) === requires && (label & forbids) === 0,
+  ).map(({ to }) => to);
+}
+
+/** The vertices at which a run has violated the property, however it goes on. */
+export function lostAmong(vertices: readonly Vertex[], automaton: Buchi): readonly Vertex[] {
+  const isSure = sureStates(automaton);
+  return vertices.filter(
+    (one) => one.parent && statesAfter(automaton, one).some((to) => isSure[to]),
+  );
 }
 
 /** The strongly connected sets of arcs in which a violation may go on forever. */

@@ -64,8 +64,12 @@ export function* findLasso(question: LassoQuestion): Pausable<Lasso | undefined,
 /** Tests whether the automaton, in one of its states, accepts a behavior that stays in a state of the graph. */
 type StopTest = (state: number, place: number) => boolean;
 
+/** For the edges of an automaton: the results by label and place. Each random walk asks for them again. */
+const knownStops = new WeakMap<Buchi['edges'], (boolean | undefined)[][]>();
+
 function stopTest({ automaton, labels }: LassoQuestion): StopTest {
-  const known: (boolean | undefined)[][] = [];
+  const known = knownStops.get(automaton.edges) ?? [];
+  knownStops.set(automaton.edges, known);
   return (state, place) => {
     const label = labels[state]!;
     const places = (known[label] ??= []);

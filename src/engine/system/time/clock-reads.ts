@@ -229,3 +229,16 @@ export function isTakenLater(stepAt: StepAt, horizon: number): boolean {
   const later = [...near, ...far].filter((ticks) => ticks > horizon);
   return later.some((ticks) => wayOf(stepAt, ticks)?.startsWith('false') !== true);
 }
+
+/** Whether a timer waits, and not a guard or a stored time. */
+export function isOfTimer({ what }: Wait): boolean {
+  return what.startsWith('the timer ');
+}
+
+/** How many ticks some runs are sure to last: while timers are running, and as the age of a stored time. */
+export type Durations = Readonly<Record<'timers' | 'age', number>>;
+
+/** Whether a wait can end in such runs. A stored time may get old while no timer runs. */
+export function outlasts({ timers, age }: Durations, wait: Wait): boolean {
+  return wait.ticks <= (isOfTimer(wait) ? timers : Math.max(timers, age));
+}

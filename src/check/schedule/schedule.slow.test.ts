@@ -7,7 +7,7 @@ import { role } from '../../protocol/role.ts';
 import { plainPalette } from '../../report/text-layout.ts';
 import { turnLines } from '../../report/text/turns-text.ts';
 import { expectHolds } from '../../testing/expect-holds.ts';
-import { runPortfolios } from './scheduler.ts';
+import { runSchedule } from './schedule.ts';
 import { runCheck } from '../plan.ts';
 import {
   check,
@@ -16,7 +16,8 @@ import {
   type CheckOptions,
   type CheckResult,
 } from '../check.ts';
-import { searchKinds } from './search-kinds.ts';
+import { portableAttempts } from './attempts.ts';
+import { only } from './line-up.fixture.ts';
 import type { SearchName } from '../search.ts';
 
 function inShortTurns(protocol: Protocol, only: readonly SearchName[], options: CheckOptions = {}) {
@@ -157,9 +158,10 @@ describe('Searches that take turns', () => {
   it('leave liveness to another search than the one with symmetry', () => {
     const result = inShortTurns(workers(5, 4), ['symmetric']);
     expect(result.verdict).toBe('holds');
-    expect(textOf(result)).toBe(
-      'The plain search decided ends. The search with symmetry decided few.',
-    );
+    const [plain, symmetric] = result.searches!;
+    expect([plain!.name, symmetric!.name]).toEqual(['plain', 'symmetric']);
+    expect(plain!.decided).toContain('ends');
+    expect(symmetric!.decided).not.toContain('ends');
   });
 
   it('go on without a symmetry that is declared wrongly', () => {
@@ -259,12 +261,12 @@ describe('Searches that take turns', () => {
 function checkInTurns(
   model: Model,
   given: AsyncCheckOptions,
-  { scale, only }: { scale: number; only?: readonly SearchName[] },
+  { scale, only: names }: { scale: number; only?: readonly SearchName[] },
 ) {
   const options = { ...given, search: 'auto' } as const;
   const settings = {
     scale,
-    kinds: () => searchKinds.filter(({ name }) => only?.includes(name) ?? true),
+    ...(names ? only(names) : { attempts: () => portableAttempts }),
   };
-  return runCheck(model, options, { search: () => runPortfolios(model, options, settings) });
+  return runCheck(model, options, { search: () => runSchedule(model, options, settings) });
 }

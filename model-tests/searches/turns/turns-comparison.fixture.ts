@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
 import { modelOf, replayTrace, traceToJson } from '#faultline';
 import type { CheckOptions, CheckResult, Protocol, SearchName } from '#faultline';
-import { runPortfolios } from '../../../src/check/portfolio/scheduler.ts';
-import { searchKinds } from '../../../src/check/portfolio/search-kinds.ts';
+import { runSchedule } from '../../../src/check/schedule/schedule.ts';
+import { only } from '../../../src/check/schedule/line-up.fixture.ts';
 import { runCheck } from '../../../src/check/plan.ts';
 import type { Search } from '../../../src/check/search.ts';
 import { verdictInTicks } from '../../support/established.ts';
@@ -15,11 +15,6 @@ export const lineUps: readonly (readonly SearchName[])[] = [
   ['plain', 'symbolic', 'reduced', 'symmetric', 'walks'],
 ];
 
-/** Loads only some rows of the table of attempts. */
-export function only(names: readonly SearchName[]) {
-  return () => searchKinds.filter(({ name }) => names.includes(name));
-}
-
 /** Checks with turns so short that even a tiny model needs several searches. */
 export function inShortTurns(
   protocol: Protocol,
@@ -27,7 +22,7 @@ export function inShortTurns(
   names: readonly SearchName[],
 ): CheckResult {
   const search: Search = (model) =>
-    runPortfolios(model, { ...options, search: 'auto' }, { scale: 1e-3, kinds: only(names) });
+    runSchedule(model, { ...options, search: 'auto' }, { scale: 1e-3, ...only(names) });
   return runCheck(modelOf(protocol, options), options, { search }) as CheckResult;
 }
 

@@ -1,0 +1,128 @@
+import { checkSync, checkText, defineProtocol, modelOf, plainPalette, role } from '#faultline';
+import { describe, expect, it } from 'vitest';
+import { assign, createMachine } from 'xstate';
+import { ZoneRun } from '../../../src/zones/zone-run.ts';
+
+interface Journal {
+  /** When each entry was written. */
+  readonly entries: readonly number[];
+  readonly flushes: number;
+}
+
+/** A journal that never forgets, and is flushed every ten minutes. With `pollMs`, a second timer keeps firing. */
+function chartOf(pollMs?: number) {
+  const polling = pollMs && { after: { [pollMs]: { target: 'polling', reenter: true } } };
+  return createMachine({
+    types: { context: {} as Journal },
+    context: { entries: [], flushes: 0 },
+    type: 'parallel',
+    on: {
+      write: { actions: assign({ entries: ({ context }) => [...context.entries, Date.now()] }) },
+    },
+    states: {
+      flushing: {
+        initial: 'waiting',
+        states: {
+          waiting: {
+            after: {
+              600_000: {
+                target: 'waiting',
+                reenter: true,
+                actions: assign({ flushes: ({ context }) => context.flushes + 1 }),
+              },
+            },
+          },
+        },
+      },
+      beside: { initial: 'polling', states: { polling: { ...polling } } },
+    },
+  });
+}
+
+const time = { timeouts: 'timed', tick: 1000 } as const;
+
+function journal(isBad: (state: Journal) => boolean, pollMs?: number) {
+  return defineProtocol({
+    id: 'journal',
+    roles: () => ({ node: role(chartOf(pollMs), { stimuli: ['write'] }) }),
+    time,
+    properties: ({ invariant }) => ({
+      safe: invariant('nothing bad happens', (view) => !isBad(view.process('node').context)),
+    }),
+  });
+}
+
+const asCommand = { search: 'auto', agesFirst: true } as const;
+
+/** Two entries are 7 ms apart, and the journal has been flushed. */
+function isCloseAfter(writes: number, flushes: number) {
+  return ({ entries, flushes: count }: Journal) =>
+    count >= flushes &&
+    entries.length >= writes &&
+    entries[writes - 1]! - entries[writes - 2]! === 7;
+}
+
+describe('Zones in a timed model whose list grows', () => {
+  it.each([
+    [2, 0],
+    [2, 3],
+    [4, 2],
+  ])('cover exactly the bounds below a bug of %i writes and %i timeouts', (writes, flushes) => {
+    const run = new ZoneRun(modelOf(journal(isCloseAfter(writes, flushes))));
+    const kept = new Set<number>();
+    for (let hasMore = true; hasMore && run.traces.size === 0;) {
+      hasMore = run.advance(1);
+      if (run.covered?.kept.includes('safe')) kept.add(run.covered.eventsMax);
+    }
+    expect(run.traces.has('safe')).toBe(true);
+    expect(Math.max(...kept)).toBe(writes + flushes - 1);
+  });
+
+  it('find a shallow bug behind a long timer', () => {
+    const { verdict, searches } = checkSync(journal(isCloseAfter(3, 2)), asCommand);
+    expect(verdict).toBe('violated');
+    expect(searches?.find(({ name }) => name === 'zones')?.decided).toEqual(['safe']);
+  });
+
+  it('pass within a bound, at every millisecond', () => {
+    const result = checkSync(
+      journal(({ flushes }) => flushes < 0),
+      asCommand,
+    );
+    expect(result.verdict).toBe('holds in bounds');
+    expect(result.properties[0]!.scope).toEqual({ events: result.bound!.max });
+    const text = checkText(result, {
+      columns: 500,
+      unicode: true,
+      palette: plainPalette,
+      seconds: 1,
+    });
+    expect(text).toContain('at every millisecond, in every run with up to');
+    expect(text).not.toContain('--events-max');
+  });
+
+  it('find a finite run that violates a temporal formula', () => {
+    const protocol = defineProtocol({
+      id: 'journal',
+      roles: () => ({ node: role(chartOf(), { stimuli: ['write'] }) }),
+      time,
+      properties: ({ ltl }) => ({
+        calm: ltl('no two entries are close', {
+          formula: '[] calm',
+          where: { calm: (view) => !isCloseAfter(2, 1)(view.process('node').context) },
+        }),
+      }),
+    });
+    expect(checkSync(protocol, asCommand).verdict).toBe('violated');
+  });
+
+  it('pass nothing if a delay rules out the random runs beyond the bound', () => {
+    const protocol = journal(({ flushes }) => flushes < 0, 150);
+    expect(() => checkSync(protocol, asCommand)).toThrow('FL213');
+  });
+
+  it('pass no bound within which the longest wait never ends', () => {
+    const protocol = journal(({ flushes }) => flushes < 0, 1000);
+    expect(checkSync(protocol, asCommand).verdict).toBe('unknown');
+  });
+});

@@ -1,0 +1,139 @@
+/** Reads the options that a program passes to a check, as the command reads its own. */
+import { searchWorkers } from '../engine/threads/parallel-rounds.ts';
+import { FaultlineError, requireKind } from '../errors.ts';
+import type { AsyncCheckOptions } from './check.ts';
+import { durationMsOf } from './durations.ts';
+
+/** What this file needs from Node. It imports nothing from there, so that it also loads in a browser. */
+declare const process: {
+  uptime(): number;
+  getBuiltinModule(name: 'node:os'): { availableParallelism(): number };
+  getBuiltinModule(name: 'node:timers/promises'): { scheduler: { yield(): Promise<void> } };
+  getBuiltinModule(name: 'node:worker_threads'): { Worker: Parameters<typeof searchWorkers>[0] };
+};
+declare const performance: { now(): number };
+declare function setTimeout(callback: () => void): unknown;
+
+const isNode = typeof process === 'object' && 'getBuiltinModule' in process;
+/** Fake timers leave `uptime` and `scheduler` alone. */
+const nowMs = () => (isNode ? 1000 * process.uptime() : performance.now());
+const nextTask = () =>
+  isNode
+    ? process.getBuiltinModule('node:timers/promises').scheduler.yield()
+    : new Promise<void>((resolve) => void setTimeout(resolve));
+
+/** How often a check lets timers and other tasks run: between two slices, and for a signal also within a slow one. */
+const pauseEveryMs = { usual: 20, inSlice: 250 };
+
+/**
+ * The options with their threads, and with a clock for `timeMax` that starts now.
+ *
+ * @throws FaultlineError `FL108` for a wrong value.
+ */
+export function readOptions<Options extends AsyncCheckOptions>(options: Options): Options {
+  requireKind('What a check is given', options, "a record, such as { size: 'tiny' }");
+  for (const [name, [isValid, form]] of Object.entries(forms)) {
+    const value: unknown = options[name as keyof typeof forms];
+    if (value === undefined || value === null || isValid(value)) continue;
+    throw new FaultlineError(
+      'FL108',
+      `"${name}" is ${valueText(value)}, which is not valid.`,
+      `give ${form}.`,
+    );
+  }
+  const { workers, timeMax } = options;
+  const maxMs = typeof timeMax === 'string' ? durationMsOf(timeMax) : timeMax;
+  return {
+    ...options,
+    ...((typeof workers === 'number' || workers === 'auto') && { workers: threadsFor(workers) }),
+    ...(typeof maxMs === 'number' && { timeMax: undefined, ...timeLimit(maxMs, options) }),
+  };
+}
+
+function valueText(value: unknown): string {
+  if (typeof value === 'string' || Array.isArray(value)) return JSON.stringify(value);
+  if (typeof value === 'function') return 'a function';
+  return typeof value === 'object' ? 'a record' : (value as number).toString();
+}
+
+/** The options with pauses in which timers run, unless the caller has its own. */
+export function withPauses<Options extends AsyncCheckOptions>(options: Options): Options {
+  if (options.pause !== undefined) return options;
+  let pausedMs = nowMs();
+  const isPauseDue = (everyMs: number) => nowMs() - pausedMs >= everyMs;
+  const pause = async () => {
+    if (!isPauseDue(pauseEveryMs.usual)) return;
+    await nextTask();
+    pausedMs = nowMs();
+  };
+  const isAnyDue = () => isPauseDue(pauseEveryMs.inSlice) || options.isPauseDue?.() === true;
+  const reportsWholeSlices = options.isPauseDue === undefined;
+  return { ...options, ...(options.signal && { isPauseDue: isAnyDue, reportsWholeSlices }), pause };
+}
+
+function timeLimit(maxMs: number, { isPauseDue, timeUsed }: AsyncCheckOptions): AsyncCheckOptions {
+  const startedMs = nowMs();
+  const used = () => (nowMs() - startedMs) / maxMs;
+  const isTimeUp = () => !(used() < 1);
+  return {
+    isTimeUp,
+    timeUsed: () => Math.max(used(), timeUsed?.() ?? 0),
+    isPauseDue: () => isTimeUp() || isPauseDue?.() === true,
+  };
+}
+
+/** More threads than cores would only wait for each other. */
+function threadsFor(count: number | 'auto'): AsyncCheckOptions['workers'] {
+  if (!isNode || count === 1) return undefined;
+  const cores = process.getBuiltinModule('node:os').availableParallelism();
+  const { Worker } = process.getBuiltinModule('node:worker_threads');
+  return searchWorkers(Worker, count === 'auto' ? cores : Math.min(count, cores));
+}
+
+type Form = readonly [isValid: (value: unknown) => boolean, form: string];
+
+/** A number in a text, as from an environment variable, compares like the number. */
+function amountOf(unit: string): Form {
+  const isAmount = (value: unknown) =>
+    ['number', 'string', 'bigint'].includes(typeof value) && value !== '' && Number(value) >= 0;
+  return [isAmount, `a number of ${unit}, 0 or more`];
+}
+
+function oneOf(...choices: readonly unknown[]): Form {
+  const texts = choices.map((one) => (typeof one === 'string' ? `'${one}'` : String(one)));
+  return [(value) => choices.includes(value), texts.join(', ').replace(/, (?=[^,]*$)/, ' or ')];
+}
+
+const onOrOff = oneOf(true, false);
+
+/** What the options accept that no other part of a check tests. */
+const forms = {
+  statesMax: amountOf('states'),
+  depthMax: amountOf('states on a path'),
+  bytesMax: amountOf('bytes'),
+  timeMax: [
+    (value) =>
+      typeof value === 'string'
+        ? durationMsOf(value) !== undefined
+        : typeof value === 'number' && value >= 0,
+    "a number of milliseconds, or a text such as '30s' or '5m'",
+  ],
+  workers: [
+    (value) =>
+      value === 'auto' ||
+      (Number.isInteger(value)
+        ? (value as number) >= 1
+        : typeof value === 'object' && 'shape' in value!),
+    "a number of threads, 1 or more, or 'auto'",
+  ],
+  signal: [(value) => typeof value === 'object' && 'aborted' in value!, 'an AbortSignal'],
+  search: oneOf('auto', 'breadth-first', 'depth-first'),
+  stuck: oneOf('warning', 'error'),
+  ignored: oneOf('note', 'error'),
+  keepGoing: onOrOff,
+  symmetry: onOrOff,
+  symbolic: onOrOff,
+  compareAll: onOrOff,
+  restore: onOrOff,
+  profile: onOrOff,
+} satisfies Partial<Record<keyof AsyncCheckOptions, Form>>;

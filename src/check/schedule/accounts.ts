@@ -1,0 +1,342 @@
+/** The ledger of a running check: one account for each attempt. An attempt decides from this data alone whether it is due. */
+import { newInference, type Inference } from '../../engine/system/live-messages.ts';
+import { endsSearch, type CheckProgress } from '../../engine/verdict/verdict.ts';
+import type { FaultlineError } from '../../errors.ts';
+import type { Model } from '../../protocol/model.ts';
+import type { Property } from '../../protocol/property.ts';
+import type { AsyncCheckOptions } from '../check.ts';
+import { missesMoments } from '../entries.ts';
+import { isFullScope, ofKind, resultsFrom, wrongProofsIn, type Ledger } from '../ledger.ts';
+import type { EarlyEnding, SearchName, SearchOutcome } from '../search.ts';
+import { Reached } from '../searches/reached.ts';
+import type { SlicedSearch, Standing } from '../searches/sliced-search.ts';
+import type { SchedulerSettings } from './schedule.ts';
+
+/** One row of the table of attempts. Work is about microseconds: see `workOf`. */
+export interface Attempt {
+  readonly name: SearchName;
+  readonly proves: 'all states' | 'within a bound' | 'nothing';
+  readonly decides: (property: Property) => boolean;
+  /** What it stores, unless that is single states: whole sets of them, or states that stand for any pile of messages. */
+  readonly stores?: 'sets' | 'piles';
+  /** Of a breadth-first search: the cost of a state, relative to the plain search. */
+  readonly stateCost?: number;
+  /** Its trace to a deadlock then delivers the obsolete messages, too. Another deadlock may have fewer of them. */
+  readonly dropsObsolete?: true;
+  /** Whether an option has named it, so that it gets no help. */
+  readonly isNamed?: true;
+  /** The variants on which it is due. It starts once on each. `own` are its accounts so far. */
+  readonly dueOn: (ledger: CheckLedger, own: readonly Account[]) => readonly Variant[];
+  /** What it wants of the next turns. Undefined ends it. */
+  readonly claim: (own: Account) => WorkClaim | undefined;
+  /** Returns the search, or the reason why it doesn't suit the model. */
+  readonly start: (variant: Variant) => SlicedSearch | string;
+}
+
+/** A share of the work, and whether the check has to wait for it. */
+export interface WorkClaim {
+  readonly share: number;
+  readonly isAwaited: boolean;
+}
+
+/** The usual claims. While one attempt leads, no helper starts. One that is behind keeps a small share, because it may overtake. */
+export const claims = {
+  lead: { share: 40, isAwaited: true },
+  favorite: { share: 1, isAwaited: true },
+  behind: { share: 0.05, isAwaited: true },
+  beside: { share: 0.05, isAwaited: false },
+  resting: { share: 0, isAwaited: false },
+} satisfies Record<string, WorkClaim>;
+
+/** A search that has done this much work has taken long. */
+export const longWork = 15_000_000;
+
+/** What one attempt has done on one variant. */
+export interface Account {
+  readonly attempt: Attempt;
+  readonly name: SearchName;
+  readonly variant: Variant;
+  /** A postponed attempt has given its memory to a more promising one, and starts again if all others fail. */
+  state: 'running' | 'postponed' | 'finished' | 'left';
+  claim?: WorkClaim | undefined;
+  work: number;
+  /** How far it had come after its last turn. */
+  standing: Standing;
+  progress: CheckProgress;
+  entries: Ledger;
+  outcome?: SearchOutcome | undefined;
+  /** The limit of the caller that has ended it. */
+  limit?: EarlyEnding | undefined;
+  /** Why it doesn't suit the model, if an error has shown that. */
+  refusal?: string;
+}
+
+/** Whether an attempt can still prove something. */
+export function mayProve({ attempt, state }: Account): boolean {
+  return attempt.proves !== 'nothing' && (state === 'running' || state === 'postponed');
+}
+
+/** All that a check knows. */
+export class CheckLedger {
+  readonly model: Model;
+  readonly options: AsyncCheckOptions;
+  readonly settings: SchedulerSettings;
+  readonly variants: Variant[] = [];
+  readonly accounts: Account[] = [];
+  readonly reached: Reached;
+  /** Whether the table has zones. They need Node. */
+  hasZones = false;
+  /** How the caller has stopped the check. */
+  stop: EarlyEnding | undefined;
+  /** An error in the spec. The plain search may stop at a violation before it gets there. */
+  error: FaultlineError | undefined;
+  /** The error about a delay that isn't a multiple of the tick. From then on, only zones run. */
+  oddDelay: FaultlineError | undefined;
+
+  constructor(model: Model, options: AsyncCheckOptions, settings: SchedulerSettings) {
+    [this.model, this.options, this.settings] = [model, options, settings];
+    this.reached = new Reached(model);
+  }
+
+  /** The last variant with one of some timings. */
+  last(...timings: readonly Timing[]): Variant | undefined {
+    return this.variants.findLast(({ timing }) => timings.includes(timing));
+  }
+
+  /** The variant that the options describe. If the code reads the clock, it has a default horizon. */
+  get ticks(): Variant {
+    return this.last('declared', 'horizon')!;
+  }
+
+  get readsClock(): boolean {
+    return this.ticks.timing === 'horizon';
+  }
+
+  /** What some search has found out about the model, such as `growth`. */
+  fact<Key extends keyof Standing>(key: Key): Standing[Key] | undefined {
+    return this.accounts.findLast(({ standing }) => standing[key] !== undefined)?.standing[key];
+  }
+
+  /** The work on all variants with a timing. By default, that of the whole check. */
+  work(timing?: Timing): number {
+    const some = this.accounts.filter(({ variant }) => !timing || variant.timing === timing);
+    return some.reduce((sum, { work }) => sum + work, 0);
+  }
+
+  /** Whether some attempt goes first. */
+  get hasLeader(): boolean {
+    return this.accounts.some(({ state, claim }) => state === 'running' && claim === claims.lead);
+  }
+
+  /** The entries that decide the verdicts. */
+  get entries(): Ledger {
+    const entries = entriesOf(this.accounts);
+    const hasChosen = ofKind(entries, 'no run').some(({ chosen = [] }) => chosen.length > 0);
+    const stops = this.variants.flatMap((variant): Ledger => {
+      const { timing, limit: by } = variant;
+      // Such a search is the whole check, or only runs for its counts.
+      const isExempt = timing === 'declared' ? !hasChosen : timing === 'horizon' && this.isAged;
+      return by === undefined || isExempt || variant.isOver ? [] : [{ kind: 'stopped', by }];
+    });
+    const { longestWait: wait } = this.reached;
+    const facts: Ledger = wait ? [{ kind: 'fact', fact: { kind: 'longest wait', wait } }] : [];
+    return [...entries, ...stops, ...facts];
+  }
+
+  /** The properties that have neither a run nor a proof. */
+  get unproved(): readonly string[] {
+    const entries = entriesOf(this.accounts);
+    const wrong = wrongProofsIn(entries).map(({ by }) => by);
+    const proofs = ofKind(entries, 'no run').filter(
+      ({ within, by }) => isFullScope(within) && !wrong.includes(by),
+    );
+    const closed = new Set([...ofKind(entries, 'run'), ...proofs].map(({ property }) => property));
+    return Object.keys(this.model.properties).filter((name) => !closed.has(name));
+  }
+
+  /** The scopes within which those hold already. Undefined unless all of them do. */
+  get passingScopes() {
+    if (!this.accounts.some(({ outcome }) => outcome?.isExplored)) return undefined;
+    const { unproved } = this;
+    const results = resultsFrom(this.entries, this.model).filter(({ name }) =>
+      unproved.includes(name),
+    );
+    const passes =
+      results.length > 0 && results.every(({ verdict }) => verdict === 'holds in bounds');
+    return passes ? results.map(({ scope }) => scope!) : undefined;
+  }
+
+  /** The counterexamples at which a check stops, unless it is to keep going. */
+  get violations() {
+    const runs = ofKind(entriesOf(this.accounts), 'run');
+    return runs.filter(({ property }) => endsSearch(this.model, property));
+  }
+
+  /** Whether no attempt can change a verdict that the caller waits for. */
+  get isFinal(): boolean {
+    const isRefuted = this.violations.length > 0;
+    if (this.error !== undefined || (isRefuted && this.options.keepGoing !== true)) return true;
+    if (this.unproved.length > 0) return false;
+    // Until some search has covered all runs, a chart may still have an error. Without an end, that isn't worth a long wait.
+    const hasNoEnd = !!(this.fact('growth') ?? this.ticks.first?.standing.hasRepeats);
+    // Ignored messages are found in ticks.
+    const isCovered = this.hasAllRuns && this.options.ignored !== 'error';
+    return isCovered || (isRefuted && hasNoEnd && this.work() > longWork / 3);
+  }
+
+  /** Whether a search has covered all runs, at every moment. */
+  get hasAllRuns(): boolean {
+    return this.fact('isProved') === true || (this.hasAllStates && !missesMoments(this.model));
+  }
+
+  /** Whether a search has visited every state of a model that reads no clock. */
+  get hasAllStates(): boolean {
+    const { ticks } = this;
+    const isWhole = ticks.outcomes.some(({ isExplored, isBounded }) => isExplored && !isBounded);
+    return isWhole && !this.readsClock && !ticks.hasCopyBound && ticks.isOver;
+  }
+
+  /** Whether aging has decided without a bound on copies. A search up to a horizon can go beyond that bound. */
+  get isAged(): boolean {
+    const aged = this.last('aging');
+    return aged?.isDecided === true && (!aged.hasCopyBound || aged.isViolated);
+  }
+}
+
+/** How a variant treats time. See `docs/how-it-works/12-choosing-searches.md`. */
+export type Timing =
+  | 'declared'
+  | 'horizon'
+  | 'aging'
+  | `${'longer' | 'finer' | 'older'} grid`
+  | 'sampled'
+  | 'endless'
+  | 'zones';
+
+/** The model of a check, changed so that some search can handle its time, and the part of the ledger about it. */
+export class Variant {
+  readonly ledger: CheckLedger;
+  readonly timing: Timing;
+  readonly model: Model;
+  readonly options: AsyncCheckOptions;
+  /** An earlier variant that has turned out too coarse. Only its runs and facts remain in the ledger. */
+  readonly replaces: Variant | undefined;
+  /** What its searches learn about obsolete messages. */
+  readonly inference: Inference;
+  /** Why no search can handle it, as a clause. */
+  why: string | undefined;
+  /** Whether a step or property gives another result half a tick later. */
+  tellsHalfTicks = false;
+
+  constructor(
+    ledger: CheckLedger,
+    own: Pick<Variant, 'timing' | 'model' | 'options'> & Partial<Pick<Variant, 'replaces'>>,
+  ) {
+    this.ledger = ledger;
+    ({ timing: this.timing, model: this.model, options: this.options } = own);
+    this.replaces = own.replaces;
+    this.inference = newInference(own.model.processes.length);
+  }
+
+  /** In the order in which they have opened. */
+  get accounts(): readonly Account[] {
+    return this.ledger.accounts.filter(({ variant }) => variant === this);
+  }
+
+  get first(): Account | undefined {
+    return this.ledger.accounts.find(({ variant }) => variant === this);
+  }
+
+  get running(): readonly Account[] {
+    return this.accounts.filter(({ state }) => state === 'running');
+  }
+
+  get outcomes(): readonly SearchOutcome[] {
+    return this.accounts.flatMap(({ outcome }) => outcome ?? []);
+  }
+
+  /** With that of the variants that it replaces. */
+  get work(): number {
+    return this.ledger.work(this.timing);
+  }
+
+  /** The last limit of the caller that has ended one of its searches. */
+  get limit(): EarlyEnding | undefined {
+    return this.accounts.findLast(({ limit }) => limit)?.limit;
+  }
+
+  /** Whether the options describe it. */
+  get isTicks(): boolean {
+    return this.timing === 'declared' || this.timing === 'horizon';
+  }
+
+  get isRung(): boolean {
+    return this.timing.endsWith(' grid');
+  }
+
+  /** Whether the caller wants the result of the plain search. A limit on states is about the states of that search. */
+  get isAsked(): boolean {
+    return this.options.search !== 'auto' || this.options.statesMax !== undefined;
+  }
+
+  /** The properties that its searches have yet to decide. */
+  get open(): readonly string[] {
+    const claimed = entriesOf(this.accounts).flatMap((one) =>
+      'property' in one ? one.property : [],
+    );
+    return this.ledger.unproved.filter(
+      (name) => Object.hasOwn(this.model.properties, name) && !claimed.includes(name),
+    );
+  }
+
+  /** Whether an open property passes a test. */
+  needs(test: Attempt['decides']): boolean {
+    return this.open.some((name) => test(this.model.properties[name]!));
+  }
+
+  /** Its scopes, and those in which a search couldn't decide. */
+  get scopes() {
+    const entries = entriesOf(this.accounts);
+    return [...ofKind(entries, 'no run'), ...ofKind(entries, 'undecided')];
+  }
+
+  get hasCopyBound(): boolean {
+    return this.scopes.some(({ within }) => within.copies !== undefined);
+  }
+
+  /** Whether it has a violation at which a search stops. A finer grid may dismiss it. */
+  get isViolated(): boolean {
+    const entries = entriesOf(this.accounts);
+    const suspected = ofKind(entries, 'suspicion').filter(({ violation }) => violation);
+    return [...ofKind(entries, 'run'), ...suspected].some(({ property }) =>
+      endsSearch(this.ledger.model, property),
+    );
+  }
+
+  /** Whether some search has visited all its states, within a bound that leaves no property open. */
+  get isExplored(): boolean {
+    return this.accounts.some(
+      ({ outcome, attempt: { proves, decides } }) =>
+        outcome?.isExplored === true &&
+        outcome.ending === 'complete' &&
+        (proves === 'all states' || !this.needs((property) => !decides(property))),
+    );
+  }
+
+  /** Whether its searches have decided all its properties, or have stopped at a violation. */
+  get isOver(): boolean {
+    if (this.options.keepGoing !== true && this.isViolated) return true;
+    return this.isExplored && this.open.length === 0;
+  }
+
+  /** Whether it is over, and no bound that Faultline has chosen has kept it from a decision. */
+  get isDecided(): boolean {
+    const isBound = this.outcomes.some(({ bound }) => bound?.isChosen);
+    const lacksCopies = ofKind(this.scopes, 'undecided').some(({ within }) => within.copies);
+    return this.isOver && (this.isViolated || !(isBound || lacksCopies));
+  }
+}
+
+function entriesOf(accounts: readonly Account[]): Ledger {
+  return accounts.flatMap(({ entries }) => entries);
+}

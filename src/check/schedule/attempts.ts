@@ -1,0 +1,198 @@
+/** The table of attempts. See `docs/how-it-works/12-choosing-searches.md`. */
+import { isCoverable } from '../../engine/system/pile-up.ts';
+import { needsAllMessages } from '../../engine/verdict/obsolete-reduction.ts';
+import type { Model } from '../../protocol/model.ts';
+import { isLiveness } from '../../protocol/property.ts';
+import { ofKind, resultsFrom } from '../ledger.ts';
+import { CopyBoundSearch } from '../searches/copy-bound.ts';
+import { CoveringSearches, whyNotCovering } from '../searches/covering.ts';
+import { ExplicitSearch } from '../searches/explicit.ts';
+import { askingOnly } from '../searches/sliced-search.ts';
+import { SymbolicSearch } from '../searches/symbolic.ts';
+import {
+  claims,
+  longWork,
+  mayProve,
+  type Account,
+  type Attempt,
+  type Variant,
+} from './accounts.ts';
+import { climbAttempt, cheapestAttempt, longWalksAttempt, walksAttempt } from './beyond.ts';
+import { dueRungs } from './grids.ts';
+import { plainAttempt } from './plain.ts';
+import { choosesBound, claimOfProver, growthIn, helpedVariants, isSpent } from './outlook.ts';
+import { isDoomed, isOnTrial, pilesUp } from './race.ts';
+import { agedVariant } from './variants.ts';
+
+/** A search that helps the plain one of a variant. */
+interface Helper extends Omit<Attempt, 'dueOn' | 'claim'> {
+  /** Whether it is sound while times age. */
+  readonly ages: boolean;
+  readonly isDue: (variant: Variant) => boolean;
+  readonly isFutile?: (own: Account) => boolean;
+}
+
+const symbolic = helping({
+  name: 'symbolic',
+  stores: 'sets',
+  proves: 'all states',
+  decides: () => true,
+  ages: false,
+  // Diagrams decide nothing before they have all states.
+  isDue: (variant) =>
+    variant.model.processes.length > 1 &&
+    variant.options.statesMax === undefined &&
+    !variant.first!.standing.hasRepeats,
+  isFutile: ({ variant }) => pilesUp(variant),
+  start: (variant) => {
+    const { model, options } = variant;
+    // Its slices must not depend on the clock. That it has the function tells it to end at once after an interruption.
+    const isPauseDue = options.isPauseDue && (() => false);
+    const known = () =>
+      variant.accounts
+        .flatMap(({ entries }) => ofKind(entries, 'run'))
+        .flatMap(({ property: name, trace, isShortest }) =>
+          trace && isShortest ? { name, trace, isShortest } : [],
+        );
+    return new SymbolicSearch(model, { ...options, isPauseDue }, { explicitStatesMax: 0 }, known);
+  },
+});
+
+/** Every attempt that needs no Node. Earlier rows start first, and end last. */
+export const portableAttempts: readonly Attempt[] = [
+  plainAttempt,
+  { ...plainAttempt, dueOn: (ledger) => [agedVariant(ledger) ?? []].flat() },
+  climbAttempt,
+  { ...plainAttempt, dueOn: dueRungs },
+  helping({
+    name: 'covering',
+    stores: 'piles',
+    proves: 'all states',
+    decides: isCoverable,
+    ages: true,
+    isDue: hasMessages,
+    // Without repeats, it has as many states as the search that has reached the limit.
+    isFutile: ({ variant, standing }) =>
+      variant.limit === 'statesMax' && !pilesUp(variant) && !standing.hasRepeats,
+    start: (variant) => {
+      const { model, options, ledger } = variant;
+      const findings = {
+        open: () => variant.open,
+        results: () => resultsFrom(ledger.entries, model),
+      };
+      const { scale } = ledger.settings;
+      return (
+        whyNotCovering(model, options) ?? new CoveringSearches(model, options, findings, scale)
+      );
+    },
+  }),
+  {
+    ...symbolic,
+    // While the plain search is awaited for its counts, diagrams show whether all its states fit into memory.
+    claim: (own) => {
+      const counts = own.variant.first!.state === 'running' && own.variant.isAsked;
+      const isFutile = pilesUp(own.variant) || isSpent(own.variant);
+      return symbolic.claim(own) ?? (counts && !isFutile ? claims.beside : undefined);
+    },
+  },
+  helping({
+    name: 'reduced',
+    proves: 'all states',
+    decides: () => true,
+    ages: false,
+    // An inference needs several rounds.
+    stateCost: 2,
+    dropsObsolete: true,
+    isDue: (variant) =>
+      mayReduce(variant) && hasMessages(variant) && needsAllMessages(variant.model) === undefined,
+    isFutile: ({ standing }) => standing.isRedundant === true,
+    start: (variant) => new ExplicitSearch(variant.model, inferring(variant)),
+  }),
+  helping({
+    name: 'symmetric',
+    proves: 'all states',
+    decides: (property) => !isLiveness(property),
+    ages: false,
+    // It sorts each state.
+    stateCost: 7,
+    dropsObsolete: true,
+    isDue: (variant) => mayReduce(variant) && hasSymmetry(variant.model),
+    start: (variant) =>
+      new ExplicitSearch(variant.model, { ...inferring(variant), symmetry: true }),
+  }),
+  helping({
+    name: 'bounded',
+    stores: 'piles',
+    proves: 'within a bound',
+    decides: (property) => !isCoverable(property),
+    ages: true,
+    dropsObsolete: true,
+    isDue: (variant) => {
+      const isCovering = variant.running.some(({ attempt }) => attempt.stores === 'piles');
+      const isEarly = variant.work < longWork;
+      return (
+        pilesUp(variant) &&
+        !(isCovering && isEarly && variant.needs(isCoverable)) &&
+        variant.needs((property) => !isCoverable(property)) &&
+        !whyNotCovering(variant.model, variant.options)
+      );
+    },
+    start: (variant) => {
+      const { model, ledger } = variant;
+      const names = variant.open.filter((name) => !isCoverable(model.properties[name]!));
+      const covered = variant.outcomes.find(({ covering }) => covering);
+      const options = { ...inferring(variant), covered };
+      return new CopyBoundSearch(askingOnly(model, names), options, ledger.settings.scale);
+    },
+  }),
+  cheapestAttempt,
+  walksAttempt,
+  longWalksAttempt,
+];
+
+function helping({ ages, isDue, isFutile, ...row }: Helper): Attempt {
+  const isUseful = (variant: Variant) => !variant.isExplored || variant.needs(row.decides);
+  const isEndless = (variant: Variant) => choosesBound(variant) && !growthIn(variant)!.isOfMessages;
+  return {
+    ...row,
+    dueOn: (ledger) =>
+      helpedVariants(ledger).filter(
+        (variant) =>
+          (ages || variant.isTicks) &&
+          !(row.proves === 'all states' && isEndless(variant)) &&
+          isUseful(variant) &&
+          isDue(variant),
+      ),
+    claim: (own) => {
+      const isHopeless = isFutile?.(own) === true || isDoomed(own) || isLost(own);
+      if (!isUseful(own.variant) || (isHopeless && !isOnTrial(own))) return undefined;
+      return claimOfProver(own);
+    },
+  };
+}
+
+/** Whether limits have long ago ended all searches of single states. Diagrams in little memory may take arbitrarily long. */
+function isLost({ variant, work }: Account): boolean {
+  const explicit = variant.accounts.filter(({ attempt }) => attempt.stateCost);
+  const theirs = explicit.reduce((sum, one) => sum + one.work, 0);
+  return !explicit.some(mayProve) && work > 10 * Math.max(theirs, longWork);
+}
+
+function hasMessages({ model, first }: Variant): boolean {
+  return model.processes.length > 1 || first!.standing.hasMessages !== false;
+}
+
+function hasSymmetry({ protocol, parameters, processes }: Model): boolean {
+  const roles = protocol.rolesFor(parameters);
+  return processes.some(({ role, index }) => index > 0 && roles[role]!.symmetric);
+}
+
+/** To find ignored messages, a search must visit every state with all of its messages. */
+function mayReduce({ options }: Variant): boolean {
+  return options.ignored !== 'error';
+}
+
+/** Only the plain search gets the threads. */
+function inferring({ options, inference }: Variant) {
+  return { ...options, workers: undefined, inference };
+}

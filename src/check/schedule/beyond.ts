@@ -1,0 +1,249 @@
+/** The attempts for a model without an end: all short runs up to a bound, and random runs beyond it. See ADRs 31 and 33. */
+import { Climb } from '../../climb/climb.ts';
+import { horizonFor } from '../../engine/system/time/horizon.ts';
+import { horizonMax } from '../../protocol/faults.ts';
+import { hasClocks } from '../../protocol/model.ts';
+import { showsWitness } from '../../protocol/property-scopes.ts';
+import { leastBound } from '../ledger.ts';
+import { ClimbSearch, climbForWaits } from '../searches/climb.ts';
+import { RunBoundSearch } from '../searches/run-bound.ts';
+import { WalkSearch } from '../searches/walks.ts';
+import {
+  claims,
+  longWork,
+  mayProve,
+  type Account,
+  type Attempt,
+  type CheckLedger,
+  type Variant,
+} from './accounts.ts';
+import {
+  choosesBound,
+  helpedVariants,
+  isFavored,
+  isOutOfReach,
+  isSettled,
+  mayShare,
+  needsBound,
+  needsHelp,
+  outlastsHorizon,
+} from './outlook.ts';
+import { mayHaveCeiling } from './plain.ts';
+import { isEndInSight, workAtEnd } from './race.ts';
+import { furtherVariant } from './variants.ts';
+
+/** The work for raising a bound that has passed long ago, that passes, that doesn't pass, and that is about to pass. */
+const raisingWork = { ample: 500_000, passing: 3_000_000, short: 5_000_000, near: 20_000_000 };
+/** A bound has passed long ago at this multiple of the lowest one that passes. */
+const ampleFactor = 3;
+/** No bound is tried that seems to have more states than this. They take about 500 MiB. */
+const statesMax = 8_000_000;
+/** The climb starts after `start`, so that a small model does without it. If it is urgent, it has a full share for its first look. */
+const climbWork = { start: 600_000, urgentStart: 100_000, firstLook: 150_000 };
+/** Random runs look for bugs after this work. Beyond a default horizon, they get as much. */
+const samplingWork = 2_000_000;
+/** The shares of random runs that aren't awaited: at first or while no end is in sight, and once they have found no growth. */
+const sideShares = { rising: 4, high: 0.25, low: 0.0025 };
+
+/** Checks all runs with at most k timeouts and stimuli, and raises k. */
+export const cheapestAttempt: Attempt = {
+  name: 'cheapest',
+  proves: 'within a bound',
+  decides: () => true,
+  dropsObsolete: true,
+  dueOn: (ledger) =>
+    helpedVariants(ledger).filter(
+      (one) => needsBound(one) || (choosesBound(one) && isSampled(ledger)),
+    ),
+  claim: (own) => {
+    const { variant, standing } = own;
+    if (isSettled(variant) || isOutOfReach(variant)) return undefined;
+    if (standing.hasFinding === true) return claims.favorite;
+    if (hasFinalBound(own)) return claims.resting;
+    return passesAtBound(variant) ? claims.favorite : claims.beside;
+  },
+  start: (variant) =>
+    new RunBoundSearch(variant.model, { ...variant.options, workers: undefined }, () =>
+      passesAtBound(variant),
+    ),
+};
+
+/** A caller that limits the work has chosen the limit on states itself. Any other limit on states keeps a bound from passing. */
+function passesAtBound(variant: Variant): boolean {
+  const isCut = variant.accounts.some(({ limit }) => limit === 'statesMax');
+  return needsBound(variant) && (!isCut || !!variant.ledger.settings.workMax);
+}
+
+/** Whether the bound on runs is as high as it will get. A test's timeout has no say, because a lower bound could hide a bug. */
+function hasFinalBound({ variant, standing }: Account): boolean {
+  const [{ ledger, open }, { completed, ownWork: work = 0 }] = [variant, standing];
+  const hasOther = ledger.passingScopes !== undefined;
+  if (completed === undefined) return work >= raisingWork[hasOther ? 'ample' : 'short'];
+  if (ledger.fact('hasOnlyLivelocks') === true && work >= raisingWork.passing) return true;
+  const { bound, factor, outcome } = completed;
+  const least = leastBound(bound.counts, ledger.reached.longestWait);
+  const states = Math.max(standing.states, bound.states * factor);
+  const exceeds = (max: number) => completed.work * factor >= max || work >= 1.3 * max;
+  const isOpen = outcome.properties.some(
+    ({ name, verdict }) => verdict === 'unknown' && open.includes(name),
+  );
+  if ((bound.max < least || isOpen) && !hasOther) {
+    const isNear = Math.max(bound.max + 1, 1.2 * bound.max) >= least && states < statesMax;
+    // A bound that has all its states still gets its verdicts.
+    const isFar = bound.max * ampleFactor < least && standing.isPromising !== true;
+    const isHopeless = isFar && work >= raisingWork.passing;
+    return isHopeless || (work >= raisingWork.short && (!isNear || exceeds(raisingWork.near)));
+  }
+  if (ledger.settings.workMax && states >= (ledger.options.statesMax ?? Infinity)) return true;
+  return exceeds(raisingWork[hasOther || bound.max >= ampleFactor * least ? 'ample' : 'passing']);
+}
+
+/**
+ * Whether it is time for the bugs that random runs find. A caller that waits for the plain search gains little from an earlier
+ * counterexample. And with one process, such runs have to compute each of their steps.
+ */
+function isSampled(ledger: CheckLedger): boolean {
+  const canWait = isFavored(ledger.ticks) && ledger.model.processes.length === 1;
+  return ledger.work() >= (canWait ? 10 * longWork : samplingWork);
+}
+
+/** Looks for growth beside the other searches. No limit that Faultline has chosen passes before it has come to its end. */
+export const climbAttempt: Attempt = {
+  name: 'climb',
+  proves: 'nothing',
+  decides: () => true,
+  dueOn: (ledger, own) => {
+    const [{ model, options }, last] = [ledger, own.at(-1)?.variant];
+    const readsClock = ledger.readsClock;
+    if (ledger.isFinal || (last && hasClocks(last.model) >= readsClock)) return [];
+    const mayClimb = readsClock ? options.eventsMax === undefined : mayShare(ledger.ticks);
+    const isBusy = ledger.accounts.some(mayProve);
+    const isWorth = readsClock || ledger.fact('mayGrow') === true || needsHelp(ledger.ticks);
+    const start = readsClock || isUrgent(ledger) ? climbWork.urgentStart : climbWork.start;
+    const isDue = mayClimb
+      ? hasChosenLimit(ledger) || (isBusy && isWorth && ledger.work() >= start)
+      : !isBusy && ledger.accounts.some(({ outcome }) => outcome?.bound);
+    const timeless = readsClock ? { ...model, clocks: {} } : model;
+    return isDue ? [furtherVariant(ledger, 'endless', timeless, last)] : [];
+  },
+  claim: ({ standing, work, variant: { ledger } }) => {
+    if (ledger.isFinal)
+      return ledger.fact('isProved') && mayHaveCeiling(ledger) ? claims.favorite : undefined;
+    const { hasFinding, isDone, isFlat, isRising, followedWaits = 0 } = standing;
+    if (hasFinding === true && isReporting(ledger)) return claims.favorite;
+    const isWanted = hasChosenLimit(ledger) || ledger.options.eventsMax !== undefined;
+    const isBusy = !(isDone === true || (isFlat === true && !ledger.fact('growth')));
+    if (isWanted && (isBusy || followedWaits < waitsIn(ledger).length)) return claims.favorite;
+    // In a finite model, all of this work is lost.
+    const hasSign = ledger.fact('mayGrow') === true;
+    const { share: usual } =
+      claims[work < climbWork.firstLook && isUrgent(ledger) ? 'favorite' : 'beside'];
+    const rising = standing.risen ? claims.favorite.share : sideShares.rising;
+    const share = isRising ? rising : isDone || (isFlat && !hasSign) ? sideShares.low : usual;
+    return { share, isAwaited: false };
+  },
+  start: ({ model, options, ledger }) => {
+    const { states, statesBefore: levels = [] } = ledger.accounts[0]!.standing;
+    const { eventsMax } = options;
+    const climb =
+      eventsMax === undefined
+        ? new Climb(model, {
+            only: (options.mutant ?? options.depthMax) === undefined ? undefined : 'growth',
+            isNarrow: !hasClocks(model) && states < 100 * levels.length,
+          })
+        : climbForWaits(model, eventsMax, waitsIn(ledger));
+    if (climb === undefined) return 'the bound has cut off no wait';
+    return new ClimbSearch(climb, ledger.reached, {
+      open: () => ledger.unproved,
+      waits: () => waitsIn(ledger),
+      isReporting: () => isReporting(ledger),
+      isLate: () => ledger.work() > longWork,
+      isJudging: () => hasChosenLimit(ledger) || eventsMax !== undefined,
+    });
+  },
+};
+
+/** Whether a value has begun to rise in a model that may well be endless, and the caller needs no counts. Zones wait for the climb. */
+function isUrgent(ledger: CheckLedger): boolean {
+  const { isAsked, first } = ledger.ticks;
+  if (ledger.fact('mayGrow') === undefined || ledger.model.protocol.constraint) return false;
+  return ledger.readsClock || (!isAsked && workAtEnd(first!) > climbWork.start);
+}
+
+/** Until then, the climb keeps its findings, because a search may soon have a shorter trace. Those beyond the user's depth never count. */
+function isReporting(ledger: CheckLedger): boolean {
+  if (ledger.options.depthMax !== undefined) return false;
+  const isSearching = ledger.accounts.some((one) => mayProve(one) && one.claim?.isAwaited);
+  return !isSearching || isSampled(ledger) || hasChosenLimit(ledger);
+}
+
+/** Whether the best result to expect ends at a bound on runs or at a horizon that Faultline has chosen. */
+function hasChosenLimit(ledger: CheckLedger): boolean {
+  const [{ eventsMax, depthMax, mutant }, aged] = [ledger.options, ledger.last('aging')];
+  if ((eventsMax ?? depthMax ?? mutant) !== undefined) return false;
+  const variant = aged ?? ledger.ticks;
+  if (variant.isDecided) return false;
+  const hasEnded = aged?.first !== undefined && aged.running.length === 0;
+  const hasBound = ledger.accounts.some(({ outcome }) => outcome?.bound);
+  return hasEnded || hasBound || needsBound(variant);
+}
+
+/** The results whose waits for a goal a bound has cut off. */
+function waitsIn({ accounts }: CheckLedger) {
+  return accounts
+    .flatMap(({ outcome }) => outcome?.properties ?? [])
+    .filter(({ cutOff }) => cutOff?.suspects !== undefined);
+}
+
+/** Random walks. Many bugs of order lie just beyond a low bound. */
+export const walksAttempt: Attempt = {
+  name: 'walks',
+  proves: 'nothing',
+  decides: () => true,
+  dueOn: (ledger) =>
+    helpedVariants(ledger).filter(
+      (one) => one.isTicks && (one.running.length === 0 || needsBound(one) || isSampled(ledger)),
+    ),
+  claim: ({ variant, standing, work }) => {
+    const { ledger } = variant;
+    if (isSettled(variant) || isOutOfReach(variant)) return undefined;
+    if (standing.hasFinding === true) return claims.favorite;
+    if (passesAtBound(variant)) {
+      const { bound } = ledger.fact('completed') ?? {};
+      const isLow = !bound || bound.max < 2 * leastBound(bound.counts, ledger.reached.longestWait);
+      const isEnough = (standing.ownWork ?? 0) >= raisingWork[isLow ? 'passing' : 'ample'];
+      return isEnough ? claims.resting : claims.favorite;
+    }
+    // If limits have ended all other searches, walks add a tenth to the time.
+    if (!variant.accounts.some(mayProve))
+      return work < variant.work / 10 ? claims.favorite : undefined;
+    const hasHope = isFavored(variant) || isEndInSight(variant);
+    return hasHope ? claims.beside : { share: sideShares.high, isAwaited: false };
+  },
+  start: (variant) => {
+    const { ledger } = variant;
+    // At first, walks leave the witnesses to the searches that find shorter ones.
+    const isWalked = (name: string) =>
+      ledger.work() >= longWork || !showsWitness(ledger.model.properties[name]!.kind);
+    const open = () => variant.open.filter(isWalked);
+    return new WalkSearch(variant.model, open, ledger.reached);
+  },
+};
+
+/** The top rung of the ladder of grids outlasts the longest wait. It is too long for a complete search, so random walks sample it. */
+export const longWalksAttempt: Attempt = {
+  ...walksAttempt,
+  dueOn: (ledger, own) => {
+    const [{ model, reached, options }, ticks] = [ledger, ledger.ticks];
+    if (own.length > 0 || !outlastsHorizon(ledger) || options.mutant !== undefined) return [];
+    if (!ticks.first || !mayShare(ticks) || ledger.hasLeader || ledger.isFinal) return [];
+    const horizon = Math.min(Math.ceil(horizonFor(model, reached.longestWait!.ticks)), horizonMax);
+    return [furtherVariant(ledger, 'sampled', { ...model, time: { ...model.time, horizon } })];
+  },
+  claim: ({ variant, standing, work }) => {
+    const { ledger } = variant;
+    if (ledger.isFinal || variant.isOver || ledger.last('aging')!.isDecided) return undefined;
+    if (standing.hasFinding === true) return claims.lead;
+    return work < samplingWork ? claims.favorite : undefined;
+  },
+};

@@ -1,0 +1,415 @@
+/**
+ * The outcome of a check whose attempts have ended. Its verdicts come from the ledger alone. This file chooses the search whose
+ * counts it has, and fills in the fields that describe single searches. Programs rely on these, but no property's verdict does.
+ */
+import { partKey } from '../../coverage/coverage.ts';
+import { growthOf, setsWithEqualItems, type Growth } from '../../coverage/growth.ts';
+import { SpecError } from '../../engine/verdict/trace.ts';
+import type { AgingResult, PropertyResult, Verdict } from '../../engine/verdict/verdict.ts';
+import { FaultlineError } from '../../errors.ts';
+import { groupedBy } from '../../maps.ts';
+import { showsWitness } from '../../protocol/property-scopes.ts';
+import { verdictOnProperties } from '../conclude.ts';
+import { endlessWait, type Doubt } from '../doubts.ts';
+import { missesMoments } from '../entries.ts';
+import {
+  confirmationsOf,
+  isFullScope,
+  judge,
+  ofKind,
+  resultsFrom,
+  shortfallOf,
+  wrongProofsIn,
+  type FoundRun,
+  type Ledger,
+  type NoRun,
+} from '../ledger.ts';
+import { isCutShort, once, searchNames, type SearchOutcome, type SearchReport } from '../search.ts';
+import type { Account, CheckLedger, Variant } from './accounts.ts';
+import { rungsOf } from './grids.ts';
+import { alone, choosesBound, isSpent } from './outlook.ts';
+
+/** What the ledger says about a check. */
+interface Judged {
+  readonly entries: Ledger;
+  readonly properties: readonly PropertyResult[];
+  /** The worst verdict of the properties. */
+  readonly verdict: Verdict;
+  /** The runs and scopes that the verdicts rest on, each with its account. */
+  readonly grounds: readonly { readonly entry: FoundRun | NoRun; readonly from?: Account }[];
+}
+
+/**
+ * The verdicts of a check, with the counts of one of its searches.
+ *
+ * @throws SpecError for an error that a search has met. FaultlineError `FL213` if only zones could run, and they have failed.
+ */
+export function outcomeOf(ledger: CheckLedger): SearchOutcome {
+  requireResult(ledger);
+  const counted = countedVariant(ledger, judged(ledger));
+  const found = judged(ledger, counted);
+  const { entries, properties, verdict, grounds } = found;
+  const own = outcomeOn(ledger, counted, found);
+  const [{ hasGivenUp, ...main }, ending] = [own, endingOf(ledger, own, found)];
+  const isTimeUp = ending === 'interrupted' && ledger.options.signal?.aborted !== true;
+  const hasClimbed = ofKind(entries, 'fact').some(({ fact }) => fact.kind === 'climbed');
+  const isBeyond = hasClimbed && verdict !== 'violated' && ledger.options.eventsMax === undefined;
+  return {
+    ...main,
+    ...exercisedIn(counted, main, found),
+    model: { ...main.model, properties: ledger.model.properties },
+    ledger: entries,
+    properties,
+    isBounded: main.isBounded || hasOnlyGrids(ledger) || properties.some((one) => one.copiesMax),
+    ending,
+    ...(isTimeUp && ledger.options.isTimeUp?.() === true && { isTimeUp }),
+    ...(hasGivenUp && verdict !== 'violated' && { hasGivenUp }),
+    traces: grounds.some(({ entry }) => isMaybeLonger(entry)) ? 'as found' : 'shortest',
+    doubts: doubtsOf(ledger, counted, own, found),
+    ...searchesOf(ledger, counted, found),
+    ...(isBeyond && ledger.stop === undefined && { climbed: ledger.fact('reach')! }),
+    ...zonesOf(ledger, counted, found),
+    ...agingOf(ledger, counted, found),
+  };
+}
+
+function requireResult(ledger: CheckLedger): void {
+  const { error, oddDelay, stop, ticks, violations } = ledger;
+  const hasStopped = violations.length > 0 && ticks.first?.state === 'finished' && ticks.isViolated;
+  if (error !== undefined && !hasStopped) throw error;
+  const zones = ledger.last('zones')?.first;
+  // Without ticks, nothing can look beyond a bound of zones, so that bound doesn't pass.
+  const hasRun = violations.length > 0;
+  if (!oddDelay || (zones?.outcome && (hasRun || ledger.isFinal || (stop ?? zones.limit)))) return;
+  const why =
+    zones?.outcome?.zones!.why ?? zones?.standing.unsuited ?? 'some properties need ticks';
+  const problem = `${oddDelay.problem} A proof needs no tick, but ${why}.`;
+  const extended = new FaultlineError(oddDelay.code, problem, oddDelay.fix);
+  throw oddDelay instanceof SpecError ? new SpecError(extended, oddDelay.trace) : extended;
+}
+
+/** @param preferred - The variant whose entries win a tie. */
+function judged(ledger: CheckLedger, preferred?: Variant): Judged {
+  const { model, accounts, stop, options } = ledger;
+  const first = preferred?.accounts.flatMap((one) => one.entries) ?? [];
+  const all = [...new Set([...first, ...ledger.entries])];
+  // If the check has ended early, the search that might have dismissed a violation on a grid hasn't run.
+  const isEarly = stop !== undefined || (!options.keepGoing && ledger.violations.length > 0);
+  const shown = ofKind(all, 'run').map(({ property }) => property);
+  const confirmed = confirmationsOf(all).filter((one) => !isEarly || shown.includes(one.property));
+  const entries = [...all, ...confirmed];
+  const properties = resultsFrom(entries, model);
+  const isBounded = hasOnlyGrids(ledger);
+  const grounds = properties.flatMap(({ name, kind }) => {
+    const { entry } = judge(entries, name, showsWitness(kind));
+    if (entry?.kind !== 'run' && entry?.kind !== 'no run') return [];
+    const isSame = (one: Ledger[number]) =>
+      one === entry ||
+      (one.kind === 'suspicion' && entry.kind === 'run' && one.violation?.trace === entry.trace);
+    const from = accounts.find((one) => one.entries.some(isSame));
+    return { entry, ...(from && { from }) };
+  });
+  const verdict = verdictOnProperties({ model, properties, isExplored: true, isBounded });
+  return { entries, properties, verdict, grounds };
+}
+
+function isMaybeLonger(entry: FoundRun | NoRun): boolean {
+  return entry.kind === 'run' && !entry.isShortest;
+}
+
+/** Whether ticks miss some moments, and zones haven't covered them. */
+function hasOnlyGrids(ledger: CheckLedger): boolean {
+  const hasGrid = ledger.readsClock || missesMoments(ledger.model);
+  return hasGrid && ledger.fact('isProved') !== true;
+}
+
+/** The variant whose counts the check reports: the first one that agrees with the verdict. */
+function countedVariant(ledger: CheckLedger, found: Judged): Variant {
+  const [best, zones] = [bestInTicks(ledger, found), ledger.last('zones')];
+  if (zones === undefined || mainOf(zones) === undefined) return best!;
+  if (best === undefined) return zones;
+  if (ledger.hasAllStates || ledger.options.ignored === 'error') return best;
+  const [{ verdict, grounds, entries }, aged] = [found, ledger.last('aging')];
+  const violated = [best, zones].find(({ isViolated }) => isViolated);
+  if (verdict === 'violated' && violated) return violated;
+  // Ticks keep their counts beside a proof if they have counted all states.
+  const { isBounded, isExplored, bound } = mainOf(best)!;
+  const isWhole = aged !== undefined && best.isDecided && isExplored && !bound;
+  if (isWhole && (best !== aged || !isBounded)) return best;
+  const restsOnZones = grounds.every(({ entry }) => entry.kind === 'run' || entry.by === 'zones');
+  const isTrusted = mainOf(zones)!.isExplored && wrongProofsIn(entries).length === 0;
+  return isTrusted && restsOnZones && verdict !== 'unknown' ? zones : best;
+}
+
+function bestInTicks(ledger: CheckLedger, { verdict, grounds }: Judged): Variant | undefined {
+  const [ticks, aged] = [ledger.ticks, ledger.last('aging')];
+  const decided = (one?: Variant) => (one?.isDecided ? one : undefined);
+  const lastOf = (direction: Parameters<typeof rungsOf>[1]) =>
+    rungsOf(ledger, direction).findLast(decided);
+  const hasHorizon = grounds.some(({ from }) => from?.variant.model.time.horizon !== undefined);
+  const inTicks = [
+    aged && aged.isOver && !decided(aged) && !hasHorizon ? aged : undefined,
+    aged === undefined ? ticks : ledger.options.agesFirst === true ? undefined : decided(ticks),
+    ...[decided(aged), lastOf('longer grid'), ticks, aged],
+    ...[lastOf('older grid'), lastOf('finer grid')],
+  ].filter((one): one is Variant => one !== undefined && mainOf(one) !== undefined);
+  // A violation that a finer grid has dismissed is no reason to report other counts, unless it has stopped the search.
+  const agrees = (one: Variant) =>
+    verdict === 'violated'
+      ? one.timing !== 'finer grid' && one.isViolated
+      : !one.isViolated || ledger.options.keepGoing === true;
+  return inTicks.find(agrees) ?? inTicks[0];
+}
+
+/** The outcome of the search that has come furthest on a variant. */
+function mainOf(variant: Variant): SearchOutcome | undefined {
+  const ended = variant.accounts.filter(({ outcome }) => outcome !== undefined);
+  const covered = variant.outcomes.find(({ covering }) => covering);
+  const others = ended.filter(({ outcome }) => outcome !== covered);
+  const exact = others.filter(({ attempt }) => attempt.proves === 'all states');
+  const finished = exact.filter(({ state, limit }) => state === 'finished' && limit === undefined);
+  const properties = Object.values(variant.model.properties);
+  const whole =
+    finished.find((one) => one === variant.first) ??
+    finished.findLast(
+      ({ outcome, attempt }) => outcome!.isExplored && properties.every(attempt.decides),
+    );
+  if (whole !== undefined) return whole.outcome;
+  const explored = [...exact, ...((covered ?? variant.isOver) ? others : [])].find(
+    ({ outcome }) => outcome!.isExplored,
+  )?.outcome;
+  if (covered && explored) return withDeadlocksOf(covered, explored);
+  const explicit = exact.filter(({ attempt }) => attempt.stateCost !== undefined);
+  const cut = explicit.findLast(({ limit }) => limit === variant.ledger.stop) ?? explicit[0];
+  return covered ?? explored ?? (finished[0] ?? cut ?? ended[0])?.outcome;
+}
+
+/** Adds to the outcome of a covering search what only a search of single states has seen: deadlocks, and premises that read messages. */
+function withDeadlocksOf(covered: SearchOutcome, other: SearchOutcome): SearchOutcome {
+  const measureCoverage = once(() => {
+    const coverage = covered.measureCoverage();
+    const known = new Set(coverage.items.map(partKey));
+    const premises = other
+      .measureCoverage()
+      .items.filter((item) => item.kind === 'premise' && !known.has(partKey(item)));
+    return { ...coverage, items: [...coverage.items, ...premises] };
+  });
+  const doubts = [...(covered.doubts ?? []), ...(other.doubts ?? [])];
+  const ofBound = other.bound && { isBounded: true, bound: other.bound, doubts };
+  return { ...covered, endStates: other.endStates, measureCoverage, ...ofBound };
+}
+
+/** The outcome of all searches of a variant together. */
+function outcomeOn(ledger: CheckLedger, variant: Variant, { grounds }: Judged): SearchOutcome {
+  const [main, accounts] = [mainOf(variant)!, variant.accounts];
+  if (variant.timing === 'zones') return main.bound ? withChosenBound(ledger, [], main) : main;
+  // A single search keeps its limit as its ending, even if it has found a cycle afterward.
+  const hasOwnEnding = ({ state }: Account) => state === 'finished' || isCutShort(main.ending);
+  if (accounts.length === 1 && accounts.every(hasOwnEnding)) return main;
+  const limit = ledger.stop ?? variant.limit;
+  const isSettled = variant.isOver || ledger.isFinal;
+  const ending = isSettled ? settledEnding(variant, main) : (limit ?? 'statesMax');
+  // Only the tables of the search that has decided a property are sure to have its questions.
+  const byTables = groupedBy(Object.keys(ledger.model.properties), (name) => {
+    const { from } = grounds.find(({ entry }) => entry.property === name) ?? {};
+    const steps = from?.variant === variant ? from.outcome?.knownSteps : undefined;
+    return steps?.find(({ isExplored }) => isExplored) ?? main.knownSteps[0];
+  });
+  const tables = new Set([...main.knownSteps, ...byTables.keys()].filter((one) => !!one));
+  const explicit = accounts.find(({ attempt, outcome }) => attempt.stateCost && outcome)?.outcome;
+  const outcome = {
+    ...main,
+    ending,
+    ...(!isSettled && !limit && !isSpent(variant) && { hasGivenUp: true as const }),
+    ...(main.covering && isCutShort(ending) && explicit && { growth: explicit.growth }),
+    knownSteps: [...tables].map((one) => ({ ...one, properties: byTables.get(one) ?? [] })),
+  };
+  const hasBound = main.bound?.isChosen ?? (isCutShort(ending) && choosesBound(variant));
+  return hasBound ? withChosenBound(ledger, accounts, outcome) : outcome;
+}
+
+/** The ending of a variant whose verdicts are final. */
+function settledEnding(variant: Variant, main: SearchOutcome): SearchOutcome['ending'] {
+  const { accounts, ledger, isViolated, isOver } = variant;
+  const isFinished = accounts.some((one) => one.outcome === main && one.state === 'finished');
+  if (isFinished && !isCutShort(main.ending) && !main.covering) return main.ending;
+  return isOver && (ledger.options.keepGoing === true || !isViolated) ? 'complete' : 'stopped';
+}
+
+/** Adds what keeps growing, the bound that was completed, and the transitions that were only taken beyond that bound. */
+function withChosenBound(
+  ledger: CheckLedger,
+  accounts: readonly Account[],
+  outcome: SearchOutcome,
+) {
+  const { completed } = accounts.find(({ standing }) => standing.completed)?.standing ?? {};
+  const [{ longestWait, transitions }, bound] = [ledger.reached, completed?.bound ?? outcome.bound];
+  const growth = ledger.fact('growth');
+  const main = growth ? [growthOf(growth, longestWait, bound)] : [];
+  const known =
+    isCutShort(outcome.ending) || !completed
+      ? outcome.growth
+      : setsWithEqualItems(completed.outcome.knownSteps[0]!.tables);
+  const isMain = ({ what }: Growth) => what === growth?.what;
+  const within =
+    outcome.ending === 'complete' ? (completed?.reached ?? exercised(outcome)) : transitions;
+  const names = [...transitions].filter((name) => !within.has(name));
+  const beyond: Doubt[] = names.length === 0 ? [] : [{ kind: 'beyond bound', names }];
+  return {
+    ...outcome,
+    growth: [
+      ...(known.some(isMain) ? known.filter(isMain) : main),
+      ...known.filter((one) => !isMain(one)),
+    ],
+    doubts: [...(outcome.doubts ?? []), ...beyond],
+    ...(bound && { bound: { ...bound, isChosen: true } }),
+  };
+}
+
+function exercised({ measureCoverage }: SearchOutcome): ReadonlySet<string> {
+  const { items } = measureCoverage();
+  return new Set(items.flatMap((one) => (one.exercised ? `${one.name} of ${one.role}` : [])));
+}
+
+/** The steps that show which parts of the charts were exercised. A run between two ticks may pass further parts. */
+function exercisedIn(counted: Variant, main: SearchOutcome, { grounds }: Judged) {
+  const finder = grounds.find(
+    ({ entry, from }) =>
+      entry.kind === 'run' &&
+      from?.outcome !== undefined &&
+      from.variant !== counted &&
+      (from.name === 'zones' || from.variant.isRung) &&
+      !main.properties.some(({ name, trace }) => name === entry.property && trace),
+  );
+  const { knownSteps, measureCoverage } = main.isExplored && finder ? finder.from!.outcome! : main;
+  return { knownSteps, measureCoverage };
+}
+
+/** The ending of the counted search, unless a limit has kept a later search from its work. */
+function endingOf(ledger: CheckLedger, main: SearchOutcome, { entries, verdict }: Judged) {
+  const { ending, hasGivenUp } = main;
+  if (verdict === 'violated') return hasGivenUp ? 'stopped' : ending;
+  const limits = ofKind(entries, 'stopped').flatMap(({ by }) => (by === 'work' ? [] : by));
+  const lastStop = verdict === 'unknown' ? ledger.stop : undefined;
+  const limit = limits.includes('interrupted') ? 'interrupted' : (limits[0] ?? lastStop);
+  // Unless some search has covered all runs, the one that was stopped might have found an error in a chart.
+  if (limit === undefined || (verdict !== 'unknown' && ledger.hasAllRuns)) return ending;
+  return !isCutShort(ending) || limit === 'interrupted' ? limit : ending;
+}
+
+function doubtsOf(ledger: CheckLedger, counted: Variant, main: SearchOutcome, found: Judged) {
+  const { entries, properties, verdict, grounds } = found;
+  const ofLimits = ofKind(verdict === 'unknown' ? counted.scopes : [], 'no run')
+    .flatMap((one) => shortfallOf(entries, one) ?? [])
+    .slice(0, 1)
+    .map((one): Doubt =>
+      one.kind === 'short bound'
+        ? { ...one, bound: main.bound! }
+        : endlessWait(main.model, one.wait),
+    );
+  const finer = grounds.find(
+    ({ entry, from }) =>
+      from?.variant.timing === 'finer grid' &&
+      properties.some(
+        (one) => one.name === entry.property && one.trace && one.verdict === 'violated',
+      ),
+  )?.from!.variant.model.time.tick;
+  const [wrong, { tick: tickMs = 1 }] = [wrongProofsIn(entries), ledger.model.time];
+  const undecided = verdict === 'unknown' && undecidedDoubt(ledger, main, ofLimits.length > 0);
+  return [
+    ...(main.doubts ?? []),
+    ...(undecided ? [undecided] : ofLimits),
+    ...(finer ? [{ kind: 'finer grid', tickMs, finerMs: finer } as const] : []),
+    ...(wrong.length === 0
+      ? []
+      : [{ kind: 'wrong proof', properties: wrong.map(({ property }) => property) } as const]),
+  ];
+}
+
+/** If neither zones nor ticks can cover a long wait, one doubt about zones replaces those about the limits on ticks. */
+function undecidedDoubt(ledger: CheckLedger, main: SearchOutcome, isShort: boolean) {
+  const zones = ledger.last('zones')?.first;
+  const { zones: { why } = {}, hindrance } = zones?.outcome ?? {};
+  const isCut = ledger.variants.some(({ limit, isOver }) => limit && !isOver);
+  if (why === undefined || ledger.stop || isCut || zones!.standing.isHeldBack) return undefined;
+  // A higher bound is no help if ticks have too many states already.
+  const hasGivenUp = (one: Variant | undefined) => one && !one.why && !one.isOver;
+  const aged = ledger.last('aging');
+  const isTooLarge =
+    ledger.reached.hasRealDurations || (aged && [aged, ledger.ticks].some(hasGivenUp));
+  const doubt: Doubt = { kind: 'undecided', why, hindrance };
+  return isTooLarge && (main.hasGivenUp ?? isShort) ? doubt : undefined;
+}
+
+/** What each search has done, if several have taken turns or a random run has decided a property. */
+function searchesOf(ledger: CheckLedger, counted: Variant, { grounds }: Judged) {
+  const own = counted.timing === 'zones' ? ledger.accounts : counted.accounts;
+  const [first] = own;
+  const isBrief = first!.standing.hasRepeats === true && first!.work < alone.usual.work;
+  const isFinished = first!.state === 'finished' && first!.limit === undefined;
+  const standsAlone = own.length === 1 || (isFinished && (counted.isAsked || isBrief));
+  const isSampled = grounds.some(({ from }) => from?.attempt.proves === 'nothing');
+  if (standsAlone && counted.timing !== 'zones' && !isSampled) return {};
+  const climbs = ledger.accounts.filter(
+    ({ entries, name }) => name === 'climb' && entries.length > 0,
+  );
+  const tried = [...own, ...climbs, ...grounds.flatMap(({ from }) => from ?? [])];
+  const searches = searchNames.flatMap((name): SearchReport | [] => {
+    const accounts = tried.filter((one) => one.name === name);
+    const states = Math.max(0, ...accounts.map(({ standing }) => standing.states));
+    const { refusal, standing: { unsuited } = {} } = accounts.at(-1) ?? {};
+    const entries = grounds.map(({ entry }) => entry).filter(({ by }) => by === name);
+    if (states === 0 && entries.length === 0 && (refusal ?? unsuited) === undefined) return [];
+    return {
+      name,
+      states,
+      ...(unsuited !== undefined && { unsuited }),
+      ...(refusal !== undefined && { refusal }),
+      decided: entries.map(({ property }) => property),
+      maybeLonger: entries.filter(isMaybeLonger).map(({ property }) => property),
+    };
+  });
+  return { searches };
+}
+
+/** What zones have found, unless ticks have covered everything without them. */
+function zonesOf(ledger: CheckLedger, counted: Variant, { entries }: Judged) {
+  const { zones, hindrance } = ledger.last('zones')?.first?.outcome ?? {};
+  const isNeedless =
+    counted.timing !== 'zones' && ledger.hasAllStates && !missesMoments(ledger.model);
+  if (zones === undefined || isNeedless) return {};
+  const isWrong = wrongProofsIn(entries).some(({ by }) => by === 'zones');
+  return { zones: { ...zones, ...(isWrong && { proved: [] }) }, ...(hindrance && { hindrance }) };
+}
+
+/** What is known about all time, if the model reads the clock. */
+function agingOf(ledger: CheckLedger, counted: Variant, found: Judged): { aging?: AgingResult } {
+  const aged = ledger.last('aging');
+  if (aged === undefined || (counted === aged && !aged.isDecided)) return {};
+  const { exactAgeMs, exactGapMs } = aged.model.clocks!.ages!;
+  const counts = { states: mainOf(aged)?.distinctStates ?? 0, exactAgeMs, exactGapMs };
+  const { properties, verdict } = found;
+  const isProved =
+    properties.length > 0 && properties.every(({ scope }) => scope && isFullScope(scope));
+  if (aged.isDecided || isProved || counted.model.time.horizon === undefined)
+    return { aging: { ...counts, verdict } };
+  const why = whyNotAged(ledger, aged);
+  if (why === undefined && verdict === 'violated') return {};
+  const longest = rungsOf(ledger, 'longer grid').findLast((one) => one.isDecided);
+  const horizon = (longest ?? counted).model.time.horizon!;
+  const reason = why ?? 'the search for all time has too many states';
+  return { aging: { ...counts, verdict: 'unknown', why: reason, horizon } };
+}
+
+/** Why aging hasn't decided a model for all time, as a clause. */
+function whyNotAged(ledger: CheckLedger, aged: Variant): string | undefined {
+  const [growth, { limit }] = [ledger.fact('growth'), aged];
+  const open = ofKind(aged.scopes, 'undecided').find(({ within }) => within.copies);
+  if (aged.why !== undefined) return aged.why;
+  if (limit !== undefined && !aged.isOver)
+    return `the search for all time ${limit === 'interrupted' ? 'was interrupted' : 'was stopped by a limit'}`;
+  if (open !== undefined) return `a bound on copies can't decide ${open.property} for all time`;
+  return (
+    growth && `the search for all time has no end in sight (${growth.what} reached ${growth.most})`
+  );
+}

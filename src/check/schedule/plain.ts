@@ -1,0 +1,160 @@
+/**
+ * The search with which each variant begins. Programs rely on its counts and its shortest traces, so every caller asks for it
+ * unless it passes `search: 'auto'`. The result of a search that was asked for stands whenever the search can finish.
+ */
+import { isLiveness } from '../../protocol/property.ts';
+import { leastBound } from '../ledger.ts';
+import { startExplicit } from '../searches/explicit.ts';
+import { RunBoundSearch } from '../searches/run-bound.ts';
+import { claims, longWork, type Account, type Attempt, type CheckLedger } from './accounts.ts';
+import {
+  alone,
+  bytesMaxOf,
+  canVisitAll,
+  claimOfProver,
+  growthIn,
+  isLate,
+  isOutOfReach,
+  isSettled,
+  mayShare,
+  needsBound,
+  needsHelp,
+  seemsTooLarge,
+} from './outlook.ts';
+import { isDoomed, isNearEnd } from './race.ts';
+
+/** The first row of the table. It is apart from the others, because the lab loads those only if it needs them. */
+export const plainAttempt: Attempt = {
+  name: 'plain',
+  proves: 'all states',
+  decides: () => true,
+  stateCost: 1,
+  dueOn: (ledger) => (waitsForAging(ledger) ? [] : [ledger.ticks]),
+  claim: (own) => {
+    const { variant } = own;
+    if (isSettled(variant)) return isAwaited(own) ? claims.favorite : undefined;
+    const claim = !variant.isAsked && isDoomed(own) ? undefined : claimOfProver(own);
+    return claim && mayFindMutation(own) ? { ...claim, isAwaited: true } : claim;
+  },
+  start: ({ model, options }) =>
+    options.eventsMax === undefined
+      ? startExplicit(model, options)
+      : new RunBoundSearch(model, options),
+};
+
+/** Aging goes before the default horizon for this much work, and for this share of the caller's time. */
+const firstAging = { work: 1_500_000, timeShare: 0.2 };
+/** The work for exact counts beside the verdicts of a model with clocks: in a test that ends with a proof, and otherwise. */
+const countsWork = { test: 300_000, usual: 2_000_000 };
+/** The work of the climb after which a number without a known limit counts as endless. */
+const ceilingWork = 1_000_000;
+/** After this share of the caller's time, the result of the other searches is taken. */
+const giveUpShare = 0.7;
+/** In a model that seems too large, it gives up at this much memory. */
+const patienceBytes = 2 ** 29;
+
+/** Whether the default horizon isn't due, because aging has just begun or gives the result. */
+function waitsForAging(ledger: CheckLedger): boolean {
+  const [{ agesFirst, eventsMax, timeUsed }, aged] = [ledger.options, ledger.last('aging')];
+  if (!ledger.readsClock || aged?.why !== undefined) return false;
+  if (aged?.first === undefined) return !ledger.isFinal;
+  if (eventsMax !== undefined || (agesFirst === true && ledger.isAged)) return true;
+  const isEarly = aged.work < firstAging.work && (timeUsed?.() ?? 0) <= firstAging.timeShare;
+  return isEarly && aged.running.length > 0 && !ledger.isFinal;
+}
+
+/** Whether it goes on for its counts and its shortest traces, although the check needs no more verdicts from it. */
+function isAwaited(own: Account): boolean {
+  const { variant, work } = own;
+  const { ledger, timing, isTicks } = variant;
+  const { agesFirst, checkpoint } = ledger.options;
+  const isProved = ledger.fact('isProved') === true;
+  if (variant.isRung || (isProved && ledger.settings.prefersZones)) return false;
+  const isOvertaken = ledger.isFinal && !variant.isOver;
+  const isNamed = isTicks && (!mayShare(variant) || checkpoint !== undefined);
+  if (isOvertaken && isNamed && (timing === 'declared' || !agesFirst))
+    return !isOutOfReach(variant);
+  if (isOvertaken && timing !== 'declared') return isAwaitedWithClocks(own);
+  if (isProved && !mayBeFinite(own)) return false;
+  if (variant.isAsked) return mayEndAsAsked(own);
+  return isProved ? work < longWork || isNearEnd(own) : needsShorterTrace(own);
+}
+
+/** {@link isAwaited} for a model with clocks, once other searches have decided it. */
+function isAwaitedWithClocks(own: Account): boolean {
+  const [{ variant, work }, { ledger, isTicks }] = [own, own.variant];
+  const { agesFirst, endsAtProof } = ledger.options;
+  if (agesFirst) return !isTicks && needsShorterTrace(own);
+  const isEndless = ledger.fact('hasCounters') === true || ledger.reached.waitsLong;
+  if (ledger.fact('isProved') === true && (endsAtProof || !isTicks))
+    return !isEndless && work < countsWork[endsAtProof ? 'test' : 'usual'];
+  return ledger.isAged ? !isOutOfReach(variant) : work < countsWork.usual;
+}
+
+/** Whether a model that zones have proved may have counts, and isn't just large because of its ticks. */
+function mayBeFinite({ variant }: Account): boolean {
+  const { ledger, isAsked } = variant;
+  if (ledger.fact('risen') !== undefined) return mayHaveCeiling(ledger);
+  return !ledger.reached.hasLongWait || (isAsked && !needsHelp(variant));
+}
+
+/** Whether what has risen is still being followed, and may stop: at a constant of the code, or soon. */
+export function mayHaveCeiling(ledger: CheckLedger): boolean {
+  const [risen, isRising] = [ledger.fact('risen'), ledger.fact('isRising') === true];
+  if (!isRising && ledger.fact('followsGrowth') !== true) return false;
+  // A number that rises in large steps may end beyond its limit.
+  if (Math.abs(risen?.most ?? Infinity) <= 2 * (ledger.fact('ceiling') ?? 0)) return true;
+  // A number can also be bounded by another one, such as `done` by `left`.
+  const wantsCounts = ledger.ticks.isAsked && !ledger.readsClock && !ledger.options.endsAtProof;
+  return wantsCounts && (isRising || ledger.work('endless') < ceilingWork);
+}
+
+/** Whether it can soon replace a counterexample that may not be a shortest one. */
+function needsShorterTrace(own: Account): boolean {
+  const { violations, reached } = own.variant.ledger;
+  const shortest = violations.flatMap(({ property, isShortest }) => (isShortest ? property : []));
+  if (violations.every(({ property }) => shortest.includes(property))) return false;
+  const isEarly = own.work < alone.usual.work;
+  // A trace that waits in stretches says nothing about the depth in ticks, and is easier to read than many ticks.
+  if (violations.some(({ by }) => by === 'zones')) return isEarly && !reached.hasRealDurations;
+  return isEarly || own.work * (growthToViolation(own) ?? Infinity) < longWork / 2;
+}
+
+function mayEndAsAsked(own: Account): boolean {
+  const [{ variant, work, progress }, factor] = [own, growthToViolation(own)];
+  const [{ ledger }, growth] = [variant, growthIn(variant)];
+  const isTooLarge =
+    factor === undefined ? seemsTooLarge(own) : (growth ?? own.standing.hasRepeats);
+  if (isLate(own, giveUpShare) || (isTooLarge && progress.bytes > patienceBytes)) return false;
+  if (needsBound(variant) && !mayHaveCeiling(ledger))
+    return work * (factor ?? Infinity) < longWork || work < alone.usual.work;
+  if (!variant.isOver && ledger.reached.waitsLong && needsHelp(variant)) return false;
+  const mayEnd = canVisitAll(own);
+  if (mayEnd && (!growth || ledger.violations.length === 0)) return true;
+  // Only a violation can stop it.
+  if (factor === undefined) return mayEnd && work < longWork;
+  return work < longWork || progress.bytes * factor < bytesMaxOf(variant);
+}
+
+/** By what factor its states will grow until it stops at a known violation or error. Undefined if it wouldn't stop there. */
+function growthToViolation({ standing, variant: { ledger } }: Account): number | undefined {
+  if (ledger.error !== undefined) return 1;
+  const depths = ledger.violations.flatMap(({ property, trace }) =>
+    ledger.options.keepGoing === true || isLiveness(ledger.model.properties[property]!)
+      ? []
+      : trace!.steps.length + 1,
+  );
+  const { statesBefore: levels = [] } = standing;
+  const perLevel = Math.max(1, levels.at(-1) ?? 1) / Math.max(1, levels.at(-2) ?? 1);
+  const levelsLeft = Math.max(0, Math.min(...depths) - levels.length);
+  return depths.length === 0 ? undefined : perLevel ** levelsLeft;
+}
+
+/** Whether a mutation would end as `unknown` before the caller's limit on states. It declares a bug, so the search goes on to that limit. */
+function mayFindMutation({ variant }: Account): boolean {
+  const { model, options, settings, reached } = variant.ledger;
+  const { bound } = variant.ledger.fact('completed') ?? {};
+  const hasRoom = options.statesMax !== undefined && !settings.workMax;
+  const isShort = bound !== undefined && bound.max < leastBound(bound.counts, reached.longestWait);
+  return model.mutation !== undefined && hasRoom && isShort && needsBound(variant);
+}

@@ -1,0 +1,198 @@
+/** Posts what a search has found to its account. A search knows one grid, so its claims are limited to that grid here. */
+import { judges } from '../../engine/refinement.ts';
+import type { ProcessTable } from '../../engine/system/process-table.ts';
+import type { StateSlots } from '../../engine/system/state-slots.ts';
+import { System } from '../../engine/system/system.ts';
+import type { Wait } from '../../engine/system/time/clock-reads.ts';
+import { hasLeftConstraint } from '../../engine/system/time/horizon.ts';
+import { premisesOf } from '../../engine/verdict/property-kinds.ts';
+import { inRealTime } from '../../engine/verdict/real-time.ts';
+import { longestWaitIn } from '../../engine/verdict/time.ts';
+import type { PropertyResult } from '../../engine/verdict/verdict.ts';
+import { hasTrait } from '../../protocol/property-scopes.ts';
+import { entriesOf, onGrid } from '../entries.ts';
+import { isFullScope, type Ledger, type LedgerEntry } from '../ledger.ts';
+import { isCutShort, unknownCoverage, type SearchOutcome } from '../search.ts';
+import type { SlicedSearch } from '../searches/sliced-search.ts';
+import { mayProve, type Account, type Variant } from './accounts.ts';
+import { deepestOf } from './race.ts';
+
+/** Posts the traces that a search has found before its end. A plain search that is alone keeps them until then. */
+export function addTraces(account: Account, search: SlicedSearch): void {
+  const { model, accounts } = account.variant;
+  if (accounts.length === 1 && account.name === 'plain') return;
+  for (const { name, trace: found, isShortest } of search.newTraces?.() ?? []) {
+    // Its search may have had fewer properties, or real times. Its drift is counted in its own ticks.
+    const { time, clocks, faults } = found.model;
+    const own = {
+      ...model,
+      time,
+      ...(model.faults.drift && { faults }),
+      ...(clocks && { clocks }),
+    };
+    const result = { name, trace: { ...found, model: own } } as PropertyResult;
+    const { trace } = clocks?.ages ? inRealTime(new System(model), result, judges) : result;
+    const run = { kind: 'run', property: name, by: account.name, trace, isShortest } as const;
+    account.entries = [...account.entries, ...limited(account, run)];
+  }
+}
+
+/** Posts all that a search has decided by its end. It leaves a property open if another search may decide it. */
+export function addOutcome(account: Account, found: SearchOutcome): void {
+  const { variant, attempt, name } = account;
+  const outcome = withRealTimes(variant, found);
+  const [open, scopes] = [variant.open, variant.scopes];
+  const isAlone = variant.accounts.length === 1;
+  const counts = (entry: LedgerEntry) => {
+    if (entry.kind === 'no run')
+      // What one search couldn't decide doesn't pass within the bound of another.
+      return (
+        isFullScope(entry.within) ||
+        !scopes.some(({ kind, property }) => kind === 'undecided' && property === entry.property)
+      );
+    if (entry.kind !== 'undecided' || isAlone) return true;
+    const property = variant.model.properties[entry.property]!;
+    // Diagrams follow fewer states beyond the constraint than an explicit search does.
+    const isTooMany =
+      attempt.stores === 'sets' && hasTrait(property, 'needsGoalSearch') && !entry.notes?.cutOff;
+    const isDue = outcome.ending === 'complete' && open.includes(entry.property);
+    return isDue && attempt.decides(property) && !isTooMany;
+  };
+  const entries =
+    outcome.ledger ??
+    entriesOf(outcome, name)
+      .filter(counts)
+      .flatMap((entry) => limited(account, entry, outcome));
+  account.outcome = outcome;
+  // Of two traces that are equally good, the one that belongs to the counts is shown.
+  account.entries = [...entries, ...startedWaitsIn(variant, outcome), ...account.entries];
+}
+
+/** The outcome of a search with ages, with real times in its traces. What explains it later can no longer change the ages. */
+function withRealTimes({ model: aged }: Variant, outcome: SearchOutcome): SearchOutcome {
+  const { clocks, ...model } = aged;
+  if (clocks?.ages === undefined || outcome.zones !== undefined) return outcome;
+  const system = outcome.run?.system ?? new System(aged);
+  const properties = outcome.properties.map((property) => inRealTime(system, property, judges));
+  // The premises may need more exact ages than their properties.
+  const hasPremises = Object.values(model.properties).some((one) => premisesOf(one).length > 0);
+  if (hasPremises && outcome.isExplored) outcome.measureCoverage();
+  for (const { tables } of outcome.knownSteps) tables.probes!.isOn = false;
+  return { ...outcome, model, properties };
+}
+
+/** An entry as it holds for the model of the check. Empty if it says nothing about that model. */
+function limited(
+  { variant, attempt }: Account,
+  found: LedgerEntry,
+  outcome?: SearchOutcome,
+): Ledger {
+  const { model, timing, options, ledger } = variant;
+  let entry = found;
+  if (entry.kind === 'run' && attempt.dropsObsolete === true) {
+    const isOfDeadlock = hasTrait(model.properties[entry.property], 'readsDeadlocks');
+    entry = { ...entry, isShortest: entry.isShortest && !isOfDeadlock };
+  }
+  // A constraint is no limit if only the horizon has cut off states. A saved search may have met the constraint earlier.
+  const isKnown = model.time.horizon !== undefined && options.checkpoint === undefined;
+  if ('within' in entry && entry.within.grid && isKnown && !hasLeftConstraint(model)) {
+    const { constraint: _, ...within } = entry.within;
+    entry = { ...entry, within };
+  }
+  // The user has asked for the ticks up to a horizon, so what they show is the answer.
+  if (ledger.model.time.horizon !== undefined || timing === 'zones') return [entry];
+  return onOwnGrid(variant, entry, outcome);
+}
+
+/** An entry of a search whose ticks or whose horizon Faultline has chosen. */
+function onOwnGrid(
+  { model, timing }: Variant,
+  found: LedgerEntry,
+  outcome?: SearchOutcome,
+): Ledger {
+  let entry = onGrid(found, model);
+  // Shortly before a default horizon, any goal is out of reach. That is no sign of a livelock.
+  if ('notes' in entry && entry.notes?.cutOff && model.time.horizon !== undefined) {
+    const cutOff = { ...entry.notes.cutOff, trace: undefined, stepsToBounds: undefined };
+    entry = { ...entry, notes: { ...entry.notes, cutOff } };
+  }
+  // A bound on steps or ticks allows less time on a finer grid, so such a grid only adds its violations and its clear passes.
+  if (timing === 'finer grid' && entry.kind === 'undecided') return [];
+  if (entry.kind !== 'no run') return [entry];
+  if (timing === 'finer grid' && (entry.within.events ?? entry.within.depth) !== undefined)
+    return [];
+  // A bound of the user may end all runs before the horizon.
+  const tables = exploredTables(outcome!);
+  const isCut = model.time.horizon !== undefined && (tables.length === 0 || tables.some(isAtEnd));
+  return [isCut ? { ...entry, chosen: [...(entry.chosen ?? []), 'grid'] } : entry];
+}
+
+function exploredTables({ knownSteps }: SearchOutcome): readonly ProcessTable[] {
+  return knownSteps.flatMap(({ tables, isExplored: isAll }) => (isAll ? tables.processes : []));
+}
+
+function isAtEnd(table: ProcessTable): boolean {
+  return Array.from({ length: table.localCount }).some((_, local) => table.isAtHorizon(local));
+}
+
+/** The waits that have begun before a default horizon. */
+function startedWaitsIn({ timing, model }: Variant, outcome: SearchOutcome): Ledger {
+  if (timing !== 'horizon' && timing !== 'longer grid') return [];
+  const { tick = 1 } = model.time;
+  const started = exploredTables(outcome).flatMap(({ clockReads }) => [
+    ...clockReads.firstWaits.values(),
+  ]);
+  return [
+    ...waitFromStart(outcome.waits?.longest, tick),
+    ...started.map((wait): LedgerEntry => {
+      const endMs = Math.floor(wait.from + wait.ticks) * tick;
+      return { kind: 'fact', fact: { kind: 'wait', wait, endMs } };
+    }),
+  ];
+}
+
+/** Posts the longest wait in the tables of a search, before these are freed. */
+export function addWaits(account: Account, tables: StateSlots): void {
+  const { model } = account.variant.ledger;
+  if (tables.model.time.tick !== model.time.tick) return;
+  const facts = waitFromStart(longestWaitIn(tables), model.time.tick ?? 1);
+  account.entries = [...account.entries, ...facts];
+}
+
+/** A horizon has to leave one tick after such a wait. */
+function waitFromStart(wait: Wait | undefined, tickMs: number): Ledger {
+  if (wait === undefined) return [];
+  const endMs = (Math.floor(wait.ticks) + 1) * tickMs;
+  return [{ kind: 'fact', fact: { kind: 'wait', wait: { ...wait, from: 0 }, endMs } }];
+}
+
+/** Whether the result may need the counts of a search that hasn't finished. Those of the deepest one are the best. */
+export function needsCounts(account: Account): boolean {
+  const { variant, attempt } = account;
+  const { ledger } = variant;
+  const isProved = ledger.isFinal && ledger.fact('isProved') === true;
+  if (attempt.stateCost === undefined || isProved || ledger.oddDelay) return false;
+  const [plain, ...others] = variant.accounts;
+  if (others.length === 0) return true;
+  // The covering search has counts, but only a search of single states can tell what grows.
+  if (variant.isExplored && !others.some(({ outcome }) => outcome?.covering)) return false;
+  if (variant.isAsked && plain!.state === 'running') return account === plain;
+  const hasCounts = others.some((one) => one.outcome && one.attempt.stateCost !== undefined);
+  return !hasCounts && account === deepestOf(variant.running);
+}
+
+/** Frees the states of the searches that have ended, because others need the memory. A limit on states has left enough. */
+export function freeStates(variant: Variant): void {
+  if (!variant.accounts.some(mayProve) || variant.ledger.isFinal || variant.isOver) return;
+  for (const account of variant.accounts) {
+    const { outcome } = account;
+    if (outcome?.run === undefined || outcome.ending === 'statesMax') continue;
+    // Until it is computed, the coverage keeps all states in memory.
+    const needsCoverage = !isCutShort(outcome.ending) || variant.options.ignored === 'error';
+    const measureCoverage = needsCoverage ? outcome.measureCoverage : unknownCoverage;
+    measureCoverage();
+    const isFull = outcome.ending === 'bytesMax' && !outcome.isExplored;
+    const knownSteps = isFull ? [] : outcome.knownSteps;
+    account.outcome = { ...outcome, knownSteps, measureCoverage, run: undefined };
+  }
+}

@@ -1,0 +1,153 @@
+/** The ways to treat time. A model that reads the clock and declares no horizon needs several: see ADR 26. */
+import { AgesTooCoarse, CannotAge, firstAges } from '../../engine/system/time/ages.ts';
+import { isOddDelay } from '../../engine/system/time/clock.ts';
+import { horizonAskedBy, withGrowingHorizon } from '../../engine/system/time/horizon.ts';
+import { savedHorizon, withoutSaved } from '../../engine/verdict/checkpoint.ts';
+import { withRealTimes } from '../../engine/verdict/real-time.ts';
+import { SpecError } from '../../engine/verdict/trace.ts';
+import { FaultlineError } from '../../errors.ts';
+import type { Model } from '../../protocol/model.ts';
+import { hasTrait } from '../../protocol/property-scopes.ts';
+import type { AsyncCheckOptions } from '../check.ts';
+import { Variant, type Account, type CheckLedger, type Timing } from './accounts.ts';
+
+/** The variant with which a check begins. A saved search continues with its own horizon. */
+export function firstVariant(ledger: CheckLedger): Variant {
+  const { model, options, settings } = ledger;
+  const saved = options.checkpoint?.saved;
+  const horizon = settings.horizon ?? (saved && savedHorizon(saved));
+  if (horizon && model.time.timeouts === 'timed' && model.time.horizon === undefined)
+    return withHorizon(ledger, horizon);
+  return new Variant(ledger, { timing: 'declared', model, options });
+}
+
+/** The model with a default horizon. No run within a bound on events gets there. */
+function withHorizon(ledger: CheckLedger, ticks: number, replaces?: Variant): Variant {
+  const { model, options } = ledger;
+  const { checkpoint, eventsMax = 0 } = options;
+  const horizon = Math.max(ticks, eventsMax + 2);
+  const hasGrown = checkpoint?.saved && savedHorizon(checkpoint.saved) !== horizon;
+  return new Variant(ledger, {
+    timing: 'horizon',
+    model: withGrowingHorizon(model, horizon),
+    options: hasGrown ? { ...options, checkpoint: withoutSaved(checkpoint) } : options,
+    replaces,
+  });
+}
+
+/** A variant that goes beyond the search that the options describe, so that only their limits apply. */
+export function furtherVariant(
+  ledger: CheckLedger,
+  timing: Timing,
+  model: Model,
+  replaces?: Variant,
+): Variant {
+  const { statesMax, eventsMax, depthMax, bytesMax, agesFirst } = ledger.options;
+  const { keepGoing, compareAll, ignored, isPauseDue, mutant } = ledger.options;
+  const options: AsyncCheckOptions = {
+    search: agesFirst === true ? 'auto' : undefined,
+    // The grids end within seconds anyway. A limit on their states would only keep the check from passing.
+    statesMax: timing === 'aging' ? statesMax : undefined,
+    ...{ eventsMax, depthMax, bytesMax, keepGoing, compareAll, ignored, isPauseDue, mutant },
+  };
+  const onBetweenTicks = () => void (variant.tellsHalfTicks = true);
+  const clocks = clocksFor(ledger, timing, model, onBetweenTicks);
+  const own = { timing, model: clocks ? { ...model, clocks } : model, options, replaces };
+  const variant = new Variant(ledger, own);
+  return variant;
+}
+
+/** The clocks of a further variant, with the probes that look for long waits and for the effect of half a tick. */
+function clocksFor(
+  ledger: CheckLedger,
+  timing: Timing,
+  { clocks: { ages } = {} }: Model,
+  onBetweenTicks: () => void,
+): Model['clocks'] {
+  if (timing === 'aging') return { ages, onBetweenTicks };
+  if (ages !== undefined) return { ages, skipsWaits: ledger.options.eventsMax === undefined };
+  // Aging has probed every step already, if it has come to its end.
+  return timing === 'longer grid' && !ledger.isAged ? { onBetweenTicks } : undefined;
+}
+
+/** The variant in which the clock stands still and stored times age. It starts again if the code has a threshold beyond its tests. */
+export function agedVariant(ledger: CheckLedger): Variant | undefined {
+  const [{ model }, aged] = [ledger, ledger.last('aging')];
+  if (!ledger.readsClock) return undefined;
+  if (aged === undefined)
+    return furtherVariant(ledger, 'aging', { ...model, clocks: { ages: firstAges(model) } });
+  const ages = aged.model.clocks!.ages!;
+  const thresholdsMs = [...(ledger.fact('thresholdsMs') ?? [])].filter(
+    (ms) => ms > ages.exactGapMs + ages.unitMs,
+  );
+  const isTested = (ages.thresholdsMs ?? aged.why ?? ledger.stop) !== undefined;
+  if (isTested || thresholdsMs.length === 0 || ledger.hasLeader || ledger.isFinal) return aged;
+  const clocks = { ages: { ...ages, thresholdsMs } };
+  return furtherVariant(ledger, 'aging', { ...model, clocks }, aged);
+}
+
+/**
+ * Notes an error that only shows that time has to be treated in another way.
+ *
+ * @returns The variants to go on with. Undefined for any other error.
+ */
+export function variantsAfter(account: Account, error: unknown): readonly Variant[] | undefined {
+  const { variant } = account;
+  const { model, timing, ledger } = variant;
+  if (error instanceof AgesTooCoarse) return withFinerAges(variant, error);
+  if (error instanceof CannotAge) return giveUp(variant, error.message);
+  if (!(error instanceof FaultlineError) || timing === 'zones') return undefined;
+  const [asked, ticks] = [horizonAskedBy(error), ledger.ticks];
+  const longer = (horizon = 0) =>
+    horizon > (ticks.model.time.horizon ?? 0) ? [withHorizon(ledger, horizon, ticks)] : [];
+  // The moments between two ticks may need a clock, a delay or a number of initial states that a grid doesn't have.
+  const isUnfit = asked !== undefined || isOddDelay(error) || error.code === 'FL109';
+  const why = `the search for all time has met an error (${error.problem.replace(/\.$/, '')})`;
+  if (timing === 'aging') {
+    // The search up to a horizon reports the error, with real times.
+    const steps = error instanceof SpecError ? error.trace.steps : [];
+    const tickCount = steps.filter(({ action }) => action.kind === 'tick').length;
+    return [...giveUp(variant, why), ...longer(tickCount + 1)];
+  }
+  if (variant.isRung) {
+    if (isUnfit) return giveUp(variant, why);
+    if (model.clocks?.ages === undefined) return undefined;
+    const trace = error instanceof SpecError ? withRealTimes(error.trace) : undefined;
+    if (trace !== undefined) throw new SpecError(error, trace);
+    if (error instanceof SpecError) account.entries = [{ kind: 'stopped', by: 'work' }];
+    return giveUp(variant, why);
+  }
+  const isTimed = model.time.timeouts === 'timed';
+  if (isTimed && longer(asked).length > 0) return longer(asked);
+  return isOddDelay(error) && allowsZones(ledger) ? leaveToZones(ledger, error) : undefined;
+}
+
+/** No search in ticks can go on. If zones have withdrawn at a limit, that limit now ends the check. */
+function leaveToZones(ledger: CheckLedger, error: FaultlineError): readonly Variant[] {
+  ledger.oddDelay = error;
+  const zones = ledger.last('zones')?.first;
+  if (zones !== undefined) zones.limit ??= zones.standing.withdrawnAt;
+  return [];
+}
+
+function withFinerAges(variant: Variant, { ages }: AgesTooCoarse): readonly Variant[] {
+  const { model, timing, ledger } = variant;
+  // The clock then moves within each second, so time never stands still.
+  const isRounded = ages.unitMs > (model.time.tick ?? 1);
+  if (isRounded && Object.values(model.properties).some((one) => hasTrait(one, 'readsDeadlocks')))
+    return giveUp(
+      variant,
+      'a chart rounds the time to seconds, and a deadlock needs ticks of whole seconds',
+    );
+  return [furtherVariant(ledger, timing, { ...model, clocks: { ages } }, variant)];
+}
+
+function giveUp(variant: Variant, why: string): readonly Variant[] {
+  variant.why = why;
+  return [];
+}
+
+/** Whether the caller can run zones, and hasn't asked for ticks up to a horizon. */
+export function allowsZones({ hasZones, model }: CheckLedger): boolean {
+  return hasZones && (model.protocol.machine ?? model.time.horizon) === undefined;
+}

@@ -1,0 +1,55 @@
+import { isObject } from '../../protocol/records.ts';
+import { membersOf } from '../../protocol/values/object-kinds.ts';
+import type { System } from './system.ts';
+
+/** The usual costs of a step and of a property include data with this many values. */
+const usualSize = 40;
+/** The microseconds for each further value: in a step, which copies and numbers it, and in a property, which gets a copy. */
+const workOfValue = { step: 0.5, property: 0.6 };
+
+/**
+ * Counts the work that long lists add to the steps and properties of a system.
+ *
+ * It charges by the size of the data, and not by the values that were really built. Those depend on which steps other searches
+ * have computed, and a result must not.
+ */
+export class DataWork {
+  /** About the microseconds so far. */
+  work = 0;
+  readonly #system: System;
+  #steps = 0;
+  #calls = 0;
+
+  constructor(system: System) {
+    this.#system = system;
+  }
+
+  /**
+   * Charges for the steps and the calls of properties since the last time.
+   *
+   * @param size - The number of values in their states. By default, that of the newest local states.
+   */
+  charge(size = newestSize(this.#system)): void {
+    const { localSteps: steps, stateSlots } = this.#system;
+    const calls = stateSlots.queries.reduce((sum, { runCount }) => sum + runCount, 0);
+    const uses =
+      (steps - this.#steps) * workOfValue.step + (calls - this.#calls) * workOfValue.property;
+    this.work += Math.max(0, size - usualSize) * uses;
+    [this.#steps, this.#calls] = [steps, calls];
+  }
+}
+
+function newestSize({ stateSlots }: System): number {
+  const sizes = stateSlots.processes.map((table) =>
+    table.localCount === 0 ? 0 : sizeOf(table.local(table.localCount - 1).state.snapshot.context),
+  );
+  return Math.max(0, ...sizes);
+}
+
+/** An estimate of the number of values, which takes the last item of a long list for all. Objects of classes may contain themselves. */
+function sizeOf(value: unknown, depth = 0): number {
+  if (!isObject(value) || depth > 5) return 1;
+  const members = Array.isArray(value) ? (value as readonly unknown[]) : membersOf(value);
+  if (members.length > 16) return 1 + members.length * sizeOf(members.at(-1), depth + 1);
+  return members.reduce<number>((sum, one) => sum + sizeOf(one, depth + 1), 1);
+}

@@ -1,0 +1,36 @@
+import { memoize } from '../../maps.ts';
+import { Reference } from '../reference/reference.ts';
+import { stimuliIn } from '../statechart/stimuli.ts';
+import type { Trace } from './trace.ts';
+
+/** A list with more stimuli than this usually comes from the data, so each of its steps is new. */
+const usualStimuliMax = 30;
+/** So many steps with long lists take a few seconds. */
+const localStepsMax = 6000;
+
+/**
+ * Whether a system would take long to follow a trace. It tries every stimulus in each state, and a role may offer one for each of
+ * hundreds of rows.
+ */
+export const isCostlyToRetrace = memoize(({ model, initial, steps, recording }: Trace): boolean => {
+  const isShort = steps.length <= usualStimuliMax;
+  const isReal = recording === undefined && model.clocks?.ages === undefined;
+  if (isShort || !isReal || !model.processes.some((one) => one.chooseStimuli)) return false;
+  const reference = new Reference(model);
+  try {
+    let [state, count] = [reference.start(initial), 0];
+    for (const { action } of steps) {
+      const next = reference.apply(state, action);
+      for (const [at, { declaration, state: own, wake }] of next.processes.entries()) {
+        const isNew = wake === undefined && own !== state.processes[at]!.state;
+        const { length } = isNew ? stimuliIn(declaration, own.snapshot) : [];
+        if (length > usualStimuliMax) count += length;
+      }
+      if (count > localStepsMax) return true;
+      state = next;
+    }
+  } catch {
+    // The trace may lead to an error in the spec, which its caller reports.
+  }
+  return false;
+});
