@@ -35,6 +35,7 @@ import { absent, PairMap } from '../engine/explore/pair-map.ts';
 import { isOwnType, placesIn } from '../engine/xstate.ts';
 import { isTimerCalled, type Action } from '../engine/system/action.ts';
 import { compileStatePredicate } from '../engine/system/predicate.ts';
+import { packedState } from '../engine/system/steps.ts';
 import { knownMoves, type KnownMove, System } from '../engine/system/system.ts';
 import { retraceActions, type Trace } from '../engine/verdict/trace.ts';
 import { premisesOf, type Premise } from '../engine/verdict/property-kinds.ts';
@@ -157,18 +158,39 @@ export function coverageOfSearch(system: System, covered: Covered): SpecCoverage
   };
 }
 
-/** The keys of the parts that the steps of a trace exercise. */
+/** The keys of the parts that a trace exercises with its steps, and of the premises that are true in one of its states. */
 export function partsOnTrace(trace: Trace): ReadonlySet<string> {
   const system = new System(trace.model);
   const { stateSlots } = system;
-  const marks = retraceActions(system, trace).flatMap(({ id, action, before }) => {
+  const steps = retraceActions(system, trace);
+  const marks = steps.flatMap(({ id, action, before }) => {
     const slot = system.processOf(id);
     if (slot === undefined) return marksOf(action, undefined, undefined, undefined);
     const table = stateSlots.processes[slot]!;
     const { state } = table.local(stateSlots.pair(slot, before[slot]!).local);
     return marksOf(action, table.declaration, state, system.stepIn(id, before));
   });
-  return new Set(marks.map(partKey));
+  const premises = premisesIn(
+    system,
+    steps.map(({ slots }) => packedState(system, slots)),
+  );
+  return new Set([...marks, ...premises].map(partKey));
+}
+
+function premisesIn(system: System, states: readonly Int32Array[]): readonly CoverageMark[] {
+  return Object.entries(system.stateSlots.model.properties).flatMap(([name, property]) =>
+    premisesOf(property).flatMap(({ part, holds }) => {
+      const test = compileStatePredicate(system, name, holds);
+      try {
+        const isTrue = states.some((words) => test(words, 0));
+        return isTrue ? ({ kind: 'premise', role: null, name: `${name}${part}` } as const) : [];
+      } catch (error) {
+        // A check may have decided this property before it got to these states.
+        if (error instanceof FaultlineError) return [];
+        throw error;
+      }
+    }),
+  );
 }
 
 /**

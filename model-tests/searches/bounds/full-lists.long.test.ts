@@ -2,7 +2,9 @@ import { checkSync, defineProtocol, modelOf, propertiesFor, role, type Protocol 
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
 import type { Property } from '../../../src/protocol/property.ts';
+import type { View } from '../../../src/protocol/view.ts';
 import { Climb } from '../../../src/climb/climb.ts';
+import { partKey, partsOnTrace } from '../../../src/coverage/coverage.ts';
 
 const asCommand = { search: 'auto', agesFirst: true } as const;
 
@@ -100,6 +102,33 @@ describe('The climb finds a livelock', () => {
     while (!climb.isDone && climb.runs.findings.length === 0) climb.advance(100_000);
     const { steps, cycle } = climb.runs.findings[0]!.trace();
     expect(steps.slice(cycle!.start).map(({ action }) => action.kind)).toEqual(['timeout']);
+  });
+});
+
+describe('A trace from beyond a bound exercises the premise', () => {
+  const isFull = (view: View) => (view.process('upload').context.parts as number[]).length > 40;
+  const isClosed = (view: View) => view.process('upload').matches('closed');
+  const { invariant, leadsTo } = propertiesFor();
+  const premisesOnTrace = (properties: Record<string, Property>) => {
+    const roles = upload(40).rolesFor;
+    const climb = new Climb(modelOf(defineProtocol({ id: 'full', roles, properties })));
+    while (!climb.isDone && climb.runs.findings.length === 0) climb.advance(100_000);
+    const parts = partsOnTrace(climb.runs.findings[0]!.trace());
+    return Object.keys(properties).filter((name) =>
+      parts.has(partKey({ kind: 'premise', role: null, name })),
+    );
+  };
+
+  it('of the property that it violates', () => {
+    const closes = leadsTo('a full upload closes', { whenever: isFull, eventually: isClosed });
+    expect(premisesOnTrace({ closes })).toEqual(['closes']);
+  });
+
+  it('of another property, if that is true in one of its states', () => {
+    const small = invariant('it is small', (view) => !isFull(view));
+    const stays = leadsTo('it stays full', { whenever: isFull, eventually: isFull });
+    const never = leadsTo('it is unused', { whenever: () => false, eventually: isClosed });
+    expect(premisesOnTrace({ small, stays, never })).toEqual(['stays']);
   });
 });
 
