@@ -4,7 +4,7 @@ import { cheapestOf, type Ladder, type MeasureLadder } from './ladders.ts';
 import { sizeMax } from './runs.ts';
 
 /** Few finite models have a number that rises this often. */
-const manyRungs = 64;
+export const manyRungs = 64;
 /** A high ladder that still rises shows growth once it has met any of these. */
 const enough = [
   { rungs: 1024, work: 0 },

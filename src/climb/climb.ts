@@ -8,6 +8,7 @@ import type { Model } from '../protocol/model.ts';
 import { hasTrait } from '../protocol/property-scopes.ts';
 import { CeilingSearch } from './ceiling.ts';
 import { Climber } from './climber.ts';
+import { LadderTops } from './ladder-tops.ts';
 import { cheapestOf, type MeasureLadder } from './ladders.ts';
 import { LivelockSearch } from './livelock.ts';
 import { otherStimuli, probe, searchQuietly } from './quiet.ts';
@@ -39,8 +40,13 @@ export interface ClimbOptions {
   readonly isNarrow?: boolean;
 }
 
-/** The work of a whole climb, and of one that only follows waits or in which no ladder gets high. */
-const workFor = { whole: 6_000_000, flat: 300_000 };
+const workFor = {
+  whole: 6_000_000,
+  /** A climb that only follows waits, or in which no ladder gets high. */
+  flat: 300_000,
+  /** After the whole climb, for the ladders that have stayed low. */
+  lowTops: 1_000_000,
+};
 /** So much of the work for a ladder that may have no ceiling counts toward the shares, and toward the whole work. */
 const urgentFactor = 0.2;
 
@@ -130,6 +136,8 @@ export class Climb {
         ? { name, search: goalSearchOf(system, name, property) }
         : [],
     );
+    const tops = new LadderTops(this.#climber);
+    const lowTop = () => tops.neediestLow(this.#ladders);
     const streaks = new Streaks(this.#climber, this.#waits);
     return [
       { share: 2, isDue, once: () => streaks.extendOne(), isUrgent: () => streaks.isGrowing },
@@ -144,7 +152,12 @@ export class Climb {
         once: () => this.#overtake(),
         isUrgent: () => true,
       },
-      { share: 2, isDue, once: () => this.#stayAtCeiling() },
+      { share: 2, isDue, once: () => this.#stayAtCeiling(tops) },
+      {
+        share: 2,
+        isDue: () => !isDue() && this.#isBelow(workFor.whole + workFor.lowTops) && !!lowTop(),
+        once: () => tops.revisit(lowTop()!),
+      },
       { share: 2, isDue: () => !!this.#undelayed, once: () => this.#delay(this.#undelayed!) },
       ...traps.map(({ name, search }) => ({
         share: 1 / traps.length,
@@ -257,10 +270,14 @@ export class Climb {
   }
 
   get #hasWork(): boolean {
-    const { only } = this.#options;
-    const isAnswered = only === 'growth' || this.hasOnlyLivelocks;
+    return this.#isBelow(workFor[this.#options.only === 'livelocks' ? 'flat' : 'whole']);
+  }
+
+  /** Whether it has open questions, and has done less than some work. */
+  #isBelow(work: number): boolean {
+    const isAnswered = this.#options.only === 'growth' || this.hasOnlyLivelocks;
     if (this.#isAbsorbed || (isAnswered && this.#ceiling.growing !== undefined)) return false;
-    return this.#countedWork < workFor[only === 'livelocks' ? 'flat' : 'whole'];
+    return this.#countedWork < work;
   }
 
   get #ladders(): readonly MeasureLadder[] {
@@ -394,25 +411,9 @@ export class Climb {
   }
 
   /** Explores what else can happen while a number stays at its ceiling: during the last attempt, or while a window is full. */
-  *#stayAtCeiling(): Pausable<void> {
-    const { random, regions } = this.#climber;
-    const ladder = cheapestOf(
-      this.#ladders.filter(
-        (one) =>
-          one.isHigh &&
-          one.failures > 3 &&
-          one.top.run.length < 100 * one.rungs.length &&
-          !one.hasHandicap &&
-          one.measure.source === 'data',
-      ),
-      ({ top }) => (regions.around(top.run).work + 1000) * top.run.length,
-    );
-    if (ladder === undefined) return yield* this.#takeSideTrip();
-    const { run: top, value } = ladder.top;
-    const region = regions.around(top);
-    const isFull = (run: LinkedRun) => ladder.valueOf({ ...run, handicap: undefined }) >= value;
-    const start = released(region.draw(random, isFull) ?? top);
-    region.work += yield* this.#climber.wander(start, { region, goesOn: isFull });
+  #stayAtCeiling(tops: LadderTops): Pausable<void> {
+    const ladder = tops.neediest(this.#ladders.filter(({ failures }) => failures > 3));
+    return ladder === undefined ? this.#takeSideTrip() : tops.stayAt(ladder);
   }
 
   /** A number that may be a stored duration, and that it hasn't yet tried to raise by waiting. */

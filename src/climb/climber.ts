@@ -79,9 +79,14 @@ export class Climber {
     });
   }
 
-  /** Tries once to add some rungs. The top may be a dead end: the more often it has failed, the lower a try starts. */
-  *raise(ladder: Ladder, isWait = false): Pausable<number> {
-    const { random, runs } = this;
+  /**
+   * Tries once to add some rungs. The top may be a dead end: the more often it has failed, the lower a try starts.
+   *
+   * @param kind - Every run is offered to the ladders of the measures. Another ladder only gets the runs of its own tries.
+   * A try for a copy ends where that has a negative value.
+   */
+  *raise(ladder: Ladder, kind: 'measure' | 'copy' | 'wait' = 'measure'): Pausable<number> {
+    const [{ random, runs }, isWait] = [this, kind === 'wait'];
     const { rungs, failures, best } = ladder;
     const height = rungs.length;
     const back = Math.floor(2 ** (random.fraction() * Math.min(failures / 2, 8))) - 1;
@@ -93,8 +98,9 @@ export class Climber {
     const goesOn = (run: LinkedRun) => {
       if (ladder.valueOf(run) > value) {
         [last, value] = [run, ladder.valueOf(run)];
-        if (isWait) ladder.offer(run, runs);
+        if (kind !== 'measure') ladder.offer(run, runs);
       }
+      if (kind === 'copy' && ladder.valueOf(run) < 0) return false;
       if (rungs.length >= height + Math.min(8 + height / 4, ladder.isSlow ? 1 : 64)) return false;
       const idle = run.length - last.length;
       if (run.wait === undefined) return idle < patience;

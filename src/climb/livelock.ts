@@ -78,7 +78,7 @@ export class LivelockSearch {
       !runs.unfinished.has(this.goal) &&
       (ladder.work < workFor.wait || ladder.failures > 0)
     ) {
-      yield* this.#climber.raise(ladder, true);
+      yield* this.#climber.raise(ladder, 'wait');
       yield;
       if (ladder.rungs.length < checkedHeight) continue;
       checkForCycle(runs, ladder.top.run);

@@ -65,6 +65,12 @@ describe('A design with a threshold', () => {
   });
 });
 
+describe('A bug in the last attempt, beside a list that keeps growing,', () => {
+  it.each([13, 20])('is found with %i attempts', async (attempts) => {
+    expect((await check(`counts.js#outbox --attempts ${attempts}`)).code).toBe(1);
+  });
+});
+
 describe('A design with batches', () => {
   it.each([
     'backup-retention',

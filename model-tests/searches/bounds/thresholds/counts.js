@@ -123,7 +123,6 @@ export const snapshot = defineProtocol({
   }),
 });
 
-const attemptsMax = 12;
 const report = (type) => send('table', ({ context }) => ({ type, id: context.batch[0].id }));
 const relay = createMachine(
   {
@@ -164,8 +163,8 @@ const relay = createMachine(
 /** A row of an outbox holds back the later rows with its key, but no longer during its last attempt. */
 export const outbox = defineProtocol({
   id: 'outbox',
-  parameters: { fixed, keys: integer({ min: 1, max: 2, default: 2 }) },
-  roles: (input) => {
+  parameters: { fixed, keys: integer({ min: 1, max: 2, default: 2 }), attempts: count(12) },
+  roles: ({ attempts: attemptsMax, ...input }) => {
     const isBehind = (row, other) =>
       other.key === row.key && (input.fixed || other.attempts < attemptsMax - 1);
     const batchOf = (rows) =>
