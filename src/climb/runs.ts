@@ -332,7 +332,7 @@ export class CheckedRuns {
     }
   }
 
-  /** Whether a process would take a stimulus in the last state that the system has left out. */
+  /** Whether a process would take a stimulus in the last state that the system has left out. A failure ends no deadlock. */
   #missesStimulus({ slots }: LinkedRun): boolean {
     const { stateSlots } = this.system;
     return stateSlots.processes.some((table, slot) => {
@@ -341,6 +341,7 @@ export class CheckedRuns {
       if (declaration.sampleStimuli === undefined || !alive || paused) return false;
       return stimuliIn(declaration, state.snapshot).some(
         (event) =>
+          declaration.failures?.includes(event.type) !== true &&
           publicStep(declaration.chart, state, { kind: 'event', event }, declaration).taken,
       );
     });

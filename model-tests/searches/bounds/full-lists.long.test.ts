@@ -137,6 +137,7 @@ function table(
   rowsMax: number,
   property: (tools: ReturnType<typeof propertiesFor>) => Property,
   touched = 2,
+  failures: readonly 'touch'[] = [],
 ) {
   const chart = createMachine({
     types: {
@@ -162,7 +163,7 @@ function table(
   return modelOf(
     defineProtocol({
       id: 'table',
-      roles: () => ({ table: role(chart, { stimuli }) }),
+      roles: () => ({ table: role(chart, { stimuli, failures }) }),
       properties: { own: property(propertiesFor()) },
     }),
   );
@@ -222,6 +223,11 @@ describe('The climb with a sample of many stimuli', () => {
   it('finds a deadlock in which all of many stimuli are ignored', () => {
     const model = table(60, ({ deadlockFree }) => deadlockFree('it goes on'), -1);
     expect(findingsIn(model)[0]!.trace().steps).toHaveLength(60);
+  });
+
+  it.each([5, 60])('finds a deadlock that only a failure ends, with %i rows', (rows) => {
+    const model = table(rows, ({ deadlockFree }) => deadlockFree('it goes on'), 2, ['touch']);
+    expect(findingsIn(model)[0]!.trace().steps).toHaveLength(rows);
   });
 
   it('takes no state for a trap whose way out it would leave out', () => {
