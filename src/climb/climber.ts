@@ -83,7 +83,7 @@ export class Climber {
    * Tries once to add some rungs. The top may be a dead end: the more often it has failed, the lower a try starts.
    *
    * @param kind - Every run is offered to the ladders of the measures. Another ladder only gets the runs of its own tries.
-   * A try for a copy ends where that has a negative value.
+   * A try for a copy ends where its value is `-Infinity`.
    */
   *raise(ladder: Ladder, kind: 'measure' | 'copy' | 'wait' = 'measure'): Pausable<number> {
     const [{ random, runs }, isWait] = [this, kind === 'wait'];
@@ -100,7 +100,7 @@ export class Climber {
         [last, value] = [run, ladder.valueOf(run)];
         if (kind !== 'measure') ladder.offer(run, runs);
       }
-      if (kind === 'copy' && ladder.valueOf(run) < 0) return false;
+      if (kind === 'copy' && ladder.valueOf(run) === -Infinity) return false;
       if (rungs.length >= height + Math.min(8 + height / 4, ladder.isSlow ? 1 : 64)) return false;
       const idle = run.length - last.length;
       if (run.wait === undefined) return idle < patience;

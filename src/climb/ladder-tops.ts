@@ -61,7 +61,9 @@ export class LadderTops {
     const { runs } = this.#climber;
     const first = ladder.rungs[0]!.run;
     const sizeMax = 1.5 * runs.dataSizeOf(first);
-    const lean = new Ladder((run) => (runs.dataSizeOf(run) <= sizeMax ? ladder.valueOf(run) : -1));
+    const lean = new Ladder((run) =>
+      runs.dataSizeOf(run) <= sizeMax ? ladder.valueOf(run) : -Infinity,
+    );
     lean.offer(first, runs);
     while (lean.top.value < ladder.top.value && lean.work < workFor.again) {
       yield* this.#climber.raise(lean, 'copy');
