@@ -131,17 +131,17 @@ describe('The covering search', { timeout: 3_000_000 }, () => {
   it('changes no verdict of a finite protocol when it takes turns', () => {
     const seen = { decided: 0 };
     for (const protocol of protocols) {
-      const plain = checkWithoutZones(protocol, {
-        keepGoing: true,
-        search: 'breadth-first',
-        statesMax,
-      });
-      if (!plain.isExplored) continue;
-      const auto = inShortTurns(protocol, { keepGoing: true }, ['covering', 'bounded']);
-      expectSameVerdicts(auto, plain);
-      seen.decided += Number(
-        auto.searches?.some(({ name, decided }) => name === 'covering' && decided.length > 0) ?? 0,
-      );
+      // If another property needs the plain search to finish, all verdicts are from that search.
+      const { properties } = withSafetyOnly(modelOf(protocol));
+      for (const asked of [protocol, { ...protocol, properties }]) {
+        const options = { keepGoing: true, search: 'breadth-first', statesMax } as const;
+        const plain = checkWithoutZones(asked, options);
+        if (!plain.isExplored) break;
+        const auto = inShortTurns(asked, { keepGoing: true }, ['covering', 'bounded']);
+        expectSameVerdicts(auto, plain);
+        const covering = auto.searches?.find(({ name }) => name === 'covering');
+        seen.decided += covering?.decided.length ?? 0;
+      }
     }
     expectEach(seen);
   });
