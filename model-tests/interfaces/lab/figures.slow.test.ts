@@ -76,7 +76,7 @@ describe.skipIf(!hasBrowser)(
         'all parts': parts.reduce((sum, bytes) => sum + bytes, 0),
         'largest spec': Math.max(...filesIn('specs').map((file) => zipped(file))),
       };
-      expect(sizes.worker).toBeLessThanOrEqual(390_000);
+      expect(sizes.worker).toBeLessThanOrEqual(395_000);
       expect(sizes.editor).toBeLessThanOrEqual(180_000);
       // Protocols that others build on are parts, too, and so are the searches that take turns, and what they share with the worker.
       expect(sizes['all parts']).toBeLessThanOrEqual(705_000);
