@@ -332,13 +332,17 @@ export class CheckedRuns {
     }
   }
 
-  /** Whether a process would take a stimulus in the last state that the system has left out. A failure ends no deadlock. */
+  /**
+   * Whether a process would take a stimulus that the system has left out: in the last state, or once it resumes or
+   * restarts. A failure ends no deadlock.
+   */
   #missesStimulus({ slots }: LinkedRun): boolean {
     const { stateSlots } = this.system;
     return stateSlots.processes.some((table, slot) => {
       const { declaration } = table;
-      const { alive, paused, state } = table.local(stateSlots.pair(slot, slots[slot]!).local);
-      if (declaration.sampleStimuli === undefined || !alive || paused) return false;
+      const { alive, state } = table.local(stateSlots.pair(slot, slots[slot]!).local);
+      const staysDown = !alive && this.#model.faults.crash?.restart !== true;
+      if (declaration.sampleStimuli === undefined || staysDown) return false;
       return stimuliIn(declaration, state.snapshot).some(
         (event) =>
           declaration.failures?.includes(event.type) !== true &&

@@ -230,6 +230,11 @@ describe('The climb with a sample of many stimuli', () => {
     expect(findingsIn(model)[0]!.trace().steps).toHaveLength(rows);
   });
 
+  it('takes no paused process for a deadlock', () => {
+    const model = table(60, ({ deadlockFree }) => deadlockFree('it goes on'));
+    expect(findingsIn({ ...model, faults: { pause: { max: 1 } } })).toEqual([]);
+  });
+
   it('takes no state for a trap whose way out it would leave out', () => {
     const model = table(30, ({ alwaysReachable }) =>
       alwaysReachable('a touch', (view) => view.process('table').context.touches !== 0),
