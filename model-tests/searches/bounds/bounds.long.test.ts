@@ -23,7 +23,6 @@ import {
 } from './protocols.ts';
 import { checkWithoutZones } from '../../support/without-zones.ts';
 
-const timeout = 300_000;
 const verdictsOf = ({ properties }: CheckResult) => properties.map(({ verdict }) => verdict);
 const doubtsOf = (result: CheckResult) =>
   (checkJson(result, { spec: 'spec', seconds: 0 }).doubts ?? []).map(({ text }) => text).join(' ');
@@ -41,7 +40,7 @@ async function command(id: string, ...flags: string[]) {
   return { code, text: (stdout + stderr).replaceAll(/\s+/g, ' ') };
 }
 
-describe('A bound that Faultline chooses', { timeout }, () => {
+describe('A bound that Faultline chooses', () => {
   it.each([false, true])('never passes a livelock that counts (clocks: %s)', (clocks) => {
     const result = checkSync(numberedAttempts, { parameters: { clocks } });
     expect(verdictsOf(result)).toEqual(['unknown', 'unknown', 'unknown']);
@@ -106,7 +105,7 @@ describe('A bound that Faultline chooses', { timeout }, () => {
   });
 });
 
-describe('eventsMax', { timeout }, () => {
+describe('eventsMax', () => {
   it('is taken from the command, the options or the protocol, and may be small', async () => {
     // Six counters with a sum of at most 2, or 1.
     const { code, text } = await command('late-surprise', '--events-max', '2', '--json');
@@ -181,7 +180,7 @@ describe('eventsMax', { timeout }, () => {
   });
 });
 
-describe('A stopped search', { timeout }, () => {
+describe('A stopped search', () => {
   const protocol = withOnly(hangingEditor, 'closes');
 
   it('reports a hang among its states at a limit', () => {
@@ -208,7 +207,7 @@ describe('A stopped search', { timeout }, () => {
   );
 });
 
-describe('Real durations', { timeout }, () => {
+describe('Real durations', () => {
   it('are outlasted by walks, unless these have a depth', () => {
     expect(walkSync(staleCache).verdict).toBe('violated');
     expect(walkSync(staleCache, { depth: 100 }).verdict).toBe('no violation found');
