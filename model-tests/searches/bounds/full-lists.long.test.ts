@@ -125,7 +125,7 @@ describe('A trace from beyond a bound exercises the premise', () => {
   });
 
   it('of another property, if that is true in one of its states', () => {
-    const small = invariant('it is small', (view) => !isFull(view));
+    const small = invariant('it is small', (view: View) => !isFull(view));
     const stays = leadsTo('it stays full', { whenever: isFull, eventually: isFull });
     const never = leadsTo('it is unused', { whenever: () => false, eventually: isClosed });
     expect(premisesOnTrace({ small, stays, never })).toEqual(['stays']);
