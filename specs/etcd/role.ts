@@ -2,7 +2,7 @@ import { alterChart, reply, role, withEvent } from '#faultline';
 import { asServer, requireShape, shape } from '#faultline/internal';
 import type { ProcessId, Received, Sent } from '#faultline';
 import type { Fixed, Role, ServerChart } from '#faultline/internal';
-import { assign, emit, enqueueActions, type EventObject } from 'xstate';
+import { assign, emit, enqueueActions, type AnyStateMachine, type EventObject } from 'xstate';
 import { etcdChangeTexts, etcdMessageText, etcdRequests, leaseTtlHint } from './commands.ts';
 import { serverSentences } from './looks.ts';
 import type * as api from './messages.ts';
@@ -88,7 +88,8 @@ export function etcd(given?: EtcdOptions): Role<EtcdChart<number>, undefined>;
 export function etcd(given: EtcdOptions = {}): Role {
   requireShape('etcd() is called', given, options);
   const { leases = [], expiries = 0, sessions = [], ttl = 30, compactions = 0 } = given;
-  const chart = withLeaseTerms(withManyWatches(sortingServer), { leases, sessions, ttl });
+  const terms = { leases, sessions, ttl };
+  const chart = withLeaseTerms(withManyWatches(sortingServer), terms);
   const declared = role(chart, {
     input: { leases: [...leases, ...sessions], expiries, compactions, progress: 0 },
     stimuli: [
@@ -112,6 +113,7 @@ export function etcd(given: EtcdOptions = {}): Role {
     ...(given.ordered === undefined && {
       earlier: { beforeConnections: { chart: server, durable: [] } },
     }),
+    withRestarts: (own) => ({ chart: withClosedStreams(own.chart, terms) }),
     // These are gRPC streams of their own, so a reply can overtake an earlier watch event or the news of an expiry.
     streams: [
       ['watchResponse', 'watchCanceled', 'watchProgress'],
@@ -280,20 +282,38 @@ function withManyWatches(chart: typeof server): typeof server {
 
 type LeaseOptions = Required<Pick<EtcdOptions, 'leases' | 'sessions' | 'ttl'>>;
 
-/** A server whose clients choose the time to live of a lease, and whether their library renews it. */
-function withLeaseTerms(
-  chart: typeof server,
+/** Undefined for one of the initial `leases`, which has no timer. */
+function termsOf(
+  store: Store,
+  lease: api.LeaseId,
   { leases, sessions, ttl }: LeaseOptions,
-): typeof server {
-  /** Undefined for one of the initial `leases`, which has no timer. */
-  const termsOf = (store: Store, lease: api.LeaseId): LeaseTerms | undefined => {
-    const terms = store.leases[lease];
-    if (terms !== true) return terms;
-    if (sessions.includes(lease)) return { ttl, keptBy: lease };
-    return leases.includes(lease) ? undefined : { ttl };
-  };
+): LeaseTerms | undefined {
+  const terms = store.leases[lease];
+  if (terms !== true) return terms;
+  if (sessions.includes(lease)) return { ttl, keptBy: lease };
+  return leases.includes(lease) ? undefined : { ttl };
+}
+
+/** A server whose clients can restart. Their watches and their streams of keep-alives end with their connection. */
+function withClosedStreams(chart: AnyStateMachine, options: LeaseOptions): AnyStateMachine {
+  const forgetClient = assign(({ context, event: { from } }: Step<Received<EventObject>>) => {
+    const { [from]: _closed, ...watchers } = context.watchers;
+    const leases = Object.entries(context.store.leases).map(([lease, stored]) => {
+      const terms = termsOf(context.store, lease, options);
+      return [lease, terms?.keptBy === from ? { ...terms, isAbandoned: true } : stored] as const;
+    });
+    return { watchers, store: { ...context.store, leases: Object.fromEntries(leases) } };
+  });
+  return alterChart(chart, {
+    states: { serving: { on: { connectionClosed: { actions: forgetClient } } } },
+  });
+}
+
+/** A server whose clients choose the time to live of a lease, and whether their library renews it. */
+function withLeaseTerms(chart: typeof server, options: LeaseOptions): typeof server {
+  const { leases, sessions, ttl } = options;
   const timersOf = (store: Store, lease: api.LeaseId) => {
-    const terms = termsOf(store, lease);
+    const terms = termsOf(store, lease, options);
     if (terms === undefined) return [];
     const { keptBy, ttl: delay } = terms;
     const id = `${keptBy === undefined ? 'lease' : 'session'} ${lease}`;
@@ -319,6 +339,8 @@ function withLeaseTerms(
   type Ending = Step<EventObject & Lease & { readonly keptBy?: ProcessId }>;
   // The library learns of the expiry from the reply to its next keep-alive.
   const notifyKeeper = emit(({ event }: Ending) => ({ type: 'leaseExpired', to: event.keptBy }));
+  const hasKeeper = ({ context: { store }, event: { lease, keptBy } }: Ending) =>
+    keptBy !== undefined && termsOf(store, lease, options)?.isAbandoned !== true;
   const provided = chart.provide({
     actions: {
       grantLease: enqueueActions(({ context, enqueue }, request) => {
@@ -366,10 +388,7 @@ function withLeaseTerms(
             actions: ['countExpiry', stop, end, withEvent('notifyHolder')],
           },
           leaseOver: [
-            {
-              guard: ({ event }: Ending) => event.keptBy !== undefined,
-              actions: [end, notifyKeeper],
-            },
+            { guard: hasKeeper, actions: [end, notifyKeeper] },
             { guard: withEvent('hasKeys'), actions: [withEvent('dropLease'), 'notifyWatchers'] },
             { actions: withEvent('dropLease') },
           ],

@@ -21,6 +21,8 @@ export interface LeaseTerms {
   readonly ttl: number;
   /** The process whose client library renews the lease, if there is one. */
   readonly keptBy?: ProcessId;
+  /** Whether that process has restarted since, so that it gets no news of the lease. */
+  readonly isAbandoned?: boolean;
 }
 
 /** The part of a transaction that concerns the store. */

@@ -6,6 +6,7 @@ import { mutations } from './mutations/mutations.ts';
 import { survivors } from './mutations/survivors.ts';
 import { monitors, properties } from './properties.ts';
 
+export { clockMonitors } from './monitors.ts';
 export type { ProcessContext } from './chart.ts';
 
 /** The size of the model. */
@@ -56,6 +57,11 @@ export const lamportClocks = defineProtocol({
     [network.loss, network.reordering, faults.crash].some(isAllowed)
       ? "Lamport's algorithm assumes that no process fails, and that all messages arrive in order."
       : undefined,
+  limits: ({ processes, rounds, clocks }) => ({
+    bounds: `clock values up to ${clocks}`,
+    brokenBy: { fault: 'reorder', property: 'mutex', options: '--size tiny --reordering 1' },
+    stronger: processes < 3 && rounds <= 2 ? 'large' : undefined,
+  }),
   promises: [
     { properties: ['clockCondition'] },
     { asLongAs: 'channels deliver in order', properties: ['mutex', 'inOrder'] },

@@ -132,6 +132,13 @@ export const paxos = defineProtocol({
     faults.crash?.cutsBroadcast === true
       ? 'A reply that a crash cuts off is never resent, so such crashes of a majority can stop the last ballot.'
       : undefined,
+  limits: ({ proposers, acceptors, ballots }) => ({
+    brokenBy:
+      proposers > 1 && ballots > 1 && acceptors % 2 === 1
+        ? { fault: 'amnesia', property: 'agreement', options: '--crashes 1 --amnesias 1' }
+        : undefined,
+    stronger: ballots < 3 && acceptors <= 3 ? 'large' : undefined,
+  }),
   promises: [
     {
       asLongAs: 'acceptors keep their disks',

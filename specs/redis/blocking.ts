@@ -17,7 +17,7 @@ export function requireUnblocked(blocked: readonly BlockedPop[], client: Process
   throw new FaultlineError(
     'FL203',
     `${pop.from} sends Redis a request while its "${pop.args.join(' ')}" is blocked, which is not supported on one connection.`,
-    'wait for the reply first. If the client uses another connection, for example after a restart, give redis() the option ordered: false.',
+    'wait for the reply first. If the client uses another connection, give redis() the option ordered: false.',
   );
 }
 

@@ -2,7 +2,7 @@ import { alterChart, role, withEvent } from '#faultline';
 import { asServer, requireShape, shape } from '#faultline/internal';
 import type { ProcessId, Received, Sent } from '#faultline';
 import type { ServerChart } from '#faultline/internal';
-import type { EmittedFrom } from 'xstate';
+import type { EmittedFrom, EventObject } from 'xstate';
 import {
   blockedPop,
   popTimeoutMs,
@@ -157,6 +157,11 @@ export function redis<const Count extends number | undefined = undefined>(
   return asServer(declared, {
     isOrdered: ordered,
     ...(given.ordered === undefined && { earlier: { beforeConnections: {} } }),
+    withRestarts: (own) => ({
+      chart: alterChart(own.chart, { on: { connectionClosed: { actions: forgetClient } } }),
+    }),
+    // Redis stores the time at which a key expires.
+    storesTimers: true,
     requests: requestsFor(scripts),
     asymmetricRequests: {
       eval: {
@@ -247,11 +252,18 @@ type DataRequest = Received<RedisCommand | RedisExec | RedisEval>;
 type KeyExpired = RedisExpiry & { readonly type: 'keyExpired' };
 type PopTimedOut = { readonly type: 'popTimedOut'; readonly timer: string };
 
-/**
- * A server that also executes commands on any keys.
- *
- * Differs: after a restart, a key gets its full time to live again. Redis stores the time at which it expires.
- */
+/** A watch and a blocked pop end with their connection. */
+const forgetClient = redisAction<Received<EventObject>>(({ context, event: { from }, enqueue }) => {
+  const { watches = {}, blocked = [] } = context;
+  const { [from]: watched, ...others } = watches;
+  if (watched !== undefined) enqueue.assign({ watches: others });
+  const pop = blocked.find((one) => one.from === from);
+  if (pop === undefined) return;
+  enqueue.assign({ blocked: blocked.filter((other) => other !== pop) });
+  if (pop.timer !== undefined) enqueue.cancel(pop.timer);
+});
+
+/** A server that also executes commands on any keys. */
 function withCommands(chart: typeof server, serve: unknown, failovers: number): typeof server {
   const timeOut = redisAction<PopTimedOut>(({ context: { blocked = [] }, event, enqueue }) => {
     for (const pop of blocked) if (pop.timer === event.timer) enqueue.emit(replyTo(pop, null));
@@ -325,7 +337,6 @@ function serveAction(scripts: Readonly<Record<string, RedisScript>>, isOrdered: 
       watches: withFailed(watches, (key) => keys.written.has(key)),
     };
     changeDatasets({ context, enqueue }, changes, restarted);
-    // A crash in the middle of the step must not lose a write that a client has heard of.
     for (const reply of replies) enqueue.emit(reply);
   });
 }

@@ -11,6 +11,7 @@ import { realClient, realDrift, realServer, realTime } from './options/durations
 import { forgetfulServer, majorityClient, parallelClient } from './options/options.ts';
 import { properties } from './properties.ts';
 
+export { lockMonitors } from './monitors.ts';
 export { client };
 
 /** The size of the model, and its faults. */
@@ -145,6 +146,13 @@ export const redlock = defineProtocol({
   time: ({ delay, real }) => (real ? realTime : { timeouts: 'timed', tick: 10, delayMax: delay }),
   properties,
   expectations,
+  limits: ({ clients, delay, crashes, real }) => ({
+    brokenBy:
+      clients > 1
+        ? { fault: 'pause', property: 'mutualExclusion', options: '--pauses 1' }
+        : undefined,
+    stronger: delay + crashes === 0 && !real ? 'large' : undefined,
+  }),
   promises: [
     {
       asLongAs:

@@ -1,4 +1,4 @@
-import { reply, role, withEvent } from '#faultline';
+import { alterChart, reply, role, withEvent } from '#faultline';
 import { asServer, requireShape, shape } from '#faultline/internal';
 import type { Received, Sent } from '#faultline';
 import type { Role, ServerChart, Shape } from '#faultline/internal';
@@ -92,6 +92,7 @@ export function table(rows: RowsById = {}, options: TableOptions = {}): Role {
   return asServer(role(chartFor(nulls, input.rows), { input, durable: ['rows'], anyOrder }), {
     isOrdered: ordered,
     ...(Object.keys(options).length === 0 && { earlier: { beforeConnections: {} } }),
+    withRestarts: ({ chart }) => ({ chart: alterChart(chart, { on: { connectionClosed: {} } }) }),
     requests: statementsFor(columns),
     messageText: statementText,
     changeTexts: rowChangeTexts,

@@ -162,6 +162,13 @@ export const threePhaseCommit = defineProtocol({
     variant === 'plain' && crash?.restart === true && crash.max !== 0
       ? 'The plain protocol has no recovery, so a restarted process starts over. For restarts, add --variant recovering.'
       : undefined,
+  limits: ({ variant, participants, crashes }) => ({
+    brokenBy:
+      variant === 'plain'
+        ? { fault: 'partition', property: 'agreement', options: '--partitions 1' }
+        : undefined,
+    stronger: variant === 'plain' && participants <= 3 && crashes < 4 ? 'medium' : undefined,
+  }),
   promises,
   mutations,
   survivors,

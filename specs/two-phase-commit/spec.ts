@@ -95,6 +95,11 @@ export const twoPhaseCommit = defineProtocol({
       : faults.crash?.restart === true && !faults.pause?.max && { neverBlocks: 'violated' }),
     ...(options.patient && expectedIfPatient(options)),
   }),
+  limits: ({ participants, crashes }) => ({
+    brokenBy:
+      crashes > 0 ? { fault: 'amnesia', property: 'agreement', options: '--amnesia 1' } : undefined,
+    stronger: participants <= 3 && crashes < 2 ? 'large' : undefined,
+  }),
   promises: [
     {
       asLongAs: 'processes keep their logs',

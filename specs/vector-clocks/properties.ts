@@ -138,7 +138,7 @@ function happenedBefore(logs: Logs, first: EventName, second: EventName): boolea
 }
 
 /** Whether one clock is smaller than another: no component is greater, and at least one is smaller. */
-function isLess(first: VectorClock, second: VectorClock): boolean {
+export function isLess(first: VectorClock, second: VectorClock): boolean {
   return isAtMost(first, second) && !isAtMost(second, first);
 }
 

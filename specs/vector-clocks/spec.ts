@@ -7,6 +7,7 @@ import { mutations } from './mutations/mutations.ts';
 import { survivors } from './mutations/survivors.ts';
 import { properties } from './properties.ts';
 
+export { vectorClockMonitors } from './monitors.ts';
 export type { Durable, EventName, VectorClock } from './chart.ts';
 
 /** The size of the model, and its events. */
@@ -33,6 +34,7 @@ export const roles = ({ processes, rounds, addressed }: ValuesOf<typeof paramete
       count: processes,
       input: ({ id }) => ({ self: id, processes: ids, rounds }),
       durable: ['clock', 'log', 'rounds'],
+      ghostFields: ['sentBy'],
       symmetric: true,
       stimuli: ({ id }) => [
         'act',
@@ -85,6 +87,7 @@ export const vectorClocks = defineProtocol({
     (faults.crash?.amnesia ?? 0) !== 0
       ? 'A lost disk also erases the events that the properties compare, so they miss violations. The mutation restart-reuses-id erases only the clock.'
       : undefined,
+  limits: ({ processes }) => ({ stronger: processes < 3 ? 'small' : undefined }),
   promises: [
     {
       asLongAs: 'processes keep their clocks through a crash',

@@ -4,6 +4,7 @@ import type { ProcessId, Sent } from '#faultline';
 import type { Fixed, Role, ServerChart } from '#faultline/internal';
 import { treeChangeTexts, zooKeeperCommand } from './commands.ts';
 import type * as api from './messages.ts';
+import { withRestartingClients } from './restarts.ts';
 import { earlierService, rememberingService, service, type ServiceInput } from './service.ts';
 import { directoryText, isSame, parsePath, type Tree, type Znode } from './tree.ts';
 
@@ -68,6 +69,10 @@ export function ensemble(options: EnsembleOptions): Role {
   });
   return asServer(declared, {
     isOrdered: ordered,
+    withRestarts: (own) => ({
+      chart: withRestartingClients(own.chart),
+      durable: [...own.durable, 'detached'],
+    }),
     requests: requestShapes(versions),
     messageText: zooKeeperCommand,
     changeTexts: treeChangeTexts,

@@ -53,6 +53,7 @@ const parameter = fields('says', 'group');
 const protocol = {
   ...fields('title', 'about', 'source', 'sizeDescriptions', 'promises', 'survivors', 'logs'),
   ...fields('aliases', 'scene', 'looks', 'resource', 'sentences', 'situations', 'freePlay'),
+  ...fields('limits'),
   mutations: { '*': { ...fields('says', 'group'), charts: { '*': state } } },
 };
 

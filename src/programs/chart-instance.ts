@@ -7,6 +7,8 @@ import type { Trigger } from '../engine/statechart/trigger.ts';
 import type { EventData } from '../engine/system/action.ts';
 import { awaitingName } from '../engine/system/declared-names.ts';
 import { isFailureTimer } from '../engine/system/failures.ts';
+import { commitsFirst, storesTimers, withStoredTimers } from '../engine/system/server-restarts.ts';
+import type { TimerChanges } from '../engine/system/time/clock.ts';
 import { memoize } from '../maps.ts';
 import { startTime } from '../protocol/clock-time.ts';
 import type { Model, ProcessDeclaration } from '../protocol/model.ts';
@@ -34,6 +36,8 @@ export interface ChartSetup {
   readonly stepper: Stepper;
   readonly input: unknown;
   readonly disk: Disk;
+  /** Those that ran before a crash. */
+  readonly timers?: readonly RunningTimer[] | undefined;
   /** The number of times that another process has started, and whether its heartbeats arrive. */
   readonly watch: (other: ProcessId) => { readonly starts: number; readonly isHeard: boolean };
 }
@@ -62,6 +66,7 @@ export class ChartInstance implements Instance {
     this.#setup = setup;
     this.#isTimed = setup.model.time.timeouts === 'timed';
     this.#durable = setup.disk.get(durableKey) as Context | undefined;
+    if (storesTimers(setup.declaration)) this.#timers = (setup.timers ?? []) as ChartTimer[];
   }
 
   step(input: InstanceInput, clockMs: number): InstanceOutput {
@@ -70,7 +75,14 @@ export class ChartInstance implements Instance {
     const take = (trigger: Trigger) => stepper.step(this.#state, { ...trigger, ...clock });
     const step = input.kind === 'refresh' ? undefined : take(this.#makeTrigger(input));
     const state = (this.#state = step?.next ?? this.#state!);
-    const timers = step === undefined ? this.#timers : this.#timersAfter(step, clockMs);
+    const changes =
+      input.kind === 'start'
+        ? withStoredTimers(
+            step!,
+            this.#timers.map(({ id }) => id),
+          )
+        : step;
+    const timers = changes === undefined ? this.#timers : this.#timersAfter(changes, clockMs);
     this.#timers = timers.map((timer) => this.#withHeartbeats(timer, clockMs));
     const stimuli = stimuliIn(declaration, state.snapshot) as readonly EventData[];
     return {
@@ -112,10 +124,12 @@ export class ChartInstance implements Instance {
 
   #listEffects({ emissions, next }: LocalStep, input: InstanceInput): readonly InstanceEffect[] {
     const reply = this.#findReply(emissions, input);
+    const last = next.snapshot.context as Context;
+    const isAtomic = commitsFirst(this.#setup.declaration);
     const emitted = emissions.flatMap(({ event, context }): InstanceEffect[] => {
       const { to, from: _from, ...body } = event as EventData & { readonly to?: ProcessId };
       const { type } = body;
-      const written = this.#write(context);
+      const written = this.#write(isAtomic ? last : context);
       if (!('to' in event)) return [...written, { kind: 'observe', event: body }];
       const packet =
         event === reply?.event
@@ -123,7 +137,7 @@ export class ChartInstance implements Instance {
           : ({ kind: 'message', type, body } as const);
       return [...written, { kind: 'send', to: String(to), packet }];
     });
-    return [...emitted, ...this.#write(next.snapshot.context as Context)];
+    return [...emitted, ...this.#write(last)];
   }
 
   /** The first message back to the sender of a request. A server's events, such as those of a watch, come last. */
@@ -143,7 +157,7 @@ export class ChartInstance implements Instance {
     return [{ kind: 'write', key: durableKey, value: this.#durable }];
   }
 
-  #timersAfter({ next, timersBefore, timersStarted }: LocalStep, clockMs: number): ChartTimer[] {
+  #timersAfter({ next, timersBefore, timersStarted }: TimerChanges, clockMs: number): ChartTimer[] {
     const words = chartWords(this.#setup.declaration.chart);
     // A timer that goes on may have another id after the step.
     const kept = this.#timers.flatMap((timer) => {

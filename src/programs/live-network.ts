@@ -3,7 +3,15 @@ import { FaultlineError } from '../errors.ts';
 import { separates, type Partition } from '../protocol/faults.ts';
 import type { Model } from '../protocol/model.ts';
 import type { ProcessId } from '../protocol/role.ts';
-import { hasConnections, queueIndex, requireRequest, serverTraits } from '../protocol/server.ts';
+import {
+  closesConnection,
+  connectionClosed,
+  hasConnections,
+  queueIndex,
+  requireRequest,
+  serversOf,
+  serverTraits,
+} from '../protocol/server.ts';
 import { routeDatagram, type BoundEndpoint, type Endpoint } from './datagrams.ts';
 import type { Packet } from './instance.ts';
 import type { LiveProcess, LiveRun } from './live-run.ts';
@@ -75,8 +83,38 @@ export class LiveNetwork {
     }
     const message = this.#makeMessage(sender, receiver, packet);
     const isClosed = this.#ends && sender !== receiver && !this.#ends.get(message.channel)?.maySend;
-    if (isClosed === true || this.#isDropped(message)) this.cutOff = [...this.cutOff, message];
+    const isLost =
+      isClosed === true || this.#isDropped(message) || this.#isClosing(receiver, sender);
+    if (isLost) this.cutOff = [...this.cutOff, message];
     else this.inFlight.push(message);
+  }
+
+  /** Closes the connections of a restarting process with ready-made servers: see `connectionClosed`. */
+  restart(client: LiveProcess): void {
+    const servers = serversOf(this.#model, client.id);
+    const packet = { kind: 'message', ...connectionClosed, body: connectionClosed } as const;
+    this.inFlight = [
+      ...this.inFlight.filter(
+        ({ from, receiver }) => receiver !== client || !servers.includes(from),
+      ),
+      ...servers.map((id) => this.#makeMessage(client, this.#run.findProcess(id), packet)),
+    ];
+  }
+
+  #isClosing(client: LiveProcess, server: LiveProcess): boolean {
+    if (server.declaration.server === undefined) return false;
+    return this.inFlight.some(
+      (one) => one.from === client.id && one.receiver === server && this.#closes(one),
+    );
+  }
+
+  /** Whether a fault can affect a message. */
+  mayFail(message: LiveMessage): boolean {
+    return message.packet.kind !== 'notice' && !this.#closes(message);
+  }
+
+  #closes({ type, process: to }: LiveMessage): boolean {
+    return closesConnection(this.#model, { type, to });
   }
 
   #makeMessage(sender: LiveProcess, receiver: LiveProcess, packet: Packet): LiveMessage {
@@ -124,9 +162,9 @@ export class LiveNetwork {
     return this.partition !== undefined && separates(this.partition, from, to);
   }
 
-  #isDropped({ from, process, packet }: LiveMessage): boolean {
+  #isDropped(message: LiveMessage): boolean {
     const drops = this.#model.faults.partition?.messages === 'dropped';
-    return drops && packet.kind !== 'notice' && this.isCut(from, process);
+    return drops && this.mayFail(message) && this.isCut(message.from, message.process);
   }
 
   /** Removes a message that is delivered. */
@@ -186,7 +224,9 @@ export class LiveNetwork {
         }
       }
     }
-    this.inFlight = this.inFlight.filter(({ receiver }) => receiver.instance !== undefined);
+    this.inFlight = this.inFlight.filter(
+      (one) => one.receiver.instance !== undefined || this.#closes(one),
+    );
   }
 
   /** Closes one end of a connection, and discards what is on its way there. */
@@ -196,8 +236,10 @@ export class LiveNetwork {
     if (end === undefined) return;
     this.#ends!.delete(outgoing);
     this.inFlight = this.inFlight.filter(
-      ({ channel, packet }) =>
-        channel !== incoming || (packet.kind === 'notice' && packet.type === 'disconnected'),
+      (one) =>
+        one.channel !== incoming ||
+        (one.packet.kind === 'notice' && one.type === 'disconnected') ||
+        this.#closes(one),
     );
     if (end.isNotified) this.#notify(own, peer, 'disconnected');
   }

@@ -6,7 +6,7 @@ import type { FaultKind } from '../protocol/faults.ts';
 import type { ProcessDeclaration } from '../protocol/model.ts';
 import type { ProcessId } from '../protocol/role.ts';
 import { combinedHash, drawFraction, hashText, mixBits } from '../random.ts';
-import { ChartInstance } from './chart-instance.ts';
+import { ChartInstance, type ChartSetup } from './chart-instance.ts';
 import type {
   Instance,
   InstanceEffect,
@@ -35,6 +35,8 @@ export interface LiveProcess {
   output: InstanceOutput;
   /** What properties see. Undefined until its first start has finished. */
   context: InstanceOutput['context'];
+  /** The timers of its chart, as of its last write. Some servers store them. */
+  timers?: ChartSetup['timers'];
   clockMs: number;
   isPaused: boolean;
   starts: number;
@@ -291,6 +293,7 @@ export class LiveRun {
   /** Starts processes together, so that each can reach the others with its first messages. */
   async #start(processes: readonly LiveProcess[], cut?: number): Promise<void> {
     for (const process of processes) {
+      if (process.starts > 0) this.network.restart(process);
       process.instance = this.#instantiate(process, this.options.isRecorded === true);
       process.starts += 1;
       if (process.instance instanceof ProgramInstance) this.programs.push(process.instance);
@@ -308,7 +311,10 @@ export class LiveRun {
     }
   }
 
-  #instantiate({ id, index, declaration, starts, disk }: LiveProcess, mayLog: boolean): Instance {
+  #instantiate(
+    { id, index, declaration, starts, disk, timers }: LiveProcess,
+    mayLog: boolean,
+  ): Instance {
     const { live, network } = this;
     const { model } = live;
     const { seed, isInterleaved = false, dateOffsetsMs } = this.options;
@@ -333,7 +339,7 @@ export class LiveRun {
     };
     const input = declaration.inputs[model.starts[seed % model.starts.length]![index]!];
     const stepper = live.stepperFor(declaration);
-    return new ChartInstance({ model, declaration, stepper, input, disk, watch });
+    return new ChartInstance({ model, declaration, stepper, input, disk, timers, watch });
   }
 
   /** Lets the effects of a step happen, up to a crash. Returns whether the process is still up. */
@@ -344,6 +350,7 @@ export class LiveRun {
     const done = isCut ? cutEffects(all, cut) : all;
     process.output = output;
     process.context = output.context ?? process.context;
+    if (!isCut || done.length > 0) process.timers = output.chart?.timers;
     for (const timer of output.timers) this.timerMaxMs = Math.max(this.timerMaxMs, timer.delayMs);
     for (const effect of done) this.#perform(process, effect);
     if (thrown !== undefined) {

@@ -41,6 +41,8 @@ export interface LiveWalkOptions {
   readonly shorten?: boolean | undefined;
   /** Whether there is time left to shrink and explain a failure. */
   readonly hasTime: () => boolean;
+  /** How many of these milliseconds the shrinking of one failure may take. By default, all. */
+  readonly shrinkingMs?: number | undefined;
   /** The options or the command that repeat a failure, given the path of its shrunk run. */
   readonly repeatText: (path: string) => string;
 }
@@ -299,12 +301,15 @@ export class LiveWalk {
   /** Shrinks a failure, repeats it, and names the assumptions that would rule it out. */
   async #explain(failed: LiveRun): Promise<Trace> {
     const { isRecorded = false } = failed.options;
-    const { shorten = true, repeatText, hasTime } = this.#options;
+    const { shorten = true, repeatText, hasTime, shrinkingMs = Infinity } = this.#options;
     const shrinks = shorten && !isRecorded;
     let shrunk = isRecorded ? failed : await findAgreeingRun(failed, this.#rules, this.#mayGoOn);
-    if (shrinks) shrunk = await shrinkLiveRun(shrunk, this.#rules, this.#mayGoOn);
+    const endMs = realTime() + shrinkingMs;
+    const mayShrink = async () => (await this.#mayGoOn()) && realTime() < endMs;
+    if (shrinks) shrunk = await shrinkLiveRun(shrunk, this.#rules, mayShrink);
+    const isCutShort = shrinks && !(hasTime() && realTime() < endMs);
     if (!isRecorded) shrunk = await simplifyConditions(shrunk);
-    const notes = shrinks && !hasTime() ? ['With more time, this run may shrink further.'] : [];
+    const notes = isCutShort ? ['With more time, this run may shrink further.'] : [];
     const path = writePath(shrunk.options, listCauses(shrunk));
     const options = {
       ...shrunk.options,

@@ -207,8 +207,9 @@ export class LiveOffers implements Offers<LiveOffer> {
     const { inFlight } = this.#run.network;
     const mayFail = this.#run.processes.map((process) => this.countLeft(kind, process) > 0);
     const isOnConnection = this.#model.network.order === 'connections';
-    return inFlight.filter(({ from, receiver, packet, channel }, at) => {
-      if (!mayFail[receiver.index] || packet.kind === 'notice') return false;
+    return inFlight.filter((message, at) => {
+      const { from, receiver, channel } = message;
+      if (!mayFail[receiver.index] || !this.#run.network.mayFail(message)) return false;
       if (kind !== 'reorder') return !isOnConnection || from !== receiver.id;
       const isBehind = inFlight.findIndex((other) => other.channel === channel) < at;
       return isBehind && !isConnection(this.#model, { from, to: receiver.id });

@@ -39,7 +39,7 @@ import { chosenFaults, withoutIncluded, type FaultChoices } from './chosen-fault
 import { uncountedExcuses, whyRuledOut } from './premises.ts';
 import { misleadingFaults, validateSilentTags } from './silent-tags.ts';
 import { withoutClock } from './without-clock.ts';
-import type { ServerTraits } from './server.ts';
+import { noticesRestarts, type ServerTraits } from './server.ts';
 import { strictPolicy, type ProcessPolicy } from './policy.ts';
 import { isSameData } from './plain-data.ts';
 import { frozenCopy } from './values/copies.ts';
@@ -77,6 +77,8 @@ export interface ProcessDeclaration {
   readonly failures?: readonly string[];
   /** For each type of message that it sends, the field whose items arrive in any order. */
   readonly anyOrder?: NonNullable<Role['anyOrder']>;
+  /** The fields of its messages that an implementation needn't send. */
+  readonly ghostFields?: readonly string[];
   readonly obsolete?: IsObsolete | undefined;
   /** Present only while a log is followed. */
   readonly logRules?: RoleLogRules;
@@ -233,7 +235,7 @@ export function modelForRuns(protocol: Protocol, choices: ModelChoices = {}): Mo
     validateMutation(choices.mutation, { ...mutation?.charts, ...mutation?.durable }, roles);
   }
   const processes = Object.entries(roles).flatMap(([name, role]) =>
-    processesOf(name, role, mutation),
+    processesOf(name, roleUnder(wanted.faults, role), mutation),
   );
   const { network, faults, included } = withoutIncluded({
     ...wanted,
@@ -242,6 +244,8 @@ export function modelForRuns(protocol: Protocol, choices: ModelChoices = {}): Mo
     isDriftChosen: choices.faults?.drift !== undefined,
   });
   validateExpectations(declaredOf({ protocol, parameters, network, faults }), protocol.properties);
+  // A mistake in them must show before the search.
+  protocol.limitsFor?.(parameters);
   validateProcesses(processes, wanted.faults);
   validateFailures({ roles: Object.keys(roles), processes, network, faults, time });
   validateLimits({ processes, network, faults, time });
@@ -451,6 +455,14 @@ function startsOf(
   );
 }
 
+/** A server needs the transitions for closed connections only if processes can restart. */
+function roleUnder({ crash }: Faults, role: Role): Role {
+  const { server } = role;
+  return crash?.restart === true && noticesRestarts(server)
+    ? { ...role, ...server!.withRestarts!(role) }
+    : role;
+}
+
 /** Makes the processes of a role. They run the mutated chart if the mutation changes it. */
 function processesOf(name: string, role: Role, mutation: Mutation<RoleRecord> | undefined) {
   const ids = role.count === undefined ? [name] : processIds(name, role.count);
@@ -481,6 +493,7 @@ function processesOf(name: string, role: Role, mutation: Mutation<RoleRecord> | 
       ...(role.givesUpOn && { givesUpOn: role.givesUpOn }),
       ...(role.failures && { failures: role.failures }),
       ...(role.anyOrder && { anyOrder: role.anyOrder }),
+      ...(role.ghostFields && { ghostFields: role.ghostFields }),
       ...(role.obsolete && { obsolete: role.obsolete }),
       ...(role.server && { server: role.server }),
       ...(role.program && { program: role.program }),

@@ -11,6 +11,7 @@ import {
 } from './faults.ts';
 import type { FreePlay } from './free-play.ts';
 import type { SingleMachine } from './machine.ts';
+import { checkedLimits, type ModelLimits } from './limits.ts';
 import { monitorRules } from './observer.ts';
 import {
   resolveParameters,
@@ -208,6 +209,11 @@ export interface ProtocolDeclaration<
    * handles them. It changes no verdict.
    */
   readonly faultNote?: ByModel<ValuesOf<Parameters>, string | undefined>;
+  /**
+   * What the model leaves out. With this field, even if it is `{}`, a result also names the faults that weren't tried. It
+   * changes no verdict.
+   */
+  readonly limits?: ByParameters<ValuesOf<Parameters>, ModelLimits>;
   /** The main guarantees with their conditions, in the order in which a page lists them. */
   readonly promises?: readonly Promises[];
   /** The properties that the protocol gives up by design. Where their violation is expected, the lab doesn't call it harm. */
@@ -282,6 +288,7 @@ export interface Protocol {
     parameters: ParameterValues,
     allowed: AllowedFaults,
   ) => string | undefined;
+  readonly limitsFor?: (parameters: ParameterValues) => ModelLimits | undefined;
   readonly promises?: readonly Promises[] | undefined;
   readonly tradeOffs?: readonly string[] | undefined;
   /** How a run in the lab may go beyond its model. */
@@ -320,6 +327,7 @@ const declarationKeys: Keys<ProtocolDeclaration<never, never, never>> = {
   monitors: true,
   expectations: true,
   faultNote: true,
+  limits: true,
   promises: true,
   tradeOffs: true,
   mutations: true,
@@ -427,6 +435,12 @@ export function defineProtocol<
       ownRecord(onlyViolated(valueFor(declaration.expectations, parameters, allowed) ?? {})),
     faultNoteFor: (parameters: ValuesOf<Parameters>, allowed: AllowedFaults) =>
       valueFor(declaration.faultNote, parameters, allowed),
+    limitsFor: (parameters: ValuesOf<Parameters>) =>
+      checkedLimits(valueFor(declaration.limits, parameters), {
+        id: declaration.id,
+        properties: { ...properties, ...monitored },
+        sizes: declaration.sizes ?? {},
+      }),
     mutations: ownRecord(mapped(declaration.mutations ?? {}, withFunctions)),
     promises: declaration.promises,
     tradeOffs: declaration.tradeOffs,

@@ -248,6 +248,11 @@ export interface RoleOptions<
    */
   readonly anyOrder?: Readonly<Record<string, string | ((message: never) => string | undefined)>>;
   /**
+   * The fields of the role's messages that only serve the properties, such as `['sentBy']`. An implementation needn't
+   * send them: `adapt` leaves them out when it compares messages.
+   */
+  readonly ghostFields?: readonly string[];
+  /**
    * Whether the processes are interchangeable: charts compare their names for equality only and never order
    * them. Checks with `symmetry` rely on this, and fail if it is false.
    */
@@ -280,6 +285,7 @@ export interface Role<
   readonly givesUpOn?: Readonly<Record<string, readonly string[]>> | undefined;
   readonly failures?: readonly string[] | undefined;
   readonly anyOrder?: RoleOptions<never, undefined>['anyOrder'] | undefined;
+  readonly ghostFields?: readonly string[];
   readonly symmetric: boolean;
   readonly obsolete?: IsObsolete | undefined;
   /** Present if the role is a ready-made server. */
@@ -352,6 +358,7 @@ const optionKeys: Keys<RoleOptions<never, undefined>> = {
   givesUpOn: true,
   failures: true,
   anyOrder: true,
+  ghostFields: true,
   symmetric: true,
   obsolete: true,
 };
@@ -416,9 +423,19 @@ export function role<
     ...(options.givesUpOn && { givesUpOn: options.givesUpOn }),
     ...(failures.length > 0 && { failures }),
     ...(anyOrder && { anyOrder }),
+    ...ghostsOf(chart, options.ghostFields),
     symmetric,
     ...(obsolete && { obsolete }),
   };
+}
+
+/** The option `ghostFields`, as a part of a role. */
+function ghostsOf({ id }: AnyStateMachine, ghostFields: readonly string[] = []) {
+  const isGhost = (name: unknown) => typeof name === 'string' && name !== 'type' && name !== 'to';
+  const example = `a list of fields other than "type" and "to", ghostFields: ['sentBy']`;
+  const areGhosts = Array.isArray(ghostFields) && ghostFields.every(isGhost);
+  requireKind(`"ghostFields" of the chart "${id}"`, ghostFields, example, areGhosts);
+  return ghostFields.length > 0 ? { ghostFields } : {};
 }
 
 const asEvent = (given: { readonly type: string } | string) =>

@@ -19,6 +19,15 @@ export interface ServerTraits {
    * its order, but is not ordered relative to other streams. All other types share one stream.
    */
   readonly streams?: readonly (readonly string[])[];
+  /**
+   * Changes the role if processes can restart: its chart then handles `connectionClosed`. Without this, a restarted
+   * client continues its earlier connection.
+   */
+  readonly withRestarts?: ((role: Role) => Pick<Partial<Role>, 'chart' | 'durable'>) | undefined;
+  /** Whether it stores when its timers are due, so that they keep running while it is down. */
+  readonly storesTimers?: boolean;
+  /** Whether it can reply before it has written, as earlier versions did. */
+  readonly repliesEarly?: boolean;
   /** The requests that it implements, by type, each without `type`, `from` and `to`. Sending any other is an error. */
   readonly requests: Readonly<Record<string, Shape>>;
   /**
@@ -52,8 +61,8 @@ export interface ServerTraits {
   readonly isEarlier?: boolean;
 }
 
-/** An earlier version of the ready-made servers: before the option `remembersWatches`, or before `ordered`. */
-export type ServerVersion = 'beforeRestoredWatches' | 'beforeConnections';
+/** An earlier version of the ready-made servers: before ADR 39, the option `remembersWatches`, or `ordered`. */
+export type ServerVersion = 'beforeRestarts' | 'beforeRestoredWatches' | 'beforeConnections';
 
 /** Why symmetric processes are not interchangeable, and what to write instead. Both are parts of an error, without a period. */
 export interface Asymmetry {
@@ -142,6 +151,28 @@ export function isConnection(model: Wiring, { from, to }: Ends): boolean {
 }
 
 /**
+ * The last message on the connection of a client that has restarted. Until it arrives, the server is still talking to
+ * the earlier connection, so its messages to that client are lost. No fault affects this message.
+ */
+export const connectionClosed = { type: 'connectionClosed' } as const;
+
+/** The servers at which a restart of this process closes a connection. */
+export function serversOf(model: Wiring, client: ProcessId): readonly ProcessId[] {
+  if (serverTraits(model, client) !== undefined) return [];
+  return model.processes.flatMap(({ id, server }) => (noticesRestarts(server) ? id : []));
+}
+
+/** Whether a server gets {@link connectionClosed}. */
+export function noticesRestarts(server: ServerTraits | undefined): boolean {
+  return server?.isOrdered === true && server.withRestarts !== undefined;
+}
+
+/** Whether a message is {@link connectionClosed}. Other roles may use its type for their own messages. */
+export function closesConnection(model: Wiring, { type, to }: Omit<Envelope, 'from'>): boolean {
+  return type === connectionClosed.type && noticesRestarts(serverTraits(model, to));
+}
+
+/**
  * The network between two processes. A connection is a fifo network of its own. It shares only the budgets for loss and
  * duplication with the protocol's network.
  */
@@ -221,6 +252,7 @@ export function commandText(
   message: Envelope,
   replies: readonly Envelope[] = [],
 ): string | undefined {
+  if (closesConnection(model, message)) return 'connection closed';
   const server = serverTraits(model, message.to) ?? serverTraits(model, message.from);
   const text = server?.messageText?.(message as never, replies as readonly never[]);
   return text && withTimeTexts(text);

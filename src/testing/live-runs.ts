@@ -8,8 +8,10 @@ import { checkProperty, endlessStream, needed } from './check-property.ts';
 import type { RunsOptions } from './expect-no-violation.ts';
 import { currentTimeout } from './test-timeout.ts';
 
-/** Without `runs`, the runs take this share of the test's time. The rest is for shrinking a failure. */
+/** Without `runs`, the runs take this share of the test's time. The rest is for explaining a failure. */
 const searchShare = 0.5;
+/** Shrinking a failure takes at most this share. */
+const shrinkingShare = 0.2;
 /** After this share, only drawing is left. */
 const workShare = 0.85;
 /** How long the runs take in a test without a timeout, and at most. */
@@ -31,7 +33,9 @@ export async function runLive(model: Model, options: RunsOptions): Promise<WalkR
   let { seed } = options;
   const hasTime = () => realTime() - begunAt < workMs;
   const repeatText = (found: string) => `{ seed: ${seed ?? 0}, path: '${found}' }`;
-  return LiveWalk.with(model, { stepsMax, faultWeight, hasTime, repeatText }, async (walk) => {
+  const shrinkingMs = timeout && shrinkingShare * timeout.leftMs;
+  const rules = { stepsMax, faultWeight, hasTime, shrinkingMs, repeatText };
+  return LiveWalk.with(model, rules, async (walk) => {
     if (path !== undefined) {
       await walk.runPath(path);
       return walk.finish({ seed: seed ?? 0, ending: 'complete' });

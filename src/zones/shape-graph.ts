@@ -10,7 +10,9 @@ import type {
 import { Reference } from '../engine/reference/reference.ts';
 import { roleOf, type Action } from '../engine/system/action.ts';
 import { getOrMake } from '../maps.ts';
-import type { Model } from '../protocol/model.ts';
+import { canFail } from '../protocol/faults.ts';
+import type { Model, ProcessDeclaration } from '../protocol/model.ts';
+import { noticesRestarts, serverTraits } from '../protocol/server.ts';
 import { Cases, Unsupported, type Case, type AnsweredTest, type ZoneVariable } from './cases.ts';
 import { openDelay } from './holes.ts';
 import { IdLists } from './id-lists.ts';
@@ -209,8 +211,11 @@ export class ShapeGraph {
     const process = source?.state.processes.find(
       ({ declaration }) => declaration.id === neighborhood.actor,
     );
-    const pile = process && old.find((one) => one.isPile && !messages.includes(one));
     const isStart = typeof action === 'number';
+    // A partition or a restart loses a whole pile.
+    const takesOne =
+      !isStart && 'from' in ((action.kind === 'crash' && action.during?.action) || action);
+    const pile = takesOne ? old.find((one) => one.isPile && !messages.includes(one)) : undefined;
     const role =
       isStart || this.#reference.isFailure(source!.state, action) ? 'fault' : roleOf(action);
     const isInstant = !isStart && this.#isInstant(action, process);
@@ -359,7 +364,8 @@ export function stateAfterEffect(
   };
 }
 
-function neighborhoodsOf({ processes, time, network, faults }: Model): readonly Neighborhood[] {
+function neighborhoodsOf(model: Model): readonly Neighborhood[] {
+  const { processes, time, network, faults } = model;
   // An accurate timeout looks at the awaited process and its messages. A session notices the faults of others.
   const seesAll = time.timeouts === 'accurate';
   const around = (actor: string | null, sees: Neighborhood['sees']): Neighborhood => ({
@@ -369,11 +375,16 @@ function neighborhoodsOf({ processes, time, network, faults }: Model): readonly 
     ),
     sees: seesAll ? () => true : sees,
   });
-  // A set ignores a message that is in flight already.
-  const isSet = network.order === 'set';
+  // A set ignores a message that is in flight already, and so does a restart with `connectionClosed`.
+  const mayRestart = (process: ProcessDeclaration) =>
+    faults.crash?.restart === true && canFail(model, 'crash', process);
+  const seesSent = (process: ProcessDeclaration, to: string) =>
+    network.order === 'set' || (mayRestart(process) && noticesRestarts(serverTraits(model, to)));
   const { partition } = faults;
   return [
-    ...processes.map(({ id }) => around(id, ({ from, to }) => to === id || (isSet && from === id))),
+    ...processes.map((one) =>
+      around(one.id, ({ from, to }) => to === one.id || (from === one.id && seesSent(one, to))),
+    ),
     ...(partition ? [around(null, () => partition.messages === 'dropped')] : []),
   ];
 }

@@ -289,7 +289,7 @@ export class ShapeTable {
         data: { ...process, state, wake: disk && { recovered: disk.data }, order, ticks },
         variables: [...own.variables, ...ends],
         ends: running.flatMap((timer, at) =>
-          paused || failing.includes(timer) ? [] : own.variables.length + at,
+          paused || wake || failing.includes(timer) ? [] : own.variables.length + at,
         ),
       };
     });

@@ -290,6 +290,8 @@ export function withServer(protocol: Protocol, roleIndex: number): Protocol {
   const traits = {
     isOrdered: true,
     streams: [['b']],
+    withRestarts: () => ({}),
+    storesTimers: roleIndex % 3 > 0,
     requests: { a: shape.any, b: shape.any },
   };
   const rolesFor: Protocol['rolesFor'] = (parameters) =>

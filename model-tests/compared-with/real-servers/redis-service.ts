@@ -87,6 +87,15 @@ export class RedisService implements RealService {
     return this.#connection('test').pttl(key);
   }
 
+  /** Closes the connection of a client, as its crash does. Its next request opens another one. */
+  async disconnect(client: string): Promise<void> {
+    this.#connections.get(client)?.disconnect();
+    this.#connections.delete(client);
+    const isOpen = async () =>
+      String(await this.#connection('test').client('LIST')).includes(`name=${client} `);
+    while (await isOpen());
+  }
+
   /** Whether this is Redis 7.2 or later. */
   async isAtLeast72(): Promise<boolean> {
     const info = await this.#connection('test').info('server');

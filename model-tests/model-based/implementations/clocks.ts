@@ -112,8 +112,7 @@ export class VectorProcess {
     clock[this.#self]! += 1;
     this.#host.save(this.fields);
     if (event.type === 'send') {
-      const sentBy = { process: this.#self, number: clock[this.#self] };
-      this.#host.send({ type: 'message', to: event.to, clock: { ...clock }, sentBy });
+      this.#host.send({ type: 'message', to: event.to, clock: { ...clock } });
     }
   }
 }

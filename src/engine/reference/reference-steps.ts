@@ -29,6 +29,8 @@ import { timeAfter } from '../system/time/horizon.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { atTime } from '../../protocol/without-clock.ts';
 import { failingTimers, mayFail } from './reference-failures.ts';
+import { isClosed, isClosing, withClosedConnections } from './reference-servers.ts';
+import { withStoredTimers } from '../system/server-restarts.ts';
 import { requireSilent } from '../system/monitor-table.ts';
 import type { StateRecord } from '../system/state-record.ts';
 
@@ -387,22 +389,8 @@ const noTicks: ReferenceProcess['ticks'] = {};
  * messages are in flight.
  */
 export function emitAll(model: Model, { state, process, step }: Emitted): ReferenceState {
-  const isTimed = model.time.timeouts === 'timed';
-  const { tick = 1 } = model.time;
   const { timers } = step.next;
-  // A timer that goes on may have another ID after the step.
-  const kept = process.order.flatMap((id) => timers[step.timersBefore.indexOf(id)]?.id ?? []);
-  // A final state also stops the timers that the step into it starts.
-  const started = timers.length === 0 ? [] : step.timersStarted;
-  const order = isTimed ? [...kept, ...started] : process.order;
-  const ticks = isTimed
-    ? Object.fromEntries(
-        step.next.timers.map(({ id, delay }, at) => {
-          const before = step.timersBefore[at];
-          return [id, before === undefined ? delay / tick : (process.ticks[before] as number)];
-        }),
-      )
-    : noTicks;
+  const { ticks, order } = timersAfter(model, process, step);
   const suspects = Object.fromEntries(
     timers.map(({ id }, at) => [id, process.suspects[step.timersBefore[at] ?? ''] ?? []]),
   );
@@ -413,6 +401,34 @@ export function emitAll(model: Model, { state, process, step }: Emitted): Refere
   const passed = [moved];
   for (const { event } of step.emissions) pass(model, passed, process.declaration.id, event);
   return afterStep(passed);
+}
+
+/** The running timers of a process after a step. */
+export function timersAfter(
+  model: Model,
+  process: ReferenceProcess,
+  step: LocalStep,
+): Pick<ReferenceProcess, 'ticks' | 'order'> {
+  const isTimed = model.time.timeouts === 'timed';
+  const { tick = 1 } = model.time;
+  const { timers } = step.next;
+  const { timersBefore, timersStarted } = process.wake
+    ? withStoredTimers(step, process.order)
+    : step;
+  // A timer that goes on may have another ID after the step.
+  const kept = process.order.flatMap((id) => timers[timersBefore.indexOf(id)]?.id ?? []);
+  // A final state also stops the timers that the step into it starts.
+  const started = timers.length === 0 ? [] : timersStarted;
+  const order = isTimed ? [...kept, ...started] : process.order;
+  const ticks = isTimed
+    ? Object.fromEntries(
+        step.next.timers.map(({ id, delay }, at) => {
+          const before = timersBefore[at];
+          return [id, before === undefined ? delay / tick : (process.ticks[before] as number)];
+        }),
+      )
+    : noTicks;
+  return { ticks, order };
 }
 
 /** Adds what follows an emission to the states that a step passes. Monitors hear only observations. */
@@ -490,11 +506,13 @@ function send(
   if (drops && isCut(state, from, to)) {
     return isCut(state, to, from) ? state : suspecting(model, state, from, to);
   }
-  const { delayMax: due = Infinity } = model.time;
-  return {
-    ...state,
-    letters: [...state.letters, { from, to, message, key, due, isReceived: false }],
-  };
+  if (isClosed(model, state, from, to)) return state;
+  return { ...state, letters: [...state.letters, newMessage(model, from, event)] };
+}
+
+function newMessage({ time }: Model, from: string, event: EventData): ReferenceMessage {
+  const { to, message, key } = transported(event, from);
+  return { from, to, message, key, due: time.delayMax ?? Infinity, isReceived: false };
 }
 
 type Transported = Pick<ReferenceMessage, 'from' | 'to' | 'message' | 'key'>;
@@ -620,6 +638,7 @@ export function networkFault(
   if (queued === undefined || kind === 'deliver' || isSpared(model, kind, process)) {
     return undefined;
   }
+  if (isClosing(model, queued)) return undefined;
   const { letters } = state;
   const rest = letters.filter((other) => other !== queued);
   const used = spendBudget(model, state, kind, process);
@@ -692,7 +711,8 @@ function received(
     return stepOf({ ...state, letters: kept }, process, step);
   }
   const letters = state.letters.filter((other) => other !== queued);
-  return stepOf({ ...state, letters }, process, step);
+  const lossy = isClosing(model, queued) ? suspecting(model, state, from, to) : state;
+  return stepOf({ ...lossy, letters }, process, step);
 }
 
 /** The messages as which a message can arrive, itself first. */
@@ -738,7 +758,8 @@ function restarted(
   const given = process.declaration.inputs[process.input];
   const input = isLost ? given : restartInput(given, recovered);
   const step = chartStep(model, state, process, { kind: 'start', input });
-  return { ...stepOf(used, process, step), durable: isLost ? emptyDisk : recovered };
+  const closed = withClosedConnections(model, used, id, (event) => newMessage(model, id, event));
+  return { ...stepOf(closed, process, step), durable: isLost ? emptyDisk : recovered };
 }
 
 /** The state after a message between two processes is lost, or when it could have been. */
@@ -833,7 +854,7 @@ function isInFlight(model: Model, state: ReferenceState, from: string, to: strin
   const { delivery, ignored } = networkBetween(model, { from, to });
   const receiver = state.processes.find(({ declaration }) => declaration.id === to);
   return channelOf(state, from, to).some(({ message, isReceived }) => {
-    if (isReceived || receiver === undefined) return false;
+    if (isReceived || receiver === undefined || isClosing(model, { to, message })) return false;
     if (delivery !== 'keeps' && ignored !== 'deferred') return true;
     const { chart } = receiver.declaration;
     const event = { ...message, from };

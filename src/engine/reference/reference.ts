@@ -21,6 +21,8 @@ import {
   queueIndex,
 } from '../../protocol/server.ts';
 import { failingTimers, ticksOfFailure, withHeartbeats } from './reference-failures.ts';
+import { isClosing, timersWhileDown } from './reference-servers.ts';
+import { commitsFirst, storesTimers, writesTimer } from '../system/server-restarts.ts';
 import { publicStart } from './public-step.ts';
 import type { Emission, LocalStep } from '../statechart/local-step.ts';
 import type { LocalState } from '../statechart/local-state.ts';
@@ -51,6 +53,7 @@ import {
   startedStep,
   StateKeys,
   TimerNames,
+  timersAfter,
   type Context,
   type Emitted,
   type ReferenceMessage,
@@ -417,6 +420,7 @@ function cutsDuring(
   // Only in a set does a duplicate start a step.
   const isCopied = action.kind === 'duplicate' && !deliversDuplicate(model, action);
   if (!isStep(action) || isCopied) return [];
+  if ('from' in action && isClosing(model, { ...action, to: action.process })) return [];
   const step = started(action);
   if (step === undefined) return [];
   const { id: process } = step.process.declaration;
@@ -485,13 +489,13 @@ function crashed(
   // A real process reads its durable context from disk, so it gets new objects.
   const isEmpty = written === emptyDisk && durable.length > 0;
   const recovered = isEmpty ? emptyDisk : transportedCopy(durablePart(written, durable));
+  const whileDown = stateWhileDown(model, state, process, recovered);
   const downProcess = {
     ...process,
-    state: stateWhileDown(model, state, process, recovered),
+    state: whileDown,
     wake: { recovered },
     paused: false,
-    ticks: {},
-    order: [],
+    ...timersWhileDown(model, process, whileDown),
     suspects: {},
     orphans: [],
   };
@@ -525,8 +529,10 @@ function partitioned(
   if (fault === undefined || state.partition !== undefined) return undefined;
   const declared = partitionsOf(fault, model.processes).map(partitionText);
   if (!declared.includes(partitionText(partition))) return undefined;
-  const isKept = ({ from, to }: ReferenceState['letters'][number]) =>
-    fault.messages !== 'dropped' || !separates(partition, from, to);
+  const isKept = (one: ReferenceMessage) =>
+    fault.messages !== 'dropped' ||
+    !separates(partition, one.from, one.to) ||
+    isClosing(model, one);
   const parted = { ...state, partition, letters: state.letters.filter(isKept) };
   const next = state.letters
     .filter((letter) => !isKept(letter))
@@ -626,7 +632,7 @@ function waitsForTime(model: Model, state: ReferenceState, process: ReferencePro
   const isRunning = ([id, left]: readonly [string, number]) =>
     failures.includes(id)
       ? ticksOfFailure(model, process, id, left - 1) !== left
-      : left > 0 || !process.paused;
+      : left > 0 || awake(state, declaration.id) !== undefined;
   if (Object.entries(ticks).some(isRunning) || isWatched === true) return true;
   if (awake(state, declaration.id) === undefined) return false;
   const mayWait = model.network.delivery === 'keeps' || model.network.ignored === 'deferred';
@@ -700,7 +706,9 @@ function cutOff(
   if (done === undefined || isWhole(stepEffects, done, cut)) return undefined;
   const { state, process } = started;
   const { id } = process.declaration;
-  const runningProcess = { ...process, wake: undefined };
+  const hasNewTimers = storesTimers(process.declaration) && cut.writes > 0;
+  const timers = hasNewTimers && timersAfter(model, process, started.step);
+  const runningProcess = { ...process, ...timers, wake: undefined };
   const up = { ...state, processes: replaced(state.processes, process, runningProcess) };
   const written = done.reduce(
     (before, effect) => (effect.kind === 'write' ? effect.written : before),
@@ -813,20 +821,27 @@ function effectsOf(
     diskText(
       context === emptyDisk && durable.length > 0 ? emptyDisk : durablePart(context, durable),
     );
-  let written = before;
+  let written: Context | undefined = before;
   let messages = 0;
   const writing = (context: Context): StepEffect[] => {
-    if (textOf(context) === textOf(written)) return [];
+    if (written !== undefined && textOf(context) === textOf(written)) return [];
     written = context;
     return [{ kind: 'write', written }];
   };
+  const last = step.next.snapshot.context as Context;
+  const isAtomic = commitsFirst(process.declaration);
+  if (isAtomic && writesTimer(process.declaration, step)) written = undefined;
+  const first = isAtomic ? writing(last) : [];
   const emitting = step.emissions.flatMap((emission): StepEffect[] => {
     const isMessage = 'to' in emission.event;
     if (isMessage) messages += 1;
     const message = isMessage ? messages : 0;
     const { type } = emission.event;
     const isHeard = !isMessage && monitors.some(({ chart }) => hears(chart, type));
-    return [...writing(emission.context), { kind: 'emission', emission, message, isHeard }];
+    return [
+      ...writing(isAtomic ? last : emission.context),
+      { kind: 'emission', emission, message, isHeard },
+    ];
   });
-  return [...emitting, ...writing(step.next.snapshot.context as Context)];
+  return [...first, ...emitting, ...writing(last)];
 }

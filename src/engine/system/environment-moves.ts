@@ -4,6 +4,7 @@ import { suspicionsAtCut } from './time/accurate-timeouts.ts';
 import { sameSlots } from '../explore/transition-system.ts';
 import type { ActionTable } from './action-table.ts';
 import type { ClockMove } from './time/clock.ts';
+import { isClosingItem, reopeningEffects } from './connections.ts';
 import type { Channel } from './network.ts';
 import type { ProcessSteps } from './process-steps.ts';
 import {
@@ -303,11 +304,12 @@ function partitionEffects(
   });
   // A channel needs to know about a partition only if messages are dropped or have a due time.
   if (!drops && model.time.delayMax === undefined) return [...processEffects, ...silences];
+  const staysInFlight = (item: number) => !(begins && drops) || isClosingItem(stateSlots, item);
   const cut = channels
     .filter(({ from, to }) => stateSlots.isCut(partition, from, to))
     .map(({ slot, channel }) =>
       stateSlots.effect(words, slot, (value) =>
-        stateSlots.queueValue(slot, channel.cut(value, begins, !(begins && drops))),
+        stateSlots.queueValue(slot, channel.cut(value, begins, staysInFlight)),
       ),
     );
   return [...processEffects, ...silences, ...suspicions, ...cut];
@@ -432,7 +434,14 @@ export class ChannelMoves {
     const message = stateSlots.messageTable.messageOf(item);
     const action = actions.message('deliver', message);
     const before = [stateSlots.pop(channel)];
-    return this.#steps.deliveries({ index: to, local, inbox, action, before }, message);
+    const step = { index: to, local, inbox, action, before };
+    if (!isClosingItem(stateSlots, item)) return this.#steps.deliveries(step, message);
+    const outcome = this.#steps.receive(to, local, message);
+    // The client may be waiting for a reply that was lost with its connection.
+    const suspicion = stateSlots.suspectAt(from, [to]);
+    return reopeningEffects(stateSlots, channel).map((effects) =>
+      this.#steps.moveOf({ ...step, outcome, before: [...before, ...effects, ...suspicion] }),
+    );
   }
 
   /** The moves for faults of the messages in a channel, at any position in the queue. */
@@ -450,6 +459,7 @@ export class ChannelMoves {
       const message = messages[at]!;
       const place = messages.indexOf(message) < at ? at + 1 : undefined;
       if (at > 0 && items[at] !== items[at - 1]) queues = {};
+      if (kinds.length === 0 || isClosingItem(stateSlots, items[at]!)) continue;
       for (const kind of kinds) {
         if (kind === 'reorder' && (at === 0 || isConnection(model, messageTable.envelope(message))))
           continue;

@@ -334,6 +334,8 @@ interface Content {
   readonly cut: boolean;
   /** Whether its receiver is down or paused. Recorded only if that affects its items. */
   readonly deaf: boolean;
+  /** Whether it belongs to a closed connection, and loses what is sent: see `closingEffects`. */
+  readonly closed: boolean;
 }
 
 /** Numbers the possible values of one fifo channel. The empty channel is 0. */
@@ -350,7 +352,7 @@ export class Channel {
   ) {
     this.#sizes = sizes;
     this.#messageTable = messageTable;
-    this.#intern({ items: [], cut: false, deaf: false });
+    this.#intern({ items: [], cut: false, deaf: false, closed: false });
   }
 
   /** The items in the queue, head first. */
@@ -365,6 +367,7 @@ export class Channel {
 
   /** The channel after an item is added at the end. */
   push(value: number, item: number): number {
+    if (this.#contents[value]!.closed) return value;
     return this.#with(value, [...this.items(value), item]);
   }
 
@@ -393,11 +396,16 @@ export class Channel {
   /**
    * The channel after a partition that blocks it begins or heals.
    *
-   * @param keepsItems - Whether the items stay in the channel. Otherwise they are dropped.
+   * @param isKept - Whether an item stays in the channel. Otherwise it is dropped.
    */
-  cut(value: number, cut: boolean, keepsItems: boolean): number {
-    const { items, deaf } = this.#contents[value]!;
-    return this.#intern({ items: keepsItems ? items : [], cut, deaf });
+  cut(value: number, cut: boolean, isKept: (item: number) => boolean): number {
+    const { items, deaf, closed } = this.#contents[value]!;
+    return this.#intern({ items: items.filter(isKept), cut, deaf, closed });
+  }
+
+  /** The empty channel after its connection is closed (`true`), or a new one is open (`false`). */
+  closed(value: number, closed: boolean): number {
+    return this.#intern({ ...this.#contents[value]!, items: [], closed });
   }
 
   /** The channel after its receiver stops (`true`) or resumes (`false`) receiving. */
@@ -427,12 +435,12 @@ export class Channel {
   }
 
   #with(value: number, items: readonly number[]): number {
-    const { cut, deaf } = this.#contents[value]!;
-    return this.#intern({ items, cut, deaf });
+    const { cut, deaf, closed } = this.#contents[value]!;
+    return this.#intern({ items, cut, deaf, closed });
   }
 
   #intern(content: Content): number {
-    const { items, cut, deaf } = content;
+    const { items, cut, deaf, closed } = content;
     let hash = 2 * Number(cut) + Number(deaf);
     for (let at = 0; at < items.length; at += 1) hash = mixBits(hash + 4 * (items[at]! + 1)) >>> 2;
     for (let rank = 0; ; rank += 1) {
@@ -443,8 +451,8 @@ export class Channel {
         return this.#contents.push(content) - 1;
       }
       const known = this.#contents[value]!;
-      if (known.cut === cut && known.deaf === deaf && areSameItems(known.items, items))
-        return value;
+      const isAlike = known.cut === cut && known.deaf === deaf && known.closed === closed;
+      if (isAlike && areSameItems(known.items, items)) return value;
     }
   }
 }

@@ -4,6 +4,7 @@ import type { Timer } from '../statechart/local-state.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { accurateTimeout, awaitedBy } from './time/accurate-timeouts.ts';
 import { amnesia, restart } from './chart-steps.ts';
+import { closingEffects } from './connections.ts';
 import type { Move } from './slot-tables.ts';
 import type { ProcessSteps } from './process-steps.ts';
 import type { Pair } from './state-slots.ts';
@@ -107,6 +108,7 @@ export class ProcessMoves {
       ...stateSlots.use('restart', index),
       ...this.#steps.resumeReceiving(index),
       ...stateSlots.noticed('restart', index),
+      ...closingEffects(stateSlots, index),
     ];
     const recovered = table.local(local).wake?.recovered ?? {};
     const step = { index, local, inbox };

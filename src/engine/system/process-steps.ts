@@ -6,6 +6,7 @@ import {
   type FaultKind,
   type FaultKindOn,
 } from '../../protocol/faults.ts';
+import type { ProcessDeclaration } from '../../protocol/model.ts';
 import { durablePart, emptyDisk } from '../../protocol/role.ts';
 import { hears } from '../statechart/chart.ts';
 import { canonical } from '../../protocol/plain-data.ts';
@@ -18,6 +19,7 @@ import type { ActionTable } from './action-table.ts';
 import { cutText, labelOf } from './action.ts';
 import type { ProcessState } from './process-states.ts';
 import type { NumberedStep, ProcessTable } from './process-table.ts';
+import { commitsFirst, storesTimers, writesTimer } from './server-restarts.ts';
 import type { Effect, Move } from './slot-tables.ts';
 import type { StateSlots } from './state-slots.ts';
 
@@ -266,7 +268,7 @@ export class ProcessSteps {
     const { model } = this.stateSlots;
     const { monitors, processes } = model;
     const isHeard = (type: string) => monitors.some(({ chart }) => hears(chart, type));
-    const cuts = cutSteps(step, written, this.table(index).declaration.durable, isHeard);
+    const cuts = cutSteps(step, written, this.table(index).declaration, isHeard);
     const from = processes[index]!.id;
     const isBehind = (sent: number, at: number) => {
       const [later, earlier] = [sent, at].map((one) => ({ ...step.emissions[one]!.event, from }));
@@ -286,7 +288,8 @@ export class ProcessSteps {
     const { state } = table.local(local);
     const written = step.durable ?? (state.snapshot.context as Context);
     return this.#cutsOf(index, outcome.step, written).map((cut) => {
-      const down = table.crash(outcome.next, cut.written);
+      const hasOldTimers = cut.writes === 0 && storesTimers(table.declaration);
+      const down = table.crash(hasOldTimers ? local : outcome.next, cut.written);
       // Even if it was down: its restart has made the channels listen again.
       const sends = stateSlots.emissions(index, outcome.step, cut.emitted, (at) =>
         cut.sentIndices.has(at),
@@ -338,11 +341,11 @@ const messagesMax = 16;
 function cutSteps(
   step: LocalStep,
   before: Context,
-  durable: readonly string[],
+  process: ProcessDeclaration,
   isHeard: (type: string) => boolean,
 ): readonly CutOff[] {
   const { emissions } = step;
-  const stages = stagesOf(step, before, durable);
+  const stages = stagesOf(step, before, process);
   const messages = [...emissions.keys()].filter((at) => isMessage(step, at));
   if (messages.length > messagesMax) throw sendsTooMuch(messages.length);
   const heard = emissions.flatMap(({ event: { type } }, at) =>
@@ -380,16 +383,18 @@ interface Stage {
   readonly end: number;
 }
 
-function stagesOf(
-  { emissions, next }: LocalStep,
-  before: Context,
-  durable: readonly string[],
-): readonly Stage[] {
+function stagesOf(step: LocalStep, before: Context, process: ProcessDeclaration): readonly Stage[] {
+  const [{ emissions, next }, { durable }] = [step, process];
   const textOf = (context: Context) =>
     context === emptyDisk && durable.length > 0
       ? ''
       : canonical(durablePart(context, durable), 'what is durable in the middle of a step');
   const last = next.snapshot.context as Context;
+  if (commitsFirst(process)) {
+    const writes = textOf(last) !== textOf(before) || writesTimer(process, step);
+    const committed = { written: last, start: 0, end: emissions.length };
+    return writes ? [{ written: before, start: 0, end: 0 }, committed] : [committed];
+  }
   const seen = [before, ...emissions.map(({ context }) => context), last];
   // Emission `i` has the context `seen[i + 1]`.
   return seen.flatMap((written, at): Stage[] => {

@@ -23,12 +23,21 @@ import type { LocalState, Timer } from '../statechart/local-state.ts';
 import type { Stepper } from '../statechart/chart-stepper.ts';
 import type { Emission, LocalStep } from '../statechart/local-step.ts';
 import type { Trigger } from '../statechart/trigger.ts';
-import { clockAfterStep, freeClock, startClock, ticksShown, withoutTimers } from './time/clock.ts';
+import {
+  clockAfterStep,
+  freeClock,
+  startClock,
+  ticksShown,
+  withoutTimers,
+  type Clock,
+  type TimerChanges,
+} from './time/clock.ts';
 import { ClockReads, isTakenLater, type TimedModel } from './time/clock-reads.ts';
 import { timeAfter } from './time/horizon.ts';
 import { silenceAfterStep } from './failures.ts';
 import { Merging, type Trial } from './forms/merging.ts';
 import type { MessageTable } from './network.ts';
+import { storesTimers, withStoredTimers } from './server-restarts.ts';
 import { isIgnored, StepTable } from './step-table.ts';
 import { StimulusTable, type Stimulus } from './stimulus-table.ts';
 import type { Action } from './action.ts';
@@ -282,9 +291,7 @@ export class ProcessTable {
     const known = this.#outcomes.get(local, number);
     if (known !== absent) return { next: known, step };
     const outcome =
-      start === undefined
-        ? this.#taken(local, trigger, step)
-        : this.#outcome(step, this.#watching(this.locals.conditionOf(local), start.readsClock), []);
+      start === undefined ? this.#taken(local, trigger, step) : this.#restarted(local, start);
     this.#outcomes.set(local, number, outcome.next);
     this.onStep?.({ local, trigger, outcome });
     return outcome;
@@ -329,18 +336,36 @@ export class ProcessTable {
    */
   crash(local: number, context?: Context): number {
     const { durable } = this.declaration;
-    const { state, clock, blockedSenders, input, silence } = this.local(local);
+    const { state, blockedSenders, input, silence } = this.local(local);
     const recovered =
       context === emptyDisk && durable.length > 0
         ? emptyDisk
         : durablePart(context ?? (state.snapshot.context as Context), durable);
     return this.#down(recovered, {
       ...healthy,
-      clock: withoutTimers(clock),
+      clock: this.#clockWhileDown(local, recovered),
       blockedSenders,
       input,
       silence: { ...silence, orphans: [] },
     });
+  }
+
+  /** A crash stops all timers, unless they are stored. Those that a restart would start then keep running. */
+  #clockWhileDown(local: number, recovered: Context): Clock {
+    const from = this.local(local);
+    const { clock, state } = from;
+    if (!storesTimers(this.declaration) || clock.remaining.length === 0)
+      return withoutTimers(clock);
+    const { step } = this.#chartSteps.restartStep(recovered, from);
+    const stored = withStoredTimers(step, idsOf(state.timers));
+    return clockAfterStep(clock, state.timers, stored, this.#model.time);
+  }
+
+  #restarted(local: number, { step, readsClock }: Start): NumberedStep {
+    const from = this.#watching(this.locals.conditionOf(local), readsClock);
+    if (from.clock.remaining.length === 0) return this.#outcome(step, from, []);
+    const { timers } = this.local(local).state;
+    return this.#outcome(step, from, timers, withStoredTimers(step, idsOf(timers)));
   }
 
   /** The number of a local state, which is added if it is new. */
@@ -460,13 +485,18 @@ export class ProcessTable {
   }
 
   /** @param from - The condition before the step, when these timers ran. */
-  #outcome(step: LocalStep, from: ProcessCondition, timers: readonly Timer[]): NumberedStep {
+  #outcome(
+    step: LocalStep,
+    from: ProcessCondition,
+    timers: readonly Timer[],
+    changes: TimerChanges = step,
+  ): NumberedStep {
     const { input, blockedSenders } = from;
     const { id, server } = this.declaration;
     if (server !== undefined && this.#model.time.timeouts === 'timed') {
       requireLifetimes(id, step.next.timers, this.#model.time);
     }
-    const stepped = clockAfterStep(from.clock, timers, step, this.#model.time);
+    const stepped = clockAfterStep(from.clock, timers, changes, this.#model.time);
     // Heartbeats restart timers without a step, so the order in which steps have started them says nothing.
     const hasTurns =
       stepped.turns.length === 0 || !step.next.timers.some((timer) => this.timers.mayFail(timer));
@@ -514,6 +544,10 @@ function stateWhileDown({ next }: LocalStep, recovered: Context): LocalState {
   const context = { ...restarted, ...Object.fromEntries(changed) };
   const snapshot = { ...next.snapshot, context } as LocalState['snapshot'];
   return { ...next, snapshot, isRebuildable: false };
+}
+
+function idsOf(timers: readonly Timer[]): readonly string[] {
+  return timers.map(({ id }) => id);
 }
 
 function triggerText(trigger: Trigger): string {

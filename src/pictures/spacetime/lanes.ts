@@ -346,6 +346,7 @@ function runsAt(trace: Trace, index: number): ReadonlyMap<string, readonly Timer
   for (const timer of before.timers) set(timer, 0);
   for (const { depth, taken, state } of steps) {
     const record = state.processes[index] as ProcessRecord;
+    if (!record.alive && trace.model.processes[index]!.server?.storesTimers === true) continue;
     for (const timer of [...since.keys()]) {
       const fires = isFiring(taken.action, record.id, timer);
       const isSame = record.timers.includes(timer) && !fires;

@@ -24,6 +24,7 @@ import { coveredText, coveringStatesText } from './covering-text.ts';
 import { neverText } from './unexercised-text.ts';
 import { doubtLines, doubtsOf } from './doubts.ts';
 import { growthLines } from './growth-text.ts';
+import { limitLines } from './limits-text.ts';
 import { modelNotes } from './model-text.ts';
 import { largestLines } from './profile-text.ts';
 import { costlyText, exactStates } from './symbolic-text.ts';
@@ -71,6 +72,7 @@ export function checkSummary(result: ExplainedCheck, options: SummaryOptions): s
       ...weaknesses,
       ...surprises,
       ...uncheckedLines(result, options),
+      ...limitLines(result, options),
     ];
     const below = endLines(result, options);
     const trapped = shortestTrap(result.properties);

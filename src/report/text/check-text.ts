@@ -12,6 +12,7 @@ import { commonScope, noProofText, scopeText } from './scope-text.ts';
 import { copiesText, coveredText, coveringEndingText } from './covering-text.ts';
 import { boundText, climbedText, valuesText, growthLines } from './growth-text.ts';
 import { largestLines } from './profile-text.ts';
+import { limitLines } from './limits-text.ts';
 import { machineText } from './machine-text.ts';
 import { failureTexts, modelNotes, networkText, parametersText } from './model-text.ts';
 import {
@@ -50,7 +51,7 @@ export function wordCheck(result: ExplainedCheck, options: CheckTextOptions): st
   if (result.machine !== undefined) return machineText(result, result.machine, options);
   const sections = [
     headLines(result, options),
-    propertyLines(result, options, verdictWords),
+    [...propertyLines(result, options, verdictWords), ...limitLines(result, options)],
     ...result.properties.map((property) => trapLines(property, options)),
     countLines(result, options),
     ...result.properties.flatMap((property) => traceLines(property, options)),

@@ -109,7 +109,10 @@ function ofOwnBound(result: ExplainedCheck, { events, depth, constraint, grid }:
     return advice('time ends at the horizon', 'raise time.horizon or --horizon, or leave it out');
   if (constraint === undefined) return undefined;
   const steps = model.time.horizon === undefined ? counted(constrainedStates, 'step') : 'some runs';
-  return advice(`the constraint cut off ${steps}`, 'widen the constraint');
+  const bounds = model.protocol.limitsFor?.(model.parameters)?.bounds;
+  if (bounds === undefined)
+    return advice(`the constraint cut off ${steps}`, 'widen the constraint');
+  return advice(`the constraint cut off ${steps}: it allows ${bounds}`, 'raise these bounds');
 }
 
 function ofChosenLimit(result: ExplainedCheck, scope: Scope): Advice | undefined {

@@ -97,8 +97,8 @@ export class HostTimers {
       await code.drain();
       const [pause] = this.#nameNew(step)
         .filter(
-          ({ timer }) =>
-            timer.delayMs < pauseMaxMs && !timer.repeats && !this.#used.timers.has(timer.delayMs),
+          (own) =>
+            delayOf(own) < pauseMaxMs && !own.timer.repeats && !this.#used.timers.has(delayOf(own)),
         )
         .sort((first, second) => first.dueMs - second.dueMs);
       if (pause === undefined) break;
@@ -107,7 +107,7 @@ export class HostTimers {
           `it keeps starting timers of ${pause.timer.delayMs} ms, which the chart doesn't have`,
         );
       }
-      this.#used.pauses.add(pause.timer.delayMs);
+      this.#used.pauses.add(delayOf(pause));
       code.advanceTo(pause.dueMs);
       code.fire(pause);
     }
@@ -138,7 +138,7 @@ export class HostTimers {
       if (timers.some(({ real }) => real?.own === own)) return false;
       const fitting = running.filter((name) => {
         const [min, max] = this.#rangeOf(name, step);
-        return min <= own.timer.delayMs && own.timer.delayMs <= max;
+        return min <= delayOf(own) && delayOf(own) <= max;
       });
       const isFree = (full: string) =>
         !timers.some(
@@ -147,7 +147,7 @@ export class HostTimers {
       const widthOf = (full: string) => this.#rangeOf(full, step).reduce((min, max) => max - min);
       const name = fitting.sort((one, other) => widthOf(one) - widthOf(other)).find(isFree);
       if (name === undefined) return true;
-      if (widthOf(name) === 0) this.#used.timers.add(own.timer.delayMs);
+      if (widthOf(name) === 0) this.#used.timers.add(delayOf(own));
       const real = { own, startedIn: own.startedIn };
       this.#named.add({ name, fire: () => this.#code.fire(own), isNew: true, real });
       return false;
@@ -160,8 +160,8 @@ export class HostTimers {
     const own = this.#delays[full] ?? given ?? state!.timers[full]!;
     const delay = typeof own === 'function' ? own(state!.timers[full]!) : own;
     const [min, max] = typeof delay === 'number' ? [delay, delay] : delay;
-    // Node makes every timer take at least a millisecond.
-    return [min, Math.max(1, max)];
+    // Node truncates a delay, and makes every timer take at least a millisecond.
+    return [Math.trunc(min), Math.max(1, Math.trunc(max))];
   }
 
   /**
@@ -251,4 +251,9 @@ export class HostTimers {
         );
     }
   }
+}
+
+/** The milliseconds that a real timer waits. */
+function delayOf({ timer }: ProgramTimer): number {
+  return Math.trunc(timer.delayMs);
 }

@@ -206,9 +206,10 @@ class Life {
         'The function that you pass to adapt waits for a timer of the chart.\n  Fix: return the object first, and let it wait without being awaited.',
       );
     }
-    const messages = listMessages(step);
-    if (!isAlike(this.#sent, messages)) {
-      deepStrictEqual({ sent: byReceiver(this.#sent) }, { sent: byReceiver(copyJson(messages)) });
+    const sent = withoutGhosts(this.#sent, step);
+    const messages = withoutGhosts(listMessages(step), step);
+    if (!isAlike(sent, messages)) {
+      deepStrictEqual({ sent: byReceiver(sent) }, { sent: byReceiver(copyJson(messages)) });
     }
     if (messages.length < step.emitted.length && this.#process.look === undefined) {
       this.#scope?.omissions.add("emitted events that aren't messages, which need a method look");
@@ -225,6 +226,15 @@ class Life {
 
 function listMessages({ emitted }: ExpectedStep): readonly EventData[] {
   return emitted.filter((event) => 'to' in event);
+}
+
+function withoutGhosts(
+  messages: readonly EventData[],
+  { ghostFields }: ExpectedStep,
+): readonly EventData[] {
+  if (ghostFields === undefined) return messages;
+  const isReal = ([field]: readonly [string, unknown]) => !ghostFields.includes(field);
+  return messages.map((one) => Object.fromEntries(Object.entries(one).filter(isReal)) as EventData);
 }
 
 function findError(compare: () => void): Error | undefined {

@@ -47,6 +47,8 @@ export interface ExpectedStep<Context = unknown> {
   readonly now?: number;
   /** The messages and observations that the chart emits in the step, in order. */
   readonly emitted: readonly EventData[];
+  /** The fields of these messages that only serve the properties, if the role has any. Don't compare them. */
+  readonly ghostFields?: readonly string[];
   /** The names of the timers that it starts, and of those running afterwards, in alphabetical order. */
   readonly started: readonly string[];
   /** The state after the step. Undefined if the process is down. */
@@ -353,7 +355,7 @@ export function findCause(
 
 /** A step of a chart, as an implementation is compared with it. */
 export function expectedStepOf(
-  { vocabulary }: Pick<ProcessTable, 'vocabulary'>,
+  { vocabulary, declaration: { ghostFields } }: Pick<ProcessTable, 'vocabulary' | 'declaration'>,
   { label, cause, now }: Occasion,
   { next, emissions, timersBefore, timersStarted }: LocalStep,
 ): ExpectedStep {
@@ -369,6 +371,7 @@ export function expectedStepOf(
     cause,
     ...(now !== undefined && { now }),
     emitted: emissions.map(({ event }) => event),
+    ...(ghostFields && { ghostFields }),
     started: next.timers
       .filter((_, at) => timersBefore[at] === undefined)
       .map(nameOf)

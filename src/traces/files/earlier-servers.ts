@@ -1,30 +1,41 @@
+import { limitOf } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import type { Role } from '../../protocol/role.ts';
-import type { ServerVersion } from '../../protocol/server.ts';
+import type { ServerTraits, ServerVersion } from '../../protocol/server.ts';
 
 /** What each version changes in every server, from the newest to the oldest. */
 const versions = {
+  beforeRestarts: (role) => role,
   beforeRestoredWatches: (role) => role,
   beforeConnections: withoutOrder,
 } satisfies Record<ServerVersion, (role: Role) => Role>;
+
+/** In all these versions, a restart closed no connection and reset the timers, and a reply could precede its write. */
+const earlierRestarts = { withRestarts: undefined, storesTimers: false, repliesEarly: true };
 
 /**
  * The protocol of a model with each earlier version of its ready-made servers, newest first. Traces and links don't
  * record a version, so try these protocols if the current one doesn't fit.
  */
-export function withEarlierServers({ protocol, processes }: Model): readonly Protocol[] {
+export function withEarlierServers({ protocol, processes, faults }: Model): readonly Protocol[] {
+  const mayCrash = limitOf(faults.crash) > 0;
+  const differs = (server: ServerTraits | undefined, version: ServerVersion) =>
+    version === 'beforeRestarts' ? server && mayCrash : server?.earlier?.[version];
   return (Object.keys(versions) as ServerVersion[])
-    .filter((version) => processes.some(({ server }) => server?.earlier?.[version]))
+    .filter((version) => processes.some(({ server }) => differs(server, version)))
     .map((version) =>
       withChangedRoles(protocol, (role) => {
         const { server } = role;
-        if (server?.earlier?.[version] === undefined) return role;
-        return versions[version]({
+        if (server === undefined) return role;
+        const changes = server.earlier?.[version];
+        const isEarlier = mayCrash || changes !== undefined;
+        const earlier = {
           ...role,
-          ...server.earlier[version],
-          server: { ...server, isEarlier: true },
-        });
+          ...changes,
+          server: { ...server, ...earlierRestarts, isEarlier },
+        };
+        return changes === undefined ? earlier : versions[version](earlier);
       }),
     );
 }

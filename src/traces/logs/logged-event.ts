@@ -87,6 +87,10 @@ export function modelForLogs(protocol: Protocol, choices: ModelChoices = {}): Mo
     ...model,
     faults: { ...chosen, ...(chosen.crash && { crash: withoutLimits(chosen.crash) }) },
     time: { timeouts: 'nondeterministic' },
+    // No log has the event `connectionClosed`, and `run` delivers old replies to a restarted process.
+    processes: model.processes.map((one) =>
+      one.server ? { ...one, server: { ...one.server, withRestarts: undefined } } : one,
+    ),
   };
   // A log needn't show the fault that would excuse a violation. A fault that the protocol doesn't have excuses only if it shows.
   const judged = Object.entries(model.properties).filter(([, one]) =>

@@ -3,6 +3,7 @@ import { faultKinds } from '../../../protocol/faults.ts';
 import { misleadingFaults, silentTags } from '../../../protocol/silent-tags.ts';
 import type { Timer } from '../../statechart/local-state.ts';
 import type { LocalStep } from '../../statechart/local-step.ts';
+import { isClosingItem } from '../connections.ts';
 import type { ProcessSteps } from '../process-steps.ts';
 import { disabled, onlyLocal, type Effect, type EffectParts } from '../slot-tables.ts';
 import type { StateSlots } from '../state-slots.ts';
@@ -227,7 +228,10 @@ function slotsBetween(stateSlots: StateSlots, from: number, to: number): readonl
 /** An effect that changes nothing, and requires that a slot holds messages from a process, or that it holds none. */
 function onlyIn(stateSlots: StateSlots, slot: number, from: number, is: boolean): Effect {
   const { inboxes, messageTable } = stateSlots;
-  const isFrom = (item: number) => messageTable.message(messageTable.messageOf(item)).from === from;
+  // `connectionClosed` gets no answer, so no timer waits for it.
+  const isFrom = (item: number) =>
+    messageTable.message(messageTable.messageOf(item)).from === from &&
+    !isClosingItem(stateSlots, item);
   const only = (value: number, items: readonly number[]) =>
     items.some(isFrom) === is ? value : disabled;
   return stateSlots.effect(

@@ -103,7 +103,8 @@ export function withoutTimers({ gained, lost, reading }: Clock): Clock {
   return isFree ? freeClock : { ...freeClock, gained, lost, reading };
 }
 
-type TimerChanges = Pick<LocalStep, 'next' | 'timersBefore' | 'timersStarted'>;
+/** What a step does to the timers of its process. */
+export type TimerChanges = Pick<LocalStep, 'next' | 'timersBefore' | 'timersStarted'>;
 
 /**
  * The clock after a step of its process.

@@ -1,0 +1,33 @@
+/** What a crash does to the writes and the timers of a ready-made server: see ADR 39. */
+import type { ProcessDeclaration } from '../../protocol/model.ts';
+import type { LocalStep } from '../statechart/local-step.ts';
+import type { TimerChanges } from './time/clock.ts';
+
+type Server = Pick<ProcessDeclaration, 'server'>;
+
+/** Whether each step writes everything at once, before it emits anything. The order of the chart's actions doesn't count. */
+export function commitsFirst({ server }: Server): boolean {
+  return server !== undefined && server.repliesEarly !== true;
+}
+
+/** Whether the timers of a process keep running while it is down. */
+export function storesTimers({ server }: Server): boolean {
+  return server?.storesTimers === true;
+}
+
+/** Whether a step stores when a timer is due. That is a write, even if the durable context stays the same. */
+export function writesTimer(process: Server, { timersStarted }: LocalStep): boolean {
+  return storesTimers(process) && timersStarted.length > 0;
+}
+
+/** The timers of a restart, if those with these IDs have kept running. */
+export function withStoredTimers(
+  { next, timersStarted }: LocalStep,
+  stored: readonly string[],
+): TimerChanges {
+  return {
+    next,
+    timersBefore: next.timers.map(({ id }) => (stored.includes(id) ? id : undefined)),
+    timersStarted: timersStarted.filter((id) => !stored.includes(id)),
+  };
+}

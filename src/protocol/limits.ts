@@ -1,0 +1,49 @@
+import { requireShape, shape } from './shape.ts';
+import { allFaultKinds, type FaultKind } from './faults.ts';
+
+/** What a model leaves out. A result that has no violation shows it, after the faults that weren't tried. */
+export interface ModelLimits {
+  /** What the `constraint` allows, in the protocol's terms: `'2 terms and 1 entry'`. */
+  readonly bounds?: string | undefined;
+  /** A fault that is known to break the protocol. A model that has this fault doesn't mention it. */
+  readonly brokenBy?: BreakingFault | undefined;
+  /** A size that covers more than this model. */
+  readonly stronger?: string | undefined;
+}
+
+/** A fault that violates a property. */
+export interface BreakingFault {
+  readonly fault: FaultKind;
+  readonly property: string;
+  /** The options of `faultline check` that show the violation: `'--pauses 1'`. */
+  readonly options: string;
+}
+
+/**
+ * Checks the limits that a protocol declares for some parameters, and returns them.
+ *
+ * @throws FaultlineError `FL108` for an unknown field, fault, property or size.
+ */
+export function checkedLimits(
+  limits: ModelLimits | undefined,
+  {
+    id,
+    properties,
+    sizes,
+  }: { readonly id: string; readonly properties: object; readonly sizes: object },
+): ModelLimits | undefined {
+  if (limits === undefined) return undefined;
+  const { optional, record, text, oneOf } = shape;
+  const fault = {
+    fault: oneOf(...allFaultKinds),
+    property: oneOf(...Object.keys(properties)),
+    options: text,
+  };
+  const names = Object.keys(sizes);
+  const stronger = optional(
+    names.length > 0 ? oneOf(...names) : shape.where('the name of a size', () => false),
+  );
+  const fields = { bounds: optional(text), brokenBy: optional(record(fault)), stronger };
+  requireShape(`"${id}" declares "limits"`, limits, record(fields));
+  return limits;
+}

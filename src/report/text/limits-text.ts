@@ -1,0 +1,57 @@
+/** What the model of a result leaves out, if its protocol declares `limits`. */
+import type { ExplainedCheck } from '../../check/explain.ts';
+import {
+  allFaultKinds,
+  budgetOf,
+  faultKinds,
+  limitOf,
+  type FaultKind,
+} from '../../protocol/faults.ts';
+import type { Model } from '../../protocol/model.ts';
+import { hasConnections } from '../../protocol/server.ts';
+import { hang, onOneLine, type TextOptions } from '../text-layout.ts';
+
+/** The faults that weren't tried, the one that is known to break the protocol, and a stronger size. */
+export function limitLines(
+  { model, verdict }: Pick<ExplainedCheck, 'model' | 'verdict'>,
+  { columns, palette }: Pick<TextOptions, 'columns' | 'palette'>,
+): readonly string[] {
+  const limits = model.protocol.limitsFor?.(model.parameters);
+  if (limits === undefined || verdict === 'violated' || model.mutation !== undefined) return [];
+  const { brokenBy, stronger } = limits;
+  const untried = untriedIn(model);
+  const sentences = [
+    untried.length > 0 && `Not tried: ${untried.join(', ')}.`,
+    brokenBy !== undefined &&
+      !isTried(model, brokenBy.fault) &&
+      `One ${faultKinds[brokenBy.fault].noun[0]} breaks ${brokenBy.property}: ${brokenBy.options}`,
+    stronger !== undefined && stronger !== model.size && `Stronger model: --size ${stronger}`,
+  ];
+  return sentences.flatMap((one) =>
+    one ? hang('  - ', onOneLine(one), columns).map(palette.warn) : [],
+  );
+}
+
+function untriedIn(model: Model): readonly string[] {
+  const { time, faults } = model;
+  return [
+    ...(time.delayMax === 0 ? ['message delays'] : []),
+    ...(time.timeouts === 'accurate' ? ['timeouts that fire too early'] : []),
+    ...(hasConnections(model) && isTried(model, 'reorder')
+      ? ['reordering on the connections to servers']
+      : []),
+    ...allFaultKinds.flatMap((kind) => {
+      if (!isTried(model, kind)) return faultKinds[kind].noun[1];
+      return kind === 'crash' && faults.crash?.restart !== true ? 'restarts' : [];
+    }),
+  ];
+}
+
+/** Whether the model has a fault, or a network or timers that behave as if it had. */
+function isTried(model: Model, kind: FaultKind): boolean {
+  const { network, time } = model;
+  if (limitOf(budgetOf(model, kind)) > 0 && model.faults.total !== 0) return true;
+  if (kind === 'drop' || kind === 'duplicate') return network.delivery === 'keeps';
+  if (kind === 'reorder') return network.order === 'unordered' || network.order === 'set';
+  return kind === 'drift' && time.timeouts !== 'timed';
+}
