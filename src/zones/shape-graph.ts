@@ -214,7 +214,7 @@ export class ShapeGraph {
     const isStart = typeof action === 'number';
     // A partition or a restart loses a whole pile.
     const takesOne =
-      !isStart && 'from' in ((action.kind === 'crash' && action.during?.action) || action);
+      !isStart && 'from' in (action.kind === 'crash' ? (action.during?.action ?? action) : action);
     const pile = takesOne ? old.find((one) => one.isPile && !messages.includes(one)) : undefined;
     const role =
       isStart || this.#reference.isFailure(source!.state, action) ? 'fault' : roleOf(action);

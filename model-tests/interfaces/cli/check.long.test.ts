@@ -22,6 +22,9 @@ describe('faultline check', () => {
     See how:
   npx faultline check two-phase-commit --size small --only neverBlocks
   - 1 property wasn't checked, and 1 is expected to fail (--verbose)
+  - Not tried: dropped messages, duplicated messages, losses of durable data,
+    pauses, partitions.
+  - One loss of durable data breaks agreement: --amnesia 1
 Checked all 168 944 states: 10 properties hold; neverBlocks fails, as the spec
 expects (1 s).
 Now break it:

@@ -4,7 +4,7 @@ import { lockMonitors } from 'faultline/specs/redlock';
 type Locker = { acquire(keys: string[], ms: number): Promise<{ expiration: number }> };
 type RedlockModule = { default: new (clients: object[], settings: object) => Locker };
 const scripts: Record<string, RedisScript> = {
-  acquire: (call, value, px) => (call('SET', 'lock', value!, 'NX', 'PX', px!) === 'OK' ? 1 : 0),
+  acquire: (call, value, px) => (call('SET', 'lock', value, 'NX', 'PX', px) === 'OK' ? 1 : 0),
   release: (call, value) => (call('GET', 'lock') === value ? call('DEL', 'lock') : 0),
 };
 function start({ load, request, observe }: ProgramHost, servers: number, retryCount: number) {

@@ -1,4 +1,5 @@
 import { withTimeTexts } from '../../protocol/clock-time.ts';
+import { serverTraits } from '../../protocol/server.ts';
 import { fitting, unquoted } from '../../report/value-text.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
 import type { Action } from '../../engine/system/action.ts';
@@ -346,7 +347,7 @@ function runsAt(trace: Trace, index: number): ReadonlyMap<string, readonly Timer
   for (const timer of before.timers) set(timer, 0);
   for (const { depth, taken, state } of steps) {
     const record = state.processes[index] as ProcessRecord;
-    if (!record.alive && trace.model.processes[index]!.server?.storesTimers === true) continue;
+    if (!record.alive && serverTraits(trace.model, record.id)?.storesTimers === true) continue;
     for (const timer of [...since.keys()]) {
       const fires = isFiring(taken.action, record.id, timer);
       const isSame = record.timers.includes(timer) && !fires;
