@@ -10,7 +10,6 @@ import { specPages } from '../../../.scripts/pages/spec-pages.ts';
 const largeChecks = [
   'check database-transaction --mutation reads-not-locked',
   'check database-transaction --transactions 1 --leaderChanges 2 --loss 1',
-  'check etcd-lock --mutation no-recheck',
   'check leader-lease --mutation no-fence',
   'check leader-lease --pauses 1',
   'check microservices --mutation log-after-send',

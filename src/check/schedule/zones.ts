@@ -67,7 +67,10 @@ function areDueWithoutClocks(ledger: CheckLedger): boolean {
     const wasHeldBack = ledger.model.protocol.constraint !== undefined && !ledger.hasAllStates;
     return canAddMoments(ledger) || (wasHeldBack && (grows || ledger.reached.hasLongWait));
   }
-  if (!ticks.accounts.some(mayProve) || !ticks.needs(isZoneProperty)) return false;
+  if (!ticks.needs(isZoneProperty)) return false;
+  // A low limit on states can end the plain search in its first turn, before zones could join it.
+  if (!ticks.accounts.some(mayProve))
+    return ticks.first?.limit === 'statesMax' && mayShare(ticks) && ledger.reached.waitsLong;
   if (choosesBound(ticks)) return grows;
   if (grows && mayShare(ticks) && ledger.options.mutant === undefined) return true;
   if (mayShare(ticks) && ledger.reached.waitsLong) return true;
