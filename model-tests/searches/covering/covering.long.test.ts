@@ -1,7 +1,18 @@
-import { checkSync, checkText, monitor, replayTrace, traceToJson, weak } from '#faultline';
+import {
+  checkSync,
+  checkText,
+  defineProtocol,
+  monitor,
+  replayTrace,
+  reply,
+  role,
+  send,
+  traceToJson,
+  weak,
+} from '#faultline';
 import type { CheckOptions, CheckResult, Protocol } from '#faultline';
 import { describe, expect, it } from 'vitest';
-import { assign, createMachine, emit } from 'xstate';
+import { assign, createMachine, emit, type AnyEventObject } from 'xstate';
 import { CopyBoundSearch } from '../../../src/check/searches/copy-bound.ts';
 import { CoveringRun } from '../../../src/engine/covering/covering-run.ts';
 import { newInference } from '../../../src/engine/system/live-messages.ts';
@@ -312,6 +323,47 @@ describe('The run that keeps delivered messages', () => {
     const run = new CoveringRun(modelOf(protocol), { keepsMessages: true });
     while (run.advance());
     expect([run.isComplete, run.traces.size, run.result().properties]).toEqual([true, 0, []]);
+  });
+});
+
+describe('If each message leads to a new one,', () => {
+  type Ball = { readonly event: AnyEventObject };
+
+  /** Two processes return a ball without changing their states, until it has this number. */
+  function rallyUpTo(last: number) {
+    const returned = reply(({ event }: Ball) => ({ type: 'ball', n: Number(event.n) + 1 }));
+    const ball = [
+      { guard: ({ event }: Ball) => event.n === last, target: 'over' },
+      { actions: returned },
+    ];
+    const player = { initial: 'playing', states: { playing: { on: { ball } }, over: {} } };
+    const first = createMachine({
+      ...player,
+      entry: send('second', { type: 'ball', n: 0 }),
+    } as never);
+    const protocol = defineProtocol({
+      id: 'rally',
+      roles: () => ({ first: role(first), second: role(createMachine(player as never)) }),
+      properties: {
+        goesOn: invariant(
+          'it goes on',
+          holding((view) => !view.process('second').matches('over')),
+        ),
+      },
+    });
+    return new CoveringRun(modelOf(protocol), { keepsMessages: true });
+  }
+
+  it('a search still finds the last one', () => {
+    const run = rallyUpTo(450);
+    while (run.advance());
+    expect([...run.found.keys()]).toEqual(['goesOn']);
+  });
+
+  it('a search without an end can be stopped', () => {
+    const run = rallyUpTo(-1);
+    while (run.search.generated < 100_000) run.advance();
+    expect(run.isComplete).toBe(false);
   });
 });
 

@@ -52,6 +52,9 @@ export interface CoveringTask {
 /** Each entry of a longer bag costs as much as several comparisons. */
 const usualBagLength = 64;
 
+/** A search can't be interrupted while it saturates a state. */
+const saturationRoundsMax = 100;
+
 const noLoops: readonly CoveringLoop[] = [];
 
 /**
@@ -86,6 +89,7 @@ export class CoveringSearch {
   readonly #losesAcrossPartitions: boolean;
   /** By the index of a control, its states that no other covers. Null outside the constraint. */
   readonly #stored: (CoveringState[] | null | undefined)[] = [];
+  readonly #unsaturated = new WeakSet<CoveringState>();
   #level: CoveringState[] = [];
   #nextLevel: CoveringState[] = [];
   /** The receiver of each message that has been in a bag. */
@@ -131,8 +135,9 @@ export class CoveringSearch {
       const step = this.#take(state.step.to, move);
       if (step === undefined) continue;
       const isStill = step.to === state.step.to;
-      // The state is saturated, so only a step that trades one message for another can lead to a new bag.
-      if (isStill && (step.sent.length === 0 || !this.#usesUp(state.bag, step))) continue;
+      // If the state is saturated, only a step that trades one message for another can lead to a new bag.
+      const mayAdd = () => this.#usesUp(state.bag, step) || this.#unsaturated.has(state);
+      if (isStill && (step.sent.length === 0 || !mayAdd())) continue;
       const next = this.#stateAfter(state, step);
       if (!isStill) this.#task.onStep?.((this.current = next));
       this.#add(next);
@@ -264,10 +269,14 @@ export class CoveringSearch {
     return false;
   }
 
-  /** Takes the steps that only add messages, until none is left. Each result covers the state before it. */
+  /**
+   * Takes the steps that only add messages, until none is left. Each result covers the state before it. If each message leads
+   * to a new one, that has no end, so the rest is left to the expansion.
+   */
   #saturated(found: CoveringState): CoveringState {
     const control = found.step.to;
-    for (let state = found; ;) {
+    let state = found;
+    for (let round = 0; round < saturationRoundsMax; round += 1) {
       const before = state;
       for (const move of this.#movesIn(before)) {
         if (move.own !== move.value) continue;
@@ -281,6 +290,8 @@ export class CoveringSearch {
       }
       if (state === before) return state;
     }
+    this.#unsaturated.add(state);
+    return state;
   }
 
   /** Whether a step sends a message of which a bag can hold more. */
