@@ -26,13 +26,15 @@ interface Step {
   readonly event: Received<EventObject> & Partial<InSession>;
 }
 
+type Params = InSession | undefined;
+
 const action = enqueueActions<
   WithDetached,
   Step['event'],
-  undefined,
+  Params,
   AnyEventObject,
   never,
-  never,
+  { type: string; params: Params },
   never,
   never,
   AnyEventObject
@@ -43,18 +45,14 @@ const action = enqueueActions<
  * earlier sessions, unless it sends a request in one of them.
  */
 export function withRestartingClients(chart: AnyStateMachine): AnyStateMachine {
-  return alterChart(chart, {
-    states: {
-      serving: {
-        on: {
-          connectionClosed: { actions: detach },
-          // `always` would come too late, and take the closed session for an expired one.
-          close: { actions: { 0: attachAndStopTimer } },
-          expire: { actions: { 0: notifyIfAttached } },
-        },
-        always: { guard: usesDetached, actions: attach },
-      },
-    },
+  // The user may have changed these actions, so they still run, under other names.
+  const { notifySessionEnd: announceExpiry, stopTimer: cancelExpiry } =
+    chart.implementations.actions;
+  const actions = { announceExpiry, cancelExpiry, notifySessionEnd, stopTimer };
+  const own: unknown = chart.config.states?.serving?.always ?? [];
+  const always = [own, { guard: usesDetached, actions: attach }].flat();
+  return alterChart(chart.provide({ actions }), {
+    states: { serving: { on: { connectionClosed: { actions: detach } }, always } },
   });
 }
 
@@ -81,12 +79,13 @@ const attach = action(({ context, event: { from: to, session = 0 }, enqueue }) =
     enqueue.emit({ type: 'sessionExpired', to, session });
 });
 
-const attachAndStopTimer = action((step) => {
+/** Only `close` stops a timer. `always` would come too late, and take the closed session for an expired one. */
+const stopTimer = action((step, params) => {
   if (usesDetached(step)) step.enqueue(attach);
-  step.enqueue.cancel(`session ${step.event.session}`);
+  step.enqueue({ type: 'cancelExpiry', params });
 });
 
-const notifyIfAttached = action(({ context, event: { session = 0 }, enqueue }) => {
-  const to = clientOf(context, session) ?? '';
-  if (!isDetached(context, to, session)) enqueue.emit({ type: 'sessionExpired', to, session });
+const notifySessionEnd = action(({ context, event: { session = 0 }, enqueue }, params) => {
+  if (!isDetached(context, clientOf(context, session) ?? '', session))
+    enqueue({ type: 'announceExpiry', params });
 });

@@ -6,6 +6,7 @@ import {
   replayTrace,
   reply,
   role,
+  send,
   traceToJson,
   type Protocol,
 } from 'faultline';
@@ -15,7 +16,7 @@ import { table } from 'faultline/specs/table';
 import { ensemble } from 'faultline/specs/zookeeper';
 import { expectNoViolation } from 'faultline/testing';
 import { describe, expect, it } from 'vitest';
-import { createMachine } from 'xstate';
+import { createMachine, type AnyStateMachine } from 'xstate';
 import type { EventData } from '#faultline/internal';
 import {
   earlierServerNotes,
@@ -240,13 +241,14 @@ describe('A restarted client has a new connection:', () => {
 
   it.each([
     ['a lost reply', [command('INCR', 'n')], [], faults],
+    ['no loss', [], [command('BLPOP', 'q', 0)], faults],
     [
       'a request that a partition drops',
       [],
       [command('INCR', 'n')],
       { ...faults, partition: { max: 1, messages: 'dropped' } },
     ],
-  ] as const)('an accurate timer notices %s', (_title, before, after, all) => {
+  ] as const)('an accurate timer notices %s', (title, before, after, all) => {
     const chart = twoLives(before, after, () => false);
     const second = {
       entry: chart.states.second.entry,
@@ -261,7 +263,38 @@ describe('A restarted client has a new connection:', () => {
       },
     );
     const base = withClient(redis(), chart, all, { timeouts: 'accurate' });
-    expect(verdictOn({ ...base, rolesFor: () => ({ server: redis(), client }) })).toBe('violated');
+    const verdict = verdictOn({ ...base, rolesFor: () => ({ server: redis(), client }) });
+    expect(verdict).toBe(title === 'no loss' ? 'holds' : 'violated');
+  });
+
+  const refuse = send('client', { type: 'refused' });
+
+  it.each([
+    [
+      'an action',
+      (chart: AnyStateMachine) => chart.provide({ actions: { notifySessionEnd: refuse } }),
+    ],
+    [
+      'a transition',
+      (chart: AnyStateMachine) =>
+        alterChart(chart, { states: { serving: { on: { expire: { actions: refuse } } } } }),
+    ],
+  ])('%s that the user has changed in ZooKeeper is kept', (_title, change) => {
+    const server = zooKeeper();
+    const client = {
+      context: { hasRun: true },
+      initial: 'idle',
+      states: { idle: { on: { refused: 'wrong' } }, wrong: {} },
+    };
+    const protocol = withClient({ ...server, chart: change(server.chart) }, client, faults);
+    expect(checkSync(protocol).verdict).toBe('violated');
+  });
+
+  it('closing an earlier session brings no news of an expiry', () => {
+    const chart = twoLives([], [{ type: 'close', ...inSession }], () => false);
+    const second = { entry: chart.states.second.entry, on: { closed: 'closed' } };
+    const states = { ...chart.states, second, closed: { on: { sessionExpired: 'wrong' } } };
+    expect(verdictOn(withClient(zooKeeper(), { ...chart, states }, faults))).toBe('holds');
   });
 
   it('a changed chart of the server is kept', () => {

@@ -503,10 +503,12 @@ function send(
     if (rivals.some(isSame)) return state;
   }
   const drops = model.faults.partition?.messages === 'dropped';
+  const isLost = isClosed(model, state, from, to);
+  const noticed = isLost ? suspecting(model, state, to, from) : state;
   if (drops && isCut(state, from, to)) {
-    return isCut(state, to, from) ? state : suspecting(model, state, from, to);
+    return isCut(state, to, from) ? noticed : suspecting(model, noticed, from, to);
   }
-  if (isClosed(model, state, from, to)) return state;
+  if (isLost) return noticed;
   return { ...state, letters: [...state.letters, newMessage(model, from, event)] };
 }
 
@@ -711,8 +713,7 @@ function received(
     return stepOf({ ...state, letters: kept }, process, step);
   }
   const letters = state.letters.filter((other) => other !== queued);
-  const lossy = isClosing(model, queued) ? suspecting(model, state, from, to) : state;
-  return stepOf({ ...lossy, letters }, process, step);
+  return stepOf({ ...state, letters }, process, step);
 }
 
 /** The messages as which a message can arrive, itself first. */

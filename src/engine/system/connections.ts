@@ -2,8 +2,14 @@
  * What the restart of a client does to its connections with ready-made servers: see `connectionClosed`. An effect sees only
  * one slot, so the channels for replies record that this message is in flight.
  */
-import { closesConnection, connectionClosed, serversOf } from '../../protocol/server.ts';
-import { disabled, type Effect } from './slot-tables.ts';
+import {
+  closesConnection,
+  connectionClosed,
+  noticesRestarts,
+  serversOf,
+} from '../../protocol/server.ts';
+import type { LocalStep } from '../statechart/local-step.ts';
+import { disabled, type Effect, type Move } from './slot-tables.ts';
 import type { ChannelSlot, StateSlots } from './state-slots.ts';
 
 /** The effects of a restart. The client's requests stay in flight, and the replies to them are lost. */
@@ -38,6 +44,32 @@ export function reopeningEffects(
         : disabled,
     );
   return [[onlyIf(false), ...onReplies(stateSlots, requests, false)], [onlyIf(true)]];
+}
+
+/** The variants of a server's move, one of which is enabled. A client's accurate timers notice a message that a closed connection loses. */
+export function withLostReplies(
+  stateSlots: StateSlots,
+  server: number,
+  { emissions }: LocalStep,
+  moves: readonly Move[],
+): readonly Move[] {
+  const { processes, time, faults } = stateSlots.model;
+  const mayLose = faults.crash?.restart === true && noticesRestarts(processes[server]!.server);
+  if (!mayLose || time.timeouts !== 'accurate') return moves;
+  return processes.reduce((variants, { id }, client) => {
+    const suspicion = stateSlots.suspectAt(client, [server]);
+    const isSent = emissions.some(({ event }) => 'to' in event && event.to === id);
+    if (!isSent || suspicion.length === 0) return variants;
+    const { slot, channel } = stateSlots.channelFrom(server, client, 0);
+    const onlyIf = (isClosed: boolean) =>
+      stateSlots.effect(`only closed ${isClosed}`, slot, (value) =>
+        channel.isClosed(value) === isClosed ? value : disabled,
+      );
+    return variants.flatMap((move) => [
+      { ...move, effects: [onlyIf(false), ...move.effects] },
+      { ...move, effects: [onlyIf(true), ...suspicion, ...move.effects] },
+    ]);
+  }, moves);
 }
 
 /** Whether an item of a channel is `connectionClosed`. */

@@ -437,10 +437,8 @@ export class ChannelMoves {
     const step = { index: to, local, inbox, action, before };
     if (!isClosingItem(stateSlots, item)) return this.#steps.deliveries(step, message);
     const outcome = this.#steps.receive(to, local, message);
-    // The client may be waiting for a reply that was lost with its connection.
-    const suspicion = stateSlots.suspectAt(from, [to]);
     return reopeningEffects(stateSlots, channel).map((effects) =>
-      this.#steps.moveOf({ ...step, outcome, before: [...before, ...effects, ...suspicion] }),
+      this.#steps.moveOf({ ...step, outcome, before: [...before, ...effects] }),
     );
   }
 

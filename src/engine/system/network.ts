@@ -365,6 +365,11 @@ export class Channel {
     return this.#contents[value]!.cut;
   }
 
+  /** Whether it belongs to a closed connection. */
+  isClosed(value: number): boolean {
+    return this.#contents[value]!.closed;
+  }
+
   /** The channel after an item is added at the end. */
   push(value: number, item: number): number {
     if (this.#contents[value]!.closed) return value;

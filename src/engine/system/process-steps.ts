@@ -17,6 +17,7 @@ import type { Trigger } from '../statechart/trigger.ts';
 import { suspicionsAtSend } from './time/accurate-timeouts.ts';
 import type { ActionTable } from './action-table.ts';
 import { cutText, labelOf } from './action.ts';
+import { withLostReplies } from './connections.ts';
 import type { ProcessState } from './process-states.ts';
 import type { NumberedStep, ProcessTable } from './process-table.ts';
 import { commitsFirst, storesTimers, writesTimer } from './server-restarts.ts';
@@ -187,7 +188,8 @@ export class ProcessSteps {
   movesOf(step: ProcessStep): readonly Move[] {
     const { index } = step;
     const move = this.moveOf(step);
-    const whole = this.#withSuspicions(step, move) ?? [move];
+    const variants = this.#withSuspicions(step, move) ?? [move];
+    const whole = withLostReplies(this.stateSlots, index, step.outcome.step, variants);
     const mayBeCut = this.stateSlots.model.faults.crash?.cutsBroadcast === true;
     if (!mayBeCut || !this.canFail('crash', index)) return whole;
     return [...whole, ...this.#cutMoves(step)];
