@@ -326,12 +326,14 @@ describe('The run that keeps delivered messages', () => {
   });
 });
 
-describe('If each message leads to a new one,', () => {
+describe.each([1, 2])('If each message leads to %d new ones,', (fanOut) => {
   type Ball = { readonly event: AnyEventObject };
 
-  /** Two processes return a ball without changing their states, until it has this number. */
+  /** Two processes return balls without changing their states, until one has this number. */
   function rallyUpTo(last: number) {
-    const returned = reply(({ event }: Ball) => ({ type: 'ball', n: Number(event.n) + 1 }));
+    const returned = Array.from({ length: fanOut }, (_, index) =>
+      reply(({ event }: Ball) => ({ type: 'ball', n: fanOut * Number(event.n) + index + 1 })),
+    );
     const ball = [
       { guard: ({ event }: Ball) => event.n === last, target: 'over' },
       { actions: returned },
@@ -347,7 +349,7 @@ describe('If each message leads to a new one,', () => {
       properties: {
         goesOn: invariant(
           'it goes on',
-          holding((view) => !view.process('second').matches('over')),
+          holding((view) => !['first', 'second'].some((id) => view.process(id).matches('over'))),
         ),
       },
     });
@@ -355,14 +357,14 @@ describe('If each message leads to a new one,', () => {
   }
 
   it('a search still finds the last one', () => {
-    const run = rallyUpTo(450);
-    while (run.advance());
+    const run = rallyUpTo(fanOut === 1 ? 450 : 1500);
+    while (run.found.size === 0 && run.advance());
     expect([...run.found.keys()]).toEqual(['goesOn']);
   });
 
   it('a search without an end can be stopped', () => {
     const run = rallyUpTo(-1);
-    while (run.search.generated < 100_000) run.advance();
+    while (run.search.depth < 1500) run.advance();
     expect(run.isComplete).toBe(false);
   });
 });

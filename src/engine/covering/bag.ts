@@ -60,14 +60,19 @@ export function bitsOfBag(bag: Bag): number {
 
 /** The copies of a message in a bag. */
 export function copiesIn(bag: Bag, message: number): number {
-  for (let at = 0; at < bag.length; at += 2) if (bag[at] === message) return bag[at + 1]!;
+  for (let low = 0, high = bag.length >> 1; low < high;) {
+    const middle = (low + high) >> 1;
+    if (bag[2 * middle] === message) return bag[2 * middle + 1]!;
+    if (bag[2 * middle]! < message) low = middle + 1;
+    else high = middle;
+  }
   return 0;
 }
 
 /** The bag with `many` copies of each message of which it has more than an earlier bag. The same array if nothing changes. */
 export function accelerated(bag: Bag, earlier: Bag): Bag {
   const after = bag.map((number, at) =>
-    at % 2 === 1 && number > copiesIn(earlier, bag[at - 1]!) ? many : number,
+    at % 2 === 1 && number < many && number > copiesIn(earlier, bag[at - 1]!) ? many : number,
   );
   return covers(bag, after) ? bag : after;
 }

@@ -24,7 +24,7 @@ import {
 } from '../verdict/trace.ts';
 import type { CheckProgress, SearchResult } from '../verdict/verdict.ts';
 import { Controls, type Control } from './controls.ts';
-import { CoveringSearch, type CoveringState } from './covering-search.ts';
+import { comparisonsPerSlice, CoveringSearch, type CoveringState } from './covering-search.ts';
 import { realPathTo } from './real-path.ts';
 
 /** The options of a {@link CoveringRun}. */
@@ -38,8 +38,8 @@ export interface CoveringOptions {
 
 /** A search with a wrong inference goes on until it has this many times the states of the one before, to learn more. */
 const roundGrowth = 4;
-/** A slice ends after this many states, or sooner after this many local steps or comparisons. */
-const [statesPerSlice, localStepsPerSlice, comparisonsPerSlice] = [200, 300, 5_000_000];
+/** A slice ends after this many states, or sooner after this many local steps. */
+const [statesPerSlice, localStepsPerSlice] = [200, 300];
 
 /** The tables of a run, with its compiled properties. */
 interface Tables {
@@ -201,7 +201,7 @@ export class CoveringRun {
       const stepsEnd = system.localSteps + localStepsPerSlice;
       const comparisonsEnd = search.comparisons + comparisonsPerSlice;
       for (let count = 0; count < statesPerSlice && search.frontier > 0; count += 1) {
-        search.expandNext();
+        yield* search.expandNext();
         if (controls.hasStampedBag || this.#findings.length > 0) break;
         if (system.localSteps > stepsEnd || search.comparisons > comparisonsEnd) break;
       }

@@ -1,3 +1,4 @@
+import type { Pausable } from '../explore/pausable.ts';
 import type { ObsoleteMessages } from '../system/obsolete-messages.ts';
 import {
   accelerated,
@@ -52,8 +53,11 @@ export interface CoveringTask {
 /** Each entry of a longer bag costs as much as several comparisons. */
 const usualBagLength = 64;
 
-/** A search can't be interrupted while it saturates a state. */
-const saturationRoundsMax = 100;
+/** A search can't pause while it saturates a state. A round can add one message, or double the bag, so both are limited. */
+const saturationMax = { rounds: 100, steps: 1000 };
+
+/** An expansion pauses after this many comparisons. */
+export const comparisonsPerSlice = 5_000_000;
 
 const noLoops: readonly CoveringLoop[] = [];
 
@@ -120,8 +124,8 @@ export class CoveringSearch {
     this.#noteDropped();
   }
 
-  /** Expands the next state, in breadth-first order. */
-  expandNext(): void {
+  /** Expands the next state, in breadth-first order. It pauses only if the bags are long. */
+  *expandNext(): Pausable<void> {
     if (this.#level.length === 0) {
       // The successors of large bags often cover those of small ones.
       this.#level = this.#nextLevel
@@ -131,17 +135,24 @@ export class CoveringSearch {
     }
     const state = this.#level.pop()!;
     if (state.isCovered) return;
+    const isSaturated = !this.#unsaturated.has(state);
+    let pauseAt = this.comparisons + comparisonsPerSlice;
     for (const move of this.#movesIn(state)) {
       const step = this.#take(state.step.to, move);
       if (step === undefined) continue;
       const isStill = step.to === state.step.to;
       // If the state is saturated, only a step that trades one message for another can lead to a new bag.
-      const mayAdd = () => this.#usesUp(state.bag, step) || this.#unsaturated.has(state);
-      if (isStill && (step.sent.length === 0 || !mayAdd())) continue;
+      if (isStill && (step.sent.length === 0 || (isSaturated && !this.#usesUp(state.bag, step))))
+        continue;
       const next = this.#stateAfter(state, step);
       if (!isStill) this.#task.onStep?.((this.current = next));
       this.#add(next);
       this.current = state;
+      // The state that covers it is in the queue, and has all these moves.
+      if (!isSaturated && state.isCovered) break;
+      if (this.comparisons < pauseAt) continue;
+      yield;
+      pauseAt = this.comparisons + comparisonsPerSlice;
     }
     this.#noteDropped();
   }
@@ -275,10 +286,12 @@ export class CoveringSearch {
    */
   #saturated(found: CoveringState): CoveringState {
     const control = found.step.to;
+    const depthMax = found.depth + saturationMax.steps;
     let state = found;
-    for (let round = 0; round < saturationRoundsMax; round += 1) {
+    for (let round = 0; round < saturationMax.rounds && state.depth < depthMax; round += 1) {
       const before = state;
       for (const move of this.#movesIn(before)) {
+        if (state.depth >= depthMax) break;
         if (move.own !== move.value) continue;
         const step = this.#take(control, move);
         if (step?.to !== control || this.#usesUp(state.bag, step) || !this.#adds(state.bag, step))
@@ -312,7 +325,9 @@ export class CoveringSearch {
       if (this.#losesAcrossPartitions && system.action(end.step.action).kind === 'partition') break;
       const start = end.parent;
       this.comparisons += 1;
-      if (start.step.to !== state.step.to || !covers(bag, start.bag)) continue;
+      if (start.step.to !== state.step.to) continue;
+      if (bag.length > usualBagLength) this.comparisons += bag.length >> 2;
+      if (!covers(bag, start.bag)) continue;
       const larger = accelerated(bag, start.bag);
       if (larger !== bag) loops = [...loops, { start, bag }];
       bag = larger;
