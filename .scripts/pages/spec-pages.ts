@@ -1,4 +1,4 @@
-import { checkSync, mermaidSequence, modelOf, type Protocol, type Verdict } from '#faultline';
+import { checkSync, mermaidSequence, modelOf, type Protocol } from '#faultline';
 import { coreOf } from '#faultline/internal';
 import {
   hasProtocolSections,
@@ -13,12 +13,13 @@ import { everySpec } from '../../model-tests/support/every-spec.ts';
 import { recordedMutants } from '../../model-tests/support/mutants.ts';
 import { randomRuns } from '../../model-tests/support/random-runs.ts';
 import { recordOf, resultIn } from '../../model-tests/support/results.ts';
+import { decidedProperties } from './deciding-sizes.ts';
 import type { GeneratedPage } from './generated-page.ts';
 import { mutantsSection } from './mutants-section.ts';
 import { readPage } from '../../model-tests/support/page-files.ts';
 import { picturesIn } from './spec-pictures.ts';
 
-/** The size whose verdicts and traces a README shows, if the smallest one shows too little. */
+/** The size whose traces a README shows, if the smallest one shows too little. */
 const shownSizes: Readonly<Record<string, string>> = { raft: 'deposing' };
 
 /**
@@ -63,10 +64,12 @@ async function sectionText(name: string, protocol: Protocol, scope: Scope) {
 
 function withTables(page: string, protocol: Protocol, scope: Scope): string {
   const part = partOf(protocol, scope);
-  const filled = withSections(page, part, recordedSizes(part, scope), {
+  const filled = withSections(page, part, recordedSizes(part), {
     caughtIn: recordOf(protocol.id).caughtIn ?? {},
     byRandomRuns: Object.keys(randomRuns[protocol.id] ?? {}),
   });
+  if (scope !== 'options')
+    return withSection(filled, 'properties', decidedProperties(protocol, part));
   // Most sizes don't ask the property of an option, and the rest of the cell names those that do.
   return filled.replaceAll('| not asked<br />', '| ');
 }
@@ -108,23 +111,15 @@ function mermaid(text: string): string {
   return `\`\`\`mermaid\n${text}\`\`\``;
 }
 
-/**
- * What `results.json` says about each size. A README has the verdicts of one size, and the page of the options has those of all
- * its sizes. The tests of that file accept only expected violations.
- */
-function recordedSizes({ id, sizes }: Protocol, scope: Scope): readonly SizeResult[] {
+/** What `results.json` says about each size. The tests of that file accept only expected violations. */
+function recordedSizes({ id, sizes }: Protocol): readonly SizeResult[] {
   const { verdicts = {} } = recordOf(id);
   const expected = 'violated' as const;
   return Object.keys(sizes).map((size) => {
-    const { distinct, generated, depth, properties = {} } = resultIn(id, size);
+    const { distinct, generated, depth } = resultIn(id, size);
     const counts = { size, distinctStates: distinct, generatedStates: generated, depth };
-    if (scope === 'options') {
-      const outcomes = verdicts[size] && verdictsIn(verdicts[size]);
-      return { ...counts, properties: outcomes?.map((one) => ({ ...one, steps: null, expected })) };
-    }
-    const outcomes = Object.entries(properties).map(([name, { verdict, steps = null }]) => {
-      return { name, verdict: verdict as Verdict, steps, expected };
-    });
-    return size === (shownSizes[id] ?? 'tiny') ? { ...counts, properties: outcomes } : counts;
+    const outcomes = verdicts[size] && verdictsIn(verdicts[size]);
+    const properties = outcomes?.map((one) => ({ ...one, steps: null, expected }));
+    return { ...counts, properties };
   });
 }

@@ -37,7 +37,7 @@ type Section = (
 /** The sections that a hand-written page can ask for, by their names. */
 const sections = new Map<string, Section>([
   ['about', ({ about = '' }) => plain(about)],
-  ['properties', propertiesTable],
+  ['properties', (protocol, sizes) => propertiesTable(protocol, sizes)],
   ['sizes', sizesTable],
   ['mutations', (protocol, _, mutated) => mutationsTable(protocol, mutated)],
 ]);
@@ -148,18 +148,29 @@ function secondsText(seconds: number | undefined): string {
   return `${seconds < 10 ? seconds.toFixed(1) : Math.round(seconds)}\u00A0s`;
 }
 
-/** The properties with their sources and verdicts. Undefined without properties. */
-export function propertiesTable(protocol: Protocol, sizes: readonly SizeResult[]): Part {
-  const judged = sizes.filter((size) => size.properties !== undefined);
+/**
+ * The properties with their sources and verdicts. Undefined without properties.
+ *
+ * @param cellOf - The verdicts on a property. By default, those of all sizes.
+ */
+export function propertiesTable(
+  protocol: Protocol,
+  sizes: readonly SizeResult[],
+  cellOf = (name: string) => verdictsInAll(name, sizes),
+): Part {
   const rows = Object.entries(protocol.properties).map(([name, { says, kind, source }]) => [
     code(name),
     plain(propertyText({ kind, says })),
     plain(source ?? ''),
-    [verdictsOn(name, judged), ...doubtTexts(judged, (doubt) => isVacuity(doubt, name))].join(
-      '<br />',
-    ),
+    cellOf(name),
   ]);
   return table(['property', 'says', 'source', 'verdict'], rows);
+}
+
+function verdictsInAll(name: string, sizes: readonly SizeResult[]): string {
+  const judged = sizes.filter((size) => size.properties !== undefined);
+  const doubts = doubtTexts(judged, (doubt) => isVacuity(doubt, name));
+  return [verdictsOn(name, judged), ...doubts].join('<br />');
 }
 
 function sizeCell(mutation: string, { caughtIn, byRandomRuns = [] }: MutationResults): string {

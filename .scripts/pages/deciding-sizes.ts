@@ -1,0 +1,92 @@
+// The table of properties in a spec's README. No single size decides all properties: a goal may need a crash, and a
+// guarantee may hold only without one. So each verdict comes from its own size.
+import type { Protocol } from '#faultline';
+import { coreOf } from '#faultline/internal';
+import { sizesCatching } from '../../src/docgen/catching-sizes.ts';
+import { codes, joined, plain } from '../../src/docgen/markdown.ts';
+import { verdictsIn } from '../../src/docgen/recorded.ts';
+import { propertiesTable } from '../../src/docgen/sections.ts';
+import { groupedBy } from '../../src/maps.ts';
+import { showsWitness } from '../../src/protocol/property-scopes.ts';
+import { doubtText } from '../../src/report/text/doubts.ts';
+import { counted } from '../../src/report/text-layout.ts';
+import { recordOf } from '../../model-tests/support/results.ts';
+
+const legend =
+  'Each verdict names its size. A guarantee names the largest size in which it holds, and a size that catches one of its mutations. A violation or a reachable goal comes from the first size that has one.';
+
+/**
+ * The properties with their recorded verdicts, each in a size that decides it.
+ *
+ * @param listed - The protocol with only the properties that the table lists.
+ * @throws Error if no size decides a property.
+ */
+export function decidedProperties(protocol: Protocol, listed: Protocol): string {
+  return joined(
+    legend,
+    propertiesTable(listed, [], (name) => verdictCell(protocol, name)),
+  );
+}
+
+function verdictCell(protocol: Protocol, name: string): string {
+  const outcomes = outcomesOf(protocol, name);
+  const holding = outcomes.filter(({ verdict }) => verdict.startsWith('holds'));
+  const shown = showsWitness(protocol.properties[name]!.kind)
+    ? [holding[0] ?? outcomes[0]]
+    : [
+        largestOf(holding),
+        largestOf(holding.filter(({ catches }) => catches)),
+        outcomes.find(({ verdict }) => verdict === 'violated'),
+      ];
+  const byText = groupedBy(
+    outcomes.filter((one) => shown.includes(one)),
+    outcomeText,
+  );
+  const lines = [...byText].map(
+    ([text, some]) => `${codes(some.map(({ size }) => size))}: ${text}`,
+  );
+  if (lines.length === 0) throw new Error(`No size of ${protocol.id} decides "${name}".`);
+  return lines.join('<br />');
+}
+
+type Outcome = ReturnType<typeof outcomesOf>[number];
+
+/** The result for a property in each size that checks it. The sizes of the core come first. */
+function outcomesOf(protocol: Protocol, name: string) {
+  const { sizes, verdicts = {}, caughtIn = {} } = recordOf(protocol.id);
+  const catching = sizesCatching(protocol, name, caughtIn).sizes;
+  const core = coreOf(protocol).sizes;
+  return [...new Set([...core, ...Object.keys(protocol.sizes)])].flatMap((size) => {
+    const [recorded = {}, result] = [verdicts[size], sizes[size]];
+    const verdict = verdictsIn(recorded).find((one) => one.name === name)?.verdict;
+    if (verdict === undefined || result === undefined) return [];
+    const doubts = (recorded.doubts ?? []).filter((doubt) =>
+      'property' in doubt
+        ? doubt.property === name
+        : 'properties' in doubt && doubt.properties.includes(name),
+    );
+    const steps = result.properties?.[name]?.steps;
+    const [catches, isCore] = [catching.includes(size), core.includes(size)];
+    return { size, verdict, steps, doubts, catches, isCore, states: result.distinct };
+  });
+}
+
+/** A size with a doubt about the property counts as smaller, and so does a size with options. */
+function largestOf(outcomes: readonly Outcome[]): Outcome | undefined {
+  return outcomes.toSorted(
+    (one, other) =>
+      one.doubts.length - other.doubts.length ||
+      Number(other.isCore) - Number(one.isCore) ||
+      other.states - one.states,
+  )[0];
+}
+
+/** The tests of the recorded results accept only the violations that a spec expects. */
+function outcomeText({ verdict, steps, doubts }: Outcome): string {
+  const parts = [
+    verdict,
+    ...(verdict === 'violated' ? ['as expected'] : []),
+    ...(steps === undefined ? [] : [counted(steps, 'step')]),
+  ];
+  return [parts.join(', '), ...doubts.map((one) => plain(doubtText(one)))].join('<br />');
+}
