@@ -13,7 +13,7 @@ import { counted } from '../../src/report/text-layout.ts';
 import { recordOf } from '../../model-tests/support/results.ts';
 
 const legend =
-  'Each verdict names its size. A guarantee names the largest size in which it holds, and a size that catches one of its mutations. A violation or a reachable goal comes from the first size that has one.';
+  'Each verdict names its size. For a guarantee, the table prefers a size without doubts, then a size without options, and then the size with the most states. If the guarantee catches a mutation in some size, the table also names such a size. A violation or a reachable goal comes from the first size that has one.';
 
 /**
  * The properties with their recorded verdicts, each in a size that decides it.

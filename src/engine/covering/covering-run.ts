@@ -38,7 +38,7 @@ export interface CoveringOptions {
 
 /** A search with a wrong inference goes on until it has this many times the states of the one before, to learn more. */
 const roundGrowth = 4;
-/** A slice ends after this many states, or sooner after this many local steps. */
+/** A slice ends after this many states, or sooner after this many local steps or `comparisonsPerSlice` comparisons. */
 const [statesPerSlice, localStepsPerSlice] = [200, 300];
 
 /** The tables of a run, with its compiled properties. */
