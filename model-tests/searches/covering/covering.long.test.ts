@@ -15,6 +15,7 @@ import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit, type AnyEventObject } from 'xstate';
 import { CopyBoundSearch } from '../../../src/check/searches/copy-bound.ts';
 import { CoveringRun } from '../../../src/engine/covering/covering-run.ts';
+import { comparisonsPerSlice } from '../../../src/engine/covering/covering-search.ts';
 import { newInference } from '../../../src/engine/system/live-messages.ts';
 import { piledUpIn } from '../../../src/engine/verdict/trace.ts';
 import { modelOf } from '../../../src/protocol/model.ts';
@@ -326,26 +327,40 @@ describe('The run that keeps delivered messages', () => {
   });
 });
 
-describe.each([1, 2])('If each message leads to %d new ones,', (fanOut) => {
+describe('If each message leads to new ones,', () => {
   type Ball = { readonly event: AnyEventObject };
 
-  /** Two processes return balls without changing their states, until one has this number. */
-  function rallyUpTo(last: number) {
+  /**
+   * Two processes return `fanOut` balls for each one, without changing their states, until a ball has the number `last`. With
+   * `resends`, the first ball is served again and again. With `logs`, a third process remembers the number of a returned ball.
+   */
+  function rally({ fanOut = 1, last = -1, resends = false, logs = false }) {
     const returned = Array.from({ length: fanOut }, (_, index) =>
       reply(({ event }: Ball) => ({ type: 'ball', n: fanOut * Number(event.n) + index + 1 })),
     );
+    const noted = send('logger', ({ event }: Ball) => ({ type: 'note', n: Number(event.n) }));
     const ball = [
       { guard: ({ event }: Ball) => event.n === last, target: 'over' },
-      { actions: returned },
+      { actions: logs ? [...returned, noted] : returned },
     ];
-    const player = { initial: 'playing', states: { playing: { on: { ball } }, over: {} } };
-    const first = createMachine({
-      ...player,
+    const playerWith = (serving: object) =>
+      role(
+        createMachine({
+          initial: 'playing',
+          states: { playing: { on: { ball }, ...serving }, over: {} },
+        } as never),
+      );
+    const first = playerWith({
       entry: send('second', { type: 'ball', n: 0 }),
-    } as never);
+      after: resends ? { 1000: { target: 'playing', reenter: true } } : {},
+    });
+    const logger = createMachine({
+      context: { n: -1 },
+      on: { note: { actions: assign({ n: ({ event }: Ball) => Number(event.n) }) } },
+    });
     const protocol = defineProtocol({
       id: 'rally',
-      roles: () => ({ first: role(first), second: role(createMachine(player as never)) }),
+      roles: () => ({ first, second: playerWith({}), logger: role(logger) }),
       properties: {
         goesOn: invariant(
           'it goes on',
@@ -353,19 +368,37 @@ describe.each([1, 2])('If each message leads to %d new ones,', (fanOut) => {
         ),
       },
     });
-    return new CoveringRun(modelOf(protocol), { keepsMessages: true });
+    return new CoveringRun(modelOf(protocol), { keepsMessages: !resends });
   }
 
-  it('a search still finds the last one', () => {
-    const run = rallyUpTo(fanOut === 1 ? 450 : 1500);
+  it.each([
+    { fanOut: 1, last: 450 },
+    { fanOut: 2, last: 1500 },
+  ])('a search still finds the last one: %j', (shape) => {
+    const run = rally(shape);
     while (run.found.size === 0 && run.advance());
-    expect([...run.found.keys()]).toEqual(['goesOn']);
+    expect([...run.found]).toEqual(['goesOn']);
   });
 
-  it('a search without an end can be stopped', () => {
-    const run = rallyUpTo(-1);
-    while (run.search.depth < 1500) run.advance();
-    expect(run.isComplete).toBe(false);
+  it('a counterexample leads through a saturation that has ended early', () => {
+    const run = rally({ last: 150, resends: true });
+    while (run.traces.size === 0 && run.advance());
+    expect([...run.traces.keys()]).toEqual(['goesOn']);
+  });
+
+  it.each([
+    { fanOut: 1 },
+    { fanOut: 2 },
+    { fanOut: 20, resends: true },
+    { fanOut: 1, resends: true, logs: true },
+  ])('each slice of a search without an end is short: %j', (shape) => {
+    const run = rally(shape);
+    for (let slice = 0; slice < 3; slice += 1) {
+      const before = run.effort;
+      expect(run.advance()).toBe(true);
+      expect(run.effort.localSteps - before.localSteps).toBeLessThan(10_000);
+      expect(run.effort.comparisons - before.comparisons).toBeLessThan(4 * comparisonsPerSlice);
+    }
   });
 });
 

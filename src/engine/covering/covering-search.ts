@@ -53,11 +53,12 @@ export interface CoveringTask {
 /** Each entry of a longer bag costs as much as several comparisons. */
 const usualBagLength = 64;
 
-/** A search can't pause while it saturates a state. A round can add one message, or double the bag, so both are limited. */
-const saturationMax = { rounds: 100, steps: 1000 };
-
-/** An expansion pauses after this many comparisons. */
+/** After this many comparisons, an expansion pauses. A saturation can't pause, so it ends. */
 export const comparisonsPerSlice = 5_000_000;
+/** Computing a local step counts as this many comparisons there. */
+const comparisonsPerLocalStep = 2000;
+/** A saturation whose rounds each add only a few messages ends sooner. */
+const saturationRoundsMax = 100;
 
 const noLoops: readonly CoveringLoop[] = [];
 
@@ -118,6 +119,11 @@ export class CoveringSearch {
     return this.#task.controls.all.filter(({ index }) => this.#stored[index]);
   }
 
+  /** The cost so far, in comparisons. */
+  get #cost(): number {
+    return this.comparisons + comparisonsPerLocalStep * this.#task.controls.system.localSteps;
+  }
+
   /** Adds an initial state. */
   start(slots: Int32Array): void {
     this.#add(this.#stateAfter(undefined, this.#task.controls.arrivalAt(slots)));
@@ -136,7 +142,7 @@ export class CoveringSearch {
     const state = this.#level.pop()!;
     if (state.isCovered) return;
     const isSaturated = !this.#unsaturated.has(state);
-    let pauseAt = this.comparisons + comparisonsPerSlice;
+    let pauseAt = this.#cost + comparisonsPerSlice;
     for (const move of this.#movesIn(state)) {
       const step = this.#take(state.step.to, move);
       if (step === undefined) continue;
@@ -150,9 +156,9 @@ export class CoveringSearch {
       this.current = state;
       // The state that covers it is in the queue, and has all these moves.
       if (!isSaturated && state.isCovered) break;
-      if (this.comparisons < pauseAt) continue;
+      if (this.#cost < pauseAt) continue;
       yield;
-      pauseAt = this.comparisons + comparisonsPerSlice;
+      pauseAt = this.#cost + comparisonsPerSlice;
     }
     this.#noteDropped();
   }
@@ -286,12 +292,11 @@ export class CoveringSearch {
    */
   #saturated(found: CoveringState): CoveringState {
     const control = found.step.to;
-    const depthMax = found.depth + saturationMax.steps;
+    const costMax = this.#cost + comparisonsPerSlice;
     let state = found;
-    for (let round = 0; round < saturationMax.rounds && state.depth < depthMax; round += 1) {
+    for (let round = 0; round < saturationRoundsMax && this.#cost < costMax; round += 1) {
       const before = state;
       for (const move of this.#movesIn(before)) {
-        if (state.depth >= depthMax) break;
         if (move.own !== move.value) continue;
         const step = this.#take(control, move);
         if (step?.to !== control || this.#usesUp(state.bag, step) || !this.#adds(state.bag, step))
@@ -300,6 +305,7 @@ export class CoveringSearch {
         if (covers(state.bag, next.bag)) continue;
         this.hasRepeats = true;
         state = this.#accelerated(next, 1);
+        if (this.#cost >= costMax) break;
       }
       if (state === before) return state;
     }
