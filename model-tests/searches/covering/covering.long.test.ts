@@ -380,8 +380,11 @@ describe('If each message leads to new ones,', () => {
     expect([...run.found]).toEqual(['goesOn']);
   });
 
-  it('a counterexample leads through a saturation that has ended early', () => {
-    const run = rally({ last: 150, resends: true });
+  it.each([
+    { fanOut: 1, last: 150 },
+    { fanOut: 2, last: 1500 },
+  ])('a counterexample leads through a saturation that has ended early: %j', (shape) => {
+    const run = rally({ ...shape, resends: true });
     while (run.traces.size === 0 && run.advance());
     expect([...run.traces.keys()]).toEqual(['goesOn']);
   });
@@ -396,7 +399,7 @@ describe('If each message leads to new ones,', () => {
     for (let slice = 0; slice < 3; slice += 1) {
       const before = run.effort;
       expect(run.advance()).toBe(true);
-      expect(run.effort.localSteps - before.localSteps).toBeLessThan(10_000);
+      expect(run.effort.localSteps - before.localSteps).toBeLessThan(4000);
       expect(run.effort.comparisons - before.comparisons).toBeLessThan(4 * comparisonsPerSlice);
     }
   });
