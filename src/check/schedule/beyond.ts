@@ -107,6 +107,18 @@ function isSampled(ledger: CheckLedger): boolean {
   return ledger.work() >= (canWait ? 10 * longWork : samplingWork);
 }
 
+/** Whether a refuted check only waits for the counts of the plain search, and the climb has yet to tell whether that search can end. */
+function isCounting(ledger: CheckLedger): boolean {
+  const { first, isAsked, timing } = ledger.ticks;
+  if (!ledger.isFinal || ledger.violations.length === 0 || ledger.fact('growth')) return false;
+  const isAwaited = first?.state === 'running' && first.claim?.isAwaited === true;
+  return isAwaited && isAsked && timing === 'declared';
+}
+
+function isOver(ledger: CheckLedger): boolean {
+  return ledger.isFinal && !isCounting(ledger);
+}
+
 /** Looks for growth beside the other searches. No limit that Faultline has chosen passes before it has come to its end. */
 export const climbAttempt: Attempt = {
   name: 'climb',
@@ -115,7 +127,7 @@ export const climbAttempt: Attempt = {
   dueOn: (ledger, own) => {
     const [{ model, options }, last] = [ledger, own.at(-1)?.variant];
     const readsClock = ledger.readsClock;
-    if (ledger.isFinal || (last && hasClocks(last.model) >= readsClock)) return [];
+    if (isOver(ledger) || (last && hasClocks(last.model) >= readsClock)) return [];
     const mayClimb = readsClock ? options.eventsMax === undefined : mayShare(ledger.ticks);
     const isBusy = ledger.accounts.some(mayProve);
     const isWorth = readsClock || ledger.fact('mayGrow') === true || needsHelp(ledger.ticks);
@@ -127,7 +139,7 @@ export const climbAttempt: Attempt = {
     return isDue ? [furtherVariant(ledger, 'endless', timeless, last)] : [];
   },
   claim: ({ standing, work, variant: { ledger } }) => {
-    if (ledger.isFinal)
+    if (isOver(ledger))
       return ledger.fact('isProved') && mayHaveCeiling(ledger) ? claims.favorite : undefined;
     const { hasFinding, isDone, isFlat, isRising, followedWaits = 0 } = standing;
     if (hasFinding === true && isReporting(ledger)) return claims.favorite;
@@ -172,7 +184,7 @@ function isUrgent(ledger: CheckLedger): boolean {
 
 /** Until then, the climb keeps its findings, because a search may soon have a shorter trace. Those beyond the user's depth never count. */
 function isReporting(ledger: CheckLedger): boolean {
-  if (ledger.options.depthMax !== undefined) return false;
+  if (ledger.options.depthMax !== undefined || isCounting(ledger)) return false;
   const isSearching = ledger.accounts.some((one) => mayProve(one) && one.claim?.isAwaited);
   return !isSearching || isSampled(ledger) || hasChosenLimit(ledger);
 }

@@ -126,11 +126,12 @@ function mayEndAsAsked(own: Account): boolean {
   const isTooLarge =
     factor === undefined ? seemsTooLarge(own) : (growth ?? own.standing.hasRepeats);
   if (isLate(own, giveUpShare) || (isTooLarge && progress.bytes > patienceBytes)) return false;
-  if (needsBound(variant) && !mayHaveCeiling(ledger))
+  const isRefuted = ledger.violations.length > 0;
+  if (needsBound(variant) && (isRefuted || !mayHaveCeiling(ledger)))
     return work * (factor ?? Infinity) < longWork || work < alone.usual.work;
   if (!variant.isOver && ledger.reached.waitsLong && needsHelp(variant)) return false;
   const mayEnd = canVisitAll(own);
-  if (mayEnd && (!growth || ledger.violations.length === 0)) return true;
+  if (mayEnd && !(growth && isRefuted)) return true;
   // Only a violation can stop it.
   if (factor === undefined) return mayEnd && work < longWork;
   return work < longWork || progress.bytes * factor < bytesMaxOf(variant);
