@@ -18,7 +18,7 @@ function filesOf(kind: Kind): string {
   return `{src,specs,model-tests}/**/*${endings[kind]}`;
 }
 
-/** These files take minutes, in this order. */
+/** These files take minutes, and start in this order. */
 const slowest = [
   'specs/results',
   'specs/survival',
