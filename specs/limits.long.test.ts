@@ -10,7 +10,7 @@ const textOf = async (...words: readonly string[]) =>
 describe('A result says what its model leaves out:', () => {
   it('the untried faults, a harmful one, and a stronger size', async () => {
     expect(await textOf('redlock')).toContain(
-      '- Not tried: message delays, dropped messages, duplicated messages, crashes, losses of durable data, pauses, partitions, clock errors. - One pause breaks mutualExclusion: --pauses 1 - Stronger model: --size large',
+      '- Not tried: message delays, dropped messages, duplicated messages, crashes, losses of durable data, pauses, partitions, clock errors. - One pause breaks mutualExclusion: --pauses 1 - Stronger model: --size full',
     );
   });
 

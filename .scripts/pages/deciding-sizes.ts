@@ -12,8 +12,8 @@ import { doubtText } from '../../src/report/text/doubts.ts';
 import { counted } from '../../src/report/text-layout.ts';
 import { recordOf } from '../../model-tests/support/results.ts';
 
-const legend =
-  'Each verdict names its size. For a guarantee, the table prefers a size without doubts, then a size without options, and then the size with the most states. If the guarantee catches a mutation in some size, the table also names such a size. A violation or a reachable goal comes from the first size that has one.';
+const legendOf = ({ sizes }: Protocol) =>
+  `Each verdict names its size. For a guarantee, the table prefers a size without doubts, ${'full' in sizes ? 'then size `full`, ' : ''}then a size without options, and then the size with the most states. If the guarantee catches a mutation in some size, the table also names such a size. A violation or a reachable goal comes from the first size that has one.`;
 
 /**
  * The properties with their recorded verdicts, each in a size that decides it.
@@ -23,7 +23,7 @@ const legend =
  */
 export function decidedProperties(protocol: Protocol, listed: Protocol): string {
   return joined(
-    legend,
+    legendOf(protocol),
     propertiesTable(listed, [], (name) => verdictCell(protocol, name)),
   );
 }
@@ -71,11 +71,12 @@ function outcomesOf(protocol: Protocol, name: string) {
   });
 }
 
-/** A size with a doubt about the property counts as smaller, and so does a size with options. */
+/** A size with a doubt about the property counts as smaller, and so does a size with options. Size `full` counts as larger. */
 function largestOf(outcomes: readonly Outcome[]): Outcome | undefined {
   return outcomes.toSorted(
     (one, other) =>
       one.doubts.length - other.doubts.length ||
+      Number(other.size === 'full') - Number(one.size === 'full') ||
       Number(other.isCore) - Number(one.isCore) ||
       other.states - one.states,
   )[0];

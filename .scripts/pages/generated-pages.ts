@@ -1,4 +1,5 @@
 import { traceJsonSchema } from '#faultline/internal';
+import { withSection } from 'faultline/docgen';
 import { commandPage } from './command-page.ts';
 import { errorPage } from './error-page.ts';
 import type { GeneratedPage } from './generated-page.ts';
@@ -9,13 +10,17 @@ import { lessonPage } from './lesson-page.ts';
 import { ordersPage } from './orders-page.ts';
 import { picturePages } from './picture-pages.ts';
 import { protocolPage } from './protocol-page.ts';
+import { resultsTable } from './results-table.ts';
 import { searchModesPage } from './search-modes-page.ts';
 import { withShownOutput } from './shown-output.ts';
 import { specPages } from './spec-pages.ts';
 
 /** Pages that show the output of commands. */
 const pagesWithCommands: readonly GeneratedPage[] = [
-  { path: 'README.md', render: withShownOutput },
+  {
+    path: 'README.md',
+    render: (present) => withShownOutput(withSection(present, 'results', resultsTable())),
+  },
   { path: 'docs/guide/first-protocol.md', render: withShownOutput },
   { path: 'docs/guide/write-a-spec.md', render: withShownOutput },
   { path: 'docs/guide/programs.md', render: withShownOutput },

@@ -11,6 +11,19 @@ export const everySpec: readonly Protocol[] = await Promise.all(
     .map(protocolOf),
 );
 
+/** The protocols that have a size `full`, in the order of the README's table. `npm test` checks their size `tiny`. */
+export const mainSpecs: readonly Protocol[] = await Promise.all(
+  [
+    'two-phase-commit',
+    'three-phase-commit',
+    'paxos',
+    'raft',
+    'redlock',
+    'lamport-clocks',
+    'vector-clocks',
+  ].map(protocolOf),
+);
+
 async function protocolOf(name: string): Promise<Protocol> {
   const url = new URL(`${name}/spec.ts`, folder).href;
   const exports = (await import(url)) as Readonly<Record<string, unknown>>;

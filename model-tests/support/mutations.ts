@@ -41,7 +41,7 @@ export async function expectCaught({ protocol, name, steps }: BundledMutation): 
 }
 
 /** Whether the actions of a trace violate a property of its model, within the constraint. That saves a second search. */
-function violates(trace: Trace, property: string): boolean {
+export function violates(trace: Trace, property: string): boolean {
   try {
     shortenTrace(trace, property);
     return true;

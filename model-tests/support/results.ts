@@ -9,7 +9,7 @@ export interface SizeResult extends Partial<Findings> {
   readonly distinct: number;
   readonly generated: number;
   readonly depth: number;
-  /** CPU time of the whole command when it was recorded, as a hint of its cost. No test or page depends on it. */
+  /** CPU time of the whole command when it was recorded, as a hint of its cost. The README shows it for size `full`. */
   readonly cpuSeconds: number;
 }
 
@@ -65,9 +65,12 @@ export function specFile(spec: string): string {
   return fileURLToPath(new URL(`../../specs/${spec}/spec.ts`, import.meta.url));
 }
 
-/** The options with which a size is recorded. The plain search has exact counts, but never finishes with real durations. */
+/**
+ * The options with which a size is recorded. The plain search has exact counts, but never finishes with real durations. Size
+ * `full` is recorded as the README's command checks it.
+ */
 export function optionsFor(size: string): { readonly size: string; readonly search?: 'auto' } {
-  return size === 'real' ? { size, search: 'auto' } : { size };
+  return size === 'real' || size === 'full' ? { size, search: 'auto' } : { size };
 }
 
 /** What was found in one size. */

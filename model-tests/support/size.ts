@@ -3,19 +3,8 @@ import { doubtsAbout } from '#faultline/internal';
 import { expect } from 'vitest';
 import { isVerifiedBy } from '../../src/docgen/catching-sizes.ts';
 import { countsOf } from '../compared-with/published-models/counts.ts';
-import { everySpec } from './every-spec.ts';
+import { everySpec, mainSpecs } from './every-spec.ts';
 import { findingsOf, optionsFor, recordOf, resultIn, verdictsOf } from './results.ts';
-
-/** The protocols that `npm test` checks in size `tiny`. */
-const mainSpecs = [
-  'two-phase-commit',
-  'three-phase-commit',
-  'paxos',
-  'raft',
-  'redlock',
-  'lamport-clocks',
-  'vector-clocks',
-];
 
 const all = everySpec.flatMap((protocol) =>
   Object.keys(protocol.sizes).map((size) => ({ protocol, size })),
@@ -23,12 +12,12 @@ const all = everySpec.flatMap((protocol) =>
 
 /** The sizes that `npm test` checks. */
 export const mainSizes = all.filter(
-  ({ protocol, size }) => size === 'tiny' && mainSpecs.includes(protocol.id),
+  ({ protocol, size }) => size === 'tiny' && mainSpecs.includes(protocol),
 );
 
 /** The other sizes that take about a second at most. */
 export const smallSizes = all
-  .filter((one) => !mainSizes.includes(one))
+  .filter((one) => !mainSizes.includes(one) && one.size !== 'full')
   .filter(
     ({ protocol, size }) => size === 'tiny' || resultIn(protocol.id, size).generated <= 100_000,
   );

@@ -38,7 +38,9 @@ export const lamportClocks = defineProtocol({
     small: { processes: 3, rounds: 1 },
     medium: { processes: 3, rounds: 2, clocks: 8 },
     large: { processes: 3, rounds: 2, clocks: 9 },
+    full: { processes: 3, rounds: 2, clocks: 10 },
   },
+  sizeDescriptions: { full: '3 processes that enter twice each, with clock values up to 10' },
   roles,
   // No message is lost, and messages between two processes arrive in order.
   network: { order: 'fifo' },
@@ -60,7 +62,10 @@ export const lamportClocks = defineProtocol({
   limits: ({ processes, rounds, clocks }) => ({
     bounds: `clock values up to ${clocks}`,
     brokenBy: { fault: 'reorder', property: 'mutex', options: '--size tiny --reordering 1' },
-    stronger: processes < 3 && rounds <= 2 ? 'large' : undefined,
+    stronger:
+      rounds <= 2 && (processes < 3 || (processes === 3 && clocks > 0 && clocks < 10))
+        ? 'full'
+        : undefined,
   }),
   promises: [
     { properties: ['clockCondition'] },

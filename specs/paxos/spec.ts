@@ -1,4 +1,4 @@
-import { defineProtocol, integer, processIds, role, type ValuesOf } from '#faultline';
+import { boolean, defineProtocol, integer, processIds, role, type ValuesOf } from '#faultline';
 import { isAllowed, possibleCrashes } from '../consensus/possible-faults.ts';
 import { valueNames } from '../consensus/spec.ts';
 import { acceptor, learner, proposer } from './chart.ts';
@@ -24,13 +24,18 @@ const parameters = {
   }),
   crashes: integer({ min: 0, max: 2, says: 'how many crashes in total' }),
   amnesias: integer({ min: 0, max: 2, says: 'how many restarts lose the data on stable storage' }),
+  prunes: boolean({
+    says: 'whether the search drops obsolete messages, as it does with five acceptors',
+  }),
 };
 
 /** The processes. Each proposer has its own value and ballots. */
-export const roles = (given: ValuesOf<typeof parameters>) => {
-  const { proposers, acceptors, learners, ballots, amnesias } = given;
+export const roles = (
+  given: Omit<ValuesOf<typeof parameters>, 'prunes'> & { readonly prunes?: boolean },
+) => {
+  const { proposers, acceptors, learners, ballots, amnesias, prunes = false } = given;
   // Smaller models keep every message, as the TLA+ specification does. After amnesia, old messages matter again.
-  const dropsOld = acceptors >= 5 && amnesias === 0;
+  const dropsOld = (acceptors >= 5 || prunes) && amnesias === 0;
   const acceptorIds = processIds('acceptor', acceptors);
   return {
     proposer: role(proposer, {
@@ -84,10 +89,12 @@ export const paxos = defineProtocol({
     large: { ballots: 3 },
     amnesic: { ballots: 2, crashes: 1, amnesias: 1 },
     five: { acceptors: 5, ballots: 2 },
+    full: { proposers: 3, ballots: 3, crashes: 1, prunes: true },
   },
   sizeDescriptions: {
     amnesic: 'a process restarts with an empty disk',
     five: 'five acceptors',
+    full: '3 proposers, 3 acceptors, 3 ballots, a crash, and any loss or duplication of messages',
   },
   roles,
   // Messages can be lost, duplicated and delayed: each one can be received now, later, repeatedly or never.
@@ -132,12 +139,12 @@ export const paxos = defineProtocol({
     faults.crash?.cutsBroadcast === true
       ? 'A reply that a crash cuts off is never resent, so such crashes of a majority can stop the last ballot.'
       : undefined,
-  limits: ({ proposers, acceptors, ballots }) => ({
+  limits: ({ proposers, acceptors, ballots, crashes }) => ({
     brokenBy:
       proposers > 1 && ballots > 1 && acceptors % 2 === 1
         ? { fault: 'amnesia', property: 'agreement', options: '--crashes 1 --amnesias 1' }
         : undefined,
-    stronger: ballots < 3 && acceptors <= 3 ? 'large' : undefined,
+    stronger: ballots <= 3 && acceptors <= 3 && crashes <= 1 ? 'full' : undefined,
   }),
   promises: [
     {

@@ -190,6 +190,7 @@ export const sizes = {
     isolations: 1,
   },
   leasing: { candidates: 2, entries: 0, noop: true, leases: true, transfers: true },
+  full: { candidates: 3, terms: 3, entries: 2, prunes: true },
 } satisfies Record<string, Partial<Given>>;
 
 /** What each size is for. */
@@ -226,4 +227,5 @@ export const sizeDescriptions = {
   isolated: 'a leader that is cut off steps down',
   transferring: 'a transfer whose target can fail, with pre-votes and check-quorum',
   leasing: 'lease reads and transfers, with any delay of messages',
+  full: '3 servers that all start elections, 3 terms, 2 entries, and any loss or duplication of messages',
 } satisfies Record<keyof typeof sizes, string>;

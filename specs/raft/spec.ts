@@ -140,18 +140,21 @@ export const raft = defineProtocol({
     once && !timed && isolations === 0 && isAllowed(partition) && partition?.mustHeal !== true
       ? "A server that stays cut off can't win or commit: size isolated checks that the majority goes on."
       : undefined,
-  limits: ({ terms, entries, candidates, servers, crashes, timed }) => ({
-    bounds: [
-      `terms up to ${terms}`,
-      `${entries} ${entries === 1 ? 'entry' : 'entries'} from clients`,
-      ...(timed ? [] : [`${Math.min(candidates, servers)} of ${servers} servers as candidates`]),
-    ].join(', '),
-    brokenBy: { fault: 'amnesia', property: 'electionSafety', options: '--size amnesic' },
-    stronger:
-      candidates <= 2 && terms <= 3 && entries <= 1 && servers <= 3 && crashes <= 1
-        ? 'large'
-        : undefined,
-  }),
+  limits: ({ terms, entries, candidates, servers, crashes, timed }) => {
+    const [size, isCovered] =
+      crashes === 0
+        ? ['full', entries <= 2]
+        : ['large', entries <= 1 && candidates <= 2 && crashes <= 1];
+    return {
+      bounds: [
+        `terms up to ${terms}`,
+        `${entries} ${entries === 1 ? 'entry' : 'entries'} from clients`,
+        ...(timed ? [] : [`${Math.min(candidates, servers)} of ${servers} servers as candidates`]),
+      ].join(', '),
+      brokenBy: { fault: 'amnesia', property: 'electionSafety', options: '--size amnesic' },
+      stronger: isCovered && terms <= 3 && servers <= 3 ? size : undefined,
+    };
+  },
   promises: [
     {
       asLongAs: 'servers keep their disks',

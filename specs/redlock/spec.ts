@@ -115,6 +115,7 @@ export const redlock = defineProtocol({
     'parallel-delay': { nodes: 3, delay: 1, asks: 'parallel' },
     majority: { nodes: 3, delay: 0, extensions: 1, asks: 'majority' },
     real: { nodes: 3, fenced: true, real: true },
+    full: { nodes: 3, delay: 1, crashes: 1, drifts: 1, margin: 2 },
   },
   sizeDescriptions: {
     extended: 'clients extend the lock',
@@ -125,6 +126,7 @@ export const redlock = defineProtocol({
     'parallel-delay': 'clients ask all servers at once, and messages take time',
     majority: 'clients stop asking at a majority',
     real: 'a 10 s lock with unlimited attempts, and server clocks that are off by up to 50 ms',
+    full: '3 servers, 2 clients, message delays, a crash, and clock drift within the margin',
   },
   roles,
   network: { order: 'unordered' },
@@ -146,12 +148,12 @@ export const redlock = defineProtocol({
   time: ({ delay, real }) => (real ? realTime : { timeouts: 'timed', tick: 10, delayMax: delay }),
   properties,
   expectations,
-  limits: ({ clients, delay, crashes, real }) => ({
+  limits: ({ nodes, clients, delay, real }) => ({
     brokenBy:
       clients > 1
         ? { fault: 'pause', property: 'mutualExclusion', options: '--pauses 1' }
         : undefined,
-    stronger: delay + crashes === 0 && !real ? 'large' : undefined,
+    stronger: nodes <= 3 && clients <= 2 && delay <= 1 && !real ? 'full' : undefined,
   }),
   promises: [
     {

@@ -134,12 +134,14 @@ export const threePhaseCommit = defineProtocol({
       recovers: true,
       asynchronous: true,
     },
+    full: { participants: 4, crashes: 5 },
   },
   sizeDescriptions: {
     quorum: 'decisions need a majority',
     recovering: 'crashed processes restart',
     paused: 'quorums, with a pause, a partition and a crash',
     asynchronous: 'quorums, a restart, and timers that fire at any moment',
+    full: '4 participants, and every process can crash, even during a broadcast',
   },
   roles,
   // A process that learns about a restart has already received all earlier messages of that process.
@@ -162,12 +164,12 @@ export const threePhaseCommit = defineProtocol({
     variant === 'plain' && crash?.restart === true && crash.max !== 0
       ? 'The plain protocol has no recovery, so a restarted process starts over. For restarts, add --variant recovering.'
       : undefined,
-  limits: ({ variant, participants, crashes }) => ({
+  limits: ({ variant, participants }) => ({
     brokenBy:
       variant === 'plain'
         ? { fault: 'partition', property: 'agreement', options: '--partitions 1' }
         : undefined,
-    stronger: variant === 'plain' && participants <= 3 && crashes < 4 ? 'medium' : undefined,
+    stronger: variant === 'plain' && participants <= 4 ? 'full' : undefined,
   }),
   promises,
   mutations,

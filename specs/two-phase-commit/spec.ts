@@ -28,10 +28,15 @@ const parameters = {
     group: 'Resending the decision',
   }),
   unreliable: boolean({ says: 'whether the network can lose one message and duplicate one' }),
+  partitioned: boolean({ says: 'whether the network can be partitioned once, and then heals' }),
 };
 
 /** One coordinator, and the participants. */
-export const roles = ({ participants, cooperative, ...options }: ValuesOf<typeof parameters>) => {
+export const roles = ({
+  participants,
+  cooperative,
+  ...options
+}: Omit<ValuesOf<typeof parameters>, 'partitioned'>) => {
   const ids = processIds('participant', participants);
   const charts = withOptions({ coordinator, participant }, options);
   return {
@@ -72,6 +77,7 @@ export const twoPhaseCommit = defineProtocol({
     patient: { participants: 2, crashes: 0, patient: true },
     unreliable: { participants: 2, crashes: 0, unreliable: true },
     resending: { participants: 1, crashes: 1, resends: true, unreliable: true },
+    full: { participants: 3, crashes: 2, unreliable: true, partitioned: true },
   },
   sizeDescriptions: {
     'presumed-abort': 'a transaction without a log entry counts as aborted',
@@ -79,6 +85,7 @@ export const twoPhaseCommit = defineProtocol({
     patient: 'no process mistakes a slow reply for a failure',
     unreliable: 'a message is lost, and one is duplicated',
     resending: 'the coordinator repeats its decision until it is acknowledged',
+    full: '3 participants, 2 crashes, a lost and a duplicated message, and a partition that heals',
   },
   roles,
   // A repeated message that is still in flight is not added again, so there are finitely many states.
@@ -86,7 +93,10 @@ export const twoPhaseCommit = defineProtocol({
     order: 'set',
     ...(unreliable && { loss: { max: 1 }, duplication: { max: 1 } }),
   }),
-  faults: ({ crashes }) => ({ crash: { max: crashes, restart: true } }),
+  faults: ({ crashes, partitioned }) => ({
+    crash: { max: crashes, restart: true },
+    ...(partitioned && { partition: { max: 1, mustHeal: true } }),
+  }),
   properties,
   // Blocking until a restart is the known price of the protocol. A coordinator that can't restart, or that hangs, fails the check.
   expectations: (options, { faults }) => ({
@@ -98,7 +108,7 @@ export const twoPhaseCommit = defineProtocol({
   limits: ({ participants, crashes }) => ({
     brokenBy:
       crashes > 0 ? { fault: 'amnesia', property: 'agreement', options: '--amnesia 1' } : undefined,
-    stronger: participants <= 3 && crashes < 2 ? 'large' : undefined,
+    stronger: participants <= 3 && crashes <= 2 ? 'full' : undefined,
   }),
   promises: [
     {

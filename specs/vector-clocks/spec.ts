@@ -15,6 +15,9 @@ const parameters = {
   processes: integer({ min: 2, max: 4, says: 'how many processes' }),
   rounds: integer({ min: 1, max: 4, default: 2, says: 'how often each process acts or sends' }),
   crashes: integer({ min: 0, max: 2, says: 'how many crashes in total' }),
+  unreliable: boolean({
+    says: 'whether the network can lose one message, duplicate one, and be partitioned once',
+  }),
   addressed: boolean({
     says: 'whether the label of a send names its receiver, as lessons need',
     group: 'For lessons and older traces',
@@ -27,7 +30,11 @@ const parameters = {
 };
 
 /** The processes, which are all alike. */
-export const roles = ({ processes, rounds, addressed }: ValuesOf<typeof parameters>) => {
+export const roles = ({
+  processes,
+  rounds,
+  addressed,
+}: Omit<ValuesOf<typeof parameters>, 'unreliable'>) => {
   const ids = processIds('process', processes);
   return {
     process: role(process, {
@@ -72,10 +79,20 @@ export const vectorClocks = defineProtocol({
     small: { processes: 3, rounds: 1, crashes: 1 },
     medium: { processes: 2, rounds: 3, crashes: 1 },
     large: { processes: 2, rounds: 3, crashes: 2 },
+    full: { processes: 3, rounds: 1, crashes: 2, unreliable: true },
+  },
+  sizeDescriptions: {
+    full: '3 processes that each act or send once, 2 crashes, a lost and a duplicated message, and a partition',
   },
   roles,
-  network: { order: 'unordered' },
-  faults: ({ crashes }) => ({ crash: { max: crashes, restart: true } }),
+  network: ({ unreliable }) => ({
+    order: 'unordered',
+    ...(unreliable && { loss: { max: 1 }, duplication: { max: 1 } }),
+  }),
+  faults: ({ crashes, unreliable }) => ({
+    crash: { max: crashes, restart: true },
+    ...(unreliable && { partition: { max: 1 } }),
+  }),
   properties: { ...properties, strongClockCondition },
   expectations: ({ processes, rounds }, { faults }) => ({
     // This needs a third process that relays a message.
@@ -87,7 +104,7 @@ export const vectorClocks = defineProtocol({
     (faults.crash?.amnesia ?? 0) !== 0
       ? 'A lost disk also erases the events that the properties compare, so they miss violations. The mutation restart-reuses-id erases only the clock.'
       : undefined,
-  limits: ({ processes }) => ({ stronger: processes < 3 ? 'small' : undefined }),
+  limits: ({ processes }) => ({ stronger: processes <= 3 ? 'full' : undefined }),
   promises: [
     {
       asLongAs: 'processes keep their clocks through a crash',

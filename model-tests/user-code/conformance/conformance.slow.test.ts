@@ -16,11 +16,11 @@ describe('The charts of the other specs as live actors', () => {
 
 /**
  * Transitions that need more processes, a failure or an option are taken only in larger sizes. In its first states,
- * `large` and `five` take the same ones as `medium`, with more data.
+ * `large`, `five` and `full` take the same ones as `medium`, with more data.
  */
 const otherSizes = everySpec.flatMap((protocol) =>
   Object.keys(protocol.sizes)
-    .filter((size) => !['tiny', 'small', 'large', 'five'].includes(size))
+    .filter((size) => !['tiny', 'small', 'large', 'five', 'full'].includes(size))
     .map((size) => [protocol.id, size, protocol] as const),
 );
 

@@ -1,0 +1,58 @@
+import { checkSync } from '#faultline';
+import { coreOf } from '#faultline/internal';
+import { expect, it } from 'vitest';
+import { mainSpecs } from '../model-tests/support/every-spec.ts';
+import { violates } from '../model-tests/support/mutations.ts';
+import { likeliestFirst, mutatedSize } from '../src/docgen/catching-sizes.ts';
+
+/** The mutations of the cores that size `full` can't show, and what it lacks for each. */
+const beyondFull: Readonly<Record<string, string>> = {
+  'two-phase-commit uncertain-peer-aborts': 'participants that ask each other',
+  'raft vote-not-persisted': 'a crash',
+  'raft term-not-persisted': 'a crash',
+  'raft log-not-persisted': 'a crash',
+  'raft votes-not-asked-again': 'liveness',
+  'raft no-heartbeats': 'liveness',
+  'raft figure-8': 'a fourth term',
+  'redlock del-without-token': 'a third client',
+  'vector-clocks wrong-component': 'a second round',
+};
+
+/** A search with fewer faults finds a counterexample sooner. The test then replays it in size `full`. */
+const fewerFaults: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
+  'two-phase-commit': { crashes: 1, partitioned: false },
+  'three-phase-commit': { crashes: 2 },
+};
+
+/** Without accurate timeouts, four participants have too many states: a search finds no counterexample in a minute. */
+const tooLarge = 'three-phase-commit inaccurate-timeouts';
+
+const all = mainSpecs.flatMap((protocol) =>
+  coreOf(protocol).mutations.map((mutation) => ({
+    protocol,
+    mutation,
+    name: `${protocol.id} ${mutation}`,
+  })),
+);
+
+it.each(all.filter(({ name }) => !(name in beyondFull) && name !== tooLarge))(
+  'Size full catches $name',
+  ({ protocol, mutation }) => {
+    const model = mutatedSize(protocol, mutation, 'full')!;
+    const parameters = fewerFaults[protocol.id] ?? {};
+    const [found] = checkSync(model.protocol, {
+      size: 'full',
+      mutation,
+      parameters,
+      statesMax: 20_000_000,
+    }).properties;
+    expect(found).toMatchObject({ verdict: 'violated' });
+    expect(violates({ ...found!.trace!, model }, found!.name)).toBe(true);
+  },
+);
+
+it.each(Object.entries(beyondFull))('%s needs %s, which size full lacks', (name) => {
+  const { protocol, mutation } = all.find((one) => one.name === name)!;
+  const [full] = likeliestFirst(protocol, mutation, [{ size: 'full', distinctStates: 0 }]);
+  expect(full!.shortfall).toBeGreaterThan(0);
+});
