@@ -14,8 +14,12 @@ const beyondFull: Readonly<Record<string, string>> = {
   'raft votes-not-asked-again': 'liveness',
   'raft no-heartbeats': 'liveness',
   'raft figure-8': 'a fourth term',
-  'redlock del-without-token': 'a third client',
-  'vector-clocks wrong-component': 'a second round',
+};
+
+/** The mutations that violate another property in size `full` than the one that they declare. */
+const otherProperties: Readonly<Record<string, string>> = {
+  'redlock del-without-token': 'ownerOnlyRelease',
+  'vector-clocks wrong-component': 'countsEvents',
 };
 
 /** A search with fewer faults finds a counterexample sooner. The test then replays it in size `full`. */
@@ -37,8 +41,12 @@ const all = mainSpecs.flatMap((protocol) =>
 
 it.each(all.filter(({ name }) => !(name in beyondFull) && name !== tooLarge))(
   'Size full catches $name',
-  ({ protocol, mutation }) => {
-    const model = mutatedSize(protocol, mutation, 'full')!;
+  ({ protocol, mutation, name }) => {
+    const declared = protocol.mutations[mutation]!;
+    const mutations = {
+      [mutation]: { ...declared, violates: otherProperties[name] ?? declared.violates },
+    };
+    const model = mutatedSize({ ...protocol, mutations }, mutation, 'full')!;
     const parameters = fewerFaults[protocol.id] ?? {};
     const [found] = checkSync(model.protocol, {
       size: 'full',

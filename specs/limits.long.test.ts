@@ -20,6 +20,17 @@ describe('A result says what its model leaves out:', () => {
     expect(text).not.toContain('One partition');
   });
 
+  it.each([
+    ['an option', 'raft --size changing'],
+    ['a choice', 'redlock --size parallel'],
+    ['a fault', 'redlock --pauses 1 --only mutualExclusion'],
+    ['anything more', 'vector-clocks --processes 3 --rounds 1 --crashes 2 --unreliable'],
+  ])('no stronger size that lacks %s', async (_, words) => {
+    const text = await textOf(...words.split(' '));
+    expect(text).toContain('Not tried');
+    expect(text).not.toContain('Stronger model');
+  });
+
   it('the bounds of its constraint', async () => {
     expect(await textOf('raft', '--size', 'tiny')).toContain(
       'it allows terms up to 1, 1 entry from clients, 2 of 3 servers as candidates.',

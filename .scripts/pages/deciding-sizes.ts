@@ -10,7 +10,7 @@ import { groupedBy } from '../../src/maps.ts';
 import { showsWitness } from '../../src/protocol/property-scopes.ts';
 import { doubtText } from '../../src/report/text/doubts.ts';
 import { counted } from '../../src/report/text-layout.ts';
-import { recordOf } from '../../model-tests/support/results.ts';
+import { doubtsOn, recordOf } from '../../model-tests/support/results.ts';
 
 const legendOf = ({ sizes }: Protocol) =>
   `Each verdict names its size. For a guarantee, the table prefers a size without doubts, ${'full' in sizes ? 'then size `full`, ' : ''}then a size without options, and then the size with the most states. If the guarantee catches a mutation in some size, the table also names such a size. A violation or a reachable goal comes from the first size that has one.`;
@@ -60,11 +60,7 @@ function outcomesOf(protocol: Protocol, name: string) {
     const [recorded = {}, result] = [verdicts[size], sizes[size]];
     const verdict = verdictsIn(recorded).find((one) => one.name === name)?.verdict;
     if (verdict === undefined || result === undefined) return [];
-    const doubts = (recorded.doubts ?? []).filter((doubt) =>
-      'property' in doubt
-        ? doubt.property === name
-        : 'properties' in doubt && doubt.properties.includes(name),
-    );
+    const doubts = doubtsOn(name, recorded);
     const steps = result.properties?.[name]?.steps;
     const [catches, isCore] = [catching.includes(size), core.includes(size)];
     return { size, verdict, steps, doubts, catches, isCore, states: result.distinct };

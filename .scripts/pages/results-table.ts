@@ -5,7 +5,7 @@ import { verdictsIn } from '../../src/docgen/recorded.ts';
 import { faultKinds } from '../../src/protocol/faults.ts';
 import { showsWitness } from '../../src/protocol/property-scopes.ts';
 import { mainSpecs } from '../../model-tests/support/every-spec.ts';
-import { recordOf, resultIn } from '../../model-tests/support/results.ts';
+import { doubtsOn, recordOf, resultIn } from '../../model-tests/support/results.ts';
 
 /** The mutation that a row shows if no fault is known to break its protocol. */
 const mistakes: Readonly<Record<string, string>> = { 'vector-clocks': 'increment-without-merge' };
@@ -52,10 +52,11 @@ function breakOf(protocol: Protocol) {
   return { cause: says, property: violates, options: `--mutation ${mutation}` };
 }
 
-/** The sentence of one property, the names of other guarantees, and the guarantees that fail. */
+/** The sentence of one property, the names of other guarantees, and the guarantees that fail. None has a doubt. */
 function holdsText({ id, properties, promises = [] }: Protocol, first: string): string {
-  const guarantees = verdictsIn(recordOf(id).verdicts!.full!).filter(
-    ({ name }) => !showsWitness(properties[name]!.kind),
+  const recorded = recordOf(id).verdicts!.full!;
+  const guarantees = verdictsIn(recorded).filter(
+    ({ name }) => !showsWitness(properties[name]!.kind) && doubtsOn(name, recorded).length === 0,
   );
   const namesWith = (...verdicts: readonly string[]) =>
     guarantees.filter(({ verdict }) => verdicts.includes(verdict)).map(({ name }) => name);

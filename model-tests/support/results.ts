@@ -73,6 +73,15 @@ export function optionsFor(size: string): { readonly size: string; readonly sear
   return size === 'real' || size === 'full' ? { size, search: 'auto' } : { size };
 }
 
+/** The recorded doubts about one property. */
+export function doubtsOn(property: string, { doubts = [] }: RecordedVerdicts) {
+  return doubts.filter((doubt) =>
+    'property' in doubt
+      ? doubt.property === property
+      : 'properties' in doubt && doubt.properties.includes(property),
+  );
+}
+
 /** What was found in one size. */
 export function resultIn(spec: string, size: string): SizeResult {
   const result = resultsOf(spec)[size];

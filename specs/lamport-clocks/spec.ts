@@ -40,7 +40,7 @@ export const lamportClocks = defineProtocol({
     large: { processes: 3, rounds: 2, clocks: 9 },
     full: { processes: 3, rounds: 2, clocks: 10 },
   },
-  sizeDescriptions: { full: '3 processes that enter twice each, with clock values up to 10' },
+  sizeDescriptions: { full: '3 processes that may ask twice each, with clock values up to 10' },
   roles,
   // No message is lost, and messages between two processes arrive in order.
   network: { order: 'fifo' },

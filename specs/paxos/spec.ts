@@ -144,7 +144,8 @@ export const paxos = defineProtocol({
       proposers > 1 && ballots > 1 && acceptors % 2 === 1
         ? { fault: 'amnesia', property: 'agreement', options: '--crashes 1 --amnesias 1' }
         : undefined,
-    stronger: ballots <= 3 && acceptors <= 3 && crashes <= 1 ? 'full' : undefined,
+    stronger:
+      ballots <= proposers && proposers <= 3 && acceptors <= 3 && crashes <= 1 ? 'full' : undefined,
   }),
   promises: [
     {

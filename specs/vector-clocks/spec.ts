@@ -104,7 +104,9 @@ export const vectorClocks = defineProtocol({
     (faults.crash?.amnesia ?? 0) !== 0
       ? 'A lost disk also erases the events that the properties compare, so they miss violations. The mutation restart-reuses-id erases only the clock.'
       : undefined,
-  limits: ({ processes }) => ({ stronger: processes <= 3 ? 'full' : undefined }),
+  limits: ({ processes, rounds }) => ({
+    stronger: (processes < 3 ? rounds <= 2 : processes === 3 && rounds === 1) ? 'full' : undefined,
+  }),
   promises: [
     {
       asLongAs: 'processes keep their clocks through a crash',

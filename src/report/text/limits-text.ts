@@ -7,7 +7,7 @@ import {
   limitOf,
   type FaultKind,
 } from '../../protocol/faults.ts';
-import type { Model } from '../../protocol/model.ts';
+import { modelForRuns, type Model } from '../../protocol/model.ts';
 import { hasConnections } from '../../protocol/server.ts';
 import { hang, onOneLine, type TextOptions } from '../text-layout.ts';
 
@@ -25,11 +25,25 @@ export function limitLines(
     brokenBy !== undefined &&
       !isTried(model, brokenBy.fault) &&
       `One ${faultKinds[brokenBy.fault].noun[0]} breaks ${brokenBy.property}: ${brokenBy.options}`,
-    stronger !== undefined && stronger !== model.size && `Stronger model: --size ${stronger}`,
+    stronger !== undefined && isCoveredBy(stronger, model) && `Stronger model: --size ${stronger}`,
   ];
   return sentences.flatMap((one) =>
     one ? hang('  - ', onOneLine(one), columns).map(palette.warn) : [],
   );
+}
+
+/** Whether a size is another model that has the faults and options of this one. Only the protocol can rank its other numbers. */
+function isCoveredBy(size: string, model: Model): boolean {
+  const other = modelForRuns(model.protocol, { size });
+  const differing = Object.entries(model.protocol.parameters).filter(
+    ([name]) => model.parameters[name] !== other.parameters[name],
+  );
+  const lacksOption = differing.some(([name, { group, default: usual }]) => {
+    const value = model.parameters[name];
+    return value !== usual && (group !== undefined || typeof value !== 'number');
+  });
+  const lacksFault = allFaultKinds.some((kind) => isTried(model, kind) && !isTried(other, kind));
+  return differing.length > 0 && !lacksOption && !lacksFault;
 }
 
 function untriedIn(model: Model): readonly string[] {
