@@ -1,4 +1,12 @@
-import { defineProtocol, modelOf, role } from '#faultline';
+import {
+  checkSync,
+  checkText,
+  defineProtocol,
+  integer,
+  modelOf,
+  plainPalette,
+  role,
+} from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { faultline } from '../model-tests/interfaces/cli/support/faultline.ts';
@@ -24,6 +32,7 @@ describe('A result says what its model leaves out:', () => {
     ['an option', 'raft --size changing'],
     ['a choice', 'redlock --size parallel'],
     ['a fault', 'redlock --pauses 1 --only mutualExclusion'],
+    ['a second loss', 'two-phase-commit --participants 1 --crashes 0 --loss 2'],
     ['anything more', 'vector-clocks --processes 3 --rounds 1 --crashes 2 --unreliable'],
   ])('no stronger size that lacks %s', async (_, words) => {
     const text = await textOf(...words.split(' '));
@@ -36,6 +45,27 @@ describe('A result says what its model leaves out:', () => {
       'it allows terms up to 1, 1 entry from clients, 2 of 3 servers as candidates.',
     );
   });
+});
+
+it('gives its verdict although the stronger size has an error', () => {
+  const protocol = defineProtocol({
+    id: 'idle',
+    parameters: { count: integer({ min: 1, max: 2, says: 'how many processes' }) },
+    sizes: { one: { count: 1 }, two: { count: 2 } },
+    roles: ({ count }) => {
+      if (count > 1) throw new Error('There is only one.');
+      return { one: role(createMachine({})) };
+    },
+    limits: () => ({ stronger: 'two' }),
+  });
+  const text = checkText(checkSync(protocol), {
+    columns: 80,
+    unicode: true,
+    palette: plainPalette,
+    seconds: 0,
+  });
+  expect(text).toContain('Not tried');
+  expect(text).not.toContain('Stronger model');
 });
 
 const harmful = everySpec.flatMap((protocol) => {

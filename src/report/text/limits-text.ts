@@ -34,7 +34,13 @@ export function limitLines(
 
 /** Whether a size is another model that has the faults and options of this one. Only the protocol can rank its other numbers. */
 function isCoveredBy(size: string, model: Model): boolean {
-  const other = modelForRuns(model.protocol, { size });
+  let other: Model;
+  try {
+    other = modelForRuns(model.protocol, { size });
+  } catch {
+    // An error in another size must not replace this verdict.
+    return false;
+  }
   const differing = Object.entries(model.protocol.parameters).filter(
     ([name]) => model.parameters[name] !== other.parameters[name],
   );
@@ -42,8 +48,13 @@ function isCoveredBy(size: string, model: Model): boolean {
     const value = model.parameters[name];
     return value !== usual && (group !== undefined || typeof value !== 'number');
   });
-  const lacksFault = allFaultKinds.some((kind) => isTried(model, kind) && !isTried(other, kind));
+  const lacksFault = allFaultKinds.some((kind) => countOf(other, kind) < countOf(model, kind));
   return differing.length > 0 && !lacksOption && !lacksFault;
+}
+
+/** How often a fault can happen. */
+function countOf(model: Model, kind: FaultKind): number {
+  return isTried(model, kind) ? limitOf(budgetOf(model, kind)) || Infinity : 0;
 }
 
 function untriedIn(model: Model): readonly string[] {
