@@ -128,7 +128,7 @@ function countCells(size: SizeResult): string[] {
   const { symbolic, distinctStates, generatedStates, depth } = size;
   if (countsZones(size)) return [counted(distinctStates, 'zone'), '', ''];
   if (symbolic !== undefined) return [groupedDigits(BigInt(symbolic.states)), '', ''];
-  // A record keeps only the counts, and only the plain search has a depth.
+  // Recorded results don't name their search. A depth of 0 means that it wasn't the plain search.
   if (depth === 0) return [groupedDigits(distinctStates), '', ''];
   return [groupedDigits(distinctStates), groupedDigits(generatedStates), String(depth)];
 }
