@@ -1,5 +1,6 @@
 import type { Protocol } from '#faultline';
-import { code, codes, table } from '../../src/docgen/markdown.ts';
+import { code, codes, folded, joined, table } from '../../src/docgen/markdown.ts';
+import { groupedBy } from '../../src/maps.ts';
 import { excusingFaults, mostOf } from '../../src/protocol/premises.ts';
 import { linkTextTo } from '../../src/traces/files/trace-link.ts';
 import {
@@ -15,36 +16,43 @@ import {
 
 /**
  * Checks a bundled spec under every fault, and makes its table "What does it survive?". Faults with the same outcome share a row.
+ * A second table has a command that replays each violation. The site makes it a link to the lab.
  *
  * @throws Error if a result differs from the cell that the spec expects.
  */
 export async function survivalSection(protocol: Protocol): Promise<string> {
   const survival = await survivalOf(protocol);
   const rows = new Map<string, { readonly faults: string[]; readonly cells: readonly string[] }>();
+  const runs: (readonly string[])[] = [];
   for (const name of Object.keys(faultRows) as FaultRow[]) {
     const row = survival.rows[name];
     const isApplicable = !('inapplicable' in row);
     const { title, flags } = { ...faultRows[name], ...row };
-    const cells = isApplicable
-      ? await cellsOf(protocol, survival, name)
-      : ['doesn’t apply', '', row.inapplicable];
+    const { cells, violations } = isApplicable
+      ? await outcomeOf(protocol, survival, name)
+      : { cells: ['doesn’t apply', '', row.inapplicable], violations: [] };
     const fault = isApplicable && flags !== '' ? `**${title}** ${code(flags)}` : `**${title}**`;
-    const { faults = [] } = rows.get(cells.join()) ?? {};
-    rows.set(cells.join(), { faults: [...faults, fault], cells });
+    const key = JSON.stringify([cells, violations]);
+    const { faults = [] } = rows.get(key) ?? {};
+    rows.set(key, { faults: [...faults, fault], cells });
+    if (faults.length > 0) continue;
+    for (const [link, some] of groupedBy(violations, (one) => one.link)) {
+      const replay = code(`npx faultline replay '${link}'`);
+      runs.push([title, codes(some.map(({ property }) => property)), replay]);
+    }
   }
   const { flags, moreFlags } = survival;
   const more = moreFlags === undefined ? '' : ` Some properties also need ${code(moreFlags)}.`;
   const lines = [...rows.values()].map(({ faults, cells }) => [faults.join('<br />'), ...cells]);
-  const hasLinks = lines.some((line) => line.join().includes(labAddress));
-  return [
-    `Each row runs ${code(`npx faultline check ${protocol.id} ${flags} --keep-going`)}, with the row's options added or changed.${more}${hasLinks ? ' A link opens the run in the lab (`npx faultline lab`).' : ''}`,
+  const replays = table(['fault', 'what breaks', 'command'], runs);
+  return joined(
+    `Each row runs ${code(`npx faultline check ${protocol.id} ${flags} --keep-going`)}, with the row's options added or changed.${more}`,
     table(['fault', 'what holds', 'what breaks', 'why'], lines),
-  ].join('\n\n');
+    replays && folded('Replay these violations', replays),
+  );
 }
 
-const labAddress = 'http://localhost:4173/';
-
-async function cellsOf(protocol: Protocol, survival: Survival, name: FaultRow) {
+async function outcomeOf(protocol: Protocol, survival: Survival, name: FaultRow) {
   const checked = await checkRow(protocol, survival, name);
   const wrong = wrongCells(survival, name, checked);
   if (wrong.length > 0) throw new Error(`${protocol.id}, row "${name}": ${wrong.join('; ')}`);
@@ -60,22 +68,24 @@ async function cellsOf(protocol: Protocol, survival: Survival, name: FaultRow) {
     ...((survival.rows.none as ExpectedRow).breaksLarger ?? []),
   ];
   const properties = checked.properties.filter((property) => !unlisted.includes(property.name));
-  const links = properties
+  const violations = properties
     .filter((property) => breaks.includes(property.name))
     .map(({ name: property, trace }) => {
       const link = trace && linkTextTo(trace, protocol.id);
       if (link === undefined)
         throw new Error(`${protocol.id}, row "${name}": ${property} has no link.`);
-      return `[${code(property)}](${labAddress}${link})`;
+      return { property, link };
     });
-  if (breaksLarger.length > 0) links.push(`in a larger model ${codes(breaksLarger)}`);
+  const broken = violations.map(({ property }) => code(property));
+  if (breaksLarger.length > 0) broken.push(`in a larger model ${codes(breaksLarger)}`);
   const also = always.length === 0 ? '' : 'also ';
   const nothing = unlisted.length === 0 ? 'nothing' : 'nothing more';
-  return [
+  const cells = [
     holdsCell(protocol, { model: checked.model, properties }),
-    links.length === 0 ? nothing : also + links.join(', '),
+    broken.length === 0 ? nothing : also + broken.join(', '),
     because,
   ];
+  return { cells, violations };
 }
 
 /** The number of properties that a cell names. */

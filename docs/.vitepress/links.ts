@@ -25,8 +25,8 @@ export function stayInside(md: MarkdownRenderer): void {
 }
 
 /**
- * Links addresses in the lab, such as `#raft?n=two-candidates`, which readers of the repository have to copy. Where an
- * address follows a title, the site links the title instead.
+ * Links addresses in the lab, such as `#raft?n=two-candidates`, which readers of the repository have to copy, and the
+ * commands that replay one. Where an address follows a title, the site links the title instead.
  */
 export function openInLab(md: MarkdownRenderer, base: string): void {
   const plain = md.renderer.rules.code_inline;
@@ -36,7 +36,7 @@ export function openInLab(md: MarkdownRenderer, base: string): void {
     `<a href="${md.utils.escapeHtml(`${base}lab/index.html${address}`)}" target="_self">`;
   md.renderer.rules.code_inline = (tokens, index, ...more) => {
     const code = plain(tokens, index, ...more);
-    const address = tokens[index]?.content ?? '';
+    const address = (tokens[index]?.content ?? '').replace(replayCommand, '$1&s=0');
     return isAddress(address) ? `${linkTo(address)}${code}</a>` : code;
   };
   md.core.ruler.push('lab', (state) => {
@@ -44,9 +44,7 @@ export function openInLab(md: MarkdownRenderer, base: string): void {
     const html = (content: string) => Object.assign(new Token('html_inline', '', 0), { content });
     for (const link of tokens.flatMap(({ children }) => children ?? [])) {
       const href = link.attrGet('href') ?? '';
-      const run =
-        /^http:\/\/localhost:4173\/(#.+)/.exec(href)?.[1] ??
-        runInReport(href, state.env as PageEnvironment);
+      const run = runInReport(href, state.env as PageEnvironment);
       if (run !== undefined) Object.assign(link, html(linkTo(`${run}&s=0`)));
     }
     const linked = (title: readonly BlockToken[], address: string) => [
@@ -61,6 +59,8 @@ export function openInLab(md: MarkdownRenderer, base: string): void {
     );
   });
 }
+
+const replayCommand = /^npx faultline replay '(#.+)'$/;
 
 /** What VitePress knows about the page that it renders. */
 interface PageEnvironment {

@@ -29,7 +29,7 @@ it('takes all steps of such a link, and says so if a crashed process now has oth
 
 it('opens every link in the tables of what the protocols survive', () => {
   const pages = everySpec.map(({ id }) => readPage(`specs/${id}/README.md`)).join('');
-  const addresses = [...new Set(pages.match(/(?<=localhost:4173\/)#[^)]+/g))];
+  const addresses = [...new Set(pages.match(/(?<=\| `npx faultline replay ')#[^']+/g))];
   expect(addresses.length).toBeGreaterThan(100);
   expect(addresses.filter((address) => problemsOf(address).length > 0)).toEqual([]);
 });

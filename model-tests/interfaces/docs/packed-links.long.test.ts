@@ -12,6 +12,7 @@ describe('The pages of the package', () => {
     expect(pages).toContain('docs/guide/install.md');
     const read = (path: string) => readFileSync(join(repositoryRoot, path), 'utf8');
     expect(pages.flatMap((page) => findDeadLinks(page, files, read))).toEqual([]);
+    expect(pages.filter((page) => read(page).includes('//localhost'))).toEqual([]);
   });
 });
 

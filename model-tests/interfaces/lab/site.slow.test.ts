@@ -73,6 +73,14 @@ describe('the files of the site', () => {
     expect(html.length).toBeGreaterThan(pages.length);
   });
 
+  it("link to the site's own lab, never to one on the reader's computer", () => {
+    const read = (path: string) => readFileSync(join(site, path), 'utf8');
+    expect(html.filter((path) => /href="https?:\/\/localhost/.test(read(path)))).toEqual([]);
+    expect(read('protocols/raft.html')).toMatch(
+      /<a href="\/faultline\/lab\/index\.html#raft\/amnesic\?t=[^>]+><code>npx faultline replay/,
+    );
+  });
+
   it('are small: each page with everything that it loads immediately', () => {
     const sizes = new Map<string, number>();
     const sizeOf = (path: string) => {
