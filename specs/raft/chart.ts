@@ -45,14 +45,14 @@ export const server = replication.createMachine({
     appended: { guard: 'isNewer', target: '.follower', actions: 'adoptTerm' },
   },
   states: {
-    // "Followers" answer the requests above, and become candidates when they hear from no leader.
+    // "Followers" answer requests, and become candidates when they hear from no leader.
     follower: {
       entry: 'stepDown',
       after: {
         electionTimeout: { target: 'candidate', actions: ['startElection', 'requestVotes'] },
       },
     },
-    // "Candidates". An appendEntries from a new leader makes a candidate a follower: see above.
+    // "Candidates" ask for votes. An `appendEntries` from a new leader makes a candidate a follower.
     candidate: {
       on: { vote: { guard: 'isGranted', actions: 'recordVote' } },
       // With the votes of a majority, become the leader and send the first heartbeats.
@@ -72,7 +72,7 @@ export const server = replication.createMachine({
         retry: { actions: ['requestVotes', 'restartRetry'] },
       },
     },
-    // "Leaders"
+    // "Leaders" append the commands of clients, replicate them, and commit them.
     leader: {
       on: {
         // Append a client's command to the log, and send each follower its next entry.

@@ -82,7 +82,7 @@ export const coordinator = setup({
       always: { guard: 'allVotedYes', target: 'committed' },
       after: { voteTimeout: 'aborted' },
     },
-    // In these two states, the decision is logged before it is sent.
+    // All have voted yes. It logs the decision before it sends it.
     committed: {
       tags: 'decided',
       entry: ['logCommit', 'sendCommit'],
@@ -92,6 +92,7 @@ export const coordinator = setup({
       },
       always: { guard: 'isSettled', target: 'done' },
     },
+    // It has decided to abort. It logs this decision first, too.
     aborted: {
       tags: 'decided',
       entry: ['logAbort', 'sendAbort'],
@@ -180,6 +181,7 @@ export const participant = setup({
         decisionRequest: { target: 'aborted', actions: 'answerAbort' },
       },
       states: {
+        // It waits for the request to vote, and aborts if none arrives in time.
         waiting: {
           on: { prepare: 'voting' },
           after: { prepareTimeout: '#participant.aborted' },
@@ -205,7 +207,7 @@ export const participant = setup({
       // Reentering the state restarts the timer, so the participant repeats its request until it gets a reply.
       after: { decisionTimeout: { target: 'prepared', reenter: true, actions: 'requestDecision' } },
     },
-    // If the decision arrives again, the coordinator has not received the acknowledgment.
+    // It has committed. If the decision arrives again, the coordinator has not received the acknowledgment.
     committed: {
       tags: 'decided',
       entry: 'logCommit',
@@ -214,6 +216,7 @@ export const participant = setup({
         decisionRequest: { actions: 'answerCommit' },
       },
     },
+    // It has aborted, and tells every process that asks.
     aborted: {
       tags: 'decided',
       entry: 'logAbort',

@@ -46,6 +46,8 @@ export interface DocumentOptions extends Omit<StudyOptions, 'known' | 'recorded'
   readonly readme: string;
   /** Absolute path of the `results.json` of a bundled protocol. @internal */
   readonly results?: string | undefined;
+  /** The charts as the source files have them, for the comments on their states. @internal */
+  readonly written?: Study['written'];
   /** The output folder. */
   readonly folder: string;
   /** The other dependencies of the checks, such as `faultline 0.1.0`. */
@@ -85,7 +87,8 @@ export async function documentProtocol(options: DocumentOptions): Promise<Docume
   if (before !== undefined) requireSameFile(folder, { id: protocol.id, file }, before);
   const same = before?.key === key ? before : undefined;
   const prose = protocol.machine === undefined ? proseIn(readme, folder) : undefined;
-  const pages = pagesKey([key, options.spec, prose ?? null, selection ?? null]);
+  const { spec, written } = options;
+  const pages = pagesKey([key, spec, prose ?? null, selection ?? null, written ?? null]);
   const unchanged = onDisk(() => unchangedFiles(folder, pages, same?.pages));
   const known = foundIn(same);
   if (unchanged !== undefined) {
@@ -116,7 +119,7 @@ export async function documentProtocol(options: DocumentOptions): Promise<Docume
   // Keep the record of the previous files until the new ones are written.
   const hasNews = made > 0 || trials.some(([name]) => !known.trials.has(name));
   if (writes && hasNews) keep(before?.pages);
-  const whole = inOrder(protocol, found, selection);
+  const whole = { ...inOrder(protocol, found, selection), written };
   const gaps = gapsIn(found.checks, recorded, options);
   const counts = { checked: made, known: found.checks.size - made, gaps };
   const files = whole.isPartial ? undefined : await unlessInterrupted(whole, prose, options);

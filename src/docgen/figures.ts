@@ -32,6 +32,7 @@ import type { TraceFile, TraceProperty } from '../traces/files/trace-file.ts';
 import { linkTextTo } from '../traces/files/trace-link.ts';
 import { stateGraph } from '../traces/simulation/state-graph.ts';
 import type { Trace } from '../engine/verdict/trace.ts';
+import { withStateComments } from '../machine/state-comments.ts';
 import { findGoodRun } from './good-run.ts';
 import { code, image, joined, numberedSteps, plain, type Part } from './markdown.ts';
 import { pictureMark } from './output.ts';
@@ -74,7 +75,12 @@ export async function makeFigures(
     image(alt, keep(`${fileName(name)}.svg`, marked(svg)));
   const replayed = tracesOf(protocol);
   return {
-    chart: ({ picture }) => savedFigure(charts.get(picture) ?? [], keep),
+    chart: ({ picture }) => {
+      const pages = (charts.get(picture) ?? []).map((page) => {
+        return { ...page, outline: withStateComments(page.outline, study.written) };
+      });
+      return savedFigure(pages, keep);
+    },
     story: ({ trace }) => (trace === null ? '' : numberedSteps(replayed(trace))),
     link: ({ trace }) => (trace === null ? undefined : linkTextTo(replayed(trace), protocol.id)),
     trace: ({ size, mutation }, { name, says, trace }) => {

@@ -131,7 +131,7 @@ function statesTable({ outline: { states }, notes }: MachineDescription, codeAt:
     ];
     const name = code(path) + (kinds.length === 0 ? '' : ` (${kinds.join(', ')})`);
     const about = [
-      described(description, notes.comments[`state ${path}`]),
+      described(description ?? notes.comments[`state ${path}`]),
       labeled('tags:', codes(tags)),
     ];
     return [[name, lines(about), doings(state)]];

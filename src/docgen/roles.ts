@@ -23,6 +23,7 @@ import {
   table,
   type Part,
 } from './markdown.ts';
+import { prose } from './machine-tables.ts';
 import { exercisedIn, monitorsOf, rolesOf, type Charted, type Study } from './study.ts';
 import { countsZones } from '../report/text/zones-text.ts';
 
@@ -203,7 +204,7 @@ function stateRows({ states }: ChartOutline): readonly (readonly string[])[] {
     const { path, kind, tags, entry, exit, description, initial } = state;
     const actors = [...(state.invokes ?? []), ...(state.spawns ?? [])];
     const facts = [codes(tags), codes(entry), codes(exit), codes(actors.map(({ name }) => name))];
-    const means = path === '' ? '' : plain(description ?? '');
+    const means = path === '' ? '' : prose(description ?? '');
     return [
       path === '' ? 'the whole machine' : code(path),
       kind === 'atomic' || path === '' ? '' : kindText(kind, initial),

@@ -26,6 +26,7 @@ import {
   mutatedSize,
   type CatchingSizes,
 } from './catching-sizes.ts';
+import { withStateComments, type CommentedChart } from '../machine/state-comments.ts';
 import { partKey } from '../coverage/coverage.ts';
 
 /** A check that a page is based on. */
@@ -73,6 +74,8 @@ export interface Study {
   readonly caughtIn?: CatchingSizes;
   /** The recorded results of a bundled protocol. @internal */
   readonly recorded?: RecordedResults | undefined;
+  /** The charts as the source files have them, for the comments on their states. @internal */
+  readonly written?: readonly CommentedChart[] | undefined;
   /** The names of the omitted sizes and mutations. */
   readonly leftOut: { readonly sizes: readonly string[]; readonly mutations: readonly string[] };
   /** Whether it was interrupted before every check was done. */
@@ -503,7 +506,7 @@ export function monitorsOf(study: Study): readonly Charted<Monitor>[] {
 }
 
 function charted<Part extends Pick<Role, 'chart'>>(
-  { sizes, steps }: Study,
+  { sizes, steps, written }: Study,
   kind: 'chart' | 'monitor',
   partsOf: (model: Model) => Readonly<Record<string, Part>>,
 ): readonly Charted<Part>[] {
@@ -514,7 +517,7 @@ function charted<Part extends Pick<Role, 'chart'>>(
     for (const [name, part] of counted.flatMap(({ model }) => Object.entries(partsOf(model)))) {
       const same = found.get(name) ?? new Map<string, Charted<Part>>();
       found.set(name, same);
-      const outline = outlineWithCode(part.chart);
+      const outline = withStateComments(outlineWithCode(part.chart), written);
       const key = JSON.stringify(outline);
       const id = same.size === 0 ? name : `${name}.${check.size}`;
       const fresh = { name, id, picture: fileName(`${kind}-${id}`), part, outline };

@@ -207,6 +207,17 @@ describe('faultline docs', () => {
     expect(report).toContain('| always: no lamp breaks | violated, as expected, ');
   });
 
+  it('describes a state by its comment, and writes the page again if only that changes', async () => {
+    const into = join(folder, 'commented');
+    const plain = readFileSync(spec, 'utf8');
+    for (const comment of ['It is dark.', 'It is cold.']) {
+      writeFileSync(spec, plain.replace('states: {', `states: {\n// ${comment}`));
+      expect(await docsInto(into, [])).toMatchObject({ code: 0 });
+      expect(readFileSync(join(into, 'lamp.md'), 'utf8')).toContain(`| ${comment} |`);
+    }
+    writeFileSync(spec, plain);
+  });
+
   it('rejects a size or mutation that the spec does not have', async () => {
     expect((await docs('--size', 'three')).stderr).toContain('[FL103]');
     expect((await docs('--mutation', 'strong')).stderr).toContain('[FL105]');

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import type { PlannedFile, Question, Selection, StudyOptions } from 'faultline/docgen';
 import { FaultlineError } from '../../errors.ts';
 import { counted, fill, grouped, shellWord } from '../../report/text-layout.ts';
@@ -195,6 +195,10 @@ async function documented(found: FoundSpec, wanted: Wanted) {
   const { protocol, spec, file, readme, results, variables } = found;
   // Entry points of src do not import each other, so this uses the public name.
   const { documentProtocol } = await import('faultline/docgen');
+  const { commentedCharts } = await import('../../load/project/commented-charts.ts');
+  // A bundled spec runs from the build, which has no comments.
+  const source = results === undefined ? file : join(readme, '..', 'spec.ts');
+  const written = await commentedCharts(source);
   const versions = [versionText().trim()];
   return visibly(spec, (options) =>
     documentProtocol({
@@ -204,6 +208,7 @@ async function documented(found: FoundSpec, wanted: Wanted) {
       file,
       readme,
       results,
+      written,
       versions,
       variables,
       onDisk: unguarded,

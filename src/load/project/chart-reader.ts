@@ -3,7 +3,8 @@ import { parser } from '@lezer/javascript';
 import { getOrMake } from '../../maps.ts';
 import type { AuthorNotes } from '../../machine/description.ts';
 import type { WrittenFunction } from '../../machine/inline-code.ts';
-import { docCommentBefore } from './doc-comment.ts';
+import type { CommentedChart } from '../../machine/state-comments.ts';
+import { commentAbove, docCommentBefore } from './doc-comment.ts';
 
 /** A call of `createMachine` in a source text. */
 export interface WrittenMachine {
@@ -20,6 +21,8 @@ export interface WrittenMachine {
   /** Its parts in this text, by kind and name: `state form.editing`, `transition form.on.send[1]`, `guard isPaid`. */
   readonly parts: ReadonlyMap<string, WrittenPart>;
   readonly notes: AuthorNotes;
+  /** Its states with their comments. */
+  readonly states: CommentedChart;
 }
 
 /** A state, a transition, or a named action, guard, actor or delay, as it is written. */
@@ -27,7 +30,7 @@ export interface WrittenPart {
   /** The first and the last line of its value, from 1. */
   readonly lines: readonly [from: number, to: number];
   readonly text: string;
-  /** Its doc comment. */
+  /** Its doc comment. For a state, any comment above it. */
   readonly comment: string | undefined;
 }
 
@@ -116,6 +119,9 @@ class SourceFile {
     const comments = [...parts].flatMap(([part, { comment }]) =>
       comment ? [[part, comment] as const] : [],
     );
+    const stateComments = [...parts].flatMap(([part, { comment = '' }]) =>
+      part.startsWith('state ') ? [[part.slice('state '.length), comment] as const] : [],
+    );
     const each = <Value>(key: string, read: (value: SyntaxNode) => Value) =>
       new Map(
         states.flatMap(([path, state]) => {
@@ -130,6 +136,7 @@ class SourceFile {
       idLine: this.#lineAt((id ?? name ?? call).from),
       config: config?.name === 'VariableName' ? this.#text(config) : undefined,
       parts,
+      states: { id: id && this.#constant(id), comments: Object.fromEntries(stateComments) },
       notes: {
         about: statement && docCommentBefore(this.#source, statement.from),
         comments: Object.fromEntries(comments),
@@ -163,7 +170,7 @@ class SourceFile {
     return this.#members(state).flatMap((member) => {
       const [key, value] = member;
       if (key === 'always' || key === 'onDone') return this.#transitions(prefix, member);
-      if (key === 'states') return this.#parts(`state ${prefix}`, value);
+      if (key === 'states') return this.#parts(`state ${prefix}`, value, true);
       if (key !== 'on' && key !== 'after' && key !== 'invoke') return [];
       return this.#members(value)
         .filter(([name]) => key !== 'invoke' || name.startsWith('on'))
@@ -188,10 +195,12 @@ class SourceFile {
     );
   }
 
-  #parts(prefix: string, object: SyntaxNode | undefined) {
-    return this.#members(object).map(
-      ([key, value, property]) => [prefix + key, this.#part(value, [property])] as const,
-    );
+  #parts(prefix: string, object: SyntaxNode | undefined, takesAnyComment = false) {
+    return this.#members(object).map(([key, value, property]) => {
+      const part = this.#part(value, [property]);
+      const plain = takesAnyComment ? commentAbove(this.#source, property) : undefined;
+      return [prefix + key, { ...part, comment: part.comment ?? plain }] as const;
+    });
   }
 
   /** @param commented - The nodes before which its comment may stand. */

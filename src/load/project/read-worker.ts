@@ -8,7 +8,12 @@ import { unnamed } from '../../engine/statechart/chart.ts';
 import { chartName } from '../../pictures/chart/layout.ts';
 import { chartOutline } from '../../engine/statechart/chart-outline.ts';
 import { onNewMachines } from '../../machine/new-machines.ts';
-import { describeMachines, type MachineIdentity } from '../../machine/description.ts';
+import {
+  describeMachines,
+  type AuthorNotes,
+  type MachineIdentity,
+} from '../../machine/description.ts';
+import { stateComments } from '../../machine/state-comments.ts';
 import { machineFromConfig } from '../../machine/json.ts';
 import { madeUpArguments } from '../../machine/made-machine.ts';
 import { modelOf } from '../../protocol/model.ts';
@@ -177,7 +182,7 @@ function described(
     return {
       key,
       title: hasRealId(machine, written) ? String(machine.id) : name,
-      notes: written?.notes,
+      notes: written?.notes ?? notesOfOriginal(machine),
       isMadeUp: origin !== undefined && (lacksVariables || isMadeUp(machine)),
     };
   };
@@ -190,6 +195,16 @@ function described(
     mayHaveTypes,
     types: mayHaveTypes ? undefined : { whyUnknown: 'the machine has no `types`' },
   }));
+}
+
+/** The comments on the states of a chart that was derived from a written one, as by `alterChart`. */
+function notesOfOriginal(machine: Machine): AuthorNotes {
+  const files = new Set([...made.values()].flatMap(({ stack }) => stack[0]?.file ?? []));
+  const written = [...files].flatMap((source) => writtenIn(source).map(({ states }) => states));
+  const comments = [...stateComments(chartOutline(machine), written)].map(
+    ([path, text]) => [`state ${path}`, text] as const,
+  );
+  return { comments: Object.fromEntries(comments), delays: new Map(), invoked: new Map() };
 }
 
 /** An id that a function computes from generated arguments is generated, too. */
@@ -233,7 +248,7 @@ function writtenIn(source: string): readonly WrittenMachine[] {
 function usersStack(stack = new Error().stack): readonly Place[] {
   const isOthers = /[\\/]node_modules[\\/]|[\\/]faultline-spec-/;
   return stackFrames(stack).filter(
-    (at) => !at.file.startsWith(ownFolder) && !isOthers.test(at.file),
+    (at) => at.file === file || (!at.file.startsWith(ownFolder) && !isOthers.test(at.file)),
   );
 }
 
