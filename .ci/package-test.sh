@@ -46,6 +46,14 @@ fromTarball() {
     warnings+=' It failed.'
   if [[ -n $warnings ]]; then printf 'npm warns those who install the package:\n%s\n' "$warnings"; exit 1; fi
   useEverything
+
+  echo "With the README's command for TypeDoc"
+  npm install --silent --no-audit --no-fund --save-dev typedoc@0.28
+  echo '{ "include": ["src"] }' >tsconfig.json
+  exits 0 bash -c "$(sed -n '/^npx typedoc/,+1p' "$top/README.md")"
+  exits 0 grep 'The uncertainty period' .faultline/api/variables/participant.html
+  rm tsconfig.json
+  npm uninstall --silent --no-audit --no-fund typedoc
 }
 
 withOtherVersions() {

@@ -1,5 +1,5 @@
-import { execFile } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { exec, execFile } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
@@ -7,6 +7,7 @@ import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { updateBuild } from '../../../src/clone-build.ts';
 import { hasBrowser, launched, openContext } from '../../support/browser.ts';
+import { readPage } from '../../support/page-files.ts';
 import { builtProgram } from '../cli/support/built.ts';
 
 const lines = (line: (index: number) => string) =>
@@ -134,4 +135,15 @@ describe.skipIf(!hasBrowser)("a machine's page in TypeDoc", () => {
     await page.getByAltText('The statechart of').click();
     await page.waitForURL(/chart-gate\.svg$/);
   });
+});
+
+it("describes the states by their comments, with the README's command in a clone", async () => {
+  mkdirSync('.faultline', { recursive: true });
+  const folder = mkdtempSync(resolve('.faultline/typedoc-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const [command = ''] = /^npx typedoc .*\\\n.*/m.exec(readPage('README.md')) ?? [];
+  await promisify(exec)(command.replace('.faultline/api', JSON.stringify(folder)));
+  expect(readFileSync(join(folder, 'variables/participant.html'), 'utf8')).toContain(
+    'The uncertainty period: after a yes vote',
+  );
 });
