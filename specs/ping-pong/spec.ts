@@ -303,9 +303,10 @@ export const pingPong = defineProtocol({
       asLongAs: 'timeouts are accurate, and not every try is lost',
       properties: ['suspectsOnlyCrashed'],
     },
+    { asLongAs: 'the pinger gives up after some tries', properties: ['endsWeakly'] },
     {
-      asLongAs: 'the pinger gives up after some tries',
-      properties: ['endsWeakly', 'endsStrongly'],
+      asLongAs: 'the pinger gives up after some tries, or no ponger crashes',
+      properties: ['endsStrongly'],
     },
   ],
   mutations,

@@ -1,4 +1,6 @@
+import { allFaultKinds } from '../protocol/faults.ts';
 import { modelOf, type Model } from '../protocol/model.ts';
+import { mostOf } from '../protocol/premises.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import type { CheckJson } from '../report/formats/check-json.ts';
 
@@ -25,8 +27,7 @@ export function mutatedSize(
 ): Model | undefined {
   const { parameters: _parameters, ...declared } = protocol.mutations[mutation]!;
   const { network: _network, faults: _faults, time: _time, ...ofRoles } = declared;
-  const changesRoles = Object.keys({ ...declared.charts, ...declared.durable }).length > 0;
-  const mutations = { [mutation]: changesRoles ? ofRoles : declared };
+  const mutations = { [mutation]: changesRoles(declared) ? ofRoles : declared };
   try {
     const model = modelOf(
       { ...asking(protocol, declared.violates), mutations },
@@ -82,4 +83,46 @@ export function sizesCatching({ mutations }: Protocol, property: string, found: 
     uncaught: tried.filter((name) => found[name] === null),
     untried: names.filter((name) => !tried.includes(name)),
   };
+}
+
+/** The mutations that put a bug into a protocol to violate a property. One that only sets parameters is just another model. */
+export function bugsAgainst({ mutations }: Protocol, property: string): readonly string[] {
+  return Object.entries(mutations).flatMap(([name, mutation]) => {
+    const isBug = changesRoles(mutation) || changesAssumptions(mutation);
+    return mutation.violates === property && isBug ? name : [];
+  });
+}
+
+/**
+ * Whether a model is large enough for a mutation to show: it includes the size that catches the mutation, or the model that the
+ * mutation declares. This takes no search, and assumes that a higher number hides no bug.
+ */
+export function isLargeEnough(model: Model, mutation: string, caughtIn: CatchingSizes): boolean {
+  const { protocol } = model;
+  const declared = protocol.mutations[mutation]!;
+  const size = caughtIn[mutation];
+  if (size === null) return false;
+  const catching = size && modelOf(protocol, Object.hasOwn(protocol.sizes, size) ? { size } : {});
+  if (catching && includes(model, catching)) return true;
+  // Such a bug may need the network, the faults or the time that come with it.
+  if (changesRoles(declared) && changesAssumptions(declared)) return false;
+  return includes(model, modelOf(protocol, { parameters: declared.parameters }));
+}
+
+/** Whether a model has at least the numbers and the faults of another one, and the same switches. It may add options. */
+function includes(model: Model, other: Model): boolean {
+  const hasParameters = Object.entries(model.protocol.parameters).every(([name, parameter]) => {
+    const [value, needed] = [model.parameters[name], other.parameters[name]];
+    if (parameter.kind === 'integer') return Number(value) >= Number(needed);
+    return value === needed || (needed === parameter.default && needed !== true);
+  });
+  return hasParameters && allFaultKinds.every((kind) => mostOf(model, kind) >= mostOf(other, kind));
+}
+
+function changesRoles({ charts, durable }: Protocol['mutations'][string]): boolean {
+  return Object.keys({ ...charts, ...durable }).length > 0;
+}
+
+function changesAssumptions({ network, faults, time }: Protocol['mutations'][string]): boolean {
+  return (network ?? faults ?? time) !== undefined;
 }

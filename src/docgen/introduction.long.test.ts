@@ -37,7 +37,7 @@ it('explains first, promises nothing that a size breaks, and reports on another 
   const files = await documentation({ protocol, study: inOrder(protocol, found), prose });
   const [page = '', report = ''] = ['lamps.md', 'lamps/report.md'].map((path) => files.get(path));
   expect(page).toContain(
-    'Lamps shine.\n\n## What it guarantees\n\nIt does not guarantee:\n\n- at most one lamp is on\n- every lamp is off\n',
+    'Lamps shine.\n\n## What it guarantees\n\nIt does not guarantee:\n\n- at most one lamp is on (violated in size `two`)\n- every lamp is off (violated in size `one`)\n',
   );
   expect(page).toContain('(lamps/report.md)');
   expect(page).not.toContain('The switch.');
@@ -78,13 +78,18 @@ it('begins with a run that goes well, in the words of the looks, and then has it
       'A run without faults. At its end, both are on:',
       '![A trace: lit](hall/good-run.svg)',
       '## What it guarantees',
+      '**With 2 lamps**:',
       [
-        '| guarantee | condition | largest model verified |',
-        '| --- | --- | --- |',
-        '| No fuse blows. | as long as the power is steady | 2 lamps, without faults |',
-        '| All is fine. | none | 2 lamps, without faults |',
+        '- Messages arrive in any order; none is lost or duplicated.',
+        '- No process crashes.',
+        '- Parameters: `watts=7`.',
       ].join('\n'),
-      '## Why?',
+      [
+        '| guarantee | condition |',
+        '| --- | --- |',
+        '| No fuse blows. † | as long as the power is steady |',
+        '| All is fine. † | none |',
+      ].join('\n'),
     ].join('\n\n'),
   );
   expect(files.get('hall/good-run.svg')).toContain('>800 lumens<');
@@ -136,5 +141,43 @@ it('names a model that stops for a property of final states, even if a larger on
   });
   const found = await study(hall, { spec: 'hall', statesMax: 100, mutationStatesMax: 1 });
   const page = introductionPage(hall, { study: inOrder(hall, found), prose: '', report: '' });
-  expect(page).toMatch(/In `bright`: The protocol never stops.*\(size `dim`\)/);
+  expect(page).toMatch(/\(size `dim`\)[^]*In `bright`: The protocol never stops/);
 });
+
+it.each([
+  [['one'], /not verified here.*\n\n- two are never on \(size `two` tests it\)/],
+  [['one', 'two'], /\(size `two`\)[^]*\| Two are never on\. \| none \|/],
+])(
+  "verifies a property only in a size that its mutation's model fits into: %j",
+  async (sizes, text) => {
+    const dead = createMachine({ initial: 'off', states: { off: {}, on: {} } });
+    const hall = defineProtocol({
+      id: 'hall',
+      parameters: { lamps: integer({ min: 1, max: 2, default: 1 }) },
+      sizes: { one: {}, two: { lamps: 2 } },
+      roles: ({ lamps }) => ({ lamp: role(dead, { count: lamps }) }),
+      properties: ({ invariant }) => ({
+        single: invariant('two are never on', (view) => {
+          return view.all('lamp').filter((one) => one.matches('on')).length < 2;
+        }),
+      }),
+      mutations: {
+        lit: {
+          says: 'lamps start lit',
+          violates: 'single',
+          parameters: { lamps: 2 },
+          charts: { lamp: createMachine({ initial: 'on', states: { off: {}, on: {} } }) },
+        },
+      },
+    });
+    const selection = { sizes };
+    const found = await study(hall, {
+      spec: 'hall',
+      statesMax: 9,
+      mutationStatesMax: 9,
+      selection,
+    });
+    const parts = { study: inOrder(hall, found, selection), prose: '', report: '' };
+    expect(introductionPage(hall, parts)).toMatch(text);
+  },
+);

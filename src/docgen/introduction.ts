@@ -1,9 +1,10 @@
 import type { Protocol } from '../protocol/protocol.ts';
 import { counted } from '../report/text-layout.ts';
 import type { Figures } from './figures.ts';
+import { standingsOf } from './guarantees.ts';
 import { joined, plain, sentence, table, type Part } from './markdown.ts';
 import { pageMark } from './output.ts';
-import { disclaimedProperties, promisesSection } from './promises.ts';
+import { promisesSection } from './promises.ts';
 import type { Study } from './study.ts';
 
 /** The input of the page that explains a protocol. */
@@ -62,7 +63,9 @@ function bugsSection(protocol: Protocol, { study, report }: IntroductionParts): 
     return [{ property: declared.violates, row: [sentence(declared.says), sentence(says), watch] }];
   });
   // A change can't break what the protocol doesn't guarantee. The report lists such mutations, with their parameters.
-  const disclaimed = disclaimedProperties(protocol, study);
+  const disclaimed = standingsOf(protocol, study).flatMap(({ kind, name }) =>
+    kind === 'broken' ? name : [],
+  );
   const rows = caught
     .filter(({ property }) => !disclaimed.includes(property))
     .slice(0, bugsMax)

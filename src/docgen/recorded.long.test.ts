@@ -32,7 +32,7 @@ const protocol = defineProtocol({
       asked: ({ lamps }) => lamps > 1,
     }),
   }),
-  mutations: { worse: { says: 'it gets worse', violates: 'fine' } },
+  mutations: { worse: { says: 'it gets worse', violates: 'fine', faults: { crash: { max: 1 } } } },
 });
 
 /** Only the size `one` has fewer states than the limit. */
@@ -53,27 +53,31 @@ async function studyWith(five: RecordedVerdicts | undefined) {
 const sectionWith = async (five?: RecordedVerdicts) =>
   promisesSection(protocol, await studyWith(five));
 
-it.each<[RecordedVerdicts | undefined, string]>([
-  [{ holds: 'fine', violated: 'dark' }, '5 lamps, without faults (size `five`, recorded)'],
+const inFive = /^\*\*With 5 lamps\*\* \(size `five`, recorded\):\n\n(?:- [^C].*\n)+\n/m;
+const inOne = /^\*\*With 1 lamp\*\* \(size `one`\)/m;
+
+it.each<[RecordedVerdicts | undefined, RegExp]>([
+  [{ holds: 'fine', violated: 'dark' }, inFive],
   [
     { 'holds in bounds': 'fine', violated: 'dark' },
-    '5 lamps, without faults (size `five`, within bounds, recorded)',
+    /`five`, recorded\)[^|]*Checked only in bounds/,
   ],
-  [{ unknown: 'fine', violated: 'dark' }, '1 lamp, without faults (size `one`)'],
-  [{ violated: 'dark' }, '1 lamp, without faults (size `one`)'],
+  [{ unknown: 'fine', violated: 'dark' }, inOne],
+  [{ violated: 'dark' }, inOne],
   // The page's own check contradicts these two records.
-  [{ holds: 'fine dark' }, '1 lamp, without faults (size `one`)'],
-  [{ holds: 'fine' }, '1 lamp, without faults (size `one`)'],
-  [undefined, '1 lamp, without faults (size `one`)'],
-])('claims no more than is recorded: %j', async (five, model) => {
-  expect(await sectionWith(five)).toContain(`| All is fine. | none | ${model} |`);
+  [{ holds: 'fine dark' }, inOne],
+  [{ holds: 'fine' }, inOne],
+  [undefined, inOne],
+])('claims no more than is recorded: %j', async (verdicts, model) => {
+  const [core = ''] = (await sectionWith(verdicts))!.split('| All is fine. | none |');
+  expect(core).toMatch(model);
 });
 
 it('takes a recorded check that could not have failed for a doubt, not for evidence', async () => {
   const constants = [{ of: 'lamp1', key: 'watts', value: 0 }];
   const doubts = [{ kind: 'constant data', property: 'fine', constants }] as const;
   expect(await sectionWith({ holds: 'fine', violated: 'dark', doubts })).toMatch(
-    /\| All is fine\.<br \/>\*\*Doubt\.\*\* In `five`: .+ \| none \| 1 lamp, /,
+    /With 1 lamp[^]*\| All is fine\.<br \/>\*\*Doubt\.\*\* In `five`: .+ \| none \|/,
   );
 });
 
@@ -86,19 +90,19 @@ it('leaves the same doubt about a smaller model to the report', async () => {
     dimmed: { holds: 'fine', violated: 'dark', doubts },
   };
   const doubted = { ...whole, recorded: { ...whole.recorded, verdicts } };
-  expect(promisesSection(protocol, doubted)).toContain('| All is fine. | none | 5 lamps, ');
+  expect(promisesSection(protocol, doubted)).toMatch(/With 5 lamps[^]*\| All is fine\. \| none \|/);
 });
 
 it("lets no record hide a violation that the page's own check has found", async () => {
   expect(await sectionWith({ holds: 'fine dark' })).toContain(
-    'It does not guarantee:\n\n- all are off\n',
+    'It does not guarantee:\n\n- all are off (violated in size `five`)',
   );
 });
 
 it('folds away the guarantees of options', async () => {
   const [core, options] = (await sectionWith())!.split('<details>');
   expect(core).not.toContain('soft');
-  expect(options).toContain('| The light is soft. | none | 6 lamps, without faults (size `dimmed`');
+  expect(options).toMatch(/With 6 lamps\*\* \(size `dimmed`[^]*\| The light is soft\. † \| none/);
 });
 
 it('reports the recorded size that catches a mutation', async () => {
@@ -115,7 +119,7 @@ it('names the option if no size of the core has verified a guarantee of the core
   });
   const { recorded } = await studyWith(undefined);
   expect(promisesSection(protocol, { ...inOrder(protocol, found, selection), recorded })).toContain(
-    '| All is fine. | with `dims=true` | 6 lamps, ',
+    '| All is fine. | with `dims=true` |',
   );
 });
 
@@ -134,7 +138,7 @@ it('points from a guarantee to a doubt about its whole model', async () => {
   });
   const found = await study(timed, { spec: 'fuse', statesMax: 10, mutationStatesMax: 10 });
   expect(promisesSection(timed, inOrder(timed, found))).toContain(
-    '| The fuse never blows. | none | 1 fuse, without faults (within bounds, see the doubts below) |',
+    '**With 1 fuse** (see the doubts below):',
   );
 });
 

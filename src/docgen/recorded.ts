@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildSync } from '#esbuild';
 import type { Doubt } from '../check/doubts.ts';
-import type { SearchResult, Verdict } from '../engine/verdict/verdict.ts';
+import type { PropertyResult, SearchResult, Verdict } from '../engine/verdict/verdict.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { wordDoubts } from '../report/text/doubts.ts';
 import { behaviorOf } from './behavior.ts';
@@ -25,7 +25,7 @@ export type RecordedVerdicts = { readonly [Name in Verdict]?: string } & {
 /** The best that is known about a size: the result of the page's own check, or the recorded one. */
 export interface KnownSize extends SizeDoubts, Pick<SearchResult, 'bound'> {
   readonly distinctStates: number;
-  readonly properties: readonly { readonly name: string; readonly verdict: Verdict }[];
+  readonly properties: readonly Pick<PropertyResult, 'name' | 'verdict' | 'scope'>[];
   readonly isRecorded?: true;
 }
 

@@ -67,11 +67,11 @@ export const pageRows: Rows = {
       await says(docs('violated', staysDark), 'Violated: defaults.');
       await says(docs('bounded', `${staysUp}, constraint: isOff`));
       expect(pageOf('bounded')).toMatch(
-        /\| It is up\. .* \(within bounds\) \|\n\n.* Nothing is guaranteed beyond these bounds\./,
+        /- Checked only within the constraint\.\n\n.*\n.*\n\| It is up\. .*\n\n.* covers only some runs/,
       );
       const code = await says(`${docs('cut', twoRules)} --states-max 1`, 'Not decided: defaults.');
       expect(pageOf('cut')).toContain(
-        '## What it guarantees\n\nIt does not guarantee:\n\n- it is dark\n\nIt does not guarantee these properties, which the checks for this page could not decide:\n\n- it is up\n',
+        '## What it guarantees\n\nIt does not guarantee:\n\n- it is dark (the spec expects a violation, which no check for this page has shown)\n\nThe checks for this page could not decide these properties:\n\n- it is up\n',
       );
       return code;
     },

@@ -10,9 +10,9 @@ import { repositoryRoot } from '../../support/read-tree.ts';
 
 const specNamed = (id: string) => everySpec.find((protocol) => protocol.id === id)!;
 
-/** The section about the smallest size. */
-async function sectionOf(protocol: Protocol): Promise<string> {
-  const selection = { sizes: ['tiny'] };
+/** The section about a single size. */
+async function sectionOf(protocol: Protocol, size = 'tiny'): Promise<string> {
+  const selection = { sizes: [size] };
   const limits = { spec: protocol.id, statesMax: 20_000, mutationStatesMax: 1, selection };
   return promisesSection(protocol, inOrder(protocol, await study(protocol, limits), selection))!;
 }
@@ -23,33 +23,59 @@ function rowsIn(section: string): readonly string[] {
 
 /** The titles of the lists that have a property, and its rows in the table. */
 function placesOf(section: string, property: string): readonly string[] {
-  const lists = [...section.matchAll(/^(.+):\n\n((?:- .+\n?)+)/gm)];
+  const lists = [...section.matchAll(/^(?:<summary>)?(.+)(?::|<\/summary>)\n\n((?:- .+\n?)+)/gm)];
   return [
     ...lists.flatMap(([, title = '', list = '']) => (list.includes(property) ? title : [])),
     ...rowsIn(section).filter((row) => row.includes(property)),
   ];
 }
 
-it("begins Raft's guarantees with its main one, its condition and what was checked", async () => {
-  expect(rowsIn(await sectionOf(specNamed('raft')))[0]).toBe(
-    '| At most one leader is elected in a term. | as long as servers keep their disks | 3 servers, with lost or repeated messages (size `tiny`, within bounds) |',
+it("begins Raft's guarantees with the model and its bounds, and names them once", async () => {
+  const section = await sectionOf(specNamed('raft'));
+  expect(section).toMatch(/^## .*\n\n\*\*With 3 servers\*\* \(size `tiny`\):/);
+  expect(section.match(/terms up to 1, 1 entry from clients/g)).toHaveLength(1);
+  expect(rowsIn(section)[0]).toBe(
+    '| At most one leader is elected in a term. | as long as servers keep their disks |',
   );
 });
 
-it("names Raft's largest recorded model if the page's own checks are cut off", async () => {
+it('tells what was not checked from what is not guaranteed', async () => {
+  const raft = await sectionOf(specNamed('raft'));
+  expect(placesOf(raft, 'are linearizable')).toEqual(['Not checked for this page']);
+  expect(raft).toContain('(size `answering` tests it)');
+  expect(raft).not.toContain('not guarantee');
+  const redlock = await sectionOf(specNamed('redlock'));
+  expect(placesOf(redlock, 'without competition')).toEqual(['Not checked for this page']);
+});
+
+it.each([
+  ['raft', 'tiny', 'leaders of all later terms'],
+  ['raft', 'fsyncing-first', 'ost one leader is elected'],
+  ['redlock', 'alone', 'one client believes'],
+  // This property has no mutation.
+  ['redlock', 'alone', 'has validity time left'],
+])('verifies nothing that %s can hardly violate in size %s: %s', async (id, size, property) => {
+  expect(placesOf(await sectionOf(specNamed(id), size), property)).toEqual([
+    expect.stringMatching(/^These properties are not verified here/),
+  ]);
+});
+
+it.each([
+  [['tiny', 'amnesic', 'five'], '**With 5 servers** (size `five`, recorded)'],
+  [['tiny', 'five', 'full'], '**With 3 servers** (size `full`, recorded)'],
+])("names Raft's strongest recorded model if the checks are cut off: %j", async (sizes, model) => {
   const raft = specNamed('raft');
-  const selection = { sizes: ['tiny', 'amnesic', 'five'] };
+  const selection = { sizes };
   const found = await study(raft, { spec: 'raft', statesMax: 5, mutationStatesMax: 1, selection });
   const recorded = readRecorded(`${repositoryRoot}/specs/raft/results/results.json`);
-  expect(rowsIn(promisesSection(raft, { ...inOrder(raft, found, selection), recorded })!)[0]).toBe(
-    '| At most one leader is elected in a term. | as long as servers keep their disks | 5 servers, with lost or repeated messages (size `five`, within bounds, recorded) |',
-  );
+  const section = promisesSection(raft, { ...inOrder(raft, found, selection), recorded })!;
+  expect(section.split('\n')[2]).toBe(`${model}:`);
 });
 
 it('promises only what Redlock keeps, with its conditions', async () => {
   const section = await sectionOf(specNamed('redlock'));
   expect(placesOf(section, 'has validity time left')).toEqual([
-    expect.stringMatching(/\| as long as .* no server loses a key that is still valid \|/),
+    expect.stringMatching(/\| as long as .* no server loses a key that is still valid \|$/),
   ]);
   expect(placesOf(section, 'a greater fencing token')).toEqual(['It does not guarantee']);
   // No size breaks this one, but the spec expects three clients that write to do so.

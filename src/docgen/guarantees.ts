@@ -1,0 +1,200 @@
+/** Decides what the checks of a study say about each property: a guarantee, a violation, or why there is neither. */
+import { groupedBy } from '../maps.ts';
+import { coreOf, optionsIn, type Core } from '../protocol/groups.ts';
+import { modelOf, type Model } from '../protocol/model.ts';
+import { showsWitness } from '../protocol/property-scopes.ts';
+import type { Protocol } from '../protocol/protocol.ts';
+import { bugsAgainst, isLargeEnough, type CatchingSizes } from './catching-sizes.ts';
+import { derivedCondition, expectsViolation, type Condition } from './conditions.ts';
+import { doubtTexts, isVacuity, type PageDoubt } from './doubts.ts';
+import { knownCatchingSizes, knownSizes, type KnownSize } from './recorded.ts';
+import type { Study } from './study.ts';
+
+/** What a page may say about a property. */
+export type Standing = Guarantee | NoGuarantee;
+
+interface Stated {
+  readonly name: string;
+  readonly says: string;
+  /** `As long as no client is paused`. Empty if there is no condition. */
+  readonly condition: string;
+  /** The doubts that qualify it, as Markdown. */
+  readonly doubts: readonly string[];
+}
+
+/** A property that holds in a model that can put it to the test. */
+export interface Guarantee extends Stated, Checked {
+  readonly kind: 'guarantee';
+  readonly assumesFairness: boolean;
+  /** Whether a mutation shows that the model is large enough. If not, the property has no mutation. */
+  readonly hasMutation: boolean;
+  readonly isCore: boolean;
+  /** The parameters of options that its model sets, if no size of the core has verified this property of the core. */
+  readonly options: readonly string[];
+}
+
+/**
+ * A property that is `broken` (a check or the spec says so), `untested` (it holds, but might hold with a bug, too),
+ * `undecided` (its checks were cut off) or `unchecked`.
+ */
+export interface NoGuarantee extends Stated {
+  readonly kind: 'broken' | 'untested' | 'undecided' | 'unchecked';
+  /** A model that shows the violation of a broken property, or that could verify another one. */
+  readonly model: Model | undefined;
+}
+
+/** A model, and the result of its check. */
+interface Checked {
+  readonly model: Model;
+  readonly result: KnownSize;
+}
+
+/**
+ * The standing of each property that some size checks, the main guarantees first. A violation that the spec expects, even in a
+ * model that the study doesn't cover, gives a guarantee a condition. Any other violation takes it back.
+ */
+export function standingsOf(protocol: Protocol, study: Study): readonly Standing[] {
+  const { promises = [], properties } = protocol;
+  const sizes = Object.keys(protocol.sizes);
+  const models = (sizes.length === 0 ? [undefined] : sizes).map((size) =>
+    modelOf(protocol, { size }),
+  );
+  const evidence = {
+    protocol,
+    core: coreOf(protocol),
+    models,
+    sizes: knownSizes(study),
+    caughtIn: knownCatchingSizes(study),
+  };
+  return [
+    ...new Set([...promises.flatMap((group) => group.properties), ...Object.keys(properties)]),
+  ]
+    .filter((name) => !showsWitness(properties[name]!.kind))
+    .filter((name) => models.some((model) => Object.hasOwn(model.properties, name)))
+    .map((name) => standingOf(name, evidence));
+}
+
+interface Evidence {
+  readonly protocol: Protocol;
+  readonly core: Core;
+  /** One for each size, checked or not. */
+  readonly models: readonly Model[];
+  readonly sizes: readonly KnownSize[];
+  readonly caughtIn: CatchingSizes;
+}
+
+function standingOf(name: string, evidence: Evidence): Standing {
+  const { protocol, core, models, sizes } = evidence;
+  const property = protocol.properties[name]!;
+  const { says } = property;
+  const checked = models.flatMap((model) => {
+    const result = sizes.find(({ size }) => size === (model.size ?? null));
+    const verdict = result?.properties.find((one) => one.name === name)?.verdict;
+    return result === undefined || verdict === undefined ? [] : { model, result, verdict };
+  });
+  const violated = checked.filter(({ verdict }) => verdict === 'violated');
+  const refuted = violated.find(({ model }) => !expectsViolation(name, model));
+  const condition = refuted === undefined ? conditionOn(name, evidence) : undefined;
+  if (condition === undefined) {
+    const model = (refuted ?? violated[0])?.model;
+    return { kind: 'broken', name, says, condition: '', doubts: [], model };
+  }
+  const stated = { name, says, condition: condition.text };
+  const relevant = checked.filter(({ model }) => condition.isMetBy(model));
+  const held = relevant.filter(({ verdict }) => verdict.startsWith('holds'));
+  const isAbout = ({ properties = [] }: PageDoubt) => properties.includes(name);
+  // A model that never stops says nothing about a property of final states.
+  const isEmpty = ({ result: { doubts = [] } }: Checked) =>
+    Number(doubts.some((doubt) => doubt.kind === 'empty' && isAbout(doubt)));
+  const testing = testingModels(name, condition, evidence);
+  const [best] = held
+    .filter(({ result }) => !result.doubts?.some((doubt) => isVacuity(doubt, name)))
+    .filter(({ model }) => testing.includes(model))
+    .sort((one, other) => isEmpty(one) - isEmpty(other) || compareModels(other, one, evidence));
+  if (best === undefined) {
+    const model = testing.find((one) => checked.every(({ model }) => model !== one));
+    const kind = held.length > 0 ? 'untested' : relevant.length > 0 ? 'undecided' : 'unchecked';
+    return { kind, ...stated, doubts: doubtTexts(sizes, isAbout), model };
+  }
+  // A smaller model or a variant in which the property could not have failed says nothing against the best one.
+  const smaller = checked.filter((one) => compareModels(one, best, evidence) < 0);
+  const doubted = sizes.map((size) =>
+    smaller.some(({ result }) => result === size)
+      ? { ...size, doubts: size.doubts?.filter(({ kind }) => kind !== 'vacuous') ?? [] }
+      : size,
+  );
+  const isCore = core.properties.includes(name);
+  return {
+    kind: 'guarantee',
+    ...stated,
+    doubts: doubtTexts(doubted, isAbout),
+    assumesFairness: 'fairness' in property && property.fairness.length > 0,
+    hasMutation: bugsAgainst(protocol, name).length > 0,
+    isCore,
+    options: isCore ? optionsIn(protocol, best.model.parameters) : [],
+    model: best.model,
+    result: best.result,
+  };
+}
+
+/**
+ * The models in which a bug could violate a property. The property's mutations tell. Without any, a model is only known to be too
+ * small if a larger one has several processes of a role where it has one.
+ */
+function testingModels(name: string, condition: Condition, evidence: Evidence): readonly Model[] {
+  const { protocol, caughtIn } = evidence;
+  const models = evidence.models.filter(
+    (model) => Object.hasOwn(model.properties, name) && condition.isMetBy(model),
+  );
+  const bugs = bugsAgainst(protocol, name);
+  return models.filter((model) =>
+    bugs.length > 0
+      ? bugs.some((bug) => isLargeEnough(model, bug, caughtIn))
+      : !models.some((other) => addsRivals(other, model)),
+  );
+}
+
+/** Whether a model has all processes of another one, and several of a role of which the other has one. */
+function addsRivals(larger: Model, model: Model): boolean {
+  const counts = [...groupedBy(model.processes, ({ role }) => role)].map(([role, own]) => ({
+    own: own.length,
+    other: larger.processes.filter((one) => one.role === role).length,
+  }));
+  return (
+    counts.every(({ own, other }) => other >= own) &&
+    counts.some(({ own, other }) => own === 1 && other > 1)
+  );
+}
+
+/**
+ * Orders models from the weakest to the strongest: the size that the protocol advises as `stronger` is last. Before that, a
+ * model with options counts as weaker, because it is a variant. Then processes count, and then states.
+ */
+function compareModels(one: Checked, other: Checked, { protocol, core }: Evidence): number {
+  const advised = protocol.limitsFor?.(modelOf(protocol).parameters)?.stronger ?? null;
+  const isAdvised = ({ model }: Checked) => Number(model.size === advised);
+  const isCore = ({ model }: Checked) => Number(core.sizes.includes(model.size ?? ''));
+  return (
+    isAdvised(one) - isAdvised(other) ||
+    isCore(one) - isCore(other) ||
+    one.model.processes.length - other.model.processes.length ||
+    one.result.distinctStates - other.result.distinctStates
+  );
+}
+
+/** The condition that the spec declares, or else one that follows from its expectations. Undefined if there is none. */
+function conditionOn(name: string, { protocol, models }: Evidence): Condition | undefined {
+  const { promises, tradeOffs = [] } = protocol;
+  const group = promises?.find(({ properties }) => properties.includes(name));
+  if (group?.asLongAs !== undefined) {
+    const isMetBy = (model: Model) =>
+      !group.properties.some((member) => expectsViolation(member, model));
+    const isFailing = (model: Model) => expectsViolation(name, model);
+    if (models.every(isFailing)) return undefined;
+    return { text: `As long as ${group.asLongAs}`, isMetBy };
+  }
+  const derived = derivedCondition(name, models);
+  // An author who declares the guarantees has left this one out for a reason.
+  const isLeftOut = tradeOffs.includes(name) || (promises !== undefined && group === undefined);
+  return isLeftOut && derived?.text !== '' ? undefined : derived;
+}
