@@ -53,7 +53,7 @@ const parameter = fields('says', 'group');
 const protocol = {
   ...fields('title', 'about', 'source', 'sizeDescriptions', 'promises', 'survivors', 'logs'),
   ...fields('aliases', 'scene', 'looks', 'resource', 'sentences', 'situations', 'freePlay'),
-  ...fields('limits'),
+  ...fields('limits', 'textbookRuns'),
   mutations: { '*': { ...fields('says', 'group'), charts: { '*': state } } },
 };
 
