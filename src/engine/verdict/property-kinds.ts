@@ -305,7 +305,11 @@ export function violatedBy(
 ):
   | { readonly name: string; readonly property: Property; readonly cycle: TraceCycle | undefined }
   | undefined {
-  for (const [name, property] of Object.entries(system.stateSlots.model.properties)) {
+  const { properties, protocol, mutation = '' } = system.stateSlots.model;
+  // As in the result of a check, the property that a mutation is meant to violate comes first.
+  const rankOf = (name: string) => Number(name !== protocol.mutations[mutation]?.violates);
+  const ordered = Object.entries(properties).sort(([one], [other]) => rankOf(one) - rankOf(other));
+  for (const [name, property] of ordered) {
     const cycle =
       cycleStart === undefined
         ? undefined
