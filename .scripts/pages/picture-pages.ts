@@ -9,7 +9,7 @@ import { readPage } from '../../model-tests/support/page-files.ts';
 /** The pictures in the README and the guides, each with the command that draws it. */
 const commands = {
   'send-before-log': 'check two-phase-commit --mutation send-before-log --format svg',
-  'never-blocks': 'check two-phase-commit --size tiny --format svg',
+  'never-blocks': 'check two-phase-commit --size tiny --verbose --format svg',
   participant: 'draw two-phase-commit --size tiny --chart participant --coverage',
   'participant-chart': 'draw two-phase-commit --chart participant',
   messages: 'draw two-phase-commit --size tiny --flow',

@@ -11,6 +11,7 @@ import { modelOf } from '../../src/protocol/model.ts';
 import type { View } from '../../src/protocol/view.ts';
 import { endOf } from '../../src/traces/simulation/step.ts';
 import { warmFaultline } from '../../model-tests/interfaces/cli/support/warm.ts';
+import { readPage } from '../../model-tests/support/page-files.ts';
 import type { GeneratedPage } from './generated-page.ts';
 
 /**
@@ -18,7 +19,7 @@ import type { GeneratedPage } from './generated-page.ts';
  *
  * With `draw`, `chart.svg` or `<role>.svg` is the role's chart, from `chart.ts` if that file has it. Any other name is
  * that of a closed state in this picture. With `check` or `replay`, `clocks.svg` has the clock of each event,
- * and any other picture is the usual space-time diagram.
+ * and any other picture is the slide of a textbook run, or else the usual space-time diagram.
  */
 export function picturesIn(
   readme: string,
@@ -62,6 +63,10 @@ async function drawTrace(
   argv: readonly string[],
   name: string,
 ): Promise<string> {
+  // JSON never has a textbook run.
+  const hasTextbookRuns = readPage(`specs/${protocol.id}/lab/textbook-runs.ts`) !== '';
+  if (hasTextbookRuns && name !== 'clocks')
+    return (await warmFaultline([...argv, '--format', 'svg'])).stdout;
   const { stdout } = await warmFaultline([...argv, '--format', 'json']);
   const printed = JSON.parse(stdout) as
     TraceFile | { properties: { name: string; verdict: string; trace: TraceFile | null }[] };

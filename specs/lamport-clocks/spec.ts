@@ -2,6 +2,7 @@ import { defineProtocol, integer, processIds, role, type ValuesOf } from '#fault
 import { isAllowed } from '../consensus/possible-faults.ts';
 import { process } from './chart.ts';
 import { looks, printer, sentences } from './lab/looks.ts';
+import { textbookRuns } from './lab/textbook-runs.ts';
 import { mutations } from './mutations/mutations.ts';
 import { survivors } from './mutations/survivors.ts';
 import { monitors, properties } from './properties.ts';
@@ -79,6 +80,7 @@ export const lamportClocks = defineProtocol({
   survivors,
   looks,
   sentences,
+  textbookRuns,
   freePlay: { bounds: ['rounds'] },
   resource: printer,
 });

@@ -3,6 +3,7 @@ import { isAllowed, possibleCrashes } from '../consensus/possible-faults.ts';
 import { valueNames } from '../consensus/spec.ts';
 import { acceptor, learner, proposer } from './chart.ts';
 import { ballotTable, looks, sentences } from './lab/looks.ts';
+import { textbookRuns } from './lab/textbook-runs.ts';
 import { logs } from './logs.ts';
 import { mutations } from './mutations/mutations.ts';
 import { survivors } from './mutations/survivors.ts';
@@ -174,6 +175,7 @@ export const paxos = defineProtocol({
   scene: ballotTable,
   looks,
   sentences,
+  textbookRuns,
   freePlay: { bounds: ['ballots', 'amnesias'] },
   situations: {
     'A second proposer overtakes the first': [

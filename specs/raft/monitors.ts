@@ -138,7 +138,7 @@ export const logMonitors = {
   leaderCompleteness: monitor(
     'entries that are committed in a term are in the logs of the leaders of all later terms',
     leaders,
-    { harm: 'a committed entry is lost', source: 'OO fig. 3; §5.4' },
+    { harm: 'a leader lacks a committed entry', source: 'OO fig. 3; §5.4' },
   ),
   stateMachineSafety: monitor('no two servers apply different entries at an index', stateMachines, {
     harm: 'servers apply different entries',

@@ -4,6 +4,7 @@ import { resource } from '../redis-lock/fencing.ts';
 import { server } from '../redis-lock/spec.ts';
 import { expectations } from './expectations.ts';
 import { file, looks, sentences } from './lab/looks.ts';
+import { textbookRuns } from './lab/textbook-runs.ts';
 import { mutations } from './mutations/mutations.ts';
 import { survivors } from './mutations/survivors.ts';
 import { client } from './options/base.ts';
@@ -177,6 +178,7 @@ export const redlock = defineProtocol({
   survivors,
   looks,
   sentences,
+  textbookRuns,
   freePlay: {
     bounds: ['attempts', 'extensions', 'delay', 'drifts', 'amnesias'],
     recovery: () => ({ crashes: 1 }),

@@ -1,6 +1,7 @@
 import { boolean, choice, defineProtocol, integer, processIds, role } from '#faultline';
 import type { ValuesOf } from '#faultline';
 import { looks, sentences } from './lab/looks.ts';
+import { textbookRuns } from './lab/textbook-runs.ts';
 import { mutations } from './mutations/mutations.ts';
 import { survivors } from './mutations/survivors.ts';
 import { coordinator, participant } from './options/base.ts';
@@ -176,6 +177,7 @@ export const threePhaseCommit = defineProtocol({
   survivors,
   looks,
   sentences,
+  textbookRuns,
   freePlay: {
     recovery: ({ variant }) =>
       variant === 'quorum' ? { recovers: true } : { variant: 'recovering' as const },

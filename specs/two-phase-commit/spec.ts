@@ -1,6 +1,7 @@
 import { boolean, choice, defineProtocol, integer, processIds, role } from '#faultline';
 import type { ValuesOf } from '#faultline';
 import { looks, sentences } from './lab/looks.ts';
+import { textbookRuns } from './lab/textbook-runs.ts';
 import { logs } from './logs.ts';
 import { mutations } from './mutations/mutations.ts';
 import { survivors } from './mutations/survivors.ts';
@@ -135,6 +136,7 @@ export const twoPhaseCommit = defineProtocol({
   logs,
   looks,
   sentences,
+  textbookRuns,
   situations: {
     'Two vote yes, and the coordinator crashes': [
       'stimulus begin *',

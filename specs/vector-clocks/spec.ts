@@ -3,6 +3,7 @@ import type { ValuesOf } from '#faultline';
 import { isAllowed } from '../consensus/possible-faults.ts';
 import { process, type VectorClock } from './chart.ts';
 import { looks, sentences } from './lab/looks.ts';
+import { textbookRuns } from './lab/textbook-runs.ts';
 import { mutations } from './mutations/mutations.ts';
 import { survivors } from './mutations/survivors.ts';
 import { properties } from './properties.ts';
@@ -117,5 +118,6 @@ export const vectorClocks = defineProtocol({
   survivors,
   looks,
   sentences,
+  textbookRuns,
   freePlay: { bounds: ['rounds'] },
 });

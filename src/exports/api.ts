@@ -20,6 +20,7 @@ export {
   monitor,
   type Monitor,
 } from '../protocol/protocol.ts';
+export type { TextbookRun } from '../protocol/textbook-run.ts';
 export { protocolOfMachine } from '../machine/protocol-of-machine.ts';
 export type { MachineEvent, MachineNotes, SingleMachine } from '../protocol/machine.ts';
 export {

@@ -85,11 +85,15 @@ export const traceFormats = {
     // The picture takes 1 KB for each step, and browsers hardly open a larger one.
     stepsMax: 20_000,
     write: async (trace, { property }, { theme = 'auto' } = {}) => {
-      const [{ spacetimeSvg }, { hasLooks }] = await Promise.all([
+      const [{ spacetimeSvg }, { storyboardSvg }, { hasLooks }] = await Promise.all([
         import('./spacetime/svg.ts'),
+        import('./storyboard.ts'),
         import('../traces/simulation/explain-trace.ts'),
       ]);
-      return spacetimeSvg(trace, { property, theme, isIllustration: hasLooks(trace) });
+      return (
+        storyboardSvg(trace, property, { theme }) ??
+        spacetimeSvg(trace, { property, theme, isIllustration: hasLooks(trace) })
+      );
     },
   },
   mermaid: {

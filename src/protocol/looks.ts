@@ -201,6 +201,8 @@ export interface RunSoFar<SeenView = View> {
   readonly last: PastStep<SeenView> | undefined;
   /** All steps, in order. */
   readonly steps: readonly PastStep<SeenView>[];
+  /** The name of the mutation that the protocol runs with, if any. */
+  readonly mutation?: string | undefined;
 }
 
 /** A step of a run, as a look sees it. */

@@ -31,6 +31,7 @@ import {
 } from './property.ts';
 import type { ChartOf, ParametersIn, RoleRecord, RolesFunction, RolesIn, StartOf } from './role.ts';
 import { excused, type Premises, type UnlessFault } from './premises.ts';
+import { checkedTextbookRuns, type TextbookRun } from './textbook-run.ts';
 import { validateDeclaration } from './validation.ts';
 import type {
   LooksOf,
@@ -197,6 +198,8 @@ export interface ProtocolDeclaration<
   readonly situations?: Readonly<
     Record<string, SituationSteps | ((view: View<Roles, ValuesOf<Parameters>>) => SituationSteps)>
   >;
+  /** Well-known counterexamples. `faultline check` shows one that fits the model instead of a shortest one, and draws it as a slide. */
+  readonly textbookRuns?: ByParameters<ValuesOf<Parameters>, readonly TextbookRun[]>;
   /** How a run in the lab may go beyond its model: the parameters that only bound a check, and those that allow restarts. */
   readonly freePlay?: FreePlay<ValuesOf<Fixed<Parameters>>>;
   /** The properties that this protocol is known to violate. All others are expected to hold. */
@@ -304,6 +307,7 @@ export interface Protocol {
   readonly resource: ((view: View, run: RunSoFar) => SharedResource) | undefined;
   readonly sentences: Readonly<Record<string, Readonly<Record<string, StepSentence>>>>;
   readonly situations: Readonly<Record<string, SituationSteps | ((view: View) => SituationSteps)>>;
+  readonly textbookRunsFor?: (parameters: ParameterValues) => readonly TextbookRun[];
   /** The machine that the protocol consists of, if it was made by `protocolOfMachine`. */
   readonly machine?: SingleMachine;
 }
@@ -339,6 +343,7 @@ const declarationKeys: Keys<ProtocolDeclaration<never, never, never>> = {
   resource: true,
   sentences: true,
   situations: true,
+  textbookRuns: true,
   freePlay: true,
 };
 const mutationKeys: Keys<Mutation> = {
@@ -452,6 +457,11 @@ export function defineProtocol<
     resource: declaration.resource,
     sentences: ownRecord(declaration.sentences),
     situations: ownRecord(declaration.situations),
+    textbookRunsFor: (parameters: ValuesOf<Parameters>) =>
+      checkedTextbookRuns(valueFor(declaration.textbookRuns, parameters) ?? [], {
+        property: Object.keys({ ...properties, ...monitored }),
+        mutation: Object.keys(declaration.mutations ?? {}),
+      }),
     freePlay: declaration.freePlay,
   };
   // From here on, parameters and roles are looked up by name, so their specific types end here.
@@ -464,6 +474,8 @@ export function defineProtocol<
   }
   const expectations = untyped.expectationsFor(defaults);
   validateDeclaration({ ...untyped, expectations });
+  // A mistake in a run should show now, and not after a long search.
+  protocol.textbookRunsFor(defaults);
   // Its stack is only written when it is read.
   declaredAt.set(untyped, new Error('Declared here'));
   return untyped;

@@ -1,5 +1,6 @@
 import { groupedBy } from '../maps.ts';
 import type { LookCells, LookValue } from '../protocol/looks.ts';
+import type { Model } from '../protocol/model.ts';
 import { isSameData } from '../protocol/plain-data.ts';
 import { isObject, isRecord } from '../protocol/records.ts';
 import { withPrimitives } from '../protocol/valid-look.ts';
@@ -26,6 +27,10 @@ export interface Reasons {
   readonly readsOnlyDataOf: (process: string) => boolean;
   /** See {@link lookChanges}. */
   readonly lookChangesIn: (step: TakenStep) => readonly string[];
+  /** The word of a look for the state of a process after a step, if it has one. */
+  readonly lookStateOf: (process: string, step: number) => string | undefined;
+  /** The sentence of the scene of a textbook run that begins with a step. */
+  readonly sceneAt: (step: number) => string | undefined;
   /** The `words` of looks for lists and records, by their JSON. */
   readonly words: ReadonlyMap<string, string>;
 }
@@ -70,6 +75,8 @@ export function reasonsOf(explanation: TraceExplanation = {}): Reasons {
       stateLooks.length === 0
         ? []
         : lookChanges(step, stateLooks[step.depth - 1]!, stateLooks[step.depth]!),
+    lookStateOf: (process, step) => stateLooks[step]?.processes[process]?.state,
+    sceneAt: (step) => explanation.told?.scenes.find(({ from }) => from === step)?.says,
     readsOnlyDataOf: (process) =>
       !reads.some(({ kind }) => kind === 'messages') &&
       paths.every(([of, field]) => of !== process || ['context', 'id', 'role'].includes(field!)),
@@ -111,6 +118,16 @@ export function lookChanges(
   if (!('process' in action)) return [];
   const known = action.kind === 'restart' ? [] : lookTexts(before, action.process);
   return lookTexts(after, action.process).filter((text) => !known.includes(text));
+}
+
+/** Looks may show only a part of the data. They replace the fields of contexts only where sentences tell the rest. */
+export function isNarrated({ protocol }: Model): boolean {
+  return Object.keys(protocol.sentences).length > 0;
+}
+
+/** Whether a text has the JSON of a record or a path into a list, which looks show better. */
+export function isNested(text: string): boolean {
+  return /\{|\.\d+\./.test(text);
 }
 
 /** The data in the look of a process, and in the shared resource: `term 2`, `log: a (1) ✓, b (2)`. */

@@ -273,7 +273,8 @@ function dividedLike(own: ReturnType<typeof readValueTexts>, texts: readonly str
   return { read: texts.filter((text) => !isOther(text)), others: texts.filter(isOther) };
 }
 
-function effectsOf(
+/** The effects of one kind, without those that have no text. */
+export function effectsOf(
   kind: StepEffectText['kind'],
   texts: readonly (string | undefined)[],
   rank = ranks[kind],

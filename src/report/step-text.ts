@@ -28,6 +28,8 @@ export interface StepTextOptions extends TextOptions {
   readonly showsFields?: boolean | undefined;
   /** Cuts each step to this many rows. Its action comes first, then its effects, then the fields of its message. */
   readonly stepRowsMax?: number | undefined;
+  /** Shows the states and data of the protocol's looks instead of most fields, as its pictures do. */
+  readonly isPictured?: boolean | undefined;
 }
 
 /**

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
 import {
@@ -8,6 +7,7 @@ import {
   role,
   Simulation,
   spacetimePages,
+  spacetimeSvg,
   traceText,
 } from '#faultline';
 import { figure8 } from '../../../specs/raft/lab/lessons/figure-8.ts';
@@ -80,20 +80,14 @@ it.each([
   for (const { action } of folded) expect(['deliver', 'timeout', 'tick']).toContain(action.kind);
 });
 
-it.each([
-  'two-phase-commit',
-  'three-phase-commit',
-  'raft',
-  'paxos',
-  'redlock',
-  'lamport-clocks',
-  'vector-clocks',
-])('shows the best-known counterexample of %s on one page, without JSON', (spec) => {
-  const svg = readFileSync(`specs/${spec}/pictures/counterexample.svg`, 'utf8');
-  expect(Number(/ height="(\d+)/.exec(svg)![1])).toBeLessThanOrEqual(pageHeight);
-  const texts = [...svg.matchAll(/>([^<]*)<\/text>/g)].map(([, text]) => text).join('\n');
-  expect(texts).toContain('Damage: ');
-  expect(texts).not.toMatch(/\{|fence/);
+it('leaves out the counter by which a goal of Redlock recognizes its run', () => {
+  const property = checkSync(redlock, { size: 'tiny' }).properties.find(
+    ({ name }) => name === 'canHoldInTurn',
+  )!;
+  const svg = spacetimeSvg(property.trace!, { property, isIllustration: true });
+  const texts = [...svg.matchAll(/>([^<]*)<\/text>/g)].map(([, text]) => text);
+  expect(texts).toContain('3 of 3 keys');
+  expect(texts.join()).not.toContain('fence');
 });
 
 it.each([

@@ -38,6 +38,7 @@ import { bundledNames, type FoundSpec } from '../../load/specs.ts';
 import { isProject } from '../project/source-files.ts';
 import { textOptions } from '../../terminal.ts';
 import { makeFolder, saveAndPrint, saveTraces, themeOf, traceFormatOf } from '../trace-files.ts';
+import { preferringTextbookRuns } from './check-textbook.ts';
 import type { CheckInput } from './check-options.ts';
 import {
   printCheck,
@@ -126,9 +127,12 @@ async function checkAndSave(request: CheckRequest, { chosen, options, cluster }:
     isPrinted = shared.isPrinted;
     return shared.outcome;
   };
+  const toShow = preferringTextbookRuns(request);
   const onConcluded = (result: CheckResult) => {
     seconds = elapsedSeconds();
-    if (isPrinted) saving = saveTraces(result, { ...output, spec: found.spec });
+    if (!isPrinted) return undefined;
+    const properties = result.properties.map(toShow);
+    saving = saveTraces({ model: result.model, properties }, { ...output, spec: found.spec });
     return Promise.allSettled([saving]);
   };
   const revise = assumingMissingAnswers(found.notes, options);
@@ -141,7 +145,10 @@ async function checkAndSave(request: CheckRequest, { chosen, options, cluster }:
     shownFor(request),
   );
   const saves = savedBy(options.checkpoint, cluster);
-  return { finished: { result: explained, isPrinted, seconds, chosen, saves }, saving };
+  const properties = explained.properties.map(toShow);
+  const worst = properties.find(({ name }) => name === explained.worst?.name);
+  const result = { ...explained, properties, worst };
+  return { finished: { result, isPrinted, seconds, chosen, saves }, saving };
 }
 
 /** Returns a function that tells the seconds since this call, to the millisecond. */

@@ -9,7 +9,14 @@ import type { TraceExplanation } from '../../traces/simulation/explain-trace.ts'
 import { endOf, stepsOf, type Step, type TakenStep } from '../../traces/simulation/step.ts';
 import { foldsOf, type Fold } from '../../report/idle-rounds.ts';
 import { correctionText } from '../../report/mistake-text.ts';
-import { lookTexts, reasonsOf, wordedText, type Reasons } from '../../report/reasons.ts';
+import {
+  isNarrated,
+  isNested,
+  lookTexts,
+  reasonsOf,
+  wordedText,
+  type Reasons,
+} from '../../report/reasons.ts';
 import { describeStep, isReason, saysSame } from '../../report/step-description.ts';
 import { actionSentence, briefActionSentence, withNames } from '../../report/step-words.ts';
 import { capitalized, onOneLine } from '../../report/text-layout.ts';
@@ -54,10 +61,14 @@ const lanesWidth = 540;
 export function illustratedTexts(
   trace: Trace,
   property: TraceProperty | undefined,
-  explanation: TraceExplanation,
+  given: TraceExplanation,
 ): DiagramTexts {
-  const reasons = reasonsOf(explanation);
   const end = endOf(trace);
+  const hasData = trace.start.processes.some(({ id }) => lookTexts(end.looks, id).length > 0);
+  // A goal may recognize its run by any field, such as a counter. Only a violation has data to blame.
+  const isGoal = hasData && isNarrated(end.model) && showsWitness(property?.kind);
+  const explanation = isGoal ? { ...given, reads: [], paths: [], observations: [] } : given;
+  const reasons = reasonsOf(explanation);
   const count = trace.start.processes.length;
   const names = thingsOf(end).map(({ name }) => textWidth(name, { size: 13, bold: true }));
   const gap = Math.ceil(Math.min(190, Math.max(96, lanesWidth / count, 18 + Math.max(...names))));
@@ -70,9 +81,8 @@ export function illustratedTexts(
     return illustrateStep(step, { gap, reasons, remarks });
   });
   const read = readSentence(trace, property, explanation);
-  const hasData = trace.start.processes.some(({ id }) => lookTexts(end.looks, id).length > 0);
   const hasHarm = end.model.properties[property?.name ?? '']?.harm !== undefined;
-  const isTold = hasData && isNarrated(end) && (isNested(read) || hasHarm);
+  const isTold = hasData && isNarrated(end.model) && (isNested(read) || hasHarm);
   return {
     gap,
     shapes: rows,
@@ -83,23 +93,18 @@ export function illustratedTexts(
 
 const thingsOf = memoize((step: Step) => drawingOf(step).things);
 
-/** Looks may show only a part of the data. They replace the fields of contexts only where sentences tell the rest. */
-function isNarrated({ model }: Step): boolean {
-  return Object.keys(model.protocol.sentences).length > 0;
-}
-
-/** Whether a text has the JSON of a record or a path into a list, which looks show better. */
-function isNested(text: string): boolean {
-  return /\{|\.\d+\./.test(text);
-}
-
-function logNote({ path }: Step): string {
+/**
+ * How to read the logs of a run. Empty if it has none.
+ *
+ * @param place - Where the picture has the note of an entry, such as its term.
+ */
+export function logNote({ path }: Step, place = 'on top'): string {
   const log = path
     .flatMap(({ looks }) => Object.values(looks.processes))
     .flatMap((look) => withPrimitives(look).cells ?? [])
     .find(({ kind, items }) => kind === 'log' && items.length > 0);
   if (log === undefined) return '';
-  const note = log.noteLabel === undefined ? '' : `, with its ${log.noteLabel} on top`;
+  const note = log.noteLabel === undefined ? '' : `, with its ${log.noteLabel} ${place}`;
   return `Each box is an entry of a log${note}. A filled box is committed.`;
 }
 
@@ -229,7 +234,8 @@ function processChips(step: TakenStep, id: string, effects: readonly ChipText[])
   const repeated = [badge?.text, ...cells.map(({ label }) => label)];
   const isNew = actionKind !== 'crash' && state !== before!.state && state !== '';
   const hasData =
-    isNarrated(step) && [step.before, step].some(({ looks }) => lookTexts(looks, id).length > 0);
+    isNarrated(step.model) &&
+    [step.before, step].some(({ looks }) => lookTexts(looks, id).length > 0);
   const isTold = hasData && (hasNewData(step) || !isSameData(logOf(before!), logOf(after!)));
   const causes = effects.filter(({ kind, full }) => {
     if (kind === 'memory') return !hasData;

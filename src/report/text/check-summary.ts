@@ -1,10 +1,12 @@
 import type { Trace } from '../../engine/verdict/trace.ts';
 import type { TraceExplanation } from '../../traces/simulation/explain-trace.ts';
 import { foldsOf } from '../idle-rounds.ts';
-import { reasonsOf } from '../reasons.ts';
+import { isNarrated, reasonsOf } from '../reasons.ts';
+import type { StepTextOptions } from '../step-text.ts';
+import { resolveParameters } from '../../protocol/parameters.ts';
 import { allFaultKinds, budgetOf, faultKinds, limitOf } from '../../protocol/faults.ts';
 import { notAskedIn, type Model } from '../../protocol/model.ts';
-import type { ExplainedCheck } from '../../check/explain.ts';
+import type { Explained, ExplainedCheck } from '../../check/explain.ts';
 import { hasLongerRuns } from '../../check/search.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
@@ -64,7 +66,8 @@ export function checkSummary(result: ExplainedCheck, options: SummaryOptions): s
     const odd = result.properties.filter(isSurprising);
     const surprises = odd.length === 0 ? [] : verdictLines(odd, options, verdictWords);
     // If a known weakness is all that was asked for, its counterexample is the result.
-    const shown = result.properties.length === 1 && worst?.trace !== undefined ? worst : undefined;
+    const isAsked = result.properties.length === 1 || isCausedByOptions(result);
+    const shown = isAsked && worst?.trace !== undefined ? worst : undefined;
     const weaknesses = weaknessLines(result, options, shown === undefined);
     const above = [
       ...head,
@@ -77,11 +80,13 @@ export function checkSummary(result: ExplainedCheck, options: SummaryOptions): s
     const below = endLines(result, options);
     const trapped = shortestTrap(result.properties);
     if (trapped === undefined && shown === undefined) return [...above, ...below].join('\n');
-    const path = (stepRowsMax?: number) => {
-      const brief = { ...options, isBrief: true, stepRowsMax };
-      return shown === undefined ? trapLines(trapped!, brief) : traceLines(shown, brief).flat();
+    const lines: Lines = (detail) => {
+      const brief = { ...options, isBrief: true, ...detail };
+      const path =
+        shown === undefined ? trapLines(trapped!, brief) : traceLines(shown, brief).flat();
+      return [...above, '', ...path, '', ...below];
     };
-    return fitted((rows) => [...above, '', ...path(rows), '', ...below], linesAfter);
+    return shown?.explanation?.told ? picturedText(lines, shown) : fitted(lines, linesAfter);
   }
   const others = result.properties.filter(
     (property) =>
@@ -98,15 +103,35 @@ export function checkSummary(result: ExplainedCheck, options: SummaryOptions): s
     ...(missed === undefined ? [] : hang('  ', missed, columns).map(palette.warn)),
     '',
   ];
-  const lines = (stepRowsMax?: number) => [
+  const lines: Lines = (detail) => [
     ...above,
-    ...traceLines(worst, { ...options, isBrief: true, stepRowsMax }).flat(),
+    ...traceLines(worst, { ...options, isBrief: true, ...detail }).flat(),
     ...doubtLines(result, options),
     ...longerTraceLines(result, options),
   ];
   const { trace, explanation } = worst;
+  if (explanation?.told) return picturedText(lines, worst);
   if (trace.steps.length <= fittedStepsMax) return fitted(lines, linesAfter);
-  return lines(isMostlyFolded(trace, explanation) ? 2 : undefined).join('\n');
+  if (isMostlyFolded(trace, explanation)) return lines({ stepRowsMax: 2 }).join('\n');
+  const whole = lines({}).join('\n');
+  const fits = whole.split('\n').length + linesAfter <= 2 * screenLines;
+  return fits ? whole : picturedText(lines, worst);
+}
+
+/** The summary, with more or less detail in its trace. */
+type Lines = (detail: Pick<StepTextOptions, 'stepRowsMax' | 'isPictured'>) => readonly string[];
+
+/** A text with the data of the protocol's looks. It has every field if the protocol has no looks or no sentences. */
+function picturedText(lines: Lines, { trace, explanation }: Explained<PropertyResult>): string {
+  const hasLooks = (explanation?.stateLooks ?? []).length > 0;
+  return lines({ isPictured: hasLooks && isNarrated(trace!.model) }).join('\n');
+}
+
+/** Whether the chosen options bring about a known weakness that has a textbook run, as `--pauses 1` does for a lock. */
+function isCausedByOptions({ worst, model: { protocol } }: ExplainedCheck): boolean {
+  if (worst?.explanation?.told === undefined) return false;
+  const defaults = resolveParameters(protocol.parameters, {});
+  return protocol.expectationsFor(defaults)[worst.name] === undefined;
 }
 
 /** Whether folding leaves so little of a long trace that it takes about a screen, with two rows for each step. */
@@ -118,8 +143,8 @@ function isMostlyFolded(trace: Trace, explanation: TraceExplanation | undefined)
 }
 
 /** A text with as many rows for each step as fit on the screen, and at least one. */
-function fitted(lines: (stepRowsMax?: number) => readonly string[], linesAfter: number): string {
-  const text = (stepRowsMax?: number) => lines(stepRowsMax).join('\n');
+function fitted(lines: Lines, linesAfter: number): string {
+  const text = (stepRowsMax?: number) => lines({ stepRowsMax }).join('\n');
   const fits = (one: string) => one.split('\n').length + linesAfter <= screenLines;
   return [text(), text(3), text(2)].find(fits) ?? text(1);
 }

@@ -251,9 +251,13 @@ export function traceLines(
 ): readonly (readonly string[])[] {
   const { verdict, trace } = property;
   if (verdict !== 'violated' || trace === undefined) return [];
-  const more = options.stepRowsMax === undefined ? '' : ' (--verbose has the details)';
-  const title = onOneLine(`How ${property.name} is violated${more}:`);
-  const heading = wrap(title, options.columns).map(options.palette.strong);
+  const told = options.isBrief ? property.explanation?.told : undefined;
+  const isShortened = options.stepRowsMax !== undefined || options.isPictured;
+  const hint = told ? ' (--verbose has a shortest run)' : ' (--verbose has the details)';
+  const title = `How ${property.name} is violated${told || isShortened ? hint : ''}:`;
+  const heading = [...(told ? [told.title] : []), title]
+    .flatMap((line) => wrap(onOneLine(line), options.columns))
+    .map(options.palette.strong);
   return [[...heading, wordTrace(trace, { ...options, property }, property.explanation)]];
 }
 

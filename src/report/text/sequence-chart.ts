@@ -27,8 +27,15 @@ import {
   type Tint,
 } from '../text-layout.ts';
 import { foldsOf } from '../idle-rounds.ts';
-import { reasonsOf, type Reasons } from '../reasons.ts';
-import { describeStep, isReason, type StepEffectText } from '../step-description.ts';
+import { isNested, reasonsOf, type Reasons } from '../reasons.ts';
+import {
+  describeStep,
+  effectsOf,
+  isReason,
+  saysSame,
+  type StepDescription,
+  type StepEffectText,
+} from '../step-description.ts';
 import { fitting } from '../value-text.ts';
 
 /** A sequence chart, and the processes that it omits because they take no step. */
@@ -71,6 +78,7 @@ export function sequenceChart(
     const { kind, first, count } = part;
     const step = steps[first] as TakenStep;
     if (cycle?.start === first) rows.push(cycleRow());
+    rows.push(...sceneRows(chart, first, count));
     const top = rows.length;
     if (kind === 'omitted') rows.push(...omittedRows(count, options));
     else if (part.kind === 'folded') {
@@ -170,6 +178,18 @@ function numberText({ numberWidth }: Chart, number: number): string {
   return String(number).padStart(numberWidth - 2);
 }
 
+/** The sentences of the scenes that begin in some steps. */
+function sceneRows({ reasons, columns }: Chart, first: number, count: number): readonly Row[] {
+  return Array.from({ length: count }, (_, index) => reasons?.sceneAt(first + index + 1) ?? [])
+    .flat()
+    .flatMap((says) => wrap(onOneLine(says), columns))
+    .map((line) => {
+      const row = new Row();
+      row.put(0, line, 'strong');
+      return row;
+    });
+}
+
 /** The row above the steps of a cycle. */
 function cycleRow(): Row {
   const row = new Row();
@@ -181,12 +201,8 @@ function cycleRow(): Row {
 function stepRows(chart: Chart, step: TakenStep, number: number, isLast: boolean): readonly Row[] {
   const { action, state } = step.taken;
   const { glyphs, cycle, reasons, stepRowsMax } = chart;
-  const { label, effects } = describeStep(step, {
-    detail: 'lane',
-    glyphs,
-    cycle,
-    reasons,
-  });
+  const described = describeStep(step, { detail: 'lane', glyphs, cycle, reasons });
+  const { label, effects } = chart.isPictured ? pictured(chart, step, described) : described;
   // The condition at the end of a command says why it changed the value.
   const isWhole = step.taken.command !== undefined && effects.some(isReason) && stepRowsMax !== 1;
   const lost = step.cutOff.flatMap((message) => cutOffRows(chart, state, message));
@@ -202,9 +218,9 @@ function stepRows(chart: Chart, step: TakenStep, number: number, isLast: boolean
     .filter(({ kind }) => kind !== 'state' || !(isLast || lane?.hidesState === true))
     .sort((one, other) => Number(one.kind === 'monitor') - Number(other.kind === 'monitor'))
     .map((effect) => ({ ...effect, tint: undefined, ...effectStyles[effect.kind] }));
-  if (stepRowsMax === undefined) {
+  if (stepRowsMax === undefined && !chart.isPictured) {
     rows.push(...texts.flatMap((text) => textRows(chart, state, at, text)));
-  } else if (stepRowsMax > 1 || texts.some(isReason)) {
+  } else if (stepRowsMax !== 1 || texts.some(isReason)) {
     rows.push(
       ...inRows(fitting(texts, Infinity), chart).flatMap((row) =>
         joinedRows(chart, state, at, row),
@@ -214,18 +230,44 @@ function stepRows(chart: Chart, step: TakenStep, number: number, isLast: boolean
   return isLast ? [...rows, lastStatesRow(chart, step)] : rows;
 }
 
-/** Divides effects into rows. The end of the last row may be cut off, but no reason for the verdict is. */
+/** A step with the type of its message, the changes of its look, and the plain values that the property read. */
+function pictured(
+  { reasons = reasonsOf(), glyphs }: Chart,
+  step: TakenStep,
+  { label, effects }: StepDescription,
+): StepDescription {
+  const { action, command } = step.taken;
+  const [before, after] = [step.depth - 1, step.depth].map((depth) =>
+    'process' in action ? reasons.lookStateOf(action.process, depth) : undefined,
+  );
+  const hasState = after !== undefined && action.kind !== 'crash';
+  const kept = effects.filter(({ kind, text }) =>
+    kind === 'state' ? !hasState : kind === 'monitor' || (kind === 'read' && !isNested(text)),
+  );
+  const states = hasState && after !== '' && after !== before ? [`[${onOneLine(after)}]`] : [];
+  const looks = reasons
+    .lookChangesIn(step)
+    .filter((line) => !kept.some(({ text }) => saysSame(text, line)))
+    .map((line) => line.replaceAll('✓', glyphs.good));
+  const isMessage = action.kind === 'deliver' && command === undefined;
+  return {
+    label: isMessage ? onOneLine(action.message.type) : label,
+    effects: [...effectsOf('state', states), ...kept, ...effectsOf('look', looks)],
+  };
+}
+
+/** Divides effects into rows. An effect that doesn't fit is left out, unless it is a reason for the verdict. */
 function inRows<Effect extends StepEffectText>(
   effects: readonly Effect[],
-  { columns, numberWidth }: Chart,
+  { columns, numberWidth, isPictured }: Chart,
 ) {
   const rows: Effect[][] = [[]];
   for (const effect of effects) {
     const row = rows.at(-1)!;
     const fits =
       widthOf([...row, effect].map(({ text }) => text).join('; ')) < columns - numberWidth - 2;
-    if (fits || !(isReason(effect) || effect.kind === 'monitor')) row.push(effect);
-    else rows.push([effect]);
+    if (fits || row.length === 0) row.push(effect);
+    else if (isPictured || isReason(effect) || effect.kind === 'monitor') rows.push([effect]);
   }
   return rows;
 }
@@ -418,7 +460,9 @@ function wantedGap(trace: Trace, steps: readonly TakenStep[], shown: readonly st
 
 /** The data needed to draw a row. */
 interface Chart
-  extends SequenceLayout, Pick<StepTextOptions, 'isBrief' | 'showsFields' | 'stepRowsMax'> {
+  extends
+    SequenceLayout,
+    Pick<StepTextOptions, 'isBrief' | 'showsFields' | 'stepRowsMax' | 'isPictured'> {
   readonly glyphs: Glyphs;
   readonly focus?: PropertyFocus | undefined;
   readonly reasons?: Reasons;
@@ -462,7 +506,7 @@ function lastStatesRow(chart: Chart, { state, path }: TakenStep): Row {
 
 /** The states of all processes in brackets. Charts without states are omitted. */
 function statesRow(
-  { lanes, gap, glyphs, focus }: Chart,
+  { lanes, gap, glyphs, focus, reasons, isPictured }: Chart,
   { processes }: StateRecord,
   tint: Tint,
   earlier: readonly StateRecord[] = [],
@@ -473,7 +517,14 @@ function statesRow(
     const process = processes.find((candidate) => candidate.id === id) as ProcessRecord;
     const before = earlier.map((record) => record.processes[processes.indexOf(process)]?.state);
     const isRead = (region: string) => focus?.hasRegion(id, region) === true;
-    const words = fittedStateText(process.state, { earlier: before, isRead }, gap - 3, glyphs.cut);
+    const depth = Math.max(0, earlier.length - 1);
+    const look = isPictured && process.alive ? reasons?.lookStateOf(id, depth) : undefined;
+    const words = fittedStateText(
+      look ?? process.state,
+      { earlier: before, isRead },
+      gap - 3,
+      glyphs.cut,
+    );
     if (words === '') continue;
     const text = `[${words}]`;
     row.put(centered(at, text), text, process.alive ? tint : 'bad');
@@ -571,7 +622,8 @@ function eventRows(
   const toRight = longest <= roomRight || roomRight >= roomLeft;
   const room = Math.max(toRight ? roomRight : roomLeft, longest);
   const wrapped = wrap(text, Math.min(room, toRight ? space.right : space.left));
-  if (wrapped.length > 1 && chart.stepRowsMax !== undefined) {
+  const isOneRow = chart.isPictured && widthOf(text) <= Math.max(space.left, space.right);
+  if (wrapped.length > 1 && (chart.stepRowsMax !== undefined || isOneRow)) {
     const isRight = widthOf(text) <= space.right || space.right >= space.left;
     const line = truncated(text, isRight ? space.right : space.left, chart.glyphs.cut);
     return [eventRow(isRight, line, 0)];

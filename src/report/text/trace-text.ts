@@ -78,7 +78,8 @@ export function wordTrace(
     ...leftOutLines(chart?.leftOut ?? [], options),
     ...(trace.cycle?.isCalmEnd ? [] : inFlightLines(trace, options)),
     ...cycleLines(trace, options),
-    ...readLines(trace, explanation, options),
+    // The scenes of a textbook run say what matters about the data.
+    ...(options.isPictured && explanation.told ? [] : readLines(trace, explanation, options)),
     // The diagram of a recorded run doesn't show its calls, and no command can print the run again.
     ...historyLines(calls, trace.recording ? { ...options, isBrief: false } : options),
     ...outcome,
@@ -306,9 +307,10 @@ function readText(read: DataRead, state: StateRecord, { model }: Trace, { arrow 
 
 function mistakeLines({ model }: Trace, { mistake }: TraceExplanation, options: StepTextOptions) {
   if (mistake === undefined) return [];
-  const { columns, palette, unicode, stepRowsMax = Infinity } = options;
-  const lines = hang('! ', mistakeText(mistake, model), columns);
-  return firstLines(lines, stepRowsMax + 1, columns, glyphsFor(unicode)).map(palette.warn);
+  const { columns, palette, isPictured, stepRowsMax = Infinity } = options;
+  const linesOf = (isBrief: boolean) =>
+    hang('! ', mistakeText(mistake, model, { isPictured, isBrief }), columns);
+  return linesOf(linesOf(false).length > stepRowsMax + 1).map(palette.warn);
 }
 
 function propertyLines({ steps, cycle }: Trace, options: TraceTextOptions): readonly string[] {

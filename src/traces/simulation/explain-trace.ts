@@ -10,6 +10,7 @@ import { observationsIn, type StepObservation } from './observations.ts';
 import { dataReadAtEnd, monitorsRead, pathsRead, type DataRead } from './property-reads.ts';
 import { endOf, stepsOf, type StateLooks } from './step.ts';
 import { firstMistake, type Mistake } from './mistake.ts';
+import { toldRun, type ToldRun } from './told-run.ts';
 
 /** What only the model can tell about a trace and its property. */
 export interface TraceExplanation {
@@ -29,6 +30,8 @@ export interface TraceExplanation {
   readonly roundStart?: number;
   /** For a mutation, where the correct protocol would first have acted differently. */
   readonly mistake?: Mistake | undefined;
+  /** If the trace is one of the protocol's textbook runs, its title and its scenes. */
+  readonly told?: ToldRun | undefined;
 }
 
 /** Longer traces aren't taken again. */
@@ -54,6 +57,7 @@ export function explainTrace(trace: Trace, property: TraceProperty | undefined):
     ...explanation,
     stateLooks,
     mistake,
+    told: toldRun(trace, property?.name),
     ...(property && explainReads(trace, property.name)),
   };
 }

@@ -229,6 +229,7 @@ export class Step {
     let steps: readonly PastStep[] | undefined;
     return {
       last: pastOf(this),
+      mutation: this.model.mutation,
       get steps() {
         return (steps ??= stepsOfRun());
       },

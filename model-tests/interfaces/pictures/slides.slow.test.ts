@@ -1,0 +1,118 @@
+import { describe, expect, it } from 'vitest';
+import { slideTexts } from '../../support/slide-texts.ts';
+import { warmFaultline } from '../cli/support/warm.ts';
+
+/** Each command with its exit code, the start of its title, and data that each of its scenes must show. */
+const famous: readonly (readonly [string, number, string, readonly (readonly string[])[]])[] = [
+  [
+    'two-phase-commit --only neverBlocks',
+    0,
+    'Two-phase commit blocks',
+    [
+      ['0 of 3 yes votes'],
+      ['voted yes', 'voted yes', 'voted yes'],
+      ['crashed'],
+      ['blocked', 'blocked', 'blocked'],
+    ],
+  ],
+  [
+    'three-phase-commit --mutation partition',
+    1,
+    'A partition makes',
+    [['sent preCommit'], ['voted yes'], ['committed'], ['committed', 'aborted']],
+  ],
+  [
+    'three-phase-commit --mutation partition --participants 2',
+    1,
+    'A partition makes',
+    [['sent preCommit'], ['got preCommit'], ['committed'], ['committed', 'committed', 'aborted']],
+  ],
+  [
+    'raft --mutation figure-8',
+    1,
+    'If a Raft leader commits',
+    [
+      ['a (1)'],
+      ['a (1)', 'b (2)'],
+      ['a (1)', 'a (1)'],
+      ['leader'],
+      ['a', 'b (2)', 'b (2)', 'a', 'b (2)'],
+    ],
+  ],
+  [
+    'redlock --pauses 1',
+    0,
+    'If a client freezes',
+    [['holding'], ['frozen'], ['free', 'free', 'free', 'lease ran out'], ['holding', 'holding']],
+  ],
+  [
+    'vector-clocks --mutation lamport-clock',
+    1,
+    'A smaller Lamport clock',
+    [['clock 1'], ['clock 2'], ['clock 2', 'clock 1']],
+  ],
+  [
+    'paxos --mutation no-adopt',
+    1,
+    'If a Paxos proposer',
+    [
+      ['promised 1'],
+      ['v1 (ballot 1)', 'v1 (ballot 1)'],
+      ['v2 (its own)'],
+      ['v2 (ballot 2)', 'v2 (ballot 2)'],
+    ],
+  ],
+  [
+    'lamport-clocks --mutation no-ack-wait',
+    1,
+    'Without waiting',
+    [['printing'], ['printing', 'printing']],
+  ],
+];
+
+describe.each(famous)('check %s', (command, exitCode, title, data) => {
+  it('draws a slide, and prints the same run on two screens', async () => {
+    const words = ['check', ...command.split(' '), '--format', 'svg'];
+    const { code, stdout: svg, stderr: text } = await warmFaultline(words);
+    expect(code).toBe(exitCode);
+    const slide = slideTexts(svg);
+    expect(slide).toMatchObject({ size: '1280 720', fontSizeMin: 18, collisions: [] });
+    expect(slide.title).toMatch(new RegExp(`^${title}[^.]*\\.$`));
+    // The order of the texts is that of the rows.
+    const shown = slide.scenes.map((texts, scene) =>
+      texts.filter((one) => data[scene]?.includes(one)),
+    );
+    expect(shown.map((texts) => texts.join())).toEqual(
+      data.map(
+        (texts) => expect.stringMatching(texts.join('.*').replaceAll(/[()]/g, '\\$&')) as string,
+      ),
+    );
+    expect(slide.scenes.flat().join()).not.toMatch(/[{[…]|fence|voted no|lost/);
+
+    // The search may note where its states come from, depending on its speed.
+    const result = text.slice(text.search(/^.*: (?:\d+ \w+|up to )/m));
+    expect(result.split('\n').length).toBeLessThanOrEqual(80);
+    expect(result.replaceAll('\n', ' ')).toContain(slide.title);
+    expect(result).not.toContain('…');
+
+    const [link] = /#\S+&k=\w+/.exec(text) ?? [];
+    const replayed = link && (await warmFaultline(['replay', link, '--format', 'svg'])).stdout;
+    // A known weakness has no link.
+    expect(replayed).toBe(exitCode === 1 ? svg : undefined);
+  }, 300_000);
+});
+
+it.each([
+  ['--json', /"cycleStart": 7/],
+  ['--verbose', /step 8 repeats forever/],
+])('%s keeps the shortest counterexample', async (flag, shortest) => {
+  const words = ['check', 'two-phase-commit', '--size', 'tiny', '--only', 'neverBlocks', flag];
+  expect((await warmFaultline(words)).stdout).toMatch(shortest);
+});
+
+it('prints a long run without a textbook in the words of its looks', async () => {
+  const { stdout } = await warmFaultline(['check', 'paxos', '--mutation', 'accept-below-promise']);
+  expect(stdout.split('\n').length).toBeLessThanOrEqual(80);
+  expect(stdout).toContain('v1 (ballot 1)');
+  expect(stdout).not.toContain('…');
+});

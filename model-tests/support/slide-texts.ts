@@ -1,0 +1,33 @@
+import { isInside, overlaps } from '../../src/pictures/geometry.ts';
+
+/** The texts of a slide, by scene, and the texts that overlap each other or leave the slide. */
+export function slideTexts(svg: string) {
+  const texts = textsIn(svg);
+  const slide = { x: 0, y: 0, width: 1280, height: 720 };
+  const collisions = texts.filter(
+    (one) => !isInside(one, slide) || texts.some((other) => other !== one && overlaps(one, other)),
+  );
+  const titleLines = texts.filter(({ kind }) => kind === 'title');
+  return {
+    size: /viewBox="0 0 ([^"]*)"/.exec(svg)?.[1],
+    title: titleLines.map(({ text }) => text).join(' '),
+    fontSizeMin: Math.min(...texts.map(({ height }) => height)),
+    scenes: svg
+      .split('<g data-scene')
+      .slice(1)
+      .map((part) => textsIn(part).flatMap(({ kind, text }) => (kind === '' ? text : []))),
+    collisions: collisions.map(({ text }) => text),
+  };
+}
+
+function textsIn(svg: string) {
+  return [...svg.matchAll(/<text( [^>]*)>([^<]*)</g)].map(([, attributes = '', text = '']) => {
+    const valueOf = (name: string) => new RegExp(` ${name}="([^"]*)"`).exec(attributes)?.[1] ?? '';
+    const [x = 0, y = 0, width = 0, height = 0] = ['x', 'y', 'textLength', 'font-size'].map(
+      (name) => Number(valueOf(name)),
+    );
+    const left = valueOf('text-anchor') === 'middle' ? x - width / 2 : x;
+    const box = { x: left, y: y - 0.8 * height, width, height };
+    return { ...box, kind: valueOf('class'), text: text.replaceAll('&#39;', "'") };
+  });
+}
