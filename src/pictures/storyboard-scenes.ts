@@ -57,7 +57,7 @@ export interface Word {
   readonly isBox?: boolean;
 }
 
-/** @param explanation - That of a textbook run. */
+/** Divides a textbook run into its scenes. The explanation must have `told`. */
 export function boardOf(trace: Trace, explanation: TraceExplanation): Board {
   const { title, scenes } = explanation.told as ToldRun;
   const { path } = endOf(trace);

@@ -273,8 +273,7 @@ function dividedLike(own: ReturnType<typeof readValueTexts>, texts: readonly str
   return { read: texts.filter((text) => !isOther(text)), others: texts.filter(isOther) };
 }
 
-/** The effects of one kind, without those that have no text. */
-export function effectsOf(
+function effectsOf(
   kind: StepEffectText['kind'],
   texts: readonly (string | undefined)[],
   rank = ranks[kind],

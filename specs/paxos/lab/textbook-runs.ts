@@ -12,13 +12,11 @@ const accept = (proposer: string, acceptors: readonly string[]) =>
   acceptors.map((acceptor) => `deliver accept(* ${proposer} → ${acceptor}`);
 
 /** Two majorities, which share acceptor2. */
-const [first, second] = [
-  ['acceptor1', 'acceptor2'],
-  ['acceptor2', 'acceptor3'],
-];
+const first = ['acceptor1', 'acceptor2'];
+const second = ['acceptor2', 'acceptor3'];
 
 /** Why a proposer adopts the value of the highest ballot that it hears of. */
-export const textbookRuns: readonly TextbookRun[] = [
+export const textbookRuns = (): readonly TextbookRun[] => [
   {
     title: 'If a Paxos proposer ignores an accepted value, two values are chosen.',
     violates: 'agreement',

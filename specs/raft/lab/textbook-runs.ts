@@ -15,10 +15,10 @@ const replicate = (leader: string, follower: string, term: number) => [
 
 /** Figure 8 of Ongaro & Ousterhout 2014, with three servers. */
 export function textbookRuns({ servers }: { readonly servers: number }): readonly TextbookRun[] {
-  return servers === 3 ? [figure8] : [];
+  return servers === 3 ? [figure8()] : [];
 }
 
-const figure8: TextbookRun = {
+const figure8 = (): TextbookRun => ({
   title:
     "If a Raft leader commits an older term's entry by counting copies, the next leader can overwrite it.",
   violates: 'leaderCompleteness',
@@ -54,4 +54,4 @@ const figure8: TextbookRun = {
       steps: [...replicate('server2', 'server1', 4), ...replicate('server2', 'server3', 4)],
     },
   ],
-};
+});

@@ -12,10 +12,10 @@ const acquire = (client: string) => [
 
 /** The paused client of Kleppmann 2016. */
 export function textbookRuns({ nodes }: { readonly nodes: number }): readonly TextbookRun[] {
-  return nodes === 3 ? [pausedClient] : [];
+  return nodes === 3 ? [pausedClient()] : [];
 }
 
-const pausedClient: TextbookRun = {
+const pausedClient = (): TextbookRun => ({
   title: 'If a client freezes, Redlock lets two clients hold the lock.',
   violates: 'mutualExclusion',
   scenes: [
@@ -37,4 +37,4 @@ const pausedClient: TextbookRun = {
       steps: acquire('client2'),
     },
   ],
-};
+});

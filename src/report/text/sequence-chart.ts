@@ -30,7 +30,6 @@ import { foldsOf } from '../idle-rounds.ts';
 import { isNested, reasonsOf, type Reasons } from '../reasons.ts';
 import {
   describeStep,
-  effectsOf,
   isReason,
   saysSame,
   type StepDescription,
@@ -252,7 +251,11 @@ function pictured(
   const isMessage = action.kind === 'deliver' && command === undefined;
   return {
     label: isMessage ? onOneLine(action.message.type) : label,
-    effects: [...effectsOf('state', states), ...kept, ...effectsOf('look', looks)],
+    effects: [
+      ...states.map((text) => ({ kind: 'state' as const, text, rank: Infinity })),
+      ...kept,
+      ...looks.map((text) => ({ kind: 'look' as const, text, rank: 0 })),
+    ],
   };
 }
 
@@ -599,7 +602,8 @@ function everywhereRows(
   const row = laneRow(chart, state);
   row.put(left, glyphs.everywhere.repeat(right - left + 1), tint);
   if (widthOf(text) + 5 > right - left) {
-    return [row, ...textRows(chart, state, middle, { text, tint })];
+    const widthMin = chart.isPictured ? chart.columns : 0;
+    return [row, ...textRows(chart, state, middle, { text, tint, widthMin })];
   }
   row.put(centered(middle, ` ${text} `), ` ${text} `, tint);
   return [row];

@@ -74,12 +74,13 @@ export function wordTrace(
     return [...inputs, ...lines, '', ...outcome].join('\n');
   }
   const chart = sequenceChart(trace, options, focusOn(reads, endOf(trace).state), reasons);
+  // The scenes of a textbook run say what matters about messages and data.
+  const isTold = options.isPictured === true && explanation.told !== undefined;
   const closing = [
     ...leftOutLines(chart?.leftOut ?? [], options),
-    ...(trace.cycle?.isCalmEnd ? [] : inFlightLines(trace, options)),
+    ...(trace.cycle?.isCalmEnd || isTold ? [] : inFlightLines(trace, options)),
     ...cycleLines(trace, options),
-    // The scenes of a textbook run say what matters about the data.
-    ...(options.isPictured && explanation.told ? [] : readLines(trace, explanation, options)),
+    ...(isTold ? [] : readLines(trace, explanation, options)),
     // The diagram of a recorded run doesn't show its calls, and no command can print the run again.
     ...historyLines(calls, trace.recording ? { ...options, isBrief: false } : options),
     ...outcome,
