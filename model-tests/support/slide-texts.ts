@@ -1,11 +1,11 @@
-import { isInside, overlaps } from '../../src/pictures/geometry.ts';
-
 /** The texts of a slide, by scene, and the texts that overlap each other or leave the slide. */
 export function slideTexts(svg: string) {
   const texts = textsIn(svg);
-  const slide = { x: 0, y: 0, width: 1280, height: 720 };
   const collisions = texts.filter(
-    (one) => !isInside(one, slide) || texts.some((other) => other !== one && overlaps(one, other)),
+    (one) =>
+      one.x + one.width > 1280 ||
+      one.y + one.height > 720 ||
+      texts.some((other) => other !== one && overlaps(one, other)),
   );
   const titleLines = texts.filter(({ kind }) => kind === 'title');
   return {
@@ -18,6 +18,14 @@ export function slideTexts(svg: string) {
       .map((part) => textsIn(part).flatMap(({ kind, text }) => (kind === '' ? text : []))),
     collisions: collisions.map(({ text }) => text),
   };
+}
+
+type Text = ReturnType<typeof textsIn>[number];
+
+function overlaps(one: Text, other: Text): boolean {
+  const startsBeforeEnd = (first: Text, second: Text) =>
+    first.x < second.x + second.width && first.y < second.y + second.height;
+  return startsBeforeEnd(one, other) && startsBeforeEnd(other, one);
 }
 
 function textsIn(svg: string) {

@@ -65,9 +65,7 @@ export function checkSummary(result: ExplainedCheck, options: SummaryOptions): s
   if (verdict !== 'violated' || worst?.trace === undefined) {
     const odd = result.properties.filter(isSurprising);
     const surprises = odd.length === 0 ? [] : verdictLines(odd, options, verdictWords);
-    // If a known weakness is all that was asked for, its counterexample is the result.
-    const isAsked = result.properties.length === 1 || isCausedByOptions(result);
-    const shown = isAsked && worst?.trace !== undefined ? worst : undefined;
+    const shown = askedWeakness(result);
     const weaknesses = weaknessLines(result, options, shown === undefined);
     const above = [
       ...head,
@@ -109,7 +107,12 @@ export function checkSummary(result: ExplainedCheck, options: SummaryOptions): s
     ...doubtLines(result, options),
     ...longerTraceLines(result, options),
   ];
-  const { trace, explanation } = worst;
+  return shortenedText(lines, worst, linesAfter);
+}
+
+/** A summary with as much detail as the length of its counterexample allows. */
+function shortenedText(lines: Lines, worst: Explained<PropertyResult>, linesAfter: number): string {
+  const [trace, explanation] = [worst.trace!, worst.explanation];
   if (explanation?.told) return picturedText(lines, worst);
   if (trace.steps.length <= fittedStepsMax) return fitted(lines, linesAfter);
   if (isMostlyFolded(trace, explanation)) return lines({ stepRowsMax: 2 }).join('\n');
@@ -127,11 +130,16 @@ function picturedText(lines: Lines, { trace, explanation }: Explained<PropertyRe
   return lines({ isPictured: hasLooks && isNarrated(trace!.model) }).join('\n');
 }
 
-/** Whether the chosen options bring about a known weakness that has a textbook run, as `--pauses 1` does for a lock. */
-function isCausedByOptions({ worst, model: { protocol } }: ExplainedCheck): boolean {
-  if (worst?.explanation?.told === undefined) return false;
+/**
+ * The known weakness whose counterexample is the result: one that is all that was asked for, or one with a textbook run that
+ * the chosen options bring about, as `--pauses 1` does for a lock.
+ */
+function askedWeakness({ worst, properties, model: { protocol } }: ExplainedCheck) {
+  if (worst?.trace === undefined) return undefined;
+  if (properties.length === 1) return worst;
+  if (worst.explanation?.told === undefined) return undefined;
   const defaults = resolveParameters(protocol.parameters, {});
-  return protocol.expectationsFor(defaults)[worst.name] === undefined;
+  return protocol.expectationsFor(defaults)[worst.name] === undefined ? worst : undefined;
 }
 
 /** Whether folding leaves so little of a long trace that it takes about a screen, with two rows for each step. */

@@ -74,13 +74,9 @@ export function wordTrace(
     return [...inputs, ...lines, '', ...outcome].join('\n');
   }
   const chart = sequenceChart(trace, options, focusOn(reads, endOf(trace).state), reasons);
-  // The scenes of a textbook run say what matters about messages and data.
-  const isTold = options.isPictured === true && explanation.told !== undefined;
   const closing = [
     ...leftOutLines(chart?.leftOut ?? [], options),
-    ...(trace.cycle?.isCalmEnd || isTold ? [] : inFlightLines(trace, options)),
-    ...cycleLines(trace, options),
-    ...(isTold ? [] : readLines(trace, explanation, options)),
+    ...endLines(trace, explanation, options),
     // The diagram of a recorded run doesn't show its calls, and no command can print the run again.
     ...historyLines(calls, trace.recording ? { ...options, isBrief: false } : options),
     ...outcome,
@@ -93,6 +89,16 @@ export function wordTrace(
   return [...start, ...lines, ...(closing.length > 0 && !isTight ? [''] : []), ...closing].join(
     '\n',
   );
+}
+
+/** The messages, the cycle and the data at the end. The scenes of a textbook run say what matters about messages and data. */
+function endLines(trace: Trace, explanation: TraceExplanation, options: TraceTextOptions) {
+  if (options.isPictured && explanation.told) return cycleLines(trace, options);
+  return [
+    ...(trace.cycle?.isCalmEnd ? [] : inFlightLines(trace, options)),
+    ...cycleLines(trace, options),
+    ...readLines(trace, explanation, options),
+  ];
 }
 
 /**
