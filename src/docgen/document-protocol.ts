@@ -278,9 +278,7 @@ export async function documentation({
   const keep = savingTo(files, protocol.id);
   const figures = await makeFigures(protocol, study, keep);
   const shown =
-    prose === undefined
-      ? undefined
-      : await withFigures(prose, { protocol, study, figures, keep, search });
+    prose === undefined ? undefined : await withFigures(prose, { protocol, study, keep, search });
   return new Map([...pagesAbout(protocol, { study, figures, prose: shown }), ...files]);
 }
 

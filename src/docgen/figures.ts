@@ -20,6 +20,7 @@ import { flowLayout, flowPicture } from '../pictures/message-flow.ts';
 import { spacetimeSvgPages } from '../pictures/spacetime/svg.ts';
 import { graphPicture, layersPicture, statesToMergeMax } from '../pictures/state-graph/picture.ts';
 import { graphPictureSvg } from '../pictures/state-graph/svg.ts';
+import { storyboardSvg } from '../pictures/storyboard.ts';
 import { pictureText } from '../pictures/svg.ts';
 import {
   outlineWithCode,
@@ -117,14 +118,15 @@ export async function makeFigures(
   };
 }
 
-/** Draws a trace as a space-time diagram, in several pictures if it is long. */
+/** Draws a textbook run as a slide, and any other trace as a space-time diagram, in several pictures if it is long. */
 export function traceFigure(
   trace: Trace,
   property: TraceProperty | undefined,
   { file, keep }: { readonly file: string; readonly keep: (name: string, text: string) => string },
 ): string {
   const alt = property === undefined ? 'A trace' : `A trace: ${property.name}`;
-  return spacetimeSvgPages(trace, { property, isIllustration: true })
+  const slide = storyboardSvg(trace, property);
+  return (slide ? [slide] : spacetimeSvgPages(trace, { property, isIllustration: true }))
     .map((svg, index) => {
       const name = fileName(index === 0 ? file : `${file}.${index + 1}`);
       return image(alt, keep(`${name}.svg`, marked(svg)));

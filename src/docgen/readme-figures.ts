@@ -14,9 +14,11 @@ import {
   settingsFor,
   type Settings,
 } from '../traces/files/link.ts';
+import { replayTrace } from '../traces/files/replay.ts';
+import { textbookTrace } from '../traces/files/textbook-trace.ts';
 import type { TraceProperty } from '../traces/files/trace-file.ts';
 import { traceOfLink } from '../traces/files/trace-link.ts';
-import { chartFigure, traceFigure, type Figures } from './figures.ts';
+import { chartFigure, traceFigure } from './figures.ts';
 import { asking } from './catching-sizes.ts';
 import { monitorsOf, rolesOf, type Study } from './study.ts';
 
@@ -24,7 +26,6 @@ import { monitorsOf, rolesOf, type Study } from './study.ts';
 export interface FigureSources {
   readonly protocol: Protocol;
   readonly study: Study;
-  readonly figures: Figures;
   /** Saves a file, and returns its path relative to the page. */
   readonly keep: (name: string, text: string) => string;
   readonly search: FigureSearch;
@@ -61,7 +62,7 @@ export async function withFigures(prose: string, sources: FigureSources): Promis
 }
 
 async function figureOf(command: string, file: string, sources: FigureSources): Promise<string> {
-  const { protocol, study, figures, keep, search } = sources;
+  const { protocol, keep, search } = sources;
   const [verb, argument = '', ...argv] = command.split(/\s+/);
   if (verb === 'draw') return chartOf(argv[1] ?? '', sources);
   if (verb === 'replay') {
@@ -75,16 +76,30 @@ async function figureOf(command: string, file: string, sources: FigureSources): 
     const { trace, violated } = traceOfLink(protocol, link);
     return traceFigure(trace, violated, { file, keep });
   }
-  const [flag, mutation] = argv;
-  const known = study.mutations.find((one) => one.mutation === mutation);
-  const caught = known?.properties.find(
-    ({ verdict, trace }) => verdict === 'violated' && trace !== null,
-  );
-  if (flag === '--mutation' && argv.length === 2 && known !== undefined && caught !== undefined) {
-    return figures.trace(known, caught) ?? '';
-  }
-  const { trace, property } = await counterexampleOf(protocol, settingsIn(protocol, argv), search);
-  return traceFigure(trace, property, { file, keep });
+  const { trace, property } =
+    knownCounterexample(argv, sources) ?? (await counterexampleOf(protocol, argv, search));
+  const told = textbookTrace(trace, {
+    spec: protocol.id,
+    property: { ...property, verdict: 'violated' },
+  });
+  return traceFigure(told ?? trace, property, { file, keep });
+}
+
+interface Counterexample {
+  readonly trace: Trace;
+  readonly property: TraceProperty;
+}
+
+/** The counterexample of a mutation that the study has already found. */
+function knownCounterexample(
+  [flag, mutation, ...more]: readonly string[],
+  { protocol, study }: FigureSources,
+): Counterexample | undefined {
+  if (flag !== '--mutation' || more.length > 0) return undefined;
+  const property = study.mutations
+    .find((one) => one.mutation === mutation)
+    ?.properties.find(({ verdict, trace }) => verdict === 'violated' && trace !== null);
+  return property && { trace: replayTrace(protocol, property.trace!), property };
 }
 
 /** The chart of a role or a monitor. The counts of the checks are left to the report. */
@@ -124,7 +139,7 @@ export function settingsIn(protocol: Protocol, argv: readonly string[]): Setting
       }
       throw undrawable(
         `A figure can't have the option "--${option}".`,
-        'use only --size, --mutation, parameters and numbers of faults, or replay a link to the lab.',
+        'use only --size, --mutation, --only with one property, parameters and numbers of faults, or replay a link to the lab.',
       );
     },
     settingsFor(protocol.id, undefined),
@@ -133,11 +148,14 @@ export function settingsIn(protocol: Protocol, argv: readonly string[]): Setting
 
 async function counterexampleOf(
   protocol: Protocol,
-  settings: Settings,
+  argv: readonly string[],
   search: FigureSearch,
-): Promise<{ readonly trace: Trace; readonly property: TraceProperty }> {
+): Promise<Counterexample> {
+  const at = argv.indexOf('--only');
+  const only = at < 0 || Object.hasOwn(protocol.parameters, 'only') ? undefined : argv[at + 1];
+  const settings = settingsIn(protocol, only === undefined ? argv : argv.toSpliced(at, 2));
   const choices = choicesOf(protocol, settings);
-  const aimed = protocol.mutations[settings.mutation ?? '']?.violates;
+  const aimed = only ?? protocol.mutations[settings.mutation ?? '']?.violates;
   const asked = aimed === undefined ? protocol : asking(protocol, aimed);
   const result = await check(asked, { ...choices, ...search, statesMax: figureStatesMax });
   const property = [worstViolation(result), ...result.properties].find(

@@ -2,6 +2,7 @@ import type { Protocol } from '#faultline';
 import { modelOf } from '#faultline';
 import { expect, it } from 'vitest';
 import { derivedCondition } from '../../../src/docgen/conditions.ts';
+import { documentation } from '../../../src/docgen/document-protocol.ts';
 import { promisesSection } from '../../../src/docgen/promises.ts';
 import { readRecorded } from '../../../src/docgen/recorded.ts';
 import { inOrder, study } from '../../../src/docgen/study.ts';
@@ -104,4 +105,20 @@ it.each([
   const protocol = specNamed(id);
   const models = Object.keys(protocol.sizes).map((size) => modelOf(protocol, { size }));
   expect(derivedCondition(name, models)?.text).toBe(text);
+});
+
+it.each([
+  ['two-phase-commit', 'check two-phase-commit --size tiny --only neverBlocks', 'blocked'],
+  ['vector-clocks', 'check vector-clocks --mutation lamport-clock', 'clock 2'],
+])("draws a README's figure of %s as its textbook run", async (spec, command, word) => {
+  const protocol = specNamed(spec);
+  const selection = { sizes: ['tiny'] };
+  const found = await study(protocol, { spec, statesMax: 20, mutationStatesMax: 1, selection });
+  const prose = `<!-- figure: ${command} -->`;
+  const files = await documentation({
+    protocol,
+    study: inOrder(protocol, found, selection),
+    prose,
+  });
+  expect(files.get(`${spec}/figure-1.svg`)).toMatch(new RegExp(`storyboard[^]*>${word}<`));
 });

@@ -115,7 +115,7 @@ describe('the files of the site', () => {
   it('show Raft and Redlock with a good run, then promises, then stories and counterexamples', () => {
     // Raft's counterexample goes on until the committed entry is overwritten.
     for (const [name, stories, violated] of [
-      ['raft', 3, 'refinesConsensus'],
+      ['raft', 3, 'leaderCompleteness'],
       ['redlock', 1, 'mutualExclusion'],
     ] as const) {
       const text = readFileSync(join(site, `protocols/${name}.html`), 'utf8');
