@@ -86,7 +86,8 @@ export function marksWithRoom(
   return marks.filter((mark) => kept.includes(mark));
 }
 
-function byImportance(marks: readonly TimelineMark[]): TimelineMark[] {
+/** The marks by their rank. Of equally important ones, the latest comes first. */
+export function byImportance(marks: readonly TimelineMark[]): TimelineMark[] {
   return [...marks].sort((one, other) => one.rank - other.rank || other.step - one.step);
 }
 

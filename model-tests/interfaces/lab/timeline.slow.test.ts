@@ -1,6 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { hasBrowser, pauseClock, playUntil } from '../../support/browser.ts';
-import { clean, opened, openedPaused, placeIn, shot, useLab } from '../../support/lab-browser.ts';
+import {
+  clean,
+  opened,
+  openedAnew,
+  openedPaused,
+  placeIn,
+  shot,
+  useLab,
+} from '../../support/lab-browser.ts';
 
 useLab();
 
@@ -27,6 +35,24 @@ describe.skipIf(!hasBrowser)('the timeline', () => {
     await page.getByRole('button', { name: 'Play' }).click();
     await playUntil(page.locator('.place', { hasText: 'step 2 of 8' }));
     await page.getByRole('button', { name: 'Stop' }).first().click();
+  });
+
+  it.each([
+    ['#three-phase-commit', 1366, 768],
+    ['#three-phase-commit', 390, 700],
+    ['#redlock', 1366, 768],
+    ['#redlock', 390, 700],
+  ])('keeps the names of the marks of %s apart at %i × %i', async (hash, width, height) => {
+    const page = await openedAnew(hash, { width, height });
+    await page.locator('#can-fail').click();
+    const names = page.locator('.marks span:not(.unseen)');
+    await names.first().waitFor();
+    const boxes = await Promise.all((await names.all()).map((name) => name.boundingBox()));
+    const edges = boxes
+      .map((box) => [box!.x, box!.x + box!.width] as const)
+      .sort(([a], [b]) => a - b);
+    const gaps = [...edges, [width]].map(([left], at) => left - (edges[at - 1]?.[1] ?? 0));
+    expect(Math.min(...gaps)).toBeGreaterThan(12);
   });
 
   it('takes random walks: the same seed repeats a walk, and an adversarial one includes faults', async () => {

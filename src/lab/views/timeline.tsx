@@ -1,6 +1,12 @@
 import { useMemo } from 'preact/hooks';
 import { looksInLesson } from '../../lessons/lesson-looks.ts';
-import { marksWithRoom, timelineMarks, type TimelineMark } from '../../pictures/marks.ts';
+import {
+  byImportance,
+  marksWithRoom,
+  timelineMarks,
+  type TimelineMark,
+} from '../../pictures/marks.ts';
+import { fonts } from '../../pictures/theme.ts';
 import { branchOf, selectedNode, tipOf } from '../../traces/simulation/run.ts';
 import { playOrStop } from '../commands/keyboard.ts';
 import { isStoryPlaying, isToJudge } from '../commands/lesson.ts';
@@ -73,8 +79,16 @@ export function PlayButton() {
 /** Only the last steps of a long run get marks, because each step would have to look at all before it. */
 const markedMax = 80;
 
-/** The widths of an icon and of a letter of its name, in pixels. */
-const [iconWidth, letterWidth] = [22, 7.2];
+/** The width of an icon, the least space between two names, and how far a name may go beyond the rail, in pixels. */
+const [iconWidth, nameGap, overhang] = [22, 14, 8];
+
+const ruler = document.createElement('canvas').getContext('2d') as CanvasRenderingContext2D;
+
+/** The width of the name of a mark. System fonts differ too much for an estimate. */
+function nameWidth({ text, isBad }: TimelineMark): number {
+  ruler.font = `${isBad ? 650 : 400} 13px ${fonts.sans}`;
+  return ruler.measureText(text).width;
+}
 
 /** The slider's keys reach every step, so marks are no controls. A mark without room for its name keeps its icon. */
 function Marks({ shown: { session }, width }: { shown: OpenProtocol; width: number }) {
@@ -125,14 +139,15 @@ function nameShifts(
   width: number,
 ): ReadonlyMap<TimelineMark, number> {
   const shifts = new Map<TimelineMark, number>();
-  const halfOf = ({ text }: TimelineMark) => (text.length * letterWidth) / 2 + 4;
-  for (const mark of [...marks].sort((one, other) => one.rank - other.rank)) {
+  const halfOf = (mark: TimelineMark) => nameWidth(mark) / 2;
+  for (const mark of byImportance(marks)) {
     const [half, at] = [halfOf(mark), placeOf(mark)];
     const middle = [at, at - half / 2, at + half / 2, at - half + 8, at + half - 8]
-      .map((x) => Math.max(half - 12, Math.min(x, width + iconWidth - half)))
+      .map((x) => Math.max(half - overhang, Math.min(x, width + overhang - half)))
       .find((x) =>
         [...shifts].every(
-          ([other, shift]) => Math.abs(x - placeOf(other) - shift) >= half + halfOf(other),
+          ([other, shift]) =>
+            Math.abs(x - placeOf(other) - shift) >= half + halfOf(other) + nameGap,
         ),
       );
     if (middle !== undefined) shifts.set(mark, middle - at);
