@@ -51,7 +51,7 @@ export function logGrid(peers: readonly DrawnThing[], room: GridRoom): Piece {
   const tops = rows.map((row, at) => top + at * pitch + sides.indexOf(sideOf(row)) * crackHeight);
   const rowElements = rows.map((row, at) => {
     const y = cell.height / 2;
-    const sign = row.isUp ? (row.isFrozen ? 'snow' : row.icon) : 'cross';
+    const sign = row.isUp ? (row.isFrozen ? 'snow' : row.icon) : 'power';
     return element('g', { class: 'log', transform: moveTo({ x: 0, y: tops[at] ?? 0 }) }, [
       textAt(cutTo(row.name, names, face), { x: 0, y }, face, row.isUp ? '' : 'soft'),
       ...(sign ? [iconAt(sign, { x: names + 14, y }, 16, row.isUp ? '' : 'bad')] : []),
