@@ -5,6 +5,7 @@ import { setup } from 'xstate';
 import type { Sent } from '../../../src/protocol/role.ts';
 import { around, isInside, overlaps, type Box } from '../../../src/pictures/geometry.ts';
 import { crackBetween, cracksOf } from '../../../src/pictures/network/crack.ts';
+import { pointOn, wayOf, type Way } from '../../../src/pictures/network/message-dots.ts';
 import { drawInFlight } from '../../../src/pictures/network/network-drawing.ts';
 import {
   inFlightPicture,
@@ -143,11 +144,33 @@ describe('the places in the picture of the network', () => {
 });
 
 describe('a message', () => {
-  it('is a dot with its number, and has a label while time stands still', () => {
+  it('is a dot with its number, and has a label, also while time passes', () => {
     const step = after(2, greeting);
     expect(svgOf(step)).toMatch(/class="envelope" data-messages="0">.*?>2<\/text>/s);
     expect(svgOf(step)).toContain('>hello</text>');
-    expect(svgOf(step, { isRunning: true })).not.toContain('>hello</text>');
+    expect(svgOf(step, { isRunning: true })).toContain('>hello</text>');
+    const arriving = after(2, greeting, delivery);
+    expect(svgOf(arriving, { isRunning: true, beat: 'cause' })).toContain('>hello</text>');
+    expect(svgOf(step, { isRunning: true, isUnlabeled: true })).not.toContain('>hello</text>');
+  });
+
+  it.each([laptop, phone])('has a way that stays on a plate of $width pixels', (room) => {
+    const cutWays = everySpec.flatMap((protocol) => {
+      const start = selectedNode(begin(new ModelStepper(modelOf(protocol, {}))));
+      const picture = inFlightPicture(start, { room });
+      const ids = picture.processes.map(({ id }) => id);
+      const plate = { x: 0, y: 0, width: picture.layout.width, height: picture.layout.height };
+      const isCut = (way: Way) =>
+        [0, 0.25, 0.5, 0.75, 1].some(
+          (part) => !isInside({ ...pointOn(way, part), width: 0, height: 0 }, plate),
+        );
+      return ['outside', ...ids].flatMap((from) =>
+        ids.flatMap((to) =>
+          isCut(wayOf(picture, { from, to })!) ? `${protocol.id} ${from} ${to}` : [],
+        ),
+      );
+    });
+    expect(cutWays).toEqual([]);
   });
 
   it('travels from its place to its receiver, which changes when it arrives', () => {

@@ -11,10 +11,12 @@ import {
 import type { InFlightPicture } from '../../pictures/network/network-picture.ts';
 import { channelText } from '../../report/step-words.ts';
 import { drawnMessage } from '../../pictures/network/process-look.ts';
+import { textAt, typefaces } from '../../pictures/network/pieces.ts';
 import type { SvgElement } from '../../pictures/svg.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import { bounced, countdowns } from '../commands/pass-time.ts';
 import { beat } from '../commands/player.ts';
+import { isFigure } from '../state/layout.ts';
 import { svgMarkup } from './picture.tsx';
 
 interface LayerProps {
@@ -67,10 +69,16 @@ function Heartbeat({ picture, message, left }: MessageProps & { readonly left: n
     y: way.start.y - way.end.y,
   });
   const { x, y } = pointOn(way, 0.96 - 0.88 * left);
+  const label = isFigure
+    ? []
+    : [textAt(message.type, { x: 0, y: -20 }, typefaces.code, 'clear mid soft')];
   return (
     <g class="heartbeat">
       <g {...svgMarkup([wireElement(way, drawn.hue)])} />
-      <g style={{ transform: `translate(${x}px, ${y}px)` }} {...svgMarkup([tail, ...dot])} />
+      <g
+        style={{ transform: `translate(${x}px, ${y}px)` }}
+        {...svgMarkup([tail, ...dot, ...label])}
+      />
     </g>
   );
 }

@@ -132,6 +132,7 @@ function useDrawing({ shown, flying, room }: DrawnProps) {
     const picture = inFlightPicture(node, {
       room,
       isRunning,
+      isUnlabeled: isFigure && isRunning,
       logs,
       omittedAt,
       beat: now,

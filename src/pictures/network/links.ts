@@ -204,7 +204,7 @@ export function loopElements(
       const last = parts[at] as Box;
       const from = { x: last.x + last.width - Math.min(last.width, last.height) / 2, y: last.y };
       const to = { x: part.x + Math.min(part.width, part.height) / 2, y: part.y };
-      const bend = { x: (from.x + to.x) / 2, y: Math.min(from.y, to.y) - 30 };
+      const bend = { x: (from.x + to.x) / 2, y: Math.max(2, Math.min(from.y, to.y) - 30) };
       return `M${pathPoint(from)}Q${pathPoint(bend)} ${pathPoint(to)}`;
     });
     // Dots keep off its outline.

@@ -1,6 +1,6 @@
 import { separates, type Partition } from '../../protocol/faults.ts';
 import type { Envelope } from '../../protocol/role.ts';
-import { apart, between, overlaps, toward, type Box, type Point } from '../geometry.ts';
+import { apart, between, isInside, overlaps, toward, type Box, type Point } from '../geometry.ts';
 import { element, numberText, type SvgElement } from '../svg.ts';
 import { crackBetween, type Crack } from './crack.ts';
 import { edgeOf } from './links.ts';
@@ -44,11 +44,13 @@ export interface Terrain {
   readonly processes: readonly PlacedProcess[];
   readonly partition: Partition | undefined;
   readonly cracks: readonly Crack[];
+  /** The plate, which no way leaves. */
+  readonly layout: Dimensions;
 }
 
 /** The way of a message; undefined if its receiver isn't in the picture. */
 export function wayOf(
-  { processes, partition, cracks }: Terrain,
+  { processes, partition, cracks, layout }: Terrain,
   { from, to }: Pick<Envelope, 'from' | 'to'>,
 ): Way | undefined {
   const [sender, receiver] = [from, to].map((id) => processes.find((one) => one.id === id));
@@ -57,7 +59,10 @@ export function wayOf(
   const isDown = !receiver.isUp;
   if (sender === undefined || sender === receiver) {
     // It comes from outside the system, or returns to its sender.
-    const corner = { x: b.x + receiver.width / 2 + 60, y: b.y + receiver.height / 2 + 30 };
+    const corner = {
+      x: Math.min(b.x + receiver.width / 2 + 60, layout.width - 4),
+      y: Math.min(b.y + receiver.height / 2 + 30, layout.height - 4),
+    };
     const start = sender === undefined ? corner : edgeOf(sender, { ...corner, y: b.y }, 4);
     return {
       start,
@@ -73,13 +78,16 @@ export function wayOf(
     return { start, bend: between(start, end, 0.5), end, isBlocked: true };
   }
   const others = processes.filter((one) => one !== sender && one !== receiver);
-  const ways = [0, 60, -60, 120, -120, 170, -170].map((aside) => {
+  const ways = [0, 60, -60, 120, -120, 170, -170, 230, -230].map((aside) => {
     const bend = toward(a, b, apart(a, b) / 2, aside);
     const [start, end] = [edgeOf(sender, bend, 6), edgeOf(receiver, bend, isDown ? 10 : 6)];
     return { start, bend: aside === 0 ? between(start, end, 0.5) : bend, end, isBlocked: isDown };
   });
-  const samples = (way: Way) => [0, 0.2, 0.4, 0.6, 0.8, 1].map((part) => pointOn(way, part));
-  return ways.find((way) => !crosses(samples(way), others)) ?? ways[0];
+  const samples = (way: Way) => Array.from({ length: 11 }, (_, at) => pointOn(way, at / 10));
+  const plate = { x: 0, y: 0, width: layout.width, height: layout.height };
+  const isOnPlate = (point: Point) => isInside(boxAround(point, { width: 8, height: 8 }), plate);
+  const isClear = (way: Way) => samples(way).every(isOnPlate) && !crosses(samples(way), others);
+  return ways.find(isClear) ?? ways[0];
 }
 
 /** The point at a part of a way, from 0 to 1. */
@@ -211,15 +219,17 @@ export function flightElement(
 
 /** The phrase of a message, or else its type, if possible where it crosses no line. Equal messages get equal words. */
 function labelBeside(placed: PlacedEnvelope, surface: Surface, phrase: string | undefined) {
-  const labels = phrase
-    ? [170, 120, 96, 72].map((width) => labelPiece(phrase, width))
-    : [textPiece(cutTo(placed.text, 190, typefaces.code), typefaces.code, 'soft')];
+  const type = textPiece(cutTo(placed.text, 190, typefaces.code), typefaces.code, 'soft');
+  const labels = phrase ? [170, 120, 96, 72].map((width) => labelPiece(phrase, width)) : [type];
   const tail = [centerOf(placed), placed.behind];
   const placesOf = (piece: Piece) =>
     [1, 10].flatMap((gap) => placesBeside(placed, piece, gap, surface));
   return (
     takeClear(surface, labels, [tail, ...(surface.lines ?? [])], placesOf) ??
-    takeClear(surface, labels, [tail], placesOf)
+    takeClear(surface, [...labels, type], [tail], placesOf) ??
+    takeClear(surface, [type], [], (piece) =>
+      [1, 10, 24].flatMap((gap) => placesBeside(placed, piece, gap, surface)),
+    )
   );
 }
 

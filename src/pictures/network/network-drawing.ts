@@ -174,7 +174,7 @@ function sidePiece(count: string, says: string): Piece {
   return { kind: '', width: x + spanOf(`· ${says}`, typefaces.small), height: 16, content };
 }
 
-/** With more dots, their labels are only their types, and then appear only on pointing. */
+/** With more dots, their labels are only their types, and then only moving dots have one. */
 const labelsMax = { phrase: 4, type: 8 };
 
 /** The messages at this beat, and their ways. */
@@ -193,29 +193,30 @@ function messageElements(picture: InFlightPicture, surface: Surface) {
       ? []
       : step.cutOff.flatMap((message) => looseDot(picture, message, surface) ?? []);
   const room = picture.layout.seats[0]?.isCompact === true ? 2 * shown.length : shown.length;
-  const labeled =
-    isRunning || shown.length > labelsMax.type
-      ? undefined
-      : room > labelsMax.phrase
-        ? 'type'
-        : 'phrase';
+  const label = isRunning || room > labelsMax.phrase ? 'type' : 'phrase';
+  // The message that causes the step has the first choice of a place for its label.
+  const traveler = cause === undefined ? [] : [travelerElement(picture, cause, surface)];
   surface.lines?.push(...shown.map(({ way }) => [way.start, pointOn(way, 0.5), way.end]));
   const dots = [...shown, ...lost].map((one) => {
     const isMoving = beat !== undefined && (isSent(one) || lost.includes(one));
     const kind = isRunning && one.way.isBlocked ? 'fades' : '';
     const from = isMoving ? one.way.start : undefined;
-    return flightElement(one, surface, { from, kind, labeled });
+    const hasLabel = details.isUnlabeled !== true && (isMoving || shown.length <= labelsMax.type);
+    return flightElement(one, surface, { from, kind, labeled: hasLabel ? label : undefined });
   });
-  if (cause !== undefined) dots.push(travelerElement(picture, cause, surface));
   const ways = new Map(
     [...shown, ...lost, ...(cause ? [cause] : [])].map(({ way, hue }) => [way, hue]),
   );
-  return { wires: [...ways].map(([way, hue]) => wireElement(way, hue)), dots };
+  return {
+    wires: [...ways].map(([way, hue]) => wireElement(way, hue)),
+    dots: [...dots, ...traveler],
+  };
 }
 
 /** The message that causes a step: it goes on to its receiver, or is lost where it is. */
 function travelerElement(picture: InFlightPicture, one: PlacedEnvelope, surface: Surface) {
-  const labeled = picture.details.isRunning === true ? undefined : 'phrase';
+  const { isRunning = false, isUnlabeled = false } = picture.details;
+  const labeled = isUnlabeled ? undefined : isRunning ? 'type' : 'phrase';
   const own = { ...one, messages: [] };
   if (picture.step.taken?.action.kind === 'drop') {
     const d = `M${pathPoint(centerOf(one))}m-11-11l22 22m0-22l-22 22`;

@@ -38,8 +38,10 @@ export interface InFlightDetails extends FrameOptions {
   readonly violated?: readonly string[] | undefined;
   /** The part of the step that is playing. By default, time stands still after the step. */
   readonly beat?: Beat | undefined;
-  /** Whether time passes. Then messages have no labels, and those that bounce fade. */
+  /** Whether time passes. Then labels have only the types of messages, and those that bounce fade. */
   readonly isRunning?: boolean | undefined;
+  /** Whether messages go without labels, as in a figure that runs by itself. */
+  readonly isUnlabeled?: boolean | undefined;
   readonly words?: UserWords | undefined;
   /** A message in flight that its receiver ignores, as in {@link channelText}, and why. It bounces off. */
   readonly ignored?: { readonly message: string; readonly reason: string } | undefined;
@@ -110,7 +112,7 @@ export function inFlightPicture(step: Step, details: InFlightDetails = {}): InFl
     : usual;
   const processes = things.filter(({ role }) => role !== undefined);
   const cracks = cracksOf(partition, processes, layout);
-  const terrain = { processes, partition, cracks };
+  const terrain = { processes, partition, cracks, layout };
   const taken = [...things.flatMap(({ boxes }) => boxes), ...cracks.flatMap(crackBoxes)];
   const lines: (readonly Point[])[] = [];
   const surface = { ...layout, taken, lines };

@@ -79,7 +79,7 @@ export const networkMotion = `@media (prefers-reduced-motion: no-preference) {
 .faultline-in-flight .drain { transition: stroke-dashoffset 240ms linear }
 .faultline-in-flight .moves { animation: faultline-move var(--beat, 700ms) ease-in-out both }
 .faultline-in-flight .bounces { animation: faultline-bounce var(--beat, 700ms) linear both }
-.faultline-in-flight :is(.bounces > :not(.envelope), .moves:not(.traveler) > :not(.envelope)) { animation: faultline-late var(--beat, 700ms) both }
+.faultline-in-flight :is(.bounces, .moves:not(.traveler)) > .tail { animation: faultline-late var(--beat, 700ms) both }
 .faultline-in-flight :has(> .fades) { animation: faultline-fade calc(1.4 * var(--beat, 700ms)) both }
 .faultline-in-flight .fresh { animation: faultline-appear 240ms }
 .faultline-in-flight .harmed .strike { stroke-dasharray: 1 2; animation: faultline-strike 240ms both }

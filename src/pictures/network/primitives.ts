@@ -199,7 +199,7 @@ function stateOf({ isUp, state }: DrawnThing): string {
 }
 
 function signOf(thing: DrawnThing, at: Point, size: number): readonly SvgElement[] {
-  if (!thing.isUp) return [iconAt('cross', at, size, 'bad')];
+  if (!thing.isUp) return [iconAt('power', at, size, 'bad')];
   return thing.icon === undefined ? [] : [iconAt(thing.icon, at, size, inkOf(thing))];
 }
 
@@ -383,7 +383,7 @@ function groupBody(thing: DrawnThing, { widthMax, size }: Slot): Body {
         : 'w0 s0 dashed';
     return element('g', {}, [
       element('circle', { class: `shape ${kind}`, cx: at.x, cy: at.y, r: 19 }),
-      ...(leads ? [isUp ? iconAt('crown', at, 22, 'on') : iconAt('cross', at, 20, 'bad')] : []),
+      ...(leads ? [isUp ? iconAt('crown', at, 22, 'on') : iconAt('power', at, 20, 'bad')] : []),
     ]);
   });
   const content = [

@@ -62,7 +62,7 @@ export interface DrawnBar {
   readonly label: string;
   /** The part that is left, from 0 to 1. A timer that can fire at any moment has three quarters, as a sign that it runs. */
   readonly left: number;
-  /** `20 of 30 ms` or `ran out`; empty for a timer that can fire at any moment. */
+  /** `20 of 30 ms`, `about to end` or `ran out`; empty for a timer that can fire at any moment. */
   readonly text: string;
   readonly hue: Hue;
   readonly isRing: boolean;
@@ -241,6 +241,10 @@ function barOf(
   if (timer === undefined) return undefined;
   const left = ticks?.[timer];
   if (left === undefined) return { ...drawn, left: 0.75, text: '', timer };
+  // Until a timer fires, its process still acts on it: a key at 0 ms is still taken.
+  if (left === 0 && !isOverdue(cast.step, id, timer)) {
+    return { ...drawn, left: 0.02, text: 'about to end', timer };
+  }
   const { tick = 1 } = cast.step.model.time;
   const of = ticksAtStart(cast.step, id, timer);
   return { ...drawn, ...amountOf({ left: left * tick, of: of * tick, unit: 'ms' }), timer };
@@ -250,6 +254,16 @@ function amountOf({ left, of, unit }: { left: number; of: number; unit: string }
   return left === 0
     ? { left: 0, text: 'ran out' }
     : { left: Math.min(1, left / of), text: onOneLine(`${left} of ${of} ${unit}`).trim() };
+}
+
+/** Whether a timer that is due couldn't fire, because its process was frozen. */
+function isOverdue(last: Step, process: string, timer: string): boolean {
+  for (let step: Step | undefined = last; step !== undefined; step = step.before) {
+    const { ticks, paused } = step.state.processes.find(({ id }) => id === process) ?? {};
+    if (ticks?.[timer] !== 0) break;
+    if (paused === true) return true;
+  }
+  return false;
 }
 
 /** The ticks that a running timer had when it was last started. */
