@@ -53,7 +53,7 @@ const parameter = fields('says', 'group');
 const protocol = {
   ...fields('title', 'about', 'source', 'sizeDescriptions', 'promises', 'survivors', 'logs'),
   ...fields('aliases', 'scene', 'looks', 'resource', 'sentences', 'situations', 'freePlay'),
-  ...fields('limits', 'textbookRuns'),
+  ...fields('limits', 'outage', 'textbookRuns'),
   mutations: { '*': { ...fields('says', 'group'), charts: { '*': state } } },
 };
 

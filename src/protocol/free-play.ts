@@ -1,7 +1,8 @@
 import type { ParameterRecord, ParameterValues } from './parameters.ts';
+import type { SituationSteps, View } from './view.ts';
 
 /** How a run in the lab may go beyond its model. No check reads it. */
-export interface FreePlay<Values = ParameterValues> {
+export interface FreePlay<Values = ParameterValues, SeenView = View> {
   /**
    * The integer parameters that only keep a check small, such as a number of attempts. The lab raises one when a move needs
    * it, also above its `max`.
@@ -9,6 +10,13 @@ export interface FreePlay<Values = ParameterValues> {
   readonly bounds?: readonly (keyof Values & string)[];
   /** The parameter values with which a crashed process can restart, given the present ones. */
   readonly recovery?: (parameters: Values) => Partial<Values>;
+  /**
+   * How a counterexample that ends in this state goes on until the damage shows: the steps, and the parameter values that
+   * they need. *Watch* plays them if all are possible.
+   */
+  readonly sequel?: (
+    view: SeenView,
+  ) => { readonly parameters?: Partial<Values>; readonly steps: SituationSteps } | undefined;
 }
 
 /** The part of a protocol that says which values its parameters can have. */

@@ -70,6 +70,8 @@ export interface ProcessLook {
   readonly loops?: readonly LookLoop[] | undefined;
   /** Why it refuses the message that it has just received: `1 < 2`. The message bounces off. */
   readonly refusal?: string | undefined;
+  /** Why it is in its state: `it got no reply in time`. The caption of the step in which this changes says it. */
+  readonly reason?: string | undefined;
   /** The damage that has been done here: `client2's change is lost`. */
   readonly harm?: string | undefined;
   /**

@@ -192,6 +192,11 @@ export interface ProtocolDeclaration<
     view: View<Roles, ValuesOf<Parameters>>,
     run: RunSoFar<View<Roles, ValuesOf<Parameters>>>,
   ) => SharedResource;
+  /**
+   * Why the protocol can't make progress in a state until a failure is repaired: `no majority: only 1 of 3 servers is up`.
+   * The lab and captions say it, except with a mutation, which may need less.
+   */
+  readonly outage?: (view: View<Roles, ValuesOf<Parameters>>) => string | undefined;
   /** How steps read in traces, in the lab and on pages, where the names of events don't say it. */
   readonly sentences?: SentencesOf<Roles>;
   /** Steps that are worth seeing, by title. The lab takes them at a click. They can depend on the current state. */
@@ -200,8 +205,8 @@ export interface ProtocolDeclaration<
   >;
   /** Well-known counterexamples. `faultline check` shows one that fits the model instead of a shortest one, and draws it as a slide. */
   readonly textbookRuns?: ByParameters<ValuesOf<Parameters>, readonly TextbookRun[]>;
-  /** How a run in the lab may go beyond its model: the parameters that only bound a check, and those that allow restarts. */
-  readonly freePlay?: FreePlay<ValuesOf<Fixed<Parameters>>>;
+  /** How a run in the lab may go beyond its model: the parameters that only bound a check, those that allow restarts, and a sequel. */
+  readonly freePlay?: FreePlay<ValuesOf<Fixed<Parameters>>, View<Roles, ValuesOf<Parameters>>>;
   /** The properties that this protocol is known to violate. All others are expected to hold. */
   readonly expectations?: ByModel<
     ValuesOf<Parameters>,
@@ -305,6 +310,7 @@ export interface Protocol {
     Record<string, (process: ProcessView, view: View, run: RunSoFar) => ProcessLook>
   >;
   readonly resource: ((view: View, run: RunSoFar) => SharedResource) | undefined;
+  readonly outage?: ((view: View) => string | undefined) | undefined;
   readonly sentences: Readonly<Record<string, Readonly<Record<string, StepSentence>>>>;
   readonly situations: Readonly<Record<string, SituationSteps | ((view: View) => SituationSteps)>>;
   readonly textbookRunsFor?: (parameters: ParameterValues) => readonly TextbookRun[];
@@ -341,6 +347,7 @@ const declarationKeys: Keys<ProtocolDeclaration<never, never, never>> = {
   scene: true,
   looks: true,
   resource: true,
+  outage: true,
   sentences: true,
   situations: true,
   textbookRuns: true,
@@ -455,6 +462,7 @@ export function defineProtocol<
     scene: declaration.scene,
     looks: ownRecord(declaration.looks),
     resource: declaration.resource,
+    outage: declaration.outage,
     sentences: ownRecord(declaration.sentences),
     situations: ownRecord(declaration.situations),
     textbookRunsFor: (parameters: ValuesOf<Parameters>) =>

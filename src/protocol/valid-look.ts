@@ -48,6 +48,12 @@ export const validResource: Validator<SharedResource | undefined> = (where, decl
   };
 };
 
+/** Leaves out an outage that is no text. */
+export const validOutage: Validator<string | undefined> = (where, declared) => {
+  const errors = declared === undefined ? [] : errorsOf(where, declared, shape.text);
+  return { look: errors.length === 0 ? (declared as string | undefined) : undefined, errors };
+};
+
 /** Translates the short forms `icon`, `dots` and `log` into `fill` and `cells`. */
 export function withPrimitives({ dots, log, ...look }: ProcessLook): ProcessLook {
   const cells = [look.cells ?? []].flat();
@@ -167,6 +173,7 @@ function makeShapes(ids: readonly ProcessId[]) {
     loops: list(fieldsOf({ around: list(id), label: text }, { color, isDotted: flag })),
     clock: list(count),
     refusal: text,
+    reason: text,
     harm: text,
     client: fieldsOf({ requests: list(text) }, { reply: text }),
     words: shape.dictionary(text),

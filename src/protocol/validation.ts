@@ -318,8 +318,8 @@ export function validateDeclaration(protocol: Declared): void {
 function validateFreePlay({ freePlay = {}, parameters }: Declared): void {
   const [owner, example] = ['"freePlay.bounds"', "freePlay: { bounds: ['attempts'] }"];
   requireKind('"freePlay"', freePlay, example);
-  requireKeys('"freePlay"', freePlay, { bounds: true, recovery: true });
-  const { bounds = [], recovery = () => ({}) } = freePlay;
+  requireKeys('"freePlay"', freePlay, { bounds: true, recovery: true, sequel: true });
+  const { bounds = [], recovery = () => ({}), sequel = () => undefined } = freePlay;
   requireKind(owner, bounds, example, Array.isArray(bounds));
   const integers = Object.fromEntries(
     Object.entries(parameters).filter(([, { kind }]) => kind === 'integer'),
@@ -329,6 +329,8 @@ function validateFreePlay({ freePlay = {}, parameters }: Declared): void {
   }
   const recovers = 'recovery: () => ({ restarts: true })';
   requireKind('"freePlay.recovery"', recovery, recovers, typeof recovery === 'function');
+  const goesOn = "sequel: () => ({ steps: ['resume client1'] })";
+  requireKind('"freePlay.sequel"', sequel, goesOn, typeof sequel === 'function');
 }
 
 function validateGroup(owner: string, group: unknown): void {

@@ -6,6 +6,7 @@ import type { PastStep, ProcessLook, RunSoFar, SharedResource } from '../../prot
 import {
   unusedDeclarations,
   validLook,
+  validOutage,
   validResource,
   type Validator,
 } from '../../protocol/valid-look.ts';
@@ -422,6 +423,8 @@ function* backwards(last: Step): Iterable<Step> {
 export interface StateLooks {
   readonly processes: Readonly<Record<string, ProcessLook>>;
   readonly resource: SharedResource | undefined;
+  /** Why the protocol can't make progress, if it can't. */
+  readonly outage?: string | undefined;
   /** The errors that looks threw, and what is wrong with the fields that are left out. */
   readonly problems?: readonly string[];
 }
@@ -430,6 +433,8 @@ export interface StateLooks {
 function looksOf(step: Step): StateLooks {
   const { view, run } = step;
   const { looks, resource } = step.model.protocol;
+  // A mutation may get along with less than the protocol needs.
+  const outage = step.model.mutation === undefined ? step.model.protocol.outage : undefined;
   const problems = unusedDeclarations(step.model).map(({ message }) => message);
   const ids = view.processes.map(({ id }) => id);
   const tried = <Look>(where: string, valid: Validator<Look>, lookOf: () => unknown) => {
@@ -449,6 +454,7 @@ function looksOf(step: Step): StateLooks {
   return {
     processes: Object.fromEntries(processes),
     resource: resource && tried('The resource', validResource, () => resource(view, run)),
+    outage: outage && tried('The outage', validOutage, () => outage(view)),
     problems,
   };
 }
