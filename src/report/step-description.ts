@@ -19,7 +19,7 @@ import {
   readableLabel,
 } from './step-words.ts';
 import { memoryChanges, reasonsOf, wordedText, wordedValue, type Reasons } from './reasons.ts';
-import { glyphsFor, onOneLine, widthOf, type Glyphs } from './text-layout.ts';
+import { capitalized, glyphsFor, onOneLine, widthOf, type Glyphs } from './text-layout.ts';
 import {
   assignmentTexts,
   changedValueTexts,
@@ -117,7 +117,7 @@ export function describeStep(
   ];
   return {
     label: onOneLine(wordedText(wording.label(taken), reasons)),
-    effects: (names === undefined ? effects : withLooks(taken, effects, names)).map((effect) => ({
+    effects: (names === undefined ? effects : withLooks(step, effects, names)).map((effect) => ({
       ...effect,
       text:
         effect.kind === 'look'
@@ -187,7 +187,11 @@ export function effectTexts(
  * @param before - How the processes look before the step. If a look has words for a state, they replace its name.
  * @param after - The same after the step.
  */
-export function briefSentence(step: Effects, before: StateLooks, after: StateLooks): string {
+export function briefSentence(
+  step: Effects | TakenStep,
+  before: StateLooks,
+  after: StateLooks,
+): string {
   const { label, effects } = describeStep(step, { detail: 'caption', names: { before, after } });
   const sentences = [label, ...effects.map(({ text }) => text)];
   return sentences.map((sentence) => `${onOneLine(withNames(sentence, after))}.`).join(' ');
@@ -422,23 +426,39 @@ function captionWording(names: DescribeOptions['names']): Wording {
   };
 }
 
-/** Adds what only looks tell: why a message is refused, and the harms that are new. */
+/** Adds what only looks tell: why a message is refused, and the reasons, harms and outages that are new. */
 function withLooks(
-  { action }: Effects,
+  step: Effects | TakenStep,
   effects: readonly StepEffectText[],
   { before, after }: NonNullable<DescribeOptions['names']>,
 ): readonly StepEffectText[] {
+  const { action } = 'taken' in step ? step.taken : step;
   const refusal = action.kind === 'deliver' ? after.processes[action.process]?.refusal : undefined;
   const known = harmsIn(before);
   const harms = [...harmsIn(after)].filter((harm) => !known.has(harm));
+  const reasons = Object.entries(after.processes).flatMap(([id, { reason }]) =>
+    reason === before.processes[id]?.reason ? [] : (reason ?? []),
+  );
+  const outage = after.outage === before.outage ? [] : (after.outage ?? []);
+  // A process keeps its name as it is, also at the start of a sentence.
+  const asSentence = (text: string) =>
+    Object.hasOwn(after.processes, text.split(/\W/)[0] ?? '') ? text : capitalized(text);
   return [
+    ...effectsOf('message', ['taken' in step ? lateText(step) : undefined]),
     ...effectsOf('message', [refusal && `Refused: ${refusal}`]),
     ...effects,
-    ...effectsOf(
-      'harm',
-      harms.map((harm) => withCapital(harm)),
-    ),
+    ...effectsOf('harm', [
+      ...harms.map((harm) => withCapital(harm)),
+      ...[...new Set(reasons), outage].flat().map(asSentence),
+    ]),
   ];
+}
+
+/** "a asks b" would contradict a picture in which a has crashed or is frozen. */
+function lateText({ taken: { action }, state }: TakenStep): string | undefined {
+  const sender = state.processes.find(({ id }) => action.kind === 'deliver' && id === action.from);
+  if (sender === undefined || (sender.alive && sender.paused !== true)) return undefined;
+  return `The message was sent before the ${sender.alive ? 'freeze' : 'crash'}`;
 }
 
 /** The name of a state in a chart can be any identifier. It is only used as a word if it is known to fit. */
