@@ -15,7 +15,7 @@ import { isAllowed } from '../consensus/possible-faults.ts';
 import { valueNames } from '../consensus/spec.ts';
 import type { Ballot, Proposal } from '../paxos/spec.ts';
 import { answerFor, callOf, type Client, type Served } from './clients.ts';
-import { looks, sentences } from './lab/looks.ts';
+import { looks, outage, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 import { executedOf, lastFilled, monitors, properties } from './properties.ts';
 
@@ -368,5 +368,6 @@ export const multiPaxos = defineProtocol({
   ],
   mutations,
   looks,
+  outage,
   sentences,
 });

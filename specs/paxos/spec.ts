@@ -2,7 +2,7 @@ import { boolean, defineProtocol, integer, processIds, role, type ValuesOf } fro
 import { isAllowed, possibleCrashes } from '../consensus/possible-faults.ts';
 import { valueNames } from '../consensus/spec.ts';
 import { acceptor, learner, proposer } from './chart.ts';
-import { ballotTable, looks, sentences } from './lab/looks.ts';
+import { ballotTable, looks, outage, sentences } from './lab/looks.ts';
 import { textbookRuns } from './lab/textbook-runs.ts';
 import { logs } from './logs.ts';
 import { mutations } from './mutations/mutations.ts';
@@ -174,6 +174,7 @@ export const paxos = defineProtocol({
   aliases: { chosen: chosenIn },
   scene: ballotTable,
   looks,
+  outage,
   sentences,
   textbookRuns,
   freePlay: { bounds: ['ballots', 'amnesias'] },

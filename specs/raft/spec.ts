@@ -1,6 +1,7 @@
 import { defineProtocol, processIds, role, type ProcessId } from '#faultline';
 import { isAllowed, possibleCrashes } from '../consensus/possible-faults.ts';
 import { aliases, looks, sentences } from './lab/looks.ts';
+import { outage } from './lab/outage.ts';
 import { textbookRuns } from './lab/textbook-runs.ts';
 import { situations } from './lab/situations.ts';
 import { mutations } from './mutations/mutations.ts';
@@ -194,6 +195,7 @@ export const raft = defineProtocol({
   logs,
   aliases,
   looks,
+  outage,
   sentences,
   textbookRuns,
   freePlay: { bounds: ['amnesias'], recovery: () => ({ restarts: true }) },

@@ -97,7 +97,7 @@ export const properties = {
     'the lock is eventually free again on a majority of the servers, whatever happens to its holder',
     { whenever: (view) => !isMajorityFree(view), eventually: isMajorityFree },
     {
-      harm: 'the lock is never freed',
+      harm: 'no client can get the lock again',
       asked: isBounded,
       source: 'Redis 2024, "Safety and Liveness Guarantees", property 2',
       fairness: [weak('deliver'), weak('timeout'), weak('tick'), weak('restart'), weak('resume')],

@@ -3,7 +3,7 @@ import type { ValuesOf } from '#faultline';
 import { resource } from '../redis-lock/fencing.ts';
 import { server } from '../redis-lock/spec.ts';
 import { expectations } from './expectations.ts';
-import { file, looks, sentences } from './lab/looks.ts';
+import { file, looks, outage, sentences, sequel } from './lab/looks.ts';
 import { textbookRuns } from './lab/textbook-runs.ts';
 import { mutations } from './mutations/mutations.ts';
 import { survivors } from './mutations/survivors.ts';
@@ -177,11 +177,13 @@ export const redlock = defineProtocol({
   mutations,
   survivors,
   looks,
+  outage,
   sentences,
   textbookRuns,
   freePlay: {
     bounds: ['attempts', 'extensions', 'delay', 'drifts', 'amnesias'],
     recovery: () => ({ crashes: 1 }),
+    sequel,
   },
   resource: file,
   situations: {

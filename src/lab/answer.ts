@@ -28,6 +28,7 @@ import { typicalStarvation } from './session/violations.ts';
 import {
   fewerFailures,
   furtherFailures,
+  harmClaim,
   harmHeadline,
   headlineOf,
   isProven,
@@ -237,7 +238,8 @@ function runOf(settings: Settings, found: NonNullable<ReturnType<typeof worstFou
     (isEndless ? typicalStarvation(start, name) : undefined) ?? follow(start, script).session;
   const steps = tipOf(run).path.flatMap(({ taken }) => taken?.action ?? []);
   const link = linkText(linkToRun(settings, run));
-  return { ...harmHeadline(model, name, steps, isEndless), run: { link, property: name } };
+  const claim = harmClaim(model, name, isEndless ? tipOf(run) : undefined);
+  return { ...harmHeadline(model, name, steps, isEndless), claim, run: { link, property: name } };
 }
 
 /**

@@ -111,7 +111,7 @@ describe('the picture of a lock', () => {
   it('refuses a late write', () => {
     const step = endOfScript(redisLock, { parameters }, [...late, ...writes('client2', 'client1')]);
     expect(thingSays(thingIn(step, 'resource'))).toBe(
-      'file, saw token 2, milk, eggs (client2), refused: 1 < 2',
+      'file, saw token 2, to buy: milk, eggs (client2), refused: 1 < 2',
     );
   });
 

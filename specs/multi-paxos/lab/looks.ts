@@ -1,5 +1,6 @@
-import type { LookCell, LooksOf, SentencesOf } from '#faultline';
+import type { LookCell, LooksOf, SentencesOf, ViewOf } from '#faultline';
 import { commandNames, numberLook, outdated, votesOf } from '../../consensus/lab/looks.ts';
+import { missingMajority } from '../../consensus/lab/outage.ts';
 import type { roles } from '../spec.ts';
 
 /** A replica has the hue of its ballot. A slot is dashed while it is only accepted, and solid once it is known to be chosen. */
@@ -35,6 +36,12 @@ export const looks: LooksOf<typeof roles> = {
     };
   },
 };
+
+/** Without a majority of the replicas, no further command is chosen. */
+export function outage(view: ViewOf<typeof roles>): string | undefined {
+  const voters = view.all('replica');
+  return missingMajority(view, { purpose: 'a leader', voters, noun: 'replicas' });
+}
 
 /** How the steps read. */
 export const sentences: SentencesOf<typeof roles> = {

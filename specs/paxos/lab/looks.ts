@@ -8,6 +8,7 @@ import type {
   ViewOf,
 } from '#faultline';
 import { numberLook, outdated, votesOf } from '../../consensus/lab/looks.ts';
+import { missingMajority } from '../../consensus/lab/outage.ts';
 import { isMajority } from '../../consensus/majority.ts';
 import type { roles } from '../spec.ts';
 import { isChosen, type Votes } from '../votes.ts';
@@ -75,6 +76,12 @@ function loopsOf(
   const around = among(memories.filter(({ context }) => context.promised === ballot));
   const isDotted = !isMajority(around.length, acceptors.length);
   return isCurrent ? [{ around, label: `ballot ${ballot}`, color: ballot, isDotted }] : [];
+}
+
+/** Without a majority of the acceptors, no further value is chosen. */
+export function outage(view: View): string | undefined {
+  const [voters, askers] = [view.all('acceptor'), view.all('proposer')];
+  return missingMajority(view, { purpose: 'a ballot', voters, noun: 'acceptors', askers });
 }
 
 /** What each acceptor has done in each ballot. */

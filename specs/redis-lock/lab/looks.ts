@@ -111,6 +111,7 @@ export function fileLook(
     shape: 'sheet',
     state: '',
     ...contents,
+    reason: contents.harm && `${writer} wrote back an old copy of the list`,
     // A file that loses a change hasn't kept the greatest token.
     badge:
       last > 0 && contents.harm === undefined
@@ -159,6 +160,9 @@ function acceptedWrites(file: ProcessId, run: RunSoFar<FileView>): readonly File
   return writes;
 }
 
+/** What the file says before any write. */
+export const listStart = 'to buy: milk';
+
 /** The models leave out what is written. In pictures, the file is a shopping list, and each writer adds its own item. */
 function itemOf(writer: ProcessId): string {
   return ['tea', 'eggs', 'rice'][Number(/\d+$/.exec(writer)?.[0] ?? 1) - 1] ?? 'more';
@@ -172,7 +176,7 @@ export function fileContents(writes: readonly FileWrite[]): Pick<ProcessLook, 'v
     return [{ text: itemOf(by), by, isLost: later.some((other) => other.turn < turn) }];
   });
   const lost = lines.findLast(({ isLost }) => isLost);
-  return { value: ['milk', ...lines], harm: lost && `${lost.by}'s change is lost` };
+  return { value: [listStart, ...lines], harm: lost && `${lost.by}'s change is lost` };
 }
 
 /** How the steps of a Redis server read. */
@@ -189,7 +193,7 @@ export const redisSentences = {
 export const lockSentences = {
   acquire: ({ process }) => `${process} asks for the lock`,
   ok: ({ process, event }) => `${event.from} has set ${process}'s key`,
-  nil: ({ process, event }) => `${event.from} refuses ${process}: the key is taken`,
+  nil: ({ process, event }) => `${event.from} has refused ${process}: the key was taken`,
   work: ({ process }) => `${process} writes to the file`,
   extend: ({ process }) => `${process} asks for more time`,
   extended: ({ process, event }) => `${event.from} has extended ${process}'s key`,

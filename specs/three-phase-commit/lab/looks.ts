@@ -17,11 +17,19 @@ const decisions: Partial<Record<Phase, ProcessLook>> = {
 
 /** The coordinator collects votes, then acknowledgments. A participant shows what it knows. */
 export const looks: LooksOf<typeof roles> = {
-  coordinator: (coordinator) => {
+  coordinator: (coordinator, _, run) => {
     const { participants, missing, phase } = coordinator.context;
     const isAsking = phase === 'waiting' || phase === 'preCommitted';
+    // After a timeout, the coordinator no longer waits for a reply, but it doesn't have that reply either.
+    const hasSent = (id: string) =>
+      run.steps.some(
+        ({ process, event }) =>
+          process === coordinator.id &&
+          event?.from === id &&
+          event.type === (phase === 'waiting' ? 'yes' : 'ack'),
+      );
     const replies = votesOf(
-      participants.length - missing.length,
+      participants.filter((id) => !missing.includes(id) && hasSent(id)).length,
       participants.length,
       phase === 'waiting' ? 'yes votes' : 'acks',
     );
@@ -34,7 +42,7 @@ export const looks: LooksOf<typeof roles> = {
       ...decisions[phase],
     };
   },
-  participant: (participant, view) => {
+  participant: (participant, view, { last }) => {
     const { phase } = participant.context;
     const all = [...view.all('coordinator'), ...view.all('participant')];
     return {
@@ -47,6 +55,11 @@ export const looks: LooksOf<typeof roles> = {
       ...(participant.matches({ initial: 'voting' }) && { state: 'voting' }),
       ...(participant.matches('leading') && { state: 'taking over' }),
       ...decisions[phase],
+      reason: participant.matches({ aborted: 'leading' })
+        ? abortReason(participant.context)
+        : undefined,
+      refusal:
+        phase === 'aborted' && last?.event?.type === 'preCommit' ? 'it has aborted' : undefined,
       harm: splitDecision(
         phase === 'aborted',
         all.some(({ context }) => context.phase === 'committed'),
@@ -54,6 +67,15 @@ export const looks: LooksOf<typeof roles> = {
     };
   },
 };
+
+/** Why a backup coordinator aborts, from the phases that it has collected. */
+function abortReason({ seen }: { readonly seen: readonly Phase[] }): string | undefined {
+  if (seen.includes('aborted')) return 'another participant had aborted already';
+  const areUncertain = seen.length > 0 && seen.every((phase) => phase === 'waiting');
+  return areUncertain
+    ? 'it knows of no preCommit, so it assumes that no process commits'
+    : undefined;
+}
 
 /** How the steps read. */
 export const sentences: SentencesOf<typeof roles> = {

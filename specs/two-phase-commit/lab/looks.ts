@@ -35,7 +35,10 @@ export const looks: LooksOf<typeof roles> = {
       .some(({ context }) => context.decision === 'commit');
     return {
       shape: 'drum',
-      ...(areBlocked(view) && { state: 'blocked' }),
+      ...(areBlocked(view) && {
+        state: 'blocked',
+        reason: 'all have voted yes, so they are blocked without the coordinator',
+      }),
       ...(participant.matches('working') && {
         state: participant.matches({ working: 'voting' }) ? 'voting' : 'ready',
       }),

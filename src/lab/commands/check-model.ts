@@ -2,6 +2,7 @@ import { linkIn, modelFor, settingsFor, type Settings } from '../../traces/files
 import { openLink } from '../../traces/files/trace-link.ts';
 import { tipOf } from '../../traces/simulation/run.ts';
 import { isSameModel, processCounts } from '../session/faults.ts';
+import { withSequel } from '../session/further-moves.ts';
 import { playOf } from '../session/play.ts';
 import {
   checking,
@@ -186,14 +187,17 @@ function withWatch({ model }: OpenModel, headline: Headline): ShownAnswer {
   if (link === undefined) return { ...headline, model };
   const take = () => {
     const { settings, session, problems } = openLink(model.protocol, { ...link, selected: 0 });
-    const [play, known] = [playOf(settings, session), open.value && verdictFor(open.value)];
+    const [play, known] = [
+      withSequel(playOf(settings, session)),
+      open.value && verdictFor(open.value),
+    ];
     verdict.value = known && { ...known, model: play.model };
     showPlay(
       play,
       problems.map(({ problem }) => problem),
     );
     chooseProperty(headline.run?.property ?? '');
-    playSteps(0, tipOf(session).depth);
+    playSteps(0, tipOf(play.session).depth);
   };
   return { ...headline, model, offer: { word: 'Watch', take } };
 }

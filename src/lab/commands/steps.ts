@@ -4,7 +4,7 @@ import { settingsOf, type BudgetName, type Settings } from '../../traces/files/l
 import type { TraceFile } from '../../traces/files/trace-file.ts';
 import { ModelStepper, type Enabled } from '../../traces/simulation/stepper.ts';
 import { cutsOff, refusalText } from '../session/faults.ts';
-import { withFurtherMove, type FurtherMove } from '../session/further-moves.ts';
+import { withAllRepairs, withFurtherMove, type FurtherMove } from '../session/further-moves.ts';
 import { swapped } from '../session/swap.ts';
 import { furtherHere, movesHere, open, type OpenModel, type OpenProtocol } from '../state/lab.ts';
 import { announcement, notices, problemOf, tellUndoable } from '../state/page.ts';
@@ -56,6 +56,18 @@ function takeFurther(shown: OpenProtocol, further: FurtherMove): void {
   const larger = withFurtherMove(shown, further);
   takeIn(larger);
   if (larger.notice !== '') tellUndoable(larger.notice, () => showPlay(shown));
+}
+
+/** Repairs all failures that the protocol can repair, and says which remain. */
+export function repairAll(): void {
+  const shown = open.value;
+  if (shown === undefined) return;
+  if (playing.value !== 'time') stopPlaying();
+  const { play, notice } = withAllRepairs(shown);
+  notices.value = [];
+  if (play.model === shown.model) show(play.session);
+  else showPlay(play);
+  if (notice !== '') tellUndoable(notice, () => showPlay(shown));
 }
 
 /** Opens a larger model, and takes one of its enabled actions. */

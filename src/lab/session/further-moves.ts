@@ -6,14 +6,15 @@ import { fullLabelOf, type Action, type ActionKind } from '../../engine/system/a
 import { stepWith } from '../../engine/system/steps.ts';
 import { withTimingOf } from '../../engine/system/time/clock-probe.ts';
 import { getOrMake, memoize } from '../../maps.ts';
-import { canFail } from '../../protocol/faults.ts';
+import { canFail, type RepairKind } from '../../protocol/faults.ts';
 import { counted } from '../../report/text-layout.ts';
 import { modelFor, type Settings } from '../../traces/files/link.ts';
-import { begin, selectedNode } from '../../traces/simulation/run.ts';
+import { begin, selectedNode, selectStep, take, tipOf } from '../../traces/simulation/run.ts';
+import { follow } from '../../traces/simulation/script.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import { ModelStepper, type Enabled } from '../../traces/simulation/stepper.ts';
 import { repeatBranches } from './new-version.ts';
-import { playOf, type Play } from './play.ts';
+import { inOtherModel, playOf, type Play } from './play.ts';
 
 /** A way to make a model larger. */
 interface Extension {
@@ -68,6 +69,67 @@ export function withFurtherMove(
     ...(cutCount > 0 ? [`${counted(cutCount, 'branch is', 'branches are')} cut short.`] : []),
   ];
   return { play, choice: here.enabled.findIndex(isMeant), notice: notices.join(' ') };
+}
+
+/** The repairs, in the order in which they are made. */
+const repairKinds = Object.keys({ heal: 0, resume: 0, restart: 0 } satisfies Record<RepairKind, 0>);
+
+/** The repair to make first among some moves. A restart keeps its data if it can. */
+export function firstRepair(moves: readonly Enabled[]): Enabled | undefined {
+  const rankOf = ({ action }: Enabled) =>
+    repairKinds.indexOf(action.kind) + Number(action.kind === 'restart' && action.amnesia === true);
+  return moves
+    .filter(({ action }) => repairKinds.includes(action.kind))
+    .sort((one, other) => rankOf(one) - rankOf(other))[0];
+}
+
+/**
+ * Ends the partition, wakes every frozen process and restarts every crashed one, in a larger model if necessary.
+ *
+ * @returns That run, and sentences on what else has changed and what couldn't be repaired.
+ */
+export function withAllRepairs(start: Play): { readonly play: Play; readonly notice: string } {
+  const notices: string[] = [];
+  let play = start;
+  // A process can fail again while it restarts, so the number of repairs needs a limit.
+  for (let left = start.model.processes.length + 1; left > 0; left -= 1) {
+    const further = furtherMoves(play);
+    const { enabled } = selectedNode(play.session);
+    const repair = firstRepair([...enabled, ...further.map(({ move }) => move)]);
+    if (repair === undefined) break;
+    const needed = further.find(({ move }) => move === repair);
+    const next = needed
+      ? withFurtherMove(play, needed)
+      : { play, choice: enabled.indexOf(repair), notice: '' };
+    const { settings, session } = next.play;
+    play = playOf(
+      settings,
+      take(session, next.choice, selectedNode(session).enabled[next.choice]!),
+    );
+    notices.push(next.notice);
+  }
+  const { state, partition } = selectedNode(play.session);
+  const down = state.processes.flatMap(({ id, alive }) => (alive ? [] : id));
+  if (down.length > 0) notices.push(`This model has no restart for ${down.join(', ')}.`);
+  if (partition !== undefined) notices.push('In this model, the partition never ends.');
+  return { play, notice: notices.filter((text) => text !== '').join(' ') };
+}
+
+/** A counterexample with the sequel that its protocol declares. It stays as it is if it never ends, or a step isn't possible. */
+export function withSequel(play: Play): Play {
+  const { model, settings, session } = play;
+  const end = tipOf(session);
+  try {
+    const sequel = model.protocol.freePlay?.sequel?.(end.view);
+    if (sequel === undefined || session.cycles.has(session.tip)) return play;
+    const other = inOtherModel(play, withValues(settings, sequel.parameters ?? {}));
+    const followed = follow(selectStep(other.play.session, end.depth), sequel);
+    if (other.left.length > 0 || followed.steps < sequel.steps.length) return play;
+    return playOf(other.play.settings, selectStep(followed.session, selectedNode(session).depth));
+  } catch {
+    // The author's functions can reject a variant with any error. The counterexample still works.
+    return play;
+  }
 }
 
 /** One more request or retry leaves the protocol as it is. Another variant or assumption doesn't, and can change a verdict. */

@@ -1,5 +1,6 @@
 import { drawInFlight, titled } from '../../pictures/network/network-drawing.ts';
 import { inFlightPicture, isBlocked } from '../../pictures/network/network-picture.ts';
+import type { Beat } from '../../pictures/network/network-step.ts';
 import { channelText, envelopeOf } from '../../report/step-words.ts';
 import { pictureText, type Theme } from '../../pictures/svg.ts';
 import type { Envelope } from '../../protocol/role.ts';
@@ -63,11 +64,14 @@ function canArrive(step: Step, message: Envelope): boolean {
   return !isFrozen && !isBlocked(step, message);
 }
 
-/** A step, as a sentence for an audience. Empty for an initial state. */
-export function captionOf({ before, taken, looks }: Step): string {
-  return before === undefined || taken === undefined
-    ? ''
-    : briefSentence(taken, before.looks, looks);
+/**
+ * A step, as sentences for an audience. Empty for an initial state.
+ *
+ * @param beat - While the cause travels, the picture doesn't show the effects yet, so the caption doesn't either.
+ */
+export function captionOf(step: Step, beat?: Beat): string {
+  const whole = step.isTaken() ? briefSentence(step, step.before.looks, step.looks) : '';
+  return beat === 'cause' ? whole.replace(/(?<=\.) .*/, '') : whole;
 }
 
 interface StillOptions {

@@ -7,6 +7,7 @@ import { runsText } from '../../report/text/growth-text.ts';
 import { modelNotes } from '../../report/text/model-text.ts';
 import { isLiveness } from '../../protocol/property.ts';
 import { capitalized, counted } from '../../report/text-layout.ts';
+import type { Step } from '../../traces/simulation/step.ts';
 import type { CheckedModel, CheckedProperty, Headline } from './worker-messages.ts';
 
 /** A model, and what a check of it has found. */
@@ -160,6 +161,16 @@ export function harmHeadline(
   const end = isEndless ? '. The run never ends' : '';
   const line = `${[counted(steps.length, 'step'), ...failures].join(', ')}${end}.`;
   return { word: 'Yes', claim: `${capitalized(harmOf(model, name))}.`, line, details: [] };
+}
+
+/**
+ * The harm of a violation as a sentence, and the outage that explains it.
+ *
+ * @param stuck - A step in the cycle of a run that never ends.
+ */
+export function harmClaim(model: Model, name: string, stuck?: Step): string {
+  const clauses = [harmOf(model, name), stuck?.looks.outage ?? []].flat();
+  return clauses.map((clause) => `${capitalized(clause)}.`).join(' ');
 }
 
 /** What goes wrong if a property is violated, as a clause. */

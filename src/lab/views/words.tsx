@@ -12,9 +12,8 @@ export function looksAt(step: Step): StateLooks {
 
 /** A step in sentences, with the names of the picture. Identifiers are between backticks. */
 export function stepCaption(step: Step): string {
-  const { before, taken } = step;
-  if (before === undefined || taken === undefined) return 'The initial state.';
-  return inWordsOfLesson(briefSentence(taken, looksAt(before), looksAt(step)));
+  if (!step.isTaken()) return 'The initial state.';
+  return inWordsOfLesson(briefSentence(step, looksAt(step.before), looksAt(step)));
 }
 
 /** A caption whose identifiers, which are between backticks, are in code type. */

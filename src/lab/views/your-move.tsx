@@ -1,21 +1,24 @@
 import { useMemo } from 'preact/hooks';
 import type { Action } from '../../engine/system/action.ts';
-import type { RepairKind } from '../../protocol/faults.ts';
 import { fillOf } from '../../protocol/valid-look.ts';
 import { actionSentence } from '../../report/step-words.ts';
 import type { IconName } from '../../pictures/theme.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import { playing, stopPlaying } from '../commands/player.ts';
-import { allowAndTake, changeModel, cutOffProcess, takeAction } from '../commands/steps.ts';
+import {
+  allowAndTake,
+  changeModel,
+  cutOffProcess,
+  repairAll,
+  takeAction,
+} from '../commands/steps.ts';
 import { processCounts } from '../session/faults.ts';
+import { firstRepair } from '../session/further-moves.ts';
 import { movesHere, type OpenProtocol } from '../state/lab.ts';
 import { areActionsListed, isNarrow, isSimple } from '../state/layout.ts';
 import { amountText } from '../state/what-goes-wrong.ts';
 import { Icon } from './header.tsx';
-
-/** The repairs, in the order in which they are offered. */
-const repairs = Object.keys({ heal: 0, resume: 0, restart: 0 } satisfies Record<RepairKind, 0>);
 
 /**
  * The four things to do to a running system. The last one splits the network while there is nothing to heal. A click in
@@ -31,7 +34,7 @@ export function MoveButtons({ shown }: { readonly shown: OpenProtocol }) {
   };
   // Every process gets its turn before the model grows.
   const request = requestAmong(node.enabled) ?? requestAmong(enabled);
-  const [repair] = repairs.flatMap((kind) => enabled.filter(({ action }) => action.kind === kind));
+  const repair = firstRepair(enabled) && { title: 'Repair all failures', take: repairAll };
   const step = (one: typeof request) =>
     one && { title: actionSentence(one), take: () => takeAction(enabled.indexOf(one)) };
   const atTarget = (verb: string, take: (id: string) => void) =>
@@ -60,7 +63,7 @@ export function MoveButtons({ shown }: { readonly shown: OpenProtocol }) {
         {canSplit ? (
           <Move word="Split" icon="split" does={atTarget('Cut off', cutOffProcess)} />
         ) : (
-          <Move word="Heal" icon="heal" does={step(repair)} />
+          <Move word="Heal" icon="heal" does={repair} />
         )}
       </p>
     </>

@@ -152,8 +152,8 @@ function sentence(text: string, action?: Action): string {
 }
 
 /** A step without the fields of its message, and what comes of it. */
-function captionOf({ taken, before, looks }: TakenStep): string {
-  return inShort(briefSentence(taken, before.looks, looks));
+function captionOf(step: TakenStep): string {
+  return inShort(briefSentence(step, step.before.looks, step.looks));
 }
 
 /** What the pictures of a run leave out and point out. */
