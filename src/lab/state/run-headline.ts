@@ -1,7 +1,7 @@
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import { capitalized, counted } from '../../report/text-layout.ts';
 import type { Step } from '../../traces/simulation/step.ts';
-import { harmOf, isTradeOff, mainAmong } from './what-goes-wrong.ts';
+import { harmClaim, isTradeOff, mainAmong } from './what-goes-wrong.ts';
 
 /** What the top of the page says about the reader's own run. */
 export interface RunHeadline {
@@ -39,7 +39,8 @@ export function runHeadline(step: Step, { chosen, starved = [] }: RunContext = {
   const latest = broken.flatMap(([name, since]) => (since === at ? name : []));
   const name = latest.find((one) => one === chosen) ?? mainAmong(model, latest)!;
   const others = counted(broken.length - 1, 'more property is', 'more properties are');
-  const claim = `${capitalized(harmOf(model, name))}.${broken.length > 1 ? ` ${others} violated.` : ''}`;
+  const harm = harmClaim(model, name, starved.includes(name) ? step : undefined);
+  const claim = `${harm}${broken.length > 1 ? ` ${others} violated.` : ''}`;
   const place = at === 0 ? 'from the start' : `at step ${at}`;
   const when = starved.includes(name) ? 'if it goes on like this' : place;
   return harms.length > 0
@@ -48,11 +49,14 @@ export function runHeadline(step: Step, { chosen, starved = [] }: RunContext = {
 }
 
 /** A finite run says nothing about liveness, so only safety properties count. */
-function safeHeadline({ model, judged }: Step): RunHeadline {
+function safeHeadline({ model, judged, looks: { outage } }: Step): RunHeadline {
   const kept = judged.flatMap(({ name, property, is }) =>
     is === 'not judged' || showsWitness(property.kind) ? [] : name,
   );
   const main = model.properties[mainAmong(model, kept) ?? ''];
+  if (main !== undefined && outage !== undefined) {
+    return { tone: undefined, word: 'Safe, but unavailable', claim: `${capitalized(outage)}.` };
+  }
   return main === undefined
     ? { tone: undefined, word: 'Not judged', claim: 'The protocol has no safety property.' }
     : { tone: 'good', word: 'Safe so far', claim: `${capitalized(main.says)}.` };

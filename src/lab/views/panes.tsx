@@ -3,7 +3,7 @@ import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { selectedNode } from '../../traces/simulation/run.ts';
 import { hasNoActions, inWordsOfLesson, storyNow } from '../commands/lesson.ts';
 import { writeAddress } from '../commands/open.ts';
-import { playing } from '../commands/player.ts';
+import { beat, playing } from '../commands/player.ts';
 import { captionOf } from '../session/stage.ts';
 import { wholeSentence } from '../session/wording.ts';
 import { lessonPlace, type OpenModel, type OpenProtocol } from '../state/lab.ts';
@@ -276,7 +276,7 @@ function StepSentence({ shown: { session } }: ShownProps) {
       {taken === undefined
         ? `This is the initial state.${hasNoActions.value ? '' : ' Choose what happens next.'}`
         : withCode(
-            `${depth}. ${inWordsOfLesson(isUnfolded.value ? wholeSentence(taken) : captionOf(node))}`,
+            `${depth}. ${inWordsOfLesson(isUnfolded.value ? wholeSentence(taken) : captionOf(node, beat.value))}`,
           )}
     </p>
   );

@@ -9,7 +9,7 @@ import {
   toldStage,
 } from '../commands/lesson.ts';
 import { passTime } from '../commands/pass-time.ts';
-import { playSteps } from '../commands/player.ts';
+import { beat, playSteps } from '../commands/player.ts';
 import { panesOfLesson } from '../session/lessons.ts';
 import { captionOf } from '../session/stage.ts';
 import { lessonPlace, type OpenProtocol } from '../state/lab.ts';
@@ -76,7 +76,7 @@ function Presentation({ shown }: { readonly shown: OpenProtocol }) {
           <p class="sentence">
             {depth === 0
               ? 'The initial state.'
-              : withCode(`${depth}. ${inWordsOfLesson(captionOf(node))}`)}
+              : withCode(`${depth}. ${inWordsOfLesson(captionOf(node, beat.value))}`)}
           </p>
         )}
       </div>
