@@ -61,7 +61,7 @@ describe('an outage', () => {
     [
       redlock,
       'f=p1&w=client1.client2',
-      ['partition client1 client2 | node1 node2 node3'],
+      ['partition node1 node2 node3 | client1 client2'],
       'a lock needs 2 of 3 servers, but no client can reach that many',
     ],
     [

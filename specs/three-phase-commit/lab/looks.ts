@@ -42,7 +42,7 @@ export const looks: LooksOf<typeof roles> = {
       ...decisions[phase],
     };
   },
-  participant: (participant, view, { last }) => {
+  participant: (participant, view) => {
     const { phase } = participant.context;
     const all = [...view.all('coordinator'), ...view.all('participant')];
     return {
@@ -58,8 +58,6 @@ export const looks: LooksOf<typeof roles> = {
       reason: participant.matches({ aborted: 'leading' })
         ? abortReason(participant.context)
         : undefined,
-      refusal:
-        phase === 'aborted' && last?.event?.type === 'preCommit' ? 'it has aborted' : undefined,
       harm: splitDecision(
         phase === 'aborted',
         all.some(({ context }) => context.phase === 'committed'),

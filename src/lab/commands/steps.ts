@@ -29,6 +29,8 @@ import { follow } from '../../traces/simulation/script.ts';
 import { inOtherModel, withFailure, type Play } from '../session/play.ts';
 import { hasClocks } from '../../protocol/model.ts';
 
+const branchNotice = 'This is a new branch. Your earlier steps are kept under Branches.';
+
 /** Takes the move with this index in {@link movesHere}. */
 export function takeAction(choice: number): void {
   const shown = open.value;
@@ -46,7 +48,7 @@ export function takeAction(choice: number): void {
   const isBranch = next.nodes.length > session.nodes.length && session.selected !== session.tip;
   show(next, isBranch ? 'place' : 'step');
   if (isBranch) {
-    tellUndoable('This is a new branch. Your earlier steps are kept under Branches.', () => {
+    tellUndoable(branchNotice, () => {
       show(session, 'place');
     });
   } else notices.value = [];
@@ -64,10 +66,14 @@ export function repairAll(): void {
   if (shown === undefined) return;
   if (playing.value !== 'time') stopPlaying();
   const { play, notice } = withAllRepairs(shown);
+  const { session } = shown;
+  const isBranch =
+    play.session.nodes.length > session.nodes.length && session.selected !== session.tip;
   notices.value = [];
-  if (play.model === shown.model) show(play.session);
+  if (play.model === shown.model) show(play.session, isBranch ? 'place' : 'step');
   else showPlay(play);
-  if (notice !== '') tellUndoable(notice, () => showPlay(shown));
+  const text = `${isBranch ? branchNotice : ''} ${notice}`.trim();
+  if (text !== '') tellUndoable(text, () => showPlay(shown));
 }
 
 /** Opens a larger model, and takes one of its enabled actions. */

@@ -75,7 +75,7 @@ export function withFurtherMove(
 const repairKinds = Object.keys({ heal: 0, resume: 0, restart: 0 } satisfies Record<RepairKind, 0>);
 
 /** The repair to make first among some moves. A restart keeps its data if it can. */
-export function firstRepair(moves: readonly Enabled[]): Enabled | undefined {
+function firstRepair(moves: readonly Enabled[]): Enabled | undefined {
   const rankOf = ({ action }: Enabled) =>
     repairKinds.indexOf(action.kind) + Number(action.kind === 'restart' && action.amnesia === true);
   return moves
@@ -91,7 +91,7 @@ export function firstRepair(moves: readonly Enabled[]): Enabled | undefined {
 export function withAllRepairs(start: Play): { readonly play: Play; readonly notice: string } {
   const notices: string[] = [];
   let play = start;
-  // A process can fail again while it restarts, so the number of repairs needs a limit.
+  // Each process needs at most one repair, and so does the network.
   for (let left = start.model.processes.length + 1; left > 0; left -= 1) {
     const further = furtherMoves(play);
     const { enabled } = selectedNode(play.session);

@@ -14,7 +14,6 @@ import {
   takeAction,
 } from '../commands/steps.ts';
 import { processCounts } from '../session/faults.ts';
-import { firstRepair } from '../session/further-moves.ts';
 import { movesHere, type OpenProtocol } from '../state/lab.ts';
 import { areActionsListed, isNarrow, isSimple } from '../state/layout.ts';
 import { amountText } from '../state/what-goes-wrong.ts';
@@ -34,7 +33,9 @@ export function MoveButtons({ shown }: { readonly shown: OpenProtocol }) {
   };
   // Every process gets its turn before the model grows.
   const request = requestAmong(node.enabled) ?? requestAmong(enabled);
-  const repair = firstRepair(enabled) && { title: 'Repair all failures', take: repairAll };
+  const hasFailed =
+    node.partition !== undefined ||
+    node.state.processes.some(({ alive, paused }) => !alive || paused === true);
   const step = (one: typeof request) =>
     one && { title: actionSentence(one), take: () => takeAction(enabled.indexOf(one)) };
   const atTarget = (verb: string, take: (id: string) => void) =>
@@ -46,7 +47,7 @@ export function MoveButtons({ shown }: { readonly shown: OpenProtocol }) {
         };
   const failure = (kind: 'crash' | 'pause', verb: string) =>
     atTarget(verb, (id) => allowAndTake(kind, ({ action }) => isFailureOf(action, kind, id)));
-  const canSplit = !repair && !node.partition && node.model.processes.length > 1;
+  const canSplit = !hasFailed && node.model.processes.length > 1;
   return (
     <>
       <div class="move-top">
@@ -63,7 +64,11 @@ export function MoveButtons({ shown }: { readonly shown: OpenProtocol }) {
         {canSplit ? (
           <Move word="Split" icon="split" does={atTarget('Cut off', cutOffProcess)} />
         ) : (
-          <Move word="Heal" icon="heal" does={repair} />
+          <Move
+            word="Heal"
+            icon="heal"
+            does={hasFailed ? { title: 'Repair all failures', take: repairAll } : undefined}
+          />
         )}
       </p>
     </>
