@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { networkColors, networkRules } from './network/network-style.ts';
 import {
   arrowHead,
   element,
@@ -155,6 +156,13 @@ function contrast(left: string, right: string): number {
   const [low = 0, high = 0] = [luminance(left), luminance(right)].sort((a, b) => a - b);
   return (high + 0.05) / (low + 0.05);
 }
+
+it.each(['.orbit', '.s0', '.s1'])('shows the line %s between processes in both themes', (line) => {
+  const [, color = ''] = /stroke: var\(--(.+?)\)/.exec(networkRules[line] ?? '') ?? [];
+  const { light, dark } = networkColors;
+  expect(contrast(dark[color]!, dark.plate!)).toBeGreaterThanOrEqual(4.5);
+  expect(contrast(light[color]!, light.plate!)).toBeGreaterThanOrEqual(3);
+});
 
 describe.each(['light', 'dark'] as const)('the %s theme', (name) => {
   const theme = themes[name];
