@@ -184,8 +184,20 @@ describe('the headline', () => {
       ['good', 'Safe so far', 'No id is 2.'],
       ['bad', 'Broken at step 2', 'An id is 2.'],
       ['bad', 'Broken at step 2', 'An id is 2.'],
-      ['bad', 'Broken at step 4', 'An id is 4. 1 more property is violated.'],
+      ['bad', 'Broken at step 4', 'An id is 4.'],
     ]);
+  });
+
+  it('names the property that a removed rule protects, whatever else breaks later', () => {
+    const mutations = { bug: { says: 'nothing changes', violates: 'two' } };
+    const aimed = defineProtocol({
+      id: 'aimed',
+      roles: () => counters(1, 4),
+      properties: { two: avoids(2), four: avoids(4) },
+      mutations,
+    });
+    const end = tipOf(played(opened(aimed, 'm=bug'), times(4, 'stimulus next*')).session);
+    expect(runHeadline(end)).toMatchObject({ word: 'Broken at step 2', claim: 'An id is 2.' });
   });
 
   it('calls no run safe without a safety property, or in a cycle that starves', () => {

@@ -74,7 +74,6 @@ describe.skipIf(!hasBrowser)('free play', () => {
     const page = await openedAnew(
       '#paxos/-?q=acceptors:5,ballots:4&t=0.0.2.0.2.0.2.0.2.1.4.1.4.1.5.1.5.0.7.0.7.0.9.0.9.0.3.0.6.0.6.0.9.b.b.b.b.0.a.b.b&k=e90d02',
     );
-    await page.getByRole('tab', { name: 'Ballots' }).click();
     const rows = await page.locator('.scene tbody tr').all();
     expect(await rows[0]!.locator('td').first().textContent()).toContain('v1');
     const chosen = await Promise.all(rows.map((row) => row.locator('.settled').count()));

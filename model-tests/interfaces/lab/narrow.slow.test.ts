@@ -120,8 +120,7 @@ describe.skipIf(!hasBrowser)('the tabs beside the picture', () => {
     const tabs = page.getByRole('tablist');
     const now = () => tabs.locator('[aria-selected=true]').textContent();
     const panel = page.getByRole('tabpanel');
-    expect(await tabs.getByRole('tab').first().textContent()).toBe('Diagram');
-    expect(await now()).toBe('Logs');
+    expect(await now()).toBe('Diagram');
     await clean(page);
     await tabs.getByRole('tab', { selected: true }).press('ArrowRight');
     expect(await now()).toBe('State');

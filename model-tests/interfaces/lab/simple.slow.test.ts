@@ -18,10 +18,10 @@ describe.skipIf(!hasBrowser)('the lab at first', () => {
   it('shows the question, the picture, one tab and the moves, which go for the leader', async () => {
     const page = await openedAnew('#raft');
     const panes = "[...document.querySelectorAll('.pane')].map(({ id }) => id)";
-    expect(await page.evaluate(panes)).toEqual(['network', 'scene']);
+    expect(await page.evaluate(panes)).toEqual(['network', 'spacetime']);
     const answer = page.locator('.answer');
     expect(await page.locator('.headline').textContent()).toBe(
-      'Raft, your run: Safe so far. At most one leader is elected in a term.',
+      'This run: Safe so far. At most one leader is elected in a term.',
     );
     expect(await page.locator('.checked').textContent()).toContain('This check was recorded');
     await clean(page);
@@ -106,7 +106,7 @@ describe.skipIf(!hasBrowser)('the lab at first', () => {
     await page.locator('#run').click();
     await playUntil(page.locator('#network .ring').nth(3));
     await playUntil(page.locator('.client', { hasText: /entry [a-z] is committed/ }));
-    await playUntil(page.locator('#scene .entry.committed').nth(4));
+    await playUntil(page.locator('#network .log .entry.committed').nth(4));
     await page.locator('#run').click();
     await page.clock.resume();
     // A leader that is heard stays the leader.
@@ -153,7 +153,7 @@ describe.skipIf(!hasBrowser)('the lab at first', () => {
       expect(await placeIn(page)).toBe('step 0 of 0');
       await page.locator('#speed').selectOption('8');
       await page.getByRole('button', { name: 'Watch', exact: true }).click();
-      expect(await page.locator('.checked').textContent()).toContain(`Yes. ${harm}`);
+      expect(await page.locator('.answer').textContent()).toMatch(/^Yes, this one (will|did)\.$/);
       await expect.poll(() => placeIn(page)).toMatch(/^step ([1-9]\d*) of \1$/);
       await shot(page, `can-go-wrong-${spec.replace('/', '-')}`);
       const other = await opened(await linkOf(page));
@@ -175,7 +175,7 @@ describe.skipIf(!hasBrowser)('the lab at first', () => {
     const page = await openedAnew('#raft');
     await page.locator('#mutation').selectOption('vote-twice');
     expect(await page.locator('#verdict').textContent()).toMatch(
-      /with a bug, your run.*Can any run go wrong\? (Not known|Yes)/,
+      /with a bug: a server grants.*Can another run go wrong\? (Not known|Yes)/,
     );
     await page.getByRole('button', { name: 'Watch', exact: true }).click();
     await page.locator('#scrub').press('End');

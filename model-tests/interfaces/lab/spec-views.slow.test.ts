@@ -9,7 +9,7 @@ describe.skipIf(!hasBrowser)('the views that a spec adds, and of hiding panes, o
     const page = await opened('#raft/deposing?t=0.0');
     const inside = page.locator('[data-process=server1] .inside');
     expect(await inside.allTextContents()).toEqual(['+ 0  server1']);
-    const logs = await page.locator('#scene .log').allTextContents();
+    const logs = await page.locator('#network .log').allTextContents();
     expect(logs.map((row) => row.trim())).toEqual(['server1', 'server2', 'server3']);
     const paxos = await opened('#paxos/tiny?t=0.0');
     await paxos.locator('.action[data-label^="deliver prepare"]').first().click();

@@ -75,7 +75,9 @@ export function shownPanes(usual: readonly string[] = namedPanes()): readonly st
 export function showOnly(ids: readonly string[] = []): void {
   const all = namedPanes();
   const isAll = !all.some((id) => ids.includes(id));
-  hidden.value = new Set(isAll ? [] : all.filter((id) => !ids.includes(id)));
+  // The logs and the table are parts of the picture.
+  const shown = ids.includes('scene') && ids.length === 1 ? [...ids, 'network'] : ids;
+  hidden.value = new Set(isAll ? [] : all.filter((id) => !shown.includes(id)));
   // A lesson names the pane that it has just added last.
   chosenTab.value = ids.flatMap((id) => paneTable.get(id)?.tab ?? []).at(-1);
 }
@@ -109,8 +111,8 @@ export const areActionsListed = signal(false);
 /** Whether that list has the place of the tabs, which then follow below it. */
 export const isListFirst = computed(() => isSimple.value && areActionsListed.value);
 
-/** The tabs beside the picture. The protocol gives `Scene` its name. */
-export const tabs = ['Diagram', 'Scene', 'State', 'Charts', 'Checker', 'Steps', 'About'] as const;
+/** The tabs beside the picture. */
+export const tabs = ['Diagram', 'State', 'Charts', 'Checker', 'Steps', 'About'] as const;
 
 /** The name of a tab. */
 export type TabName = (typeof tabs)[number];

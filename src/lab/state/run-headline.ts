@@ -1,5 +1,5 @@
 import { showsWitness } from '../../protocol/property-scopes.ts';
-import { capitalized, counted } from '../../report/text-layout.ts';
+import { capitalized } from '../../report/text-layout.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import { harmClaim, isTradeOff, mainAmong } from './what-goes-wrong.ts';
 
@@ -21,7 +21,10 @@ interface RunContext {
   readonly starved?: readonly string[] | undefined;
 }
 
-/** Judges a run up to a step. It names the latest harm, or else a trade-off, or else the main safety property. */
+/**
+ * Judges a run up to a step. It names one property: the one that the removed rule protects, or else the latest harm, a
+ * trade-off, or the main safety property.
+ */
 export function runHeadline(step: Step, { chosen, starved = [] }: RunContext = {}): RunHeadline {
   const { model, depth } = step;
   // No property is judged in a step with an error.
@@ -34,13 +37,13 @@ export function runHeadline(step: Step, { chosen, starved = [] }: RunContext = {
   }
   if (brokenAt.size === 0) return safeHeadline(step);
   const harms = [...brokenAt].filter(([name]) => !isTradeOff(model, name));
-  const broken = harms.length > 0 ? harms : [...brokenAt];
+  const aimed = model.protocol.mutations[model.mutation ?? '']?.violates;
+  const ofRule = harms.filter(([name]) => name === aimed);
+  const broken = [ofRule, harms].find(({ length }) => length > 0) ?? [...brokenAt];
   const at = Math.max(...broken.map(([, since]) => since));
   const latest = broken.flatMap(([name, since]) => (since === at ? name : []));
   const name = latest.find((one) => one === chosen) ?? mainAmong(model, latest)!;
-  const others = counted(broken.length - 1, 'more property is', 'more properties are');
-  const harm = harmClaim(model, name, starved.includes(name) ? step : undefined);
-  const claim = `${harm}${broken.length > 1 ? ` ${others} violated.` : ''}`;
+  const claim = harmClaim(model, name, starved.includes(name) ? step : undefined);
   const place = at === 0 ? 'from the start' : `at step ${at}`;
   const when = starved.includes(name) ? 'if it goes on like this' : place;
   return harms.length > 0

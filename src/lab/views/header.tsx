@@ -50,7 +50,15 @@ export function Menu({ children }: { readonly children: ComponentChildren }) {
     return () => document.removeEventListener('click', close, true);
   }, []);
   return (
-    <details class="menu" ref={menu}>
+    <details
+      class="menu"
+      ref={menu}
+      onChange={({ target, currentTarget }) => {
+        if (!(target instanceof HTMLSelectElement)) return;
+        currentTarget.open = false;
+        currentTarget.querySelector('summary')?.focus();
+      }}
+    >
       <summary class="btn quiet" aria-label="Menu">
         <Icon name="more" />
       </summary>

@@ -14,7 +14,7 @@ import { beat } from '../commands/player.ts';
 import { isPressed } from '../commands/press.ts';
 import { verdict, type OpenProtocol, type ShownAnswer } from '../state/lab.ts';
 import { isNarrow } from '../state/layout.ts';
-import { runHeadline } from '../state/run-headline.ts';
+import { runHeadline, type RunHeadline } from '../state/run-headline.ts';
 import { harmHeadline, isTradeOff } from '../state/what-goes-wrong.ts';
 import { commandFor, leftOutTexts, usualSearch, type Headline } from '../state/worker-messages.ts';
 import { Icon } from './header.tsx';
@@ -27,33 +27,80 @@ interface VerdictProps {
   readonly children?: ComponentChildren;
 }
 
-const tones = { Yes: 'bad', No: 'good', 'Not known yet': '' } as const;
+interface PageAnswer extends ShownAnswer {
+  /** Whether the run on the page is the one that goes wrong. */
+  readonly isOwnRun?: boolean;
+}
 
-/** The headline about the reader's run. Below it is whether any run can go wrong, and what was checked. */
+/** The headline about the reader's run. Beside it, on a plate of its own, is whether other runs can go wrong. */
 export function VerdictHeadline({ shown, children }: VerdictProps) {
-  const { entry, model, session } = shown;
-  const known = useSteady(useVerdict(shown));
-  const { word, claim, line, details, offer, repeat, leftOut } = known;
+  const { entry, model } = shown;
   const bug = model.protocol.mutations[model.mutation ?? '']?.says;
   const mistake = mistakeCaption(shown, true);
-  const isBeyond = useMemo(() => leavesConstraint(tipOf(session)), [tipOf(session)]);
-  const scope = scopeOf(known) ?? (isBeyond && word === 'No' ? 'within bounds' : undefined);
+  const { tone, word, claim } = useRunHeadline(shown);
   return (
     <section class="lead" id="verdict" aria-label="Verdict">
-      <OwnRun shown={shown} />
+      <div class="subject">
+        <h1>{entry.title}</h1>
+        {bug !== undefined && ` with a bug: ${bug}.`}
+      </div>
+      <div class="lead-buttons">
+        {!isNarrow.value && <MutationSelect shown={shown} />}
+        {children}
+      </div>
+      <div class="own-run">
+        <p class="headline">
+          <span class="ask">This run:</span>{' '}
+          <span class={`verdict ${tone ?? ''}`}>
+            {tone && <Icon name={tone === 'good' ? 'check' : 'cross'} />}
+            {word}.
+          </span>{' '}
+          <span class="claim">{claim}</span>
+        </p>
+        {mistake !== '' && <p id="mistake">{mistake}</p>}
+      </div>
+      <OtherRuns shown={shown} isBroken={tone === 'bad'} />
+    </section>
+  );
+}
+
+/** What holds in the run up to the selected step, or what has broken. */
+function useRunHeadline(shown: OpenProtocol): RunHeadline {
+  const { session } = shown;
+  const node = selectedNode(session);
+  // The picture shows the state before a step until its message has arrived.
+  const step = beat.value === 'cause' ? (node.before ?? node) : node;
+  const chosen = chosenProperty(session);
+  return useMemo(() => {
+    const isInCycle = step.depth >= (session.cycles.get(session.tip)?.start ?? Infinity);
+    return runHeadline(step, { chosen, starved: isInCycle ? cycleIn(shown)?.violated : [] });
+  }, [step, session.tip, session.cycles, chosen]);
+}
+
+/**
+ * Whether any run can go wrong, and what was checked. If the run on the page does, only the headline names the harm.
+ *
+ * @param isBroken - Whether the headline already tells of harm.
+ */
+function OtherRuns({ shown, isBroken }: VerdictProps & { readonly isBroken: boolean }) {
+  const { entry, session, settings } = shown;
+  const known = useSteady(useVerdict(shown));
+  const { word, claim, line, details, offer, repeat, leftOut, isOwnRun = false } = known;
+  const isBeyond = useMemo(() => leavesConstraint(tipOf(session)), [tipOf(session)]);
+  const scope = scopeOf(known) ?? (isBeyond && word === 'No' ? 'within bounds' : undefined);
+  const ofOwnRun = `this one ${isBroken ? 'did' : 'will'}`;
+  const answer = [word, isOwnRun ? ofOwnRun : scope].filter(Boolean).join(', ');
+  return (
+    <div class="plate other-runs">
       <div class="checked">
-        {bug !== undefined && `The bug: ${bug}. `}
-        {mistake !== '' && <strong id="mistake">{mistake} </strong>}
-        Can any run go wrong?{' '}
-        <strong class={`answer ${tones[word]}`}>
-          {scope === undefined ? word : `${word}, ${scope}`}.
-        </strong>{' '}
-        {word === 'Yes' && `${claim} `}
+        <h2>Can {isOwnRun ? 'a' : 'another'} run go wrong?</h2>{' '}
+        <strong class="answer">{answer}.</strong>{' '}
+        {word === 'Yes' && !(isOwnRun && isBroken) && `${claim} `}
         {line} {isBeyond && word !== 'Yes' && 'Your run goes beyond the checked bounds. '}
         {leftOut && (
           <>
             {leftOutTexts[leftOut]}{' '}
-            <code>{commandFor(shown.settings, usualSearch, entry.path)}</code>{' '}
+            <code>{commandFor(settings, usualSearch, entry.path)}</code>{' '}
           </>
         )}
         {details.length > 0 && (
@@ -74,42 +121,12 @@ export function VerdictHeadline({ shown, children }: VerdictProps) {
           </details>
         )}
       </div>
-      <div class="lead-buttons">
-        {offer && (
-          <button type="button" id="can-fail" class="btn" onClick={offer.take}>
-            {offer.word === 'Watch' && <Icon name="play" />}
-            {offer.word}
-          </button>
-        )}
-        {!isNarrow.value && <MutationSelect shown={shown} />}
-        {children}
-      </div>
-    </section>
-  );
-}
-
-/** What holds in the run up to the selected step, or what has broken last. */
-function OwnRun({ shown }: VerdictProps) {
-  const { entry, model, session } = shown;
-  const node = selectedNode(session);
-  // The picture shows the state before a step until its message has arrived.
-  const step = beat.value === 'cause' ? (node.before ?? node) : node;
-  const chosen = chosenProperty(session);
-  const { tone, word, claim } = useMemo(() => {
-    const isInCycle = step.depth >= (session.cycles.get(session.tip)?.start ?? Infinity);
-    return runHeadline(step, { chosen, starved: isInCycle ? cycleIn(shown)?.violated : [] });
-  }, [step, session.tip, session.cycles, chosen]);
-  // A run of a mutation must not read as one of the protocol.
-  const subject = `${model.mutation === undefined ? '' : ' with a bug'}, your run:`;
-  return (
-    <div class={`headline ${claim.length > 62 ? 'longest' : 'long'}`}>
-      <h1 class="ask">{entry.title}</h1>
-      <span class="ask">{subject}</span>{' '}
-      <span class={`verdict ${tone ?? ''}`}>
-        {tone && <Icon name={tone === 'good' ? 'check' : 'cross'} />}
-        {word}.
-      </span>{' '}
-      <span class="claim">{claim}</span>
+      {offer && (
+        <button type="button" id="can-fail" class="btn" onClick={offer.take}>
+          {offer.word === 'Watch' && <Icon name="play" />}
+          {offer.word}
+        </button>
+      )}
     </div>
   );
 }
@@ -125,7 +142,7 @@ function leavesConstraint({ path, stepper }: Step): boolean {
 }
 
 /** Keeps an answer as it is during a click. A longer text could push the pressed button away from the pointer. */
-function useSteady(answer: ShownAnswer): ShownAnswer {
+function useSteady(answer: PageAnswer): PageAnswer {
   const kept = useRef(answer);
   if (!isPressed.value || kept.current.model !== answer.model) kept.current = answer;
   return kept.current;
@@ -138,7 +155,7 @@ function scopeOf({ scope, word, leftOut }: ShownAnswer): string | undefined {
 }
 
 /** The answer for the open model, which is looked for if there is none. A run that goes wrong comes first. */
-function useVerdict(shown: OpenProtocol): ShownAnswer {
+function useVerdict(shown: OpenProtocol): PageAnswer {
   const { entry, model, session } = shown;
   useEffect(() => lookUnasked(shown), [model]);
   const saved = useMemo(
@@ -152,8 +169,8 @@ function useVerdict(shown: OpenProtocol): ShownAnswer {
     [tipOf(session), session.cycles, chosenProperty(session)],
   );
   if (ofRun === undefined || known.offer?.word === 'Stop') return known;
-  if (known.word !== 'Yes' || known.scope !== undefined) return { ...ofRun, model };
-  return { ...known, claim: ofRun.claim, line: ofRun.line, offer: undefined };
+  if (known.word !== 'Yes' || known.scope !== undefined) return { ...ofRun, model, isOwnRun: true };
+  return { ...known, claim: ofRun.claim, line: ofRun.line, offer: undefined, isOwnRun: true };
 }
 
 /** The class of a headline. The longer it is, the smaller its type, so that the picture stays in place. */

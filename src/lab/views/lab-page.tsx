@@ -17,6 +17,7 @@ import {
   hidden,
   isGuided,
   isListFirst,
+  isNarrow,
   isPresented,
   isSimple,
   isUnfolded,
@@ -29,6 +30,7 @@ import { Menu, SiteHeader } from './header.tsx';
 import { VerdictHeadline } from './headline.tsx';
 import { LessonLead, LessonTools } from './lesson-lead.tsx';
 import { LessonSheet } from './lesson-sheet.tsx';
+import { MutationSelect } from './model-pane.tsx';
 import { Notices } from './notices.tsx';
 import { PaneChooser, Panes } from './panes.tsx';
 import { Presenter } from './presenter.tsx';
@@ -95,6 +97,7 @@ function Tools({ shown }: { readonly shown: OpenProtocol }) {
     <>
       <EditorButton />
       <Menu>
+        {place === undefined && isNarrow.value && <MutationSelect shown={shown} />}
         <button type="button" onClick={() => present(true)}>
           Present
         </button>

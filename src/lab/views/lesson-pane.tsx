@@ -58,7 +58,11 @@ export function TaskPane() {
       <Task place={place} stage={stage} />
       <TaskHelp />
       <StageOutcome />
-      {isStageOver.value && <ContinueButton place={place} />}
+      {isStageOver.value && (
+        <div class="help">
+          <ContinueButton place={place} />
+        </div>
+      )}
     </Pane>
   );
 }
@@ -113,7 +117,7 @@ function Question({ stage }: { readonly stage: Extract<Stage, { kind: 'ask' | 'f
   const [given, right] = [stageAnswer.value?.text, rightAnswer(stage)];
   const isAsked = stage.kind === 'ask';
   return (
-    <>
+    <div class={given === undefined ? 'help' : undefined}>
       <ul class={isAsked ? 'choices' : 'choices states'}>
         {(isAsked ? stage.choices : statesOf(stage.process)).map((text) => {
           const tone = given && text === right ? 'right' : text === given ? 'wrong' : '';
@@ -133,13 +137,13 @@ function Question({ stage }: { readonly stage: Extract<Stage, { kind: 'ask' | 'f
         })}
       </ul>
       {given === undefined && (
-        <p class="buttons help">
+        <p class="buttons">
           <button type="button" onClick={() => answerQuestion(right, true)}>
             Show me
           </button>
         </p>
       )}
-    </>
+    </div>
   );
 }
 

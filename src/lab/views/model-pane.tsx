@@ -10,7 +10,6 @@ import {
   type FaultBudget,
 } from '../session/faults.ts';
 import { lessonPlace, open, type OpenModel } from '../state/lab.ts';
-import { isNarrow, reveal } from '../state/layout.ts';
 import { amountText } from '../state/what-goes-wrong.ts';
 import { Pane } from './pane.tsx';
 
@@ -203,10 +202,7 @@ export function MutationSelect({ shown: { settings, loaded } }: { readonly shown
       id="mutation"
       aria-label="Remove a rule"
       value={settings.mutation ?? ''}
-      onChange={({ currentTarget: { value } }) => {
-        applyMutation(value === '' ? undefined : value);
-        reveal('model');
-      }}
+      onChange={({ currentTarget: { value } }) => applyMutation(value === '' ? undefined : value)}
     >
       <option value="">{settings.mutation === undefined ? 'Remove a rule' : 'Put it back'}</option>
       {options.length <= 2 * firstRulesCount ? (
@@ -221,12 +217,12 @@ export function MutationSelect({ shown: { settings, loaded } }: { readonly shown
   );
 }
 
-/** The effect of the chosen mutation. The choice is here if the headline doesn't have it. */
+/** The effect of the chosen mutation. In a lesson, whose headline has no such choice, the choice is here. */
 function MutationChooser({ shown }: { readonly shown: OpenModel }) {
   const broken = shown.loaded.protocol.mutations[shown.settings.mutation ?? ''];
   return (
     <>
-      {(isNarrow.value || lessonPlace.value !== undefined) && <MutationSelect shown={shown} />}
+      {lessonPlace.value !== undefined && <MutationSelect shown={shown} />}
       {broken !== undefined && (
         <>
           <p class="broken">Deliberate bug: {broken.says}.</p>

@@ -68,7 +68,8 @@ function useKeptFocus(pane: RefObject<HTMLElement | null>): void {
     const left = places.find(({ around }) => around.isConnected && stopsIn(around).length > 0);
     const stops = left === undefined ? [] : stopsIn(left.around);
     const next = stops[Math.min(left?.at ?? 0, stops.length - 1)];
-    (next ?? pane.current?.querySelector('h2'))?.focus();
+    // Scrolling to the title could take the picture out of view while a run plays.
+    (next ?? pane.current?.querySelector('h2'))?.focus({ preventScroll: next === undefined });
   });
 }
 

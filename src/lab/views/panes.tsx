@@ -1,6 +1,9 @@
 import type { ComponentType, FunctionComponent } from 'preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { peersWithLogs } from '../../pictures/network/log-grid.ts';
+import { drawingOf } from '../../pictures/network/process-look.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
+import type { Step } from '../../traces/simulation/step.ts';
 import { hasNoActions, inWordsOfLesson, storyNow } from '../commands/lesson.ts';
 import { writeAddress } from '../commands/open.ts';
 import { beat, playing } from '../commands/player.ts';
@@ -37,7 +40,7 @@ import { ModelPane } from './model-pane.tsx';
 import { NetworkPane } from './network-pane.tsx';
 import { Pane } from './pane.tsx';
 import { PropertiesPane } from './properties-pane.tsx';
-import { AboutPane, ScenePane, sceneTitle } from './scene-pane.tsx';
+import { AboutPane, ScenePane } from './scene-pane.tsx';
 import { SourcePane } from './source-pane.tsx';
 import { ClockDiagram, EventDiagram } from './spacetime-clocks.tsx';
 import { SpacetimePane } from './spacetime-pane.tsx';
@@ -67,7 +70,6 @@ function ofModel(View: FunctionComponent<{ readonly shown: OpenModel }>): PaneEn
 /** The panes of the tabs, in their order. To add one, write its component, and name it here. */
 const panes: Readonly<Record<string, PaneEntry>> = {
   spacetime: { View: SpacetimePane, name: 'Space-time', tab: 'Diagram' },
-  scene: { View: ScenePane, name: 'Overview', tab: 'Scene' },
   state: { View: StatePane, name: 'Processes', tab: 'State' },
   properties: { View: PropertiesPane, name: 'Properties', tab: 'State' },
   charts: { View: ChartsPane, name: 'Charts', tab: 'Charts' },
@@ -85,18 +87,20 @@ const panes: Readonly<Record<string, PaneEntry>> = {
 };
 
 paneTable.set('actions', { name: 'Actions' }).set('network', { name: 'Messages' });
+paneTable.set('scene', { name: 'Overview' });
 for (const [id, entry] of Object.entries(panes)) paneTable.set(id, entry);
 for (const id of ['branches', 'export']) paneTable.set(id, { tab: 'Steps' });
 
-/** The picture with its sentence. Beside it are the tabs, and what the reader can do. */
+/** The picture with its data and its sentence. Beside it are the tabs, and what the reader can do. */
 export function Panes({ shown }: ShownProps) {
   const names = tabs.filter((tab) => panesOf(shown, tab).length > 0);
   return (
     <>
-      <div class="columns">
+      <div class={hasData(shown) ? 'columns with-data' : 'columns'}>
         <div class="scenery">
           <MainPicture key={shown.entry.name} shown={shown} />
           <StepSentence shown={shown} />
+          {!hidden.value.has('network') && <ScenePane shown={shown} />}
         </div>
         <div class="side">
           <EditorPlace />
@@ -116,6 +120,13 @@ export function Panes({ shown }: ShownProps) {
       )}
     </>
   );
+}
+
+/** Whether the picture needs room for logs or a table. */
+function hasData(shown: OpenProtocol): boolean {
+  const start = shown.session.nodes[0] as Step;
+  const hasLogs = peersWithLogs(drawingOf(start, start.looks).things).length > 0;
+  return !hidden.value.has('scene') && (hasLogs || hasPane(shown, 'scene'));
 }
 
 /** The processes with their messages or, if they have logical clocks, their events. Vectors start with the events. */
@@ -181,7 +192,7 @@ function hasPane(shown: OpenProtocol, id: string): boolean {
     loaded,
   } = shown;
   const isFree = lessonPlace.value === undefined;
-  if (id === 'scene') return sceneTitle(shown) !== undefined;
+  if (id === 'scene') return protocol.scene !== undefined;
   if (id === 'about') return isFree && protocol.about !== undefined;
   return id !== 'lesson' || (isFree && loaded.lessons.length > 0);
 }
@@ -194,13 +205,13 @@ function TabContent({ shown, tab }: ShownProps & { readonly tab: TabName }) {
 }
 
 /**
- * The tabs, in a pane that scrolls on its own. The protocol's own overview is open at first.
+ * The tabs, in a pane that scrolls on its own.
  *
  * Source: W3C, "ARIA Authoring Practices Guide", "Tabs Pattern", with automatic activation.
  */
 function Tabs({ shown, names }: ShownProps & { readonly names: readonly TabName[] }) {
   const list = useRef<HTMLDivElement>(null);
-  const now = [chosenTab.value, 'Scene' as const, ...names].find(
+  const now = [chosenTab.value, ...names].find(
     (name) => name !== undefined && names.includes(name),
   ) as TabName;
   const onKeyDown = (event: KeyboardEvent) => {
@@ -230,7 +241,7 @@ function Tabs({ shown, names }: ShownProps & { readonly names: readonly TabName[
             tabIndex={name === now ? 0 : -1}
             onClick={() => (chosenTab.value = name)}
           >
-            {name === 'Scene' ? sceneTitle(shown) : name}
+            {name}
           </button>
         ))}
       </div>

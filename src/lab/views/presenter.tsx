@@ -98,7 +98,8 @@ function Beside({ shown }: { readonly shown: OpenProtocol }) {
   // A figure has room only for the picture and its sentence.
   if (place === undefined || (isFigure && storyNow.value !== undefined)) return null;
   const isTask = storyNow.value === undefined;
-  const hasScene = panesOfLesson(place)?.includes('scene') === true;
+  const hasScene =
+    shown.model.protocol.scene !== undefined && panesOfLesson(place)?.includes('scene') === true;
   if (!isTask && !hasScene) return null;
   return (
     <div class="beside">

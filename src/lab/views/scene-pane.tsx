@@ -1,57 +1,13 @@
 import type { Scene, SceneCell } from '../../protocol/looks.ts';
-import { looksInLesson } from '../../lessons/lesson-looks.ts';
-import { logGrid, peersWithLogs } from '../../pictures/network/log-grid.ts';
-import { networkPicture } from '../../pictures/network/network-drawing.ts';
-import { pieceAt } from '../../pictures/network/pieces.ts';
-import { drawingOf, thingSays, type DrawnThing } from '../../pictures/network/process-look.ts';
-import { pictureElement } from '../../pictures/svg.ts';
-import { beat } from '../commands/player.ts';
 import { offendingIn } from '../session/violations.ts';
 import { lessonPlace, offendersAt, type OpenModel, type OpenProtocol } from '../state/lab.ts';
 import { problemOf } from '../state/page.ts';
-import { isNarrow } from '../state/layout.ts';
 import { Pane } from './pane.tsx';
-import { FittedPicture, PictureView } from './picture.tsx';
 import { selectedNode } from '../../traces/simulation/run.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 
-/** The name of the overview of a protocol, in one word; undefined if it has none. */
-export function sceneTitle(shown: OpenProtocol): string | undefined {
-  const node = selectedNode(shown.session);
-  if (logsAt(node).length > 0) return 'Logs';
-  if (shown.model.protocol.scene === undefined) return undefined;
-  const scene = sceneAt(shown, node);
-  return typeof scene !== 'string' && /^\S{1,9}$/.test(scene.title) ? scene.title : 'Data';
-}
-
-function logsAt(step: Step): readonly DrawnThing[] {
-  const { lesson, stage } = lessonPlace.value ?? {};
-  return peersWithLogs(drawingOf(step, looksInLesson(lesson, step, stage)).things);
-}
-
-/** The aligned logs of the processes or, if they have none, the protocol's own overview. */
+/** The table with which a protocol sums up its state, if it has one. */
 export function ScenePane({ shown }: { readonly shown: OpenProtocol }) {
-  const node = selectedNode(shown.session);
-  // The logs change when the message has arrived.
-  const step = beat.value === 'cause' ? (node.before ?? node) : node;
-  const peers = logsAt(step);
-  if (peers.length === 0) return <SceneTable shown={shown} />;
-  const description = peers.map(thingSays).join('. ');
-  const drawn = (width: number) => {
-    const height = isNarrow.value ? 0 : 300;
-    const grid = logGrid(peers, { width: width - 2, height, partition: step.partition });
-    const size = { width, height: grid.height };
-    const content = [pieceAt(grid, { x: 1, y: 0 })];
-    return pictureElement(networkPicture(size, 'Logs', description, content), { id: 'lab-logs' });
-  };
-  return (
-    <Pane id="scene" title="Logs">
-      <FittedPicture>{(width) => <PictureView picture={drawn(width)} />}</FittedPicture>
-    </Pane>
-  );
-}
-
-function SceneTable({ shown }: { readonly shown: OpenProtocol }) {
   const { model, session } = shown;
   if (model.protocol.scene === undefined) return null;
   const node = selectedNode(session);

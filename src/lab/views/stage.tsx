@@ -4,6 +4,7 @@ import { withMargin, apart, type Point } from '../../pictures/geometry.ts';
 import type { DrawingArea } from '../../pictures/network/network-layout.ts';
 import { crackElement, cracksOf } from '../../pictures/network/crack.ts';
 import { drawInFlight } from '../../pictures/network/network-drawing.ts';
+import { gridBesideFrom } from '../../pictures/network/network-frame.ts';
 import {
   inFlightPicture,
   type InFlightDetails,
@@ -27,7 +28,7 @@ import type { EnvelopeInFlight } from '../session/messages.ts';
 import { panesOfLesson } from '../session/lessons.ts';
 import { deliveredMessages, spentMessages, stillPicture } from '../session/stage.ts';
 import { alarmsAt, lessonPlace, type OpenProtocol } from '../state/lab.ts';
-import { isFigure, isGuided, isListFirst, isNarrow, isPresented } from '../state/layout.ts';
+import { isFigure, isGuided, isNarrow } from '../state/layout.ts';
 import { EnvelopeActions } from './message-row.tsx';
 import { pointIn, processAt, usePartitionDrag } from './partition-drag.ts';
 import { ProcessCard } from './process-card.tsx';
@@ -162,16 +163,12 @@ function useDrawing({ shown, flying, room }: DrawnProps) {
   ]);
 }
 
-/** Where the logs are. The picture has them unless a pane has, or it is the live cluster of a front page. */
+/** Where the logs are: in a grid if it fits, unless a lesson doesn't ask for it. The live cluster of a front page has none. */
 function logsPlace(isOperable: boolean, { width }: DrawingArea): InFlightDetails['logs'] {
+  if (isFigure && isOperable) return 'elsewhere';
   const place = lessonPlace.value;
-  const hasPane =
-    place === undefined
-      ? !isPresented.value && !isListFirst.value
-      : (panesOfLesson(place)?.includes('scene') ?? true);
-  // On a phone, the pane of a lesson is below its actions.
-  if (isFigure ? isOperable : hasPane && !(place && isNarrow.value)) return 'elsewhere';
-  return place === undefined && width >= 860 ? 'grid' : 'beside';
+  const isWanted = (place && panesOfLesson(place))?.includes('scene') ?? true;
+  return isWanted && width >= gridBesideFrom ? 'grid' : 'beside';
 }
 
 /** The indices of the messages that the reader has dropped. */

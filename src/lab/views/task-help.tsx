@@ -50,29 +50,31 @@ export function TaskHelp() {
   const words = stage.hints[count - 1];
   const text = stage.kind === 'do' ? (moveHintText() ?? words) : (words ?? setsHint(stage, count));
   return (
-    <div class={count > 0 ? 'help asked' : 'help'}>
-      <div role="status">
-        {text !== undefined && !isHopeless && <p class="hint">Hint: {text}</p>}
-      </div>
-      <p class="buttons">
-        <button type="button" onClick={hint}>
-          Hint
-        </button>
-        {stage.kind === 'do' && (
-          <button type="button" onClick={() => beginStage(place.lesson, place.stage)}>
-            Restart
-          </button>
-        )}
-        <button type="button" onClick={show}>
-          Show me
-        </button>
-      </p>
+    <>
       {longer !== undefined && (
         <p class="quiet">
           The lesson <a href={longer.link}>{longer.title}</a> explains this run step by step.
         </p>
       )}
-    </div>
+      <div class="help">
+        <div role="status">
+          {text !== undefined && !isHopeless && <p class="hint">Hint: {text}</p>}
+        </div>
+        <p class="buttons">
+          <button type="button" onClick={hint}>
+            Hint
+          </button>
+          {stage.kind === 'do' && (
+            <button type="button" onClick={() => beginStage(place.lesson, place.stage)}>
+              Restart
+            </button>
+          )}
+          <button type="button" onClick={show}>
+            Show me
+          </button>
+        </p>
+      </div>
+    </>
   );
 }
 

@@ -137,10 +137,13 @@ function membersOf(
   });
 }
 
+/** The least width of a picture, in pixels, that has the grid of logs beside its plate. */
+export const gridBesideFrom = 800;
+
 /** @param rows - The number of logs in the grid, which is beside the plate or, without room, below it. */
 function framed(members: Parameters<typeof processLayout>[0], room: DrawingArea, rows: number) {
-  const isBeside = rows > 0 && room.width >= 860;
-  const width = isBeside ? Math.round(room.width * 0.62) : room.width;
+  const isBeside = rows > 0 && room.width >= gridBesideFrom;
+  const width = isBeside ? Math.max(530, Math.round(room.width * 0.62)) : room.width;
   const layout = processLayout(members, { ...room, width });
   const left = isBeside ? layout.width + 14 : 0;
   const gridBox = {
