@@ -75,7 +75,7 @@ export function shownPanes(usual: readonly string[] = namedPanes()): readonly st
 export function showOnly(ids: readonly string[] = []): void {
   const all = namedPanes();
   const isAll = !all.some((id) => ids.includes(id));
-  // The logs and the table are parts of the picture.
+  // The logs are a part of the picture.
   const shown = ids.includes('scene') && ids.length === 1 ? [...ids, 'network'] : ids;
   hidden.value = new Set(isAll ? [] : all.filter((id) => !shown.includes(id)));
   // A lesson names the pane that it has just added last.
@@ -96,6 +96,9 @@ export const isPrinted = matching('print');
 
 /** Whether the window is as narrow as a phone. */
 export const isNarrow = matching('(max-width: 640px)');
+
+/** Whether the window has room for a table beside the picture. */
+export const isWide = matching('(min-width: 1200px) and (min-height: 500px)');
 
 /** Whether the panes of all tabs are on the page. */
 export const isUnfolded = computed(() => (hasAllPanes.value && !isGuided.value) || isPrinted.value);

@@ -17,6 +17,7 @@ import {
   isGuided,
   isSimple,
   isUnfolded,
+  isWide,
   paneTable,
   showPane,
   tabs,
@@ -94,17 +95,19 @@ for (const id of ['branches', 'export']) paneTable.set(id, { tab: 'Steps' });
 /** The picture with its data and its sentence. Beside it are the tabs, and what the reader can do. */
 export function Panes({ shown }: ShownProps) {
   const names = tabs.filter((tab) => panesOf(shown, tab).length > 0);
+  const isTableBeside = isWide.value && !isUnfolded.value && !hidden.value.has('network');
   return (
     <>
       <div class={hasData(shown) ? 'columns with-data' : 'columns'}>
         <div class="scenery">
           <MainPicture key={shown.entry.name} shown={shown} />
           <StepSentence shown={shown} />
-          {!hidden.value.has('network') && <ScenePane shown={shown} />}
+          {isTableBeside && <ScenePane shown={shown} />}
         </div>
         <div class="side">
           <EditorPlace />
           {isSimple.value && <YourMove shown={shown} />}
+          {!isTableBeside && <ScenePane shown={shown} />}
           {!isUnfolded.value && names.length > 0 && <Tabs shown={shown} names={names} />}
           {!isSimple.value && <YourMove shown={shown} />}
         </div>
