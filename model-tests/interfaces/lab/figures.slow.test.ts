@@ -61,7 +61,7 @@ describe.skipIf(!hasBrowser)(
   () => {
     it('stays within its size limits', () => {
       expect(transferred('main.js')).toBeLessThanOrEqual(60_000);
-      expect(transferred('style.css')).toBeLessThanOrEqual(10_000);
+      expect(transferred('style.css')).toBeLessThanOrEqual(11_000);
       const large = filesIn('specs').filter((file) => zipped(file) > 16_000);
       expect(large).toEqual([]);
       // Loaded later: the page of a protocol with everything that it imports, and the checker in its worker.

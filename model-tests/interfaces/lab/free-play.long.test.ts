@@ -189,7 +189,7 @@ describe('the headline', () => {
   });
 
   it('names the property that a removed rule protects, whatever else breaks later', () => {
-    const mutations = { bug: { says: 'nothing changes', violates: 'two' } };
+    const mutations = { bug: { says: 'nothing changes', violates: 'two' } } as const;
     const aimed = defineProtocol({
       id: 'aimed',
       roles: () => counters(1, 4),

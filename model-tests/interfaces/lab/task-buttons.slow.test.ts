@@ -68,6 +68,8 @@ async function hiddenAt(page: Page, link: string, heading: string, title: string
       await frame();
       await frame();
       const own = all('${buttons}');
+      // Choices must not cover their question.
+      own.push(...all('.explanation:has(~ * .choices)'));
       // A long list of moves scrolls, but its start must be in view.
       if (when === '') own.push(...all('#actions .action').slice(0, 1));
       if (own.length === 0) return ['no button'];
