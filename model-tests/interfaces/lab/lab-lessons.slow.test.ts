@@ -164,7 +164,8 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     const page = await opened('#raft?n=a-leader-is-cut-off.0');
     for (let part = 0; part < 4; part += 1) await page.locator('button.tell').click();
     await page.locator('.traveler', { hasText: 'to the client: b is committed' }).waitFor();
-    expect(await page.locator('#network .wall').count()).toBe(1);
+    // The partition cracks the plate and the grid of logs.
+    expect(await page.locator('#network .wall').count()).toBe(2);
     expect(await page.locator('#network .process.solid').count()).toBe(2);
   });
 
