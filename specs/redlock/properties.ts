@@ -167,7 +167,7 @@ export const properties = {
   ),
 
   canHoldInTurn: reachable(
-    'a client holds the lock after a majority had granted it to another client',
+    'a client holds the lock, which a majority has granted for the second time',
     (view) =>
       withTag(view, 'client', 'holding').length > 0 &&
       isTrueOfMost(view, ({ context }) => context.fence >= 2),

@@ -159,12 +159,12 @@ export const redlock = defineProtocol({
   promises: [
     {
       asLongAs:
-        'no client is paused, clocks drift by less than the margin, and no server loses a key that is still valid',
+        'no client is paused, no clock gains as much as the margin while a key lives, and no server loses a key that is still valid',
       properties: ['mutualExclusion'],
     },
     {
       asLongAs:
-        'clocks drift by less than the margin, and no server loses a key that is still valid',
+        'no clock gains as much as the margin while a key lives, and no server loses a key that is still valid',
       properties: ['exclusionInTime'],
     },
     { properties: ['deadlockFreedom', 'ownerOnlyRelease'] },

@@ -31,6 +31,8 @@ export interface Guarantee extends Stated, Checked {
   readonly isCore: boolean;
   /** The parameters of options that its model sets, if no size of the core has verified this property of the core. */
   readonly options: readonly string[];
+  /** All models in which it holds, also those that may be too small for a bug, the strongest first. */
+  readonly holdsIn: readonly Model[];
 }
 
 /**
@@ -132,6 +134,9 @@ function standingOf(name: string, evidence: Evidence): Standing {
     hasMutation: bugsAgainst(protocol, name).length > 0,
     isCore,
     options: isCore ? optionsIn(protocol, best.model.parameters) : [],
+    holdsIn: held
+      .toSorted((one, other) => compareModels(other, one, evidence))
+      .map(({ model }) => model),
     model: best.model,
     result: best.result,
   };

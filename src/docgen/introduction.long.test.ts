@@ -85,10 +85,10 @@ it('begins with a run that goes well, in the words of the looks, and then has it
         '- Parameters: `watts=7`.',
       ].join('\n'),
       [
-        '| guarantee | condition |',
-        '| --- | --- |',
-        '| No fuse blows. † | as long as the power is steady |',
-        '| All is fine. † | none |',
+        '| guarantee | condition | property |',
+        '| --- | --- | --- |',
+        '| No fuse blows. † | as long as the power is steady | `main` |',
+        '| All is fine. † | none | `fine` |',
       ].join('\n'),
     ].join('\n\n'),
   );

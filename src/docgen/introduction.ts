@@ -71,7 +71,7 @@ function bugsSection(protocol: Protocol, { study, report }: IntroductionParts): 
     .slice(0, bugsMax)
     .map(({ row }) => row);
   if (rows.length === 0) return undefined;
-  const rest = caught.length - rows.length;
+  const rest = study.mutations.length - rows.length;
   return joined(
     '## What would break it',
     'Each of these changes violates a property. The link leads to a shortest counterexample.',

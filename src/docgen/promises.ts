@@ -1,6 +1,8 @@
 /** The section "What it guarantees" of a protocol's page. */
 import { groupedBy } from '../maps.ts';
+import { allFaultKinds } from '../protocol/faults.ts';
 import type { Model } from '../protocol/model.ts';
+import { mostOf } from '../protocol/premises.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { failureTexts, networkText } from '../report/text/model-text.ts';
 import { scopeText } from '../report/text/scope-text.ts';
@@ -52,8 +54,13 @@ function modelTables(guarantees: readonly Guarantee[]): string {
   const tables = [...groupedBy(guarantees, ({ model }) => model).values()].map((group) => {
     const scopes = group.map(scopeOf);
     const shared = new Set(scopes).size === 1 ? scopes[0]! : '';
-    const rows = group.map((one, index) => [...cellsOf(one), shared ? '' : scopes[index]!]);
-    return joined(modelText(group[0]!, shared), table(['guarantee', 'condition', 'checked'], rows));
+    const rows = group.map((one, index) => [
+      ...cellsOf(one),
+      shared ? '' : scopes[index]!,
+      code(one.name),
+    ]);
+    const head = ['guarantee', 'condition', 'checked', 'property'];
+    return joined(modelText(group[0]!, shared), table(head, rows), furtherSizesText(group));
   });
   return joined(...tables);
 }
@@ -81,18 +88,39 @@ function modelText({ model, result }: Guarantee, scope: string): string {
     ...(result.isRecorded === true ? ['recorded'] : []),
     ...(isDoubted === true ? ['see the doubts below'] : []),
   ];
-  const set = Object.entries(model.parameters).filter(([name, value]) =>
-    typeof value === 'number' ? value > 0 : value !== model.protocol.parameters[name]!.default,
-  );
+  const set = settingsText(model);
   const lines = [
     ...[networkText(model.network), ...failureTexts(model)].map(plain),
-    ...(set.length === 0 ? [] : [`Parameters: ${codes(set.map((one) => one.join('=')))}.`]),
+    ...(set === '' ? [] : [`Parameters: ${set}.`]),
     ...(scope === '' ? [] : [`Checked ${scope}.`]),
   ];
   return joined(
     `**With ${plain(processesText(model))}**${notes.length === 0 ? '' : ` (${notes.join(', ')})`}:`,
     lines.map((line) => `- ${line}`).join('\n'),
   );
+}
+
+/** The sizes in which all guarantees of a table hold with a fault that its model lacks, or with more processes. */
+function furtherSizesText([first, ...others]: readonly Guarantee[]): Part {
+  const { model, holdsIn } = first!;
+  const common = holdsIn.filter((one) => others.every((other) => other.holdsIn.includes(one)));
+  const further = new Set([
+    ...allFaultKinds
+      .filter((kind) => mostOf(model, kind) === 0)
+      .flatMap((kind) => common.find((one) => mostOf(one, kind) > 0) ?? []),
+    ...common.filter(({ processes }) => processes.length > model.processes.length).slice(0, 1),
+  ]);
+  const texts = [...further].map((one) => `${code(one.size!)} (${settingsText(one)})`);
+  if (texts.length === 0) return undefined;
+  return `With other faults or more processes, the checks find no violation of these in size ${inWords(texts)}.`;
+}
+
+/** The numbers of a model, and the other parameters that differ from their defaults. */
+function settingsText({ parameters, protocol }: Model): string {
+  const set = Object.entries(parameters).filter(([name, value]) =>
+    typeof value === 'number' ? value > 0 : value !== protocol.parameters[name]!.default,
+  );
+  return codes(set.map((one) => one.join('=')));
 }
 
 /** `3 nodes and 2 clients` */
@@ -140,7 +168,7 @@ function remarks(guarantees: readonly Guarantee[], { sizes, leftOut }: Study): P
   const names = codes(sizes.map(({ size }) => size ?? 'defaults'));
   const sentences = [
     guarantees.length > 0 &&
-      'Each guarantee holds in the model above its table. The checks say nothing about larger models or other faults.',
+      'Each table is about the model above it. A check says nothing about larger models or other faults.',
     leftOut.sizes.length > 0 && `Of its sizes, this page covers only ${names}.`,
     guarantees.some((one) => scopeOf(one) !== '') &&
       'Where a check covers only some runs or moments, nothing is guaranteed beyond them.',

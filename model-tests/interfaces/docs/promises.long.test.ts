@@ -36,7 +36,7 @@ it("begins Raft's guarantees with the model and its bounds, and names them once"
   expect(section).toMatch(/^## .*\n\n\*\*With 3 servers\*\* \(size `tiny`\):/);
   expect(section.match(/terms up to 1, 1 entry from clients/g)).toHaveLength(1);
   expect(rowsIn(section)[0]).toBe(
-    '| At most one leader is elected in a term. | as long as servers keep their disks |',
+    '| At most one leader is elected in a term. | as long as servers keep their disks | `electionSafety` |',
   );
 });
 
@@ -73,10 +73,20 @@ it.each([
   expect(section.split('\n')[2]).toBe(`${model}:`);
 });
 
+it("says in which sizes Raft's guarantees hold with a crash, and with five servers", async () => {
+  const raft = specNamed('raft');
+  const selection = { sizes: ['tiny', 'large', 'five', 'full'] };
+  const found = await study(raft, { spec: 'raft', statesMax: 5, mutationStatesMax: 1, selection });
+  const recorded = readRecorded(`${repositoryRoot}/specs/raft/results/results.json`);
+  expect(promisesSection(raft, { ...inOrder(raft, found, selection), recorded })).toMatch(
+    /no violation of these in size `large` \(.*`crashes=1`\) and `five` \(`servers=5`/,
+  );
+});
+
 it('promises only what Redlock keeps, with its conditions', async () => {
   const section = await sectionOf(specNamed('redlock'));
   expect(placesOf(section, 'has validity time left')).toEqual([
-    expect.stringMatching(/\| as long as .* no server loses a key that is still valid \|$/),
+    expect.stringMatching(/\| as long as .* no server loses a key that is still valid \|/),
   ]);
   expect(placesOf(section, 'a greater fencing token')).toEqual(['It does not guarantee']);
   // No size breaks this one, but the spec expects three clients that write to do so.

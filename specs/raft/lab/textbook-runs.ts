@@ -37,7 +37,7 @@ const figure8 = (): TextbookRun => ({
       ],
     },
     {
-      says: 'server1 copies its old entry to a majority, and commits it.',
+      says: 'server1 leads again, copies a, and commits it too early.',
       steps: [
         ...elect('server1', 'server3', 3),
         'deliver requestVote(term=3,* server1 → server2',
@@ -46,7 +46,7 @@ const figure8 = (): TextbookRun => ({
       ],
     },
     {
-      says: 'server2 lacks that entry, but wins with its newer one.',
+      says: 'server2 lacks a, but wins: b has a later term.',
       steps: elect('server2', 'server1', 4),
     },
     {

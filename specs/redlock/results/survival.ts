@@ -13,8 +13,8 @@ export const survival: Survival = {
   rows: {
     none: { breaks: [] },
     crash: { breaks: [], because: 'Two of three servers are a majority (Redis 2024).' },
-    restart: stored,
-    cutBroadcast: stored,
+    restart: { ...stored, title: 'a crash and a restart, with the key on disk' },
+    cutBroadcast: { ...stored, title: 'a crash within a step, with the key on disk' },
     amnesia: {
       breaks: ['mutualExclusion', 'exclusionInTime'],
       because:

@@ -10,7 +10,7 @@ export function textbookRuns({
   const timeouts = ids.map((id) => `timeout decisionTimeout at ${id}`);
   return [
     {
-      title: 'Two-phase commit blocks if the coordinator crashes after the vote.',
+      title: 'Two-phase commit blocks if the coordinator crashes after yes votes.',
       violates: 'neverBlocks',
       scenes: [
         {

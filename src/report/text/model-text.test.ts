@@ -63,7 +63,7 @@ describe('networkText', () => {
     ],
     [
       { order: 'set', delivery: 'keeps' },
-      'Once sent, a message can be received at any time, any number of times.',
+      'Once sent, a message can be received at any time, any number of times, or never.',
     ],
   ] as const)('says what happens in %j', (network, text) => {
     expect(networkText(network)).toBe(text);

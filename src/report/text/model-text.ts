@@ -116,7 +116,7 @@ export function networkText(network: Network): string {
     .filter((text) => text !== undefined);
   const reliable = 'none is lost or duplicated';
   if (delivery === 'keeps') {
-    return 'Once sent, a message can be received at any time, any number of times.';
+    return 'Once sent, a message can be received at any time, any number of times, or never.';
   }
   const waits =
     ignored === 'deferred'
