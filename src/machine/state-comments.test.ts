@@ -39,3 +39,16 @@ it.each([
   const { states } = withStateComments(chartOutline(door), chartsIn(source));
   expect(states.slice(1).map(({ description }) => description)).toEqual([comment, 'Wide.', null]);
 });
+
+it.each([
+  ['another id', { id: 'gate' }, '', null],
+  ['states that are imported', {}, 'createMachine({ states: imported });', null],
+  ['a configuration that is imported', {}, 'createMachine(imported);', null],
+  ['nothing, beside a chart without states', {}, 'createMachine({ on: {} });', 'Dark.'],
+])('tells a chart without an id from one with %s', (_, more, other, comment) => {
+  const chart = createMachine({ ...more, initial: 'shut', states: { shut: {} } });
+  const source = `createMachine({ states: {\n// Dark.\nshut: {} } });${other}`;
+  expect(withStateComments(chartOutline(chart), chartsIn(source)).states[1]!.description).toBe(
+    comment,
+  );
+});

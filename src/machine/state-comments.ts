@@ -1,10 +1,13 @@
 /** Finds the comments above the states of a running chart in the charts that were read from its source files. */
+import { unnamed } from '../engine/statechart/chart.ts';
 import type { ChartOutline } from '../engine/statechart/chart-outline.ts';
 
 /** A chart as it is written in a source file. */
 export interface CommentedChart {
   /** Its id, if that is a constant text. */
   readonly id: string | undefined;
+  /** Whether its states are in another file, or computed. Without an id, any chart may then be this one. */
+  readonly isOpaque: boolean;
   /** For each state, by its path: the comment above it, or an empty text. */
   readonly comments: Readonly<Record<string, string>>;
 }
@@ -20,9 +23,11 @@ export function stateComments(
 ): ReadonlyMap<string, string> {
   const paths = states.map(({ path }) => path).filter((path) => path !== '');
   const countOf = ({ comments }: CommentedChart) => Object.keys(comments).length;
-  const matching = written.filter(
+  const named = written.filter((chart) => (chart.id ?? unnamed) === id);
+  if (id === unnamed && named.some(({ isOpaque }) => isOpaque)) return new Map();
+  const matching = named.filter(
     (chart) =>
-      (chart.id === id || (chart.id === undefined && countOf(chart) === paths.length)) &&
+      (id !== unnamed || countOf(chart) === paths.length) &&
       Object.keys(chart.comments).every((path) => paths.includes(path)),
   );
   const most = Math.max(0, ...matching.map(countOf));

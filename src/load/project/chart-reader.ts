@@ -136,7 +136,13 @@ class SourceFile {
       idLine: this.#lineAt((id ?? name ?? call).from),
       config: config?.name === 'VariableName' ? this.#text(config) : undefined,
       parts,
-      states: { id: id && this.#constant(id), comments: Object.fromEntries(stateComments) },
+      states: {
+        id: id && this.#constant(id),
+        isOpaque: [config, this.#member(config, 'states') ?? config].some(
+          (part) => this.#resolved(part)?.name !== 'ObjectExpression',
+        ),
+        comments: Object.fromEntries(stateComments),
+      },
       notes: {
         about: statement && docCommentBefore(this.#source, statement.from),
         comments: Object.fromEntries(comments),
