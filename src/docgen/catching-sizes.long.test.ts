@@ -87,7 +87,7 @@ it.each([
 });
 
 it('says so if the page leaves out a mutation', async () => {
-  expect(await evidenceOf(hall, { selection: { sizes: ['three'] } })).toContain(
+  expect(await evidenceOf(hall, { selection: { sizes: ['three'], mutations: [] } })).toContain(
     '| mutations not tried |\n| --- | --- | --- |\n| `fits` | none | `open` |',
   );
 });

@@ -93,20 +93,19 @@ export function bugsAgainst({ mutations }: Protocol, property: string): readonly
   });
 }
 
-/**
- * Whether a model is large enough for a mutation to show: it includes the size that catches the mutation, or the model that the
- * mutation declares. This takes no search, and assumes that a higher number hides no bug.
- */
-export function isLargeEnough(model: Model, mutation: string, caughtIn: CatchingSizes): boolean {
+/** Whether a model includes the size that catches a mutation. */
+export function includesCatchingSize(model: Model, mutation: string, caughtIn: CatchingSizes) {
   const { protocol } = model;
-  const declared = protocol.mutations[mutation]!;
   const size = caughtIn[mutation];
-  if (size === null) return false;
-  const catching = size && modelOf(protocol, Object.hasOwn(protocol.sizes, size) ? { size } : {});
-  if (catching && includes(model, catching)) return true;
-  // Such a bug may need the network, the faults or the time that come with it.
+  if (typeof size !== 'string') return false;
+  return includes(model, modelOf(protocol, Object.hasOwn(protocol.sizes, size) ? { size } : {}));
+}
+
+/** Whether a model includes the one that a mutation declares. A bug may need its own network, faults or time, which no size has. */
+export function includesDeclaredModel(model: Model, mutation: string): boolean {
+  const declared = model.protocol.mutations[mutation]!;
   if (changesRoles(declared) && changesAssumptions(declared)) return false;
-  return includes(model, modelOf(protocol, { parameters: declared.parameters }));
+  return includes(model, modelOf(model.protocol, { parameters: declared.parameters }));
 }
 
 /** Whether a model has at least the numbers and the faults of another one, and the same switches. It may add options. */

@@ -4,7 +4,12 @@ import { coreOf, optionsIn, type Core } from '../protocol/groups.ts';
 import { modelOf, type Model } from '../protocol/model.ts';
 import { showsWitness } from '../protocol/property-scopes.ts';
 import type { Protocol } from '../protocol/protocol.ts';
-import { bugsAgainst, isLargeEnough, type CatchingSizes } from './catching-sizes.ts';
+import {
+  bugsAgainst,
+  includesCatchingSize,
+  includesDeclaredModel,
+  type CatchingSizes,
+} from './catching-sizes.ts';
 import { derivedCondition, expectsViolation, type Condition } from './conditions.ts';
 import { doubtTexts, isVacuity, type PageDoubt } from './doubts.ts';
 import { knownCatchingSizes, knownSizes, type KnownSize } from './recorded.ts';
@@ -41,7 +46,7 @@ export interface Guarantee extends Stated, Checked {
  */
 export interface NoGuarantee extends Stated {
   readonly kind: 'broken' | 'untested' | 'undecided' | 'unchecked';
-  /** A model that shows the violation of a broken property, or that could verify another one. */
+  /** A model that shows the violation of a broken property, or that may verify another one. */
   readonly model: Model | undefined;
 }
 
@@ -67,6 +72,10 @@ export function standingsOf(protocol: Protocol, study: Study): readonly Standing
     models,
     sizes: knownSizes(study),
     caughtIn: knownCatchingSizes(study),
+    confirmed: [
+      ...study.mutations.filter(({ verdict }) => verdict === 'violated').map((one) => one.mutation),
+      ...Object.keys(study.recorded?.caughtIn ?? {}),
+    ],
   };
   return [
     ...new Set([...promises.flatMap((group) => group.properties), ...Object.keys(properties)]),
@@ -83,6 +92,8 @@ interface Evidence {
   readonly models: readonly Model[];
   readonly sizes: readonly KnownSize[];
   readonly caughtIn: CatchingSizes;
+  /** The mutations that are known to be caught in the models that they declare. */
+  readonly confirmed: readonly (string | null)[];
 }
 
 function standingOf(name: string, evidence: Evidence): Standing {
@@ -114,7 +125,14 @@ function standingOf(name: string, evidence: Evidence): Standing {
     .filter(({ model }) => testing.includes(model))
     .sort((one, other) => isEmpty(one) - isEmpty(other) || compareModels(other, one, evidence));
   if (best === undefined) {
-    const model = testing.find((one) => checked.every(({ model }) => model !== one));
+    const asking = models.filter(
+      (one) => Object.hasOwn(one.properties, name) && condition.isMetBy(one),
+    );
+    const bugs = bugsAgainst(protocol, name);
+    const likely = asking.filter((one) => bugs.some((bug) => includesDeclaredModel(one, bug)));
+    const model = [...testing, ...likely, ...asking].find((one) =>
+      checked.every(({ model }) => model !== one),
+    );
     const kind = held.length > 0 ? 'untested' : relevant.length > 0 ? 'undecided' : 'unchecked';
     return { kind, ...stated, doubts: doubtTexts(sizes, isAbout), model };
   }
@@ -147,14 +165,17 @@ function standingOf(name: string, evidence: Evidence): Standing {
  * small if a larger one has several processes of a role where it has one.
  */
 function testingModels(name: string, condition: Condition, evidence: Evidence): readonly Model[] {
-  const { protocol, caughtIn } = evidence;
+  const { protocol, caughtIn, confirmed } = evidence;
   const models = evidence.models.filter(
     (model) => Object.hasOwn(model.properties, name) && condition.isMetBy(model),
   );
   const bugs = bugsAgainst(protocol, name);
+  const isLargeEnough = (model: Model, bug: string) =>
+    includesCatchingSize(model, bug, caughtIn) ||
+    (caughtIn[bug] !== null && confirmed.includes(bug) && includesDeclaredModel(model, bug));
   return models.filter((model) =>
     bugs.length > 0
-      ? bugs.some((bug) => isLargeEnough(model, bug, caughtIn))
+      ? bugs.some((bug) => isLargeEnough(model, bug))
       : !models.some((other) => addsRivals(other, model)),
   );
 }

@@ -145,11 +145,12 @@ it('names a model that stops for a property of final states, even if a larger on
 });
 
 it.each([
-  [['one'], /not verified here.*\n\n- two are never on \(size `two` tests it\)/],
-  [['one', 'two'], /\(size `two`\)[^]*\| Two are never on\. \| none \|/],
+  [['one'], undefined, /not verified here.*\n\n- two are never on/],
+  [['one'], { lamps: 2 }, /not verified here.*\n\n- two are never on \(try size `two`\)/],
+  [['one', 'two'], { lamps: 2 }, /\(size `two`\)[^]*\| Two are never on\. \| none \|/],
 ])(
-  "verifies a property only in a size that its mutation's model fits into: %j",
-  async (sizes, text) => {
+  'verifies a property only in a size that catches its mutation: %j, declared with %j',
+  async (sizes, parameters, text) => {
     const dead = createMachine({ initial: 'off', states: { off: {}, on: {} } });
     const hall = defineProtocol({
       id: 'hall',
@@ -165,8 +166,8 @@ it.each([
         lit: {
           says: 'lamps start lit',
           violates: 'single',
-          parameters: { lamps: 2 },
-          charts: { lamp: createMachine({ initial: 'on', states: { off: {}, on: {} } }) },
+          ...(parameters && { parameters }),
+          charts: { lamp: () => createMachine({ initial: 'on', states: { off: {}, on: {} } }) },
         },
       },
     });

@@ -153,7 +153,7 @@ function itemOf({ kind, says, condition, doubts, model }: NoGuarantee): string {
     model === undefined
       ? 'the spec expects a violation, which no check for this page has shown'
       : `violated${size === undefined ? '' : ` in ${size}`}`;
-  const note = kind === 'broken' ? violation : size && `${size} tests it`;
+  const note = kind === 'broken' ? violation : size && `try ${size}`;
   const proviso = condition === '' ? '' : `, ${uncapitalized(condition)}`;
   const text = `${plain(says + proviso)}${note === undefined ? '' : ` (${note})`}`;
   return `- ${[text, ...doubts].join('<br />')}`;

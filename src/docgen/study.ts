@@ -21,6 +21,8 @@ import { exploredStepsOf, type ExploredSteps } from '../coverage/explored-steps.
 import type { CoverageItem, CoverageKind } from '../coverage/coverage.ts';
 import {
   asking,
+  bugsAgainst,
+  includesDeclaredModel,
   isVerifiedBy,
   likeliestFirst,
   mutatedSize,
@@ -176,7 +178,12 @@ async function tryMutations(
   options: StudyOptions,
 ) {
   const trials = new Map<string, TrialOutcome>();
-  for (const [, questions] of trialQuestions(protocol, checks, options.recorded)) {
+  const { recorded, selection } = options;
+  const groups = [
+    ...trialQuestions(protocol, checks, recorded).map(([, questions]) => questions),
+    ...sampleQuestions(protocol, checks, recorded, selection),
+  ];
+  for (const questions of groups) {
     for (const question of questions) {
       const trial =
         options.known?.trials?.get(question.name) ?? (await runTrial(protocol, question, options));
@@ -200,12 +207,44 @@ function trialQuestions(
     if (Object.hasOwn(recorded?.caughtIn ?? {}, mutation)) return [mutation, []] as const;
     const { violates } = protocol.mutations[mutation]!;
     const verified = sizes.filter((check) => isVerifiedBy(check, violates));
-    const questions = likeliestFirst(protocol, mutation, verified).map(({ size }): Question => ({
-      name: `mutation ${mutation} in size ${size ?? 'defaults'}`,
-      choices: { size: size ?? undefined, mutation },
-    }));
+    const questions = likeliestFirst(protocol, mutation, verified).map(({ size }) =>
+      trialQuestion(mutation, size),
+    );
     return [mutation, questions] as const;
   });
+}
+
+/**
+ * For each property, the trials that can show that a size puts it to the test, if only sizes were selected. One that catches its
+ * mutation is enough. A mutation that declares a larger model comes last.
+ */
+function sampleQuestions(
+  protocol: Protocol,
+  checks: readonly CheckJson[],
+  recorded: Found['recorded'],
+  { sizes, mutations }: Selection = {},
+): readonly (readonly Question[])[] {
+  if (sizes === undefined || mutations !== undefined || recorded !== undefined) return [];
+  return Object.keys(protocol.properties).map((name) =>
+    checks
+      .filter((check) => isVerifiedBy(check, name))
+      .flatMap(({ size }) => {
+        const model = modelOf(protocol, { size: size ?? undefined });
+        const rankOf = (bug: string) => Number(!includesDeclaredModel(model, bug));
+        return bugsAgainst(protocol, name)
+          .toSorted((one, other) => rankOf(one) - rankOf(other))
+          .slice(0, sampledMutationsMax)
+          .map((bug) => trialQuestion(bug, size));
+      }),
+  );
+}
+
+/** A trial that catches nothing costs as much as the check of its size. */
+const sampledMutationsMax = 3;
+
+function trialQuestion(mutation: string, size: string | null): Question {
+  const name = `mutation ${mutation} in size ${size ?? 'defaults'}`;
+  return { name, choices: { size: size ?? undefined, mutation } };
 }
 
 /** Searches for a mutation in one size. Undefined after an interruption. */
@@ -440,11 +479,21 @@ export function inOrder(
     Object.keys(names).filter((name) => !asked.has(`${kind} ${name}`));
   const [sizes, mutations] = [checks(false), checks(true)];
   const caughtIn = catchingSizes(protocol, [...sizes, ...mutations], trials, recorded);
-  const lacksTrials = trials !== undefined && Object.keys(caughtIn).length < mutations.length;
+  const isCaught = ({ name }: Question) => trials?.get(name) === 'caught';
+  const samples = sampleQuestions(protocol, sizes, recorded, selection);
+  const sampled = samples
+    .flatMap((group) => group.find(isCaught)?.choices ?? [])
+    .map(({ mutation, size = 'defaults' }) => [mutation!, size] as const);
+  const lacksTrials =
+    trials !== undefined &&
+    (Object.keys(caughtIn).length < mutations.length ||
+      samples.some(
+        (group) => !group.some(isCaught) && group.some(({ name }) => !trials.has(name)),
+      ));
   return {
     sizes,
     mutations,
-    caughtIn,
+    caughtIn: { ...Object.fromEntries(sampled), ...caughtIn },
     recorded,
     steps: questions.flatMap(({ name, choices }) => {
       const counted = steps.get(name);

@@ -14,7 +14,7 @@ const specNamed = (id: string) => everySpec.find((protocol) => protocol.id === i
 /** The section about a single size. */
 async function sectionOf(protocol: Protocol, size = 'tiny'): Promise<string> {
   const selection = { sizes: [size] };
-  const limits = { spec: protocol.id, statesMax: 20_000, mutationStatesMax: 1, selection };
+  const limits = { spec: protocol.id, statesMax: 20_000, mutationStatesMax: 20_000, selection };
   return promisesSection(protocol, inOrder(protocol, await study(protocol, limits), selection))!;
 }
 
@@ -43,7 +43,7 @@ it("begins Raft's guarantees with the model and its bounds, and names them once"
 it('tells what was not checked from what is not guaranteed', async () => {
   const raft = await sectionOf(specNamed('raft'));
   expect(placesOf(raft, 'are linearizable')).toEqual(['Not checked for this page']);
-  expect(raft).toContain('(size `answering` tests it)');
+  expect(raft).toContain('(try size `answering`)');
   expect(raft).not.toContain('not guarantee');
   const redlock = await sectionOf(specNamed('redlock'));
   expect(placesOf(redlock, 'without competition')).toEqual(['Not checked for this page']);
