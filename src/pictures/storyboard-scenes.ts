@@ -59,7 +59,7 @@ export interface Word {
 
 /** Divides a textbook run into its scenes. The explanation must have `told`. */
 export function boardOf(trace: Trace, explanation: TraceExplanation): Board {
-  const { title, scenes } = explanation.told as ToldRun;
+  const { title, violatedAt, scenes } = explanation.told as ToldRun;
   const { path } = endOf(trace);
   const cardsAt = (depth: number) =>
     new Map(
@@ -86,12 +86,21 @@ export function boardOf(trace: Trace, explanation: TraceExplanation): Board {
     scenes: scenes.map(({ says, from, until }, index) => {
       const isMistaken = from <= mistake && mistake <= until;
       const steps = from === until ? `Step ${from}` : `Steps ${from}–${until}`;
-      const notes = [isMistaken && blame, from > (trace.cycle?.start ?? Infinity) && 'forever'];
+      const isEarly = from <= violatedAt && violatedAt <= until && index < scenes.length - 1;
+      const notes = [
+        isMistaken ? blame : isEarly && 'violated',
+        from > (trace.cycle?.start ?? Infinity) && 'forever',
+      ];
       const isLast = index === scenes.length - 1;
       return {
         says: onOneLine(says),
         heading: [steps, ...notes].filter(Boolean).join(', '),
-        kind: isLast ? 'harm' : isMistaken ? 'mistake' : 'plain',
+        kind:
+          isLast || (until >= violatedAt && !isMistaken)
+            ? 'harm'
+            : isMistaken
+              ? 'mistake'
+              : 'plain',
         cards: ids.map((id) => {
           const card = after[index]!.get(id) ?? { kind: '', words: [] };
           return {

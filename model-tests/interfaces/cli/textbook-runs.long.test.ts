@@ -28,6 +28,7 @@ describe("a textbook run of the user's own", () => {
   const project = scratchProject({
     'fits.js': bank([['pay'], ['take', 'take'], ['take']]),
     'long.js': bank([...Array<string[]>(8).fill(['pay']), ...Array<string[]>(10).fill(['take'])]),
+    'further.js': bank([['take', 'take'], ['take']]),
     'harmless.js': bank([['pay'], ['take']]),
     'impossible.js': bank([['borrow']]),
     'misspelled.js': bank([['take']], 'coverd'),
@@ -56,6 +57,11 @@ describe("a textbook run of the user's own", () => {
     expect((await project.run('replay', 'bank.covered.json', '--format', 'svg')).stdout).toBe(
       stdout,
     );
+  });
+
+  it('names the step of the violation if it goes on after that', async () => {
+    expect((await project.run('check', 'further.js')).stdout).toContain('violated after step 2');
+    expect((await draw('further.js')).stdout).toContain('>Steps 1–2, violated<');
   });
 
   it('is a diagram of all its steps if it is too long for a slide', async () => {

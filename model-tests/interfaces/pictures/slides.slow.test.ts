@@ -28,6 +28,12 @@ const famous: readonly (readonly [string, number, string, readonly (readonly str
     [['sent preCommit'], ['got preCommit'], ['committed'], ['committed', 'committed', 'aborted']],
   ],
   [
+    'three-phase-commit --partitions 1 --only agreement',
+    0,
+    'A partition makes',
+    [['0 of 3 acks'], ['2 of 3 acks'], ['committed'], ['committed', 'aborted']],
+  ],
+  [
     'raft --mutation figure-8',
     1,
     'If a Raft leader commits',

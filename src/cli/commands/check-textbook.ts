@@ -16,7 +16,10 @@ export function preferringTextbookRuns({ given, found: { spec }, output }: Check
     textbookTrace(found, { spec, property }, ({ title }, { problem }) => {
       // A run that doesn't fit only matters if you want its slide.
       if (output.format === 'svg')
-        writeLine(process.stderr, `The run "${title}" doesn't fit this model. ${problem}`);
+        writeLine(
+          process.stderr,
+          `The run "${title}" doesn't fit this model. ${problem} The picture shows another run.`,
+        );
     });
   return (property: Explained<PropertyResult>): Explained<PropertyResult> => {
     const { name, verdict, trace: found, explanation } = property;

@@ -49,7 +49,7 @@ export function traceHtml(trace: Trace, { spec, property }: AboutTrace): string 
   const outcome =
     property === undefined
       ? `A run of ${steps.length} steps`
-      : outcomeText(property, steps.length, cycle);
+      : outcomeText(property, explanation.told?.violatedAt ?? steps.length, cycle);
   const link = recording ? undefined : linkTextTo(trace, protocol.id);
   const where = spec === protocol.id ? '' : ` --spec ${shellWord(spec)}`;
   // A single process changes only its state, which the list tells.

@@ -1,3 +1,4 @@
+import { toldRun } from '../../traces/simulation/told-run.ts';
 import type { Partition } from '../../protocol/faults.ts';
 import { partitionText, stretchMs } from '../../engine/system/action.ts';
 import type { ProcessRecord } from '../../engine/system/state-record.ts';
@@ -94,7 +95,11 @@ export function diagramHeading(plan: DiagramPlan, width: number): readonly Headi
         : [
             {
               kind: isWitness ? ('witnessed' as const) : ('violated' as const),
-              text: outcomeText(property, steps.length, cycle),
+              text: outcomeText(
+                property,
+                toldRun(trace, property.name)?.violatedAt ?? steps.length,
+                cycle,
+              ),
             },
           ]),
       ...(cycle === undefined || property !== undefined

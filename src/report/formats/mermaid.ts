@@ -59,7 +59,11 @@ export function wordMermaid(
     ...(read === '' ? [] : [noteLine(allParticipants, [read])]),
     ...(property === undefined
       ? []
-      : [noteLine(allParticipants, [outcomeText(property, steps.length, cycle)])]),
+      : [
+          noteLine(allParticipants, [
+            outcomeText(property, explanation.told?.violatedAt ?? steps.length, cycle),
+          ]),
+        ]),
   ];
   return ['sequenceDiagram', ...lines.map((line) => `  ${line}`), ''].join('\n');
 }

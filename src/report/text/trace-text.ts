@@ -68,7 +68,10 @@ export function wordTrace(
     [...inputTexts(trace), ...clockTexts(trace), ...reasons.observedIn(0)],
     options.columns,
   ).filter((line) => line !== '');
-  const outcome = [...mistakeLines(trace, explanation, options), ...propertyLines(trace, options)];
+  const outcome = [
+    ...mistakeLines(trace, explanation, options),
+    ...propertyLines(trace, explanation, options),
+  ];
   if (abstract !== undefined) {
     const lines = refinementLines(trace, abstract, options, reasons);
     return [...inputs, ...lines, '', ...outcome].join('\n');
@@ -320,20 +323,28 @@ function mistakeLines({ model }: Trace, { mistake }: TraceExplanation, options: 
   return linesOf(linesOf(false).length > stepRowsMax + 1).map(palette.warn);
 }
 
-function propertyLines({ steps, cycle }: Trace, options: TraceTextOptions): readonly string[] {
+function propertyLines(
+  { steps, cycle }: Trace,
+  explanation: TraceExplanation,
+  options: TraceTextOptions,
+): readonly string[] {
   const { property, columns, palette } = options;
   if (property === undefined) return [];
   const { good, bad } = glyphsFor(options.unicode);
   const [sign, tint] = showsWitness(property.kind)
     ? ([good, 'good'] as const)
     : ([bad, 'bad'] as const);
-  return hang(`${sign} `, outcomeText(property, steps.length, cycle), columns).map(palette[tint]);
+  return hang(
+    `${sign} `,
+    outcomeText(property, explanation.told?.violatedAt ?? steps.length, cycle),
+    columns,
+  ).map(palette[tint]);
 }
 
 /**
  * Describes the outcome of a trace: `violated after step 7: no two processes differ (agreement)`.
  *
- * @param steps - The number of steps in the trace.
+ * @param steps - The number of steps up to the outcome.
  * @param cycle - The cycle of the trace, if it has one.
  */
 export function outcomeText(

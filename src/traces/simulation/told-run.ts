@@ -2,10 +2,13 @@ import type { Trace } from '../../engine/verdict/trace.ts';
 import type { Model } from '../../protocol/model.ts';
 import { scriptOfScenes, type TextbookRun } from '../../protocol/textbook-run.ts';
 import { fitsAction } from './script.ts';
+import { endOf } from './step.ts';
 
 /** The words of a textbook run, for a trace that takes its steps. */
 export interface ToldRun {
   readonly title: string;
+  /** The number of the step that violates the property. The run may go on until the damage shows. */
+  readonly violatedAt: number;
   /** Each with the numbers of its first and its last step, from 1. */
   readonly scenes: readonly {
     readonly says: string;
@@ -34,7 +37,9 @@ export function toldRun(trace: Trace, property: string | undefined): ToldRun | u
     until += steps.length;
     return { says, from: until - steps.length + 1, until };
   });
-  return { title: run.title, scenes };
+  const first = endOf(trace).path.findIndex(({ violated }) => violated.includes(run.violates));
+  const violatedAt = trace.cycle === undefined && first >= 0 ? first : trace.steps.length;
+  return { title: run.title, violatedAt, scenes };
 }
 
 /** The textbook runs that a protocol declares for a property, with the parameters and the mutation of a model. */
