@@ -16,7 +16,7 @@ import { knownCatchingSizes, knownSizes, type KnownSize } from './recorded.ts';
 import type { Study } from './study.ts';
 
 /** What a page may say about a property. */
-export type Standing = Guarantee | NoGuarantee;
+export type PropertyStanding = Guarantee | NoGuarantee;
 
 interface Stated {
   readonly name: string;
@@ -60,7 +60,7 @@ interface Checked {
  * The standing of each property that some size checks, the main guarantees first. A violation that the spec expects, even in a
  * model that the study doesn't cover, gives a guarantee a condition. Any other violation takes it back.
  */
-export function standingsOf(protocol: Protocol, study: Study): readonly Standing[] {
+export function standingsOf(protocol: Protocol, study: Study): readonly PropertyStanding[] {
   const { promises = [], properties } = protocol;
   const sizes = Object.keys(protocol.sizes);
   const models = (sizes.length === 0 ? [undefined] : sizes).map((size) =>
@@ -96,7 +96,7 @@ interface Evidence {
   readonly confirmed: readonly (string | null)[];
 }
 
-function standingOf(name: string, evidence: Evidence): Standing {
+function standingOf(name: string, evidence: Evidence): PropertyStanding {
   const { protocol, core, models, sizes } = evidence;
   const property = protocol.properties[name]!;
   const { says } = property;
