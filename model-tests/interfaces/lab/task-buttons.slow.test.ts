@@ -70,6 +70,8 @@ async function hiddenAt(page: Page, link: string, heading: string, title: string
       const own = all('${buttons}');
       // Choices must not cover their question.
       own.push(...all('.explanation:has(~ * .choices)'));
+      // Outside a lesson, no headline says what the buttons are for.
+      if (all('#adversary').length > 0 && !all('.task-goal').some(isWhole)) return ['no goal'];
       // A long list of moves scrolls, but its start must be in view.
       if (when === '') own.push(...all('#actions .action').slice(0, 1));
       if (own.length === 0) return ['no button'];

@@ -50,13 +50,16 @@ export function TaskPane() {
   const place = currentPlace.value;
   const stage = place?.lesson.stages[0];
   if (lessonPlace.value !== undefined || place === undefined || stage?.kind !== 'do') return null;
+  const { headline, rest } = splitHeadline(stage.say, stage.kind);
   return (
     <Pane id="adversary" title={place.lesson.title}>
-      <p>
-        <GlossaryText text={stage.say} />
-      </p>
+      {rest !== '' && !isStageOver.value && (
+        <p>
+          <GlossaryText text={rest} />
+        </p>
+      )}
       <Task place={place} stage={stage} />
-      <TaskHelp />
+      <TaskHelp goal={headline} />
       <StageOutcome />
       {isStageOver.value && (
         <div class="help">

@@ -365,7 +365,7 @@ function DragText({ drag: { says, left, isPossible } }: { readonly drag: Draggin
           // On a phone, the hint would cover a part of the picture.
           (isPossible &&
             !isNarrow.value &&
-            'To partition the network, drag processes away from the others, or draw a line between them.')}
+            'To partition the network, drag processes apart or draw a line.')}
       </p>
       {left !== undefined && left.cuts.length > 0 && (
         <p class="buttons">

@@ -16,7 +16,7 @@ import {
 import { hintAtMove, hopelessMove, moveHint, showSolution, takeBack } from '../commands/tutor.ts';
 import { isTask } from '../session/lessons.ts';
 import { currentPlace, type LessonPlace } from '../state/lab.ts';
-import { isStageOver } from './lesson-text.tsx';
+import { GlossaryText, isStageOver } from './lesson-text.tsx';
 import { scrollToShow } from './pane.tsx';
 import { arrangeSets } from './sets-picture.tsx';
 
@@ -26,8 +26,10 @@ const presses = signal({ at: '', count: 0 });
 /**
  * The help with an unsolved task. Hint gives the author's words, one hint at a time, and then the checker's next move.
  * Those words are of no use once the task is hopeless.
+ *
+ * @param goal - What to achieve, if the page's headline doesn't say it. It stays in view with the buttons.
  */
-export function TaskHelp() {
+export function TaskHelp({ goal }: { readonly goal?: string }) {
   const place = currentPlace.value;
   const stage = place?.lesson.stages[place.stage];
   if (place === undefined || stage === undefined || !('hints' in stage) || isStageOver.value) {
@@ -57,6 +59,11 @@ export function TaskHelp() {
         </p>
       )}
       <div class="help">
+        {goal !== undefined && (
+          <p class="task-goal">
+            <GlossaryText text={goal} />
+          </p>
+        )}
         <div role="status">
           {text !== undefined && !isHopeless && <p class="hint">Hint: {text}</p>}
         </div>
