@@ -12,7 +12,7 @@ export interface FreePlay<Values = ParameterValues, SeenView = View> {
   readonly recovery?: (parameters: Values) => Partial<Values>;
   /**
    * How a counterexample that ends in this state goes on until the damage shows: the steps, and the parameter values that
-   * they need. *Watch* plays them if all are possible.
+   * they need. *Watch* plays them if all are possible, and if they end in a new `harm` of a look.
    */
   readonly sequel?: (
     view: SeenView,

@@ -193,8 +193,8 @@ export interface ProtocolDeclaration<
     run: RunSoFar<View<Roles, ValuesOf<Parameters>>>,
   ) => SharedResource;
   /**
-   * Why the protocol can't make progress in a state until a failure is repaired: `no majority: only 1 of 3 servers is up`.
-   * The lab and captions say it, except with a mutation, which may need less.
+   * What the protocol lacks in a state until a failure is repaired: `no majority for a new election`. The lab and captions
+   * say it, so it must stay true with a mutation, and while earlier messages still arrive.
    */
   readonly outage?: (view: View<Roles, ValuesOf<Parameters>>) => string | undefined;
   /** How steps read in traces, in the lab and on pages, where the names of events don't say it. */

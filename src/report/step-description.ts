@@ -434,8 +434,6 @@ function withLooks(
 ): readonly StepEffectText[] {
   const { action } = 'taken' in step ? step.taken : step;
   const refusal = action.kind === 'deliver' ? after.processes[action.process]?.refusal : undefined;
-  const known = harmsIn(before);
-  const harms = [...harmsIn(after)].filter((harm) => !known.has(harm));
   const reasons = Object.entries(after.processes).flatMap(([id, { reason }]) =>
     reason === before.processes[id]?.reason ? [] : (reason ?? []),
   );
@@ -447,10 +445,10 @@ function withLooks(
     ...effectsOf('message', ['taken' in step ? lateText(step) : undefined]),
     ...effectsOf('message', [refusal && `Refused: ${refusal}`]),
     ...effects,
-    ...effectsOf('harm', [
-      ...harms.map((harm) => withCapital(harm)),
-      ...[...new Set(reasons), outage].flat().map(asSentence),
-    ]),
+    ...effectsOf(
+      'harm',
+      [...newHarms(before, after), ...new Set(reasons), outage].flat().map(asSentence),
+    ),
   ];
 }
 
@@ -481,6 +479,12 @@ function votesText(look: ProcessLook): string {
   return votes === undefined || count === 0
     ? ''
     : `, with ${count} of ${votes.items.length} ${votes.label ?? 'votes'}`;
+}
+
+/** The damage that the looks of a state show, and those of an earlier state don't. */
+export function newHarms(before: StateLooks, after: StateLooks): readonly string[] {
+  const known = harmsIn(before);
+  return [...harmsIn(after)].filter((harm) => !known.has(harm));
 }
 
 function harmsIn({ processes, resource }: StateLooks): ReadonlySet<string> {

@@ -50,42 +50,55 @@ describe('an outage', () => {
       redlock,
       'q=nodes:2&f=c1',
       crashes('node1'),
-      'a lock needs 2 of 2 servers, but only 1 is running',
+      'attempt: a majority is 2 of 2 servers, but only 1 is running',
     ],
     [
       redlock,
       'q=nodes:5&f=c3',
       crashes('node1', 'node2', 'node5'),
-      'a lock needs 3 of 5 servers, but only 2 are running',
+      'attempt: a majority is 3 of 5 servers, but only 2 are running',
     ],
     [
       redlock,
       'f=p1&w=client1.client2',
       ['partition node1 node2 node3 | client1 client2'],
-      'a lock needs 2 of 3 servers, but no client can reach that many',
+      'attempt: no client can reach 2 of 3 servers',
     ],
     [
       raft,
       'f=c1,z1',
       ['crash server1', 'pause server2'],
-      'a leader needs 2 of 3 servers, but only 1 is running',
+      'election: a majority is 2 of 3 servers, but only 1 is running',
+    ],
+    [
+      raft,
+      'm=vote-twice&f=c2',
+      crashes('server1', 'server2'),
+      'election: a majority is 2 of 3 servers, but only 1 is running',
+    ],
+    [
+      redlock,
+      'm=minority&f=c2',
+      crashes('node1', 'node2'),
+      'attempt: a majority is 2 of 3 servers, but only 1 is running',
     ],
     [
       paxos,
       'f=c2',
       crashes('acceptor1', 'acceptor3'),
-      'a ballot needs 2 of 3 acceptors, but only 1 is running',
+      'ballot: a majority is 2 of 3 acceptors, but only 1 is running',
     ],
   ])(
     'is in the caption and the headline as soon as the majority is gone: %#',
     (protocol, query, steps, text) => {
       const end = tipOf(played(protocol, query, ...steps).session);
-      expect(captionOf(end)).toContain(`. No majority: ${text}.`);
+      expect(captionOf(end)).toContain(`. No majority for a new ${text}.`);
       expect(runHeadline(end)).toMatchObject({
-        word: 'Safe, but unavailable',
-        claim: `No majority: ${text}.`,
+        tone: undefined,
+        word: 'Safe so far',
+        claim: `No majority for a new ${text}.`,
       });
-      expect(runHeadline(end.before!).word).toBe('Safe so far');
+      expect(runHeadline(end.before!).tone).toBe('good');
     },
   );
 
@@ -94,15 +107,23 @@ describe('an outage', () => {
       statesMax: 100_000,
     });
     expect(claim).toBe(
-      'No client can get the lock again. No majority: a lock needs 2 of 2 servers, but only 1 is running.',
+      'No client can get the lock again. No majority for a new attempt: a majority is 2 of 2 servers, but only 1 is running.',
     );
   });
 
-  it('can be declared by any protocol, and says nothing about a mutation', () => {
+  it('can be declared by any protocol', () => {
     const dark = tipOf(played(lamps, '', ...crashes('lamp1', 'lamp2')).session);
     expect(captionOf(dark)).toBe('lamp2 crashes. It is dark.');
-    const mutated = played(redlock, 'm=minority&f=c2', ...crashes('node1', 'node2'));
-    expect(tipOf(mutated.session).looks.outage).toBeUndefined();
+  });
+
+  it('stays true when earlier grants complete an attempt', () => {
+    const granted = ['stimulus acquire at client1', 'deliver set*', 'deliver ok*', 'deliver set*'];
+    const end = tipOf(
+      played(redlock, 'q=nodes:2&f=c1', ...granted, 'crash node1', 'deliver ok*').session,
+    );
+    expect(captionOf(end)).toContain('with 2 of 2 keys');
+    const { word, claim } = runHeadline(end);
+    expect(`${word}. ${claim}`).toMatch(/^Safe so far\. No majority for a new attempt:/);
   });
 
   it('is why an attempt fails', () => {
@@ -128,6 +149,14 @@ describe('Watch', () => {
     ]);
     expect(pictured(path.at(-1))).toContain('to buy: milk, eggs (lost), tea (client1)');
     expect(path.flatMap(({ looks }) => looks.problems)).toEqual([]);
+  });
+
+  it('leaves out a sequel that does no damage', async () => {
+    const { settings } = played(redlock, 'm=minority');
+    const { run } = await findAnswer(redlock, settings, { statesMax: 100_000 });
+    const play = played(redlock, run!.link.split('?')[1]!);
+    expect(redlock.freePlay?.sequel?.(tipOf(play.session).view)).toBeDefined();
+    expect(withSequel(play)).toBe(play);
   });
 
   it('shows a key as taken until it expires, and the lease of a frozen client as over', () => {

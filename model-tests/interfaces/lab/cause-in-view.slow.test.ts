@@ -17,7 +17,7 @@ describe.skipIf(!hasBrowser)('the lab keeps the cause in view', () => {
     await page.getByLabel('Remove a rule').selectOption('figure-8');
     await page.getByRole('button', { name: 'Show me' }).click();
     await page.keyboard.press('End');
-    await page.locator('.sentence', { hasText: 'overwritten' }).waitFor();
+    await page.locator('.sentence', { hasText: /\. Committed entry a is overwritten\./ }).waitFor();
     await page.locator('.stage-picture:not([data-beat])').waitFor();
     expect(await page.locator('#tab-now').textContent()).toBe('Diagram');
     const { harm = '' } = raft.properties.leaderCompleteness!;
@@ -26,6 +26,14 @@ describe.skipIf(!hasBrowser)('the lab keeps the cause in view', () => {
     expect(header.split(harm)).toHaveLength(2);
     for (const part of ['.claim', '#network .strike', '.sentence', '.way-on']) {
       expect([part, await isInWindow(page, part)]).toEqual([part, true]);
+    }
+    if (screen === laptop) {
+      const box = async (part: string) => (await page.locator(part).boundingBox())!;
+      const conclusion = await box('#adversary .reached');
+      expect(conclusion.y + conclusion.height).toBeLessThan((await box('#adversary .help')).y);
+      expect((await box('#tab-panel')).height).toBeGreaterThan(140);
+      const [hint, logs] = [await box('.swap'), await box('#network .log >> nth=0')];
+      expect(hint.x + hint.width).toBeLessThan(logs.x);
     }
     await clean(page);
   });
@@ -39,6 +47,14 @@ describe.skipIf(!hasBrowser)('the lab keeps the cause in view', () => {
     const page = await openedAnew(link, laptop);
     await page.getByRole('tab', { name: 'Steps' }).click();
     expect(await isInWindow(page, data)).toBe(true);
+  });
+
+  it('counts the same steps in the headline and beside it, if a run does harm twice', async () => {
+    const page = await openedAnew('#redlock', laptop);
+    await page.getByRole('button', { name: 'Watch', exact: true }).click();
+    await page.keyboard.press('End');
+    await page.locator('.verdict', { hasText: 'Broken at step 26' }).waitFor();
+    expect(await page.locator('.checked').textContent()).toContain('did. 26 steps, one pause.');
   });
 
   it('keeps the answer about other runs out of the headline', async () => {

@@ -180,11 +180,14 @@ describe('moves beyond the model', () => {
 describe('the headline', () => {
   it('says what holds in the run, and then what has broken last', () => {
     const { path } = tipOf(played(opened(own), times(4, 'stimulus next*')).session);
-    expect(path.slice(1).map((step) => Object.values({ ...runHeadline(step) }))).toEqual([
-      ['good', 'Safe so far', 'No id is 2.'],
-      ['bad', 'Broken at step 2', 'An id is 2.'],
-      ['bad', 'Broken at step 2', 'An id is 2.'],
-      ['bad', 'Broken at step 4', 'An id is 4.'],
+    const headlines = path.slice(1).map((step) => runHeadline(step));
+    expect(
+      headlines.map(({ tone, word, claim, harmful }) => [tone, word, claim, harmful?.depth]),
+    ).toEqual([
+      ['good', 'Safe so far', 'No id is 2.', undefined],
+      ['bad', 'Broken at step 2', 'An id is 2.', 2],
+      ['bad', 'Broken at step 2', 'An id is 2.', 2],
+      ['bad', 'Broken at step 4', 'An id is 4.', 4],
     ]);
   });
 

@@ -40,7 +40,7 @@ export const looks: LooksOf<typeof roles> = {
 /** Without a majority of the replicas, no further command is chosen. */
 export function outage(view: ViewOf<typeof roles>): string | undefined {
   const voters = view.all('replica');
-  return missingMajority(view, { purpose: 'a leader', voters, noun: 'replicas' });
+  return missingMajority(view, { purpose: 'ballot', voters, noun: 'replicas' });
 }
 
 /** How the steps read. */

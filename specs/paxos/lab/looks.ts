@@ -81,7 +81,7 @@ function loopsOf(
 /** Without a majority of the acceptors, no further value is chosen. */
 export function outage(view: View): string | undefined {
   const [voters, askers] = [view.all('acceptor'), view.all('proposer')];
-  return missingMajority(view, { purpose: 'a ballot', voters, noun: 'acceptors', askers });
+  return missingMajority(view, { purpose: 'ballot', voters, noun: 'acceptors', askers });
 }
 
 /** What each acceptor has done in each ballot. */

@@ -8,5 +8,5 @@ export function outage(view: ViewOf<typeof roles>): string | undefined {
   // After a change of the membership, servers can disagree on what a majority is.
   if (servers.some(({ context }) => context.log.some(({ members }) => members))) return undefined;
   const voters = servers.slice(0, view.parameters.members || servers.length);
-  return missingMajority(view, { purpose: 'a leader', voters, noun: 'servers' });
+  return missingMajority(view, { purpose: 'election', voters, noun: 'servers' });
 }

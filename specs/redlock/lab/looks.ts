@@ -53,7 +53,7 @@ function failureOf(id: ProcessId, { last }: RunSoFar<View>): string | undefined 
 /** Without a majority of the servers, every further attempt fails. */
 export function outage(view: View): string | undefined {
   const [voters, askers] = [view.all('node'), view.all('client')];
-  return missingMajority(view, { purpose: 'a lock', voters, noun: 'servers', askers });
+  return missingMajority(view, { purpose: 'attempt', voters, noun: 'servers', askers });
 }
 
 /** What two holders do to the file: the one with the keys writes, and then the other one wakes up and writes, too. */

@@ -7,6 +7,7 @@ import { stepWith } from '../../engine/system/steps.ts';
 import { withTimingOf } from '../../engine/system/time/clock-probe.ts';
 import { getOrMake, memoize } from '../../maps.ts';
 import { canFail, type RepairKind } from '../../protocol/faults.ts';
+import { newHarms } from '../../report/step-description.ts';
 import { counted } from '../../report/text-layout.ts';
 import { modelFor, type Settings } from '../../traces/files/link.ts';
 import { begin, selectedNode, selectStep, take, tipOf } from '../../traces/simulation/run.ts';
@@ -115,7 +116,10 @@ export function withAllRepairs(start: Play): { readonly play: Play; readonly not
   return { play, notice: notices.filter((text) => text !== '').join(' ') };
 }
 
-/** A counterexample with the sequel that its protocol declares. It stays as it is if it never ends, or a step isn't possible. */
+/**
+ * A counterexample with the sequel that its protocol declares. It stays as it is if it never ends, if a step isn't possible,
+ * or if the sequel does no damage.
+ */
 export function withSequel(play: Play): Play {
   const { model, settings, session } = play;
   const end = tipOf(session);
@@ -125,6 +129,7 @@ export function withSequel(play: Play): Play {
     const other = inOtherModel(play, withValues(settings, sequel.parameters ?? {}));
     const followed = follow(selectStep(other.play.session, end.depth), sequel);
     if (other.left.length > 0 || followed.steps < sequel.steps.length) return play;
+    if (newHarms(end.looks, tipOf(followed.session).looks).length === 0) return play;
     return playOf(other.play.settings, selectStep(followed.session, selectedNode(session).depth));
   } catch {
     // The author's functions can reject a variant with any error. The counterexample still works.

@@ -11,6 +11,8 @@ export interface RunHeadline {
   readonly word: string;
   /** What holds or what has broken, as sentences. */
   readonly claim: string;
+  /** The step that `word` names as the one that did harm. */
+  readonly harmful?: Step | undefined;
 }
 
 /** What a step doesn't know about its run. */
@@ -46,8 +48,9 @@ export function runHeadline(step: Step, { chosen, starved = [] }: RunContext = {
   const claim = harmClaim(model, name, starved.includes(name) ? step : undefined);
   const place = at === 0 ? 'from the start' : `at step ${at}`;
   const when = starved.includes(name) ? 'if it goes on like this' : place;
+  const harmful = starved.includes(name) ? undefined : step.path[at];
   return harms.length > 0
-    ? { tone: 'bad', word: `Broken ${when}`, claim }
+    ? { tone: 'bad', word: `Broken ${when}`, claim, harmful }
     : { tone: undefined, word: `A trade-off ${when}`, claim };
 }
 
@@ -57,8 +60,9 @@ function safeHeadline({ model, judged, looks: { outage } }: Step): RunHeadline {
     is === 'not judged' || showsWitness(property.kind) ? [] : name,
   );
   const main = model.properties[mainAmong(model, kept) ?? ''];
+  // An outage doesn't mean that nothing completes: earlier votes still count, and a mutation may need fewer.
   if (main !== undefined && outage !== undefined) {
-    return { tone: undefined, word: 'Safe, but unavailable', claim: `${capitalized(outage)}.` };
+    return { tone: undefined, word: 'Safe so far', claim: `${capitalized(outage)}.` };
   }
   return main === undefined
     ? { tone: undefined, word: 'Not judged', claim: 'The protocol has no safety property.' }

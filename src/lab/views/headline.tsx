@@ -37,7 +37,8 @@ export function VerdictHeadline({ shown, children }: VerdictProps) {
   const { entry, model } = shown;
   const bug = model.protocol.mutations[model.mutation ?? '']?.says;
   const mistake = mistakeCaption(shown, true);
-  const { tone, word, claim } = useRunHeadline(shown);
+  const own = useRunHeadline(shown);
+  const { tone, word, claim } = own;
   return (
     <section class="lead" id="verdict" aria-label="Verdict">
       <div class="subject">
@@ -59,7 +60,7 @@ export function VerdictHeadline({ shown, children }: VerdictProps) {
         </p>
         {mistake !== '' && <p id="mistake">{mistake}</p>}
       </div>
-      <OtherRuns shown={shown} isBroken={tone === 'bad'} />
+      <OtherRuns shown={shown} own={own} />
     </section>
   );
 }
@@ -80,11 +81,12 @@ function useRunHeadline(shown: OpenProtocol): RunHeadline {
 /**
  * Whether any run can go wrong, and what was checked. If the run on the page does, only the headline names the harm.
  *
- * @param isBroken - Whether the headline already tells of harm.
+ * @param own - The headline beside it.
  */
-function OtherRuns({ shown, isBroken }: VerdictProps & { readonly isBroken: boolean }) {
+function OtherRuns({ shown, own }: VerdictProps & { readonly own: RunHeadline }) {
+  const isBroken = own.tone === 'bad';
   const { entry, session, settings } = shown;
-  const known = useSteady(useVerdict(shown));
+  const known = useSteady(useVerdict(shown, own.harmful));
   const { word, claim, line, details, offer, repeat, leftOut, isOwnRun = false } = known;
   const isBeyond = useMemo(() => leavesConstraint(tipOf(session)), [tipOf(session)]);
   const scope = scopeOf(known) ?? (isBeyond && word === 'No' ? 'within bounds' : undefined);
@@ -155,7 +157,7 @@ function scopeOf({ scope, word, leftOut }: ShownAnswer): string | undefined {
 }
 
 /** The answer for the open model, which is looked for if there is none. A run that goes wrong comes first. */
-function useVerdict(shown: OpenProtocol): PageAnswer {
+function useVerdict(shown: OpenProtocol, harmful: Step | undefined): PageAnswer {
   const { entry, model, session } = shown;
   useEffect(() => lookUnasked(shown), [model]);
   const saved = useMemo(
@@ -165,8 +167,8 @@ function useVerdict(shown: OpenProtocol): PageAnswer {
   const isEdited = entry.isWatched === true && isUnsaved.value;
   const known = isEdited ? unanswered(shown, 'The file has unsaved changes.') : saved;
   const ofRun = useMemo(
-    () => headlineOfRun(shown),
-    [tipOf(session), session.cycles, chosenProperty(session)],
+    () => headlineOfRun(shown, harmful),
+    [tipOf(session), session.cycles, chosenProperty(session), harmful],
   );
   if (ofRun === undefined || known.offer?.word === 'Stop') return known;
   if (known.word !== 'Yes' || known.scope !== undefined) return { ...ofRun, model, isOwnRun: true };
@@ -178,8 +180,12 @@ export function headlineSize({ length }: { readonly length: number }): string {
   return length <= 62 ? 'short' : length <= 165 ? 'long' : 'longest';
 }
 
-/** A run that violates a property answers the question without a search. */
-function headlineOfRun(shown: OpenProtocol): Headline | undefined {
+/**
+ * A run that violates a property answers the question without a search.
+ *
+ * @param harmful - The step that the page's headline names. A run can do harm twice, and both must count the same steps.
+ */
+function headlineOfRun(shown: OpenProtocol, harmful: Step | undefined): Headline | undefined {
   const found = decidingStepIn(shown);
   const isHarm = (name: string) => !isTradeOff(shown.model, name);
   const isBroken = found?.node.violated.includes(found.property) === true && isHarm(found.property);
@@ -188,7 +194,7 @@ function headlineOfRun(shown: OpenProtocol): Headline | undefined {
     ? found.property
     : (endless.find((one) => one === chosenProperty(shown.session)) ?? endless[0]);
   if (name === undefined) return undefined;
-  const { path } = isBroken ? found.node : tipOf(shown.session);
+  const { path } = isBroken ? (harmful ?? found.node) : tipOf(shown.session);
   return harmHeadline(
     shown.model,
     name,

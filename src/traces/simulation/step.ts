@@ -432,9 +432,7 @@ export interface StateLooks {
 /** Evaluates the looks that a protocol declares. An error in a look must not hide the picture, so it becomes a problem. */
 function looksOf(step: Step): StateLooks {
   const { view, run } = step;
-  const { looks, resource } = step.model.protocol;
-  // A mutation may get along with less than the protocol needs.
-  const outage = step.model.mutation === undefined ? step.model.protocol.outage : undefined;
+  const { looks, resource, outage } = step.model.protocol;
   const problems = unusedDeclarations(step.model).map(({ message }) => message);
   const ids = view.processes.map(({ id }) => id);
   const tried = <Look>(where: string, valid: Validator<Look>, lookOf: () => unknown) => {
