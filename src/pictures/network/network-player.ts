@@ -45,11 +45,12 @@ export function traceHtml(trace: Trace, { spec, property }: AboutTrace): string 
   const { protocol } = model;
   const explanation = explainTrace(trace, property);
   const reasons = reasonsOf(explanation);
-  const { mistake } = explanation;
+  const { mistake, told } = explanation;
+  const { violatedAt } = told ?? { violatedAt: steps.length };
   const outcome =
     property === undefined
       ? `A run of ${steps.length} steps`
-      : outcomeText(property, explanation.told?.violatedAt ?? steps.length, cycle);
+      : outcomeText(property, violatedAt, cycle);
   const link = recording ? undefined : linkTextTo(trace, protocol.id);
   const where = spec === protocol.id ? '' : ` --spec ${shellWord(spec)}`;
   // A single process changes only its state, which the list tells.
