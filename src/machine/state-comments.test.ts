@@ -33,6 +33,11 @@ const written = (id: string, comment: string, other = 'open') =>
 it.each([
   ['a chart that was extended', written('door', 'Dark.'), 'Dark.'],
   ['the chart with its id', written('gate', 'Cold.') + written('door', 'Dark.'), 'Dark.'],
+  [
+    'a chart with a computed id and the same states',
+    'createMachine({ id: name, states: {\n// Dark.\nshut: {}, open: {}, locked: {} } });',
+    'Dark.',
+  ],
   ['no chart with other states', written('door', 'Dark.', 'gone'), null],
   ['neither of two equal charts', written('door', 'Cold.') + written('door', 'Dark.'), null],
 ])('prefers a description, and else takes the comment of %s', (_, source, comment) => {
@@ -43,6 +48,7 @@ it.each([
 it.each([
   ['another id', { id: 'gate' }, '', null],
   ['states that are imported', {}, 'createMachine({ states: imported });', null],
+  ['states that are spread in', {}, 'createMachine({ states: { ...imported } });', null],
   ['a configuration that is imported', {}, 'createMachine(imported);', null],
   ['nothing, beside a chart without states', {}, 'createMachine({ on: {} });', 'Dark.'],
 ])('tells a chart without an id from one with %s', (_, more, other, comment) => {

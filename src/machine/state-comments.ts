@@ -4,9 +4,9 @@ import type { ChartOutline } from '../engine/statechart/chart-outline.ts';
 
 /** A chart as it is written in a source file. */
 export interface CommentedChart {
-  /** Its id, if that is a constant text. */
+  /** Its id, or XState's default if it has none. Undefined if it is computed. */
   readonly id: string | undefined;
-  /** Whether its states are in another file, or computed. Without an id, any chart may then be this one. */
+  /** Whether some of its states are in another file, or computed. Only its id can then tell it from other charts. */
   readonly isOpaque: boolean;
   /** For each state, by its path: the comment above it, or an empty text. */
   readonly comments: Readonly<Record<string, string>>;
@@ -14,7 +14,8 @@ export interface CommentedChart {
 
 /**
  * The comments on the states of a chart, by their paths. They come from the written chart with the same id that has the most
- * of its states, and no others. So a chart that `alterChart` has extended keeps its comments. A comment on which two such
+ * of its states, and no others. So a chart that `alterChart` has extended keeps its comments. Without such an id, the states must
+ * be the same. A comment on which two such
  * charts disagree is left out.
  */
 export function stateComments(
@@ -23,11 +24,14 @@ export function stateComments(
 ): ReadonlyMap<string, string> {
   const paths = states.map(({ path }) => path).filter((path) => path !== '');
   const countOf = ({ comments }: CommentedChart) => Object.keys(comments).length;
-  const named = written.filter((chart) => (chart.id ?? unnamed) === id);
-  if (id === unnamed && named.some(({ isOpaque }) => isOpaque)) return new Map();
-  const matching = named.filter(
+  const isIdentified = id !== unnamed && written.some((chart) => chart.id === id);
+  const candidates = written.filter(
+    (chart) => chart.id === id || (!isIdentified && chart.id === undefined),
+  );
+  if (!isIdentified && candidates.some(({ isOpaque }) => isOpaque)) return new Map();
+  const matching = candidates.filter(
     (chart) =>
-      (id !== unnamed || countOf(chart) === paths.length) &&
+      (isIdentified || countOf(chart) === paths.length) &&
       Object.keys(chart.comments).every((path) => paths.includes(path)),
   );
   const most = Math.max(0, ...matching.map(countOf));

@@ -1,5 +1,6 @@
 import type { SyntaxNode, Tree } from '@lezer/common';
 import { parser } from '@lezer/javascript';
+import { unnamed } from '../../engine/statechart/chart.ts';
 import { getOrMake } from '../../maps.ts';
 import type { AuthorNotes } from '../../machine/description.ts';
 import type { WrittenFunction } from '../../machine/inline-code.ts';
@@ -137,9 +138,9 @@ class SourceFile {
       config: config?.name === 'VariableName' ? this.#text(config) : undefined,
       parts,
       states: {
-        id: id && this.#constant(id),
-        isOpaque: [config, this.#member(config, 'states') ?? config].some(
-          (part) => this.#resolved(part)?.name !== 'ObjectExpression',
+        id: id === undefined ? unnamed : this.#constant(id),
+        isOpaque: [config, this.#member(config, 'states') ?? config].some((part) =>
+          this.#isOpaque(part),
         ),
         comments: Object.fromEntries(stateComments),
       },
@@ -216,6 +217,19 @@ class SourceFile {
       text: this.#text(value),
       comment: commented.map(({ from }) => docCommentBefore(this.#source, from)).find(Boolean),
     };
+  }
+
+  /** Whether the text doesn't tell all members of an object. */
+  #isOpaque(node: SyntaxNode | undefined): boolean {
+    const object = this.#resolved(node);
+    if (object?.name !== 'ObjectExpression') return true;
+    return object
+      .getChildren('Property')
+      .map(syntaxChildren)
+      .some(
+        ([first, value]) =>
+          first?.name === 'Spread' && this.#resolved(value)?.name !== 'ObjectExpression',
+      );
   }
 
   #delays(after: SyntaxNode): readonly string[] {
