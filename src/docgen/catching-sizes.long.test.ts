@@ -117,3 +117,9 @@ it('admits random runs in the table of mutations', () => {
   const mutated = { caughtIn: { open: null }, byRandomRuns: ['open'] };
   expect(withSections(page, hall, [], mutated)).toContain('only random runs catch this mutation');
 });
+
+it('tries the mutations in a selected size, and says if it catches none', async () => {
+  expect(await evidenceOf(hall, { selection: { sizes: ['one'] } })).toContain(
+    '| mutations that no size catches |',
+  );
+});

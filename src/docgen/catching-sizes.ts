@@ -98,18 +98,21 @@ export function includesCatchingSize(model: Model, mutation: string, caughtIn: C
   const { protocol } = model;
   const size = caughtIn[mutation];
   if (typeof size !== 'string') return false;
-  return includes(model, modelOf(protocol, Object.hasOwn(protocol.sizes, size) ? { size } : {}));
+  return includesModel(
+    model,
+    modelOf(protocol, Object.hasOwn(protocol.sizes, size) ? { size } : {}),
+  );
 }
 
 /** Whether a model includes the one that a mutation declares. A bug may need its own network, faults or time, which no size has. */
 export function includesDeclaredModel(model: Model, mutation: string): boolean {
   const declared = model.protocol.mutations[mutation]!;
   if (changesRoles(declared) && changesAssumptions(declared)) return false;
-  return includes(model, modelOf(model.protocol, { parameters: declared.parameters }));
+  return includesModel(model, modelOf(model.protocol, { parameters: declared.parameters }));
 }
 
 /** Whether a model has at least the numbers and the faults of another one, and the same switches. It may add options. */
-function includes(model: Model, other: Model): boolean {
+export function includesModel(model: Model, other: Model): boolean {
   const hasParameters = Object.entries(model.protocol.parameters).every(([name, parameter]) => {
     const [value, needed] = [model.parameters[name], other.parameters[name]];
     if (parameter.kind === 'integer') return Number(value) >= Number(needed);

@@ -8,6 +8,7 @@ import {
   bugsAgainst,
   includesCatchingSize,
   includesDeclaredModel,
+  includesModel,
   type CatchingSizes,
 } from './catching-sizes.ts';
 import { derivedCondition, expectsViolation, type Condition } from './conditions.ts';
@@ -130,8 +131,10 @@ function standingOf(name: string, evidence: Evidence): PropertyStanding {
     );
     const bugs = bugsAgainst(protocol, name);
     const likely = asking.filter((one) => bugs.some((bug) => includesDeclaredModel(one, bug)));
-    const model = [...testing, ...likely, ...asking].find((one) =>
-      checked.every(({ model }) => model !== one),
+    const model = [...testing, ...likely, ...asking].find(
+      (one) =>
+        checked.every(({ model }) => model !== one) &&
+        !held.some(({ model }) => includesModel(model, one)),
     );
     const kind = held.length > 0 ? 'untested' : relevant.length > 0 ? 'undecided' : 'unchecked';
     return { kind, ...stated, doubts: doubtTexts(sizes, isAbout), model };

@@ -215,7 +215,7 @@ function trialQuestions(
 }
 
 /**
- * For each property, the trials that can show that a size puts it to the test, if only sizes were selected. One that catches its
+ * For each property, the trials that can show that a size puts it to the test, if sizes were selected. One that catches its
  * mutation is enough. A mutation that declares a larger model comes last.
  */
 function sampleQuestions(
@@ -224,14 +224,15 @@ function sampleQuestions(
   recorded: Found['recorded'],
   { sizes, mutations }: Selection = {},
 ): readonly (readonly Question[])[] {
-  if (sizes === undefined || mutations !== undefined || recorded !== undefined) return [];
+  if (sizes === undefined || mutations?.length === 0 || recorded !== undefined) return [];
   return Object.keys(protocol.properties).map((name) =>
     checks
-      .filter((check) => isVerifiedBy(check, name))
+      .filter((check) => check.mutation === null && isVerifiedBy(check, name))
       .flatMap(({ size }) => {
         const model = modelOf(protocol, { size: size ?? undefined });
         const rankOf = (bug: string) => Number(!includesDeclaredModel(model, bug));
         return bugsAgainst(protocol, name)
+          .filter((bug) => mutations?.includes(bug) !== true)
           .toSorted((one, other) => rankOf(one) - rankOf(other))
           .slice(0, sampledMutationsMax)
           .map((bug) => trialQuestion(bug, size));
@@ -481,9 +482,15 @@ export function inOrder(
   const caughtIn = catchingSizes(protocol, [...sizes, ...mutations], trials, recorded);
   const isCaught = ({ name }: Question) => trials?.get(name) === 'caught';
   const samples = sampleQuestions(protocol, sizes, recorded, selection);
+  // Of a mutation's trials, the last one counts.
   const sampled = samples
-    .flatMap((group) => group.find(isCaught)?.choices ?? [])
-    .map(({ mutation, size = 'defaults' }) => [mutation!, size] as const);
+    .flat()
+    .filter(({ name }) => trials?.has(name))
+    .toSorted((one, other) => Number(isCaught(one)) - Number(isCaught(other)))
+    .map(
+      (one) =>
+        [one.choices.mutation!, isCaught(one) ? (one.choices.size ?? 'defaults') : null] as const,
+    );
   const lacksTrials =
     trials !== undefined &&
     (Object.keys(caughtIn).length < mutations.length ||
