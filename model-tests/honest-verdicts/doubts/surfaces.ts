@@ -139,7 +139,7 @@ export async function expectSameDoubts(spec: WrittenSpec, isSeenInLab: boolean) 
   const isVacuous = doubts.some(
     ({ kind, text }) => kind === 'vacuous' && /^The (?:property|monitor|premise)/.test(text),
   );
-  expect(pages[0]!.includes('may have been unable to fail')).toBe(isVacuous);
+  expect(pages[0]!.includes('are not verified here')).toBe(isVacuous);
 
   const { doubts: walked = [] } = JSON.parse(walk.stdout) as CheckJson;
   expect(walked.map(subjectOf)).toEqual(needsAllStates ? [] : doubts.map(subjectOf));

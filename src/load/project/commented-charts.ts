@@ -43,8 +43,8 @@ async function sourceFiles(file: string): Promise<readonly string[]> {
 /** The package has the sources of the bundled specs' charts, but not those of their looks. */
 const leaveOutMissingSources: Plugin = {
   name: 'leave out missing sources',
-  setup: ({ onResolve }) => {
-    onResolve({ filter: /^\..*\.ts$/ }, ({ path, resolveDir }) =>
+  setup: (building) => {
+    building.onResolve({ filter: /^\..*\.ts$/ }, ({ path, resolveDir }) =>
       existsSync(resolve(resolveDir, path)) ? undefined : { path, external: true },
     );
   },
