@@ -77,7 +77,7 @@ describe('the files of the site', () => {
     const read = (path: string) => readFileSync(join(site, path), 'utf8');
     expect(html.filter((path) => /href="https?:\/\/localhost/.test(read(path)))).toEqual([]);
     expect(read('protocols/raft.html')).toMatch(
-      /<a href="\/faultline\/lab\/index\.html#raft\/amnesic\?t=[^>]+><code>npx faultline replay/,
+      /<a href="\.\.\/lab\/index\.html#raft\/amnesic\?t=[^>]+><code>npx faultline replay/,
     );
   });
 
