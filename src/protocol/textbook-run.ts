@@ -6,7 +6,7 @@ import { didYouMean } from './nearest.ts';
  * its property violated, and if a replay of its steps violates that property, too.
  *
  * @example
- * const blocked: TextbookRun = {
+ * const blocked = {
  *   title: 'A participant blocks if the coordinator crashes.',
  *   violates: 'neverBlocks',
  *   scenes: [
