@@ -112,7 +112,7 @@ function furtherSizesText([first, ...others]: readonly Guarantee[]): Part {
   ]);
   const texts = [...further].map((one) => `${code(one.size!)} (${settingsText(one)})`);
   if (texts.length === 0) return undefined;
-  return `With other faults or more processes, the checks find no violation of these in size ${inWords(texts)}.`;
+  return `With other faults or more processes, the checks find no violation of these properties in size ${inWords(texts)}.`;
 }
 
 /** The numbers of a model, and the other parameters that differ from their defaults. */
