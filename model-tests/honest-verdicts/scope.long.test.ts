@@ -246,6 +246,34 @@ describe('An error in a chart is found', () => {
     expect(() => checkWithoutZones(failing, command)).toThrow('[FL203]');
   });
 
+  it.each([
+    [2500, { goal: reachable('it starts', isIn('first')) }],
+    [225_000, { goal: reachable('it starts', isIn('first')) }],
+    [2500, {}],
+  ])('at an age of %i ms, although the properties %o are decided', (ageMs, properties) => {
+    const failing = finishingAt((ms) => ms / 500 === ageMs / 500 && failAt(1500) > 0, {
+      properties,
+    });
+    expect(() => checkSync(failing, command)).toThrow('[FL203]');
+  });
+
+  it.each<[string, (items: readonly string[]) => boolean]>([
+    ['a long list', (items) => items.length >= 30],
+    ['many equal items', (items) => items.filter((item) => item === 'stop').length >= 25],
+  ])('behind %s, without waiting for the plain search', (_, isFull) => {
+    const append = (item: string) => ({
+      actions: assign(({ context }: { context: { items: string[] } }) => {
+        if (isFull(context.items)) failAt(1500);
+        return { items: [...context.items, item] };
+      }),
+    });
+    const first = { on: { go: append('go'), stop: append('stop') } };
+    const growing = { context: { items: [] }, initial: 'first', states: { first, done: {} } };
+    expect(() => checkSync(single(growing, { time: undefined }, ['go', 'stop']))).toThrow(
+      '[FL203]',
+    );
+  });
+
   it('at an age that only the older grids reach', () => {
     const failing = finishingAt((ms) => ms / 1000 === 225 && failAt(1500) > 0);
     expect(() => checkSync(failing, command)).toThrow('[FL203]');
@@ -308,7 +336,96 @@ describe('What exists only in whole ticks is no violation', () => {
         properties: { ends: deadlockFree('a finishes', { ends: isIn('done') }) },
       }),
     ],
-  ])('but %s on every grid is one', (_, protocol) => {
+  ])('and %s on every grid that there was time for is unknown', (_, protocol) => {
+    expect(checkWithoutZones(protocol, command)).toMatchObject({
+      verdict: 'unknown',
+      properties: [{ unconfirmed: expect.anything() }],
+    });
+  });
+
+  it('nor is a goal in a window of 60 ms', () => {
+    const protocol = finishingAt((ms) => ms / 60_000 > 0.999 && ms / 60_000 < 1, goal);
+    expect(checkSync(protocol, command).verdict).toBe('unknown');
+  });
+
+  it('but a goal that zones rule out is violated', () => {
+    expect(
+      checkSync(
+        finishingAt((ms) => ms < 0, goal),
+        command,
+      ).verdict,
+    ).toBe('violated');
+  });
+});
+
+describe('Samples of ages', () => {
+  /** `a` polls each second, and finishes at an age that passes a test. */
+  const pollingUntil = (isDue: (ms: number) => boolean, properties: object, tick = 1000) => {
+    const guard = ({ context }: Given) => isDue(Date.now() - context.stamp!);
+    const again = { target: 'first', reenter: true };
+    const first = { after: { [tick]: [{ guard, target: 'done' }, again] } };
+    return timedStates({ a: { first, done: {} } }, { properties, time: { ...time, tick } });
+  };
+  const isLate = (ms: number) => ms / 300_000 >= 0.98 && ms / 300_000 < 1;
+  const finishes = eventually('a finishes', isIn('done'));
+  const mayFinish = alwaysReachable('a can finish', isIn('done'));
+
+  it.each<[string, Protocol]>([
+    [
+      'a deadlock',
+      pollingUntil(
+        (ms) => Math.floor(ms / 60_000) === 30,
+        { moves: deadlockFree('a never gets stuck') },
+        10_000,
+      ),
+    ],
+    [
+      'a trap',
+      finishingAt(isLate, { properties: { back: alwaysReachable('back', isIn('first')) } }),
+    ],
+  ])('never dismiss %s that an exact grid has found', (_, protocol) => {
+    expect(checkSync(protocol, command).verdict).toBe('violated');
+    expect(checkSync(protocol).verdict).toBe('violated');
+  });
+
+  it.each<[string, Protocol]>([
+    ['a cycle', pollingUntil(isLate, { finishes })],
+    ['a cycle behind a root', pollingUntil((ms) => Math.sqrt(ms / 1000) === 23, { finishes })],
+    ['a trap', pollingUntil(isLate, { mayFinish })],
+  ])('confirm nothing about %s that a later age ends, and the result shows it', (_, protocol) => {
+    const result = checkSync(protocol, command);
+    expect(result.verdict).toBe('unknown');
+    const [json] = checkJson(result, { spec: '', seconds: 0 }).properties;
+    expect(json).toMatchObject({ trace: null, unconfirmed: { trace: expect.any(Object) } });
+    expect(summaryOf(protocol)).toContain(`How ${json!.name} seems to be violated:`);
+  });
+
+  it('leave a known weakness without effect on the verdict', () => {
+    const protocol = pollingUntil(isLate, { finishes, safe: invariant('true', () => true) });
+    const expectationsFor = () => ({ finishes: 'violated' as const });
+    expect(checkSync({ ...protocol, expectationsFor }, command).verdict).toBe('holds in bounds');
+  });
+
+  it.each([{ finishes }, { mayFinish }])(
+    'are not needed if all thresholds are known: %o',
+    (one) => {
+      expect(
+        checkSync(
+          pollingUntil((ms) => ms < 0, one),
+          command,
+        ).verdict,
+      ).toBe('violated');
+    },
+  );
+
+  it('are not needed for a cycle that reads no clock', () => {
+    const guard = ({ context }: Given) => isLate(Date.now() - context.stamp!);
+    const first = { after: { 1000: [{ guard, target: 'done' }, { target: 'spinning' }] } };
+    const spinning = { after: { 1000: { target: 'spinning', reenter: true } } };
+    const protocol = timedStates(
+      { a: { first, spinning, done: {} } },
+      { properties: { finishes } },
+    );
     expect(checkWithoutZones(protocol, command).verdict).toBe('violated');
   });
 });

@@ -147,9 +147,9 @@ export function verdictOnProperties({
   isBounded,
 }: Pick<SearchResult, 'model' | 'properties' | 'isExplored' | 'isBounded'>): Verdict {
   const declared = declaredOf(model);
-  const counted = properties
-    .filter(({ name, verdict }) => !(verdict === 'violated' && declared[name] === 'violated'))
-    .map(({ verdict }) => verdict);
+  const isKnownWeakness = ({ name, verdict, unconfirmed }: PropertyResult) =>
+    declared[name] === 'violated' && (verdict === 'violated' || unconfirmed !== undefined);
+  const counted = properties.filter((one) => !isKnownWeakness(one)).map(({ verdict }) => verdict);
   if (counted.includes('violated')) return 'violated';
   if (counted.includes('unknown') || !isExplored) return 'unknown';
   const isInBounds = counted.length === 0 ? isBounded : counted.includes('holds in bounds');

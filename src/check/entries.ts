@@ -1,22 +1,18 @@
 /** Turns what a search has found in its own model into entries of the ledger. */
-import { compileStatePredicate } from '../engine/system/predicate.ts';
-import { packedState } from '../engine/system/steps.ts';
-import { System } from '../engine/system/system.ts';
 import { countsSteps } from '../engine/verdict/obsolete-reduction.ts';
-import { livenessTermsOf, type FairProperty } from '../engine/verdict/property-kinds.ts';
-import { readsTime } from '../engine/verdict/time.ts';
-import { retraceActions, type Trace } from '../engine/verdict/trace.ts';
+import { timeReadersAfter, type EndlessProperty } from '../engine/verdict/timeless-end.ts';
+import type { Trace } from '../engine/verdict/trace.ts';
 import type { PropertyResult, Scope } from '../engine/verdict/verdict.ts';
 import { canFail } from '../protocol/faults.ts';
 import { hasClocks, type Model } from '../protocol/model.ts';
 import { hasTrait, showsWitness } from '../protocol/property-scopes.ts';
-import type { Property } from '../protocol/property.ts';
+import { isLiveness, type Property } from '../protocol/property.ts';
 import { confirmationsOf, isFullScope } from './ledger.ts';
 import type { SearchName } from '../searches/outcome.ts';
 import type { Ledger, LedgerEntry, ResultNotes } from '../searches/ledger-entry.ts';
 import type { CheckOutcome } from './result.ts';
 
-/** The ledger of an outcome. A search that has run alone has the finest grid, so its violations are confirmed. */
+/** The ledger of an outcome. If a search has run alone, no other can dismiss its violations, so these are confirmed. */
 export function ledgerOf(outcome: CheckOutcome): Ledger {
   if (outcome.ledger !== undefined) return outcome.ledger;
   const ledger = entriesOf(outcome, 'plain').map((one) => onGrid(one, outcome.model));
@@ -94,18 +90,23 @@ export function onGrid(entry: LedgerEntry, model: Model): LedgerEntry {
   const suspicion = { kind: 'suspicion', property: name, by, within, notes: onlyInTicks } as const;
   if (entry.kind === 'run') {
     const { trace, isShortest } = entry;
-    const violation = { trace, isShortest };
-    return isRealOnAnyGrid(name, property, trace!) ? entry : { ...suspicion, violation };
+    const reliance = relianceOf(name, property, trace!);
+    if (reliance === 'nothing') return entry;
+    const violation = { trace, isShortest, needsAllMoments: reliance === 'all moments' };
+    // Without a horizon, only ages can show that time changes nothing any more. The climb tests them with samples, too.
+    const isSampled = hasClocks(model) && model.time.horizon === undefined;
+    const grid = { ...(isSampled && { sampledAfterMs: 0 }), ...within.grid };
+    return { ...suspicion, within: { ...within, grid }, violation };
   }
   const isUnreached =
     entry.kind === 'no run' && showsWitness(property.kind) && isFullScope(entry.within);
   return isUnreached
-    ? { ...suspicion, violation: { trace: undefined, isShortest: true } }
+    ? { ...suspicion, violation: { trace: undefined, isShortest: true, needsAllMoments: true } }
     : { ...entry, within };
 }
 
 const onlyInTicks = {
-  why: 'it is violated in whole ticks, and the check ended before it could confirm that',
+  why: 'it is violated at the moments that were tried, but may hold if a step happens at another moment',
 };
 
 function gridOf({ time: { tick: tickMs = 1, horizon }, clocks }: Model) {
@@ -145,26 +146,31 @@ function isStronglyFair(property: Property, kinds: readonly string[]): boolean {
   return assumed.some(({ kind, of }) => kind === 'strong' && kinds.includes(of.kind));
 }
 
-/** Whether a run decides a property, whatever could have happened between and after its ticks. */
-function isRealOnAnyGrid(name: string, property: Property, trace: Trace): boolean {
+/**
+ * What a run in ticks needs to decide a property: nothing, that its grid is fine enough, or that it also is a
+ * counterexample at all moments between its ticks.
+ */
+function relianceOf(
+  name: string,
+  property: Property,
+  trace: Trace,
+): 'nothing' | 'grid' | 'all moments' {
   const { model } = trace;
-  if (hasTrait(property, 'needsGoalSearch')) return !hasClocks(model) && !drifts(model);
-  if (!hasClocks(model)) return true;
-  if (!hasTrait(property, 'hasLasso')) return !hasTrait(property, 'readsDeadlocks');
-  // A cycle may only wait for the horizon. A formula with `next` is about the ticks themselves.
-  if (model.time.horizon !== undefined || model.clocks?.ages !== undefined) return false;
-  if (countsSteps(property)) return true;
+  if (!isEndless(property)) return 'nothing';
+  const isTrap = hasTrait(property, 'needsGoalSearch');
+  if (isTrap && drifts(model)) return 'grid';
+  if (!hasClocks(model)) return 'nothing';
+  const readers = timeReadersAfter(trace, name, property);
+  // A cycle may only wait for the horizon.
+  if (trace.cycle !== undefined && model.time.horizon !== undefined) return 'all moments';
+  if (!readers.steps && !readers.property) return 'nothing';
+  // A formula with `next` is about the ticks themselves.
+  if (trace.cycle === undefined || countsSteps(property)) return 'grid';
   // A guard may enable a strongly fair stimulus or answer only between two ticks, which would make the cycle unfair.
-  return !isStronglyFair(property, ['stimulus', 'answer']) && !readsTimeIn(trace, name, property);
+  const isFragile = readers.property || isStronglyFair(property, ['stimulus', 'answer']);
+  return isFragile ? 'all moments' : 'grid';
 }
 
-function readsTimeIn(trace: Trace, name: string, property: FairProperty): boolean {
-  const system = new System(trace.model);
-  const steps = retraceActions(system, trace);
-  const states = steps.flatMap(({ before, slots }, at) => (at === 0 ? [before, slots] : [slots]));
-  for (const predicate of livenessTermsOf(trace.model, property).predicates) {
-    const test = compileStatePredicate(system, name, predicate);
-    for (const slots of states) test(packedState(system, slots), 0);
-  }
-  return steps.length === 0 || readsTime(system, name);
+function isEndless(property: Property): property is EndlessProperty {
+  return isLiveness(property) || hasTrait(property, 'readsDeadlocks');
 }

@@ -16,9 +16,13 @@ const noRun = (within: Scope, ...chosen: (keyof Scope)[]) =>
   ({ kind: 'no run', ...claim, within, chosen }) as const;
 const suspicion = (within: Scope) => ({ kind: 'suspicion', ...claim, within }) as const;
 const undecided = (within: Scope) => ({ kind: 'undecided', ...claim, within }) as const;
-const cycleOn = (grid: NonNullable<Scope['grid']>) => ({
+const cycleOn = (grid: NonNullable<Scope['grid']>, needsAllMoments = false) => ({
   ...suspicion({ grid }),
-  violation: { trace: traceOf(4), isShortest: true },
+  violation: { trace: traceOf(4), isShortest: true, needsAllMoments },
+});
+const thresholds = (...allMs: number[]): LedgerEntry => ({
+  kind: 'fact',
+  fact: { kind: 'thresholds', allMs },
 });
 const stop = { kind: 'stopped', by: 'statesMax' } as const;
 const waitUntil = (endMs: number): LedgerEntry => ({
@@ -101,6 +105,7 @@ describe('The verdict on a property', () => {
 
 describe('A cycle on a grid', () => {
   const inSeconds = cycleOn(seconds);
+  const sampled = { ...seconds, sampledAfterMs: 9000 };
 
   it('is no violation before it is confirmed', () => {
     expect(verdictOf([inSeconds])).toBe('unknown');
@@ -123,14 +128,22 @@ describe('A cycle on a grid', () => {
       [cycleOn(firstMinute), noRun({ grid: seconds })],
       'holds in bounds',
     ],
+    ['samples', [cycleOn(firstMinute), noRun({ grid: sampled })], 'violated'],
     [
-      'a grid that samples its ages',
-      [
-        cycleOn({ ...seconds, sampledAfterMs: 9000 }),
-        noRun({ grid: { ...seconds, sampledAfterMs: 0 } }),
-      ],
-      'violated',
+      'fewer samples',
+      [cycleOn(sampled), noRun({ grid: { ...sampled, sampledAfterMs: 0 } })],
+      'unknown',
     ],
+    [
+      'finer samples',
+      [cycleOn(sampled), noRun({ grid: { ...sampled, tickMs: 500 } })],
+      'holds in bounds',
+    ],
+    ['its own samples', [cycleOn(sampled)], 'unknown'],
+    ['samples of known thresholds', [cycleOn(sampled), thresholds(3000, 59_999)], 'violated'],
+    ['a threshold between two ticks', [cycleOn(sampled), thresholds(3000, 3060)], 'unknown'],
+    ['moments that could undo it', [cycleOn({ tickMs: 125 }, true)], 'unknown'],
+    ['no further moment', [cycleOn({ tickMs: 1 }, true)], 'violated'],
   ])('is judged beside %s', (_, ledger, verdict) => {
     expect(verdictOf(confirmed(ledger))).toBe(verdict);
   });
@@ -175,7 +188,7 @@ describe('Any ledger', () => {
           arbitrary: fc.oneof(
             scope.map(suspicion),
             scope.map(undecided),
-            grid.map(cycleOn),
+            fc.tuple(grid, fc.boolean()).map((given) => cycleOn(...given)),
             fc.constant(threshold),
           ),
         },
@@ -191,6 +204,7 @@ describe('Any ledger', () => {
     small.map(longestWait),
     small.map((count) => waitUntil(4000 * count)),
     small.map((count) => climbed(400 * count)),
+    small.map((count) => thresholds(250 * count)),
   );
   const entry = fc.oneof({ weight: 4, arbitrary: claims }, { weight: 1, arbitrary: facts });
   const ledger = fc.array(entry, { maxLength: 6 });
@@ -202,6 +216,35 @@ describe('Any ledger', () => {
       expect(verdictOf([...before, ...more])).toBe('violated');
     };
     fc.assert(fc.property(refuted, ledger, keeps), options);
+  });
+
+  describe('with scopes that rest on samples', () => {
+    const anyScope = fc.record({ ...limits, faults: small }, { requiredKeys: [] });
+    const exactGrid = grid.map(({ sampledAfterMs: _, ...exact }) => exact);
+    const sampledScopes = fc.array(
+      fc
+        .tuple(anyScope, grid, fc.constantFrom(0, 9000, 64_000))
+        .map(([within, one, sampledAfterMs]) =>
+          noRun({ ...within, grid: { ...one, sampledAfterMs } }),
+        ),
+      { minLength: 1, maxLength: 3 },
+    );
+
+    it('keeps a violation on an exact grid', () => {
+      const keeps = (within: Scope, exact: NonNullable<Scope['grid']>, samples: Ledger) => {
+        const found = { ...cycleOn(exact), within: { ...within, grid: exact } };
+        expect(verdictOf(confirmed([found, ...samples]))).toBe('violated');
+      };
+      fc.assert(fc.property(anyScope, exactGrid, sampledScopes, keeps), options);
+    });
+
+    it('never passes a suspicion that rests on none', () => {
+      const blocks = (within: Scope, samples: Ledger) => {
+        fc.pre(within.grid?.sampledAfterMs === undefined);
+        expect(verdictOf([suspicion(within), ...samples])).toBe('unknown');
+      };
+      fc.assert(fc.property(anyScope, sampledScopes, blocks), options);
+    });
   });
 
   it('has the same verdict in any order', () => {

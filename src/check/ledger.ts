@@ -76,21 +76,46 @@ export function resultsFrom(ledger: Ledger, model: Model): readonly PropertyResu
       ...notes,
       ...(cutOff && !isSettled && { cutOff }),
       ...(entry.kind === 'no run' && { scope: entry.within }),
+      ...(entry.kind === 'suspicion' &&
+        entry.violation && { unconfirmed: { trace: entry.violation.trace } }),
     };
   });
 }
 
 /**
- * Turns the violations that were found in whole ticks into runs, unless a finer or longer search has dismissed them.
- * Append these runs to the ledger once no such search is left to try.
+ * Turns the violations that were found in whole ticks into runs, if they are certain and no finer or longer search has
+ * dismissed them. Append these runs to the ledger once no such search is left to try.
  */
 export function confirmationsOf(ledger: Ledger): readonly FoundRun[] {
   const suspected = ofKind(ledger, 'suspicion').filter(({ violation }) => violation);
   return [...new Set(suspected.map(({ property }) => property))].flatMap((property) => {
-    const standing = undismissed(claimsOn(ledger, property)).filter(({ violation }) => violation);
-    const found = best(standing, rankOfSuspicion);
-    return found ? { kind: 'run' as const, property, by: found.by, ...found.violation! } : [];
+    const certain = undismissed(claimsOn(ledger, property)).filter((one) => isCertain(ledger, one));
+    const found = best(certain, rankOfSuspicion);
+    if (found === undefined) return [];
+    const { trace, isShortest } = found.violation!;
+    return { kind: 'run' as const, property, by: found.by, trace, isShortest };
   });
+}
+
+/** The violations on a grid that no search has dismissed, whether or not they are certain. */
+export function standingViolationsIn(ledger: Ledger): readonly Suspicion[] {
+  return ofKind(ledger, 'suspicion').filter(
+    (one) => one.violation && undismissed(claimsOn(ledger, one.property)).includes(one),
+  );
+}
+
+/**
+ * Whether a violation on a grid is one at all moments. Samples may have missed the age at which it ends, unless the
+ * thresholds of the code are known, and all lie on the grid.
+ */
+function isCertain(ledger: Ledger, { violation, within: { grid } }: Suspicion): boolean {
+  if (violation === undefined || grid === undefined) return false;
+  const { tickMs, sampledAfterMs } = grid;
+  if (violation.needsAllMoments && tickMs > 1) return false;
+  // A strict comparison has a threshold that is off by 1 ms.
+  const isOnGrid = (ms: number) => [ms - 1, ms, ms + 1].some((near) => near % tickMs === 0);
+  const isKnown = factsIn(ledger, 'thresholds').some(({ allMs }) => allMs.every(isOnGrid));
+  return sampledAfterMs === undefined || isKnown;
 }
 
 /**
@@ -167,11 +192,14 @@ function claimsOn(ledger: Ledger, property: string): Ledger {
 
 /**
  * The suspicions about one property that remain. A search dismisses a suspicion if it covers the same scope and finds
- * no run.
+ * no run. Samples may have missed any run, so they only dismiss a suspicion that rests on samples, too.
  */
 function undismissed(own: Ledger): readonly Suspicion[] {
+  const isSampled = ({ grid }: Scope) => grid?.sampledAfterMs !== undefined;
+  const dismisses = (scope: Scope, suspected: Scope) =>
+    includes(scope, suspected) && (isSampled(suspected) || !isSampled(scope));
   return ofKind(own, 'suspicion').filter(
-    (one) => !ofKind(own, 'no run').some(({ within }) => includes(within, one.within)),
+    (one) => !ofKind(own, 'no run').some(({ within }) => dismisses(within, one.within)),
   );
 }
 
@@ -237,8 +265,11 @@ function rankOfScope({ within: { grid, ...limits }, notes }: NoRun): readonly nu
 }
 
 /** The best suspicion to report has a run to show, waits for no horizon, and has the longest ticks. */
-function rankOfSuspicion({ notes, within: { grid } }: Suspicion | Undecided): readonly number[] {
+function rankOfSuspicion(entry: Suspicion | Undecided): readonly number[] {
+  const { notes } = entry;
+  const { grid } = entry.within;
   return [
+    Number(!('violation' in entry)),
     Number(notes?.cutOff?.livelock === undefined),
     Number(grid?.untilMs !== undefined),
     -(grid?.tickMs ?? Infinity),

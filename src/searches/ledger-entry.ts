@@ -44,10 +44,16 @@ export interface Suspicion extends Claim {
   readonly kind: 'suspicion';
   readonly within: Scope;
   /** Present if the property is violated on the grid of `within`, but may hold between or after its moments. */
-  readonly violation?: Pick<FoundRun, 'trace' | 'isShortest'>;
+  readonly violation?: GridViolation;
   /** Present if the suspected run needs a counter to reach this value. It then only keeps a chosen limit from passing. */
   readonly behind?: number;
   readonly notes?: ResultNotes;
+}
+
+/** A cycle, a deadlock, a trap or an unreached goal that a search in ticks has found. */
+export interface GridViolation extends Pick<FoundRun, 'trace' | 'isShortest'> {
+  /** Whether it is only a violation if no moment between two ticks undoes it, as with an unreached goal. */
+  readonly needsAllMoments: boolean;
 }
 
 /**
@@ -73,7 +79,9 @@ export type LedgerFact =
    * The climb has followed the runs that a bound cut off while they waited for a goal, and has raised a counter to
    * `most`.
    */
-  | { readonly kind: 'climbed'; readonly most: number };
+  | { readonly kind: 'climbed'; readonly most: number }
+  /** Zones have followed all code that they have met, so it only compares times with these durations. */
+  | { readonly kind: 'thresholds'; readonly allMs: readonly number[] };
 
 /** All entries of a check. A single entry decides nothing, because another entry may overrule it. */
 export type Ledger = readonly LedgerEntry[];

@@ -10,7 +10,7 @@ import { horizonMax } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import { isLiveness } from '../../protocol/property.ts';
 import { missesMoments } from '../entries.ts';
-import { confirmationsOf, ofKind } from '../ledger.ts';
+import { ofKind, standingViolationsIn } from '../ledger.ts';
 import { askingOnly } from '../../searches/sliced-search.ts';
 import { workOf } from '../../searches/work.ts';
 import { mayProve, type CheckLedger, type Variant } from './accounts.ts';
@@ -56,7 +56,9 @@ export function dueRungs(ledger: CheckLedger): readonly Variant[] {
     .sort((one, other) => costOf(ledger, one) - costOf(ledger, other));
   for (const direction of due) {
     const asked = direction === 'finer grid' ? names : unsuspected;
-    const model = asked.length === 0 ? undefined : directions[direction].next(ledger, asked);
+    // Even if all properties are decided, a chart may have an error at a moment that wasn't tried.
+    const isNeedless = asked.length === 0 && names.length > 0;
+    const model = isNeedless ? undefined : directions[direction].next(ledger, asked);
     if (model !== undefined) return [furtherVariant(ledger, direction, model)];
   }
   return [];
@@ -121,7 +123,8 @@ function finerModel(ledger: CheckLedger, names: readonly string[]): Model | unde
     const property = ledger.model.properties[name]!;
     return missesMoments(model, [property]) && !countsSteps(property);
   });
-  const finer = asked.length === 0 ? undefined : withShorterTick(model);
+  const isNeeded = names.length === 0 ? missesMoments(model, []) : asked.length > 0;
+  const finer = isNeeded ? withShorterTick(model) : undefined;
   return finer && { ...finer, properties: askingOnly(ledger.model, asked).properties };
 }
 
@@ -159,7 +162,7 @@ function needsMoreTime(ledger: CheckLedger, variant: Variant | undefined): boole
     ({ ending, bound, frontier }) => ending === 'complete' && !bound && frontier === 0,
   );
   // Only a finer grid can dismiss a violation.
-  const suspected = confirmationsOf(ledger.entries);
+  const suspected = standingViolationsIn(ledger.entries);
   const isViolated = suspected.some(({ property }) => endsSearch(ledger.model, property));
   return hasAllRuns && (!isViolated || ledger.options.keepGoing === true);
 }

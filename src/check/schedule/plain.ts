@@ -3,6 +3,8 @@
  * every caller asks for it unless it passes `search: 'auto'`. If it was asked for, it goes on after other searches have
  * decided the verdicts, as long as it can finish.
  */
+import type { FaultlineError } from '../../base/errors.ts';
+import { SpecError } from '../../engine/verdict/trace.ts';
 import { isLiveness } from '../../protocol/property.ts';
 import { leastBound } from '../ledger.ts';
 import { ExplicitSearch } from '../../searches/plain/adapter.ts';
@@ -87,6 +89,7 @@ function goesOnForCounts(own: Account): boolean {
   const { agesFirst, checkpoint } = ledger.options;
   const isProved = ledger.fact('isProved') === true;
   if (variant.isRung || (isProved && ledger.settings.prefersZones)) return false;
+  if (ledger.error !== undefined) return mayStopBeforeError(own, ledger.error);
   const isOvertaken = ledger.isFinal && !variant.isOver;
   const isNamed = isTicks && (!mayShare(variant) || checkpoint !== undefined);
   if (isOvertaken && isNamed && (timing === 'declared' || !agesFirst))
@@ -95,6 +98,15 @@ function goesOnForCounts(own: Account): boolean {
   if (isProved && !mayBeFinite(own)) return false;
   if (variant.isAsked) return mayEndAsAsked(own);
   return isProved ? work < longWork || isNearEnd(own) : needsShorterTrace(own);
+}
+
+/**
+ * Whether the plain search can soon get as deep as an error that another search has met. It then reports the error with
+ * a shortest trace, unless it first stops at a violation.
+ */
+function mayStopBeforeError(own: Account, error: FaultlineError): boolean {
+  const depth = error instanceof SpecError ? error.trace.steps.length + 1 : 0;
+  return own.work < alone.usual.work || own.work * growthToDepth(own, depth) < longWork / 3;
 }
 
 /** {@link goesOnForCounts} for a model with clocks, once other searches have decided it. */
@@ -159,20 +171,24 @@ function mayEndAsAsked(own: Account): boolean {
 }
 
 /**
- * The factor by which the states of the plain search will grow until it reaches a known violation or error. Undefined
- * if it wouldn't stop there.
+ * The factor by which the states of the plain search will grow until it reaches a known violation. Undefined if it
+ * wouldn't stop there.
  */
-function growthToViolation({ standing, variant: { ledger } }: Account): number | undefined {
-  if (ledger.error !== undefined) return 1;
+function growthToViolation(own: Account): number | undefined {
+  const { ledger } = own.variant;
   const depths = ledger.violations.flatMap(({ property, trace }) =>
     ledger.options.keepGoing === true || isLiveness(ledger.model.properties[property]!)
       ? []
       : trace!.steps.length + 1,
   );
+  return depths.length === 0 ? undefined : growthToDepth(own, Math.min(...depths));
+}
+
+/** The factor by which the states of a breadth-first search will grow until a depth, if its levels go on as now. */
+function growthToDepth({ standing }: Account, depth: number): number {
   const { statesBefore: levels = [] } = standing;
   const perLevel = Math.max(1, levels.at(-1) ?? 1) / Math.max(1, levels.at(-2) ?? 1);
-  const levelsLeft = Math.max(0, Math.min(...depths) - levels.length);
-  return depths.length === 0 ? undefined : perLevel ** levelsLeft;
+  return perLevel ** Math.max(0, depth - levels.length);
 }
 
 /**

@@ -132,6 +132,11 @@ export class ChartSteps {
     return this.#readsClock.get(this.chartStateOf(local))?.has(trigger) === true;
   }
 
+  /** Whether any known step from a local state reads the clock. */
+  hasClockRead(local: number): boolean {
+    return this.#readsClock.has(this.chartStateOf(local));
+  }
+
   /** The number of the chart's state. For a crashed process, that of the state after its restart. */
   chartStateOf(local: number): number {
     const state = this.#locals.chartStateOf(local);

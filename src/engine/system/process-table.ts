@@ -312,6 +312,11 @@ export class ProcessTable {
     return this.#chartSteps.readsClock(local, trigger);
   }
 
+  /** Whether any step that was tried in a local state reads the clock. For a crashed process, that is its restart. */
+  hasClockRead(local: number): boolean {
+    return this.local(local).wake?.readsClock === true || this.#chartSteps.hasClockRead(local);
+  }
+
   /** Whether the steps from a local state change nothing but the chart's state, and `onStep` needn't hear of them. */
   #isPlain(local: number): boolean {
     const isTimed = this.#model.time.timeouts === 'timed';

@@ -82,6 +82,11 @@ export interface PropertyResult {
   readonly copiesMax?: number;
   /** Present if the bounds of the search cut off behaviors that were waiting for the goal of a liveness property. */
   readonly cutOff?: CutOff;
+  /**
+   * Present if the verdict is `unknown` because the property is violated at the moments that were tried, but may hold at
+   * others. `trace` is that run. An unreached goal has none.
+   */
+  readonly unconfirmed?: { readonly trace: Trace | undefined };
   /** The names that the property or its monitor asks for and that occur in no state. Present only if there are some, after a complete check. */
   readonly missing?: readonly AbsentName[];
   /** The data that an invariant reads. Present only if nothing that it reads ever changes, after a complete check. */

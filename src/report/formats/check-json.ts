@@ -35,6 +35,8 @@ export interface CheckJsonProperty extends Pick<
     readonly stepsToBounds: number | null;
     readonly livelock?: Livelock;
   };
+  /** Present if the property is violated at the moments that were tried, but may hold at others. `trace` is that run. */
+  readonly unconfirmed?: { readonly trace: TraceFile | null };
 }
 
 /** A model in JSON. */
@@ -182,6 +184,7 @@ function picked<Whole, Key extends keyof Whole>(
 /** The JSON form of one property. @internal */
 function propertyJson(property: Explained<PropertyResult>, spec: string): CheckJsonProperty {
   const { name, kind, says, verdict, why, expected, trace, cutOff, missing, constants } = property;
+  const { unconfirmed } = property;
   return {
     name,
     kind,
@@ -196,6 +199,9 @@ function propertyJson(property: Explained<PropertyResult>, spec: string): CheckJ
       trace === undefined ? null : traceFileOf(trace, { spec, property }, property.explanation),
     ...(missing && { missing }),
     ...(constants && { constants }),
+    ...(unconfirmed && {
+      unconfirmed: { trace: unconfirmed.trace ? traceFileOf(unconfirmed.trace, { spec }) : null },
+    }),
     ...(cutOff && {
       cutOff: {
         trace: cutOff.trace === undefined ? null : traceFileOf(cutOff.trace, { spec }),

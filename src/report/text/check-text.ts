@@ -262,19 +262,27 @@ export function traceLines(
   return [[...heading, wordTrace(trace, { ...options, property }, property.explanation)]];
 }
 
-/** The property whose goal gets out of reach in the fewest steps, if that takes any. */
+/** The undecided property with the shortest run to show, if any has one. */
 export function shortestTrap(properties: readonly PropertyResult[]): PropertyResult | undefined {
-  const stepsOf = ({ cutOff }: PropertyResult) => cutOff?.trace?.steps.length ?? 0;
+  const stepsOf = ({ cutOff, unconfirmed }: PropertyResult) =>
+    (unconfirmed?.trace ?? cutOff?.trace)?.steps.length ?? 0;
   return properties
-    .filter((property) => stepsOf(property) > 0)
+    .filter((property) => stepsOf(property) > 0 || property.unconfirmed?.trace)
     .sort((one, other) => stepsOf(one) - stepsOf(other))[0];
 }
 
-/** The path after which the goal of a liveness property can't be reached within the bounds. No lines without one. */
+/**
+ * The run that seems to violate a property, or the path after which its goal can't be reached within the bounds. No lines
+ * without one.
+ */
 export function trapLines(
-  { name, cutOff }: PropertyResult,
+  { name, cutOff, unconfirmed }: PropertyResult,
   options: Omit<TraceTextOptions, 'property'>,
 ): readonly string[] {
+  if (unconfirmed?.trace !== undefined) {
+    const heading = wrap(onOneLine(`How ${name} seems to be violated:`), options.columns);
+    return [...heading.map(options.palette.strong), wordTrace(unconfirmed.trace, options)];
+  }
   if (cutOff?.trace === undefined || cutOff.trace.steps.length === 0) return [];
   const { trace, livelock } = cutOff;
   const title = onOneLine(

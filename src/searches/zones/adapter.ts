@@ -219,6 +219,8 @@ export class ZoneSearch implements SlicedSearch {
     const behind = Math.max(0, ...steps.terms.decider.thresholds.counter);
     const suspicion = (property: string, why: string) =>
       ({ kind: 'suspicion', property, by: 'zones', within: {}, notes: { why } }) as const;
+    const allMs = [...steps.terms.decider.thresholds.time];
+    const thresholds = { kind: 'fact', fact: { kind: 'thresholds', allMs } } as const;
     return [
       ...[...traces].map(([property, trace]): LedgerEntry => ({
         kind: 'run',
@@ -243,6 +245,7 @@ export class ZoneSearch implements SlicedSearch {
           chosen: ['events'],
           lasts: covered!.lasts,
         })),
+      ...(this.#run.followsCode && whyNoZones(this.#model) === undefined ? [thresholds] : []),
       ...[...replays.skipped].map((name) =>
         suspicion(
           name,

@@ -111,6 +111,7 @@ export class ZoneRun {
   readonly #seenParts = new Set<unknown>();
   /** The graph of each table of shapes. A random walk may come from an earlier table than the current one. */
   readonly #graphs = new WeakMap<object, ShapeGraph>();
+  #hasMetUnfollowedCode = false;
   #fieldsVersion = 0;
   #earlierWork = 0;
 
@@ -222,6 +223,12 @@ export class ZoneRun {
         return;
       }
     } while (this.#isStale);
+  }
+
+  /** Whether zones could follow all code that they have met. Data that keeps growing doesn't count. */
+  get followsCode(): boolean {
+    const isBlocked = this.obstacle !== undefined && !(this.obstacle instanceof Endless);
+    return !isBlocked && !this.#hasMetUnfollowedCode && this.unfollowed.size === 0;
   }
 
   /** Whether the search has given up a proof, and raises a bound on runs instead. */
@@ -567,6 +574,8 @@ export class ZoneRun {
   #meetInZone(node: ZoneNode, goal: ZoneGoal, hints: Hints): void {
     const error = goal.error!;
     if (error instanceof Unsupported) this.steps.fields.demote(error.variables);
+    if (this.#onlyLearns && !this.#isStale)
+      this.#hasMetUnfollowedCode ||= !(error instanceof Endless);
     if (
       this.#isStale ||
       this.#onlyLearns ||
