@@ -237,7 +237,8 @@ export class SymbolicRun {
       );
     for (const [name, property] of properties) {
       this.#property = name;
-      const trace = yield* findings.traceAbout(name, property);
+      const trace = yield* this.#untilAdopted(name, findings.traceAbout(name, property));
+      if (this.#adopted.has(name)) continue;
       decided.set(name, trace);
       if (trace !== undefined && this.#options.keepGoing !== true && endsSearch(model, name)) {
         return true;
@@ -252,11 +253,25 @@ export class SymbolicRun {
     for (const [name, property] of Object.entries(this.#explicit.model.properties)) {
       if (!isLiveness(property) || decided.has(name)) continue;
       this.#property = name;
-      const found = yield* liveness.decide(name, property);
+      const found = yield* this.#untilAdopted(name, liveness.decide(name, property));
+      if (found === undefined) continue;
       if (found.cutOff !== undefined) cutOff.set(name, found.cutOff);
       if (found.why === undefined) decided.set(name, found.trace);
       else reasons.set(name, found.why);
     }
+  }
+
+  /**
+   * Works on a property until another search finds its trace. A goal that is a few steps away can take minutes on sets,
+   * because its function has to run for every combination of the values that it reads.
+   */
+  *#untilAdopted<Result>(name: string, task: Pausable<Result>): Pausable<Result | undefined> {
+    while (!this.#adopted.has(name)) {
+      const step = task.next();
+      if (step.done === true) return step.value;
+      yield;
+    }
+    return undefined;
   }
 
   progress(): CheckProgress {
