@@ -254,6 +254,32 @@ describe('Searches that take turns', () => {
   });
 });
 
+describe('A goal that reads every process', () => {
+  // On sets, the goal would run once for each of the 5 ** 9 = 1 953 125 states.
+  it.each([
+    { when: 'before the diagrams start', total: 1, runsMax: 100 },
+    { when: 'while the diagrams compute it', total: 4, runsMax: 30_000 },
+  ])('is left to the plain search if that reaches it $when', async ({ total, runsMax }) => {
+    let runs = 0;
+    const protocol = defineProtocol({
+      id: 'sum',
+      roles: () => counting(9, 4),
+      properties: ({ invariant, reachable }) => ({
+        anything: invariant('anything goes', () => true),
+        adds: reachable('the work adds up', (view) => {
+          runs += 1;
+          if (runs > runsMax) throw new Error('The goal has run too often.');
+          return view.all('worker').reduce((sum, { context }) => sum + context.done, 0) === total;
+        }),
+      }),
+    });
+    const settings = { scale: 0.01, only: ['plain', 'symbolic'] } as const;
+    const result = await checkInTurns(modelOf(protocol), {}, settings);
+    expect(result.symbolic?.states).toBe('1953125');
+    expect(result.properties[1]!.trace!.steps).toHaveLength(total);
+  });
+});
+
 function checkInTurns(
   model: Model,
   given: AsyncCheckOptions,

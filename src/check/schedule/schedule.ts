@@ -173,6 +173,9 @@ export class Scheduler {
       entries: [],
     };
     this.ledger.accounts.push(account);
+    // A search that is alone posts no traces. The new one must not look for them again.
+    const first = this.#searches.get(variant.first!);
+    if (first !== undefined) addTraces(variant.first!, first);
     return account;
   }
 
