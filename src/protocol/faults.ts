@@ -122,7 +122,7 @@ export interface PartitionFault extends FaultScope {
 export interface DriftFault extends FaultScope {
   /** How many ticks a clock can be ahead of or behind real time. */
   readonly ticks: number;
-  /** The maximum number of one-tick errors, over all clocks. Unless the model reads the clock, they count only while a timer runs. `unbounded` by default. */
+  /** The maximum number of one-tick errors, over all clocks. If the model reads the clock, each tick that a clock is off at the start counts. Otherwise, errors count only while a timer runs. `unbounded` by default. */
   readonly max?: number | 'unbounded';
 }
 

@@ -131,6 +131,13 @@ export interface Model {
   readonly time: Time;
   /** Gives the processes clocks even if `time` has no horizon. @internal */
   readonly clocks?: Clocks | undefined;
+  /**
+   * With shortened ticks and a budget for drift: how many ticks one clock can gain or lose in one error. Two clocks can't share an
+   * error. `faults.drift.max` is multiplied by this number, and `faults.total` is not. Default: 1. @internal
+   */
+  readonly ticksPerError?: number | undefined;
+  /** Lets clocks start wrong without using a fault budget. Only for the traces and links of earlier versions. @internal */
+  readonly hasFreeOffsets?: true;
 }
 
 /** The clocks of a model. Without `ages` and a horizon, they advance forever, as in a trace. @internal */

@@ -31,11 +31,11 @@ export function addTraces(account: Account, search: SlicedSearch): void {
   for (const { name, trace: found, isShortest } of search.newTraces?.() ?? []) {
     // The trace gets the model of the variant, since its search may have had fewer properties. It keeps its own time,
     // clocks and drift, which is counted in its own ticks.
-    const { time, clocks, faults } = found.model;
+    const { time, clocks, faults, ticksPerError } = found.model;
     const own = {
       ...model,
       time,
-      ...(model.faults.drift && { faults }),
+      ...(model.faults.drift && { faults, ticksPerError }),
       ...(clocks && { clocks }),
     };
     const result = { name, trace: { ...found, model: own } } as PropertyResult;

@@ -356,17 +356,19 @@ export function isSpared(model: Model, fault: FaultKind, id: string): boolean {
   return !isInScope(budget, process);
 }
 
-/** The state after one more fault of a kind; undefined when that exceeds a budget. */
+/** The state after more faults of a kind, by default one; undefined when that exceeds a budget. */
 export function spendBudget(
   model: Model,
   state: ReferenceState,
   fault: FaultKind,
   id: string,
+  times = 1,
 ): ReferenceState | undefined {
   const budget = budgetOf(model, fault);
+  const ticksPerError = fault === 'drift' ? (model.ticksPerError ?? 1) : 1;
   const limits = {
     [fault]: isCounted(model, fault)
-      ? Math.min(limitOf(budget), model.faults.total ?? Infinity)
+      ? Math.min(limitOf(budget) / ticksPerError, model.faults.total ?? Infinity)
       : Infinity,
     [`${fault} at ${id}`]: budget?.maxEach ?? Infinity,
     all: model.faults.total ?? Infinity,
@@ -375,10 +377,26 @@ export function spendBudget(
   if (model.flagged?.includes(fault) && !isCounted(model, fault)) used[fault] = 1;
   for (const [name, limit] of Object.entries(limits)) {
     if (limit === Infinity) continue;
-    used[name] = (used[name] ?? 0) + 1;
+    used[name] = (used[name] ?? 0) + times;
     if (used[name] > limit) return undefined;
   }
   return { ...state, used };
+}
+
+/** The state after a clock has gained or lost some ticks. An error is spent with the first of its `ticksPerError` ticks. */
+export function spendDrift(
+  model: Model,
+  state: ReferenceState,
+  id: string,
+  ticks: number,
+): ReferenceState | undefined {
+  const { ticksPerError = 1 } = model;
+  const name = `spare drift at ${id}`;
+  const { [name]: spare = 0, ...others } = state.used;
+  const errors = Math.max(0, Math.ceil((ticks - spare) / ticksPerError));
+  const left = spare + errors * ticksPerError - ticks;
+  const used = left === 0 ? others : { ...others, [name]: left };
+  return spendBudget(model, { ...state, used }, 'drift', id, errors);
 }
 
 /** A step that a process is about to take. None of its effects are in `state` yet. */

@@ -33,7 +33,7 @@ import type { LocalState } from '../statechart/local-state.ts';
 import { stimuliIn } from '../statechart/stimuli.ts';
 import { cutText, labelOf, partitionText, type Action, type CutStep } from '../system/action.ts';
 import { choicesFrom, resultsInAnyOrder } from '../system/any-order.ts';
-import { allStartOffsets } from '../system/time/clock.ts';
+import { allStartOffsets, startDrift } from '../system/time/clock.ts';
 import { monitorStart } from '../system/monitor-table.ts';
 import {
   afterStep,
@@ -52,6 +52,7 @@ import {
   referenceRecord,
   replaced,
   spendBudget,
+  spendDrift,
   suspecting,
   withLoss,
   startedStep,
@@ -150,11 +151,16 @@ export class Reference {
         monitorStart(id, publicStart(chart, input)),
       ),
     };
+    const charged = startDrift(model, ahead).reduce(
+      (state, ticks, index) =>
+        ticks === 0 ? state : spendDrift(model, state, model.processes[index]!.id, ticks)!,
+      empty,
+    );
     const firstSteps = empty.processes.map((process, index) =>
-      firstStepsOf(this.#model, { state: empty, process, step: steps[index] as LocalStep }),
+      firstStepsOf(this.#model, { state: charged, process, step: steps[index] as LocalStep }),
     );
     return choicesFrom(firstSteps, limitOf(this.#model.faults.crash)).flatMap((cuts) =>
-      this.#statesAfter(empty, steps, cuts),
+      this.#statesAfter(charged, steps, cuts),
     );
   }
 
@@ -620,7 +626,7 @@ function tickLater(
   );
   if (processes.includes(undefined)) return undefined;
   return Object.keys(drift).reduce<ReferenceState | undefined>(
-    (before, id) => before && spendBudget(model, before, 'drift', id),
+    (before, id) => before && spendDrift(model, before, id, 1),
     {
       ...later,
       processes: processes as readonly ReferenceProcess[],

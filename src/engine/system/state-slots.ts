@@ -571,6 +571,8 @@ interface Counter {
   readonly max: number;
   /** Present if the count stays at its maximum, instead of ruling out more faults. */
   readonly saturates?: true;
+  /** Present if the counter limits nothing, but counts the ticks of a clock's current error. It wraps around at `max`. */
+  readonly wraps?: true;
 }
 
 /** The faults so far, as far as a limit depends on them. */
@@ -639,13 +641,19 @@ export class FaultBudgets {
    * The record after one more fault or restart, or `disabled` when a budget forbids it.
    *
    * @param process - The index of the affected process.
+   * @param ticks - For drift, how many ticks the clock gains or loses.
    */
-  after(use: FaultUse, process: number | undefined, value: number): number {
+  after(use: FaultUse, process: number | undefined, value: number, ticks = 1): number {
     const before = this.#records.valueOf(value);
+    const own = this.counters.findIndex((one) => one.wraps && isCountedBy(one, use, process));
+    const begun = before.counts[own] ?? 0;
+    const ticksPerError = this.counters[own]?.max ?? 1;
+    const faults = Math.ceil((begun + ticks) / ticksPerError) - Math.ceil(begun / ticksPerError);
     const counts = before.counts.map((count, at) => {
       const counter = this.counters[at] as Counter;
       if (!isCountedBy(counter, use, process)) return count;
-      return counter.saturates ? Math.min(count + 1, counter.max) : count + 1;
+      if (counter.wraps) return (count + ticks) % counter.max;
+      return counter.saturates ? Math.min(count + faults, counter.max) : count + faults;
     });
     const isOver = counts.some((count, at) => count > (this.counters[at] as Counter).max);
     const step = use === 'crash' ? 1 : use === 'restart' ? -1 : 0;
@@ -680,17 +688,21 @@ function countersOf(model: Model): readonly Counter[] {
   const { total } = model.faults;
   const counters = allFaultKinds.flatMap((use): Counter[] => {
     const budget = budgetOf(model, use);
-    const max = Math.min(limitOf(budget), total ?? Infinity);
+    const ticksPerError = use === 'drift' ? (model.ticksPerError ?? 1) : 1;
+    const max = Math.min(limitOf(budget) / ticksPerError, total ?? Infinity);
     if (budget === undefined || max === 0) return [];
     if (model.flagged?.includes(use) && !isCounted(model, use))
       return [{ use, process: undefined, max: 1, saturates: true }];
     const { maxEach } = budget;
-    const each = [...model.processes.entries()].filter(
-      ([, process]) => maxEach !== undefined && isInScope(budget, process),
+    const each = [...model.processes.keys()].filter((at) =>
+      isInScope(budget, model.processes[at]!),
     );
     return [
       ...(max < Infinity ? [{ use, process: undefined, max }] : []),
-      ...each.map(([process]) => ({ use, process, max: maxEach as number })),
+      ...(maxEach === undefined ? [] : each.map((process) => ({ use, process, max: maxEach }))),
+      ...(ticksPerError > 1
+        ? each.map((process) => ({ use, process, max: ticksPerError, wraps: true as const }))
+        : []),
     ];
   });
   if (total === undefined) return counters;

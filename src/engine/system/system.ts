@@ -27,7 +27,7 @@ import type { LocalStep } from '../statechart/local-step.ts';
 import { ActionTable } from './action-table.ts';
 import { choicesFrom, resultsInAnyOrder } from './any-order.ts';
 import type { Action } from './action.ts';
-import { allStartOffsets } from './time/clock.ts';
+import { allStartOffsets, startDrift } from './time/clock.ts';
 import type { NumberedStep } from './process-table.ts';
 import { ChannelMoves, environmentMoves } from './environment-moves.ts';
 import { requireRoleNames } from './declared-names.ts';
@@ -327,7 +327,7 @@ export class System {
    */
   #startStates(choices: readonly number[], offsets: readonly number[]): readonly Int32Array[] {
     const { steps } = this.moves;
-    const { processes, model } = this.stateSlots;
+    const { processes, model, faults } = this.stateSlots;
     const outcomes = processes.map((process, index) =>
       process.start(choices[index]!, offsets[index]),
     );
@@ -337,20 +337,30 @@ export class System {
     const firstSteps = processes.map((_, index) =>
       steps.firstSteps(index, choices[index]!, offsets[index]!),
     );
+    const record = startDrift(model, offsets).reduce(
+      (before, ticks, process) => faults.after('drift', process, before, ticks),
+      0,
+    );
     return choicesFrom(firstSteps, limitOf(model.faults.crash)).flatMap((chosen) =>
-      this.#statesAfter(chosen, outcomes),
+      this.#statesAfter(chosen, outcomes, record),
     );
   }
 
-  /** The states after these first steps, in any order. Empty if the faults in them aren't allowed. */
+  /**
+   * The states after these first steps, in any order. Empty if the faults in them aren't allowed.
+   *
+   * @param record - The fault record before these steps.
+   */
   #statesAfter(
     chosen: readonly FirstStep[],
     outcomes: readonly NumberedStep[],
+    record: number,
   ): readonly Int32Array[] {
     const { stateSlots } = this;
     const { monitors, processes, tables } = stateSlots;
     const start = new Int32Array(this.layout.slotCount);
     start.set(chosen.map(({ next }, index) => stateSlots.pairValue(index, next, 0)));
+    if (record > 0) start[stateSlots.environmentSlot] = stateSlots.environmentValue(record);
     const first = stateSlots.monitorSlot(0);
     let isAllowed = true;
     const after = (before: Int32Array, index: number): Int32Array => {

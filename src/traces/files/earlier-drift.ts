@@ -1,5 +1,6 @@
 import { labelOf, type Action } from '../../engine/system/action.ts';
 import type { Change } from '../../engine/verdict/trace.ts';
+import type { Model } from '../../protocol/model.ts';
 import type { TraceFileStep } from './trace-file.ts';
 
 /** A clock drifted in a step of its own. */
@@ -46,4 +47,9 @@ function joined(earlier: readonly Change[], changes: readonly Change[]): readonl
 function isSameField(one: Change, other: Change): boolean {
   if (one.kind !== 'process' || other.kind !== 'process') return false;
   return one.process === other.process && one.field === other.field;
+}
+
+/** The model as earlier versions counted its clock errors: a wrong start was free, and clocks could share an error. */
+export function withEarlierClockErrors(model: Model): Model {
+  return { ...model, hasFreeOffsets: true, ticksPerError: 1 };
 }

@@ -1,6 +1,6 @@
 import { FaultlineError } from '../../base/errors.ts';
 import { Successors } from '../../engine/explore/transition-system.ts';
-import { untimed } from '../../protocol/faults.ts';
+import { isCounted, untimed } from '../../protocol/faults.ts';
 import { modelOf, withFlags, type Model } from '../../protocol/model.ts';
 import { withRoomFor } from '../../protocol/free-play.ts';
 import { legacyValues } from '../../protocol/parameters.ts';
@@ -24,6 +24,7 @@ import {
   type Trace,
   type TraceStep,
 } from '../../engine/verdict/trace.ts';
+import { withEarlierClockErrors } from './earlier-drift.ts';
 import { withEarlierServers } from './earlier-servers.ts';
 import { withLostValues, type ItfTrace, type TraceFile, type TraceFileStep } from './trace-file.ts';
 
@@ -45,6 +46,7 @@ interface Path {
  * Replays a trace file with the current version of the protocol. It uses the file's parameters, mutation,
  * network and faults, and takes each step first in the compiled system and then with XState's public
  * `transition`. If the trace doesn't fit a ready-made server, it tries the server's earlier versions.
+ * It also accepts clocks that start wrong beyond the fault budgets, as earlier versions did.
  *
  * @param given - Read by `traceFromJson`.
  * @returns The trace. It still violates or witnesses the property of the file. If the file has no property,
@@ -66,15 +68,25 @@ export function replayTrace(protocol: Protocol, given: TraceFile): Trace {
     return verifiedTrace(model, file, property);
   } catch (error) {
     if (!isUnfit(error)) throw error;
-    for (const earlier of withEarlierServers(model)) {
+    for (const earlier of earlierModels(model, file)) {
       try {
-        return verifiedTrace(modelFor(earlier, file), file, property);
+        return verifiedTrace(earlier, file, property);
       } catch (other) {
         // A file without a property is meant to lead to an error.
         if (property === undefined && !isUnfit(other)) throw other;
       }
     }
     throw error;
+  }
+}
+
+/** The models with which an earlier version may have made a file. */
+function* earlierModels(model: Model, file: TraceFile): Generator<Model> {
+  const countsDrift = model.faults.drift !== undefined && isCounted(model, 'drift');
+  if (countsDrift) yield withEarlierClockErrors(model);
+  for (const protocol of withEarlierServers(model)) {
+    const earlier = modelFor(protocol, file);
+    yield countsDrift ? withEarlierClockErrors(earlier) : earlier;
   }
 }
 
@@ -132,7 +144,7 @@ function propertyOf(protocol: Protocol, { property }: TraceFile): NamedProperty 
  * Makes the model that the file describes. Its network and faults are complete, so no defaults are added.
  */
 function modelFor(protocol: Protocol, file: TraceFile): Model {
-  const { mutation, network, faults, time = untimed } = file;
+  const { mutation, network, faults, time = untimed, ticksPerError } = file;
   const parameters = { ...legacyValues(protocol.parameters), ...file.parameters };
   const model = modelOf(withRoomFor(protocol, parameters), { parameters, mutation });
   const roles = Object.keys(protocol.rolesFor(model.parameters));
@@ -144,7 +156,7 @@ function modelFor(protocol: Protocol, file: TraceFile): Model {
   // A cycle with a fault needn't return to its state if another property makes states record that fault.
   const own = protocol.properties[file.property?.name ?? ''] ?? {};
   return withFlags(
-    described,
+    { ...described, ...(ticksPerError !== undefined && { ticksPerError }) },
     file.cycleStart === undefined ? Object.values(protocol.properties) : [own],
   );
 }

@@ -34,6 +34,8 @@ export type TraceFile = Readonly<{
   faults: Faults;
   /** Left out where timers may fire at any moment. */
   time?: Time | undefined;
+  /** If the trace has shorter ticks than the check: how many of them one clock can gain or lose in one error. */
+  ticksPerError?: number | undefined;
   /** What the trace shows; null for a trace that leads to an error in the spec. */
   property: TraceProperty | null;
   verdict: Verdict | null;
@@ -112,6 +114,7 @@ export function traceFileOf(
     network: model.network,
     faults: model.faults,
     ...(model.time.timeouts !== 'nondeterministic' && { time: model.time }),
+    ...((model.ticksPerError ?? 1) > 1 && { ticksPerError: model.ticksPerError }),
     property: property ? { name: property.name, kind: property.kind, says: property.says } : null,
     verdict: property?.verdict ?? null,
     initial,

@@ -4,7 +4,7 @@ import {
   withProbedHorizon,
   withRunTiming,
 } from '../../engine/system/time/clock-probe.ts';
-import { withoutUnused } from '../../protocol/faults.ts';
+import { isCounted, withoutUnused } from '../../protocol/faults.ts';
 import { hasClocks, type Model } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import {
@@ -22,6 +22,7 @@ import type { Role } from '../../protocol/role.ts';
 import { ModelStepper } from '../simulation/stepper.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { checkDigits } from './check-digits.ts';
+import { withEarlierClockErrors } from './earlier-drift.ts';
 import { withChangedRoles, withEarlierServers, withoutOrder } from './earlier-servers.ts';
 import {
   legacySettings,
@@ -145,6 +146,7 @@ function openWithRoles(protocol: Protocol, link: Link): OpenedLink {
   if (older?.problems.length === 0) return older;
   return (
     withMissedClocks(protocol, link, opened) ??
+    withEarlierDrift(protocol, link, opened) ??
     upToHorizon(protocol, link, opened) ??
     withEarlierRoles(protocol, link, opened, withoutGivingUp) ??
     withEarlierRoles(protocol, link, opened, withoutSuspicion) ??
@@ -166,6 +168,24 @@ function withMissedClocks(
   const timing = { tick: link.tick, readsClock: true };
   const clocked = runOfLink(protocol, link, (plain) => withRunTiming(plain, timing));
   return clocked.problems.length === 0 ? clocked : undefined;
+}
+
+/** Opens a link that was made when the fault budgets allowed more clock errors. These shift the indices of its start and its steps. */
+function withEarlierDrift(
+  protocol: Protocol,
+  link: Link,
+  opened: OpenedLink,
+): OpenedLink | undefined {
+  const { model } = selectedNode(opened.session);
+  if (model.faults.drift === undefined || !isCounted(model, 'drift')) return undefined;
+  const timings = [
+    (plain: Model) => withRunTiming(plain, link),
+    (plain: Model) => withRunTiming(plain, { tick: link.tick, readsClock: true }),
+    withProbedHorizon,
+  ];
+  return timings
+    .map((timed) => runOfLink(protocol, link, (plain) => withEarlierClockErrors(timed(plain))))
+    .find(({ problems }) => problems.length === 0);
 }
 
 /** Opens a link that was made when the lab had a default horizon. An idle state at the horizon had no tick among its steps. */

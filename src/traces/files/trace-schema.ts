@@ -298,6 +298,10 @@ export const traceFileSchema = z
     network,
     faults,
     time: described(z.optional(time), 'Left out where timers may fire at any moment.'),
+    ticksPerError: described(
+      z.optional(z.int().check(z.minimum(1))),
+      'If the trace has shorter ticks than the check: how many of them one clock can gain or lose in one error.',
+    ),
     property: described(
       z.nullable(property),
       'What the trace shows; null for a trace that leads to an error in the spec.',

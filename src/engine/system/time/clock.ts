@@ -1,7 +1,7 @@
 /** The part of a process's state that measures time: the ticks left on its timers, and how far its clock has drifted. */
 import { FaultlineError } from '../../../base/errors.ts';
 import { capDelayFix } from '../../statechart/timers.ts';
-import { canFail, type Time } from '../../../protocol/faults.ts';
+import { budgetOf, canFail, isCounted, limitOf, type Time } from '../../../protocol/faults.ts';
 import { hasClocks, type Model } from '../../../protocol/model.ts';
 import { timerNameEnd } from '../../statechart/chart.ts';
 import type { Timer } from '../../statechart/local-state.ts';
@@ -57,7 +57,7 @@ const startOffsetsMax = 100_000;
 
 /**
  * Every way in which the clocks of all processes can be off at the start, the exact clocks first. Without clocks there is
- * only that one, as each clock has the range of its offsets.
+ * only that one, as each clock has the range of its offsets. All ways are within the fault budgets.
  *
  * @throws FaultlineError `FL109` for too many ways.
  */
@@ -75,7 +75,22 @@ export function allStartOffsets(model: Model): readonly (readonly number[])[] {
       'name fewer processes in faults.drift.processes, or lower faults.drift.ticks.',
     );
   }
-  return choicesFrom<number>(lists, Infinity);
+  const { ticksPerError = 1, faults } = model;
+  const errorsMax = Math.min(
+    limitOf(budgetOf(model, 'drift')) / ticksPerError,
+    faults.total ?? Infinity,
+  );
+  const countErrors = (offsets: readonly number[]) =>
+    startDrift(model, offsets).reduce((sum, ticks) => sum + Math.ceil(ticks / ticksPerError), 0);
+  return choicesFrom<number>(lists, Infinity).filter((each) => countErrors(each) <= errorsMax);
+}
+
+/**
+ * For each process, the ticks of drift that its start takes from the fault budgets. A clock that starts two ticks off costs
+ * as much as a clock that drifts that far later. Empty if no budget counts them.
+ */
+export function startDrift(model: Model, offsets: readonly number[]): readonly number[] {
+  return model.hasFreeOffsets === true || !isCounted(model, 'drift') ? [] : offsets.map(Math.abs);
 }
 
 /** The clock of a process at the start. */

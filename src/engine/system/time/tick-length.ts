@@ -2,17 +2,13 @@
  * Expresses a timed model in ticks of another length, so that a search or a replay can reach the moments between the
  * declared ticks.
  */
+import { isCounted } from '../../../protocol/faults.ts';
 import type { Model } from '../../../protocol/model.ts';
 
-/**
- * The same durations and faults in the next shorter ticks: 1000, 500, 250, 125, 25, 5, 1 ms. Undefined if there are none, or if
- * `faults.total` counts each tick of drift as a fault.
- */
+/** The same durations and faults in the next shorter ticks: 1000, 500, 250, 125, 25, 5, 1 ms. Undefined if there are none. */
 export function withShorterTick(model: Model): Model | undefined {
   const { tick = 1 } = model.time;
-  const { drift, total } = model.faults;
-  if (!Number.isInteger(tick) || tick <= 1 || ((total ?? 0) > 0 && drift !== undefined))
-    return undefined;
+  if (!Number.isInteger(tick) || tick <= 1) return undefined;
   let parts = 2;
   while (tick % parts !== 0) parts += 1;
   const ages = model.clocks?.ages;
@@ -31,6 +27,10 @@ export function withTick(model: Model, tick: number): Model {
   const scaled = (ticks: number) => (ticks * (time.tick ?? 1)) / tick;
   return {
     ...model,
+    ...(drift &&
+      isCounted(model, 'drift') && {
+        ticksPerError: Math.max(1, scaled(model.ticksPerError ?? 1)),
+      }),
     time: {
       ...time,
       tick,
