@@ -356,13 +356,12 @@ export function isSpared(model: Model, fault: FaultKind, id: string): boolean {
   return !isInScope(budget, process);
 }
 
-/** The state after more faults of a kind, by default one; undefined when that exceeds a budget. */
+/** The state after one more fault of a kind; undefined when that exceeds a budget. */
 export function spendBudget(
   model: Model,
   state: ReferenceState,
   fault: FaultKind,
   id: string,
-  times = 1,
 ): ReferenceState | undefined {
   const budget = budgetOf(model, fault);
   const ticksPerError = fault === 'drift' ? (model.ticksPerError ?? 1) : 1;
@@ -377,7 +376,7 @@ export function spendBudget(
   if (model.flagged?.includes(fault) && !isCounted(model, fault)) used[fault] = 1;
   for (const [name, limit] of Object.entries(limits)) {
     if (limit === Infinity) continue;
-    used[name] = (used[name] ?? 0) + times;
+    used[name] = (used[name] ?? 0) + 1;
     if (used[name] > limit) return undefined;
   }
   return { ...state, used };
@@ -396,7 +395,10 @@ export function spendDrift(
   const errors = Math.max(0, Math.ceil((ticks - spare) / ticksPerError));
   const left = spare + errors * ticksPerError - ticks;
   const used = left === 0 ? others : { ...others, [name]: left };
-  return spendBudget(model, { ...state, used }, 'drift', id, errors);
+  let after: ReferenceState | undefined = { ...state, used };
+  for (let count = 0; after !== undefined && count < errors; count += 1)
+    after = spendBudget(model, after, 'drift', id);
+  return after;
 }
 
 /** A step that a process is about to take. None of its effects are in `state` yet. */
