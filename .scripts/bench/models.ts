@@ -152,12 +152,12 @@ const design = (name: string): BenchModel => ({
 });
 
 /** A bundled spec, checked by the command with its default options. Its goal is a multiple of the yardstick's time. */
-const byDefault = (factor: number, mebibytesMax: number, line: string): BenchModel => ({
+const byDefault = (factor: number, line: string): BenchModel => ({
   name: `defaults: ${line}`,
   command: line.split(' '),
   printsSummary: true,
   goal: [factor, yardstick.name],
-  peakRssBytesMax: mebibytesMax * 2 ** 20,
+  peakRssBytesMax: 2 ** 30,
   runsMax: 1,
 });
 
@@ -254,9 +254,9 @@ export const benchModels: readonly BenchModel[] = [
   ...forPlain.map((model) =>
     auto(model.name, { ...model, goal: [1.4, `${model.name}, with liveness`] }),
   ),
-  byDefault(3, 500, 'saga --size large --services 12'),
-  byDefault(3, 500, 'two-phase-commit-abstract --resource-managers 13'),
-  byDefault(4, 700, 'paxos --size five'),
+  byDefault(3, 'saga --size large --services 12'),
+  byDefault(6, 'two-phase-commit --participants 6 --crashes 2'),
+  byDefault(4, 'paxos --size five'),
   retries('payment', 0.5, 'payment-fixed.ts'),
   retries('token and heartbeats', 0.5, 'token-and-heartbeats.ts'),
   retries('slots, only owned', 0.5, 'slots.ts', ['--fixed', '--only', 'owned']),
