@@ -364,9 +364,10 @@ export function spendBudget(
   id: string,
 ): ReferenceState | undefined {
   const budget = budgetOf(model, fault);
+  const ticksPerError = fault === 'drift' ? (model.ticksPerError ?? 1) : 1;
   const limits = {
     [fault]: isCounted(model, fault)
-      ? Math.min(limitOf(budget), model.faults.total ?? Infinity)
+      ? Math.min(limitOf(budget) / ticksPerError, model.faults.total ?? Infinity)
       : Infinity,
     [`${fault} at ${id}`]: budget?.maxEach ?? Infinity,
     all: model.faults.total ?? Infinity,
@@ -379,6 +380,25 @@ export function spendBudget(
     if (used[name] > limit) return undefined;
   }
   return { ...state, used };
+}
+
+/** The state after a clock has gained or lost some ticks. An error is spent with the first of its `ticksPerError` ticks. */
+export function spendDrift(
+  model: Model,
+  state: ReferenceState,
+  id: string,
+  ticks: number,
+): ReferenceState | undefined {
+  const { ticksPerError = 1 } = model;
+  const name = `spare drift at ${id}`;
+  const { [name]: spare = 0, ...others } = state.used;
+  const errors = Math.max(0, Math.ceil((ticks - spare) / ticksPerError));
+  const left = spare + errors * ticksPerError - ticks;
+  const used = left === 0 ? others : { ...others, [name]: left };
+  let after: ReferenceState | undefined = { ...state, used };
+  for (let count = 0; after !== undefined && count < errors; count += 1)
+    after = spendBudget(model, after, 'drift', id);
+  return after;
 }
 
 /** A step that a process is about to take. None of its effects are in `state` yet. */
