@@ -3,6 +3,7 @@ import { searchWorkers } from '../searches/plain/parallel-rounds.ts';
 import { FaultlineError, requireKind } from '../base/errors.ts';
 import { durationMsOf } from './durations.ts';
 import type { AsyncCheckOptions } from '../searches/options.ts';
+import type { SliceOptions } from '../searches/slices.ts';
 
 /** What this file needs from Node. It imports nothing from there, so that it also loads in a browser. */
 declare const process: {
@@ -56,14 +57,16 @@ function valueText(value: unknown): string {
   return typeof value === 'object' ? 'a record' : (value as number).toString();
 }
 
-/** The options with pauses in which timers run, unless the caller has its own. */
-export function withPauses<Options extends AsyncCheckOptions>(options: Options): Options {
-  if (options.pause !== undefined) return options;
+/** The options with pauses in which timers run, unless the caller has its own. With a signal, slow slices pause, too. */
+export function withPauses<Options extends Omit<SliceOptions<never>, 'onProgress'>>(
+  options: Options,
+): Options {
+  if (options.pause !== undefined && options.isPauseDue !== undefined) return options;
   let pausedMs = nowMs();
   const isPauseDue = (everyMs: number) => nowMs() - pausedMs >= everyMs;
   const pause = async () => {
-    if (!isPauseDue(pauseEveryMs.usual)) return;
-    await nextTask();
+    if (options.pause === undefined && !isPauseDue(pauseEveryMs.usual)) return;
+    await (options.pause ?? nextTask)();
     pausedMs = nowMs();
   };
   const isAnyDue = () => isPauseDue(pauseEveryMs.inSlice) || options.isPauseDue?.() === true;

@@ -14,10 +14,11 @@ import { isLiveness, type Property } from '../protocol/property.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import type { FaultCounts } from '../protocol/view.ts';
 import { isFault } from '../engine/system/action.ts';
-import { shortenTrace } from '../searches/walks/shorten.ts';
+import type { Pausable } from '../engine/explore/pausable.ts';
+import { shortenUntil } from '../searches/walks/shorten.ts';
 import { waitsIn } from '../engine/verdict/search-result.ts';
 import type { SliceOptions } from '../searches/slices.ts';
-import { verifyTrace, type Trace } from '../engine/verdict/trace.ts';
+import { longRunSteps, notReplayed, verifyInSlices, type Trace } from '../engine/verdict/trace.ts';
 import {
   expectedOf,
   endsSearch,
@@ -28,6 +29,7 @@ import { withDefaultHorizon } from '../engine/system/time/horizon.ts';
 import { horizonMax } from '../protocol/faults.ts';
 import { auditKnownSteps } from './audited.ts';
 import { assumptions, ofTime, type Doubt } from './doubts.ts';
+import { withPauses } from './given-options.ts';
 import { skippingHardHistories, unlessSkipping, whySkipping } from './hard-histories.ts';
 import { watchingVariables, type Abilities } from './plan.ts';
 import { perform, wait, type Waiting } from './waiting.ts';
@@ -107,8 +109,7 @@ export async function walk(
   protocol: Protocol,
   options: AsyncWalkOptions = {},
 ): Promise<WalkResult> {
-  const pausing = { ...options, pause: options.pause ?? (() => Promise.resolve()) };
-  return runWalks(modelToWalk(protocol, options), pausing);
+  return runWalks(modelToWalk(protocol, options), withPauses(options));
 }
 
 /** The synchronous version of {@link walk}. */
@@ -180,9 +181,9 @@ function* takeWalks(model: Model, options: AsyncWalkOptions): Waiting<WalkOutcom
     yield* wait(pause?.());
   }
   // The walks may have merged states that a chart can tell apart. Its policy knows that now.
-  return run.isOutdated && signal?.aborted !== true
-    ? yield* takeWalks(model, options)
-    : run.outcome();
+  if (run.isOutdated && signal?.aborted !== true) return yield* takeWalks(model, options);
+  for (const _ of run.replayFindings()) if (isPauseDue?.() !== false) yield* wait(pause?.());
+  return run.outcome();
 }
 
 function modelToWalk(protocol: Protocol, options: WalkOptions): Model {
@@ -194,10 +195,13 @@ function modelToWalk(protocol: Protocol, options: WalkOptions): Model {
 class WalkRun {
   readonly walk: RandomWalk;
   readonly #walked: WalkedModel;
-  readonly #options: WalkOptions;
+  readonly #options: AsyncWalkOptions;
   readonly #seed: number;
+  /** The traces of the findings, by the index of their property. */
+  readonly #traces = new Map<number, Trace>();
+  #isInterrupted = false;
 
-  constructor(model: Model, options: WalkOptions) {
+  constructor(model: Model, options: AsyncWalkOptions) {
     const { seed = 1, walks = 1000, depth = 100, guided = 'half', faultWeight = 1 } = options;
     requireLimits('walk', { walks, depth, faultWeight }, 0);
     const walked = new WalkedModel(model);
@@ -226,6 +230,30 @@ class WalkRun {
   get isOutdated(): boolean {
     const { processes, monitors } = this.#walked.system.stateSlots;
     return [...processes, ...monitors].some(({ isOutdated }) => isOutdated);
+  }
+
+  /** Makes the trace of each finding. After a signal, it stops shortening them, and leaves out long runs. */
+  *replayFindings(): Pausable<void> {
+    const isOver = () => (this.#isInterrupted ||= this.#options.signal?.aborted === true);
+    for (const finding of this.walk.findings) {
+      const work = this.#traceTo(finding, isOver);
+      while (!(finding.path.length > longRunSteps && isOver())) {
+        const part = work.next();
+        if (part.done !== true) yield;
+        else {
+          this.#traces.set(finding.check, part.value);
+          break;
+        }
+      }
+    }
+  }
+
+  *#traceTo(finding: WalkFinding, isOver: () => boolean): Pausable<Trace> {
+    const trace = yield* this.#walked.traceTo(finding);
+    const name = this.#walked.names[finding.check]!;
+    if (this.#options.shorten !== false) return yield* shortenUntil(trace, name, isOver);
+    yield* verifyInSlices(trace);
+    return trace;
   }
 
   /** The results so far. */
@@ -259,8 +287,11 @@ class WalkRun {
     const progress = this.walk.progress();
     const isJudged = progress.steps > 0 && properties.some(({ verdict }) => verdict !== 'unknown');
     const isAtLimit = names.some((name) => whySkipping(model, name) !== undefined);
+    const isReplayed = this.walk.findings.every(({ check }) => this.#traces.has(check));
     const unviolated =
-      (isJudged && !isAtLimit) || properties.length === 0 ? 'no violation found' : 'unknown';
+      (isJudged && !isAtLimit && isReplayed) || properties.length === 0
+        ? 'no violation found'
+        : 'unknown';
     return {
       model,
       verdict: isViolated ? 'violated' : unviolated,
@@ -268,13 +299,14 @@ class WalkRun {
       seed: this.#seed,
       ...progress,
       faultSteps: this.walk.stepsWith((action) => isFault(system.action(action))),
-      ending: this.walk.ending ?? 'interrupted',
+      ending: (this.#isInterrupted ? undefined : this.walk.ending) ?? 'interrupted',
     };
   }
 
   #propertyResult(name: string, check: number): WalkedProperty {
     const property = this.#walked.model.protocol.properties[name] as Property;
     const finding = this.walk.findings.find((one) => one.check === check);
+    const trace = this.#traces.get(check);
     const behaviors = isLiveness(property) ? this.walk.judgedFor(check) : undefined;
     return {
       name,
@@ -283,16 +315,10 @@ class WalkRun {
       source: property.source,
       verdict: walkVerdict(property, finding !== undefined, behaviors),
       expected: expectedOf(this.#walked.model, name),
-      trace: finding && this.#counterexample(name, finding),
+      trace,
       behaviors,
+      ...(finding && !trace && { verdict: 'unknown', ...notReplayed }),
     };
-  }
-
-  #counterexample(name: string, finding: WalkFinding): Trace {
-    const trace = this.#walked.traceTo(finding);
-    if (this.#options.shorten !== false) return shortenTrace(trace, name);
-    verifyTrace(trace);
-    return trace;
   }
 }
 

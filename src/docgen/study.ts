@@ -9,6 +9,7 @@ import { runSchedule } from '../check/schedule/schedule.ts';
 import { allAttempts } from '../check/schedule/zones.ts';
 import { explainCheck } from '../check/explain.ts';
 import { heapTest } from '../check/memory.ts';
+import { withPauses } from '../check/given-options.ts';
 import { runCheck, type Abilities } from '../check/plan.ts';
 import type { SearchRun } from '../engine/verdict/search-run.ts';
 import { withProbedClocks } from '../engine/system/time/clock-probe.ts';
@@ -143,7 +144,8 @@ export function study(
 ): Promise<Required<Found>>;
 /** Also takes the internal options. An editor offers only those of the first signature. @internal */
 export function study(protocol: Protocol, options: StudyOptions): Promise<Required<Found>>;
-export async function study(protocol: Protocol, options: StudyOptions): Promise<Required<Found>> {
+export async function study(protocol: Protocol, given: StudyOptions): Promise<Required<Found>> {
+  const options = withPauses(given);
   const { spec, known, selection, onProgress, signal, recorded } = options;
   const checks = new Map<string, PageCheck>();
   const steps = new Map<string, CountedSteps>();

@@ -1,6 +1,7 @@
 import { checkSync, defineProtocol, modelOf, propertiesFor, role, type Protocol } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
+import { finish } from '../../../src/engine/explore/pausable.ts';
 import type { Property } from '../../../src/protocol/property.ts';
 import type { View } from '../../../src/protocol/view.ts';
 import { Climb } from '../../../src/searches/climb/climb.ts';
@@ -100,7 +101,7 @@ describe('The climb finds a livelock', () => {
   it('in which one step repeats without a change', () => {
     const climb = new Climb(modelOf(upload(300)));
     while (!climb.isDone && climb.runs.findings.length === 0) climb.advance(100_000);
-    const { steps, cycle } = climb.runs.findings[0]!.trace();
+    const { steps, cycle } = finish(climb.runs.findings[0]!.trace());
     expect(steps.slice(cycle!.start).map(({ action }) => action.kind)).toEqual(['timeout']);
   });
 });
@@ -113,7 +114,7 @@ describe('A trace from beyond a bound exercises the premise', () => {
     const roles = upload(40).rolesFor;
     const climb = new Climb(modelOf(defineProtocol({ id: 'full', roles, properties })));
     while (!climb.isDone && climb.runs.findings.length === 0) climb.advance(100_000);
-    const parts = partsOnTrace(climb.runs.findings[0]!.trace());
+    const parts = partsOnTrace(finish(climb.runs.findings[0]!.trace()));
     return Object.keys(properties).filter((name) =>
       parts.has(partKey({ kind: 'premise', role: null, name })),
     );
@@ -183,7 +184,7 @@ describe('The climb with a sample of many stimuli', () => {
         (view) => (view.process('table').context.rows as readonly number[]).length < 150,
       ),
     );
-    const trace = findingsIn(model)[0]!.trace();
+    const trace = finish(findingsIn(model)[0]!.trace());
     expect(trace.model.processes).toBe(model.processes);
     expect(trace.steps).toHaveLength(150);
   });
@@ -212,7 +213,7 @@ describe('The climb with a sample of many stimuli', () => {
         few: invariant('it has few puts', (view) => view.process('store').context.puts < 100),
       }),
     });
-    expect(findingsIn(modelOf(protocol))[0]!.trace().steps).toHaveLength(100);
+    expect(finish(findingsIn(modelOf(protocol))[0]!.trace()).steps).toHaveLength(100);
   });
 
   it('takes no state for a deadlock in which it has left out the only step', () => {
@@ -222,12 +223,12 @@ describe('The climb with a sample of many stimuli', () => {
 
   it('finds a deadlock in which all of many stimuli are ignored', () => {
     const model = table(60, ({ deadlockFree }) => deadlockFree('it goes on'), -1);
-    expect(findingsIn(model)[0]!.trace().steps).toHaveLength(60);
+    expect(finish(findingsIn(model)[0]!.trace()).steps).toHaveLength(60);
   });
 
   it.each([5, 60])('finds a deadlock that only a failure ends, with %i rows', (rows) => {
     const model = table(rows, ({ deadlockFree }) => deadlockFree('it goes on'), 2, ['touch']);
-    expect(findingsIn(model)[0]!.trace().steps).toHaveLength(rows);
+    expect(finish(findingsIn(model)[0]!.trace()).steps).toHaveLength(rows);
   });
 
   it('takes no paused process for a deadlock', () => {

@@ -7,6 +7,7 @@ import { didYouMean } from '../../protocol/nearest.ts';
 import { isSameData } from '../../protocol/plain-data.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { isRecord } from '../../protocol/records.ts';
+import { withPauses } from '../given-options.ts';
 import { mutantsOf, type Mutant } from './mutants.ts';
 import {
   Original,
@@ -35,7 +36,7 @@ export async function mutate(
   options: MutateOptions = {},
 ): Promise<MutateResult> {
   requireKeys('What mutate is given', options, optionKeys);
-  const run = new MutateRun(protocol, options);
+  const run = new MutateRun(protocol, withPauses(options));
   const isFinished = (await run.checkAll()) && (await run.retry());
   return run.result(isFinished || options.signal?.aborted !== true);
 }

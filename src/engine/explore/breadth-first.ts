@@ -124,7 +124,7 @@ export class BreadthFirst {
       readonly order?: CostOrder | undefined;
     },
   ) {
-    const { system, checks, limits, workers, saved, shape } = options;
+    const { system, checks, limits, workers, shape } = options;
     const { constraint: includes, constraintQuestions: questions } = options;
     this.#limits = limits;
     this.cheapest = options.order && new CheapestFirst(options.order);
@@ -142,7 +142,6 @@ export class BreadthFirst {
       levels: () => this.#searchedLevels(),
     });
     this.#rounds = workers && new SearchRounds(workers, this.#expander, this.#checks, limits);
-    if (saved !== undefined) this.#restore(saved);
   }
 
   /**
@@ -570,9 +569,10 @@ export class BreadthFirst {
     };
   }
 
-  #restore(saved: SavedSearch): void {
+  /** Continues a saved search of the same system and checks. It needs `isSaved`. Until it ends, there is no snapshot. */
+  *restore(saved: SavedSearch): Pausable<void> {
     const { counters } = saved;
-    this.store.restore(saved);
+    yield* this.#expander.restore(saved);
     this.#next = counters.next;
     this.#batchStart = counters.batchStart ?? counters.next;
     this.#checked = counters.count;
@@ -582,7 +582,7 @@ export class BreadthFirst {
     this.#expander.sink.generated = counters.generated;
     this.constrained = counters.constrained;
     this.#deadlocks.skipTo(counters.next, counters.stuck);
-    this.#checks.repeat(this.store, new Set(counters.findings.map(({ check }) => check)));
+    yield* this.#checks.repeat(this.store, new Set(counters.findings.map(({ check }) => check)));
     for (const { slots, ...finding } of counters.findings) {
       this.findings.push({ ...finding, slots: slots && Int32Array.from(slots) });
       this.#checks.close(finding.check);

@@ -1,4 +1,5 @@
 import { behavesDifferently } from './saved-search.ts';
+import { pausesAfter, type Pausable } from './pausable.ts';
 import type { StateStore } from './state-store.ts';
 import type { Questions } from './test-table.ts';
 import type { Successors } from './transition-system.ts';
@@ -124,12 +125,13 @@ export class Checker {
    * @param known - The checks that had found something.
    * @throws FaultlineError `FL406` if another one does now: the code that it calls has changed.
    */
-  repeat(store: StateStore, known: ReadonlySet<number>): void {
+  *repeat(store: StateStore, known: ReadonlySet<number>): Pausable<void> {
     const note = (check: number) => {
       if (!known.has(check)) throw behavesDifferently('a property has another result');
       this.close(check);
     };
     for (let index = 0; index < store.count; index += 1) {
+      if (pausesAfter(index)) yield;
       const [words, offset] = [store.segmentOf(index), store.offsetOf(index)];
       this.find('state', words, offset).forEach(note);
       const parent = store.parentOf(index);

@@ -1,3 +1,4 @@
+import type { Pausable } from './pausable.ts';
 import { RecentStates } from './recent-states.ts';
 import { ComputedSteps, type SavedSearch, type StepKind } from './saved-search.ts';
 import { StateStore, type StoreShape } from './state-store.ts';
@@ -20,8 +21,6 @@ export interface ExpanderOptions {
   readonly hasParents?: boolean;
   /** Whether the search will be saved. */
   readonly isSaved?: boolean;
-  /** A search to continue. It had the same system and checks. */
-  readonly saved?: SavedSearch | undefined;
 }
 
 /**
@@ -38,16 +37,22 @@ export class Expander {
   readonly steps: ComputedSteps | undefined;
   readonly #deadlocks: Deadlocks;
 
-  constructor({ system, shape, hasParents, isSaved, saved }: ExpanderOptions) {
+  constructor({ system, shape, hasParents, isSaved }: ExpanderOptions) {
     this.system = system;
     this.sink = new Successors(system.memory);
     this.recent = new RecentStates(system.memory);
     this.#deadlocks = new Deadlocks(system);
     system.initial(this.sink);
-    if (isSaved === true || saved !== undefined) this.steps = new ComputedSteps(system);
-    if (saved !== undefined) this.steps?.repeat(saved, this.sink, this.#deadlocks);
+    if (isSaved === true) this.steps = new ComputedSteps(system);
     this.store = new StateStore(system, shape, hasParents);
     this.recent.clear(this.store.layout);
+  }
+
+  /** Computes the tables of a saved search again, and reads its states. */
+  *restore(saved: SavedSearch): Pausable<void> {
+    yield* this.steps!.repeat(saved, this.sink, this.#deadlocks);
+    this.relayout();
+    yield* this.store.restore(saved);
   }
 
   /** Whether slots have outgrown their bits, so that the store has to be packed anew: see `relayout`. */

@@ -3,7 +3,28 @@
  *
  * @typeParam Report - What it yields at each pause.
  */
-export type Pausable<Result, Report = undefined> = Generator<Report, Result, undefined>;
+export type Pausable<Result, Report = Pause> = Generator<Report, Result, undefined>;
+
+/** After a pause `'in slice'`, the caller may end a search, but must not give the turn to another: see `SlicedSearch`. */
+export type Pause = 'in slice' | undefined;
+
+/** Whether a loop over steps or states pauses after this one. 64 steps take 2 to 20 milliseconds. */
+export function pausesAfter(index: number): boolean {
+  return index % 64 === 63;
+}
+
+/** `items.map(convert)` with pauses, for the steps of a run. */
+export function* mapInSlices<Item, Result>(
+  items: readonly Item[],
+  convert: (item: Item, index: number) => Result,
+): Pausable<Result[]> {
+  const results: Result[] = [];
+  for (const [index, item] of items.entries()) {
+    results.push(convert(item, index));
+    if (pausesAfter(index)) yield 'in slice';
+  }
+  return results;
+}
 
 /** The memory use of a paused computation, including its next allocation. */
 export type Bytes = number;

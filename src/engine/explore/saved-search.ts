@@ -1,4 +1,5 @@
 import { FaultlineError } from '../../base/errors.ts';
+import type { Pausable } from './pausable.ts';
 import type { Deadlocks, Successors, TransitionSystem } from './transition-system.ts';
 
 /** The lists of integers that a saved search consists of. */
@@ -101,7 +102,7 @@ export class ComputedSteps {
    *
    * @throws FaultlineError `FL406` if one leads elsewhere.
    */
-  repeat(saved: SavedSearch, sink: Successors, deadlocks: Deadlocks): void {
+  *repeat(saved: SavedSearch, sink: Successors, deadlocks: Deadlocks): Pausable<void> {
     const system = this.#system;
     this.#integers = new Int32Array(saved.lengths.steps);
     saved.read('steps', 0, this.#integers);
@@ -122,6 +123,7 @@ export class ComputedSteps {
       const first = system.layout === layout ? 0 : sink.count;
       if (system.computed !== computed || sumOf(sink, first) !== sum) throw behavesDifferently();
       this.#length = start + slotCount;
+      yield;
     }
     sink.clear();
   }

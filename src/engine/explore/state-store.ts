@@ -9,6 +9,7 @@ import {
 } from './kernel/fields.ts';
 import type { KernelMemory } from './kernel/memory.ts';
 import type { RecentStates } from './recent-states.ts';
+import type { Pausable } from './pausable.ts';
 import { behavesDifferently, type SavedSearch, type SnapshotList } from './saved-search.ts';
 import type {
   Expansion,
@@ -360,20 +361,24 @@ export class StateStore {
    *
    * @throws FaultlineError `FL406` if they aren't.
    */
-  restore({ counters, read }: SavedSearch): void {
+  *restore({ counters, read }: SavedSearch): Pausable<void> {
     const { count, wordCount, hashes } = counters;
     if (wordCount !== this.layout.wordCount) throw behavesDifferently();
     const perSegment = this.#stateMask + 1;
+    this.#version = 0;
     this.reserve(count);
+    let sum = 0;
     for (let first = 0; first < count; first += perSegment) {
       const states = Math.min(perSegment, count - first);
       const segment = first >>> this.#stateBits;
       read('states', first * wordCount, this.#states[segment]!.subarray(0, states * wordCount));
       read('parents', first, this.#parents[segment]!.subarray(0, states));
+      this.count = first + states;
+      sum = (sum + this.hashesFrom(first)) | 0;
+      this.#memory.kernel.index(this.address, first);
+      yield;
     }
-    this.count = count;
-    if (this.hashesFrom(0) !== hashes) throw behavesDifferently();
-    this.reindex();
+    if (sum !== hashes) throw behavesDifferently();
   }
 
   /** Makes the table again from the stored states. */

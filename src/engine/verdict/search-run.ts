@@ -2,19 +2,21 @@ import { FaultlineError } from '../../base/errors.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
 import { BreadthFirst } from '../explore/breadth-first.ts';
 import type { Check, Finding } from '../explore/checks.ts';
-import type { Pausable } from '../explore/pausable.ts';
+import { finish, type Pausable } from '../explore/pausable.ts';
 import { OutdatedSearch } from '../explore/saved-search.ts';
 import type { Model } from '../../protocol/model.ts';
 import { isLiveness, type Property } from '../../protocol/property.ts';
 import { MergedForms } from '../system/forms/merged-forms.ts';
 import { Merging } from '../system/forms/merging.ts';
-import type { System } from '../system/system.ts';
+import { initialStates } from '../system/steps.ts';
+import { System } from '../system/system.ts';
 import { modelParts, requireSameModel, type CheckSnapshot, type SavedCheck } from './checkpoint.ts';
 import { LivenessCheck, type CompiledLiveness } from './liveness.ts';
 import type { ObsoleteReduction } from './obsolete-reduction.ts';
-import { compileLiveness, isOutOfMemory, safetyOf } from './property-kinds.ts';
+import { compileLiveness, isOutOfMemory, safetyOf, testPathEnd } from './property-kinds.ts';
 import type { RunBound } from './run-bound.ts';
 import {
+  needsLaterTimes,
   prepareSearch,
   realPath,
   resultOf,
@@ -22,7 +24,17 @@ import {
   type Features,
 } from './search-result.ts';
 import { stoppedTime, timeStops } from './time.ts';
-import { storedPath, SpecError, traceAlong, verifyTrace, type Trace } from './trace.ts';
+import {
+  longRunSteps,
+  notReplayed,
+  retraceInSlices,
+  storedPath,
+  SpecError,
+  traceInSlices,
+  verifyInSlices,
+  verifyTrace,
+  type Trace,
+} from './trace.ts';
 import { TracesWithObsolete } from './trace-with-obsolete.ts';
 import type { CheckProgress, PropertyResult, SearchOptions, SearchResult } from './verdict.ts';
 
@@ -80,6 +92,12 @@ export class SearchRun {
   #isComparing = false;
   #isFirstSearch = true;
   #isInSlice = false;
+  /** The rest of the work to continue a saved search. */
+  #restoring: Pausable<void> | undefined;
+  /** The long runs that were replayed in slices, each with its trace unless that has failed. */
+  readonly #replayed = new WeakMap<Finding | Trace, Trace | undefined>();
+  /** The result of `#confirm` for each trace. */
+  readonly #isConfirmed = new WeakMap<Trace, boolean>();
   #parts: CheckSnapshot['model'] | undefined;
 
   /**
@@ -97,8 +115,11 @@ export class SearchRun {
     }
     this.#obsolete = features.obsolete;
     this.#names = safetyOf(model).map(([name]) => name);
-    this.#current = this.#firstSearch();
+    this.#current = this.#newSearch();
     this.#work = this.#decide();
+    const { saved } = options.checkpoint ?? {};
+    this.#restoring = saved && this.#restore(saved);
+    if (options.isPauseDue === undefined) this.#advanceRestoring();
   }
 
   get system(): System {
@@ -123,28 +144,35 @@ export class SearchRun {
     return this.#options.search !== 'depth-first' || this.#options.order !== undefined;
   }
 
-  /** Continues the saved search, if there is one and if this version can. */
-  #firstSearch(): Search {
+  /** Continues a saved search, if this version can. */
+  *#restore(saved: SavedCheck): Pausable<void> {
     const { checkpoint } = this.#options;
     try {
-      return this.#newSearch(checkpoint?.saved);
+      requireSameModel(saved, modelParts(this.model, checkpoint?.code));
+      yield* this.search.restore(saved.search);
     } catch (error) {
       if (!(error instanceof OutdatedSearch) || checkpoint?.startAgain === undefined) throw error;
       checkpoint.startAgain(error);
-      return this.#newSearch();
+      this.#current = this.#newSearch();
     }
   }
 
-  #newSearch(saved?: SavedCheck): Search {
+  /** Restores the saved search until a pause is due. Returns whether there is more to restore. */
+  #advanceRestoring(): boolean {
+    while (this.#restoring?.next().done === false)
+      if (this.#options.isPauseDue?.() === true) return true;
+    this.#restoring = undefined;
+    return false;
+  }
+
+  #newSearch(): Search {
     const { model } = this;
     const options = this.#options;
-    if (saved !== undefined) requireSameModel(saved, modelParts(model, options.checkpoint?.code));
     const prepared = prepareSearch(model, options, this.#features, this.#merging);
     const { system, form } = prepared;
     const search = new BreadthFirst({
       ...prepared.search,
       isSaved: options.checkpoint !== undefined,
-      saved: saved?.search,
       hasParents: this.#hasParents,
       // Threads choose the first of several paths by the parents.
       workers: this.#hasParents && options.order === undefined ? options.workers : undefined,
@@ -183,6 +211,7 @@ export class SearchRun {
    * @throws SpecError for an error in a chart or a property.
    */
   advance(states: number): boolean {
+    if (this.#advanceRestoring()) return true;
     this.#slice = states;
     try {
       this.#work.next();
@@ -208,18 +237,21 @@ export class SearchRun {
     const { search, liveness, forms } = this.#current;
     if (search.progress().depth === 0) this.#probeInitialStates();
     while (yield* this.#expandSlice()) {
+      yield* this.#replayLongRuns();
       // Only the first search can be saved.
       if (this.#options.checkpoint === undefined) yield* forms.compareEarly(search.store.count);
       if (forms.isRefuted) this.#restart();
       yield;
     }
     if (this.#obsolete?.isInferred === true) yield;
+    yield* this.#replayLongRuns();
     if (search.ending === 'complete') {
       // A sample is enough until everything is decided. The rest is compared at the end, when it can be interrupted.
       yield* this.#compare(false);
       const left = (this.#options.bytesMax ?? Infinity) - search.progress().bytes;
       let outcome = liveness.advance(left, this.#options.isPauseDue);
       for (; outcome === 'more'; outcome = liveness.advance(left, this.#options.isPauseDue)) yield;
+      yield* this.#replayLongRuns();
       this.#ending = outcome === 'done' ? 'complete' : outcome;
     } else this.#ending = search.ending;
     this.findCyclesSoFar();
@@ -241,9 +273,46 @@ export class SearchRun {
     return false;
   }
 
+  /** Replays the long runs that were found, with pauses. `found` can't pause, so it uses these results. */
+  *#replayLongRuns(): Pausable<void> {
+    for (const name of Object.keys(this.model.properties)) {
+      const run = this.#unreplayedRunOf(name);
+      if (run === undefined) continue;
+      this.#isInSlice = true;
+      let trace: Trace | undefined;
+      try {
+        trace = 'check' in run ? yield* this.#traceTo(run, this.#current.checks[run.check]) : run;
+        yield* verifyInSlices(trace);
+        if (this.search.ending === undefined) yield* this.#confirm(name, trace);
+      } catch (error) {
+        // The comparison of merged states may show why. Otherwise, `found` meets the same error.
+        if (!(error instanceof FaultlineError)) throw error;
+      }
+      this.#replayed.set(run, trace);
+      this.#isInSlice = false;
+    }
+  }
+
+  /** The long run about a property, if it has yet to be replayed. Until then, the property is undecided. */
+  #unreplayedRunOf(name: string): Finding | Trace | undefined {
+    const { search, liveness } = this.#current;
+    const run = this.#findingAbout(name) ?? liveness.decided.get(name);
+    if (run === undefined || this.#ending !== undefined || this.#replayed.has(run))
+      return undefined;
+    const isLong =
+      'check' in run
+        ? run.from >= (search.levelStarts[longRunSteps] ?? Infinity)
+        : run.steps.length > longRunSteps;
+    return isLong ? run : undefined;
+  }
+
+  #findingAbout(name: string): Finding | undefined {
+    return this.search.findings.find(({ check }) => this.#names[check] === name);
+  }
+
   /** Whether `isPauseDue` has cut the last slice short. Otherwise, the search is at a point that doesn't depend on it. @internal */
   get isInSlice(): boolean {
-    return this.#isInSlice;
+    return this.#isInSlice || this.#restoring !== undefined;
   }
 
   /** Compares merged states. A restart abandons this generator. */
@@ -274,7 +343,7 @@ export class SearchRun {
 
   /** Looks briefly for violations of liveness, if the check has ended before it could decide them. @internal */
   findCyclesSoFar(): void {
-    if (this.#ending === 'complete' || this.#ending === 'stopped') return;
+    if (this.#ending === 'complete' || this.#ending === 'stopped' || this.#restoring) return;
     const { liveness, traces } = this.#current;
     const known = new Set(liveness.decided.keys());
     try {
@@ -441,7 +510,10 @@ export class SearchRun {
     for (const [name, property] of safetyOf(this.model)) {
       try {
         const trace = skipped.has(name) ? undefined : this.#traceAbout(name, property);
-        if (trace !== undefined) yield [name, trace];
+        // Confirming a long trace takes seconds, and the result of a finished search has that trace anyway.
+        if (trace === undefined || (this.search.ending && trace.steps.length > longRunSteps))
+          continue;
+        if (finish(this.#confirm(name, trace))) yield [name, trace];
       } catch (error) {
         // The comparison will show why, and the search will start again.
         if (!(error instanceof FaultlineError)) throw error;
@@ -449,7 +521,26 @@ export class SearchRun {
     }
   }
 
+  /**
+   * Whether the end of a trace still violates or witnesses its property if no states are merged. An unfinished search
+   * hasn't yet verified that its merged states behave alike.
+   */
+  *#confirm(name: string, trace: Trace): Pausable<boolean> {
+    const known = this.#isConfirmed.get(trace);
+    if (known !== undefined) return known;
+    const system = new System(trace.model);
+    const property = trace.model.properties[name]!;
+    const steps = yield* retraceInSlices(system, trace);
+    const path = [initialStates(system)[trace.initial]!, ...steps.map(({ slots }) => slots)];
+    const isShown = testPathEnd(system, name, property, this.#features)(path);
+    const isConfirmed = isShown && !needsLaterTimes(system, name, property, trace);
+    this.#isConfirmed.set(trace, isConfirmed);
+    return isConfirmed;
+  }
+
   #undecided(name: string, property: Property): Pick<PropertyResult, 'why'> | undefined {
+    if (this.#restoring) return { why: 'the check ended while it was restoring its checkpoint' };
+    if (this.#unreplayedRunOf(name)) return notReplayed;
     const { liveness, form } = this.#current;
     const isOpen = isLiveness(property) && !liveness.decided.has(name);
     if (isOpen && form !== undefined) {
@@ -467,6 +558,7 @@ export class SearchRun {
   }
 
   #traceAbout(name: string, property: Property): Trace | undefined {
+    if (this.#unreplayedRunOf(name)) return undefined;
     const found = this.#foundAbout(name, property);
     const { traces, system } = this.#current;
     const real = found && traces?.about(name, property, found);
@@ -477,20 +569,21 @@ export class SearchRun {
 
   /** The trace about a property in the system that is searched. */
   #foundAbout(name: string, property: Property): Trace | undefined {
-    const { search, checks, liveness } = this.#current;
-    const index = this.#names.indexOf(name);
-    const finding = search.findings.find(({ check }) => check === index);
-    return isLiveness(property)
-      ? liveness.decided.get(name)
-      : finding && this.#traceTo(finding, checks[index]);
+    const { checks, liveness } = this.#current;
+    if (isLiveness(property)) return liveness.decided.get(name);
+    const finding = this.#findingAbout(name);
+    return (
+      finding &&
+      (this.#replayed.get(finding) ?? finish(this.#traceTo(finding, checks[finding.check])))
+    );
   }
 
   /** The trace to a finding. */
-  #traceTo(finding: Omit<Finding, 'check'>, check?: Check): Trace {
+  #traceTo(finding: Omit<Finding, 'check'>, check?: Check): Pausable<Trace> {
     const { model } = this;
     const { system, search, form } = this.#current;
     const found = { path: storedPath(search, finding.from), last: finding.slots, check };
-    return traceAlong(model, system, realPath(form, found));
+    return traceInSlices(model, system, realPath(form, found));
   }
 
   /** Adds the trace that leads to an error in a chart or a property. */
@@ -508,7 +601,7 @@ export class SearchRun {
   }
 
   #errorAt(error: FaultlineError, finding: Omit<Finding, 'check'>): SpecError {
-    return new SpecError(error, this.#withObsolete(this.#traceTo(finding)));
+    return new SpecError(error, this.#withObsolete(finish(this.#traceTo(finding))));
   }
 
   #withObsolete(trace: Trace): Trace {

@@ -1,6 +1,7 @@
 import { initialStates, jsonKey, stepFor, successorsOf, type SystemStep } from '../system/steps.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import type { BreadthFirst } from '../explore/breadth-first.ts';
+import { finish, mapInSlices, type Pausable } from '../explore/pausable.ts';
 import { sameSlots, slotsAt, Successors } from '../explore/transition-system.ts';
 import { withTimeTexts } from '../../protocol/clock-time.ts';
 import type { Model } from '../../protocol/model.ts';
@@ -80,41 +81,62 @@ export interface TraceRecording {
 }
 
 /**
+ * A run with more steps takes about a second to replay. It counts only if it is replayed before a signal or a limit on time
+ * ends the search.
+ */
+export const longRunSteps = 3000;
+
+/** Why a property is undecided after such an end. */
+export const notReplayed = { why: 'the search ended while it was replaying a long run' } as const;
+
+/**
  * Rebuilds a trace from the slots of its states.
  *
  * @param actions - The actions of the steps. By default, any actions that connect the states.
  */
-export function traceAlong(
+export function traceAlong(...given: Parameters<typeof traceInSlices>): Trace {
+  return finish(traceInSlices(...given));
+}
+
+/** {@link traceAlong} with pauses. @internal */
+export function* traceInSlices(
   model: Model,
   system: System,
   path: readonly Int32Array[],
   actions: readonly Action[] = [],
-): Trace {
+): Pausable<Trace> {
   const starts = initialStates(system);
   const first = system.numberedStart(path[0] as Int32Array);
   const initial = starts.findIndex((slots) => sameSlots(slots, first));
   const sink = new Successors();
-  const taken = path
-    .slice(1)
-    .map((after, at) => actions[at] ?? actionBetween(system, path[at]!, after, sink));
-  const states = path.map((slots) => stateRecord(system, slots));
-  return { model, initial, ...stepsThrough(model, states, taken) };
+  const taken = yield* mapInSlices(
+    path.slice(1),
+    (after, at) => actions[at] ?? actionBetween(system, path[at]!, after, sink),
+  );
+  const states = yield* mapInSlices(path, (slots) => stateRecord(system, slots));
+  const steps = yield* mapInSlices(taken, (action, at) => stepAt(model, states, action, at));
+  return { model, initial, start: states[0]!, steps };
 }
 
 /** The steps of a trace through these states. */
 export function stepsThrough(
   model: Model,
-  [start, ...after]: readonly StateRecord[],
+  states: readonly StateRecord[],
   actions: readonly Action[],
 ): Pick<Trace, 'start' | 'steps'> {
-  let before = start!;
-  const steps = after.map((state, at): TraceStep => {
-    const action = actions[at]!;
-    const changes = wordedChanges(model, before, state);
-    before = state;
-    return { action, ...textsOf(model, action, () => changes), changes, state };
-  });
-  return { start: start!, steps };
+  const steps = states.slice(1).map((_, at) => stepAt(model, states, actions[at]!, at));
+  return { start: states[0]!, steps };
+}
+
+function stepAt(
+  model: Model,
+  states: readonly StateRecord[],
+  action: Action,
+  at: number,
+): TraceStep {
+  const state = states[at + 1]!;
+  const changes = wordedChanges(model, states[at]!, state);
+  return { action, ...textsOf(model, action, () => changes), changes, state };
 }
 
 /**
@@ -225,15 +247,20 @@ export function handledEvent(action: Action): EventData | undefined {
  * @param trace - One that was found or replayed, so that each step is enabled.
  * @returns The steps, each with the state before it.
  */
-export function retraceActions(
+export function retraceActions(...given: Parameters<typeof retraceInSlices>) {
+  return finish(retraceInSlices(...given));
+}
+
+/** {@link retraceActions} with pauses. @internal */
+export function retraceInSlices(
   system: System,
   {
     initial,
     steps,
   }: { readonly initial: number; readonly steps: readonly Pick<TraceStep, 'action'>[] },
-): readonly (SystemStep & { readonly before: Int32Array })[] {
+): Pausable<readonly (SystemStep & { readonly before: Int32Array })[]> {
   let here = initialStates(system)[initial]!;
-  return steps.map(({ action }) => {
+  return mapInSlices(steps, ({ action }) => {
     const step = { ...stepFor(system, here, action)!, before: here };
     here = step.slots;
     return step;
@@ -361,8 +388,16 @@ export function withoutEach<Message>(
  * doesn't return to its first state, apart from messages that pile up, times that have passed, and its `shift`.
  */
 export function verifyTrace(trace: Trace): void {
-  const { model, initial, start, steps, cycle } = trace;
-  if (model.clocks?.ages !== undefined) return;
+  finish(verifyInSlices(trace));
+}
+
+/** The long traces that were replayed. Later calls, which may not be able to pause, skip them. */
+const verified = new WeakSet<Trace>();
+
+/** {@link verifyTrace} with pauses. @internal */
+export function* verifyInSlices(trace: Trace): Pausable<void> {
+  const { model, initial, start, steps } = trace;
+  if (model.clocks?.ages !== undefined || verified.has(trace)) return;
   const reference = new Reference(model);
   let state = reference.start(initial);
   const requireSame = (expected: StateRecord, what: string): void => {
@@ -371,10 +406,16 @@ export function verifyTrace(trace: Trace): void {
     }
   };
   requireSame(start, 'The initial state');
-  for (const [index, step] of steps.entries()) {
+  yield* mapInSlices(steps, (step, index) => {
     state = reference.apply(state, step.action);
     requireSame(step.state, `Action ${index + 1} ("${labelOf(step.action)}")`);
-  }
+  });
+  requireClosedCycle(trace);
+  if (steps.length > longRunSteps) verified.add(trace);
+}
+
+function requireClosedCycle(trace: Trace): void {
+  const { model, steps, cycle } = trace;
   if (cycle === undefined) return;
   const [first, last] = [stateAfter(trace, cycle.start), stateAfter(trace, steps.length)!];
   const messages = withoutEach(last.messages, piledUpIn(trace));

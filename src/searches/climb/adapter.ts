@@ -7,8 +7,8 @@
  */
 import { Climb } from './climb.ts';
 import type { ClimbFinding } from './runs.ts';
-import type { Pausable } from '../../engine/explore/pausable.ts';
-import { SpecError, verifyTrace } from '../../engine/verdict/trace.ts';
+import { finish, type Pausable } from '../../engine/explore/pausable.ts';
+import { longRunSteps, SpecError, verifyTrace } from '../../engine/verdict/trace.ts';
 import type { CheckProgress, PropertyResult } from '../../engine/verdict/verdict.ts';
 import type { Model } from '../../protocol/model.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
@@ -38,12 +38,14 @@ interface ClimbOrders {
 export class ClimbSearch implements SlicedSearch {
   work = 0;
   isAtMilestone = false;
+  isInSlice = false;
   readonly localSteps = 0;
   readonly #climb: Climb;
   readonly #rest: Pausable<never>;
   readonly #traces: EarlyTrace[] = [];
   readonly #orders: ClimbOrders;
   readonly #followed = new Set<PropertyResult>();
+  #hadRisen = false;
 
   constructor(climb: Climb, reached: Reached, orders: ClimbOrders) {
     this.#climb = climb;
@@ -52,9 +54,9 @@ export class ClimbSearch implements SlicedSearch {
   }
 
   advance(): boolean {
-    const { risen } = this.#climb;
-    this.#rest.next();
-    this.isAtMilestone = risen === undefined && this.#climb.risen !== undefined;
+    if (!this.isInSlice) this.#hadRisen = this.#climb.risen !== undefined;
+    this.isInSlice = this.#rest.next().value === 'in slice';
+    this.isAtMilestone = !this.#hadRisen && this.#climb.risen !== undefined;
     return true;
   }
 
@@ -72,9 +74,13 @@ export class ClimbSearch implements SlicedSearch {
       const due = dueFindings(climb);
       for (const finding of due.length > 0 && isReporting() ? due : []) {
         const { about: name, trace: traceOf } = finding;
-        if (typeof name !== 'string') throw new SpecError(name, traceOf());
+        if (typeof name !== 'string') throw new SpecError(name, yield* traceOf());
         if (open().includes(name)) {
-          const trace = yield* shortenRounds(traceOf(), name, (steps) => (this.work += steps));
+          const trace = yield* shortenRounds(
+            yield* traceOf(),
+            name,
+            (steps) => (this.work += steps),
+          );
           this.#traces.push({ name, trace, isShortest: false });
         }
         findings.splice(findings.indexOf(finding), 1);
@@ -104,12 +110,13 @@ export class ClimbSearch implements SlicedSearch {
     return this.#traces.splice(0);
   }
 
-  /** The climb has no outcome. After an interrupt, it hands over its traces unshortened, because a long trace is better than none. */
+  /** The climb has no outcome. After an interrupt, it hands over its traces unshortened, because that is better than none. */
   outcome(ending?: SearchOutcome['ending']): undefined {
     const open = ending === undefined || ending === 'stopped' ? [] : this.#orders.open();
-    for (const { about: name, trace: traceOf } of dueFindings(this.#climb)) {
+    for (const { about: name, end, trace: traceOf } of dueFindings(this.#climb)) {
       if (typeof name !== 'string' || !open.includes(name)) continue;
-      const trace = traceOf();
+      if (ending === 'interrupted' && end.length > longRunSteps) continue;
+      const trace = finish(traceOf());
       verifyTrace(trace);
       this.#traces.push({ name, trace, isShortest: false });
     }

@@ -1,6 +1,7 @@
 import { RareStates } from './rare-states.ts';
 import { CheckedRuns, type LinkedRun } from './runs.ts';
 import { pathTo } from '../../engine/explore/graph-search.ts';
+import { finish } from '../../engine/explore/pausable.ts';
 import { sameSlots } from '../../engine/explore/transition-system.ts';
 import { initialStates } from '../../engine/system/steps.ts';
 import { SpecError } from '../../engine/verdict/trace.ts';
@@ -26,6 +27,7 @@ const addedWorkMax = 1200;
 export function takeRareRuns(
   chosen: ChosenRuns,
   options: Record<'seed' | 'runs' | 'stepsMax' | 'faultWeight', number>,
+  isOver: () => boolean = () => false,
 ): FoundOnPath | undefined {
   const { system, model, safetyChecks: checks, steps: stepsBefore } = chosen;
   const runs = new CheckedRuns(system, { checks, hasFaults: options.faultWeight > 0 });
@@ -35,13 +37,13 @@ export function takeRareRuns(
   const workMax = readWork() + Math.min(workPerRun, addedWorkMax) * options.runs;
   const hasLiveness = Object.values(model.properties).some((one) => hasTrait(one, 'hasLasso'));
   let sideEffect: FoundOnPath | undefined;
-  while (readWork() < workMax) {
+  while (readWork() < workMax && !isOver()) {
     // Liveness is judged on a whole run, which is much longer than its new part. So only some runs are repeated.
     // A choice after the run would pass over the runs that are stuck at once, because these add no steps.
     const isRepeated = hasLiveness && chosen.steps - stepsBefore < runs.stepCount / 2;
     const run = rare.takeRun();
     const suspects = runs.findings.splice(0).map(({ about, end, trace }) => {
-      if (typeof about !== 'string') throw new SpecError(about, trace());
+      if (typeof about !== 'string') throw new SpecError(about, finish(trace()));
       return end;
     });
     if (run === undefined) break;

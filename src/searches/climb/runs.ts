@@ -1,5 +1,6 @@
 /** The runs of the climb: how they are stored, extended and checked, and how much work that takes. */
 import type { Check, StateTest } from '../../engine/explore/checks.ts';
+import { finish, type Pausable } from '../../engine/explore/pausable.ts';
 import { pathTo } from '../../engine/explore/graph-search.ts';
 import { publicStep } from '../../engine/reference/public-step.ts';
 import { judges } from '../../engine/refinement.ts';
@@ -18,7 +19,7 @@ import {
 import { countedEventsOf, countsToward } from '../../engine/verdict/run-bound.ts';
 import { countsSteps } from '../../engine/verdict/obsolete-reduction.ts';
 import { readsTime } from '../../engine/verdict/time.ts';
-import { traceAlong, type Trace, type TraceCycle } from '../../engine/verdict/trace.ts';
+import { traceInSlices, type Trace, type TraceCycle } from '../../engine/verdict/trace.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import { getOrMake } from '../../base/maps.ts';
 import { hasClocks, type Model } from '../../protocol/model.ts';
@@ -66,7 +67,7 @@ export interface ClimbFinding {
   readonly about: string | FaultlineError;
   readonly end: LinkedRun;
   /** Builds the trace. That takes time, because the run may have many thousand steps. */
-  readonly trace: () => Trace;
+  readonly trace: () => Pausable<Trace>;
 }
 
 /** The hashes by which the climb groups actions. */
@@ -377,7 +378,7 @@ export class CheckedRuns {
     this.findings.push({
       about,
       end,
-      trace: () => ({ ...this.traceOf(end), ...(cycle && { cycle }) }),
+      trace: () => this.#traceInSlices(end, cycle),
     });
   }
 
@@ -386,8 +387,13 @@ export class CheckedRuns {
   }
 
   traceOf(run: LinkedRun): Trace {
+    return finish(this.#traceInSlices(run));
+  }
+
+  *#traceInSlices(run: LinkedRun, cycle?: TraceCycle): Pausable<Trace> {
     const { path, actions } = this.#pathOf(run);
-    return traceAlong(this.#model, this.system, path, actions);
+    const trace = yield* traceInSlices(this.#model, this.system, path, actions);
+    return { ...trace, ...(cycle && { cycle }) };
   }
 
   #pathOf(run: LinkedRun): { path: readonly Int32Array[]; actions: readonly Action[] } {

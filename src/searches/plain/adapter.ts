@@ -3,14 +3,8 @@
  * `symmetric` are this search with different options. `plain-run.ts` states what it proves.
  */
 import { mayGrow } from '../growth.ts';
-import { judges } from '../../engine/refinement.ts';
 import { DataWork } from '../../engine/system/data-work.ts';
 import type { StateSlots } from '../../engine/system/state-slots.ts';
-import { initialStates } from '../../engine/system/steps.ts';
-import { System } from '../../engine/system/system.ts';
-import { testPathEnd } from '../../engine/verdict/property-kinds.ts';
-import { needsLaterTimes } from '../../engine/verdict/search-result.ts';
-import { retraceActions, type Trace } from '../../engine/verdict/trace.ts';
 import type { CheckProgress } from '../../engine/verdict/verdict.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { SearchOutcome } from '../outcome.ts';
@@ -123,7 +117,7 @@ export class ExplicitSearch implements SlicedSearch {
     if (seen.search.findings.length === seen.findings) return [];
     seen.findings = seen.search.findings.length;
     const hasMissed = seen.system.stateSlots.obsolete?.wrong !== undefined;
-    const traces = [...this.run.tracesSoFar(this.#told)].filter((entry) => isConfirmed(...entry));
+    const traces = [...this.run.tracesSoFar(this.#told)];
     if (!hasMissed) for (const [name] of traces) this.#told.add(name);
     return traces.map(([name, trace]) => ({ name, trace, isShortest: !hasMissed }));
   }
@@ -145,17 +139,4 @@ export class ExplicitSearch implements SlicedSearch {
     this.#isCutByStates = outcome.ending === 'statesMax';
     return outcome;
   }
-}
-
-/**
- * Whether the end of a trace still violates or witnesses its property if no states are merged. An unfinished search
- * hasn't yet verified that its merged states behave alike.
- */
-function isConfirmed(name: string, trace: Trace): boolean {
-  const { model, initial } = trace;
-  const [system, property] = [new System(model), model.properties[name]!];
-  const steps = retraceActions(system, trace);
-  const path = [initialStates(system)[initial]!, ...steps.map(({ slots }) => slots)];
-  const isShown = testPathEnd(system, name, property, judges)(path);
-  return isShown && !needsLaterTimes(system, name, property, trace);
 }

@@ -57,6 +57,8 @@ export class CheapestSearch implements SlicedSearch {
   /** The outcome at the current bound. Undefined while the search is on its way to the next bound. */
   #outcome: SearchOutcome | undefined;
   #isShortening = false;
+  /** Whether the shortening has paused in the middle of a run. */
+  #isInRun = false;
   /** The value that keeps growing even within `eventsMax`, so that this bound can never be completed. */
   #growth: ConfirmedGrowth | undefined;
 
@@ -76,14 +78,15 @@ export class CheapestSearch implements SlicedSearch {
   }
 
   get isInSlice(): boolean {
-    return this.#search.isInSlice;
+    return this.#search.isInSlice || this.#isInRun;
   }
 
   advance(): boolean {
     const [completed, work] = [this.#completed, this.#roundedWork];
-    const hasMore = this.#rest.next().done !== true;
+    const { done, value } = this.#rest.next();
+    this.#isInRun = value === 'in slice';
     this.isAtMilestone = this.#completed !== completed || this.#roundedWork !== work;
-    return hasMore;
+    return done !== true;
   }
 
   get #roundedWork(): number {

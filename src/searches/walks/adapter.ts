@@ -88,7 +88,7 @@ export class WalkSearch implements SlicedSearch {
         if (!open().includes(name)) continue;
         this.#isShortening = true;
         const trace = yield* shortenInSlices(
-          walked.traceTo(finding),
+          yield* walked.traceTo(finding),
           name,
           (steps) => (this.work += steps * stepWork),
         );

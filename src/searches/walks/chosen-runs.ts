@@ -7,7 +7,8 @@ import type { Check } from '../../engine/explore/checks.ts';
 import { isFault } from '../../engine/system/action.ts';
 import type { System } from '../../engine/system/system.ts';
 import type { VisitedParts } from '../../traces/logs/coverage-record.ts';
-import { shortenTrace } from './shorten.ts';
+import { finish } from '../../engine/explore/pausable.ts';
+import { shortenUntil } from './shorten.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { endsSearch } from '../../engine/verdict/verdict.ts';
 import { drawWait } from '../../base/random.ts';
@@ -83,11 +84,13 @@ export class ChosenRuns {
   /**
    * Takes the chosen steps until no action is enabled or a property is violated.
    *
+   * @param isOver - Ends the run early.
    * @returns Undefined if there is no unexpected violation.
    * @throws SpecError for an error in a chart or a property.
    */
-  follow(choices: readonly RunChoice[]): FoundInRun | undefined {
-    return this.walk(this.#picking(choices));
+  follow(choices: readonly RunChoice[], isOver = () => false): FoundInRun | undefined {
+    const pick = this.#picking(choices);
+    return this.walk((actions) => (isOver() ? undefined : pick(actions)));
   }
 
   /** The transition system, whose actions `walk` offers by number. */
@@ -142,9 +145,9 @@ export class ChosenRuns {
     return foundIn(finding);
   }
 
-  /** The trace of a violation, without unnecessary steps, replayed through XState. */
-  traceTo({ property, finding }: FoundInRun): Trace {
-    return shortenTrace(this.#walked.traceTo(finding), property);
+  /** The trace of a violation, without unnecessary steps, replayed through XState. `isOver` ends the shortening. */
+  traceTo({ property, finding }: FoundInRun, isOver = () => false): Trace {
+    return finish(shortenUntil(finish(this.#walked.traceTo(finding)), property, isOver));
   }
 
   #isUnexpected(name: string): boolean {

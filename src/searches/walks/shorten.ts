@@ -2,7 +2,7 @@
  * Shortens a counterexample or a witness: it removes steps, and keeps each removal after which the trace still shows the
  * property.
  */
-import { finish, type Pausable } from '../../engine/explore/pausable.ts';
+import { finish, pausesAfter, type Pausable } from '../../engine/explore/pausable.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import { rolledUp } from '../../engine/explore/liveness/find-lasso.ts';
 import { Successors, sameSlots } from '../../engine/explore/transition-system.ts';
@@ -31,8 +31,9 @@ import {
   type SystemStep,
 } from '../../engine/system/steps.ts';
 import {
-  traceAlong,
-  verifyTrace,
+  longRunSteps,
+  traceInSlices,
+  verifyInSlices,
   type Trace,
   type TraceCycle,
 } from '../../engine/verdict/trace.ts';
@@ -62,7 +63,7 @@ interface Path {
 }
 
 /** Takes those of the actions that are enabled in turn. Undefined if the resulting path doesn't show the property. */
-type Attempt = (actions: readonly Wanted[]) => Path | undefined;
+type Attempt = (actions: readonly Wanted[]) => Pausable<Path | undefined>;
 
 /**
  * Removes the steps of a trace that aren't needed to show a property. The trace can come from a random walk,
@@ -109,9 +110,8 @@ export function* shortenInSlices(
   const asked = named && { name: property, property: named };
   const attempt = asked && attempts(system, trace, work, asked);
   const start = trace.cycle?.start ?? trace.steps.length;
-  const whole = attempt?.(
-    trace.steps.map(({ action }, at) => ({ action, isRepeated: at >= start })),
-  );
+  const all = trace.steps.map(({ action }, at) => ({ action, isRepeated: at >= start }));
+  const whole = attempt && (yield* attempt(all));
   if (attempt === undefined || whole === undefined) throw notShown(trace, property);
   const counted: Attempt = (wanted) => {
     onSteps?.(wanted.length);
@@ -127,9 +127,27 @@ export function* shortenInSlices(
   const quiet = waits ? yield* withoutUnneeded(loopless, counted, work, isTick) : loopless;
   const { path, actions, cycle } = yield* withoutUnneeded(quiet, counted, work);
   const taken = actions.map(({ action }) => action);
-  const shortened = { ...traceAlong(model, system, path, taken), ...(cycle && { cycle }) };
-  verifyTrace(shortened);
+  const shortened = {
+    ...(yield* traceInSlices(model, system, path, taken)),
+    ...(cycle && { cycle }),
+  };
+  yield* verifyInSlices(shortened);
   return shortened;
+}
+
+/** {@link shortenInSlices} that keeps its best trace so far once `isOver`. @internal */
+export function* shortenUntil(
+  trace: ActionsTaken,
+  property: string,
+  isOver: () => boolean,
+): Pausable<Trace> {
+  const work = { stepsLeft: stepsTakenMax };
+  const shortening = shortenInSlices(trace, property, undefined, work);
+  for (let part = shortening.next(); ; part = shortening.next()) {
+    if (part.done === true) return part.value;
+    if (isOver()) work.stepsLeft = 0;
+    yield part.value;
+  }
 }
 
 /**
@@ -149,7 +167,7 @@ export function* shortenRounds(
     trace.steps.length > 20_000 ||
     isCostlyToRetrace(trace)
   ) {
-    verifyTrace(trace);
+    yield* verifyInSlices(trace);
     return trace;
   }
   return yield* shortenInSlices(trace, property, onSteps, {
@@ -183,9 +201,9 @@ function* withoutTypes(whole: Path, attempt: Attempt, work: Work): Pausable<Path
       yield;
       const end = part * best.actions.length;
       best =
-        attempt(
+        (yield* attempt(
           best.actions.filter(({ action }, at) => at >= end || actionType(action) !== type),
-        ) ?? best;
+        )) ?? best;
     }
   }
   return best;
@@ -208,7 +226,7 @@ function* withoutRepeats(whole: Path, attempt: Attempt, work: Work): Pausable<Pa
     });
     if (work.stepsLeft <= 0 || rest.length === best.actions.length) continue;
     yield;
-    best = attempt(rest) ?? best;
+    best = (yield* attempt(rest)) ?? best;
   }
   return best;
 }
@@ -224,7 +242,7 @@ function* withoutLoops(whole: Path, attempt: Attempt, work: Work): Pausable<Path
       if (actions[start]?.isRepeated !== actions[end - 1]?.isRepeated) continue;
       if (work.stepsLeft <= 0) return best;
       yield;
-      best = attempt([...actions.slice(0, start), ...actions.slice(end)]) ?? best;
+      best = (yield* attempt([...actions.slice(0, start), ...actions.slice(end)])) ?? best;
       if (best.path === path) continue;
       places = placesOf(best.path);
       ends = placesAfter(start);
@@ -262,12 +280,14 @@ function* withoutUnneeded(
     const before = best;
     for (const { start, end } of partsToRemove(() => best.actions.length, size)) {
       if (work.stepsLeft <= 0) return best;
+      // Listing the rest of a long run takes a millisecond, even if no attempt follows.
+      if (best.actions.length > longRunSteps) yield 'in slice';
       const rest = best.actions.filter((one, at) => at < start || at >= end || isKept(one));
       // In a row of equal actions, it makes no difference which ones are removed.
       if (rest.length === best.actions.length || areSame(rest, tried)) continue;
       tried = rest;
       yield;
-      best = attempt(rest) ?? best;
+      best = (yield* attempt(rest)) ?? best;
     }
     if (size === 1 && best === before) return best;
     size = Math.ceil(Math.min(size, best.actions.length) / 2);
@@ -311,9 +331,9 @@ function attempts(
   { initial, cycle }: ActionsTaken,
   work: Work,
   { name, property }: Named<Property>,
-): Attempt {
+): Attempt | undefined {
   const start = initialStates(system)[initial];
-  if (start === undefined) return () => undefined;
+  if (start === undefined) return undefined;
   const go = goingFrom(system, start, work);
   if (!isLiveness(property)) return pathAttempts(system, go, { name, property });
   const asLasso = lassoAttempts(system, go, { name, property });
@@ -321,13 +341,15 @@ function attempts(
   // Without a cycle, the behavior stays in its last state or violates the property however it
   // continues.
   const asPath = pathAttempts(system, go, { name, property });
-  return (wanted) => asLasso(wanted) ?? asPath(wanted);
+  return function* (wanted) {
+    return (yield* asLasso(wanted)) ?? (yield* asPath(wanted));
+  };
 }
 
 function pathAttempts(system: System, go: Go, { name, property }: Named<Property>): Attempt {
   const shows = testPathEnd(system, name, property, judges);
-  return (wanted) => {
-    const way = go(wanted, shows);
+  return function* (wanted) {
+    const way = yield* go(wanted, shows);
     return way && shows(way.path) ? way : undefined;
   };
 }
@@ -338,8 +360,8 @@ function lassoAttempts(
   { name, property }: Named<LivenessProperty>,
 ): Attempt {
   const compiled = compileLiveness(system, name, property);
-  return (wanted) => {
-    const way = go(wanted);
+  return function* (wanted) {
+    const way = yield* go(wanted);
     if (way === undefined) return undefined;
     const { path } = way;
     const actions = way.actions.map(({ action }) => action);
@@ -365,7 +387,7 @@ function lassoAttempts(
  * Takes the enabled actions, to the end or until `isEnough`. Undefined if the path would continue from a
  * state outside the constraint, where a check stops as well.
  */
-type Go = (wanted: readonly Wanted[], isEnough?: PathEndTest) => Path | undefined;
+type Go = (wanted: readonly Wanted[], isEnough?: PathEndTest) => Pausable<Path | undefined>;
 
 const knownStatesMax = 10_000;
 
@@ -389,9 +411,10 @@ function goingFrom(system: System, start: Int32Array, work: Work): Go {
       () => (isInside(path) ? stepsFrom(system, slotsNow(system, slots), sink) : undefined),
     );
   };
-  return (wanted, isEnough) => {
+  return function* (wanted, isEnough) {
     const [actions, path]: [Wanted[], Int32Array[]] = [[], [start]];
-    for (const one of wanted) {
+    for (const [index, one] of wanted.entries()) {
+      if (pausesAfter(index)) yield 'in slice';
       if (isEnough?.(path) === true) return { actions, path };
       const before = newWork();
       const steps = stepsAfter(path);

@@ -9,14 +9,14 @@ import {
   type WalkCheck,
   type WalkFinding,
 } from './random-walk.ts';
-import { SpecError, traceAlong, type Trace } from '../../engine/verdict/trace.ts';
+import { SpecError, traceInSlices, type Trace } from '../../engine/verdict/trace.ts';
 import { System } from '../../engine/system/system.ts';
 import { compileConstraint } from './run-stepper.ts';
 import { TimedPace } from './timed-pace.ts';
 import type { Walked } from '../../engine/explore/transition-system.ts';
 import { anyBehavior } from '../../engine/explore/liveness/find-lasso.ts';
 import { checkOf, compileLiveness, violatingCycle } from '../../engine/verdict/property-kinds.ts';
-import { finish } from '../../engine/explore/pausable.ts';
+import { finish, type Pausable } from '../../engine/explore/pausable.ts';
 import { judges } from '../../engine/refinement.ts';
 import { lassoInTime } from '../../engine/verdict/time.ts';
 
@@ -62,24 +62,24 @@ export class WalkedModel {
     } catch (error) {
       const { walked } = walk;
       if (!(error instanceof FaultlineError) || walked.path.length === 0) throw error;
-      throw new SpecError(error, this.#traceOf(walked));
+      throw new SpecError(error, finish(this.#traceOf(walked)));
     }
   }
 
   /** The trace to a finding, not shortened. */
-  traceTo(finding: WalkFinding): Trace {
+  traceTo(finding: WalkFinding): Pausable<Trace> {
     const name = this.names[finding.check]!;
     const property = this.model.protocol.properties[name] as Property;
     return isLiveness(property) ? this.#lassoOf(name, property, finding) : this.#traceOf(finding);
   }
 
-  #traceOf({ path, actions }: Walked): Trace {
+  #traceOf({ path, actions }: Walked): Pausable<Trace> {
     const taken = actions.map((action) => this.system.action(action));
-    return traceAlong(this.model, this.system, path, taken);
+    return traceInSlices(this.model, this.system, path, taken);
   }
 
-  #lassoOf(name: string, property: LivenessProperty, finding: WalkFinding): Trace {
-    const trace = this.#traceOf(finding);
+  *#lassoOf(name: string, property: LivenessProperty, finding: WalkFinding): Pausable<Trace> {
+    const trace = yield* this.#traceOf(finding);
     const { path, cycleStart = path.length - 1 } = finding;
     const actions = trace.steps.map(({ action }) => action);
     const cycle = violatingCycle(this.system, name, property, { path, actions, cycleStart });

@@ -10,6 +10,8 @@
  * cuts off a run, rules out a proof. A counterexample only counts once it is replayed without zones.
  */
 import { zoneCoverage } from './coverage.ts';
+import { finish } from '../../engine/explore/pausable.ts';
+import { longRunSteps } from '../../engine/verdict/trace.ts';
 import { neverFailing } from '../../engine/statechart/environment.ts';
 import { assumedIn } from '../../engine/statechart/plain-actions.ts';
 import { outlasts, type Wait } from '../../engine/system/time/clock-reads.ts';
@@ -22,6 +24,7 @@ import { Unsupported } from './cases.ts';
 import { hasBound, whyNoZones } from './scope.ts';
 import { Endless } from './fields.ts';
 import { ZoneRun } from './zone-run.ts';
+import type { ZoneNode } from './zone-store.ts';
 import { eventsMin } from '../growth.ts';
 import {
   once,
@@ -91,10 +94,15 @@ export class ZoneSearch implements SlicedSearch {
     return this.#run.work;
   }
 
+  get isInSlice(): boolean {
+    return this.#run.isInSlice;
+  }
+
   advance(): boolean {
     const [run, { statesMax = Infinity, bytesMax = Infinity, learns }] = [this.#run, this.#orders];
     if (this.#unsuited !== undefined && !learns) return false;
     const hasMore = run.advance(workOf.slice);
+    if (run.isInSlice) return true;
     if (hasMore && run.store.count > statesMax) this.#limit = 'statesMax';
     else if (hasMore && run.bytes > bytesMax / 2) this.#limit = 'bytesMax';
     const fits = this.#limit === undefined && run.bytes <= heapBytesMax;
@@ -206,7 +214,7 @@ export class ZoneSearch implements SlicedSearch {
       ].sort(),
       ...((proof ?? covered) === undefined && run.traces.size === 0
         ? { assumed: [], knownSteps: [], measureCoverage: unknownCoverage }
-        : this.#audit(properties)),
+        : this.#audit(properties, ending === 'interrupted')),
     };
   }
 
@@ -289,15 +297,18 @@ export class ZoneSearch implements SlicedSearch {
 
   /**
    * The input for the audit. It needs real data, so it gets replays of the random walks and of a run to each of
-   * `ZoneRun.landmarks`.
+   * `ZoneRun.landmarks`. After an interrupt, it does without long runs.
    */
   #audit(
     properties: SearchOutcome['properties'],
+    isInterrupted: boolean,
   ): Pick<SearchOutcome, 'assumed' | 'knownSteps' | 'measureCoverage'> {
     const run = this.#run;
     const ends = run.proof ? [...run.walkEnds, ...run.landmarks] : run.covered ? run.landmarks : [];
-    const walks = ends.flatMap((end) => run.runs.find(end, end).slice(0, 1));
-    const system = run.replays.systemAfter(walks);
+    const walks = ends
+      .filter((end) => !isInterrupted || !isFar(end))
+      .flatMap((end) => run.runs.find(end, end).slice(0, 1));
+    const system = finish(run.replays.systemAfter(walks));
     const charts = new Set(run.steps.known.map(({ step }) => step.next.snapshot.machine));
     return {
       assumed: [
@@ -314,6 +325,14 @@ export class ZoneSearch implements SlicedSearch {
       measureCoverage: once(() => zoneCoverage(run, system, properties)),
     };
   }
+}
+
+/** Whether the run to a node is a long one. */
+function isFar(node: ZoneNode): boolean {
+  let count = 0;
+  for (let { parent } = node; parent !== undefined && count <= longRunSteps; { parent } = parent)
+    count += 1;
+  return count > longRunSteps;
 }
 
 /** The likeliest cause if a search has left properties open. */

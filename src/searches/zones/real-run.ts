@@ -1,4 +1,5 @@
 /** Finds a run with real times and ids that ends in a given zone. */
+import { finish, pausesAfter, type Pausable } from '../../engine/explore/pausable.ts';
 import { greatestCommonDivisor } from '../../engine/statechart/chart.ts';
 import { startTime } from '../../protocol/clock-time.ts';
 import type { ZoneGoal } from './goals.ts';
@@ -73,16 +74,21 @@ export class RealRuns {
   }
 
   /** Runs to a goal, in the roundest times that were found. None if only a widening seems to reach it, and several only with drift. */
-  find(
+  find(node: ZoneNode, goal: Omit<ZoneGoal, 'error'>): readonly PointRun[] {
+    return finish(this.findInSlices(node, goal));
+  }
+
+  /** {@link find} with pauses. */
+  *findInSlices(
     node: ZoneNode,
     { zone, waitMs, edge, guesses }: Omit<ZoneGoal, 'error'>,
-  ): readonly PointRun[] {
+  ): Pausable<readonly PointRun[]> {
     if (node.parent === undefined) return [{ start: this.startPoint, steps: [] }];
     const { waits } = this.#steps;
     const last = { node, zone, guesses: [...(guesses ?? []), ...(edge?.guesses ?? [])] };
-    const exact = this.#firstStage(last, 1);
+    const exact = yield* this.#firstStage(last, 1);
     for (const unit of exact ? this.#units : []) {
-      const first = unit === 1 ? exact : this.#firstStage(last, unit);
+      const first = unit === 1 ? exact : yield* this.#firstStage(last, unit);
       const runs = paces
         .slice(0, waits.driftMs === 0 ? 1 : undefined)
         .flatMap((pace) => (first && this.#runFrom(first, pace)) ?? []);
@@ -101,10 +107,11 @@ export class RealRuns {
   }
 
   /** Goes backward from a stage to the root. Each point of each stage leads to the goal. */
-  #firstStage(last: Stage, unit: number): Stage | undefined {
+  *#firstStage(last: Stage, unit: number): Pausable<Stage | undefined> {
     const { terms, waits } = this.#steps;
     const open = [this.#stagesBefore(last, unit)];
     for (let deadEnds = 0; open.length > 0 && deadEnds < deadEndsMax;) {
+      if (pausesAfter(open.length)) yield 'in slice';
       const { value: stage } = open.at(-1)!.next();
       if (stage === undefined) [open.length, deadEnds] = [open.length - 1, deadEnds + 1];
       else if (stage.node.parent !== undefined) open.push(this.#stagesBefore(stage, unit));

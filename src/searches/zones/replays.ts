@@ -2,6 +2,7 @@
  * Replays the runs that zones have found, with real numbers and without zones. A widened zone may contain states that
  * no run reaches, so only a replayed run counts as a counterexample or a witness.
  */
+import { pausesAfter, type Pausable } from '../../engine/explore/pausable.ts';
 import { judges } from '../../engine/refinement.ts';
 import { greatestCommonDivisor } from '../../engine/statechart/chart.ts';
 import type { Action } from '../../engine/system/action.ts';
@@ -21,7 +22,13 @@ import { withTick } from '../../engine/system/time/tick-length.ts';
 import { horizonAskedBy } from '../../engine/system/time/horizon.ts';
 import type { SlotLasso } from '../../engine/verdict/liveness.ts';
 import { reportedCycle, testPathEnd } from '../../engine/verdict/property-kinds.ts';
-import { SpecError, traceAlong, verifyTrace, type Trace } from '../../engine/verdict/trace.ts';
+import {
+  SpecError,
+  traceAlong,
+  traceInSlices,
+  verifyInSlices,
+  type Trace,
+} from '../../engine/verdict/trace.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import { memoize } from '../../base/maps.ts';
 import { hasClocks, type Model } from '../../protocol/model.ts';
@@ -57,29 +64,31 @@ export class Replays {
    *
    * @throws SpecError if the run shows an error in a chart or a property; Unsupported if it leaves the constraint.
    */
-  traceOf(run: PointRun, name: string): Trace | undefined {
+  traceOf(run: PointRun, name: string): Pausable<Trace | undefined> {
+    return this.#withSystem([run], startsMax.traced, (system) => this.#traceIn(system, run, name));
+  }
+
+  *#traceIn(system: System, run: PointRun, name: string): Pausable<Trace | undefined> {
     const property = this.#model.properties[name]!;
-    return this.#withSystem([run], startsMax.traced, (system) => {
-      const isLimited = typeof this.#model.faults.drift?.max === 'number';
-      if (!isLimited && !system.stateSlots.model.faults.drift && this.#errorsIn([run]).size > 0)
-        return void this.skipped.add(name);
-      for (const start of this.#startsOf(system, run)) {
-        let cycle: Trace['cycle'];
-        const shows = (lasso: SlotLasso) =>
-          run.cycle
-            ? (cycle = reportedCycle(system, name, property, lasso)) !== undefined
-            : testPathEnd(system, name, property, judges)(lasso.path);
-        const taken = this.#follow(system, start, run, { shows, onOutside: withdraw });
-        if (taken === undefined) continue;
-        const trace = {
-          ...traceAlong(system.stateSlots.model, system, taken.path, taken.actions),
-          ...(cycle && { cycle }),
-        };
-        verifyTrace(trace);
-        return trace;
-      }
-      return undefined;
-    });
+    const isLimited = typeof this.#model.faults.drift?.max === 'number';
+    if (!isLimited && !system.stateSlots.model.faults.drift && this.#errorsIn([run]).size > 0)
+      return void this.skipped.add(name);
+    for (const start of this.#startsOf(system, run)) {
+      let cycle: Trace['cycle'];
+      const shows = (lasso: SlotLasso) =>
+        run.cycle
+          ? (cycle = reportedCycle(system, name, property, lasso)) !== undefined
+          : testPathEnd(system, name, property, judges)(lasso.path);
+      const taken = yield* this.#follow(system, start, run, { shows, onOutside: withdraw });
+      if (taken === undefined) continue;
+      const trace = {
+        ...(yield* traceInSlices(system.stateSlots.model, system, taken.path, taken.actions)),
+        ...(cycle && { cycle }),
+      };
+      yield* verifyInSlices(trace);
+      return trace;
+    }
+    return undefined;
   }
 
   /**
@@ -87,24 +96,25 @@ export class Replays {
    *
    * @throws SpecError if that shows an error in a chart or a property.
    */
-  systemAfter(runs: readonly PointRun[]): System {
-    return this.#withSystem(runs, startsMax.cheap, (system) => {
-      const tests = Object.entries(this.#model.properties)
-        .filter(([, one]) => !hasTrait(one, 'readsDeadlocks') && !hasTrait(one, 'needsGoalSearch'))
-        .map(([name, property]) => testPathEnd(system, name, property, judges));
-      const visit = (path: readonly Int32Array[]) => tests.forEach((test) => test(path.slice(-2)));
-      const isInside = insideTest(system);
-      const shows = ({ path }: SlotLasso) => {
-        if (!isInside(path.at(-1)!)) return true;
-        for (const { slots } of stepsFrom(system, path.at(-1)!)) visit([...path, slots]);
-        return true;
-      };
-      for (const run of runs)
-        this.#startsOf(system, run).some((start) =>
-          this.#follow(system, start, run, { visit, shows }),
-        );
-      return system;
-    });
+  systemAfter(runs: readonly PointRun[]): Pausable<System> {
+    return this.#withSystem(runs, startsMax.cheap, (system) => this.#takeAll(system, runs));
+  }
+
+  *#takeAll(system: System, runs: readonly PointRun[]): Pausable<System> {
+    const tests = Object.entries(this.#model.properties)
+      .filter(([, one]) => !hasTrait(one, 'readsDeadlocks') && !hasTrait(one, 'needsGoalSearch'))
+      .map(([name, property]) => testPathEnd(system, name, property, judges));
+    const visit = (path: readonly Int32Array[]) => tests.forEach((test) => test(path.slice(-2)));
+    const isInside = insideTest(system);
+    const shows = ({ path }: SlotLasso) => {
+      if (!isInside(path.at(-1)!)) return true;
+      for (const { slots } of stepsFrom(system, path.at(-1)!)) visit([...path, slots]);
+      return true;
+    };
+    for (const run of runs)
+      for (const start of this.#startsOf(system, run))
+        if (yield* this.#follow(system, start, run, { visit, shows })) break;
+    return system;
   }
 
   /** The initial states in which a run may begin. */
@@ -122,7 +132,7 @@ export class Replays {
   }
 
   /** The states of a run. Undefined if an action isn't enabled, or if the run doesn't show what it should. */
-  #follow(
+  *#follow(
     system: System,
     start: Int32Array,
     { steps, cycle = [] }: PointRun,
@@ -136,7 +146,7 @@ export class Replays {
       /** Called if the run would go on from a state outside the constraint. */
       readonly onOutside?: () => void;
     },
-  ): SlotLasso | undefined {
+  ): Pausable<SlotLasso | undefined> {
     const { stateSlots } = system;
     const [path, actions]: [Int32Array[], Action[]] = [[start], []];
     const isInside = insideTest(system);
@@ -158,13 +168,20 @@ export class Replays {
       visit?.(path);
       return true;
     };
-    const takesAll = (all: readonly PointStep[]) =>
-      all.every((step) => this.#actionsOf(step, stateSlots.model).every(takes));
+    const actionsOf = (step: PointStep) => this.#actionsOf(step, stateSlots.model);
+    function* takesAll(all: readonly PointStep[]): Pausable<boolean> {
+      for (const step of all)
+        for (const action of actionsOf(step)) {
+          if (!takes(action)) return false;
+          if (pausesAfter(actions.length)) yield 'in slice';
+        }
+      return true;
+    }
     try {
       visit?.(path);
-      if (!takesAll(steps.slice(1))) return undefined;
+      if (!(yield* takesAll(steps.slice(1)))) return undefined;
       const lasso = { path, actions, cycleStart: actions.length };
-      return takesAll(cycle) && shows(lasso) ? lasso : undefined;
+      return (yield* takesAll(cycle)) && shows(lasso) ? lasso : undefined;
     } catch (error) {
       if (!(error instanceof FaultlineError)) throw error;
       throw new SpecError(error, traceAlong(stateSlots.model, system, path, actions));
@@ -194,14 +211,14 @@ export class Replays {
   }
 
   /** Calls `work` with a system whose tick is the longest that divides all durations in the runs. */
-  #withSystem<Result>(
+  *#withSystem<Result>(
     runs: readonly PointRun[],
     countMax: number,
-    work: (system: System) => Result,
-  ): Result {
+    work: (system: System) => Pausable<Result>,
+  ): Pausable<Result> {
     const { isTimed, commonTick, reporter, waits } = this.#steps;
     this.work += 10_000;
-    if (!isTimed) return work(new System(this.#model));
+    if (!isTimed) return yield* work(new System(this.#model));
     const durations = runs.flatMap(({ start, steps, cycle = [] }) => [
       ...waits.clocks.map((clock) => Math.abs(start[clock]! - start[nowIndex]!)),
       ...[...steps, ...cycle].map(({ before, after }) => after[nowIndex]! - before[nowIndex]!),
@@ -212,13 +229,13 @@ export class Replays {
     });
     try {
       const tick = durations.reduce(greatestCommonDivisor, commonTick);
-      return work(
+      return yield* work(
         new System(reporter.clock.isRead ? withClocks(tick) : withTick(this.#model, tick)),
       );
     } catch (error) {
       // A system also computes the steps beside the run, which zones may not have seen yet.
       if (!isOddDelay(error) && horizonAskedBy(error) === undefined) throw error;
-      return work(new System(withClocks(1)));
+      return yield* work(new System(withClocks(1)));
     }
   }
 

@@ -113,6 +113,8 @@ export class ZoneRun {
   readonly #graphs = new WeakMap<object, ShapeGraph>();
   #fieldsVersion = 0;
   #earlierWork = 0;
+  /** While a slice is paused in a long run: the work and the number of traces at which that slice ends. */
+  #slice: { readonly end: number; readonly size: number } | undefined;
 
   /**
    * @param tried - The precisions to use.
@@ -182,11 +184,19 @@ export class ZoneRun {
    */
   advance(work: number): boolean {
     return this.steps.reporter.guardingTexts(() => {
-      const [end, { size }] = [this.work + work, this.traces];
-      while (this.work < end && this.traces.size === size)
-        if (this.#rest.next().done === true) return false;
+      const slice = this.#slice ?? { end: this.work + work, size: this.traces.size };
+      do {
+        const { done, value } = this.#rest.next();
+        this.#slice = value === 'in slice' ? slice : undefined;
+        if (done === true) return false;
+      } while (!this.isInSlice && this.work < slice.end && this.traces.size === slice.size);
       return true;
     });
+  }
+
+  /** Whether {@link advance} has paused in the middle of a long run. */
+  get isInSlice(): boolean {
+    return this.#slice !== undefined;
   }
 
   /** Whether a predicate is true in some zone of the proof. Undefined without a proof, or if zones can't follow it. */
@@ -246,7 +256,7 @@ export class ZoneRun {
     try {
       for (let hasGap = !isWhole; open.size > 0; hints.gap = undefined) {
         for (let node = store.next(); node !== undefined; node = store.next()) {
-          this.#visit(node, hints);
+          yield* this.#visit(node, hints);
           if (this.#isStale) return true;
           yield;
         }
@@ -353,7 +363,7 @@ export class ZoneRun {
     ) {
       const hints: Hints = { counts: new Map(), gap: undefined };
       for (const node of this.#walk(Math.min(detours.firstSteps + index, scouting.steps))) {
-        this.#checkSafety(node, this.graph.expand(node.shape, node.zone).edges, hints);
+        yield* this.#checkSafety(node, this.graph.expand(node.shape, node.zone).edges, hints);
         yield;
       }
       if (this.#isStale) return;
@@ -396,7 +406,7 @@ export class ZoneRun {
     const isHinted = (name: string) => hints.counts.has(name);
     let livenessAt = this.work + earlyLiveness.work;
     for (let node = store.next(); node !== undefined; node = store.next()) {
-      this.#visit(node, hints);
+      yield* this.#visit(node, hints);
       if (this.#otherPredicates.length > 0 && this.work > livenessAt && !store.isConverging) {
         yield* this.#checkLiveness(livelockWalks[precision] / 2);
         livenessAt = earlyLiveness.factor * this.work;
@@ -448,9 +458,7 @@ export class ZoneRun {
     const vertices = yield* productOfCells(cells, terms.violations);
     // In a graph that is cut off, a violation that a finite run shows needn't lead to a cycle.
     const lost = this.isBounded ? lostAmong(vertices, terms.violations) : [];
-    for (const { cell } of lost.slice(0, walksMax))
-      for (const run of this.runs.find(cell.node, cell))
-        if (this.open.has(name)) this.#noteTrace(name, this.replays.traceOf(run, name));
+    for (const { cell } of lost.slice(0, walksMax)) yield* this.#replay(name, cell.node, cell);
     if (lost.length > 0) return false;
     const components = yield* suspectComponents(cells, vertices);
     this.goals.requirePilesUnseen();
@@ -461,10 +469,16 @@ export class ZoneRun {
     for (let index = 0; index < (best ? livelockWalks.few : walksMax); index += 1) {
       const run = yield* livelocks.attempt(index);
       if (run && run.steps.length + run.cycle!.length < (best?.steps.length ?? Infinity))
-        best = this.replays.traceOf(run, name) ?? best;
+        best = (yield* this.replays.traceOf(run, name)) ?? best;
     }
     this.#noteTrace(name, best);
     return false;
+  }
+
+  /** Notes the first run to a goal that the replay confirms. */
+  *#replay(name: string, node: ZoneNode, goal: Omit<ZoneGoal, 'error'>): Pausable<void> {
+    for (const run of yield* this.runs.findInSlices(node, goal))
+      if (this.open.has(name)) this.#noteTrace(name, yield* this.replays.traceOf(run, name));
   }
 
   #noteTrace(name: string, trace: Trace | undefined): void {
@@ -489,13 +503,13 @@ export class ZoneRun {
     }
   }
 
-  #visit(node: StoredNode, hints: Hints): void {
+  *#visit(node: StoredNode, hints: Hints): Pausable<void> {
     const { graph, store, goals } = this;
     const { shape, zone } = node;
     const { size } = goals.lastSites;
     const { edges, errors } = graph.expand(shape, zone);
-    errors.push(...this.#checkSafety(node, edges, hints));
-    for (const goal of errors) this.#meetInZone(node, goal, hints);
+    errors.push(...(yield* this.#checkSafety(node, edges, hints)));
+    for (const goal of errors) yield* this.#meetInZone(node, goal, hints);
     if (shape.id > 0)
       for (const one of this.#otherPredicates) goals.partsWhere(one, true, shape, zone);
     if (goals.lastSites.size > size) this.landmarks.push(node);
@@ -509,16 +523,20 @@ export class ZoneRun {
   }
 
   /** Confirms the goals of the open safety properties at a node. Returns the parts of its zone in which one throws an error. */
-  #checkSafety(node: ZoneNode, edges: readonly ShapeEdge[], hints: Hints): readonly ZoneGoal[] {
+  *#checkSafety(
+    node: ZoneNode,
+    edges: readonly ShapeEdge[],
+    hints: Hints,
+  ): Pausable<readonly ZoneGoal[]> {
     const errors: ZoneGoal[] = [];
     for (const [name, property] of node.shape.id === 0 ? [] : this.open) {
       if (isLiveness(property)) continue;
       for (const goal of this.goals.find(property, this.graph, node.shape, node.zone)) {
-        if (goal.error === undefined) this.#confirm(name, node, goal, hints);
+        if (goal.error === undefined) yield* this.#confirm(name, node, goal, hints);
         else errors.push(goal);
       }
       if (property.kind === 'stepInvariant')
-        this.#checkSteps([name, property.holds], node, edges, hints);
+        yield* this.#checkSteps([name, property.holds], node, edges, hints);
     }
     return errors;
   }
@@ -535,36 +553,35 @@ export class ZoneRun {
     return this.#seenParts.size > size;
   }
 
-  #checkSteps(
+  *#checkSteps(
     [name, holds]: readonly [string, (before: View, after: View) => boolean],
     parent: ZoneNode,
     edges: readonly ShapeEdge[],
     hints: Hints,
-  ): void {
+  ): Pausable<void> {
     for (const edge of edges) {
       for (const goal of this.goals.violationsOn(holds, parent.shape, edge)) {
-        if (goal.error === undefined) this.#confirm(name, parent, { ...goal, edge }, hints);
-        else this.#meetInZone(parent, goal, hints);
+        if (goal.error === undefined) yield* this.#confirm(name, parent, { ...goal, edge }, hints);
+        else yield* this.#meetInZone(parent, goal, hints);
       }
     }
   }
 
   /** Looks for a real run to a goal. That is costly, so it only tries for the 1st, 2nd, 4th, 8th … goal of a property. */
-  #confirm(name: string, node: ZoneNode, goal: ZoneGoal, { counts }: Hints): void {
+  *#confirm(name: string, node: ZoneNode, goal: ZoneGoal, { counts }: Hints): Pausable<void> {
     if (this.#onlyLearns) return;
     const count = (counts.get(name) ?? 0) + 1;
     counts.set(name, count);
     this.hinted.add(name);
     if (!this.open.has(name) || !Number.isInteger(Math.log2(count))) return;
-    for (const run of this.runs.find(node, goal))
-      if (this.open.has(name)) this.#noteTrace(name, this.replays.traceOf(run, name));
+    yield* this.#replay(name, node, goal);
   }
 
   /**
    * Handles a call that has thrown in a zone. The zone may be widened, so the error only counts if a real run reaches
    * it.
    */
-  #meetInZone(node: ZoneNode, goal: ZoneGoal, hints: Hints): void {
+  *#meetInZone(node: ZoneNode, goal: ZoneGoal, hints: Hints): Pausable<void> {
     const error = goal.error!;
     if (error instanceof Unsupported) this.steps.fields.demote(error.variables);
     if (
@@ -574,10 +591,10 @@ export class ZoneRun {
     )
       return;
     hints.gap = error;
-    const [run] = this.runs.find(node, goal);
+    const [run] = yield* this.runs.findInSlices(node, goal);
     if (run === undefined) return;
     if (error instanceof Unsupported) return this.#meetOnRun(error);
-    this.replays.systemAfter([run]);
+    yield* this.replays.systemAfter([run]);
     this.#meetOnRun(
       new Unsupported(
         `code that a proof cannot follow has thrown an error (${error.message.split('\n')[0]!})`,
