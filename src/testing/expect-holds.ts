@@ -88,14 +88,19 @@ export function expectCaught(
 ): CheckResult {
   const started = performance.now();
   const model = modelToCheck(protocol, { ...options, mutation });
-  const limited = readOptions(new CheckDeadline().limiting(options));
+  const deadline = new CheckDeadline();
+  const limited = readOptions(deadline.limiting(options));
   const result = runCheck(model, limited, abilities()) as CheckResult;
   const checked = { result, started };
   const { violates = '', steps } = protocol.mutations[mutation] ?? {};
   const found = checked.result.properties.find(({ name }) => name === violates);
   const name = `The mutation "${mutation}" of "${protocol.id}"`;
   if (found?.verdict !== 'violated') {
-    throw failure(`${name} does not violate ${violates}.`, checked, expectCaught);
+    const isOpen = result.ending === 'interrupted' && found?.verdict === 'unknown';
+    const problem = isOpen
+      ? [`${name} may or may not violate ${violates}.`, ...deadline.excuse(result)].join(' ')
+      : `${name} does not violate ${violates}.`;
+    throw failure(problem, checked, expectCaught);
   }
   const isAsDeclared = options.size === undefined && options.parameters === undefined;
   // A number that was declared for the search with a horizon counts the ticks up to it.

@@ -13,6 +13,7 @@ import { eventTypesOf } from '../engine/functions/event-types.ts';
 import { isUntried } from '../check/machine/findings.ts';
 import { conditionText, doubtsOf, doubtText } from '../report/text/doubts.ts';
 import { counted } from '../report/text-layout.ts';
+import { CheckDeadline } from './check-deadline.ts';
 import { shareText } from './share-text.ts';
 import type { CheckOptions } from '../searches/options.ts';
 import type { CheckResult } from '../check/result.ts';
@@ -32,7 +33,7 @@ export interface NeverOptions extends Omit<MachineNotes, 'name'>, Pick<CheckOpti
  * @param isWrong - Whether a state is one of those. It must depend on nothing but the state.
  * @returns The result of the check, for more assertions.
  * @throws Error if the machine gets there, or if that isn't known: a part of it can't be explored, no event left its initial
- * state, or `isWrong` asks for a state that other payloads or a higher limit may reach. FaultlineError like `checkSync`.
+ * state, or `isWrong` asks for a state that other payloads or a higher limit may reach, or the test has too little time. FaultlineError like `checkSync`.
  *
  * @example
  * const cart = createMachine({
@@ -53,6 +54,7 @@ export function expectNever<Machine extends AnyStateMachine>(
   isWrong: (state: ProcessView<Machine>) => boolean,
   { statesMax, ...notes }: NeverOptions = {},
 ): CheckResult {
+  const deadline = new CheckDeadline();
   const protocol = protocolOfMachine(machine, notes);
   const { invariant } = propertiesFor();
   const asked = { states: new Set<string>(), tags: new Set<string>() };
@@ -60,7 +62,10 @@ export function expectNever<Machine extends AnyStateMachine>(
     'the machine never gets there',
     ({ processes }) => !isWrong(noting(processes[0] as unknown as ProcessView<Machine>, asked)),
   );
-  const result = checkSync({ ...protocol, properties: { never } }, { statesMax });
+  const result = checkSync(
+    { ...protocol, properties: { never } },
+    deadline.limiting({ statesMax }),
+  );
   const name = machine.id === unnamed ? 'The machine' : `The machine "${machine.id}"`;
   const property = result.properties[0]!;
   const { trace } = property;
@@ -83,6 +88,10 @@ export function expectNever<Machine extends AnyStateMachine>(
       shareText(protocol.id, page),
     ];
     throw failure(`${name} gets into such a state. ${lines.join('\n')}`);
+  }
+  if (result.ending === 'interrupted') {
+    const open = `${name} may get into such a state after its first ${counted(result.distinctStates, 'state')}.`;
+    throw failure([open, ...deadline.excuse(result)].join(' '));
   }
   const tagged = nodesOf(machine).filter(({ tags }) => tags.some((tag) => asked.tags.has(tag)));
   const doubt = unansweredText(result, [

@@ -21,6 +21,8 @@ import type { Trace } from '../engine/verdict/trace.ts';
 import { requireLimits, type WalkResult } from '../check/walk.ts';
 import { testCoverage } from './coverage-file.ts';
 import { testFolder } from './share-text.ts';
+import { isDebugged } from './programs/watchdog.ts';
+import { currentTimeout, Deadline } from './test-timeout.ts';
 import { runLive } from './live-runs.ts';
 import { keepingGlobals } from '../protocol/without-clock.ts';
 import { worstViolation } from '../engine/verdict/verdict.ts';
@@ -84,7 +86,7 @@ export class ViolationError extends Error {
  * @param protocol - Made by `defineProtocol`.
  * @param options - Size, parameters, mutation, faults; the number and length of the runs.
  * @throws ViolationError with the shortened trace, the command that replays it, and the seed of fast-check;
- * Error if too little was checked; FaultlineError and SpecError like `checkSync`.
+ * Error if too little was checked, or shortly before the test's timeout; FaultlineError and SpecError like `checkSync`.
  *
  * @example
  * it('holds for nine participants as far as runs can tell', async () => {
@@ -98,11 +100,17 @@ export async function expectNoViolation(
   const { runs = 100, stepsMax = 200, faultWeight = 1 } = options;
   requireKeys('What expectNoViolation is given', options, runsOptionKeys);
   requireLimits('expectNoViolation', { runs, stepsMax, faultWeight }, 1);
+  const deadline = new Deadline(isDebugged() ? undefined : currentTimeout());
   await keepingGlobals(async () => {
     const model = modelForRuns(protocol, options);
     for (const text of ruledOutTexts(model)) console.warn(text);
     if (needsLiveRuns(model)) reportLiveRuns(await runLive(model, options), options.save);
-    else await runToLimit(withProbedHorizon(model), { runs, stepsMax, faultWeight }, options);
+    else
+      await runToLimit(
+        withProbedHorizon(model),
+        { runs, stepsMax, faultWeight, deadline },
+        options,
+      );
   });
 }
 
@@ -116,7 +124,9 @@ async function runToLimit(...[model, ...rest]: Parameters<typeof runCharts>): Pr
   }
 }
 
-type RunLimits = Record<'runs' | 'stepsMax' | 'faultWeight', number>;
+type RunLimits = Record<'runs' | 'stepsMax' | 'faultWeight', number> & {
+  readonly deadline: Deadline;
+};
 
 /** The result of the runs, with the options that repeat a violation. */
 interface RunsOutcome extends Pick<RunsOptions, 'seed' | 'path'> {
@@ -134,6 +144,13 @@ async function runCharts(model: Model, limits: RunLimits, options: RunsOptions):
     seed = 0,
     path,
   } = await takeRuns(chosen, limits, options).finally(() => coverage?.save(spec));
+  const { deadline } = limits;
+  if (found === undefined && deadline.hasCut) {
+    const rest = numRuns < limits.runs ? '' : ', before the runs from rare states had ended';
+    throw deadline.error(
+      `It is not known whether runs of "${model.protocol.id}" violate a property: time ran out after ${numRuns} of ${counted(limits.runs, 'run')}${rest}.`,
+    );
+  }
   if (found === undefined) {
     // A path selects a single run.
     requireChecked(chosen, { taken: numRuns, asked: options.path === undefined ? limits.runs : 1 });
@@ -142,7 +159,7 @@ async function runCharts(model: Model, limits: RunLimits, options: RunsOptions):
   const again = `seed: ${seed}${path === undefined ? '' : `, path: '${path}'`}`;
   throw reportViolation(
     model,
-    { property: found.property, trace: chosen.traceTo(found) },
+    { property: found.property, trace: chosen.traceTo(found, deadline.isOver) },
     { save, spec, numRuns, again, isRare: isRarePath(path ?? '') },
   );
 }
@@ -153,7 +170,7 @@ async function takeRuns(
   limits: RunLimits,
   { seed, path }: RunsOptions,
 ): Promise<RunsOutcome> {
-  const { runs, stepsMax } = limits;
+  const { runs, stepsMax, deadline } = limits;
   if (path !== undefined && isRarePath(path))
     return { found: followRarePath(chosen, path), numRuns: 1, seed, path };
   const fc = await needed('fast-check', () => import('fast-check'));
@@ -164,10 +181,12 @@ async function takeRuns(
   });
   const details = await checkProperty(
     fc,
-    fc.property(
-      fc.array(choice, { maxLength: stepsMax, size: 'max' }),
-      (taken) => chosen.follow(taken) === undefined,
-    ),
+    fc.property(fc.array(choice, { maxLength: stepsMax, size: 'max' }), (taken) => {
+      const found = chosen.follow(taken, deadline.isOver);
+      // This error interrupts fast-check, which keeps the smallest failure so far.
+      if (found === undefined && deadline.hasCut) throw new fc.PreconditionFailure(true);
+      return found === undefined;
+    }),
     { numRuns: runs, ...(seed !== undefined && { seed }), ...(path !== undefined && { path }) },
   );
   const { seed: usedSeed, counterexample, counterexamplePath, numRuns } = details;
@@ -181,7 +200,7 @@ async function takeRuns(
   const { sideEffect } = chosen;
   if (sideEffect !== undefined || path !== undefined || numRuns < runs)
     return { found: sideEffect, numRuns: sideEffect?.run ?? numRuns, seed: usedSeed };
-  const found = takeRareRuns(chosen, { ...limits, seed: usedSeed });
+  const found = takeRareRuns(chosen, { ...limits, seed: usedSeed }, deadline.isOver);
   return { found, numRuns, seed: usedSeed, path: found?.path };
 }
 

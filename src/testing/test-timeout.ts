@@ -36,13 +36,7 @@ export async function withinTimeout<Value>(
     timer = setTimeout(
       () => {
         const reached = progress();
-        reject(
-          reached instanceof Error
-            ? reached
-            : new Error(
-                `${reached} The timeout of this test is ${timeout.ms} ms.\n  Fix: ${timeout.fix}.`,
-              ),
-        );
+        reject(reached instanceof Error ? reached : timeoutError(reached, timeout));
       },
       Math.max(0, timeout.leftMs - marginMs),
     );
@@ -51,6 +45,36 @@ export async function withinTimeout<Value>(
     return await Promise.race([work(), late]);
   } finally {
     clearTimeout(timer);
+  }
+}
+
+function timeoutError(reached: string, { ms, fix }: TestTimeout): Error {
+  return new Error(`${reached} The timeout of this test is ${ms} ms.\n  Fix: ${fix}.`);
+}
+
+/** Work that blocks the thread ends this share of its time before the timeout, within these milliseconds. */
+const blockingMargin = { share: 0.1, minMs: 2 * marginMs, maxMs: 1000 };
+
+/** Ends work that blocks the thread, which no timer can do, shortly before the running test would time out. */
+export class Deadline {
+  /** Whether {@link isOver} has returned true, so that some work is missing. */
+  hasCut = false;
+  readonly #timeout: TestTimeout | undefined;
+  readonly #endsAt: number = Infinity;
+
+  constructor(timeout: TestTimeout | undefined) {
+    this.#timeout = timeout;
+    if (timeout?.isCertain !== true && timeout?.isStrict !== true) return;
+    const { share, minMs, maxMs } = blockingMargin;
+    const { leftMs } = timeout;
+    this.#endsAt = realNow() + leftMs - Math.min(maxMs, Math.max(minMs, share * leftMs));
+  }
+
+  readonly isOver = (): boolean => (this.hasCut ||= realNow() > this.#endsAt);
+
+  /** The error that fails the test, after a sentence on how far the work is. */
+  error(reached: string): Error {
+    return timeoutError(reached, this.#timeout!);
   }
 }
 
@@ -325,12 +349,13 @@ function nodeTimeouts(): readonly TestTimeout[] {
     test ? [test, ...withParents(test.parent)] : [];
   const own = nodeOwners.get(executionAsyncResource());
   // A callback may belong to a server that an earlier test has started.
-  const tests = own === undefined || own.endTime ? [...nodeTests] : withParents(own);
+  const isCertain = own !== undefined && !own.endTime;
+  const tests = isCertain ? withParents(own) : [...nodeTests];
   return tests.flatMap(({ timeout: ms, startTime, endTime }) => {
     if (typeof ms !== 'number' || typeof startTime !== 'bigint' || endTime) return [];
     const leftMs = ms - Number(process.hrtime.bigint() - startTime) / 1e6;
     const fix = `give the test, and any suite around it, more time: test('…', { timeout: ${longerTime(ms)} }, async () => { … })`;
-    return leftMs > 0 ? { ms, leftMs, isCertain: false, fix } : [];
+    return leftMs > 0 ? { ms, leftMs, isCertain, fix } : [];
   });
 }
 

@@ -7,6 +7,7 @@ import { xstateTestModel } from '../../engine/reference/live-chart.ts';
 import type { Action } from '../../engine/system/action.ts';
 import { counted } from '../../report/text-layout.ts';
 import { testCoverage } from '../coverage-file.ts';
+import { currentTimeout, Deadline } from '../test-timeout.ts';
 import { ConformanceTest, describeUndeclared } from './conformance-test.ts';
 import { Continuations, type Continuation } from './continuations.ts';
 import { coverSteps, repeatSteps, shortcuts } from './cover-steps.ts';
@@ -237,7 +238,7 @@ function cutText({ title }: Protocol, statesMax: number): string {
  * Finds few paths that cover every step of every process, for tests that run them in their own way.
  *
  * @returns By process, in the order of the protocol.
- * @throws Error if there is no step to test; FaultlineError and SpecError like `checkSync`.
+ * @throws Error if there is no step to test, or shortly before the test's timeout; FaultlineError and SpecError like `checkSync`.
  *
  * Cost: the search, a second expansion of each state, and the cost of `coverSteps`.
  */
@@ -279,8 +280,15 @@ async function planProcesses(
   onAction?: (action: Action) => void,
 ): Promise<readonly PlannedProcess[]> {
   const { protocol } = model;
+  const deadline = new Deadline(currentTimeout());
+  const requireTime = (doing: string) => {
+    if (deadline.isOver())
+      throw deadline.error(`No step of "${protocol.id}" was tested: time ran out ${doing}.`);
+  };
+  const onStates = (count: number) =>
+    requireTime(`while it was explored, with ${count} states so far`);
   const runner = TestModel ?? (await xstateTestModel());
-  const graphs = localSteps(model, statesMax, onAction).filter(
+  const graphs = localSteps(model, statesMax, onAction, onStates).filter(
     ({ declaration }) => declaration.role === (role ?? declaration.role),
   );
   const isCut = graphs.some(({ isComplete }) => !isComplete);

@@ -14,7 +14,7 @@ import type { ProcessState } from '../../engine/system/process-states.ts';
 import type { ProcessTable } from '../../engine/system/process-table.ts';
 import type { System } from '../../engine/system/system.ts';
 import type { SearchRun } from '../../engine/verdict/search-run.ts';
-import { searchedRun } from '../../traces/simulation/state-graph.ts';
+import { graphRun } from '../../traces/simulation/state-graph.ts';
 import { jsonKey } from '../../engine/system/steps.ts';
 import { storedSlots } from '../../engine/verdict/trace.ts';
 import { listIgnored } from '../../searches/walks/step-enumerator.ts';
@@ -80,6 +80,9 @@ export interface LocalStepGraph {
 /** The default of `statesMax`. */
 export const statesMaxDefault = 100_000;
 
+/** Few, because a state with many events can take milliseconds. */
+const statesPerSlice = 100;
+
 /** The limit on the size of the model. */
 export interface StepsOptions extends ModelChoices {
   /** The maximum number of states to explore. Default: 100,000. */
@@ -91,6 +94,7 @@ export interface StepsOptions extends ModelChoices {
  * ignores is a step too, which changes nothing: any message in flight, and any stimulus.
  *
  * @param onAction - Called once with each action of the model.
+ * @param onStates - Called often with the number of states so far. It can end the work by throwing.
  * @returns By process, in the order of the model.
  * @throws SpecError for an error in a chart.
  *
@@ -100,14 +104,17 @@ export function localSteps(
   model: Model,
   statesMax = statesMaxDefault,
   onAction: (action: Action) => void = () => undefined,
+  onStates: (count: number) => void = () => undefined,
 ): readonly LocalStepGraph[] {
-  const run = searchedRun(withProbedHorizon(model), statesMax);
+  const run = graphRun(withProbedHorizon(model), statesMax);
+  const tell = () => onStates(run.search.store.count);
+  while (run.advance(statesPerSlice)) tell();
   const { stateSlots } = run.system;
   const collectors = stateSlots.processes.map(
     (process, slot) => new Collector(model, process, slot),
   );
   const pairs = collectors.map(() => new Set<number>());
-  for (const { slot, id, before, after } of processSteps(run, pairs, onAction)) {
+  for (const { slot, id, before, after } of processSteps(run, pairs, onAction, tell)) {
     const localIn = (slots: Int32Array) =>
       stateSlots.processes[slot]!.local(stateSlots.pair(slot, slots[slot]!).local);
     const step = run.system.stepIn(id, before);
@@ -116,6 +123,7 @@ export function localSteps(
   for (const [slot, values] of pairs.entries()) {
     const seen = new Map<number, Set<Trigger>>();
     for (const value of values) {
+      tell();
       for (const { local, trigger, step } of listIgnored(run.system, slot, value)) {
         const triggers = getOrMake(
           seen,
@@ -150,6 +158,7 @@ function* processSteps(
   { system, search }: SearchRun,
   pairs: readonly Set<number>[],
   onAction: (action: Action) => void,
+  onState: () => void,
 ): Generator<SystemStep> {
   const { distinct, frontier } = search.progress();
   const slotOf = slotsOfActions(system, onAction);
@@ -161,6 +170,7 @@ function* processSteps(
   };
   const sink = new Successors();
   for (let state = 0; state < distinct - frontier; state += 1) {
+    onState();
     const before = storedSlots(search.store, state);
     for (const [slot, values] of pairs.entries()) values.add(before[slot]!);
     const { layout } = system;
