@@ -21,10 +21,16 @@ import {
   secondName,
   type CommandInput,
 } from '../options/options.ts';
-import { exitCodes, type ExitCode } from '../exit.ts';
+import { endingSignals, exitCodes, type ExitCode } from '../exit.ts';
 import { textOptions, writeOut } from '../terminal.ts';
 import { printText } from '../trace-files.ts';
-import { inTurns, machinesOf, readFiles, runModule } from '../load/project/read-files.ts';
+import {
+  interruptedText,
+  inTurns,
+  machinesOf,
+  readFiles,
+  runModule,
+} from '../load/project/read-files.ts';
 import { isFolderOrGlob, makesCharts, nothingIn, sourceFiles } from './source-files.ts';
 
 /** The check of one machine or protocol, or why there is none. */
@@ -58,7 +64,10 @@ export async function checkProject(given: CheckInput): Promise<ExitCode> {
   const paths = given.arguments.flatMap((one) =>
     isFolderOrGlob(one, []) ? sourceFiles(one).paths : [one].filter(makesCharts),
   );
-  const files = await readFiles([...new Set(paths)]);
+  const interruption = new AbortController();
+  const { signal } = interruption;
+  for (const name of endingSignals) process.on(name, () => interruption.abort());
+  const files = await readFiles([...new Set(paths)], undefined, signal);
   const machines = machinesOf(files);
   const children = new Set(machines.flatMap(({ actors }) => actors.map(({ machine }) => machine)));
   const protocols = new Map(
@@ -66,7 +75,11 @@ export async function checkProject(given: CheckInput): Promise<ExitCode> {
   );
   const left: readonly Line[] = [
     ...files.flatMap(({ path, problems }) =>
-      problems.map((problem) => ({ spec: path, code: exitCodes.refused, problem })),
+      problems.map((problem) => ({
+        spec: path,
+        code: problem === interruptedText ? exitCodes.interrupted : exitCodes.refused,
+        problem,
+      })),
     ),
     // A child without a name of its own is explored with its parent.
     ...machines
@@ -88,7 +101,7 @@ export async function checkProject(given: CheckInput): Promise<ExitCode> {
   const search = isJson || given.written.search !== undefined ? [] : ['--option:search', 'auto'];
   const checks = inTurns(tasks, ({ spec, omitted }) => {
     const names = sharedOptions.filter((name) => name !== omitted);
-    return checkApart(spec, [...argvFor(given, names), ...search]);
+    return checkApart(spec, [...argvFor(given, names), ...search], signal);
   });
   for (const pending of [...checks, ...left]) {
     lines.push(await pending);
@@ -97,6 +110,7 @@ export async function checkProject(given: CheckInput): Promise<ExitCode> {
   const blocked = blockedAttempts();
   if (isJson) await printText(jsonText({ checks: lines, ...(blocked.length > 0 && { blocked }) }));
   else writeOut(lastLines(lines));
+  if (signal.aborted) return exitCodes.interrupted;
   const worst = [exitCodes.violated, exitCodes.refused, exitCodes.unknown] as const;
   return worst.find((code) => lines.some((line) => line.code === code)) ?? exitCodes.holds;
 }
@@ -115,17 +129,27 @@ export function argvFor<Values>(
 }
 
 /** Runs `faultline check` in a process of its own, so that the result is the same as that of the command. It changes nothing. */
-export async function checkApart(spec: string, argv: readonly string[]): Promise<Line> {
-  const { code, stdout, stderr } = await runModule('cli/project/check-worker', [
-    'check',
-    spec,
-    '--option:json',
-    ...argv,
-  ]);
+export async function checkApart(
+  spec: string,
+  argv: readonly string[],
+  signal?: AbortSignal,
+): Promise<Line> {
+  const { code, stdout, stderr } = await runModule(
+    'cli/project/check-worker',
+    ['check', spec, '--option:json', ...argv],
+    { signal },
+  );
   const isDecided =
     code === exitCodes.holds || code === exitCodes.violated || code === exitCodes.unknown;
   if (isDecided && stdout.startsWith('{'))
     return { spec, code, check: JSON.parse(stdout) as CheckJson };
+  if (signal?.aborted === true && code !== exitCodes.refused) {
+    const isWhole = code === exitCodes.interrupted && stdout.startsWith('{');
+    const found = isWhole
+      ? { check: JSON.parse(stdout) as CheckJson }
+      : { problem: interruptedText };
+    return { spec, code: exitCodes.interrupted, ...found };
+  }
   const problem = /^\[FL\d+\][^]*/m.exec(stderr)?.[0] ?? 'The check ended without a result.';
   return {
     spec,
@@ -149,7 +173,8 @@ function lineText({ spec, code, check, problem = '' }: Line, given: CheckInput):
         ? ['!', palette.warn]
         : [glyphs.good, palette.good];
   const says = check === undefined ? problem.split(/\n\s*Fix:/)[0]! : resultText(check);
-  const text = onOneLine(`${spec}: ${says.replaceAll(/\s+/g, ' ')}`);
+  const cut = check !== undefined && code === exitCodes.interrupted ? 'interrupted: ' : '';
+  const text = onOneLine(`${spec}: ${cut}${says.replaceAll(/\s+/g, ' ')}`);
   // A line for each machine is easy to search, so only errors are wrapped.
   const lines = check === undefined ? hang(`${sign} `, text, columns) : [`${sign} ${text}`];
   const all = [...lines, ...findingLines(problems, namedMax, options)];
@@ -194,7 +219,13 @@ function resultText(check: CheckJson): string {
 function lastLines(lines: readonly Line[]): string {
   const checked = lines.filter(({ check }) => check !== undefined);
   const left = lines.length - checked.length;
-  const count = `\n${checked.length} checked${left === 0 ? '' : `, ${left} not checked`}.`;
+  const cut = checked.filter(({ code }) => code === exitCodes.interrupted).length;
+  const counts = [
+    `${checked.length - cut} checked`,
+    ...(cut === 0 ? [] : [`${cut} interrupted`]),
+    ...(left === 0 ? [] : [`${left} not checked`]),
+  ];
+  const count = `\n${counts.join(', ')}.`;
   const hasProblem = ({ check }: Line) =>
     check?.machine?.findings.some(({ severity }) => severity !== 'note');
   const example =

@@ -14,21 +14,26 @@ import type { FileContents, FoundMachine } from './file-contents.ts';
 export async function readFiles(
   paths: readonly string[],
   onProgress: (path: string) => void = () => undefined,
+  signal?: AbortSignal,
 ): Promise<readonly FileContents[]> {
   return Promise.all(
     inTurns(paths, (path) => {
       onProgress(path);
-      return readFile(path);
+      return readFile(path, signal);
     }),
   );
 }
 
-async function readFile(path: string): Promise<FileContents> {
+async function readFile(path: string, signal: AbortSignal | undefined): Promise<FileContents> {
   const failed = (problem: string) => ({ path, machines: [], protocols: [], problems: [problem] });
   if (/\.(?:vue|svelte|astro)$/i.test(path)) {
     return failed('A machine in a component file cannot be loaded. Move it to a .ts or .js file.');
   }
-  const { message, stderr } = await runModule('cli/load/project/read-worker', [path], readingMaxMs);
+  const { message, stderr } = await runModule('cli/load/project/read-worker', [path], {
+    timeout: readingMaxMs,
+    signal,
+  });
+  if (message === undefined && signal?.aborted === true) return failed(interruptedText);
   if (message === undefined) {
     return failed(/^\[FL\d+\][^]*/m.exec(stderr)?.[0].trim() ?? 'The file never finishes loading.');
   }
@@ -36,6 +41,9 @@ async function readFile(path: string): Promise<FileContents> {
   if (contents.machines.length > 0) requireXStateOf(resolve(path));
   return contents;
 }
+
+/** Why a file or a check has no result. */
+export const interruptedText = 'interrupted before it had a result.';
 
 /** A file that takes longer is in an endless loop. */
 const readingMaxMs = 180_000;
@@ -53,17 +61,27 @@ export interface ProcessOutput {
 /** The descriptor on which a child process reports what its guard has blocked, as lines of JSON. */
 export const attemptsFd = 4;
 
-/**
- * Runs a module of Faultline in another process, which ends with this one. The module imports `guarded-child.ts` first.
- *
- * @param input - Its standard input. Use it for lists: a command line of Windows has at most 32,767 characters.
- */
-export function runModule(
+/** How to run another process. */
+interface ProcessOptions {
+  /** In milliseconds. */
+  readonly timeout?: number;
+  /** Its standard input. Use it for lists: a command line of Windows has at most 32,767 characters. */
+  readonly input?: string;
+  /** Asks the process for its results so far. The caller then handles Ctrl-C, which otherwise ends the command at once. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** How long an interrupted process may take to print its results. */
+const lastWordsMs = 800;
+
+/** Runs a module of Faultline in another process, which ends with this one. The module imports `guarded-child.ts` first. */
+export async function runModule(
   module: AddressedModule,
   argv: readonly string[],
-  timeout?: number,
-  input?: string,
+  { timeout, input, signal }: ProcessOptions = {},
 ): Promise<ProcessOutput> {
+  const output = { stdout: '', stderr: '', message: undefined as unknown };
+  if (signal?.aborted === true) return { ...output, code: null };
   const child = unguarded(() =>
     fork(modulePath(module), argv, {
       stdio: [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe', 'ipc', 'pipe'],
@@ -80,8 +98,13 @@ export function runModule(
   // A signal would end this process without the event, and leave the child running.
   const interrupt = () => endAtOnce(exitCodes.interrupted);
   process.on('exit', stop);
-  for (const signal of endingSignals) process.on(signal, interrupt);
-  const output = { stdout: '', stderr: '', message: undefined as unknown };
+  if (signal === undefined) for (const name of endingSignals) process.on(name, interrupt);
+  // A terminal sends Ctrl-C to the child, too, and a second signal would end it without results. So it gets a message.
+  const askToEnd = () => {
+    child.send('interrupt', () => undefined);
+    setTimeout(stop, lastWordsMs).unref();
+  };
+  signal?.addEventListener('abort', askToEnd);
   for (const name of ['stdout', 'stderr'] as const) {
     child[name]!.setEncoding('utf8').on('data', (text: string) => (output[name] += text));
   }
@@ -89,7 +112,8 @@ export function runModule(
   return new Promise((done, fail) => {
     child.on('error', fail).on('close', (code) => {
       process.off('exit', stop);
-      for (const signal of endingSignals) process.off(signal, interrupt);
+      for (const name of endingSignals) process.off(name, interrupt);
+      signal?.removeEventListener('abort', askToEnd);
       done({ ...output, code });
     });
   });

@@ -20,7 +20,10 @@ export interface TypesQuery {
 export async function readTypes(queries: readonly TypesQuery[]): Promise<readonly DeclaredTypes[]> {
   if (queries.length === 0) return [];
   const input = JSON.stringify(queries.map(({ file, line, name }) => ({ file, line, name })));
-  const { message } = await runModule('cli/load/project/types-worker', [], compilingMaxMs, input);
+  const { message } = await runModule('cli/load/project/types-worker', [], {
+    timeout: compilingMaxMs,
+    input,
+  });
   const failed = { whyUnknown: 'the TypeScript compiler ran out of time or memory' };
   return (message as readonly DeclaredTypes[] | undefined) ?? queries.map(() => failed);
 }
