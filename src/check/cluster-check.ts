@@ -5,6 +5,7 @@ import { finishedSearch } from '../searches/sliced-search.ts';
 import { portableAttempts } from './schedule/attempts.ts';
 import { plainAttempt } from './schedule/plain.ts';
 import { runSchedule } from './schedule/schedule.ts';
+import { withPauses } from './given-options.ts';
 import { runCheck } from './plan.ts';
 import { withProbedHorizon } from '../engine/system/time/clock-probe.ts';
 import type { CheckResult, CheckOutcome } from './result.ts';
@@ -23,7 +24,7 @@ export async function checkTogether(
   protocol: Protocol,
   options: ClusterOptions,
 ): Promise<CheckResult> {
-  const search = (model: Model) => searchTogether(model, options);
+  const search = (model: Model) => searchTogether(model, withPauses(options));
   return runCheck(modelOf(protocol, options), options, { search, isShared: true });
 }
 

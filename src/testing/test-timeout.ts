@@ -4,7 +4,7 @@ import { clearTimeout, setTimeout } from 'node:timers';
 import { parseArgs } from 'node:util';
 
 /** How long before the runner's timeout a matcher fails, in milliseconds. */
-const marginMs = 50;
+export const marginMs = 50;
 
 /** The timeout of a running test. */
 export interface TestTimeout {

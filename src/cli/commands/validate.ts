@@ -2,6 +2,7 @@ import { FaultlineError } from '../../base/errors.ts';
 import { modelOf, notAskedIn } from '../../protocol/model.ts';
 import { ruledOutTexts } from '../../report/text/model-text.ts';
 import { counted, onOneLine } from '../../report/text-layout.ts';
+import { betweenSlices } from '../../searches/slices.ts';
 import { VisitedParts } from '../../traces/logs/coverage-record.ts';
 import { LogFollower, type Unexplained } from '../../traces/logs/follow-log.ts';
 import {
@@ -16,6 +17,7 @@ import { LogTally, titledList } from '../log-tally.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
 import { refuse, type CommandRun } from '../options/options.ts';
 import { exitCodes, type ExitCode } from '../exit.ts';
+import { progressLine, withProgress, type Visible } from '../progress.ts';
 import { printText } from '../trace-files.ts';
 import type { ValidateInput } from './validate-options.ts';
 
@@ -50,23 +52,24 @@ export const validateCommand: CommandRun<ValidateInput> = async (typed) => {
       isExact,
       onStep: coverage && ((step) => visited.addLogged(step)),
     });
-    const result = await validated(follower, series, {
-      unlogged,
-      silent,
-      notes,
-      cutFiles,
-      uncounted,
-    });
+    const missing = { unlogged, silent, notes, cutFiles, uncounted };
+    const line = progressLine(process.stderr, (count: number) => counted(count, 'event'));
+    const result = await withProgress(line, (visible) =>
+      validated(follower, series, missing, visible),
+    );
     follower.end();
     return { ...result, visited };
   };
   // The charts come first, because they also know what a process has sent if a crash has cut off its log.
   const exact = await follow(true);
-  const isFinal = exact.code === exitCodes.holds || found.protocol.logs === undefined;
+  const isFinal =
+    exact.code === exitCodes.holds ||
+    exact.code === exitCodes.interrupted ||
+    found.protocol.logs === undefined;
   const { lines, code, visited } = isFinal ? exact : await follow(false);
   const caveat = !isFinal && code === exitCodes.holds ? [passedByRules] : [];
   await printText(`${[...lines, ...caveat].join('\n')}\n`);
-  coverage?.append(visited, 'production', found.spec);
+  if (code !== exitCodes.interrupted) coverage?.append(visited, 'production', found.spec);
   return code;
 };
 
@@ -117,6 +120,7 @@ async function validated(
   follower: LogFollower,
   series: readonly (readonly string[])[],
   { unlogged, silent, notes, cutFiles, uncounted }: Missing,
+  visible: Visible<number>,
 ): Promise<{ readonly lines: readonly string[]; readonly code: ExitCode }> {
   const { model } = follower;
   const tally = new LogTally(model);
@@ -128,6 +132,11 @@ async function validated(
       violated.set(name, `${counted(explained, 'event')}${limitText(follower)}`);
     }
   };
+  const violationLines = () =>
+    [...violated].map(
+      ([name, after]) =>
+        `✗ ${model.properties[name]?.says ?? name} (${name}): violated after ${after}.`,
+    );
   judge();
   const onTaken = (event: LoggedEvent) => {
     tally.add(event);
@@ -145,6 +154,10 @@ async function validated(
     places.set(event, last);
     unexplained = merger.take(event);
     if (unexplained !== undefined) break;
+    if (visible.isPauseDue() && !(await betweenSlices(explained, visible))) {
+      const soFar = `Interrupted: the first ${counted(explained, 'event')} can be explained.`;
+      return { lines: [...notes, soFar, ...violationLines()], code: exitCodes.interrupted };
+    }
   }
   unexplained ??= merger.end();
   const left = unlogged.filter((kind) => kind !== 'observed');
@@ -184,10 +197,7 @@ async function validated(
           ...(unexplained.allowed.length === 0 ? [] : ['  The protocol allows here:']),
           ...unexplained.allowed.map((label) => `    ${label}`),
         ]),
-    ...[...violated].map(
-      ([name, after]) =>
-        `✗ ${model.properties[name]?.says ?? name} (${name}): violated after ${after}.`,
-    ),
+    ...violationLines(),
   );
   return { lines, code: exitCodes.violated };
 }

@@ -121,7 +121,10 @@ export class ConformanceRunner {
     for (const id of this.#enumerator.answered) this.#answered.add(id);
     const found = this.#settings.skipsProperties ? undefined : this.#evaluate(run);
     if (found !== undefined) {
-      this.violation = { property: found.property, trace: this.#chosen.traceTo(found) };
+      this.violation = {
+        property: found.property,
+        trace: this.#chosen.traceTo(found, () => this.#test.isLate),
+      };
       throw new Error(`The run violates ${found.property}.`);
     }
     this.runCount += 1;
@@ -129,6 +132,7 @@ export class ConformanceRunner {
 
   /** Takes the step that comes first in a random order. */
   async advance(run: OpenRun, order: number): Promise<void> {
+    if (this.#test.isLate) await this.#test.yield();
     const step = this.#choose(run, order);
     if (step === undefined) {
       run.idleCount = idleStepsMax;

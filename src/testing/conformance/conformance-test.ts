@@ -6,7 +6,7 @@ import { getOrMake } from '../../base/maps.ts';
 import { isInherent } from '../../protocol/chosen-faults.ts';
 import { allFaultKinds, faultKinds, type FaultKind } from '../../protocol/faults.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
-import { currentTimeout, realNow, withinTimeout } from '../test-timeout.ts';
+import { currentTimeout, marginMs, realNow, withinTimeout } from '../test-timeout.ts';
 import { DrivenProcess, type AnyImplement } from './driven-process.ts';
 import type { ExpectedStep } from './local-steps.ts';
 import { TestScope } from './test-scope.ts';
@@ -87,6 +87,11 @@ export class ConformanceTest {
     });
   }
 
+  /** Whether the timeout is so near that each step has to {@link yield}. Otherwise, a long run would outlast the test. */
+  get isLate(): boolean {
+    return realNow() > this.#timeoutAt - marginMs;
+  }
+
   /**
    * Lets timers fire, which synchronous implementations never would.
    *
@@ -107,7 +112,10 @@ export class ConformanceTest {
     let count = 0;
     this.#scope.firesStaleAtOnce = true;
     try {
-      while (count < steps.length) await driven.take(steps[count++]!);
+      while (count < steps.length) {
+        if (this.isLate) await this.yield();
+        await driven.take(steps[count++]!);
+      }
       await driven.stop();
       return undefined;
     } catch (error) {

@@ -14,6 +14,7 @@ export interface GraphStep {
  *
  * @param start - The start of every path.
  * @param lengthMax - A path ends at this length, to stay readable. It may exceed it to reach its first uncovered edge.
+ * @param onPath - Called before each path. It can end the work by throwing.
  * @returns Paths, each as a list of edge indices.
  *
  * Cost: a breadth-first search each time a path has no uncovered edge to continue with.
@@ -22,12 +23,14 @@ export function coverSteps(
   arrows: readonly GraphStep[],
   start: number,
   lengthMax: number,
+  onPath: () => void = () => undefined,
 ): readonly (readonly number[])[] {
   const leaving = edgesByStart(arrows);
   const open = new Set(arrows.keys());
   const wayFrom = (place: number) => wayTo(arrows, leaving, place, (arrow) => open.has(arrow));
   const paths: number[][] = [];
   for (let way = wayFrom(start); way !== undefined; way = wayFrom(start)) {
+    onPath();
     const path: number[] = [];
     while (way !== undefined && (path.length === 0 || path.length + way.length <= lengthMax)) {
       way.forEach((arrow) => open.delete(arrow));

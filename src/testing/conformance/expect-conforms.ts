@@ -139,6 +139,7 @@ async function takePaths(
     const follow = async (path: PathTest) => {
       count = 0;
       const happen = async (step: ExpectedStep) => {
+        if (test.isLate) await test.yield();
         count += 1;
         await subject.take(step);
         taken += 1;
@@ -305,7 +306,7 @@ async function planProcesses(
     graphs.filter(({ hasAnswers }) => hasAnswers).map(({ declaration }) => declaration.id),
   );
   return graphs.map((graph) => ({
-    ...pathsOf(graph, stepsMax, runner),
+    ...pathsOf(graph, stepsMax, runner, () => requireTime('while its paths were planned')),
     graph,
     ...((isCut || graph.hasAnswers) && { complete: false as const }),
   }));
@@ -323,19 +324,20 @@ function pathsOf(
   { declaration: { id, role, chart }, arrows, ignored }: LocalStepGraph,
   stepsMax: number,
   TestModel: TestModelClass,
+  requireTime: () => void,
 ): Omit<PlannedProcess, 'graph'> {
   const all = [...arrows, ...ignored];
   const stepsOf = (path: readonly number[]) => path.map((index) => all[index]!.step);
   // A process remembers nothing across a start, except durable data.
   const isKept = (index: number) => !['start', 'crash'].includes(all[index]!.step.cause.kind);
-  const covering = coverSteps(arrows, 0, stepsMax);
+  const covering = coverSteps(arrows, 0, stepsMax, requireTime);
   const paths = repeatSteps(all, covering, { isKept, loops: arrows.length }).map(stepsOf);
   return {
     id,
     role,
     chart,
     steps: new Set(covering.flat()).size,
-    paths: pathTests(paths, TestModel),
+    paths: pathTests(paths, TestModel, requireTime),
     *shorter(path) {
       const indices = path.map((step) => all.findIndex((arrow) => arrow.step === step));
       for (const other of shortcuts(all, indices)) yield* pathTests([stepsOf(other)], TestModel);

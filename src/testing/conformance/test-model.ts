@@ -1,3 +1,4 @@
+import { getOrMake } from '../../base/maps.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
 import { isAlike, jsonData } from '../../protocol/plain-data.ts';
 import { addToMessage } from './implementation.ts';
@@ -62,24 +63,33 @@ interface GivenTestPath {
  * only a single chart without timers.
  *
  * @param paths - Lists of steps, each from the start of a process.
+ * @param onStep - Called often. It can end the work by throwing.
  * @returns One test for each path, except for prefixes of others.
  */
 export function pathTests(
   paths: readonly (readonly ExpectedStep[])[],
   TestModel: TestModelClass,
+  onStep: () => void = () => undefined,
 ): readonly PathTest[] {
   // `TestModel` drops a path whose events are those of another, and different steps can have the same label.
-  const types = new Map([...new Set(paths.flat())].map((step, index) => [step, `step ${index}`]));
+  const types = new Map<ExpectedStep, string>();
+  const eventOf = (step: ExpectedStep) => {
+    onStep();
+    return { type: getOrMake(types, step, () => `step ${types.size}`) };
+  };
   const statePaths = paths.map((steps): StatePath => ({
     state: steps.at(-1)!,
-    steps: steps.map((step) => ({ event: { type: types.get(step)! }, state: step })),
+    steps: steps.map((step) => ({ event: eventOf(step), state: step })),
     weight: steps.length,
   }));
   const model = new (TestModel as unknown as UsedTestModel)(logic, {
     events: [],
     stateMatcher: (_: ExpectedStep, key: string) => key === '*',
     serializeState: ({ label }: ExpectedStep) => label,
-    serializeEvent: ({ type }: { readonly type: string }) => type,
+    serializeEvent: ({ type }: { readonly type: string }) => {
+      onStep();
+      return type;
+    },
   });
   return model
     .getPaths(() => statePaths)

@@ -71,8 +71,8 @@ interface ProcessOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** How long an interrupted process may take to print its results. */
-const lastWordsMs = 800;
+/** An interrupted process is killed after this time. It needs less than a second, unless it is stuck or the machine is busy. */
+const reportingMaxMs = 2000;
 
 /** Runs a module of Faultline in another process, which ends with this one. The module imports `guarded-child.ts` first. */
 export async function runModule(
@@ -102,7 +102,7 @@ export async function runModule(
   // A terminal sends Ctrl-C to the child, too, and a second signal would end it without results. So it gets a message.
   const askToEnd = () => {
     child.send('interrupt', () => undefined);
-    setTimeout(stop, lastWordsMs).unref();
+    setTimeout(stop, reportingMaxMs).unref();
   };
   signal?.addEventListener('abort', askToEnd);
   for (const name of ['stdout', 'stderr'] as const) {
