@@ -182,7 +182,8 @@ function* takeWalks(model: Model, options: AsyncWalkOptions): Waiting<WalkOutcom
   }
   // The walks may have merged states that a chart can tell apart. Its policy knows that now.
   if (run.isOutdated && signal?.aborted !== true) return yield* takeWalks(model, options);
-  for (const _ of run.replayFindings()) if (isPauseDue?.() !== false) yield* wait(pause?.());
+  const replay = run.replayFindings();
+  while (replay.next().done !== true) if (isPauseDue?.() !== false) yield* wait(pause?.());
   return run.outcome();
 }
 

@@ -110,7 +110,7 @@ export class ClimbSearch implements SlicedSearch {
     return this.#traces.splice(0);
   }
 
-  /** The climb has no outcome. After an interrupt, it hands over its traces unshortened, because that is better than none. */
+  /** The climb has no outcome. If it is stopped, it hands over its traces unshortened, except long ones after an interrupt. */
   outcome(ending?: SearchOutcome['ending']): undefined {
     const open = ending === undefined || ending === 'stopped' ? [] : this.#orders.open();
     for (const { about: name, end, trace: traceOf } of dueFindings(this.#climb)) {
