@@ -7,6 +7,7 @@ import { xstateTestModel } from '../../engine/reference/live-chart.ts';
 import type { Action } from '../../engine/system/action.ts';
 import { counted } from '../../report/text-layout.ts';
 import { testCoverage } from '../coverage-file.ts';
+import { currentTimeout, Deadline } from '../test-timeout.ts';
 import { ConformanceTest, describeUndeclared } from './conformance-test.ts';
 import { Continuations, type Continuation } from './continuations.ts';
 import { coverSteps, repeatSteps, shortcuts } from './cover-steps.ts';
@@ -138,6 +139,7 @@ async function takePaths(
     const follow = async (path: PathTest) => {
       count = 0;
       const happen = async (step: ExpectedStep) => {
+        if (test.isLate) await test.yield();
         count += 1;
         await subject.take(step);
         taken += 1;
@@ -237,7 +239,7 @@ function cutText({ title }: Protocol, statesMax: number): string {
  * Finds few paths that cover every step of every process, for tests that run them in their own way.
  *
  * @returns By process, in the order of the protocol.
- * @throws Error if there is no step to test; FaultlineError and SpecError like `checkSync`.
+ * @throws Error if there is no step to test, or shortly before the test's timeout; FaultlineError and SpecError like `checkSync`.
  *
  * Cost: the search, a second expansion of each state, and the cost of `coverSteps`.
  */
@@ -279,8 +281,15 @@ async function planProcesses(
   onAction?: (action: Action) => void,
 ): Promise<readonly PlannedProcess[]> {
   const { protocol } = model;
+  const deadline = new Deadline(currentTimeout());
+  const requireTime = (doing: string) => {
+    if (deadline.isOver())
+      throw deadline.error(`No step of "${protocol.id}" was tested: time ran out ${doing}.`);
+  };
+  const onStates = (count: number) =>
+    requireTime(`while it was explored, with ${count} states so far`);
   const runner = TestModel ?? (await xstateTestModel());
-  const graphs = localSteps(model, statesMax, onAction).filter(
+  const graphs = localSteps(model, statesMax, onAction, onStates).filter(
     ({ declaration }) => declaration.role === (role ?? declaration.role),
   );
   const isCut = graphs.some(({ isComplete }) => !isComplete);
@@ -297,7 +306,7 @@ async function planProcesses(
     graphs.filter(({ hasAnswers }) => hasAnswers).map(({ declaration }) => declaration.id),
   );
   return graphs.map((graph) => ({
-    ...pathsOf(graph, stepsMax, runner),
+    ...pathsOf(graph, stepsMax, runner, () => requireTime('while its paths were planned')),
     graph,
     ...((isCut || graph.hasAnswers) && { complete: false as const }),
   }));
@@ -315,19 +324,20 @@ function pathsOf(
   { declaration: { id, role, chart }, arrows, ignored }: LocalStepGraph,
   stepsMax: number,
   TestModel: TestModelClass,
+  requireTime: () => void,
 ): Omit<PlannedProcess, 'graph'> {
   const all = [...arrows, ...ignored];
   const stepsOf = (path: readonly number[]) => path.map((index) => all[index]!.step);
   // A process remembers nothing across a start, except durable data.
   const isKept = (index: number) => !['start', 'crash'].includes(all[index]!.step.cause.kind);
-  const covering = coverSteps(arrows, 0, stepsMax);
+  const covering = coverSteps(arrows, 0, stepsMax, requireTime);
   const paths = repeatSteps(all, covering, { isKept, loops: arrows.length }).map(stepsOf);
   return {
     id,
     role,
     chart,
     steps: new Set(covering.flat()).size,
-    paths: pathTests(paths, TestModel),
+    paths: pathTests(paths, TestModel, requireTime),
     *shorter(path) {
       const indices = path.map((step) => all.findIndex((arrow) => arrow.step === step));
       for (const other of shortcuts(all, indices)) yield* pathTests([stepsOf(other)], TestModel);
