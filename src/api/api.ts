@@ -41,6 +41,7 @@ export {
   type ProgramStorage,
 } from '../protocol/program.ts';
 export { boolean, choice, integer, type ValuesOf } from '../protocol/parameters.ts';
+export type { Budgets } from '../protocol/budgets.ts';
 export type { Faults, Network, Time } from '../protocol/faults.ts';
 export {
   defaultFairness,

@@ -24,7 +24,7 @@ export interface AuditedOutcome {
 
 /** The fields of an outcome that the audit reads. The outcome of random walks has these fields, too. */
 type WatchedSearch = Pick<CheckOutcome, 'properties' | 'knownSteps' | 'assumed' | 'doubts'> &
-  Partial<Pick<CheckOutcome, 'ending' | 'bound' | 'aging' | 'frontier'>> & {
+  Partial<Pick<CheckOutcome, 'ending' | 'bound' | 'aging' | 'frontier' | 'constrainedStates'>> & {
     readonly isRandom?: boolean;
   };
 

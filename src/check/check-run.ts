@@ -12,6 +12,7 @@ import type { AsyncCheckOptions, CheckOptions, FindingOptions } from '../searche
 import type { CheckResult } from './result.ts';
 import { PlainRun, type PlainRunOptions } from '../searches/plain/plain-run.ts';
 import { withAids } from './aids.ts';
+import { withBudgets } from '../engine/system/sources.ts';
 
 /**
  * The model that the options of a check choose.
@@ -57,7 +58,7 @@ export class CheckRun extends PlainRun {
     model: Model,
     options: Omit<CheckOptions, 'only' | 'timeMax'> & PlainRunOptions = {},
   ) {
-    super(model, withAids(options));
+    super(withBudgets(model, options.budgets), withAids(options));
     this.#options = options;
   }
 
@@ -78,6 +79,7 @@ const checkOptionKeys: Keys<AsyncCheckOptions> = {
   ...choiceKeys,
   statesMax: true,
   depthMax: true,
+  budgets: true,
   eventsMax: true,
   bytesMax: true,
   timeMax: true,

@@ -11,6 +11,7 @@ import { withProbedHorizon } from '../engine/system/time/clock-probe.ts';
 import type { CheckResult, CheckOutcome } from './result.ts';
 import { ClusterRun, type ClusterOptions } from '../searches/cluster/adapter.ts';
 import { withAids } from './aids.ts';
+import { withBudgets } from '../engine/system/sources.ts';
 
 /**
  * Checks a protocol together with other processes, which are given the same protocol and options. It decides the same
@@ -30,7 +31,7 @@ export async function checkTogether(
 
 /** The search of {@link checkTogether}. */
 export async function searchTogether(model: Model, options: ClusterOptions): Promise<CheckOutcome> {
-  const probed = withProbedHorizon(model);
+  const probed = withProbedHorizon(withBudgets(model, options.budgets));
   const run = new ClusterRun(probed, withAids(options));
   await run.run();
   const outcome = run.outcome();

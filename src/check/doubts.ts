@@ -15,6 +15,7 @@ import { hasTrait, showsWitness } from '../protocol/property-scopes.ts';
 import { hasLongerRuns, type Hindrance, type SearchDoubt } from '../searches/outcome.ts';
 import type { WalkResult } from './walk.ts';
 import type { CheckResult } from './result.ts';
+import type { Source } from '../protocol/budgets.ts';
 
 /** A reason to trust a verdict less than it sounds. Each surface gets the same records, and `report/` words them. */
 export type Doubt =
@@ -59,8 +60,17 @@ export type Doubt =
       readonly bound: RunBound;
       /** The lowest bound that passes. */
       readonly least: number;
-      /** The wait that doesn't fit into the bound, if that is the reason. */
+    }
+  | {
+      readonly kind: 'low budget';
+      readonly sources: readonly Source[];
+      /** The highest budget that was completed, and the lowest that passes. */
+      readonly max: number;
+      readonly least: number;
+      /** The longest wait of a timed model. The budget of a timer has to outlast it. */
       readonly wait: Wait | undefined;
+      /** The parameters of the protocol, which may have taken the name of the option. */
+      readonly parameters: object;
     }
   | { readonly kind: 'beyond bound'; readonly names: readonly string[] }
   | { readonly kind: 'cut off'; readonly properties: readonly string[] }

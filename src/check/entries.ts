@@ -66,6 +66,7 @@ function scopeOf(outcome: CheckOutcome, { verdict, copiesMax }: PropertyResult):
   const grid = model.time.horizon === undefined ? undefined : gridOf(model);
   const scope: Scope = {
     ...(grid && { grid }),
+    ...(model.budgets && { budgets: model.budgets }),
     ...(frontier > 0 && !bound && { depth: depth - 1 }),
     ...(bound && (bound.counts === 'steps' ? { depth: bound.max } : { events: bound.max })),
     ...(copiesMax !== undefined && { copies: copiesMax }),
@@ -84,8 +85,11 @@ export function onGrid(entry: LedgerEntry, model: Model): LedgerEntry {
   const { property: name, by } = entry;
   const property = model.properties[name]!;
   if (!missesMoments(model, [property])) return entry;
-  // A run stays within the constraint, so a search within the constraint can dismiss it.
-  const ofRun = model.protocol.constraint && { constraint: true as const };
+  // A run stays within the constraint and the budgets, so a search within them can dismiss it.
+  const ofRun: Scope = {
+    ...(model.protocol.constraint && { constraint: true }),
+    ...(model.budgets && { budgets: model.budgets }),
+  };
   const within = { ...(entry.kind === 'run' ? ofRun : entry.within), grid: gridOf(model) };
   const suspicion = { kind: 'suspicion', property: name, by, within, notes: onlyInTicks } as const;
   if (entry.kind === 'run') {

@@ -29,9 +29,9 @@ const waitUntil = (endMs: number): LedgerEntry => ({
   kind: 'fact',
   fact: { kind: 'wait', wait: { what: 'the lease', ticks: endMs / 1000, from: 0 }, endMs },
 });
-const longestWait = (ticks: number): LedgerEntry => ({
-  kind: 'fact',
-  fact: { kind: 'longest wait', wait: { what: 'the lease', ticks } },
+const withBudget = (max: number, least = 2): LedgerEntry => ({
+  ...noRun({ budgets: { writer: { begin: max } } }, 'budgets'),
+  budget: { sources: [{ role: 'writer', name: 'begin' }], max, least },
 });
 const climbed = (most: number): LedgerEntry => ({ kind: 'fact', fact: { kind: 'climbed', most } });
 
@@ -60,11 +60,20 @@ describe('The verdict on a property', () => {
       [noRun({ events: 5 }), undecided({ copies: 1 })],
       'holds in bounds',
     ],
-    ["a user's short bound", [noRun({ events: 1 }), longestWait(30)], 'holds in bounds'],
+    ["a user's short bound", [noRun({ events: 1 })], 'holds in bounds'],
     ['a chosen short bound', [noRun({ events: 3 }, 'events')], 'unknown'],
     ['a chosen short depth', [noRun({ depth: 15 }, 'depth')], 'unknown'],
     ['a chosen bound', [noRun({ events: 4 }, 'events')], 'holds in bounds'],
-    ['a chosen bound and a long wait', [noRun({ events: 9 }, 'events'), longestWait(9)], 'unknown'],
+    ["a user's low budget", [noRun({ budgets: { writer: { begin: 0 } } })], 'holds in bounds'],
+    ['a chosen budget of 1', [withBudget(1), climbed(50)], 'unknown'],
+    ['a chosen budget before the climb', [withBudget(2)], 'unknown'],
+    ['a chosen budget', [withBudget(2), climbed(50)], 'holds in bounds'],
+    ['a chosen budget that ends before a wait', [withBudget(5, 6), climbed(50)], 'unknown'],
+    [
+      'a chosen budget and a livelock beyond it',
+      [withBudget(9), climbed(50), suspicion({})],
+      'unknown',
+    ],
     ['a horizon', [noRun({ grid: firstMinute }, 'grid'), waitUntil(60_000)], 'holds in bounds'],
     ['a short horizon', [noRun({ grid: firstMinute }, 'grid'), waitUntil(61_000)], 'unknown'],
     ['a far threshold', [noRun({ events: 7 }, 'events'), threshold, climbed(1153)], 'unknown'],
@@ -81,6 +90,7 @@ describe('The verdict on a property', () => {
     [[noRun({}), run()], 'holds'],
     [[noRun({})], 'violated'],
     [[noRun({ events: 9 })], 'unknown'],
+    [[noRun({ budgets: { writer: { begin: 9 } } })], 'unknown'],
   ])('is inverted for a goal, which never holds in bounds: %#', (ledger, verdict) => {
     expect(verdictOf(ledger, true)).toBe(verdict);
   });
@@ -164,6 +174,7 @@ describe('Any ledger', () => {
     events: small,
     depth: small,
     copies: small,
+    budgets: small.map((begin) => ({ writer: { begin } })),
     constraint: fc.constant(true as const),
   };
   const scope: fc.Arbitrary<Scope> = fc.oneof(
@@ -201,7 +212,7 @@ describe('Any ledger', () => {
     .map(([entry, about]) => ({ ...entry, ...about }));
   const facts = fc.oneof(
     fc.constant(stop),
-    small.map(longestWait),
+    small.map((max) => withBudget(max % 4)),
     small.map((count) => waitUntil(4000 * count)),
     small.map((count) => climbed(400 * count)),
     small.map((count) => thresholds(250 * count)),

@@ -4,7 +4,7 @@
  * if the scope of an entry is large enough. See ADR 37.
  */
 import { eventsMin } from '../searches/growth.ts';
-import { outlasts, type StartedWait, type Wait } from '../engine/system/time/clock-reads.ts';
+import type { StartedWait } from '../engine/system/time/clock-reads.ts';
 import type { RunBound } from '../engine/verdict/run-bound.ts';
 import type { Trace } from '../engine/verdict/trace.ts';
 import { expectedOf, type PropertyResult, type Scope } from '../engine/verdict/verdict.ts';
@@ -19,6 +19,7 @@ import type {
   Suspicion,
   Undecided,
 } from '../searches/ledger-entry.ts';
+import { budgetFor, listBudgets } from '../protocol/budgets.ts';
 
 /** A verdict, and the entry that it rests on. */
 interface Judgment {
@@ -30,7 +31,7 @@ interface Judgment {
  * Derives the verdict on a property. The first rule that applies decides:
  *
  * 1. A run decides the property.
- * 2. So does a search that has covered all runs and found none.
+ * 2. So does a search that has covered all runs and found none. Within the user's budgets, that holds in bounds.
  * 3. A suspicion or a stop leaves it unknown.
  * 4. It holds in bounds if a scope without a run is large enough.
  * 5. Otherwise it is unknown.
@@ -45,10 +46,13 @@ export function judge(ledger: Ledger, property: string, isGoal: boolean): Judgme
   const covered = ofKind(own, 'no run');
   const proof = covered.find(({ within }) => isFullScope(within));
   if (proof !== undefined) return { verdict: isGoal ? 'violated' : 'holds', entry: proof };
+  const budgeted = covered.find(isWhole);
+  if (budgeted !== undefined && !isGoal) return { verdict: 'holds in bounds', entry: budgeted };
   const undecided = ofKind(own, 'undecided');
   const passing = covered.filter(
     (one) =>
       shortfallOf(ledger, one) === undefined &&
+      (one.budget === undefined || factsIn(ledger, 'climbed').length > 0) &&
       !undecided.some(({ within }) => includes(within, one.within)),
   );
   const widest = best(passing, rankOfScope);
@@ -134,33 +138,36 @@ export function isFullScope(scope: Scope): boolean {
   return Object.keys(scope).length === 0;
 }
 
+/** Whether an entry leaves out no run, apart from those beyond the user's own budgets. No search can then cover more. */
+export function isWhole({ within: { budgets: _, ...limits }, budget }: NoRun): boolean {
+  return budget === undefined && isFullScope(limits);
+}
+
+/** The lowest budget that passes if Faultline has chosen it. Many bugs need two jobs that overlap. */
+export const budgetMin = 2;
+
 /** The lowest bound on all steps that passes. A timeout or a stimulus usually causes a few more steps. */
 const stepsMin = 4 * eventsMin;
 
-/** The lowest bound on runs that passes if Faultline has chosen the bound. It must outlast the longest wait. */
-export function leastBound(counts: RunBound['counts'], longest: Wait | undefined): number {
-  return Math.max(counts === 'steps' ? stepsMin : eventsMin, (longest?.ticks ?? 0) + 1);
+/** The lowest bound on runs that passes if Faultline has chosen the bound. */
+export function leastBound(counts: RunBound['counts']): number {
+  return counts === 'steps' ? stepsMin : eventsMin;
 }
 
 /** Why a limit that Faultline has chosen is too short to pass. */
 export type Shortfall =
-  | { readonly kind: 'short bound'; readonly least: number; readonly wait: Wait | undefined }
+  | { readonly kind: 'short bound'; readonly least: number }
+  | ({ readonly kind: 'low budget' } & NonNullable<NoRun['budget']>)
   | { readonly kind: 'endless wait'; readonly wait: StartedWait };
 
 /** Why the scope of an entry doesn't suffice. Undefined if it does. */
 export function shortfallOf(ledger: Ledger, entry: NoRun): Shortfall | undefined {
-  const { within, chosen = [], lasts } = entry;
-  const longest = best(factsIn(ledger, 'longest wait'), ({ wait }) => [-wait.ticks])?.wait;
-  if (lasts !== undefined) {
-    const wait = longest && !outlasts(lasts, longest) ? longest : undefined;
-    const least = wait ? within.events! + 1 : eventsMin;
-    return within.events! < least ? { kind: 'short bound', least, wait } : undefined;
-  }
+  const { within, chosen = [], budget } = entry;
+  if (budget !== undefined && budget.max < Math.max(budgetMin, budget.least))
+    return { kind: 'low budget', ...budget };
   for (const limit of ['events', 'depth'] as const) {
-    const max = within[limit] ?? Infinity;
-    const least = leastBound(limit === 'depth' ? 'steps' : 'timeouts and stimuli', longest);
-    const wait = longest && longest.ticks + 1 > max ? longest : undefined;
-    if (chosen.includes(limit) && max < least) return { kind: 'short bound', least, wait };
+    const least = leastBound(limit === 'depth' ? 'steps' : 'timeouts and stimuli');
+    if (chosen.includes(limit) && within[limit]! < least) return { kind: 'short bound', least };
   }
   const untilMs = (chosen.includes('grid') ? within.grid?.untilMs : undefined) ?? Infinity;
   const endless = factsIn(ledger, 'wait').filter(({ endMs }) => endMs > untilMs);
@@ -218,6 +225,8 @@ function includes(outer: Scope, inner: Scope): boolean {
   const limits = ['events', 'depth', 'copies', 'faults'] as const;
   if (limits.some((limit) => (outer[limit] ?? Infinity) < (inner[limit] ?? Infinity))) return false;
   if (outer.constraint && !inner.constraint) return false;
+  if (listBudgets(outer.budgets).some((one) => one.max < budgetFor(inner.budgets, one)))
+    return false;
   if (outer.grid === undefined || inner.grid === undefined) return outer.grid === undefined;
   const [own, other] = [outer.grid, inner.grid];
   if ((own.sampledAfterMs ?? Infinity) < (other.sampledAfterMs ?? 0)) return false;
@@ -252,9 +261,11 @@ function rankOfRun({ trace, isShortest }: FoundRun): readonly number[] {
   return [isShortest && !hasManyTicks(trace) ? -1 : trace.steps.length];
 }
 
-/** The best scope to report cuts off no wait, has the fewest limits, rests on no sample, and is the longest and then the finest. */
-function rankOfScope({ within: { grid, ...limits }, notes }: NoRun): readonly number[] {
+/** The best scope to report has chosen budgets, cuts off no wait, has the fewest limits, rests on no sample, and is the longest and then the finest. */
+function rankOfScope({ within: { grid, ...limits }, notes, budget }: NoRun): readonly number[] {
   return [
+    // Chosen budgets leave time and retries unlimited, which no other limit does.
+    Number(budget === undefined),
     Number(notes?.cutOff !== undefined),
     Object.keys(limits).length,
     Number(grid?.sampledAfterMs !== undefined),

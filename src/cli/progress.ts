@@ -53,6 +53,11 @@ export function progressLine<Shown>(
 
 /** One line of progress, without colors. */
 export function progressText(progress: CheckProgress, seconds: number): string {
+  const { budget } = progress;
+  return `${budget === undefined ? '' : `budget ${budget}, `}${searchText(progress, seconds)}`;
+}
+
+function searchText(progress: CheckProgress, seconds: number): string {
   const { search, generated, timing = 'declared' } = progress;
   const time = timing === 'declared' || timing === 'endless' ? '' : `, ${timing}`;
   if (search === 'walks') return `random walks${time}: ${grouped(generated)} steps`;

@@ -1,7 +1,7 @@
 import { modelToCheck } from '../check/check-run.ts';
 import type { ExplainedCheck } from '../check/explain.ts';
 import { runPlan } from '../check/plan.ts';
-import { isCutShort } from '../searches/outcome.ts';
+import { hasLongerRuns, isCutShort } from '../searches/outcome.ts';
 import { runSchedule } from '../check/schedule/schedule.ts';
 import { withRunTiming } from '../engine/system/time/clock-probe.ts';
 import { isOddDelay } from '../engine/system/time/clock.ts';
@@ -271,7 +271,7 @@ export async function checkModel(
   const isReduced =
     result.ending === 'complete' &&
     plainCount >= (options.statesMax ?? Infinity) &&
-    result.bound === undefined;
+    !hasLongerRuns(result);
   return { ...checkedOf(result, settings.spec), options, ...(isReduced && { isReduced }) };
 }
 
@@ -340,6 +340,7 @@ function leftOutBy(result: ExplainedCheck): CheckedModel['leftOut'] {
   const missesTimes =
     model.time.horizon === undefined && properties.some(({ scope }) => scope?.grid);
   if (aging !== undefined || missesTimes) return 'times';
-  if (bound?.isChosen !== true) return undefined;
+  const hasChosenBudgets = model.budgets !== undefined && result.climbed !== undefined;
+  if (bound?.isChosen !== true && !hasChosenBudgets) return undefined;
   return model.time.timeouts === 'timed' ? 'times' : 'counters';
 }

@@ -49,6 +49,7 @@ import { isSameData } from './plain-data.ts';
 import { frozenCopy } from './values/copies.ts';
 import { isObject } from './records.ts';
 import { declaredNames } from './stimulus-objects.ts';
+import type { Budgets } from './budgets.ts';
 
 /** Chooses among the stimuli of one local state. It gives the same answer each time. @internal */
 export type StimulusSample = (all: readonly NamedStimulus[]) => readonly NamedStimulus[];
@@ -129,6 +130,8 @@ export interface Model {
   readonly network: Network;
   readonly faults: Faults;
   readonly time: Time;
+  /** The budgets for work that a check applies. The model of a trace has none. */
+  readonly budgets?: Budgets;
   /** Gives the processes clocks even if `time` has no horizon. @internal */
   readonly clocks?: Clocks | undefined;
   /**

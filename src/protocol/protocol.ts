@@ -45,6 +45,7 @@ import type {
 import type { LogRules } from './log-rules.ts';
 import type { ProcessView, SituationSteps, View } from './view.ts';
 import type { Fixed } from './records.ts';
+import type { Budgets } from './budgets.ts';
 
 /** A value, or a function that returns it for the parameters of a check. */
 export type ByParameters<Parameters, Value> = Value | ((parameters: Parameters) => Value);
@@ -170,9 +171,11 @@ export interface ProtocolDeclaration<
    */
   readonly constraint?: (view: View<Roles, ValuesOf<Parameters>>) => boolean;
   /**
-   * Checks only the runs with at most this many timeouts and stimuli. A timed model counts ticks instead of timeouts. By default,
-   * a check chooses a bound only if something keeps growing.
+   * Limits the steps that create work, such as `{ writer: { begin: 3 } }`. Time, retries and deliveries stay unlimited.
+   * By default, a check chooses budgets itself if something keeps growing.
    */
+  readonly budgets?: ByParameters<ValuesOf<Parameters>, Budgets | undefined>;
+  /** Checks only the runs with at most this many timeouts and stimuli. A timed model counts ticks instead of timeouts. */
   readonly eventsMax?: ByParameters<ValuesOf<Parameters>, number | undefined>;
   readonly properties?:
     Properties | ((tools: PropertyTools<Roles, ValuesOf<Parameters>>) => Properties);
@@ -284,6 +287,7 @@ export interface Protocol {
   readonly faultsFor: (parameters: ParameterValues) => Faults;
   readonly timeFor: (parameters: ParameterValues) => Time;
   readonly constraint: ((view: View) => boolean) | undefined;
+  readonly budgetsFor?: (parameters: ParameterValues) => Budgets | undefined;
   readonly eventsMaxFor?: (parameters: ParameterValues) => number | undefined;
   /** The properties that monitors define come last. */
   readonly properties: Readonly<Record<string, Property>>;
@@ -333,6 +337,7 @@ const declarationKeys: Keys<ProtocolDeclaration<never, never, never>> = {
   faults: true,
   time: true,
   constraint: true,
+  budgets: true,
   eventsMax: true,
   properties: true,
   monitors: true,
@@ -441,6 +446,7 @@ export function defineProtocol<
     timeFor: (parameters: ValuesOf<Parameters>) =>
       valueFor(declaration.time, parameters) ?? untimed,
     constraint: declaration.constraint,
+    budgetsFor: (parameters: ValuesOf<Parameters>) => valueFor(declaration.budgets, parameters),
     eventsMaxFor: (parameters: ValuesOf<Parameters>) => valueFor(declaration.eventsMax, parameters),
     properties: ownRecord(joined(properties, monitored)),
     monitorsFor: (parameters: ValuesOf<Parameters>) =>

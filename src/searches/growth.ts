@@ -3,18 +3,22 @@
  * search doesn't end, so a result names them and suggests a bound.
  */
 import type { Ending } from '../engine/explore/breadth-first.ts';
-import type { RunBound } from '../engine/verdict/run-bound.ts';
+import type { Scope } from '../engine/verdict/verdict.ts';
 import { itemsIn } from '../protocol/machine.ts';
 import { valueSet } from '../protocol/plain-data.ts';
 import { isCollection, isPlain, membersOf } from '../protocol/values/object-kinds.ts';
-import type { Model } from '../protocol/model.ts';
+import type { Model, ProcessDeclaration } from '../protocol/model.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
 import { contextsIn, partsIn, type FoundContext } from '../engine/audit/found-values.ts';
 import { typesReadBy, whyMessagesHinder } from '../engine/system/pile-up.ts';
-import { getOrMake } from '../base/maps.ts';
-import type { Wait } from '../engine/system/time/clock-reads.ts';
+import { getOrMake, memoize } from '../base/maps.ts';
 import { longestWaitIn } from '../engine/verdict/time.ts';
 import { sinceStart } from '../protocol/clock-time.ts';
+import type { Source } from '../protocol/budgets.ts';
+import { vocabularyOf } from '../engine/statechart/chart.ts';
+import type { LocalState } from '../engine/statechart/local-state.ts';
+import type { Action } from '../engine/system/action.ts';
+import { sourceNameOf } from '../engine/system/sources.ts';
 
 /** A value in the states that kept growing during a search. */
 export interface Growth {
@@ -40,7 +44,30 @@ export interface ConfirmedGrowth {
   readonly most: number;
   /** True if only the number of messages in flight is known to grow. */
   readonly isOfMessages: boolean;
+  /** The stimuli and timers of that run, the likeliest cause first. The list may repeat them. */
+  readonly sources: () => readonly GrowthSource[];
 }
+
+/** A stimulus or a timer that may drive some growth. */
+export interface GrowthSource extends Source {
+  /** Present for a timer. */
+  readonly delayMs?: number;
+}
+
+/** The source of an action of a process. Undefined unless the action is a stimulus or a timeout. */
+export function sourceOf(
+  action: Action,
+  { role, chart }: ProcessDeclaration,
+  { timers }: Pick<LocalState, 'timers'>,
+): GrowthSource | undefined {
+  const name = sourceNameOf(action);
+  if (name === undefined || action.kind === 'stimulus')
+    return name === undefined ? name : { role, name };
+  const { delay } = timers.find((one) => vocabularies(chart).timerName(one) === name)!;
+  return { role, name, delayMs: delay };
+}
+
+const vocabularies = memoize((chart: ProcessDeclaration['chart']) => vocabularyOf(chart));
 
 /** Random runs that try to raise the numbers and lengths in a model's states. The climb is such a probe. */
 export interface GrowthProbe {
@@ -73,13 +100,9 @@ const ceilingWork = 100_000;
 /** The lowest bound on timeouts and stimuli that Faultline passes by itself. Ten of eleven real bugs that we tried fit into it. */
 export const eventsMin = 4;
 
-/** The lowest bound to suggest. It leaves room for the longest wait, and for the events that lead to it. */
-export function suggestedEvents(longest: Wait | undefined): number {
-  return eventsMin + Math.ceil(longest?.ticks ?? 0);
-}
-
+/** The bound to suggest for a search that an option has named. It leaves room for the longest wait, and for the events that lead to it. */
 function boundFor(stateSlots: StateSlots): string {
-  return `eventsMax: ${suggestedEvents(longestWaitIn(stateSlots))}`;
+  return `eventsMax: ${eventsMin + Math.ceil(longestWaitIn(stateSlots)?.ticks ?? 0)}`;
 }
 
 /**
@@ -114,15 +137,14 @@ export function growthUntil(
   return [...sets, ...others];
 }
 
-/** Describes growth that a climb has confirmed. It suggests the completed bound if that outlasts the longest wait. */
+/** Describes growth that a climb has confirmed. It suggests the budgets or the bound that the check has completed. */
 export function growthOf(
   { what, most }: ConfirmedGrowth,
-  longest: Wait | undefined,
-  completed?: RunBound,
+  limit: Pick<Scope, 'budgets' | 'events'>,
 ): Growth {
-  const isEnough =
-    completed && completed.counts !== 'steps' && completed.max > (longest?.ticks ?? 0);
-  return { what, most, bound: `eventsMax: ${isEnough ? completed.max : suggestedEvents(longest)}` };
+  const { budgets, events = eventsMin } = limit;
+  const bound = budgets ? `budgets: ${JSON.stringify(budgets)}` : `eventsMax: ${events}`;
+  return { what, most, bound };
 }
 
 /** Whether a name stands for the number of messages in flight to a role. */

@@ -1,8 +1,9 @@
 /** What a search can report to the ledger of a check. `judge` in `check/ledger.ts` derives each verdict from these entries. */
-import type { Durations, StartedWait, Wait } from '../engine/system/time/clock-reads.ts';
+import type { StartedWait } from '../engine/system/time/clock-reads.ts';
 import type { EarlyEnding, SearchName } from './outcome.ts';
 import type { PropertyResult, Scope } from '../engine/verdict/verdict.ts';
 import type { Trace } from '../engine/verdict/trace.ts';
+import type { Source } from '../protocol/budgets.ts';
 
 /** One thing that a search has established. The order of entries never changes a verdict. */
 export type LedgerEntry =
@@ -34,8 +35,12 @@ export interface NoRun extends Claim {
   readonly within: Scope;
   /** The limits of the scope that Faultline has chosen. They must be large enough. The user's own limits always are. */
   readonly chosen?: readonly (keyof Scope)[];
-  /** How long the runs of the scope are sure to last. Present if the bound on events doesn't count ticks, as with zones. */
-  readonly lasts?: Durations;
+  /** Present if Faultline has chosen budgets for work: their sources, the budget of each, and the lowest that passes. */
+  readonly budget?: {
+    readonly sources: readonly Source[];
+    readonly max: number;
+    readonly least: number;
+  };
   readonly notes?: ResultNotes;
 }
 
@@ -71,8 +76,6 @@ export type ResultNotes = Pick<PropertyResult, 'why' | 'cutOff' | 'copiesMax'>;
 
 /** What a search has learned about the model. Waits are in the declared ticks. */
 export type LedgerFact =
-  /** A chosen bound on runs has to outlast this wait. */
-  | { readonly kind: 'longest wait'; readonly wait: Wait }
   /** A chosen horizon has to reach `endMs`. */
   | { readonly kind: 'wait'; readonly wait: StartedWait; readonly endMs: number }
   /**

@@ -6,6 +6,7 @@ import type { Model, ModelChoices } from '../protocol/model.ts';
 import type { SliceOptions } from './slices.ts';
 import type { System } from '../engine/system/system.ts';
 import type { ValueCount } from './value-counts.ts';
+import type { Budgets } from '../protocol/budgets.ts';
 
 /** The options of a check. */
 export interface CheckOptions
@@ -24,8 +25,14 @@ export interface CheckOptions
    */
   readonly search?: SearchOptions['search'] | 'auto';
   /**
+   * Lets each process take some stimuli or timers at most this often, such as `{ writer: { begin: 3 } }`. They add to
+   * the protocol's `budgets`, and replace those of the same sources. If something still keeps growing, a check chooses
+   * further budgets itself.
+   */
+  readonly budgets?: Budgets | undefined;
+  /**
    * Checks only the runs with at most this many timeouts and stimuli. A timed model counts ticks instead of timeouts. By default,
-   * it is the protocol's `eventsMax`. Without both, a check chooses a bound only if something keeps growing.
+   * it is the protocol's `eventsMax`.
    */
   readonly eventsMax?: number | undefined;
   /** Checks only the properties with these names. By default, all. */

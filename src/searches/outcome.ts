@@ -124,11 +124,16 @@ export function once<Value>(compute: () => Value): () => Value {
   };
 }
 
-/** Whether a bound on runs, a depth or a default horizon has left out runs, in which anything that the search hasn't seen may happen. */
+/** Whether budgets, a bound on runs, a depth or a default horizon have left out runs, in which anything that the search hasn't seen may happen. */
 export function hasLongerRuns({
   bound,
   aging,
+  model,
   frontier = 0,
-}: Partial<Pick<SearchResult, 'bound' | 'aging' | 'frontier'>>): boolean {
-  return bound !== undefined || aging?.why !== undefined || frontier > 0;
+  constrainedStates = 0,
+}: Partial<
+  Pick<SearchResult, 'bound' | 'aging' | 'model' | 'frontier' | 'constrainedStates'>
+>): boolean {
+  const hasMoreWork = model?.budgets !== undefined && constrainedStates > 0;
+  return hasMoreWork || bound !== undefined || aging?.why !== undefined || frontier > 0;
 }

@@ -8,6 +8,7 @@ import { isOfTimer, longWaitTicks, type Wait } from '../engine/system/time/clock
 import { runsLongTimer } from '../engine/system/time/long-timers.ts';
 import { longestWaitIn } from '../engine/verdict/time.ts';
 import type { Model } from '../protocol/model.ts';
+import type { SearchOutcome } from './outcome.ts';
 
 /** A zone costs about as much as a hundred states, so zones gain from a wait of this many ticks. */
 const realTicksMin = 100;
@@ -62,4 +63,12 @@ export class Reached {
   #addWait(wait: Wait): void {
     if (wait.ticks > (this.longestWait?.ticks ?? 0)) this.longestWait = wait;
   }
+}
+
+/** The transitions that a search has exercised, by their names in {@link Reached.transitions}. */
+export function exercisedTransitions({
+  measureCoverage,
+}: Pick<SearchOutcome, 'measureCoverage'>): ReadonlySet<string> {
+  const { items } = measureCoverage();
+  return new Set(items.flatMap((one) => (one.exercised ? `${one.name} of ${one.role}` : [])));
 }

@@ -89,6 +89,10 @@ export interface Standing {
   readonly growth?: ConfirmedGrowth | undefined;
   /** The value that keeps growing, or that the climb has raised so often that it probably does. */
   readonly risen?: ConfirmedGrowth | undefined;
+  /** The list that has kept zones from a proof. It may have a ceiling. */
+  readonly growingList?: ConfirmedGrowth | undefined;
+  /** The highest budgets that the check has chosen and completed. */
+  readonly budgeted?: CompletedBudgets | undefined;
   /** How far the climb has raised the numbers and lengths that have become high. */
   readonly reach?: readonly Pick<ConfirmedGrowth, 'what' | 'most'>[];
   /** Whether a value is high and still rising, so that the climb will soon know whether it keeps growing. */
@@ -121,6 +125,16 @@ export interface CompletedBound {
   readonly factor: number;
   /** The work up to this bound: see `ownWorkOf`. */
   readonly work: number;
+}
+
+/** What a check knows about all runs within the budgets that it has chosen. */
+export interface CompletedBudgets {
+  /** Whether the budgets are high enough to pass, and every property is decided within them. */
+  readonly isPassing: boolean;
+  /** The transitions in these runs: see `Reached`. */
+  readonly reached: () => ReadonlySet<string>;
+  /** An estimate of the work that the search will have done once it has completed the next higher budget. */
+  readonly nextWork: number;
 }
 
 /** A counterexample or witness that a search has found before its end. */

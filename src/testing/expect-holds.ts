@@ -125,7 +125,8 @@ function tellBound(result: CheckResult): void {
   const { model, bound, properties, aging } = result;
   const hasGrid = properties.some(({ scope }) => scope?.grid !== undefined);
   const isOwnGrid = aging === undefined && model.time.horizon !== undefined;
-  const isChosen = bound?.isChosen === true || (hasGrid && !isOwnGrid);
+  const hasChosenBudgets = model.budgets !== undefined && result.climbed !== undefined;
+  const isChosen = bound?.isChosen === true || hasChosenBudgets || (hasGrid && !isOwnGrid);
   if (result.verdict !== 'holds in bounds' || !isChosen) return;
   console.info(`"${model.protocol.id}" holds ${scopeText(result)}.${climbedText(result)}`);
 }

@@ -303,3 +303,29 @@ export function withServer(protocol: Protocol, roleIndex: number): Protocol {
     );
   return { ...protocol, rolesFor };
 }
+
+/**
+ * A random protocol in which two processes of the same role are declared symmetric. Most messages go to the third process,
+ * because one that always goes to the same of the two is not symmetric.
+ */
+export function symmetricFromSketch(sketch: ProtocolSketch): Protocol {
+  const roles = sketch.roles.slice(0, 2).map((each) => ({
+    ...each,
+    count: 2 as const,
+    rules: each.rules.slice(0, 4).map((rule, at) => ({
+      ...rule,
+      effects: rule.effects.map((effect) =>
+        effect.kind === 'send' && at > 0 ? { ...effect, to: 2 } : effect,
+      ),
+    })),
+  }));
+  const protocol = protocolFromSketch({ ...sketch, roles, messagesMax: undefined });
+  const rolesFor: Protocol['rolesFor'] = (parameters) =>
+    Object.fromEntries(
+      Object.entries(protocol.rolesFor(parameters)).map(([name, one]) => [
+        name,
+        { ...one, symmetric: one.count === 2 },
+      ]),
+    );
+  return { ...protocol, rolesFor };
+}

@@ -34,6 +34,7 @@ import { mutatedProcesses, type Mutant } from './mutants.ts';
 import { progressOf, unreachedBy, type Milestone, type ChartProgress } from './progress.ts';
 import type { AsyncCheckOptions } from '../../searches/options.ts';
 import type { CheckOutcome } from '../result.ts';
+import { withoutBudgets } from '../../protocol/budgets.ts';
 
 /** What the check of a mutant has shown. */
 export type MutantOutcome =
@@ -115,7 +116,7 @@ export class Original {
   readonly #limits: SearchLimits & { readonly statesMax: number };
   /** The parts that no step of the original passes, by role. */
   readonly #unpassed = new Map<string, ReadonlySet<string>>();
-  /** False if the original may pass further parts between two ticks. */
+  /** False if the original may pass further parts between two ticks, or in the zones of a check with chosen budgets. */
   readonly #knowsAllSteps: boolean;
   /** The size of the original's largest data: see {@link DataMeter}. */
   readonly #largest: number;
@@ -127,7 +128,7 @@ export class Original {
     const steps = (this.#steps = ledger.settings.steps!);
     const { distinctStates, searches = [], aging, symbolic, knownSteps } = outcome;
     this.#declared = ledger.model;
-    this.model = withProbedHorizon(ledger.model);
+    this.model = withProbedHorizon(withoutBudgets(ledger.model));
     this.result = verdictsOf(outcome);
     this.holding = this.result.properties.filter(isHolding).map(({ name }) => name);
     this.#system = systemOf(outcome, this.model);
@@ -151,7 +152,12 @@ export class Original {
     const zones = ledger.fact('isProved') ? ledger.last('zones')!.outcomes[0] : undefined;
     const ofZones = zones?.isExplored === true ? zones.measureCoverage().items : [];
     this.#knowsAllSteps =
-      zones?.isExplored === true || !(ledger.readsClock || drifts(ledger.model));
+      zones?.isExplored === true ||
+      !(
+        ledger.readsClock ||
+        drifts(ledger.model) ||
+        outcome.model.budgets !== ledger.model.budgets
+      );
     for (const { role, chart } of this.model.processes) {
       const passed = new Set([
         ...steps.partsPassed(role),
@@ -250,7 +256,7 @@ export class Original {
     name: string,
   ): Pausable<{ outcome: CheckOutcome; isOutgrown: boolean }, StatesFound> {
     const [limits, workMax] = [this.#limits, this.#workMax];
-    const { bound, zones } = this.result;
+    const { bound } = this.result;
     const meters = new WeakMap<StateSlots, DataMeter>();
     let [current, hasOutgrown] = [undefined as StateSlots | undefined, false];
     const isOutgrown = (tables: StateSlots) => {
@@ -261,6 +267,7 @@ export class Original {
     };
     const options: AsyncCheckOptions = {
       mutant: name,
+      budgets: this.result.model.budgets,
       ...(bound &&
         (bound.counts === 'steps' ? { depthMax: bound.max + 1 } : { eventsMax: bound.max })),
       // Data that doubles with each step would fill the memory within one slice.
@@ -272,7 +279,7 @@ export class Original {
       steps: this.#steps,
       workMax,
       isOutgrown,
-      prefersZones: zones?.proved.some((property) => property in model.properties),
+      prefersZones: decidedByZones(this.result).some((property) => property in model.properties),
     });
     return { outcome, isOutgrown: hasOutgrown };
   }
@@ -281,7 +288,7 @@ export class Original {
   #withDoubt(property: PropertyResult, { zones }: SearchResult): PropertyResult {
     if (property.verdict !== 'holds in bounds') return property;
     const { scope, cutOff } = this.result.properties.find(({ name }) => name === property.name)!;
-    if (zones?.why !== undefined && this.result.zones?.proved.includes(property.name))
+    if (zones?.why !== undefined && decidedByZones(this.result).includes(property.name))
       return {
         ...property,
         verdict: 'unknown',
@@ -339,10 +346,11 @@ export class Original {
     return hasRepeats(this.result) && !this.result.bound ? comparedCopiesMax : undefined;
   }
 
-  /** The bound on the runs that are compared, if the original has one, or has counters without an end. */
+  /** The bound on the runs that are compared, if the original has one, has budgets, or has counters without an end. */
   get comparedRuns(): ComparedBounds['runs'] {
     const { bound, zones } = this.result;
-    if (bound === undefined && !(zones?.proved.length && zones.counters.length)) return undefined;
+    const hasCounters = zones !== undefined && zones.proved.length * zones.counters.length > 0;
+    if (bound === undefined && !hasCounters && !hasWorkLeftOut(this.result)) return undefined;
     const { counts = countedEventsOf(this.model), max = Infinity } = bound ?? {};
     return { counts, max: Math.min(max, comparedRunsMax[counts]) };
   }
@@ -392,6 +400,17 @@ export class Original {
   }
 }
 
+function hasWorkLeftOut({ properties }: SearchResult): boolean {
+  return properties.some(({ scope }) => scope?.budgets !== undefined);
+}
+
+/** The properties that zones have decided, for all runs or within budgets. */
+function decidedByZones({ zones, properties }: SearchResult): readonly string[] {
+  if (zones === undefined || zones.why !== undefined) return zones?.proved ?? [];
+  const inBudgets = properties.filter(({ scope }) => scope?.budgets && !scope.grid);
+  return [...zones.proved, ...inBudgets.map(({ name }) => name)];
+}
+
 function isHolding({ verdict, expected }: PropertyResult): boolean {
   return expected === 'holds' && (verdict === 'holds' || verdict === 'holds in bounds');
 }
@@ -428,7 +447,7 @@ function* search(
 
 /** The system in which the runs of a model are compared. That of a plain search already has all steps. */
 function systemOf({ run, searches }: CheckOutcome, model: Model): System {
-  const isPlain = searches === undefined && run?.model.clocks === undefined;
+  const isPlain = searches === undefined && (run?.model.clocks ?? run?.model.budgets) === undefined;
   return run && isPlain && run.model.time.horizon === model.time.horizon
     ? run.system
     : new System(model);

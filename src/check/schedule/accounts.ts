@@ -11,17 +11,19 @@ import type { FaultlineError } from '../../base/errors.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Property } from '../../protocol/property.ts';
 import { missesMoments } from '../entries.ts';
-import { isFullScope, ofKind, resultsFrom, wrongProofsIn } from '../ledger.ts';
+import { isWhole, ofKind, resultsFrom, wrongProofsIn } from '../ledger.ts';
 import type { EarlyEnding, SearchName, SearchOutcome } from '../../searches/outcome.ts';
 import { Reached } from '../../searches/reached.ts';
 import type { SlicedSearch, Standing } from '../../searches/sliced-search.ts';
 import type { SchedulerSettings } from './schedule.ts';
 import type { AsyncCheckOptions } from '../../searches/options.ts';
 import type { Ledger } from '../../searches/ledger-entry.ts';
+import type { SharedSteps } from '../../engine/system/shared-steps.ts';
 
 /** One row of the table of attempts. Work is about microseconds: see `workOf`. */
 export interface Attempt {
-  readonly name: SearchName;
+  /** `budgets` is no search of its own: it lets the others check the model with budgets. */
+  readonly name: SearchName | 'budgets';
   readonly proves: 'all states' | 'within a bound' | 'nothing';
   readonly decides: (property: Property) => boolean;
   /**
@@ -73,7 +75,7 @@ export const longWork = 15_000_000;
 /** What one attempt has done on one variant. */
 export interface Account {
   readonly attempt: Attempt;
-  readonly name: SearchName;
+  readonly name: Attempt['name'];
   readonly variant: Variant;
   /** A postponed attempt has given its memory to a more promising one, and starts again if all others fail. */
   state: 'running' | 'postponed' | 'finished' | 'left';
@@ -103,8 +105,10 @@ export class CheckLedger {
   readonly variants: Variant[] = [];
   readonly accounts: Account[] = [];
   readonly reached: Reached;
-  /** Whether the table of attempts includes zones. The lab's table doesn't, because zones need Node. */
-  hasZones = false;
+  /** The table of attempts, once it is loaded. */
+  attempts: readonly Attempt[] = [];
+  /** The local steps that the searches share, once a second search has started. */
+  steps: SharedSteps | undefined;
   /** How the caller has stopped the check. */
   stop: EarlyEnding | undefined;
   /**
@@ -118,6 +122,12 @@ export class CheckLedger {
   constructor(model: Model, options: AsyncCheckOptions, settings: SchedulerSettings) {
     [this.model, this.options, this.settings] = [model, options, settings];
     this.reached = new Reached(model);
+    this.steps = settings.steps;
+  }
+
+  /** Whether the table of attempts includes zones. The lab's table doesn't, because zones need Node. */
+  get hasZones(): boolean {
+    return this.attempts.some(({ name }) => name === 'zones');
   }
 
   /** The newest variant that has one of these timings. */
@@ -161,9 +171,7 @@ export class CheckLedger {
       const isExempt = timing === 'declared' ? !hasChosen : timing === 'horizon' && this.isAged;
       return by === undefined || isExempt || variant.isOver ? [] : [{ kind: 'stopped', by }];
     });
-    const { longestWait: wait } = this.reached;
-    const facts: Ledger = wait ? [{ kind: 'fact', fact: { kind: 'longest wait', wait } }] : [];
-    return [...entries, ...stops, ...facts];
+    return [...entries, ...stops];
   }
 
   /** The properties that have neither a run nor a proof. */
@@ -171,7 +179,7 @@ export class CheckLedger {
     const entries = entriesOf(this.accounts);
     const wrong = wrongProofsIn(entries).map(({ by }) => by);
     const proofs = ofKind(entries, 'no run').filter(
-      ({ within, by }) => isFullScope(within) && !wrong.includes(by),
+      (one) => isWhole(one) && !wrong.includes(one.by),
     );
     const closed = new Set([...ofKind(entries, 'run'), ...proofs].map(({ property }) => property));
     return Object.keys(this.model.properties).filter((name) => !closed.has(name));
@@ -216,8 +224,8 @@ export class CheckLedger {
   /** Whether a search has visited every state of a model that reads no clock. */
   get hasAllStates(): boolean {
     const { ticks } = this;
-    const isWhole = ticks.outcomes.some(({ isExplored, isBounded }) => isExplored && !isBounded);
-    return isWhole && !this.readsClock && !ticks.hasCopyBound && ticks.isOver;
+    const hasAll = ticks.outcomes.some(({ isExplored, isBounded }) => isExplored && !isBounded);
+    return hasAll && !this.readsClock && !ticks.hasCopyBound && ticks.isOver;
   }
 
   /**
@@ -238,6 +246,7 @@ export type Timing =
   | `${'longer' | 'finer' | 'older'} grid`
   | 'sampled'
   | 'endless'
+  | 'budgets'
   | 'zones';
 
 /** The model of a check with one treatment of time, such as a shorter tick, and what its searches have found. */

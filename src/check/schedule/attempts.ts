@@ -27,6 +27,7 @@ import { choosesBound, claimOfProver, growthIn, helpedVariants, isSpent } from '
 import { isDoomed, isOnTrial, pilesUp } from './race.ts';
 import { agedVariant } from './variants.ts';
 import { withAids } from '../aids.ts';
+import { budgetsAttempt } from './budgets.ts';
 
 /** A search that joins the plain search of a variant if that needs help. */
 interface Helper extends Omit<Attempt, 'dueOn' | 'claim'> {
@@ -155,6 +156,7 @@ export const portableAttempts: readonly Attempt[] = [
       return new BoundedSearch(askingOnly(model, names), options, ledger.settings.scale);
     },
   }),
+  budgetsAttempt,
   cheapestAttempt,
   walksAttempt,
   longWalksAttempt,

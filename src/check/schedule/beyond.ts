@@ -20,6 +20,7 @@ import {
 import {
   choosesBound,
   helpedVariants,
+  isCutByStates,
   isFavored,
   isOutOfReach,
   isSettled,
@@ -27,6 +28,8 @@ import {
   needsBound,
   needsHelp,
   outlastsHorizon,
+  passesInBudgets,
+  triesBudgets,
 } from './outlook.ts';
 import { mayHaveCeiling } from './plain.ts';
 import { isEndInSight, workAtEnd } from './race.ts';
@@ -58,7 +61,10 @@ const samplingWork = 2_000_000;
  */
 const sideShares = { rising: 4, high: 0.25, low: 0.0025 };
 
-/** Checks all runs with at most k timeouts and stimuli, and raises k. */
+/**
+ * Checks all runs with at most k timeouts and stimuli, and raises k. It finds bugs that need more work than the budgets
+ * allow, and is the fallback of an untimed model in which no budgets pass.
+ */
 export const cheapestAttempt: Attempt = {
   name: 'cheapest',
   proves: 'within a bound',
@@ -66,38 +72,40 @@ export const cheapestAttempt: Attempt = {
   dropsObsolete: true,
   dueOn: (ledger) =>
     helpedVariants(ledger).filter(
-      (one) => needsBound(one) || (choosesBound(one) && isSampled(ledger)),
+      (one) =>
+        !triesBudgets(ledger) && (needsBound(one) || (choosesBound(one) && isSampled(ledger))),
     ),
   claim: (own) => {
     const { variant, standing } = own;
     if (isSettled(variant) || isOutOfReach(variant)) return undefined;
     if (standing.hasFinding === true) return claims.favorite;
     if (hasFinalBound(own)) return claims.resting;
-    return passesAtBound(variant) ? claims.favorite : claims.beside;
+    return endsAtBound(variant) ? claims.favorite : claims.beside;
   },
-  start: (variant) =>
-    new CheapestSearch(variant.model, withAids({ ...variant.options, workers: undefined }), () =>
-      passesAtBound(variant),
-    ),
+  start: (variant) => {
+    const { model, options, ledger } = variant;
+    // In a timed model, each tick would count, so a bound could end all runs before a wait is over.
+    const mayPass = () =>
+      model.time.timeouts !== 'timed' && endsAtBound(variant) && !passesInBudgets(ledger);
+    return new CheapestSearch(model, withAids({ ...options, workers: undefined }), mayPass);
+  },
 };
 
-/**
- * Whether the check may pass with a bound that `cheapest` chooses. It may not if the user's limit on states has ended a
- * search. A caller that sets `workMax`, such as `mutate`, has chosen that limit itself, so the limit doesn't count.
- */
-function passesAtBound(variant: Variant): boolean {
-  const isCut = variant.accounts.some(({ limit }) => limit === 'statesMax');
-  return needsBound(variant) && (!isCut || !!variant.ledger.settings.workMax);
+/** Whether the check will end with budgets or a bound that Faultline has chosen, or without a result. */
+function endsAtBound(variant: Variant): boolean {
+  return needsBound(variant) && !isCutByStates(variant);
 }
 
 /** Whether the bound on runs is as high as it will get. A test's timeout has no say, because a lower bound could hide a bug. */
 function hasFinalBound({ variant, standing }: Account): boolean {
   const [{ ledger, open }, { completed, ownWork: work = 0 }] = [variant, standing];
-  const hasOther = ledger.passingScopes !== undefined;
+  const hasOther = ledger.passingScopes !== undefined || passesInBudgets(ledger);
+  if (ledger.model.time.timeouts === 'timed')
+    return work >= raisingWork[hasOther ? 'ample' : 'passing'];
   if (completed === undefined) return work >= raisingWork[hasOther ? 'ample' : 'short'];
   if (ledger.fact('hasOnlyLivelocks') === true && work >= raisingWork.passing) return true;
   const { bound, factor, outcome } = completed;
-  const least = leastBound(bound.counts, ledger.reached.longestWait);
+  const least = leastBound(bound.counts);
   const states = Math.max(standing.states, bound.states * factor);
   const exceeds = (max: number) => completed.work * factor >= max || work >= 1.3 * max;
   const isOpen = outcome.properties.some(
@@ -176,11 +184,12 @@ export const climbAttempt: Attempt = {
   },
   start: ({ model, options, ledger }) => {
     const { states, statesBefore: levels = [] } = ledger.accounts[0]!.standing;
-    const { eventsMax } = options;
+    const { eventsMax, mutant, depthMax } = options;
+    const isForGrowth = (mutant ?? depthMax ?? ledger.settings.hasChosenBudgets) !== undefined;
     const climb =
       eventsMax === undefined
         ? new Climb(model, {
-            only: (options.mutant ?? options.depthMax) === undefined ? undefined : 'growth',
+            only: isForGrowth ? 'growth' : undefined,
             isNarrow: !hasClocks(model) && states < 100 * levels.length,
           })
         : climbForWaits(model, eventsMax, waitsIn(ledger));
@@ -215,10 +224,12 @@ function isReporting(ledger: CheckLedger): boolean {
   return !isSearching || isSampled(ledger) || hasChosenLimit(ledger);
 }
 
-/** Whether the best result to expect ends at a bound on runs or at a horizon that Faultline has chosen. */
+/** Whether the best result to expect ends at budgets, a bound on runs or a horizon that Faultline has chosen. */
 function hasChosenLimit(ledger: CheckLedger): boolean {
   const [{ eventsMax, depthMax, mutant }, aged] = [ledger.options, ledger.last('aging')];
-  if ((eventsMax ?? depthMax ?? mutant) !== undefined) return false;
+  if ((eventsMax ?? depthMax ?? mutant ?? ledger.settings.hasChosenBudgets) !== undefined)
+    return false;
+  if (passesInBudgets(ledger)) return true;
   const variant = aged ?? ledger.ticks;
   if (variant.isDecided) return false;
   const hasEnded = aged?.first !== undefined && aged.running.length === 0;
@@ -246,9 +257,10 @@ export const walksAttempt: Attempt = {
     const { ledger } = variant;
     if (isSettled(variant) || isOutOfReach(variant)) return undefined;
     if (standing.hasFinding === true) return claims.favorite;
-    if (passesAtBound(variant)) {
+    if (endsAtBound(variant)) {
       const { bound } = ledger.fact('completed') ?? {};
-      const isLow = !bound || bound.max < 2 * leastBound(bound.counts, ledger.reached.longestWait);
+      const hasBudgets = triesBudgets(ledger) || passesInBudgets(ledger);
+      const isLow = !hasBudgets && (!bound || bound.max < 2 * leastBound(bound.counts));
       const isEnough = (standing.ownWork ?? 0) >= raisingWork[isLow ? 'passing' : 'ample'];
       return isEnough ? claims.resting : claims.favorite;
     }
@@ -282,6 +294,9 @@ export const longWalksAttempt: Attempt = {
     const { ledger } = variant;
     if (ledger.isFinal || variant.isOver || ledger.last('aging')!.isDecided) return undefined;
     if (standing.hasFinding === true) return claims.lead;
-    return work < samplingWork ? claims.favorite : undefined;
+    if (triesBudgets(ledger)) return claims.beside;
+    return work < (passesInBudgets(ledger) ? raisingWork.ample : samplingWork)
+      ? claims.favorite
+      : undefined;
   },
 };

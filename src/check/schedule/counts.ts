@@ -22,12 +22,19 @@ import {
   shortfallOf,
   wrongProofsIn,
 } from '../ledger.ts';
-import { isCutShort, once, searchNames, type SearchReport } from '../../searches/outcome.ts';
+import {
+  isCutShort,
+  once,
+  searchNames,
+  type SearchName,
+  type SearchReport,
+} from '../../searches/outcome.ts';
 import type { Account, CheckLedger, Variant } from './accounts.ts';
 import { rungsOf } from './grids.ts';
 import { alone, choosesBound, isSpent } from './outlook.ts';
 import type { FoundRun, Ledger, NoRun } from '../../searches/ledger-entry.ts';
 import type { CheckOutcome } from '../result.ts';
+import { exercisedTransitions } from '../../searches/reached.ts';
 
 /** What the ledger says about a check. */
 interface Judged {
@@ -68,8 +75,11 @@ export function outcomeOf(ledger: CheckLedger): CheckOutcome {
     doubts: doubtsOf(ledger, counted, own, found),
     ...searchesOf(ledger, counted, found),
     ...(isBeyond && ledger.stop === undefined && { climbed: ledger.fact('reach')! }),
-    ...zonesOf(ledger, counted, found),
-    ...agingOf(ledger, counted, found),
+    // A check with chosen budgets has its own zones and aging.
+    ...(counted.timing !== 'budgets' && {
+      ...zonesOf(ledger, counted, found),
+      ...agingOf(ledger, counted, found),
+    }),
   };
 }
 
@@ -78,7 +88,7 @@ function requireResult(ledger: CheckLedger): void {
   const hasStopped = violations.length > 0 && ticks.first?.state === 'finished' && ticks.isViolated;
   if (error !== undefined && !hasStopped) throw error;
   const zones = ledger.last('zones')?.first;
-  // If a delay doesn't fit the tick, no search can look beyond a bound of zones, so that bound doesn't pass.
+  // If a delay doesn't fit the tick, the climb can't look beyond any budgets, so these don't pass.
   const hasRun = violations.length > 0;
   if (!oddDelay || (zones?.outcome && (hasRun || ledger.isFinal || (stop ?? zones.limit)))) return;
   const why =
@@ -129,6 +139,13 @@ function hasOnlyGrids(ledger: CheckLedger): boolean {
 
 /** The variant whose counts the check reports: the first one that agrees with the verdict. */
 function countedVariant(ledger: CheckLedger, found: Judged): Variant {
+  const budgets = ledger.last('budgets');
+  const isOwn = ({ entry, from }: Judged['grounds'][number]) =>
+    entry.kind === 'run' || isFullScope(entry.within) || from?.variant === budgets;
+  const hasOtherBound = ledger.accounts.some(({ outcome }) => outcome?.bound);
+  const isBudgeted = found.grounds.every(isOwn) && !ledger.isFinal && found.verdict !== 'violated';
+  if (budgets?.outcomes[0] && isBudgeted && (!hasOtherBound || found.verdict !== 'unknown'))
+    return budgets;
   const [best, zones] = [bestInTicks(ledger, found), ledger.last('zones')];
   if (zones === undefined || mainOf(zones) === undefined) return best!;
   if (best === undefined) return zones;
@@ -206,7 +223,8 @@ function withDeadlocksOf(covered: CheckOutcome, other: CheckOutcome): CheckOutco
 /** The outcome of all searches of a variant together. */
 function outcomeOn(ledger: CheckLedger, variant: Variant, { grounds }: Judged): CheckOutcome {
   const [main, accounts] = [mainOf(variant)!, variant.accounts];
-  if (variant.timing === 'zones') return main.bound ? withChosenBound(ledger, [], main) : main;
+  if (variant.timing === 'zones') return main;
+  if (variant.timing === 'budgets') return withChosenBound(ledger, [], main);
   // A single search keeps its limit as its ending, even if it has found a cycle afterward.
   const hasOwnEnding = ({ state }: Account) => state === 'finished' || isCutShort(main.ending);
   if (accounts.length === 1 && accounts.every(hasOwnEnding)) return main;
@@ -241,19 +259,27 @@ function settledEnding(variant: Variant, main: CheckOutcome): CheckOutcome['endi
   return isOver && (ledger.options.keepGoing === true || !isViolated) ? 'complete' : 'stopped';
 }
 
-/** Adds what keeps growing, the bound that was completed, and the transitions that were only taken beyond that bound. */
+/** Adds what keeps growing, the bound that was completed, and the transitions that were only taken beyond that bound or the budgets. */
 function withChosenBound(ledger: CheckLedger, accounts: readonly Account[], outcome: CheckOutcome) {
   const { completed } = accounts.find(({ standing }) => standing.completed)?.standing ?? {};
-  const [{ longestWait, transitions }, bound] = [ledger.reached, completed?.bound ?? outcome.bound];
-  const growth = ledger.fact('growth');
-  const main = growth ? [growthOf(growth, longestWait, bound)] : [];
+  const { transitions } = ledger.reached;
+  // The bound of a timed model has only served to look for bugs.
+  const bound =
+    ledger.model.time.timeouts === 'timed' ? undefined : (completed?.bound ?? outcome.bound);
+  const { budgets } = outcome.model;
+  const growth = ledger.fact('growth') ?? (budgets && ledger.fact('growingList'));
+  const events = bound && bound.counts !== 'steps' && bound.max > 0 ? { events: bound.max } : {};
+  const limit = budgets === ledger.model.budgets ? events : { budgets: budgets! };
+  const main = growth ? [growthOf(growth, limit)] : [];
   const known =
     isCutShort(outcome.ending) || !completed
       ? outcome.growth
       : setsWithEqualItems(completed.outcome.knownSteps[0]!.tables);
   const isMain = ({ what }: Growth) => what === growth?.what;
   const within =
-    outcome.ending === 'complete' ? (completed?.reached ?? exercised(outcome)) : transitions;
+    outcome.ending === 'complete'
+      ? (completed?.reached ?? exercisedTransitions(outcome))
+      : transitions;
   const names = [...transitions].filter((name) => !within.has(name));
   const beyond: Doubt[] = names.length === 0 ? [] : [{ kind: 'beyond bound', names }];
   return {
@@ -265,11 +291,6 @@ function withChosenBound(ledger: CheckLedger, accounts: readonly Account[], outc
     doubts: [...(outcome.doubts ?? []), ...beyond],
     ...(bound && { bound: { ...bound, isChosen: true } }),
   };
-}
-
-function exercised({ measureCoverage }: CheckOutcome): ReadonlySet<string> {
-  const { items } = measureCoverage();
-  return new Set(items.flatMap((one) => (one.exercised ? `${one.name} of ${one.role}` : [])));
 }
 
 /**
@@ -306,11 +327,11 @@ function doubtsOf(ledger: CheckLedger, counted: Variant, main: CheckOutcome, fou
   const ofLimits = ofKind(verdict === 'unknown' ? counted.scopes : [], 'no run')
     .flatMap((one) => shortfallOf(entries, one) ?? [])
     .slice(0, 1)
-    .map((one): Doubt =>
-      one.kind === 'short bound'
-        ? { ...one, bound: main.bound! }
-        : endlessWait(main.model, one.wait),
-    );
+    .map((one): Doubt => {
+      if (one.kind === 'endless wait') return endlessWait(main.model, one.wait);
+      if (one.kind === 'short bound') return { ...one, bound: main.bound! };
+      return { ...one, parameters: main.model.parameters, wait: ledger.reached.longestWait };
+    });
   const finer = grounds.find(
     ({ entry, from }) =>
       from?.variant.timing === 'finer grid' &&
@@ -319,7 +340,8 @@ function doubtsOf(ledger: CheckLedger, counted: Variant, main: CheckOutcome, fou
       ),
   )?.from!.variant.model.time.tick;
   const [wrong, { tick: tickMs = 1 }] = [wrongProofsIn(entries), ledger.model.time];
-  const undecided = verdict === 'unknown' && undecidedDoubt(ledger, main, ofLimits.length > 0);
+  const isOpen = verdict === 'unknown' && counted.timing !== 'budgets';
+  const undecided = isOpen && undecidedDoubt(ledger, main, ofLimits.length > 0);
   return [
     ...(main.doubts ?? []),
     ...(undecided ? [undecided] : ofLimits),
@@ -350,20 +372,26 @@ function undecidedDoubt(ledger: CheckLedger, main: CheckOutcome, isShort: boolea
 
 /** What each search has done, if several have taken turns or a random run has decided a property. */
 function searchesOf(ledger: CheckLedger, counted: Variant, { grounds }: Judged) {
-  const own = counted.timing === 'zones' ? ledger.accounts : counted.accounts;
+  const isApart = counted.timing === 'zones' || counted.timing === 'budgets';
+  const own = isApart ? ledger.accounts : counted.accounts;
   const [first] = own;
   const isBrief = first!.standing.hasRepeats === true && first!.work < alone.usual.work;
   const isFinished = first!.state === 'finished' && first!.limit === undefined;
   const standsAlone = own.length === 1 || (isFinished && (counted.isAsked || isBrief));
-  const isSampled = grounds.some(({ from }) => from?.attempt.proves === 'nothing');
-  if (standsAlone && counted.timing !== 'zones' && !isSampled) return {};
+  const isHelped = grounds.some(
+    ({ from }) => from?.attempt.proves === 'nothing' || from?.name === 'budgets',
+  );
+  if (standsAlone && !isApart && !isHelped) return {};
   const climbs = ledger.accounts.filter(
     ({ entries, name }) => name === 'climb' && entries.length > 0,
   );
   const tried = [...own, ...climbs, ...grounds.flatMap(({ from }) => from ?? [])];
   const searches = searchNames.flatMap((name): SearchReport | [] => {
     const accounts = tried.filter((one) => one.name === name);
-    const states = Math.max(0, ...accounts.map(({ standing }) => standing.states));
+    const states = Math.max(
+      statesInBudgets(ledger, name),
+      ...accounts.map(({ standing }) => standing.states),
+    );
     const { refusal, standing: { unsuited } = {} } = accounts.at(-1) ?? {};
     const entries = grounds.map(({ entry }) => entry).filter(({ by }) => by === name);
     if (states === 0 && entries.length === 0 && (refusal ?? unsuited) === undefined) return [];
@@ -377,6 +405,13 @@ function searchesOf(ledger: CheckLedger, counted: Variant, { grounds }: Judged) 
     };
   });
   return { searches };
+}
+
+/** The states that a search has found within the highest budgets that the check has chosen. */
+function statesInBudgets(ledger: CheckLedger, name: SearchName): number {
+  const outcome: CheckOutcome | undefined = ledger.last('budgets')?.outcomes[0];
+  const { searches = [{ name: 'plain', states: outcome?.distinctStates ?? 0 }] } = outcome ?? {};
+  return searches.find((one) => one.name === name)?.states ?? 0;
 }
 
 /** What zones have found, unless ticks have covered everything without them. */

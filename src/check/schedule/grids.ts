@@ -46,6 +46,7 @@ export function dueRungs(ledger: CheckLedger): readonly Variant[] {
   const last = ledger.last(...allDirections);
   if (last && last.first === undefined) return [last];
   if (ledger.accounts.some(mayProve) || ledger.isFinal || ledger.oddDelay) return [];
+  if (ledger.fact('budgeted')?.isPassing === true) return [];
   if (ledger.passingScopes?.every(({ grid }) => grid === undefined)) return [];
   const names = ledger.unproved;
   // With the declared tick, a violation that a finer grid has dismissed would only come back.

@@ -1,4 +1,3 @@
-import type { SearchName } from '../../searches/outcome.ts';
 import { claims, mayProve, type Attempt } from './accounts.ts';
 import { portableAttempts } from './attempts.ts';
 import { plainAttempt } from './plain.ts';
@@ -15,7 +14,9 @@ const patientPlain: Attempt = {
 };
 
 /** Only some rows of the table of attempts. Unless the plain search is among them, it lets the others decide whatever they can. */
-export function only(names: readonly SearchName[]): Pick<SchedulerSettings, 'attempts' | 'first'> {
+export function only(
+  names: readonly Attempt['name'][],
+): Pick<SchedulerSettings, 'attempts' | 'first'> {
   return {
     attempts: () => portableAttempts.filter(({ name }) => name === 'plain' || names.includes(name)),
     first: names.includes('plain') ? undefined : patientPlain,

@@ -40,7 +40,7 @@ export function claimOfProver(own: Account): WorkClaim | undefined {
   if (isSettled(variant) || isOutOfReach(variant)) return undefined;
   const byChance = claimByChance(own);
   if (byChance === claims.lead) return byChance;
-  if (needsBound(variant)) return claims.beside;
+  if (needsBound(variant) || isBesideBudgets(variant)) return claims.beside;
   const { share } = isFavored(variant)
     ? claims[own === variant.first ? 'favorite' : 'behind']
     : byChance;
@@ -49,6 +49,12 @@ export function claimOfProver(own: Account): WorkClaim | undefined {
     ? timing === 'horizon'
     : timing === 'aging' && ledger.options.agesFirst !== true;
   return { share: isSecond ? secondShare * share : share, isAwaited: true };
+}
+
+/** Whether a search up to the default horizon is only a second opinion, because budgets cover more time. */
+function isBesideBudgets({ timing, ledger }: Variant): boolean {
+  const hasBudgets = triesBudgets(ledger) || passesInBudgets(ledger);
+  return timing === 'horizon' && hasBudgets && ledger.fact('growth') !== undefined;
 }
 
 /** Whether a variant needs no more work, or has had all the work that the caller allows. */
@@ -163,6 +169,26 @@ export function needsBound(variant: Variant): boolean {
       (attempt.stateCost && attempt.dropsObsolete && !standing.hasRepeats),
   );
   return !(growthIn(variant)!.isOfMessages && mayFinish && variant.work < budgets.usual);
+}
+
+/**
+ * Whether the user's limit on states has ended a search, so that no bound that Faultline chooses may pass. A caller that
+ * sets `workMax`, such as `mutate`, has chosen that limit itself.
+ */
+export function isCutByStates({ accounts, ledger }: Variant): boolean {
+  return accounts.some(({ limit }) => limit === 'statesMax') && !ledger.settings.workMax;
+}
+
+/** Whether the check is still looking for budgets that pass, or raises them. */
+export function triesBudgets({ accounts }: CheckLedger): boolean {
+  return accounts.some(
+    ({ name, state, claim }) => name === 'budgets' && state === 'running' && claim?.isAwaited,
+  );
+}
+
+/** Whether every open property holds within the budgets that the check has chosen. */
+export function passesInBudgets(ledger: CheckLedger): boolean {
+  return ledger.fact('budgeted')?.isPassing === true;
 }
 
 /** Whether the default horizon can't pass, because some wait is longer. */

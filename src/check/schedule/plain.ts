@@ -88,7 +88,8 @@ function goesOnForCounts(own: Account): boolean {
   const { ledger, timing, isTicks } = variant;
   const { agesFirst, checkpoint } = ledger.options;
   const isProved = ledger.fact('isProved') === true;
-  if (variant.isRung || (isProved && ledger.settings.prefersZones)) return false;
+  const { prefersZones, hasChosenBudgets } = ledger.settings;
+  if (variant.isRung || (isProved && (prefersZones === true || hasChosenBudgets))) return false;
   if (ledger.error !== undefined) return mayStopBeforeError(own, ledger.error);
   const isOvertaken = ledger.isFinal && !variant.isOver;
   const isNamed = isTicks && (!mayShare(variant) || checkpoint !== undefined);
@@ -196,10 +197,10 @@ function growthToDepth({ standing }: Account, depth: number): number {
  * a bug, so the plain search goes on to that limit.
  */
 function mayFindMutation({ variant }: Account): boolean {
-  const { model, options, settings, reached } = variant.ledger;
+  const { model, options, settings } = variant.ledger;
   const { bound } = variant.ledger.fact('completed') ?? {};
   const hasRoom = options.statesMax !== undefined && !settings.workMax;
-  const isShort = bound !== undefined && bound.max < leastBound(bound.counts, reached.longestWait);
+  const isShort = bound !== undefined && bound.max < leastBound(bound.counts);
   return model.mutation !== undefined && hasRoom && isShort && needsBound(variant);
 }
 

@@ -14,12 +14,18 @@ import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
 import { entriesOf, onGrid } from '../entries.ts';
 import { isFullScope } from '../ledger.ts';
-import { isCutShort, unknownCoverage, type SearchOutcome } from '../../searches/outcome.ts';
+import {
+  isCutShort,
+  unknownCoverage,
+  type SearchName,
+  type SearchOutcome,
+} from '../../searches/outcome.ts';
 import type { SlicedSearch } from '../../searches/sliced-search.ts';
 import { mayProve, type Account, type Variant } from './accounts.ts';
 import { deepestOf } from './race.ts';
 import type { Ledger, LedgerEntry } from '../../searches/ledger-entry.ts';
 import { outcomeInRealTime } from '../../searches/aging/adapter.ts';
+import { withoutBudgets } from '../../protocol/budgets.ts';
 
 /**
  * Posts the traces that a running search has found so far. A plain search that runs alone keeps its traces until it
@@ -27,20 +33,21 @@ import { outcomeInRealTime } from '../../searches/aging/adapter.ts';
  */
 export function addTraces(account: Account, search: SlicedSearch): void {
   const { model, accounts } = account.variant;
-  if (accounts.length === 1 && account.name === 'plain') return;
+  const { name: by } = account;
+  if (by === 'budgets' || (accounts.length === 1 && by === 'plain')) return;
   for (const { name, trace: found, isShortest } of search.newTraces?.() ?? []) {
     // The trace gets the model of the variant, since its search may have had fewer properties. It keeps its own time,
     // clocks and drift, which is counted in its own ticks.
     const { time, clocks, faults, ticksPerError } = found.model;
     const own = {
-      ...model,
+      ...withoutBudgets(model),
       time,
       ...(model.faults.drift && { faults, ticksPerError }),
       ...(clocks && { clocks }),
     };
     const result = { name, trace: { ...found, model: own } } as PropertyResult;
     const { trace } = clocks?.ages ? inRealTime(new System(model), result, judges) : result;
-    const run = { kind: 'run', property: name, by: account.name, trace, isShortest } as const;
+    const run = { kind: 'run', property: name, by, trace, isShortest } as const;
     account.entries = [...account.entries, ...limited(account, run)];
   }
 }
@@ -68,7 +75,7 @@ export function addOutcome(account: Account, found: SearchOutcome): void {
   };
   const entries =
     outcome.ledger ??
-    entriesOf(outcome, name)
+    entriesOf(outcome, name as SearchName)
       .filter(counts)
       .flatMap((entry) => limited(account, entry, outcome));
   account.outcome = outcome;

@@ -25,6 +25,7 @@ import { firstVariant, variantsAfter } from './variants.ts';
 import type { AsyncCheckOptions } from '../../searches/options.ts';
 import type { CheckOutcome } from '../result.ts';
 import { aids } from '../aids.ts';
+import { withBudgets } from '../../engine/system/sources.ts';
 
 /** The abilities of a caller, and the limits that only Faultline itself sets. */
 export interface SchedulerSettings {
@@ -34,6 +35,8 @@ export interface SchedulerSettings {
   readonly first?: Attempt | undefined;
   /** For a mutant of a model that zones have proved: zones start at once, and look beyond any bound on runs. */
   readonly prefersZones?: boolean | undefined;
+  /** Whether another check has chosen the budgets of the model. That check looks beyond them, and needs no counts. */
+  readonly hasChosenBudgets?: boolean | undefined;
   /** The default horizon to begin with, if the model is known to read the clock. */
   readonly horizon?: number | undefined;
   /** Ends the check as `statesMax` does, after this much work. A search that was asked for and can finish is exempt. */
@@ -79,17 +82,20 @@ export class Scheduler {
   readonly #searches = new Map<Account, SlicedSearch>();
   /** For each attempt, the work that its share has earned minus the work that it has done. */
   readonly #credits = new Map<Account, number>();
-  #steps: SharedSteps | undefined;
   #growthAt = growthAfter;
   #shown: CheckProgress | undefined;
 
   constructor(model: Model, given: AsyncCheckOptions, settings: SchedulerSettings) {
     const eventsMax = eventsMaxOf(model, given);
     const options = eventsMax === undefined ? given : { ...given, eventsMax, agesFirst: true };
-    this.ledger = new CheckLedger(model, options, settings);
+    this.ledger = new CheckLedger(withBudgets(model, options.budgets), options, settings);
     this.ledger.variants.push(firstVariant(this.ledger));
     this.#table = [settings.first ?? plainAttempt];
-    this.#steps = settings.steps;
+  }
+
+  /** Whether the last pause was one that depends on the clock: see `SlicedSearch.isInSlice`. */
+  get isInSlice(): boolean {
+    return [...this.#searches.values()].some((search) => search.isInSlice === true);
   }
 
   /** Runs the check, with a pause after each slice. */
@@ -120,7 +126,7 @@ export class Scheduler {
       return outcomeOf(ledger);
     } finally {
       for (const search of this.#searches.values()) search.run?.close();
-      if (this.#steps !== ledger.settings.steps) this.#steps?.release();
+      if (ledger.steps !== ledger.settings.steps) ledger.steps?.release();
     }
   }
 
@@ -129,7 +135,7 @@ export class Scheduler {
     const [[first], rows] = [this.#table, yield* wait(this.ledger.settings.attempts())];
     this.#table = rows.map((row) => (row === plainAttempt ? first! : row));
     this.#isLoaded = true;
-    this.ledger.hasZones = rows.some(({ name }) => name === 'zones');
+    this.ledger.attempts = rows;
   }
 
   /** The running accounts, in the order of the table of attempts. */
@@ -142,7 +148,8 @@ export class Scheduler {
   #askTable(): void {
     const { ledger } = this;
     const ask = (account: Account) => {
-      const isBlocked = ledger.oddDelay !== undefined && account.variant.timing !== 'zones';
+      const mayRun = ['zones', 'budgets'].includes(account.variant.timing);
+      const isBlocked = ledger.oddDelay !== undefined && !mayRun;
       account.claim = isBlocked ? undefined : account.attempt.claim(account);
     };
     if (!this.#running.some(mayProve))
@@ -204,7 +211,7 @@ export class Scheduler {
     const isFirst = account === this.ledger.accounts[0] || variant.timing !== 'declared';
     const { processes } = variant.model;
     if (!(isFirst && variant.isAsked) && processes.length > 1 && !hasClocks(variant.model))
-      this.#steps ??= new SharedSteps(processes);
+      this.ledger.steps ??= new SharedSteps(processes);
     const started = attempt.start(variant);
     if (typeof started !== 'string') return this.#searches.set(account, started).get(account);
     account.standing = { states: 0, unsuited: started };
@@ -236,6 +243,7 @@ export class Scheduler {
       if (account === kept || (stays && account === favorite) || this.#bytes <= bytesMax) continue;
       const search = this.#searches.get(account)!;
       if (account.variant.timing === 'zones') this.#finish(account, search.giveUp!(), 'left');
+      else if (account.name === 'budgets') this.#finish(account, search.outcome(), 'left');
       // The check needs some counts, even if it ends before this search starts again.
       else if (account.name !== 'plain') this.#leave(account, 'postponed');
       else this.#finish(account, search.outcome('bytesMax'), 'postponed');
@@ -250,7 +258,7 @@ export class Scheduler {
     const count = () =>
       search.work +
       search.localSteps * workOf.computedStep -
-      (this.#steps?.reused ?? 0) * (workOf.computedStep - workOf.reusedStep);
+      (ledger.steps?.reused ?? 0) * (workOf.computedStep - workOf.reusedStep);
     const counted = count();
     const isAlone = account.variant.accounts.length === 1;
     try {
@@ -307,8 +315,8 @@ export class Scheduler {
     else if (isOutOfTime?.() === true) ledger.stop ??= 'statesMax';
     if (onProgress !== undefined && !(isSideline(account) && this.#shown)) {
       const growing = ledger.fact('growth') && { remaining: undefined };
-      const own = { search: name, timing: variant.timing, bytes: this.#bytes };
-      this.#shown = { ...search.progress(), ...growing, ...own };
+      const own = { search: name, timing: variant.timing };
+      this.#shown = { ...own, ...search.progress(), ...growing, bytes: this.#bytes };
     }
     onProgress?.(this.#shown!);
     if (variant === ledger.ticks) this.#offerHints(variant);

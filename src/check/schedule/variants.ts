@@ -97,6 +97,7 @@ export function agedVariant(ledger: CheckLedger): Variant | undefined {
 export function variantsAfter(account: Account, error: unknown): readonly Variant[] | undefined {
   const { variant } = account;
   const { model, timing, ledger } = variant;
+  if (timing === 'budgets') return isOddDelay(error) ? [] : undefined;
   if (error instanceof AgesTooCoarse) return withFinerAges(variant, error);
   if (error instanceof CannotAge) return giveUp(variant, error.message);
   if (!(error instanceof FaultlineError) || timing === 'zones') return undefined;

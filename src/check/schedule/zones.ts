@@ -44,14 +44,13 @@ const zoneAttempt: Attempt = {
     const { statesMax, bytesMax } = ledger.options;
     const [isHeldBack, learns] = [hasOwnBound(ledger), ledger.readsClock];
     const isAlone = () => ledger.oddDelay !== undefined;
-    const wait = () => ledger.reached.longestWait;
     return new ZoneSearch(model, {
       statesMax,
       bytesMax,
       isHeldBack,
       learns,
       isAlone,
-      wait,
+      isClimbed: ledger.settings.hasChosenBudgets === true,
       resultsFrom: (entries) => resultsFrom(entries, model),
     });
   },

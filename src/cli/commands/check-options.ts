@@ -2,6 +2,7 @@ import type { CommandDeclaration, InputOf } from '../options/declaration.ts';
 import {
   choiceOption,
   countOption,
+  workBudgetsOption,
   durationOption,
   pathOption,
   switchOption,
@@ -56,8 +57,11 @@ export const checkDeclaration = {
       options: {
         statesMax: countOption('stop after n distinct states'),
         depthMax: countOption('explore paths of at most n states'),
+        budget: workBudgetsOption(
+          'let each process of a role take a stimulus or a timer at most n times, such as writer.begin=3; can be repeated (default: chosen if something keeps growing)',
+        ),
         eventsMax: countOption(
-          'check every run with at most n timeouts and stimuli; a timed model counts ticks instead of timeouts (default: chosen if something keeps growing)',
+          'check every run with at most n timeouts and stimuli; a timed model counts ticks instead of timeouts',
           0,
         ),
         memoryMax: memoryOption,

@@ -193,6 +193,7 @@ function limitsOf(given: CheckInput): AsyncCheckOptions {
   return readOptions({
     statesMax: given.options.statesMax,
     depthMax: given.options.depthMax,
+    budgets: given.options.budget,
     eventsMax: given.options.eventsMax,
     ...memoryOptions(given),
     keepGoing: given.options.keepGoing,

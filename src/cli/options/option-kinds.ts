@@ -3,6 +3,7 @@ import { durationMsOf } from '../../check/durations.ts';
 import type { Budget } from '../../protocol/faults.ts';
 import type { OptionDeclaration } from './declaration.ts';
 import { asNumber, refuse, type WrittenValue } from './options.ts';
+import { budgetsFrom, type Budgets, type SourceBudget } from '../../protocol/budgets.ts';
 
 /** An option without a value. `--no-` before its name turns it off. */
 export function switchOption(
@@ -94,6 +95,21 @@ export function budgetOption(says: string): OptionDeclaration<Budget['max']> {
     value: '<n>',
     says,
     read: (written, name) => (written === 'unbounded' ? written : readCount(written, name, 0, fix)),
+  };
+}
+
+/** An option with budgets for work, such as `writer.begin=3`. It can be repeated. */
+export function workBudgetsOption(says: string): OptionDeclaration<Budgets> {
+  const fix = 'give a role, a stimulus or a timer, and a whole number, as in writer.begin=3.';
+  const readOne = (written: WrittenValue, option: string): SourceBudget => {
+    const [, role, name, max] = /^([^.]+)\.(.+)=(\d+)$/.exec(String(written)) ?? [];
+    if (role === undefined || name === undefined) return refuse(option, written, fix);
+    return { role, name, max: Number(max) };
+  };
+  return {
+    value: '<role.source=n>',
+    says,
+    read: (written, name) => budgetsFrom([written].flat().map((one) => readOne(one, name))),
   };
 }
 

@@ -210,8 +210,9 @@ function resultText(check: CheckJson): string {
   const doubts = isDoubted(check) && broken.length === 0 ? `. ${check.doubts![0]!.text}` : '';
   const covered =
     verdict === 'holds' ? coveredText({ ...check, model: check }) : copiesText(properties);
-  const { grid } = commonScope(check) ?? {};
-  const moments = grid === undefined ? '' : `, ${scopeText(check, { grid })}`;
+  const { grid, budgets } = commonScope(check) ?? {};
+  const scope = { ...(grid && { grid }), ...(budgets && { budgets }) };
+  const moments = (grid ?? budgets) ? `, ${scopeText({ ...check, model: check }, scope)}` : '';
   const size = check.bound ? runsText(check.bound) : counted(distinctStates, 'state');
   return `${verdict}${names}${moments}${covered}, ${size}${doubts}`;
 }

@@ -37,6 +37,7 @@ import { isClosed, isClosing, withClosedConnections } from './reference-servers.
 import { withStoredTimers } from '../system/server-restarts.ts';
 import { requireSilent } from '../system/monitor-table.ts';
 import type { StateRecord } from '../system/state-record.ts';
+import { budgetsSpentBy } from '../system/sources.ts';
 
 /** The context of a chart. */
 export type Context = Readonly<Record<string, unknown>>;
@@ -115,7 +116,7 @@ export interface ReferenceState {
   readonly processes: readonly ReferenceProcess[];
   /** The messages in flight, in the order of sending. */
   readonly letters: readonly ReferenceMessage[];
-  /** The number of faults so far, for each limited budget. */
+  /** The number of faults so far for each limited budget, and likewise the steps for each budget for work. */
   readonly used: Readonly<Record<string, number>>;
   readonly partition: Partition | undefined;
   readonly monitors: readonly LocalState[];
@@ -382,6 +383,26 @@ export function spendBudget(
   return { ...state, used };
 }
 
+/** The key in `ReferenceState.used` that is present once a budget for work is exceeded. */
+export const overBudgetKey = 'work over budget';
+
+/** The state after a process has taken a stimulus or a timer, even beyond its budget. */
+function withWorkSpent(
+  model: Model,
+  state: ReferenceState,
+  { declaration: { id, role } }: ReferenceProcess,
+  action: Action,
+): ReferenceState {
+  if (model.budgets === undefined) return state;
+  const used: Record<string, number> = { ...state.used };
+  for (const { name, max } of budgetsSpentBy(model, role, action)) {
+    const key = `work ${name} at ${id}`;
+    used[key] = (used[key] ?? 0) + 1;
+    if (used[key] > max) used[overBudgetKey] = 1;
+  }
+  return { ...state, used };
+}
+
 /** The state after a clock has gained or lost some ticks. An error is spent with the first of its `ticksPerError` ticks. */
 export function spendDrift(
   model: Model,
@@ -619,18 +640,16 @@ export function startedStep(
       const isEarly = model.time.timeouts === 'timed' && !isNext(model, state, process, timer.id);
       if (isEarly || !mayTimeOut(model, state, process, { id: timer.id, name: action.timer }))
         return undefined;
-      return stepOf(
-        state,
-        process,
-        chartStep(model, state, process, { kind: 'timer', id: timer.id }),
-      );
+      const next = chartStep(model, state, process, { kind: 'timer', id: timer.id });
+      return stepOf(withWorkSpent(model, state, process, action), process, next);
     }
     case 'stimulus': {
       const process = awake(state, action.process);
       if (process === undefined || !isStimulus(process, action.event)) return undefined;
       const event = declaredName(process.declaration, action.event);
       const next = chartStep(model, state, process, { kind: 'event', event });
-      return next.step.taken ? stepOf(state, process, next) : undefined;
+      if (!next.step.taken) return undefined;
+      return stepOf(withWorkSpent(model, state, process, action), process, next);
     }
     case 'answer': {
       const process = awake(state, action.process);

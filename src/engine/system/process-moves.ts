@@ -6,8 +6,8 @@ import type { Trigger } from '../statechart/trigger.ts';
 import { accurateTimeout, awaitedBy } from './accurate-timeouts.ts';
 import { amnesia, restart } from './chart-steps.ts';
 import { closingEffects } from './connections.ts';
-import type { Move } from './slot-tables.ts';
-import type { ProcessSteps } from './process-steps.ts';
+import type { Effect, Move } from './slot-tables.ts';
+import type { ProcessStep, ProcessSteps } from './process-steps.ts';
 import type { Pair } from './state-slots.ts';
 
 const processFaults = faultKindsOn('process');
@@ -68,8 +68,11 @@ export class ProcessMoves {
     // Only a step that threw an error leaves the timer running: see `ProcessTable.errors`.
     if (outcome.next === local && !outcome.step.taken) return [];
     const moves: Move[] = [];
-    for (const before of accurateTimeout(this.#steps, { index, local, inbox }, timer))
+    const spending = this.#spending({ index, local, outcome, action });
+    for (const conditions of accurateTimeout(this.#steps, { index, local, inbox }, timer)) {
+      const before = spending === undefined ? conditions : [...conditions, ...spending];
       append(moves, this.#steps.movesOf({ index, local, outcome, inbox, action, before }));
+    }
     return moves;
   }
 
@@ -80,8 +83,18 @@ export class ProcessMoves {
       const outcome = table.take(local, trigger);
       if (!outcome.step.taken) continue;
       const action = this.#actionOn(index, local, trigger);
-      append(moves, this.#steps.movesOf({ index, local, outcome, inbox, action }));
+      const before = this.#spending({ index, local, outcome, action });
+      append(moves, this.#steps.movesOf({ index, local, outcome, inbox, action, before }));
     }
+  }
+
+  /** The effects of a step on the budgets for work. A step that changes nothing is free, so that it remains such a step. */
+  #spending(step: Omit<ProcessStep, 'inbox'>): readonly Effect[] | undefined {
+    const { index, local, outcome, action } = step;
+    const { stateSlots, actions } = this.#steps;
+    if (stateSlots.model.budgets === undefined) return undefined;
+    const isIdle = outcome.next === local && outcome.step.emissions.length === 0;
+    return isIdle ? undefined : stateSlots.spend(index, actions.action(action));
   }
 
   #actionOn(index: number, local: number, trigger: Trigger): number {

@@ -23,7 +23,7 @@ import { stepperOf, type RecheckOptions, type Stepper } from '../statechart/char
 import type { LocalStep } from '../statechart/local-step.ts';
 import { refuseRenamedKeys } from '../statechart/xstate4.ts';
 import type { ValueParts } from '../explore/test-table.ts';
-import type { EventData } from './action.ts';
+import type { Action, EventData } from './action.ts';
 import type { AgeProbes } from './age-probes.ts';
 import { agingOf, type Aging } from './aging.ts';
 import { listOrders } from './any-order.ts';
@@ -54,6 +54,8 @@ import {
   type Operator,
 } from './slot-tables.ts';
 import { StimulusTable } from './stimulus-table.ts';
+import { budgetsSpentBy } from './sources.ts';
+import { listBudgets } from '../../protocol/budgets.ts';
 
 const noEffects: readonly Effect[] = [];
 
@@ -401,6 +403,16 @@ export class StateSlots {
     ];
   }
 
+  /** The effects of a stimulus or a timeout on the budgets for work. */
+  spend(process: number, action: Action): readonly Effect[] {
+    const { model, faults, environmentSlot } = this;
+    return budgetsSpentBy(model, model.processes[process]!.role, action).map(({ name }) =>
+      this.effect(`spend ${process} ${name}`, environmentSlot, (value) =>
+        this.environmentValue(faults.afterSpending(process, name, value)),
+      ),
+    );
+  }
+
   /** Makes room for a value of the environment slot and returns it. Ignores negative values. */
   environmentValue(value: number): number {
     if (value >= 0) this.tables.require(this.environmentSlot, value);
@@ -575,10 +587,19 @@ interface Counter {
   readonly wraps?: true;
 }
 
-/** The faults so far, as far as a limit depends on them. */
+/** The budget for work of one process and one source. */
+interface WorkCounter {
+  readonly process: number;
+  readonly name: string;
+  readonly max: number;
+}
+
+/** The faults and the work so far, as far as a limit depends on them. */
 interface FaultRecord {
   /** The number of faults for each counter. */
   readonly counts: readonly number[];
+  /** The number of steps for each counter of work. It stops at one above the budget. */
+  readonly spent: readonly number[];
   /** The number of processes that are down. Always 0 when no limit is set. */
   readonly down: number;
   /** The active partition, counted from 1, or 0 for none. */
@@ -586,8 +607,7 @@ interface FaultRecord {
 }
 
 /**
- * Numbers the values of the fault record: the faults used from each budget, and the active
- * partition.
+ * Numbers the values of the fault record: the faults and the work used from each budget, and the active partition.
  *
  * Faults without a budget are not counted, because a count would split otherwise equal states. Those that
  * the model has `flagged` count up to 1.
@@ -595,6 +615,7 @@ interface FaultRecord {
 export class FaultBudgets {
   readonly #records = new Interner<string, FaultRecord>();
   readonly counters: readonly Counter[];
+  readonly workCounters: readonly WorkCounter[];
   readonly #atOnce: number;
   readonly #partitions: boolean;
 
@@ -603,12 +624,17 @@ export class FaultBudgets {
     this.counters = countersOf(model);
     this.#atOnce = limitOf(crash) > 0 ? (crash?.atOnce ?? Infinity) : Infinity;
     this.#partitions = limitOf(partition) > 0;
-    this.numberOf({ counts: this.counters.map(() => 0), down: 0, partition: 0 });
+    this.workCounters = listBudgets(model.budgets).flatMap(({ role, name, max }) =>
+      model.processes.flatMap((one, process) => (one.role === role ? { process, name, max } : [])),
+    );
+    const spent = this.workCounters.map(() => 0);
+    this.numberOf({ counts: this.counters.map(() => 0), spent, down: 0, partition: 0 });
   }
 
   /** Whether the model needs a fault record. */
   get isNeeded(): boolean {
-    return this.counters.length > 0 || this.#atOnce < Infinity || this.#partitions;
+    const hasCounters = this.counters.length + this.workCounters.length > 0;
+    return hasCounters || this.#atOnce < Infinity || this.#partitions;
   }
 
   /** Whether a fault or restart changes the record. If not, it is always allowed. */
@@ -661,6 +687,22 @@ export class FaultBudgets {
     return isOver || down > this.#atOnce ? disabled : this.numberOf({ ...before, counts, down });
   }
 
+  /** The record after a process has taken a source of work once more, even beyond its budget. */
+  afterSpending(process: number, name: string, value: number): number {
+    const before = this.#records.valueOf(value);
+    const spent = this.workCounters.map((counter, at) => {
+      const isSpent = counter.process === process && counter.name === name;
+      return Math.min(before.spent[at]! + Number(isSpent), counter.max + 1);
+    });
+    return this.numberOf({ ...before, spent });
+  }
+
+  /** Whether a process has exceeded a budget for work. */
+  isOverBudget(value: number): boolean {
+    const { spent } = this.#records.valueOf(value);
+    return this.workCounters.some(({ max }, at) => spent[at]! > max);
+  }
+
   /** The record after a partition begins, counted from 1, or heals (0). */
   partitioned(value: number, partition: number): number {
     return this.numberOf({ ...this.#records.valueOf(value), partition });
@@ -673,8 +715,8 @@ export class FaultBudgets {
 
   /** The number of a record, which is added if it is new. */
   numberOf(record: FaultRecord): number {
-    const { counts, down, partition } = record;
-    return this.#records.intern(`${counts.join(' ')} ${down} ${partition}`, () => record);
+    const { counts, spent, down, partition } = record;
+    return this.#records.intern([...counts, ...spent, down, partition].join(' '), () => record);
   }
 }
 

@@ -13,6 +13,7 @@ import { inFlight } from './in-flight.ts';
 import { listingGetters } from './own-getters.ts';
 import type { Showing } from './forms/property-values.ts';
 import { answered, question, unknownName, type Seen } from './questions.ts';
+import { overBudgetTest } from '../../protocol/budgets.ts';
 
 /**
  * The view of a state that a property receives. Each question the property asks is reported to
@@ -96,6 +97,16 @@ class ViewOfState implements View {
   [wrongClockTest](): boolean {
     const { seen } = this[source];
     return seen.stateSlots.processes.some((_, slot) => isClockWrong(seen, slot));
+  }
+
+  [overBudgetTest](): boolean {
+    const { seen } = this[source];
+    const { stateSlots } = seen;
+    const { environmentSlot: slot, faults, propertyValues } = stateSlots;
+    if (slot < 0) return false;
+    const numberFor = (value: number) => propertyValues.numberOf(faults.isOverBudget(value));
+    const asked = question(stateSlots, slot, 'over budget', () => ({ numberFor }));
+    return answered(seen, asked) as boolean;
   }
 }
 

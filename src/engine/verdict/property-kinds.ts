@@ -43,6 +43,7 @@ import { clocksAdvance, TimelessRuns, withAgesAlong } from './timeless-runs.ts';
 import type { TraceCycle } from './trace.ts';
 import { hasFineTicks } from '../system/time/tick-length.ts';
 import { judgeShifting, shiftOf } from './shifting-cycle.ts';
+import { isOverBudget } from '../../protocol/budgets.ts';
 
 /** Tests the last state of a path, given the slots of all its states from an initial state on. */
 export type PathEndTest = (path: readonly Int32Array[]) => boolean;
@@ -161,10 +162,31 @@ function entryOf<Kind extends Property>({ kind }: Kind): PropertyKindEntry<Kind>
 }
 
 /** The safety properties of a model, in order. A search decides them without looking for cycles. */
-export function safetyOf({ properties }: Model): readonly (readonly [string, SafetyProperty])[] {
-  return Object.entries(properties).flatMap(([name, property]) =>
-    isLiveness(property) ? [] : [[name, property] as const],
+export function safetyOf(model: Model): readonly (readonly [string, SafetyProperty])[] {
+  return Object.entries(model.properties).flatMap(([name, property]) =>
+    isLiveness(property)
+      ? []
+      : [[name, model.budgets ? withinBudgets(property) : property] as const],
   );
+}
+
+/** A search also tests the states just outside its bounds. This makes a property ignore those beyond a budget. */
+function withinBudgets(property: SafetyProperty): SafetyProperty {
+  switch (property.kind) {
+    case 'invariant':
+      return { ...property, holds: (view: View) => isOverBudget(view) || property.holds(view) };
+    case 'reachable':
+      return { ...property, holds: (view: View) => !isOverBudget(view) && property.holds(view) };
+    case 'deadlockFree':
+      return { ...property, ends: (view) => isOverBudget(view) || property.ends(view) };
+    case 'stepInvariant':
+      return {
+        ...property,
+        holds: (before, after) => isOverBudget(after) || property.holds(before, after),
+      };
+    case 'refines':
+      return property;
+  }
 }
 
 /** Compiles a safety property into a check for the search, which finds a counterexample or a witness. */

@@ -20,6 +20,7 @@ import {
   type ProcessRecord,
   type StateRecord,
 } from '../system/state-record.ts';
+import { withoutBudgets } from '../../protocol/budgets.ts';
 
 /** An action and its effects. */
 export interface TraceStep {
@@ -115,7 +116,7 @@ export function* traceInSlices(
   );
   const states = yield* mapInSlices(path, (slots) => stateRecord(system, slots));
   const steps = yield* mapInSlices(taken, (action, at) => stepAt(model, states, action, at));
-  return { model, initial, start: states[0]!, steps };
+  return { model: withoutBudgets(model), initial, start: states[0]!, steps };
 }
 
 /** The steps of a trace through these states. */

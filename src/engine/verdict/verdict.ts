@@ -16,6 +16,7 @@ import type { Checkpoint } from './checkpoint.ts';
 import type { ObsoleteUse } from './obsolete-reduction.ts';
 import type { RunBound } from './run-bound.ts';
 import type { Trace } from './trace.ts';
+import type { Budgets } from '../../protocol/budgets.ts';
 
 /**
  * The verdict on a property or a whole check.
@@ -40,7 +41,9 @@ export interface Scope {
     /** Present if the grid has no end, but the code was only tested with samples of dates, and of times older than this. */
     readonly sampledAfterMs?: number;
   };
-  /** The most timeouts and stimuli in a run. A timed model counts ticks instead of timeouts, unless zones have covered them. */
+  /** How often each process took these stimuli and timers at most. */
+  readonly budgets?: Budgets;
+  /** The most timeouts and stimuli in a run. A timed model counts ticks instead of timeouts. */
   readonly events?: number;
   /** The most steps in a run. */
   readonly depth?: number;
@@ -416,6 +419,8 @@ export interface CheckProgress extends Progress {
   readonly search?: string | undefined;
   /** The bound on runs that this search is working on, if it has one. */
   readonly bound?: number | undefined;
+  /** The budget for work that the check is trying, if it has chosen one. */
+  readonly budget?: number | undefined;
   /** How the search at work treats time. @internal */
   readonly timing?: string | undefined;
   /** The comparison of merged states, while it is in progress. */

@@ -10,7 +10,7 @@ import { conditionText, doubtLines, withVacuityText, wordDoubts } from './doubts
 import { countsZones, provedText, zoneTexts } from './zones-text.ts';
 import { commonScope, noProofText, scopeText } from './scope-text.ts';
 import { copiesText, coveredText, coveringEndingText } from './covering-text.ts';
-import { boundText, climbedText, valuesText, growthLines } from './growth-text.ts';
+import { boundText, budgetsText, climbedText, valuesText, growthLines } from './growth-text.ts';
 import { largestLines } from './profile-text.ts';
 import { limitLines } from './limits-text.ts';
 import { machineText } from './machine-text.ts';
@@ -495,8 +495,9 @@ function completeText(result: ExplainedCheck): string {
   const isBoundOnCopies = properties.some(({ copiesMax }) => copiesMax !== undefined);
   const isConstrained =
     constrainedStates > 0 &&
-    (!(hasHorizon || isBoundOnCopies) || model.protocol.constraint !== undefined);
+    (!(hasHorizon || isBoundOnCopies || model.budgets) || model.protocol.constraint !== undefined);
   const bounds = [
+    ...(model.budgets && constrainedStates > 0 ? [budgetsText(model.budgets)] : []),
     ...(frontier > 0 ? [`on paths of up to ${depth} states`] : []),
     ...(hasHorizon ? ['up to the horizon'] : []),
     ...(isConstrained

@@ -1,6 +1,6 @@
 import type { PropertyResult, SearchResult } from '../../engine/verdict/verdict.ts';
 import { counted } from '../text-layout.ts';
-import { boundText, type Bounded } from './growth-text.ts';
+import { boundText, budgetsText, type Bounded } from './growth-text.ts';
 import { commonScope, scopeText } from './scope-text.ts';
 
 /** What a result and its JSON form have in common. */
@@ -51,9 +51,10 @@ export function coveringEndingText(
 export function repeatsText(result: Omit<Covered, 'distinctStates'> & Bounded): string | undefined {
   const bounded = result.properties.filter(({ copiesMax }) => copiesMax !== undefined);
   const covered = coveredText(result);
-  const { grid } = commonScope(result) ?? {};
+  const { grid, budgets } = commonScope(result) ?? {};
   const sentences = [
     ...(grid === undefined ? [] : [`Time was checked ${scopeText(result, { grid })}.`]),
+    ...(budgets === undefined ? [] : [`The runs ${budgetsText(budgets)} were checked.`]),
     ...(covered === '' ? [] : [`Safety was checked${covered}.`]),
     ...(bounded.length === 0
       ? []

@@ -1,9 +1,9 @@
 import type { Doubt } from '../../check/doubts.ts';
-import { suggestedEvents } from '../../searches/growth.ts';
+import { budgetMin } from '../../check/ledger.ts';
 import type { Verdict } from '../../engine/verdict/verdict.ts';
 import { counted, grouped, onOneLine, wrap, type TextOptions } from '../text-layout.ts';
 import { auditText } from './audit-text.ts';
-import { keepsGrowingText } from './growth-text.ts';
+import { budgetOptionText, keepsGrowingText } from './growth-text.ts';
 
 /** A doubt in words, as `--json` has it. */
 export interface WordedDoubt {
@@ -97,6 +97,7 @@ const wordings: {
   ],
   undecided: ['vacuous', undecidedText],
   'short bound': ['unexplored', shortBoundText],
+  'low budget': ['unexplored', lowBudgetText],
   'beyond bound': [
     'unexplored',
     ({ names }) =>
@@ -245,10 +246,20 @@ function endlessWaitText({ what, ticks, from, horizon }: DoubtOf<'endless wait'>
   return `${subjectOf(what)} waits for ${counted(ticks, 'tick')}${start}, and the check ends before that. Set time.horizon or --horizon to ${horizon}.`;
 }
 
-function shortBoundText({ bound: { counts, max }, least, wait }: DoubtOf<'short bound'>): string {
+function lowBudgetText({ sources, max, least, wait, parameters }: DoubtOf<'low budget'>): string {
+  const why =
+    least > budgetMin && wait !== undefined
+      ? `${wait.what} waits for ${counted(Math.ceil(wait.ticks), 'tick')}, which needs ${least}`
+      : `many bugs need ${least}`;
+  const option = budgetOptionText(
+    sources.map((one) => ({ ...one, max: least })),
+    parameters,
+  );
+  return `A budget of ${max} is too low to pass, because ${why}. To check that, however long it takes, pass ${option}.`;
+}
+
+function shortBoundText({ bound: { counts, max }, least }: DoubtOf<'short bound'>): string {
   const problem = `A bound of ${grouped(max)} is too short to pass, because`;
-  if (wait !== undefined)
-    return `${problem} ${wait.what} waits for ${counted(Math.ceil(wait.ticks), 'tick')}. To check the end of that wait, set --events-max or eventsMax to ${suggestedEvents(wait)} or more.`;
   const option =
     counts === 'steps'
       ? `--depth-max or depthMax to ${max + 1}`

@@ -2,6 +2,7 @@ import type { ExplainedCheck } from '../../check/explain.ts';
 import type { Growth } from '../../searches/growth.ts';
 import type { RunBound } from '../../engine/verdict/run-bound.ts';
 import { counted, grouped, onOneLine, wrap } from '../text-layout.ts';
+import { listBudgets, type Budgets, type SourceBudget } from '../../protocol/budgets.ts';
 
 /** How many things that grew are named. */
 const growthMax = 4;
@@ -13,6 +14,24 @@ export type Bounded = Pick<ExplainedCheck, 'bound' | 'growth' | 'climbed'>;
 export function runsText({ counts, max, states }: RunBound): string {
   const one = counts.replace('s and stimuli', ' or stimulus').replace('steps', 'step');
   return `with up to ${counted(max, one, counts)} (${counted(states, 'state')})`;
+}
+
+/** The runs within some budgets: `with up to 3 × begin for each writer`. */
+export function budgetsText(budgets: Budgets): string {
+  const parts = listBudgets(budgets).map(({ role, name, max }) => {
+    const source = /^\d/.test(name) ? `timeout ${name}` : name;
+    return `${grouped(max)} × ${source} for each ${role}`;
+  });
+  return onOneLine(`with up to ${parts.join(' and ')}`);
+}
+
+/** The option of the command that sets some budgets, for a protocol with these parameters: `--budget writer.begin=4`. */
+export function budgetOptionText(budgets: readonly SourceBudget[], parameters: object): string {
+  const flag = Object.hasOwn(parameters, 'budget') ? '--option:budget' : '--budget';
+  const values = budgets.map(({ role, name, max }) => `${role}.${name}=${max}`);
+  const forShell = (value: string) =>
+    /^[\w.=:/@-]+$/.test(value) ? value : `'${value.replaceAll("'", `'\\''`)}'`;
+  return onOneLine(values.map((value) => `${flag} ${forShell(value)}`).join(' '));
 }
 
 /** Says that a bound has left out some runs, and why there are such runs. */
@@ -64,9 +83,13 @@ export function keepsGrowingText(what: string): string {
 }
 
 /** What grew until a check was cut short. No lines when nothing did, or when the verdict says it. */
-export function growthLines({ growth, bound }: Bounded, columns: number): readonly string[] {
+export function growthLines(
+  { growth, bound, model }: ExplainedCheck,
+  columns: number,
+): readonly string[] {
   if (growth.some(({ hasEqualItems }) => hasEqualItems)) return equalItemsLines(growth, columns);
-  if (growth.length === 0 || bound !== undefined) return [];
+  const isInBudgets = model.budgets !== undefined && growth[0]?.bound.startsWith('budgets');
+  if (growth.length === 0 || bound !== undefined || isInBudgets) return [];
   const named = growth.slice(0, growthMax).map(({ what, most }) => `${what} (${grouped(most)})`);
   return wrap(onOneLine(`Grew during the search: ${named.join(', ')}.`), columns);
 }

@@ -29,6 +29,8 @@ import {
 import { effectiveParametersText, ruledOutTexts } from './model-text.ts';
 import type { TraceExplanation } from '../../traces/simulation/explain-trace.ts';
 import { wordTrace } from './trace-text.ts';
+import { budgetsText } from './growth-text.ts';
+import { commonScope } from './scope-text.ts';
 
 /** How to print the result of `mutate`. */
 export interface MutateTextOptions extends TextOptions {
@@ -314,7 +316,9 @@ function originalTexts({
     return names.length === 0 ? [] : [`Left out because ${why}: ${names.join(', ')}.`];
   };
   const { proved = [] } = original.zones ?? {};
-  const isBounded = original.constrainedStates > 0 && proved.length === 0;
+  const { budgets } = commonScope(original) ?? {};
+  const isConstrained = budgets === undefined || model.protocol.constraint !== undefined;
+  const isBounded = original.constrainedStates > 0 && proved.length === 0 && isConstrained;
   return [
     ...leftOut(
       'the original protocol already violates them, which is unexpected',
@@ -331,6 +335,11 @@ function originalTexts({
           `Zones decide ${proved.join(', ')}. Survivors were only compared with the original in short runs, so they may differ later.`,
         ]
       : []),
+    ...(budgets === undefined
+      ? []
+      : [
+          `All searches cover the runs ${budgetsText(budgets)}. Survivors were only compared with the original in short runs.`,
+        ]),
     ...(original.bound === undefined
       ? []
       : [

@@ -4,11 +4,20 @@ import { horizonMax } from '../../protocol/faults.ts';
 import type { PropertyResult, Scope } from '../../engine/verdict/verdict.ts';
 import { isZoneProperty } from '../../searches/zones/scope.ts';
 import { counted, grouped, onOneLine } from '../text-layout.ts';
-import { climbedText, keepsGrowingText, runsText, type Bounded } from './growth-text.ts';
-import { countsZones } from './zones-text.ts';
+import {
+  budgetOptionText,
+  budgetsText,
+  climbedText,
+  keepsGrowingText,
+  runsText,
+  type Bounded,
+} from './growth-text.ts';
+import { budgetsFrom, listBudgets } from '../../protocol/budgets.ts';
 
 /** What a result and its JSON form have in common. */
-interface Scoped extends Pick<Bounded, 'bound'>, Partial<Pick<ExplainedCheck, 'zones' | 'depth'>> {
+interface Scoped extends Pick<Bounded, 'bound'> {
+  readonly zones?: ExplainedCheck['zones'];
+  readonly model?: Partial<Pick<ExplainedCheck['model'], 'time' | 'network'>>;
   readonly properties: readonly Pick<PropertyResult, 'scope' | 'verdict'>[];
 }
 
@@ -21,7 +30,15 @@ export function commonScope({ properties }: Scoped): Scope | undefined {
 }
 
 function intersection(one: Scope, other: Scope): Scope {
-  const both = { ...one, ...other, ...lowest(one, other, ['events', 'depth', 'copies', 'faults']) };
+  const budgets = [...listBudgets(one.budgets), ...listBudgets(other.budgets)];
+  const both = {
+    ...one,
+    ...other,
+    ...lowest(one, other, ['events', 'depth', 'copies', 'faults']),
+    ...(budgets.length > 0 && {
+      budgets: budgetsFrom(budgets.sort((high, low) => low.max - high.max)),
+    }),
+  };
   if (one.grid === undefined || other.grid === undefined) return both;
   const tickMs = Math.max(one.grid.tickMs, other.grid.tickMs);
   return {
@@ -42,11 +59,12 @@ function lowest<Key extends string>(
 
 /** What follows "holds", such as `at every 125 ms of the first 10 minutes`. The caller words a limit on faults. */
 export function scopeText(result: Scoped, scope = commonScope(result) ?? {}): string {
-  const { grid, events, depth, copies, constraint } = scope;
+  const { grid, budgets, events, depth, copies, constraint } = scope;
   const { bound } = result;
   const isBound = bound !== undefined && bound.max === (bound.counts === 'steps' ? depth : events);
   const parts = [
-    grid ? gridText(grid) : isBound && hasBoundOfZones(result) && 'at every millisecond',
+    grid ? gridText(grid) : budgets && isEveryMomentCovered(result) && 'at every millisecond',
+    budgets && budgetsText(budgets),
     isBound && `in every run ${runsText(bound)}`,
     !isBound && events !== undefined && `in every run with up to ${counted(events, 'event')}`,
     depth !== undefined &&
@@ -61,9 +79,9 @@ export function scopeText(result: Scoped, scope = commonScope(result) ?? {}): st
   return parts.filter((part) => typeof part === 'string').join(', ') || 'in bounds';
 }
 
-/** Whether a bound counts timeouts although the model is timed. `eventsMax` would count ticks. */
-function hasBoundOfZones({ zones, depth = 1, bound }: Scoped): boolean {
-  return bound !== undefined && countsZones({ zones, depth });
+/** Whether zones have covered a timed model. */
+function isEveryMomentCovered({ zones, model }: Scoped): boolean {
+  return model?.time?.timeouts === 'timed' && zones !== undefined && zones.why === undefined;
 }
 
 function gridText({ tickMs, untilMs }: NonNullable<Scope['grid']>): string {
@@ -91,12 +109,23 @@ function spanText(ms: number): string {
 export function noProofText(result: ExplainedCheck): string | undefined {
   const scope = commonScope(result);
   if (result.verdict !== 'holds in bounds' || scope === undefined) return undefined;
-  const [why, step] = ofOwnBound(result, scope) ?? ofChosenLimit(result, scope) ?? [];
+  const [why, step] =
+    ofBudgets(result, scope) ?? ofOwnBound(result, scope) ?? ofChosenLimit(result, scope) ?? [];
   return why && onOneLine(`This is no proof, because ${why}.${climbedText(result)} ${step}.`);
 }
 
 /** A reason as a clause, and a next step as a sentence. */
 type Advice = readonly [why: string, step: string];
+
+function ofBudgets(
+  { growth, model, bound }: ExplainedCheck,
+  { budgets }: Scope,
+): Advice | undefined {
+  if (budgets === undefined || bound !== undefined) return undefined;
+  const why = growth[0] ? keepsGrowingText(growth[0].what) : 'there are runs with more work';
+  const higher = listBudgets(budgets).map((one) => ({ ...one, max: one.max + 1 }));
+  return [why, `To check more, pass ${budgetOptionText(higher, model.parameters)}`];
+}
 
 function ofOwnBound(result: ExplainedCheck, { events, depth, constraint, grid }: Scope) {
   const { bound, model, aging, constrainedStates } = result;
@@ -121,11 +150,6 @@ function ofChosenLimit(result: ExplainedCheck, scope: Scope): Advice | undefined
     return [zones.why, 'For a proof, only compare times and counters, and add constants to them'];
   if (zones?.why !== undefined && hindrance?.kind === 'name')
     return [zones.why, 'For a proof, use the same name each time'];
-  if (hasBoundOfZones(result))
-    return [
-      growth[0] ? keepsGrowingText(growth[0].what) : zones!.why!,
-      'To test longer runs at random, use `faultline walk`',
-    ];
   if (bound?.isChosen === true) {
     const [what, higher] = [growth[0]?.what ?? 'the state', bound.max + 1];
     const option =

@@ -1,5 +1,6 @@
 import type { SearchResult, SymbolicResult } from '../../engine/verdict/verdict.ts';
 import { counted, grouped, onOneLine } from '../text-layout.ts';
+import { budgetsText } from './growth-text.ts';
 
 /** The number of distinct states that a check has found, exact also beyond 2^53. */
 export function exactStates({
@@ -15,8 +16,10 @@ export function symbolicEndingText(result: Omit<SearchResult, 'isBounded'>): str
   const states = counted(exactStates(result), 'state');
   const hasHorizon = model.time.horizon !== undefined;
   const isConstrained =
-    constrainedStates > 0 && (!hasHorizon || model.protocol.constraint !== undefined);
-  const within = `${hasHorizon ? ' up to the horizon' : ''}${isConstrained ? ' within the constraint' : ''}`;
+    constrainedStates > 0 &&
+    (!(hasHorizon || model.budgets) || model.protocol.constraint !== undefined);
+  const work = model.budgets && constrainedStates > 0 ? ` ${budgetsText(model.budgets)}` : '';
+  const within = `${work}${hasHorizon ? ' up to the horizon' : ''}${isConstrained ? ' within the constraint' : ''}`;
   const visited = `Every reachable state was visited${within}: ${states}.`;
   if (ending === 'complete') return visited;
   if (ending === 'stopped') {

@@ -19,6 +19,8 @@ import { SampledStimuli } from './sampled-stimuli.ts';
 import { Streaks } from './streaks.ts';
 import { justAfterFault, released, type Tactic } from './tactics.ts';
 import type { ConfirmedGrowth } from '../growth.ts';
+import { once } from '../outcome.ts';
+import { sourcesOf } from './sources.ts';
 
 /** What a climb is for. */
 export interface ClimbOptions {
@@ -206,7 +208,13 @@ export class Climb {
   }
 
   #growthOf(ladder: MeasureLadder | undefined): ConfirmedGrowth | undefined {
-    return ladder && { ...this.#reachOf(ladder), isOfMessages: ladder.measure.source === 'count' };
+    if (ladder === undefined) return undefined;
+    const isOfMessages = ladder.measure.source === 'count';
+    return {
+      ...this.#reachOf(ladder),
+      isOfMessages,
+      sources: once(() => sourcesOf(ladder, this.runs)),
+    };
   }
 
   /** Whether a ladder is high and rising, but has yet to show growth. An answer is then near. */

@@ -36,6 +36,7 @@ import { ExplicitSearch } from '../plain/adapter.ts';
 import { workOf } from '../work.ts';
 import { isCutShort, once, type EarlyEnding, type SearchOutcome } from '../outcome.ts';
 import type { AidedOptions } from '../options.ts';
+import { withoutBudgets } from '../../protocol/budgets.ts';
 
 /** The bounds on the copies of a message, in the order in which they are tried. */
 const bounds = [1, 2, 3, 4, 8, 16, 32, 64];
@@ -299,9 +300,10 @@ function copiesAtStart(model: Model): number {
   return inboxes.reduce((most, items) => Math.max(most, mostCopies(items)), 1);
 }
 
-/** The model that asks whether the goal of a property is reachable. As in any search for a goal, the constraint doesn't apply. */
+/** The model that asks whether the goal of a property is reachable. As in any search for a goal, no constraint or budget applies. */
 function withGoal(model: Model, name: string): Model {
   const { says, holds } = model.properties[name] as AlwaysReachable;
   const protocol = { ...model.protocol, constraint: undefined };
-  return { ...model, protocol, properties: { [name]: { kind: 'reachable', says, holds } } };
+  const properties = { [name]: { kind: 'reachable', says, holds } } as const;
+  return { ...withoutBudgets(model), protocol, properties };
 }

@@ -229,13 +229,17 @@ export class Exchange {
 
   #faultsImage(value: number): number {
     const { faults } = this.#stateSlots;
-    const { counters } = faults;
-    const { counts, partition, down } = faults.record(value);
+    const { counters, workCounters } = faults;
+    const { counts, spent, partition, down } = faults.record(value);
     return faults.numberOf({
       // Each process's counter takes the count of the process that moved into its place.
       counts: counters.map(({ use, process }) => {
         const before = process === undefined ? undefined : this.permutation.places.indexOf(process);
         return counts[counters.findIndex((one) => one.use === use && one.process === before)] ?? 0;
+      }),
+      spent: workCounters.map(({ name, process }) => {
+        const before = this.permutation.places.indexOf(process);
+        return spent[workCounters.findIndex((one) => one.name === name && one.process === before)]!;
       }),
       down,
       partition: partition === 0 ? 0 : this.partition(partition),

@@ -3,8 +3,8 @@
  * ones. See `docs/how-it-works/13-zones.md`.
  *
  * Proves: that no run, of any length and with steps at any whole millisecond, violates a property. That includes
- * deadlocks and liveness, but not `refines`, `alwaysReachable` or a formula with `next`. If a list keeps growing in a
- * timed model, it only covers the runs with at most k timeouts and stimuli.
+ * deadlocks and liveness, but not `refines`, `alwaysReachable` or a formula with `next`. If the model has budgets for
+ * work, it covers the runs within them.
  * Rests on: the rewritten copy of each function doing what its original does, and on no time or counter reaching 10¹⁴.
  * Widening a zone only adds states, so it can't hide a violation. Code that zones can't follow, or a user's bound that
  * cuts off a run, rules out a proof. A counterexample only counts once it is replayed without zones.
@@ -14,7 +14,6 @@ import { finish } from '../../engine/explore/pausable.ts';
 import { longRunSteps } from '../../engine/verdict/trace.ts';
 import { neverFailing } from '../../engine/statechart/environment.ts';
 import { assumedIn } from '../../engine/statechart/plain-actions.ts';
-import { outlasts, type Wait } from '../../engine/system/time/clock-reads.ts';
 import type { CheckProgress, ZonesResult, PropertyResult } from '../../engine/verdict/verdict.ts';
 import type { Model } from '../../protocol/model.ts';
 import { membersOf } from '../../protocol/values/object-kinds.ts';
@@ -22,10 +21,12 @@ import { isObject } from '../../protocol/records.ts';
 import { getOrMake } from '../../base/maps.ts';
 import { Unsupported } from './cases.ts';
 import { hasBound, whyNoZones } from './scope.ts';
-import { Endless } from './fields.ts';
+import { Endless, GrowingList } from './fields.ts';
 import { ZoneRun } from './zone-run.ts';
+import type { ConfirmedGrowth } from '../growth.ts';
+import { sourceOf } from '../growth.ts';
+import type { Action } from '../../engine/system/action.ts';
 import type { ZoneNode } from './zone-store.ts';
-import { eventsMin } from '../growth.ts';
 import {
   once,
   unknownCoverage,
@@ -46,8 +47,8 @@ interface ZoneOrders {
   readonly isHeldBack: boolean;
   /** Whether to collect the code's thresholds for aging, even if zones can't decide the model. */
   readonly learns: boolean;
-  /** The longest wait that any search has met. */
-  readonly wait: () => Wait | undefined;
+  /** Whether the climb follows the waits that the budgets of the model cut off. */
+  readonly isClimbed: boolean;
   /** Whether no other search can take over. */
   readonly isAlone: () => boolean;
   /** The verdicts that follow from some entries of the ledger. */
@@ -60,8 +61,6 @@ const manyZones = 10_000;
 const heapBytesMax = 2 ** 29;
 /** Where zones can't decide, they get this much work to collect thresholds for aging. */
 const thresholdWork = 200_000;
-/** The work for raising a bound on runs that passes. */
-const shortRunsWork = 2_000_000;
 /**
  * A hint at a violation only becomes a suspicion if a counter is compared with at least this constant. The climb
  * reaches lower ones.
@@ -87,7 +86,7 @@ export class ZoneSearch implements SlicedSearch {
     this.#model = model;
     this.#orders = orders;
     this.#unsuited = whyNoZones(model) ?? (orders.isHeldBack ? hasBound : undefined);
-    this.#run = new ZoneRun(model, undefined, this.#unsuited !== undefined);
+    this.#run = new ZoneRun(model, undefined, this.#unsuited !== undefined, orders.isClimbed);
   }
 
   get work(): number {
@@ -106,24 +105,7 @@ export class ZoneSearch implements SlicedSearch {
     if (hasMore && run.store.count > statesMax) this.#limit = 'statesMax';
     else if (hasMore && run.bytes > bytesMax / 2) this.#limit = 'bytesMax';
     const fits = this.#limit === undefined && run.bytes <= heapBytesMax;
-    return (
-      hasMore &&
-      fits &&
-      !this.#hasFinalBound &&
-      (this.#unsuited === undefined || run.work < thresholdWork)
-    );
-  }
-
-  /**
-   * Whether to stop raising the bound on runs: the bound is high enough to pass, outlasts every wait, and has used its
-   * budget of work.
-   */
-  get #hasFinalBound(): boolean {
-    const { covered, work } = this.#run;
-    if (covered === undefined || covered.eventsMax < eventsMin || work < shortRunsWork)
-      return false;
-    const wait = this.#orders.wait();
-    return wait === undefined || outlasts(covered.lasts, wait);
+    return hasMore && fits && (this.#unsuited === undefined || run.work < thresholdWork);
   }
 
   progress(): CheckProgress {
@@ -144,12 +126,13 @@ export class ZoneSearch implements SlicedSearch {
       states: (proof?.store ?? store).count,
       hasVerdicts: true,
       isPromising:
-        (store.isConverging && !this.#run.isBounded) ||
+        store.isConverging ||
         (this.#suspects.length > 0 &&
           constants.size < suspicion.constantsMax &&
           graph.shapes.count < suspicion.shapesMax &&
           work < suspicion.workMax),
-      isBlocked: (this.#unsuited ?? this.#run.obstacle) !== undefined && !this.#run.isBounded,
+      isBlocked: (this.#unsuited ?? this.#run.obstacle) !== undefined,
+      growingList: growingListOf(this.#run),
       isHeldBack: this.#unsuited === hasBound,
       isProved: proof !== undefined,
       hasManyZones: store.count >= manyZones && this.#run.obstacle === undefined,
@@ -175,8 +158,8 @@ export class ZoneSearch implements SlicedSearch {
     const [run, model] = [this.#run, this.#model];
     const hindrance = this.#unsuited === undefined ? hindranceOf(run) : undefined;
     const { proof } = run;
-    const covered = ending === undefined && run.open.size > 0 ? run.covered : undefined;
-    const ledger = this.#entries(covered);
+    const ledger = this.#entries();
+    const overBudgetCount = proof?.graph.effectsOverBudget.length ?? 0;
     const properties = this.#orders.resultsFrom(ledger);
     const { store } = proof ?? run;
     return {
@@ -190,29 +173,21 @@ export class ZoneSearch implements SlicedSearch {
       frontier: store.frontier,
       bytes: run.bytes,
       localSteps: run.steps.count,
-      ending: (proof ?? covered) === undefined ? 'stopped' : 'complete',
-      isExplored: (proof ?? covered) !== undefined,
-      ...(covered && {
-        bound: {
-          counts: 'timeouts and stimuli',
-          max: covered.eventsMax,
-          states: covered.zoneCount,
-          isChosen: true,
-        },
-      }),
+      ending: proof === undefined ? 'stopped' : 'complete',
+      isExplored: proof !== undefined,
       endStates: run.goals.stuckShapes.size,
       traces: run.traces.size === 0 ? 'shortest' : 'as found',
       depth: 0,
-      constrainedStates: 0,
+      constrainedStates: overBudgetCount,
       symmetry: 1,
       merging: { made: 0, needed: 0 },
       search: 'breadth-first',
-      isBounded: covered !== undefined,
+      isBounded: overBudgetCount > 0,
       growth: [],
       unfailing: [
         ...new Set(run.steps.model.processes.flatMap(({ chart }) => [...neverFailing(chart)])),
       ].sort(),
-      ...((proof ?? covered) === undefined && run.traces.size === 0
+      ...(proof === undefined && run.traces.size === 0
         ? { assumed: [], knownSteps: [], measureCoverage: unknownCoverage }
         : this.#audit(properties, ending === 'interrupted')),
     };
@@ -222,7 +197,7 @@ export class ZoneSearch implements SlicedSearch {
    * The ledger entries of zones: their traces, their proofs, and suspicions about the runs that they could neither
    * replay nor rule out.
    */
-  #entries(covered: ZoneRun['covered']): Ledger {
+  #entries(): Ledger {
     const { proved, replays, steps, traces } = this.#run;
     const behind = Math.max(0, ...steps.terms.decider.thresholds.counter);
     const suspicion = (property: string, why: string) =>
@@ -241,18 +216,8 @@ export class ZoneSearch implements SlicedSearch {
         kind: 'no run',
         property,
         by: 'zones',
-        within: {},
+        within: this.#isCutOff ? { budgets: this.#model.budgets! } : {},
       })),
-      ...(covered?.kept ?? [])
-        .filter((property) => !traces.has(property))
-        .map((property): LedgerEntry => ({
-          kind: 'no run',
-          property,
-          by: 'zones',
-          within: { events: covered!.eventsMax },
-          chosen: ['events'],
-          lasts: covered!.lasts,
-        })),
       ...(this.#run.followsCode && whyNoZones(this.#model) === undefined ? [thresholds] : []),
       ...[...replays.skipped].map((name) =>
         suspicion(
@@ -276,7 +241,7 @@ export class ZoneSearch implements SlicedSearch {
     const reason = obstacle instanceof Unsupported ? obstacle.why : obstacle?.message;
     return {
       count: (proof?.store ?? store).count,
-      proved: [...proved],
+      proved: this.#isCutOff ? [] : [...proved],
       counters: steps.fields.counterNames,
       ...((open.size > 0 || (proof === undefined && this.#orders.isAlone())) && {
         why:
@@ -285,6 +250,11 @@ export class ZoneSearch implements SlicedSearch {
           (isEarly ? 'the check has ended first' : this.#whyUnfinished()),
       }),
     };
+  }
+
+  /** Whether a budget for work has cut off a run. */
+  get #isCutOff(): boolean {
+    return (this.#run.proof ?? this.#run).graph.effectsOverBudget.length > 0;
   }
 
   /** The open properties that a widened zone violates or witnesses. */
@@ -307,7 +277,7 @@ export class ZoneSearch implements SlicedSearch {
     isInterrupted: boolean,
   ): Pick<SearchOutcome, 'assumed' | 'knownSteps' | 'measureCoverage'> {
     const run = this.#run;
-    const ends = run.proof ? [...run.walkEnds, ...run.landmarks] : run.covered ? run.landmarks : [];
+    const ends = run.proof ? [...run.walkEnds, ...run.landmarks] : [];
     const walks = ends
       .filter((end) => !isInterrupted || !isFar(end))
       .flatMap((end) => run.runs.find(end, end).slice(0, 1));
@@ -328,6 +298,15 @@ export class ZoneSearch implements SlicedSearch {
       measureCoverage: once(() => zoneCoverage(run, system, properties)),
     };
   }
+}
+
+/** The list that has kept zones from a proof, with all stimuli and timers that they have met. */
+function growingListOf({ obstacle, graph }: ZoneRun): ConfirmedGrowth | undefined {
+  if (!(obstacle instanceof GrowingList)) return undefined;
+  const sources = graph.effects.flatMap(({ action, process }) =>
+    process ? (sourceOf(action as Action, process.declaration, process.state) ?? []) : [],
+  );
+  return { what: obstacle.list, most: obstacle.size, isOfMessages: false, sources: () => sources };
 }
 
 /** Whether the run to a node is a long one. */

@@ -6,6 +6,8 @@ import { getOrMake } from '../../base/maps.ts';
 import { startTime } from '../../protocol/clock-time.ts';
 import { Unsupported, type ZoneVariable } from './cases.ts';
 import { timeMin, type Term } from './terms.ts';
+import { listBudgets } from '../../protocol/budgets.ts';
+import type { Model } from '../../protocol/model.ts';
 
 /** A place in the data of a role or a message, such as `api.resourceVersion`. All items of a list share one. */
 interface Field {
@@ -31,8 +33,8 @@ const rises = { few: 3, many: 40 };
 const smallLimitMax = 16;
 /** A list that has grown this often probably grows forever. */
 const growthsMax = 12;
-/** A list with more items than this ends even the search of short runs, because it may double in each step. */
-const shortSizeMax = 5000;
+/** Each step that a budget for work allows may add this many items to a list, such as a request, its retry and its result. */
+const growthsPerWork = 3;
 
 /**
  * Chooses the numbers that become counters. Every choice is sound: an ordinary number makes one shape for each of its values,
@@ -45,11 +47,16 @@ export class Fields {
   isResetDue = false;
   /** Whether the order of stored times matters to `areRelated`. Liveness needs this if a time serves as a token. */
   ordersTimes = false;
-  /** Whether only short runs are followed. Lists may then grow, and no number has to become a counter. */
-  isForShortRuns = false;
   /** The total number of items in all lists and records that were noted so far. */
   itemCount = 0;
   readonly #fields = new Map<string, Field>();
+  readonly #growthsMax: number;
+
+  constructor({ budgets, processes }: Model) {
+    const countOf = (role: string) => processes.filter((one) => one.role === role).length;
+    const work = listBudgets(budgets).reduce((sum, { role, max }) => sum + max * countOf(role), 0);
+    this.#growthsMax = growthsMax + growthsPerWork * work;
+  }
 
   #field(name: string): Field {
     return getOrMake(this.#fields, name, () => {
@@ -69,7 +76,6 @@ export class Fields {
 
   /** Notes an ordinary number in a field, and returns whether a counter should replace it. */
   isCounter(name: string, value: number, isInContext: boolean): boolean {
-    if (this.isForShortRuns) return false;
     const field = this.#noted(name, value);
     // Most numbers in messages are copies, or arguments such as a lifetime.
     const risesMax = isInContext ? field.risesMax : rises.many;
@@ -81,9 +87,8 @@ export class Fields {
   noteSize(name: string, size: number): void {
     const { records } = this.#noted(`${name} size`, size);
     this.itemCount += size;
-    if (this.isForShortRuns && size > shortSizeMax) throw new Endless(`${name} gets too large`);
-    if (records.rises >= growthsMax && size === records.high && !this.isForShortRuns)
-      throw new GrowingList(`${name} keeps growing`);
+    if (records.rises >= this.#growthsMax && size === records.high)
+      throw new GrowingList(name, size);
   }
 
   #noted(name: string, value: number): Field {
@@ -203,4 +208,13 @@ export class Fields {
 export class Endless extends Unsupported {}
 
 /** Thrown if a list or a record keeps growing. */
-export class GrowingList extends Endless {}
+export class GrowingList extends Endless {
+  readonly list: string;
+  readonly size: number;
+
+  constructor(list: string, size: number) {
+    super(`${list} keeps growing`);
+    this.list = list;
+    this.size = size;
+  }
+}

@@ -46,7 +46,7 @@ export interface OwnedStep {
 export class SymbolicSteps implements SymbolRules {
   readonly terms = new Terms();
   readonly reporter = new Reporter(this.terms);
-  readonly fields = new Fields();
+  readonly fields: Fields;
   /** The model for the reference interpreter. Its tick is one millisecond, and it leaves drift to `waits`. */
   readonly model: ReferenceModel;
   readonly isTimed: boolean;
@@ -65,6 +65,7 @@ export class SymbolicSteps implements SymbolRules {
   );
 
   constructor(model: Model) {
+    this.fields = new Fields(model);
     this.isTimed = model.time.timeouts === 'timed';
     this.waits = new ZoneClocks(model, this.terms);
     this.histories = new Histories(model, this.reporter, this.fields);

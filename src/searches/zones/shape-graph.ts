@@ -2,10 +2,11 @@
  * The steps between shapes. The reference interpreter takes them, so faults and networks have only one definition. A step depends
  * on few parts of a shape, and is reused for all shapes with these parts.
  */
-import type {
-  ReferenceMessage,
-  ReferenceProcess,
-  ReferenceState,
+import {
+  overBudgetKey,
+  type ReferenceMessage,
+  type ReferenceProcess,
+  type ReferenceState,
 } from '../../engine/reference/reference-steps.ts';
 import { Reference } from '../../engine/reference/reference.ts';
 import { roleOf, type Action } from '../../engine/system/action.ts';
@@ -55,6 +56,8 @@ export interface ShapeEffect extends ShapeParts<OpenMessage> {
   readonly pile: OpenMessage | undefined;
   /** Whether the step is a delivery or a timeout without a delay, so that no time can pass before it. */
   readonly isInstant: boolean;
+  /** Whether the step exceeds a budget for work. It counts as enabled, but no zone follows it. */
+  readonly isOverBudget: boolean;
 }
 
 /** A step from a part of a zone. */
@@ -149,9 +152,14 @@ export class ShapeGraph {
   /** The zones after a step and any wait. */
   zonesAfter(edge: ShapeEdge): readonly Zone[] {
     const { isTimed, waits } = this.#steps;
-    const next = arrivalOf(edge);
+    const next = edge.effect.isOverBudget ? undefined : arrivalOf(edge);
     if (next === undefined) return [];
     return isTimed ? waits.after(next, edge.target.layout.deadlines) : [next];
+  }
+
+  /** The steps so far that exceed a budget for work. */
+  get effectsOverBudget(): readonly ShapeEffect[] {
+    return this.effects.filter(({ isOverBudget }) => isOverBudget);
   }
 
   /** Whether time may stop. That needs a cycle of deliveries and timeouts, during which something without a delay is always due. */
@@ -237,6 +245,7 @@ export class ShapeGraph {
         locals,
         pile,
         isInstant: isInstant && (left === messages || messages.length >= old.length),
+        isOverBudget: Object.hasOwn(after.used, overBudgetKey),
         world,
         processes,
         messages: left,

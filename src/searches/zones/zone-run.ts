@@ -3,7 +3,7 @@
  * exact, until each property has a proof or a replayed trace. `adapter.ts` states what it proves.
  */
 import type { Pausable } from '../../engine/explore/pausable.ts';
-import { actionType } from '../../engine/system/action.ts';
+import { actionType, type Action } from '../../engine/system/action.ts';
 import { livenessTermsOf, type FairProperty } from '../../engine/verdict/property-kinds.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { getOrMake } from '../../base/maps.ts';
@@ -13,7 +13,7 @@ import type { View } from '../../protocol/view.ts';
 import { Random } from '../../base/random.ts';
 import { weighKind } from '../walks/weights.ts';
 import { Unsupported } from './cases.ts';
-import { Endless, GrowingList } from './fields.ts';
+import { Endless } from './fields.ts';
 import { ZoneGoals, type ZoneGoal } from './goals.ts';
 import { CellGraph } from './liveness/cells.ts';
 import { lostAmong, productOfCells, suspectComponents } from './liveness/components.ts';
@@ -23,9 +23,8 @@ import { Piles } from './piles.ts';
 import { RealRuns } from './real-run.ts';
 import { Replays } from './replays.ts';
 import { isZoneProperty, type ZoneProperty } from './scope.ts';
-import { ShapeGraph, type ShapeEdge } from './shape-graph.ts';
+import { ShapeGraph, type ShapeEdge, type ShapeEffect } from './shape-graph.ts';
 import { PileUp } from './shapes.ts';
-import { ShortRuns, type CoveredRuns } from './short-runs.ts';
 import {
   precisions,
   ZoneStore,
@@ -33,6 +32,7 @@ import {
   type StoredNode,
   type ZoneNode,
 } from './zone-store.ts';
+import { withoutBudgets } from '../../protocol/budgets.ts';
 
 /** Random walks come first. They find most counters and constants, and most data that keeps growing. */
 const scouting = { walks: 6, steps: 100 };
@@ -55,7 +55,7 @@ const workOf = {
 /** An unfinished pass looks for livelocks after this much work, and whenever its work has grown by this factor. */
 const earlyLiveness = { work: 1_000_000, factor: 5 };
 /**
- * How many walks look for a real livelock in a suspect cycle: `few` once one is found or in short runs, and otherwise a
+ * How many walks look for a real livelock in a suspect cycle: `few` once one is found, and otherwise a
  * number for each precision. A cycle in coarse zones is often spurious.
  */
 const livelockWalks = { few: 4, hull: 6, ordered: 8, forgetful: 20, exact: 20 };
@@ -95,15 +95,13 @@ export class ZoneRun {
    * counterexamples.
    */
   obstacle: Error | undefined;
-  /** The highest bound on runs that is complete. It is only used if a list keeps growing. */
-  covered: CoveredRuns | undefined;
   /** The liveness properties whose predicates zones can't follow. */
   readonly unfollowed = new Map<string, Unsupported>();
   readonly piles: Piles;
   readonly #model: Model;
   readonly #onlyLearns: boolean;
+  readonly #isClimbed: boolean;
   #cells: CellGraph | undefined;
-  #shortRuns: ShortRuns | undefined;
   /** The predicates of the liveness properties. A pass evaluates them only to learn their thresholds. */
   readonly #otherPredicates: readonly StatePredicate<View>[];
   readonly #rest: Pausable<void>;
@@ -120,8 +118,15 @@ export class ZoneRun {
   /**
    * @param tried - The precisions to use.
    * @param onlyLearns - Whether to decide nothing, and only collect the thresholds of the code.
+   * @param isClimbed - Whether the climb follows the waits that the budgets of the model cut off.
    */
-  constructor(model: Model, tried: readonly Precision[] = precisions, onlyLearns = false) {
+  constructor(
+    model: Model,
+    tried: readonly Precision[] = precisions,
+    onlyLearns = false,
+    isClimbed = false,
+  ) {
+    this.#isClimbed = isClimbed;
     this.#onlyLearns = onlyLearns;
     this.#otherPredicates = Object.values(model.properties).flatMap((one) =>
       isLiveness(one) ? predicatesIn(one) : [],
@@ -130,7 +135,7 @@ export class ZoneRun {
     this.#model = model;
     this.piles = new Piles(this.steps);
     this.goals = new ZoneGoals(this.steps, this.piles);
-    this.replays = new Replays(model, this.steps);
+    this.replays = new Replays(withoutBudgets(model), this.steps);
     this.runs = new RealRuns(
       this.steps,
       (node) => this.#graphs.get(node.shape.layout.table)!.expand(node.shape, node.zone).edges,
@@ -159,7 +164,7 @@ export class ZoneRun {
       this.goals.count * workOf.property +
       reporter.copyCount * workOf.copy +
       count * workOf.step +
-      (this.isBounded ? fields.itemCount * workOf.item : 0) +
+      (this.#model.budgets ? fields.itemCount * workOf.item : 0) +
       calls * workOf.call +
       decisions * workOf.decision
     );
@@ -170,7 +175,6 @@ export class ZoneRun {
     return (
       this.store.bytes +
       (this.#cells?.bytes ?? 0) +
-      (this.#shortRuns?.bytes ?? 0) +
       this.graph.shapes.bytes +
       150 * this.goals.count +
       2000 * this.graph.effects.length +
@@ -226,10 +230,7 @@ export class ZoneRun {
         if (!(error instanceof Unsupported)) throw error;
         fields.demote(error.variables);
         if (fields.isResetDue || this.#startsPiles(error)) continue;
-        const goesOn = error instanceof GrowingList && this.steps.isTimed && !this.#onlyLearns;
-        const isWhole = this.obstacle === undefined;
         this.obstacle ??= error;
-        for (let isDue = goesOn; isDue;) isDue = yield* this.#coverShortRuns(isWhole);
         return;
       }
     } while (this.#isStale);
@@ -239,51 +240,6 @@ export class ZoneRun {
   get followsCode(): boolean {
     const isBlocked = this.obstacle !== undefined && !(this.obstacle instanceof Endless);
     return !isBlocked && !this.#hasMetUnfollowedCode && this.unfollowed.size === 0;
-  }
-
-  /** Whether the search has given up a proof, and raises a bound on runs instead. */
-  get isBounded(): boolean {
-    return this.#shortRuns !== undefined;
-  }
-
-  /**
-   * Visits all short runs at every millisecond, for as long as it gets work.
-   *
-   * @param isWhole - Whether zones could follow all code so far. Otherwise it only looks for runs.
-   * @returns Whether it has to start again, because the code reads further back in a history.
-   */
-  *#coverShortRuns(isWhole: boolean): Pausable<boolean> {
-    const { steps, open } = this;
-    steps.fields.isForShortRuns = true;
-    // Cycles only close if old times are alike.
-    const precision = [...open.values()].some(isLiveness) ? 'forgetful' : 'exact';
-    this.#restart(precision);
-    const [store, hints] = [this.store, { counts: new Map(), gap: undefined } as Hints];
-    const short = (this.#shortRuns = new ShortRuns(steps, store));
-    try {
-      for (let hasGap = !isWhole; open.size > 0; hints.gap = undefined) {
-        for (let node = store.next(); node !== undefined; node = store.next()) {
-          yield* this.#visit(node, hints);
-          if (this.#isStale) return true;
-          yield;
-        }
-        const live = yield* this.#checkLiveness(livelockWalks.few);
-        if (steps.terms.needsRecentTimes) steps.fields.requireRecentTimes();
-        this.goals.requirePilesUnseen();
-        const kept = [...open].flatMap(([name, one]) =>
-          (isLiveness(one) ? live.includes(name) : !hints.counts.has(name)) ? name : [],
-        );
-        if (this.#isStale) return true;
-        hasGap ||= hints.gap !== undefined || this.graph.hasInstantCycle();
-        const [{ eventsMax }, lasts] = [short, short.durations(this.runs)];
-        if (!hasGap) this.covered = { eventsMax, zoneCount: store.count, kept, lasts };
-        yield* short.raise();
-        if (store.frontier === 0) break;
-      }
-    } catch (error) {
-      if (!(error instanceof Unsupported)) throw error;
-    }
-    return false;
   }
 
   /** Whether the graph was made for another choice of counters. */
@@ -298,14 +254,14 @@ export class ZoneRun {
   }
 
   /** Makes a graph for the present choice of counters. */
-  #restart(precision: Precision = 'exact'): void {
+  #restart(): void {
     this.steps.fields.reset();
     this.steps.histories.restart();
-    if (!this.steps.fields.isForShortRuns) this.steps.terms.decider.thresholds.counter.clear();
+    this.steps.terms.decider.thresholds.counter.clear();
     this.#fieldsVersion = this.steps.fields.version;
     this.#earlierWork += workOfGraph(this.graph) + this.store.work;
     this.graph = this.#newGraph();
-    this.store = new ZoneStore(precision, this.steps, this.graph);
+    this.store = new ZoneStore('exact', this.steps, this.graph);
   }
 
   /** Turns piles on if the error says that messages pile up, so that the search starts again. Returns whether it did. */
@@ -464,12 +420,18 @@ export class ZoneRun {
     const cells = (this.#cells = new CellGraph(this, terms));
     const vertices = yield* productOfCells(cells, terms.violations);
     // In a graph that is cut off, a violation that a finite run shows needn't lead to a cycle.
-    const lost = this.isBounded ? lostAmong(vertices, terms.violations) : [];
+    const beyond = this.graph.effectsOverBudget;
+    const lost = beyond.length > 0 ? lostAmong(vertices, terms.violations) : [];
     for (const { cell } of lost.slice(0, walksMax)) yield* this.#replay(name, cell.node, cell);
     if (lost.length > 0) return false;
     const components = yield* suspectComponents(cells, vertices);
     this.goals.requirePilesUnseen();
-    if (components.length === 0) return !cells.hasGap || this.isBounded;
+    const isDemanded = (one: ShapeEffect) =>
+      (one.action as Action).kind === 'timeout' || cells.classesOf(one).length > 0;
+    // Perhaps no fair run stays within the budgets. A search in ticks can tell, and the climb looks beyond them.
+    if (components.length === 0 && !this.#isClimbed && beyond.some(isDemanded))
+      throw new Unsupported('a budget ends runs that fairness would continue');
+    if (components.length === 0) return !cells.hasGap;
     this.hinted.add(name);
     const livelocks = new Livelocks(cells, this.runs, vertices, components);
     let best: Trace | undefined;
@@ -523,7 +485,7 @@ export class ZoneRun {
     for (let via = 0; via < edges.length; via += 1) {
       const edge = edges[via]!;
       const zones = graph.zonesAfter(edge);
-      for (const next of zones) (this.#shortRuns ?? store).add(next, edge, node, via);
+      for (const next of zones) store.add(next, edge, node, via);
       if (zones.length > 0 && this.#entersNewState(edge))
         this.landmarks.push({ shape: edge.target, zone: zones[0]!, parent: node, via, merged: [] });
     }
@@ -567,6 +529,7 @@ export class ZoneRun {
     hints: Hints,
   ): Pausable<void> {
     for (const edge of edges) {
+      if (edge.effect.isOverBudget) continue;
       for (const goal of this.goals.violationsOn(holds, parent.shape, edge)) {
         if (goal.error === undefined) yield* this.#confirm(name, parent, { ...goal, edge }, hints);
         else yield* this.#meetInZone(parent, goal, hints);

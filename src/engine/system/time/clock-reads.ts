@@ -1,6 +1,6 @@
 /**
  * Finds out how long the processes of a model wait: for timers, for stored deadlines and in guards that read the clock.
- * A horizon or a bound on runs only passes if it outlasts these waits.
+ * A horizon, or a budget for a timer, only passes if it outlasts these waits.
  */
 import { FaultlineError } from '../../../base/errors.ts';
 import { getOrMake } from '../../../base/maps.ts';
@@ -240,12 +240,4 @@ export function isTakenLater(stepAt: StepAt, horizon: number): boolean {
 /** Whether a timer waits, and not a guard or a stored time. */
 export function isOfTimer({ what }: Wait): boolean {
   return what.startsWith('the timer ');
-}
-
-/** How many ticks some runs are sure to last: while timers are running, and as the age of a stored time. */
-export type Durations = Readonly<Record<'timers' | 'age', number>>;
-
-/** Whether runs of these durations are long enough for a wait to end. A stored time may get old while no timer runs. */
-export function outlasts({ timers, age }: Durations, wait: Wait): boolean {
-  return wait.ticks <= (isOfTimer(wait) ? timers : Math.max(timers, age));
 }

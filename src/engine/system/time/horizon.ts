@@ -9,6 +9,7 @@ import { startTime } from '../../../protocol/clock-time.ts';
 import type { Time } from '../../../protocol/faults.ts';
 import type { Model } from '../../../protocol/model.ts';
 import type { View } from '../../../protocol/view.ts';
+import { isOverBudget } from '../../../protocol/budgets.ts';
 
 /** What a property notes as its source when it reads the time in a model without clocks. */
 export const missingClocks = 'view.now';
@@ -110,8 +111,14 @@ export function timeAfter(ticks: number, { tick = 1 }: Time): number {
   return startTime + ticks * tick;
 }
 
-/** The states that a search expands: those within the protocol's constraint and the horizon. Undefined for all. */
-export function constraintOf({ protocol, time }: Model): ((view: View) => boolean) | undefined {
+/** The states that a search expands: those within the budgets, the protocol's constraint and the horizon. Undefined for all. */
+export function constraintOf(model: Model): ((view: View) => boolean) | undefined {
+  const isInside = withinHorizon(model);
+  if (model.budgets === undefined) return isInside;
+  return (view) => !isOverBudget(view) && (isInside === undefined || isInside(view));
+}
+
+function withinHorizon({ protocol, time }: Model): ((view: View) => boolean) | undefined {
   const { constraint } = protocol;
   if (time.horizon === undefined) return constraint;
   const end = timeAfter(time.horizon, time);

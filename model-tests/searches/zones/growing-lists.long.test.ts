@@ -1,7 +1,6 @@
-import { checkSync, checkText, defineProtocol, modelOf, plainPalette, role } from '#faultline';
+import { checkSync, checkText, defineProtocol, plainPalette, role } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
-import { ZoneRun } from '../../../src/searches/zones/zone-run.ts';
 
 interface Journal {
   /** When each entry was written. */
@@ -67,15 +66,13 @@ describe('Zones in a timed model whose list grows', () => {
     [2, 0],
     [2, 3],
     [4, 2],
-  ])('cover exactly the bounds below a bug of %i writes and %i timeouts', (writes, flushes) => {
-    const run = new ZoneRun(modelOf(journal(isCloseAfter(writes, flushes))));
-    const kept = new Set<number>();
-    for (let hasMore = true; hasMore && run.traces.size === 0;) {
-      hasMore = run.advance(1);
-      if (run.covered?.kept.includes('safe')) kept.add(run.covered.eventsMax);
-    }
-    expect(run.traces.has('safe')).toBe(true);
-    expect(Math.max(...kept)).toBe(writes + flushes - 1);
+  ])('cover exactly the budgets below a bug of %i writes and %i timeouts', (writes, flushes) => {
+    const verdictWith = (write: number) =>
+      checkSync(journal(isCloseAfter(writes, flushes)), {
+        ...asCommand,
+        budgets: { node: { write } },
+      }).verdict;
+    expect([verdictWith(writes - 1), verdictWith(writes)]).toEqual(['holds in bounds', 'violated']);
   });
 
   it('find a shallow bug behind a long timer', () => {
@@ -84,20 +81,23 @@ describe('Zones in a timed model whose list grows', () => {
     expect(searches?.find(({ name }) => name === 'zones')?.decided).toEqual(['safe']);
   });
 
-  it('pass within a bound, at every millisecond', () => {
+  it('pass within a budget, at every millisecond', () => {
     const result = checkSync(
       journal(({ flushes }) => flushes < 0),
       asCommand,
     );
     expect(result.verdict).toBe('holds in bounds');
-    expect(result.properties[0]!.scope).toEqual({ events: result.bound!.max });
+    expect(result.properties[0]!.scope).toEqual({
+      budgets: { node: { write: expect.any(Number) } },
+    });
+    expect(result.zones!.proved).toEqual([]);
     const text = checkText(result, {
       columns: 500,
       unicode: true,
       palette: plainPalette,
       seconds: 1,
     });
-    expect(text).toContain('at every millisecond, in every run with up to');
+    expect(text).toContain('at every millisecond, with up to');
     expect(text).not.toContain('--events-max');
   });
 
@@ -121,8 +121,7 @@ describe('Zones in a timed model whose list grows', () => {
     expect(() => checkSync(protocol, asCommand)).toThrow('FL213');
   });
 
-  it('pass no bound within which the longest wait never ends', () => {
-    const protocol = journal(({ flushes }) => flushes < 0, 1000);
-    expect(checkSync(protocol, asCommand).verdict).toBe('unknown');
+  it('find a bug that needs two writes and 600 polls', () => {
+    expect(checkSync(journal(isCloseAfter(2, 1), 1000), asCommand).verdict).toBe('violated');
   });
 });

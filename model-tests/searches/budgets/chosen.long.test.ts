@@ -1,0 +1,90 @@
+import { check, checkSync, type CheckResult } from 'faultline';
+import { describe, expect, it } from 'vitest';
+import { faultline } from '../../interfaces/cli/support/faultline.ts';
+import { orders, readings, tickets } from './protocols.ts';
+
+const asCommand = { search: 'auto', agesFirst: true } as const;
+const budgetsIn = ({ properties }: CheckResult) => properties[0]!.scope?.budgets;
+
+async function command(id: string, ...flags: string[]) {
+  const spec = `model-tests/searches/budgets/protocols.ts#${id}`;
+  const { code, stdout, stderr } = await faultline(['check', spec, ...flags]);
+  return { code, stdout, text: (stdout + stderr).replaceAll(/\s+/g, ' ') };
+}
+
+describe('Budgets that Faultline chooses', () => {
+  it('limit only the source of the growth', () => {
+    const result = checkSync(orders, asCommand);
+    expect(result.verdict).toBe('holds in bounds');
+    expect(budgetsIn(result)).toEqual({ user: { order: expect.any(Number) } });
+    expect(budgetsIn(result)!.user!.order).toBeGreaterThanOrEqual(3);
+    expect(result.climbed).not.toHaveLength(0);
+  });
+
+  it('limit two sources if one is not enough, with advice that works beside a parameter "budget"', async () => {
+    const { code, text } = await command('two-logs');
+    expect(code).toBe(0);
+    expect(text).toMatch(
+      /Holds with up to (\d+) × \w+ for each node and \1 × \w+ for each node \(/,
+    );
+    const advice = /To check more, pass (--option:budget \S+ --option:budget \S+=(\d+))\./.exec(
+      text,
+    )!;
+    const raised = await command('two-logs', ...advice[1]!.split(' '), '--json');
+    const max = Number(advice[2]);
+    expect(budgetsIn(JSON.parse(raised.stdout) as CheckResult)).toEqual({
+      node: { read: max, write: max },
+    });
+  });
+
+  it('cover every millisecond, and claim nothing about all ids', async () => {
+    const { code, text } = await command('tickets');
+    expect(code).toBe(0);
+    expect(text).toMatch(/Holds at every millisecond, with up to \d+ × upload for each store \(/);
+  });
+
+  it('find a wait that is a millisecond too long', () => {
+    expect(checkSync(tickets, { ...asCommand, parameters: { validMs: 60_001 } }).verdict).toBe(
+      'violated',
+    );
+  });
+
+  it('leave a bug behind a threshold to the climb', () => {
+    const { verdict, searches } = checkSync(orders, {
+      ...asCommand,
+      parameters: { capacity: 150 },
+    });
+    expect([verdict, searches!.find(({ name }) => name === 'climb')!.decided]).toEqual([
+      'violated',
+      ['fits'],
+    ]);
+  });
+
+  it("don't pass if the check is interrupted before the climb has ended", async () => {
+    const signal = { aborted: false };
+    const { verdict, ending } = await check(orders, {
+      ...asCommand,
+      signal,
+      onProgress: ({ budget = 0 }) => (signal.aborted ||= budget > 2),
+    });
+    expect([verdict, ending]).toEqual(['unknown', 'interrupted']);
+  });
+});
+
+describe('The budget of a timer in a timed model', () => {
+  it('passes once it outlasts the longest wait', () => {
+    expect(budgetsIn(checkSync(readings, asCommand))!.sensor!['1000']).toBeGreaterThanOrEqual(10);
+  });
+
+  it("doesn't pass if it ends all runs before a wait is over", () => {
+    const parameters = { alarmMs: 86_400_000, mayRing: false };
+    expect(checkSync(readings, { ...asCommand, parameters }).verdict).toBe('unknown');
+  });
+});
+
+describe('--budget', () => {
+  it.each(['order=2', 'user.order', 'user.order=many'])('refuses %s', async (value) => {
+    const { code, text } = await command('orders', '--budget', value);
+    expect([code, text]).toEqual([2, expect.stringContaining('as in writer.begin=3')]);
+  });
+});

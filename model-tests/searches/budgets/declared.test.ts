@@ -1,0 +1,57 @@
+import { checkSync, propertiesFor, type Budgets } from 'faultline';
+import { describe, expect, it } from 'vitest';
+import type { View } from '../../../src/protocol/view.ts';
+import { orders } from './protocols.ts';
+
+const budgetOf = (order: number): Budgets => ({ user: { order } });
+
+describe('A declared budget', () => {
+  it('limits each process, and causes no deadlock or livelock', () => {
+    const { verdict, properties, distinctStates } = checkSync(orders, {
+      parameters: { users: 1 },
+      budgets: budgetOf(2),
+    });
+    // The user is idle or browses after 0, 1 or 2 orders, and each order has a request and a reply in flight.
+    expect([verdict, distinctStates]).toEqual(['holds in bounds', 3 * 2 + 2 * 2]);
+    for (const { scope } of properties) expect(scope).toEqual({ budgets: budgetOf(2) });
+  });
+
+  it('finds a bug with exactly the work that it needs, in a trace without budgets', () => {
+    const parameters = { capacity: 5 };
+    expect(checkSync(orders, { parameters, budgets: budgetOf(2) }).verdict).toBe('holds in bounds');
+    const { trace } = checkSync(orders, { parameters, budgets: budgetOf(3) }).properties[0]!;
+    expect([trace!.steps.length, trace!.model.budgets]).toEqual([13, undefined]);
+  });
+
+  it('survives a restart', () => {
+    const faults = { crash: { max: 1, roles: ['user'], restart: true } };
+    const options = { parameters: { users: 1, capacity: 2 }, faults, only: ['fits'] };
+    expect(checkSync(orders, { ...options, budgets: budgetOf(1) }).verdict).toBe('holds in bounds');
+  });
+
+  it('leaves a goal beyond it unknown', () => {
+    const isThird = (view: View) => (view.process('shop').context.orders as unknown[]).length === 3;
+    const third = propertiesFor().reachable('a third order arrives', isThird);
+    const protocol = { ...orders, properties: { third } };
+    const verdictWith = (max: number) => checkSync(protocol, { budgets: budgetOf(max) }).verdict;
+    expect([verdictWith(1), verdictWith(2)]).toEqual(['unknown', 'holds']);
+  });
+
+  it('comes from the protocol, unless an option replaces it', () => {
+    const protocol = { ...orders, budgetsFor: () => ({ user: { order: 1, browse: 0 } }) };
+    const scopeWith = (budgets?: Budgets) => checkSync(protocol, { budgets }).properties[0]!.scope;
+    expect(scopeWith()).toEqual({ budgets: { user: { order: 1, browse: 0 } } });
+    expect(scopeWith(budgetOf(2))).toEqual({ budgets: { user: { order: 2, browse: 0 } } });
+  });
+
+  it.each<[unknown, string]>([
+    [{ users: { order: 2 } }, 'did you mean "user"'],
+    [{ user: { ordre: 2 } }, 'did you mean "order"'],
+    [{ user: { order: -1 } }, 'FL108'],
+    [{ user: { order: '2' } }, 'FL108'],
+    [{ order: 2 }, 'FL108'],
+    [3, 'FL108'],
+  ])('is refused if it is %j', (budgets, says) => {
+    expect(() => checkSync(orders, { budgets: budgets as Budgets })).toThrow(says);
+  });
+});

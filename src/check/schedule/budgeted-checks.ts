@@ -1,0 +1,282 @@
+/**
+ * Checks a model that keeps growing with ever higher budgets. A model with budgets is an ordinary model, so each of
+ * these checks has a schedule of its own, with the usual provers.
+ */
+import type { Pausable } from '../../engine/explore/pausable.ts';
+import { horizonFor } from '../../engine/system/time/horizon.ts';
+import type { CheckProgress, CutOff, PropertyResult } from '../../engine/verdict/verdict.ts';
+import { endsSearch } from '../../engine/verdict/verdict.ts';
+import { budgetsFrom, listBudgets } from '../../protocol/budgets.ts';
+import { showsWitness } from '../../protocol/property-scopes.ts';
+import type { ConfirmedGrowth, GrowthSource } from '../../searches/growth.ts';
+import type { FoundRun, Ledger, NoRun } from '../../searches/ledger-entry.ts';
+import { once, type SearchOutcome } from '../../searches/outcome.ts';
+import { exercisedTransitions } from '../../searches/reached.ts';
+import {
+  askingOnly,
+  noProgress,
+  type CompletedBudgets,
+  type SlicedSearch,
+  type Standing,
+} from '../../searches/sliced-search.ts';
+import { budgetMin, judge, ofKind } from '../ledger.ts';
+import type { CheckOutcome } from '../result.ts';
+import type { Attempt, CheckLedger } from './accounts.ts';
+import { dueRungs } from './grids.ts';
+import { needsBound } from './outlook.ts';
+import { Scheduler } from './schedule.ts';
+import { SourceChoice } from './source-choice.ts';
+
+/** A set of sources is given up if its check with a budget of 1 takes more work than this. */
+const trialWorkMax = 3_000_000;
+/** The work that a check needs apart from its searches, such as for its tables and its result. */
+const setupWork = 30_000;
+/** A turn ends after this much work, so that the last budget doesn't depend on the turns of other searches. */
+const milestoneWork = 50_000;
+/** The next higher budget is expected to take at least this many times the work of the last one. */
+const growthFactorMin = 1.5;
+
+/** How a check with budgets has ended. */
+type Ending =
+  | { readonly kind: 'checked'; readonly outcome: CheckOutcome }
+  | { readonly kind: 'grows'; readonly growth: ConfirmedGrowth }
+  | { readonly kind: 'too large' };
+
+/** The highest budgets whose check has come to its end. */
+interface Completed extends CompletedBudgets {
+  readonly outcome: CheckOutcome;
+  readonly scopes: readonly NoRun[];
+}
+
+/** Tries sets of sources with a budget of 1. With the first that stops the growth, it raises the budget for as long as it gets turns. */
+export class BudgetedChecks implements SlicedSearch {
+  work = 0;
+  readonly localSteps = 0;
+  isAtMilestone = false;
+  isInSlice = false;
+  readonly #ledger: CheckLedger;
+  readonly #mayPass: () => boolean;
+  readonly #rest: Pausable<void>;
+  /** The runs that any of the checks has found, and the violations that they couldn't confirm. */
+  #findings: Ledger = [];
+  #completed: Completed | undefined;
+  #running: CheckLedger | undefined;
+  #progress = noProgress;
+
+  /** @param mayPass - Whether the model still seems to keep growing, so that a pass within budgets is the best result. */
+  constructor(ledger: CheckLedger, mayPass: () => boolean) {
+    this.#ledger = ledger;
+    this.#mayPass = mayPass;
+    this.#rest = this.#chooseSources();
+  }
+
+  advance(): boolean {
+    const completed = this.#completed;
+    const work = this.#roundedWork;
+    const hasMore = this.#rest.next().done !== true;
+    this.isAtMilestone = this.#completed !== completed || this.#roundedWork !== work;
+    return hasMore;
+  }
+
+  get #roundedWork(): number {
+    return milestoneWork * Math.floor(this.work / milestoneWork);
+  }
+
+  *#chooseSources(): Pausable<void> {
+    const ledger = this.#ledger;
+    const choice = new SourceChoice(ledger.model);
+    choice.addRun((ledger.fact('growth') ?? ledger.fact('growingList'))!.sources());
+    for (let sources = choice.next(); sources !== undefined; sources = choice.next()) {
+      const ending = yield* this.#raiseBudget(sources);
+      if (ending.kind === 'checked' || this.#completed?.isPassing === true) return;
+      if (ending.kind === 'grows') {
+        // A result for these sources would advise a budget that can't be checked.
+        this.#completed = undefined;
+        choice.addRun(ending.growth.sources(), sources);
+      }
+    }
+  }
+
+  /** Checks with a budget of 1, 2, 3 and so on for some sources. Returns the ending of the last check. */
+  *#raiseBudget(sources: readonly GrowthSource[]): Pausable<Ending> {
+    let lastWork: number | undefined;
+    for (let max = 1; ; max = nextBudget(max, this.#leastBudget(sources))) {
+      const workBefore = this.work;
+      const ending = yield* this.#check(sources, max);
+      if (ending.kind !== 'checked') return ending;
+      const { outcome } = ending;
+      const least = this.#leastBudget(sources);
+      const scopes = scopesIn(outcome, { sources, max, least });
+      const isRefuted = this.#noteFindings(outcome);
+      if (isRefuted && this.#ledger.options.keepGoing !== true) return ending;
+      if (outcome.ending !== 'complete' || !outcome.isExplored) return { kind: 'too large' };
+      if (this.#completed?.isPassing === true && isWeaker(scopes, this.#completed.scopes))
+        return ending;
+      const work = this.work - workBefore;
+      this.#completed = {
+        outcome,
+        scopes,
+        isPassing: max >= least && outcome.properties.every(({ verdict }) => verdict !== 'unknown'),
+        reached: once(() => exercisedTransitions(outcome)),
+        nextWork: this.work + work * Math.max(growthFactorMin, work / (lastWork ?? work)),
+      };
+      lastWork = work;
+      if (outcome.constrainedStates === 0) return ending;
+      yield;
+    }
+  }
+
+  /**
+   * The lowest budget that passes. In a timed model, time ends when a timer exceeds its budget, so that timer has to
+   * last until the longest wait has ended twice.
+   */
+  #leastBudget(sources: readonly GrowthSource[]): number {
+    const { model, reached } = this.#ledger;
+    const { timeouts, tick = 1 } = model.time;
+    if (timeouts !== 'timed') return budgetMin;
+    const horizonMs = tick * horizonFor(model, reached.longestWait?.ticks ?? 0);
+    const delayMs = Math.min(...sources.map((one) => one.delayMs ?? Infinity));
+    return Math.max(budgetMin, Math.floor(horizonMs / delayMs));
+  }
+
+  *#check(sources: readonly GrowthSource[], max: number): Pausable<Ending> {
+    const scheduler = this.#schedulerFor(sources, max);
+    const { ledger } = scheduler;
+    const steps = scheduler.run();
+    const workBefore = this.work + setupWork;
+    this.#running = ledger;
+    try {
+      for (let step = steps.next(); ; step = steps.next(step.value)) {
+        this.work = workBefore + ledger.work();
+        if (step.done === true) return { kind: 'checked', outcome: step.value };
+        const growth = growthOf(ledger);
+        if (growth !== undefined) return { kind: 'grows', growth };
+        if (max === 1 && ledger.work() > trialWorkMax) return { kind: 'too large' };
+        this.isInSlice = scheduler.isInSlice;
+        yield;
+      }
+    } finally {
+      this.#findings = [...this.#findings, ...runsIn(ledger.entries)];
+      this.#running = undefined;
+      this.isInSlice = false;
+      steps.return(undefined as never);
+    }
+  }
+
+  #schedulerFor(sources: readonly GrowthSource[], max: number): Scheduler {
+    const { model, options, attempts, unproved, steps } = this.#ledger;
+    const { statesMax, bytesMax, keepGoing, compareAll, ignored, isPauseDue } = options;
+    const found = ofKind(this.#findings, 'run').map(({ property }) => property);
+    const open = unproved.filter((name) => !found.includes(name));
+    const budgets = budgetsFrom([
+      ...listBudgets(model.budgets),
+      ...sources.map(({ role, name }) => ({ role, name, max })),
+    ]);
+    // The check itself tries random runs and other bounds. Further grids would only delay the choice of the sources.
+    const isUsed = ({ name, dueOn }: Attempt) =>
+      !['budgets', 'cheapest', 'walks'].includes(name) && (max > 1 || dueOn !== dueRungs);
+    // Zones have decided the last budget, so ticks would only delay them. But zones would look beyond a constraint.
+    const byZones = this.#completed?.scopes.every(({ by }) => by === 'zones') === true;
+    const prefersZones = byZones && open.length > 0 && model.protocol.constraint === undefined;
+    return new Scheduler(
+      { ...askingOnly(model, open), budgets },
+      {
+        ...{ statesMax, bytesMax, keepGoing, compareAll, ignored, isPauseDue },
+        search: 'auto',
+        agesFirst: true,
+        isBrief: true,
+        onProgress: (progress) => (this.#progress = { ...progress, budget: max }),
+      },
+      { attempts: () => attempts.filter(isUsed), hasChosenBudgets: true, steps, prefersZones },
+    );
+  }
+
+  /** Notes the violations of a check. Returns whether the whole check can stop at one of them. */
+  #noteFindings({ ledger = [], properties, model }: CheckOutcome): boolean {
+    const entries = properties.flatMap(
+      ({ name, kind }) => judge(ledger, name, showsWitness(kind)).entry ?? [],
+    );
+    const unconfirmed = ofKind(entries, 'suspicion').filter(({ violation }) => violation?.trace);
+    const findings = [...runsIn(entries), ...unconfirmed];
+    this.#findings = [...this.#findings, ...findings];
+    return findings.some(({ property }) => endsSearch(model, property));
+  }
+
+  progress(): CheckProgress {
+    return this.#progress;
+  }
+
+  standing(): Standing {
+    const budgeted = this.#completed;
+    return {
+      states: this.#progress.distinct,
+      hasVerdicts: true,
+      budgeted,
+      ownWork: this.#roundedWork,
+    };
+  }
+
+  outcome(): SearchOutcome | undefined {
+    // The running check hands over its runs, and frees its states.
+    if (this.#running !== undefined) this.#rest.return();
+    if (this.#completed === undefined || !this.#mayPass()) return undefined;
+    const { outcome, scopes } = this.#completed;
+    const properties = outcome.properties.map((one) => withSuspects(one));
+    return { ...(outcome as SearchOutcome), properties, ledger: scopes, run: undefined };
+  }
+
+  lastEntries(): Ledger {
+    return this.#findings;
+  }
+}
+
+/** Low budgets are all tried. Higher ones rise faster, but never skip the lowest one that passes. */
+function nextBudget(max: number, least: number): number {
+  return max < least ? Math.min(2 * max, least) : max + Math.ceil(max / 4);
+}
+
+/** What keeps growing in spite of the budgets, unless a search may still prove the model. */
+function growthOf(ledger: CheckLedger): ConfirmedGrowth | undefined {
+  if (ledger.hasLeader || ledger.isFinal) return undefined;
+  const isEndless = needsBound(ledger.last('aging') ?? ledger.ticks);
+  return isEndless ? ledger.fact('growth') : ledger.fact('growingList');
+}
+
+/** A run is a shortest one only within its budgets. */
+function runsIn(entries: Ledger): readonly FoundRun[] {
+  return ofKind(entries, 'run').map((run) => ({ ...run, isShortest: false }));
+}
+
+/** The scopes in which a check has found no run. */
+function scopesIn(
+  { ledger = [], properties }: CheckOutcome,
+  budget: NonNullable<NoRun['budget']>,
+): readonly NoRun[] {
+  return properties.flatMap((result) => {
+    const { entry } = judge(ledger, result.name, showsWitness(result.kind));
+    if (entry?.kind !== 'no run') return [];
+    if (result.verdict !== 'holds in bounds') return entry;
+    const { cutOff } = withSuspects(result);
+    const notes = { ...entry.notes, ...(cutOff && { cutOff }) };
+    return { ...entry, chosen: ['budgets' as const], budget, notes };
+  });
+}
+
+/** Whether a higher budget has lost a property, or only holds with a further limit, such as a grid. */
+function isWeaker(scopes: readonly NoRun[], earlier: readonly NoRun[]): boolean {
+  return earlier.some(({ property, within }) => {
+    const later = scopes.find((one) => one.property === property)?.within;
+    return later === undefined || Object.keys(later).some((limit) => !(limit in within));
+  });
+}
+
+/** Hands the waits that the budgets have cut off to the climb, which follows them without budgets. */
+function withSuspects(result: PropertyResult): PropertyResult {
+  if (result.cutOff === undefined || result.verdict !== 'holds in bounds') return result;
+  const { trace } = result.cutOff;
+  const suspects = trace
+    ? [{ initial: trace.initial, actions: trace.steps.map(({ action }) => action) }]
+    : [];
+  const cutOff: CutOff = { trace: undefined, stepsToBounds: undefined, suspects };
+  return { ...result, cutOff };
+}
