@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { benchModels, yardstick, type BenchModel } from './models.ts';
 import type { CheckerRun } from './other-checker.ts';
+import { listBudgets, type Budgets } from '../../src/protocol/budgets.ts';
 import { pageRows, writePage } from './page.ts';
 import { hasSpin, spinVerifier } from './spin.ts';
 import { markdownTable, tableText, type Measured } from './table.ts';
@@ -66,6 +67,7 @@ type Cost = Omit<Measured, 'model' | OtherTime>;
 interface CheckJson {
   readonly verdict: string;
   readonly bound?: Measured['bound'];
+  readonly properties: readonly { readonly scope?: { readonly budgets?: Budgets } }[];
   readonly distinctStates: number;
   readonly aging?: { readonly states: number };
   readonly generatedStates: number;
@@ -179,6 +181,7 @@ function measureCheck(
   const distinctStates =
     (printsSummary ? result.aging?.states : undefined) ?? result.distinctStates;
   const { verdict, bound, generatedStates, localSteps, searches = [] } = result;
+  const budgets = result.properties.flatMap(({ scope }) => listBudgets(scope?.budgets));
   return {
     ...(JSON.parse(output[3]!) as Pick<Cost, 'cpuSeconds' | 'wallSeconds' | 'peakRssBytes'>),
     distinct: distinctStates,
@@ -189,6 +192,7 @@ function measureCheck(
     decidedBy: searches.filter(({ decided }) => decided.length > 0).map(({ name }) => name),
     verdict,
     bound,
+    budget: budgets.length === 0 ? undefined : Math.max(...budgets.map(({ max }) => max)),
   };
 }
 

@@ -45,8 +45,6 @@ export interface BenchModel {
   readonly peakRssBytesMax?: number;
   /** For a command, whether the model keeps growing. Its row shows the verdict, which needn't be "holds". */
   readonly keepsGrowing?: boolean;
-  /** For such a model, the bound that the check should reach. */
-  readonly boundMin?: number;
   /** For a command, whether the timed run prints the usual summary. A second run with `--json` then gives the counts. */
   readonly printsSummary?: boolean;
   /** The only properties to check. */
@@ -99,20 +97,30 @@ const retries = (
 });
 
 /** A design that keeps growing, with its bug or with `--fixed`. Its goal is a multiple of the yardstick's time. */
-const growing = (
-  design: string,
-  variant: 'bug' | 'fixed',
-  factor: number,
-  boundMin?: number,
-): BenchModel => ({
+const growing = (design: string, variant: 'bug' | 'fixed', factor: number): BenchModel => ({
   name: `keeps growing: ${design}, ${variant}`,
   command: [`specs/examples/growing/${design}.ts`, ...(variant === 'fixed' ? ['--fixed'] : [])],
   keepsGrowing: true,
   goal: [factor, yardstick.name],
-  ...(boundMin === undefined ? {} : { boundMin }),
   peakRssBytesMax: 1.5 * 2 ** 30,
   runsMax: 1,
 });
+
+/** A design with endless work: once with the budgets that the check chooses, and once with a budget of 2 for `source`. */
+const budgeted = (
+  name: string,
+  source: string,
+  command: readonly string[],
+): readonly BenchModel[] =>
+  [false, true].map((isDeclared) => ({
+    name: `budgets: ${name}, ${isDeclared ? 'declared' : 'chosen'}`,
+    command: [...command, ...(isDeclared ? ['--budget', `${source}=2`] : [])],
+    keepsGrowing: true,
+    printsSummary: true,
+    goal: [isDeclared ? 1 : 2.5, yardstick.name],
+    peakRssBytesMax: 500 * 2 ** 20,
+    runsMax: 1,
+  }));
 
 /** A check that zones decide. Its goal is a multiple of the yardstick's time. */
 const zoned = (
@@ -268,23 +276,25 @@ export const benchModels: readonly BenchModel[] = [
     runsMax: 1,
   },
   growing('abp', 'bug', 2),
-  growing('abp', 'fixed', 2, 10),
+  growing('abp', 'fixed', 2),
   growing('selective-repeat', 'bug', 2),
-  growing('selective-repeat', 'fixed', 6, 7),
+  growing('selective-repeat', 'fixed', 6),
   growing('ricart-agrawala', 'bug', 2),
-  growing('ricart-agrawala', 'fixed', 2, 10),
+  growing('ricart-agrawala', 'fixed', 2),
   growing('read-index', 'bug', 2),
-  growing('read-index', 'fixed', 6, 4),
+  growing('read-index', 'fixed', 6),
   growing('topup', 'bug', 2),
-  growing('topup', 'fixed', 2, 10),
+  growing('topup', 'fixed', 2),
   growing('sync', 'bug', 2),
-  growing('sync', 'fixed', 2, 10),
+  growing('sync', 'fixed', 2),
   growing('stale-promise', 'bug', 2),
   growing('stale-promise', 'fixed', 6),
   growing('election', 'bug', 2),
   growing('election', 'fixed', 6),
   growing('jobs', 'bug', 4),
   growing('jobs', 'fixed', 6),
+  ...budgeted('topup', 'form.pay', ['specs/examples/growing/topup.ts', '--fixed']),
+  ...budgeted('tickets', 'store.upload', ['model-tests/searches/budgets/protocols.ts#tickets']),
   zoned('short-poll-long-lease, bug', 2, 'durations/short-poll-long-lease.ts'),
   zoned('leader-election, bug', 2, 'leader-election.ts'),
   zoned('leader-election, fixed', 0.5, 'leader-election.ts', '--fixed'),

@@ -31,6 +31,8 @@ export interface Measured {
   /** Of a model that keeps growing: the highest bound that the check completed, and the number of states within it. */
   readonly bound?:
     { readonly counts: string; readonly max: number; readonly states: number } | undefined;
+  /** Of such a model: the highest budget in the scope of its result. */
+  readonly budget?: number | undefined;
 }
 
 /** The measurements as text of at most 80 columns. */
@@ -62,10 +64,12 @@ export function markdownTable(
 
 /** The cell of a row in each column. A cell may compare its row with another one of the same run. */
 const columns = {
-  verdict: ({ verdict, bound }) =>
-    bound && verdict !== 'violated'
-      ? `${verdict}, to ${bound.max} ${bound.counts === 'steps' ? 'steps' : 'events'}`
-      : verdict,
+  verdict: ({ verdict, bound, budget }) => {
+    if (verdict === 'violated') return verdict;
+    if (budget !== undefined) return `${verdict}, budget of ${budget}`;
+    if (bound === undefined) return verdict;
+    return `${verdict}, to ${bound.max} ${bound.counts === 'steps' ? 'steps' : 'events'}`;
+  },
   'decided by': ({ decidedBy = [] }) => (decidedBy.length > 0 ? decidedBy.join(', ') : undefined),
   states: ({ bound, exactStates, distinct }) => grouped(bound?.states ?? exactStates ?? distinct),
   'CPU s': ({ cpuSeconds }) => cpuSeconds.toFixed(1),
@@ -80,13 +84,12 @@ const columns = {
   },
   // Shows whether a change has made a row too costly.
   budget: (one, measured) => {
-    const { goal, boundMin, peakRssBytesMax } = benchModels.find(({ name }) => name === one.model)!;
+    const { goal, peakRssBytesMax } = benchModels.find(({ name }) => name === one.model)!;
     if (goal === undefined) return undefined;
     const [factor, row] = goal;
     const unit = row === yardstick.name ? 'T' : '× plain';
-    const bound = boundMin === undefined ? '' : `, ${boundMin} events`;
     const memory = peakRssBytesMax === undefined ? '' : `, ${peakRssBytesMax / 2 ** 20} MiB`;
-    return `${timesOf(one, row, measured) ?? '?'} of ${factor} ${unit}${bound}${memory}`;
+    return `${timesOf(one, row, measured) ?? '?'} of ${factor} ${unit}${memory}`;
   },
 } satisfies Record<string, (one: Measured, measured: readonly Measured[]) => string | undefined>;
 

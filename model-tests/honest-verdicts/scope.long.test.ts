@@ -343,6 +343,24 @@ describe('What exists only in whole ticks is no violation', () => {
     });
   });
 
+  const ends = deadlockFree('a finishes', { ends: isIn('done') });
+  const mayFinish = alwaysReachable('a can finish', isIn('done'));
+  const isHourly = (ms: number) => Math.floor(ms / 60_000) % 60 === 37;
+
+  it.each<[string, Protocol]>([
+    ['deadlock', finishingAt(isHourly, { properties: { ends } })],
+    ['trap', finishingAt(isHourly, { properties: { mayFinish } })],
+    [
+      'deadlock until a date',
+      finishingAt(() => new Date().getUTCMinutes() === 37, { properties: { ends } }),
+    ],
+  ])('nor is a %s that ends long after the default horizon', (_, protocol) => {
+    for (const options of [command, {}])
+      expect(checkSync(protocol, options).properties).toMatchObject([
+        { verdict: 'unknown', unconfirmed: { trace: expect.anything() } },
+      ]);
+  });
+
   it('nor is a goal in a window of 60 ms', () => {
     const protocol = finishingAt((ms) => ms / 60_000 > 0.999 && ms / 60_000 < 1, goal);
     expect(checkSync(protocol, command).verdict).toBe('unknown');

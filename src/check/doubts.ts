@@ -15,7 +15,7 @@ import { hasTrait, showsWitness } from '../protocol/property-scopes.ts';
 import { hasLongerRuns, type Hindrance, type SearchDoubt } from '../searches/outcome.ts';
 import type { WalkResult } from './walk.ts';
 import type { CheckResult } from './result.ts';
-import type { Source } from '../protocol/budgets.ts';
+import type { WorkSource } from '../protocol/budgets.ts';
 
 /** A reason to trust a verdict less than it sounds. Each surface gets the same records, and `report/` words them. */
 export type Doubt =
@@ -63,7 +63,7 @@ export type Doubt =
     }
   | {
       readonly kind: 'low budget';
-      readonly sources: readonly Source[];
+      readonly sources: readonly WorkSource[];
       /** The highest budget that was completed, and the lowest that passes. */
       readonly max: number;
       readonly least: number;

@@ -96,7 +96,9 @@ export function onGrid(entry: LedgerEntry, model: Model): LedgerEntry {
     const { trace, isShortest } = entry;
     const reliance = relianceOf(name, property, trace!);
     if (reliance === 'nothing') return entry;
-    const violation = { trace, isShortest, needsAllMoments: reliance === 'all moments' };
+    const needsLaterTimes = hasClocks(model) && trace!.cycle === undefined;
+    const needsAllMoments = reliance === 'all moments';
+    const violation = { trace, isShortest, needsAllMoments, needsLaterTimes };
     // Without a horizon, only ages can show that time changes nothing any more. The climb tests them with samples, too.
     const isSampled = hasClocks(model) && model.time.horizon === undefined;
     const grid = { ...(isSampled && { sampledAfterMs: 0 }), ...within.grid };

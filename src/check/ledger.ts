@@ -119,7 +119,7 @@ function isCertain(ledger: Ledger, { violation, within: { grid } }: Suspicion): 
   // A strict comparison has a threshold that is off by 1 ms.
   const isOnGrid = (ms: number) => [ms - 1, ms, ms + 1].some((near) => near % tickMs === 0);
   const isKnown = factsIn(ledger, 'thresholds').some(({ allMs }) => allMs.every(isOnGrid));
-  return sampledAfterMs === undefined || isKnown;
+  return isKnown || (sampledAfterMs === undefined && violation.needsLaterTimes !== true);
 }
 
 /**
@@ -262,7 +262,7 @@ function rankOfRun({ trace, isShortest }: FoundRun): readonly number[] {
 }
 
 /** The best scope to report has chosen budgets, cuts off no wait, has the fewest limits, rests on no sample, and is the longest and then the finest. */
-function rankOfScope({ within: { grid, ...limits }, notes, budget }: NoRun): readonly number[] {
+function rankOfScope({ within: { grid, ...limits }, notes, budget, chosen }: NoRun) {
   return [
     // Chosen budgets leave time and retries unlimited, which no other limit does.
     Number(budget === undefined),
@@ -272,6 +272,7 @@ function rankOfScope({ within: { grid, ...limits }, notes, budget }: NoRun): rea
     -(grid?.untilMs ?? grid?.sampledAfterMs ?? Infinity),
     grid?.tickMs ?? 0,
     ...[limits.events, limits.depth, limits.copies].map((max = Infinity) => -max),
+    -(chosen?.length ?? 0),
   ];
 }
 

@@ -18,7 +18,7 @@ export interface CheckResult extends Omit<SearchResult, 'isBounded'> {
    * What kept growing until the check was stopped or chose a bound. Empty after any other check.
    */
   readonly growth: readonly Growth[];
-  /** How far random runs have raised numbers and lengths beyond a bound that Faultline chose, the most often raised first. */
+  /** How far random runs have raised numbers and lengths beyond the budgets or the bound that Faultline chose, the most often raised first. */
   readonly climbed?: readonly Pick<Growth, 'what' | 'most'>[];
   /** The two parts of the state with the most values, if a limit or an interrupt ended the search of a protocol. */
   readonly largest?: readonly ValueCount[];
@@ -92,4 +92,12 @@ export interface FaultLevel extends Pick<
    * more faults are possible.
    */
   readonly broken: readonly string[];
+}
+
+/** Whether a result rests on budgets, and the climb has looked beyond them. It does so if Faultline has chosen them. */
+export function hasChosenBudgets({
+  model,
+  climbed,
+}: Pick<CheckResult, 'model' | 'climbed'>): boolean {
+  return model.budgets !== undefined && climbed !== undefined;
 }

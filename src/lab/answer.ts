@@ -1,6 +1,7 @@
 import { modelToCheck } from '../check/check-run.ts';
 import type { ExplainedCheck } from '../check/explain.ts';
 import { runPlan } from '../check/plan.ts';
+import { hasChosenBudgets } from '../check/result.ts';
 import { hasLongerRuns, isCutShort } from '../searches/outcome.ts';
 import { runSchedule } from '../check/schedule/schedule.ts';
 import { withRunTiming } from '../engine/system/time/clock-probe.ts';
@@ -340,7 +341,6 @@ function leftOutBy(result: ExplainedCheck): CheckedModel['leftOut'] {
   const missesTimes =
     model.time.horizon === undefined && properties.some(({ scope }) => scope?.grid);
   if (aging !== undefined || missesTimes) return 'times';
-  const hasChosenBudgets = model.budgets !== undefined && result.climbed !== undefined;
-  if (bound?.isChosen !== true && !hasChosenBudgets) return undefined;
+  if (bound?.isChosen !== true && !hasChosenBudgets(result)) return undefined;
   return model.time.timeouts === 'timed' ? 'times' : 'counters';
 }

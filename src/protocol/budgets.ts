@@ -17,13 +17,13 @@ import type { View } from './view.ts';
 export type Budgets = Readonly<Record<string, Readonly<Record<string, number>>>>;
 
 /** A type of stimulus, or a timer, of a role. */
-export interface Source {
+export interface WorkSource {
   readonly role: string;
   readonly name: string;
 }
 
 /** The budget of one source. */
-export interface SourceBudget extends Source {
+export interface SourceBudget extends WorkSource {
   readonly max: number;
 }
 
@@ -42,7 +42,7 @@ export function budgetsFrom(list: readonly SourceBudget[]): Budgets {
 }
 
 /** The budget of a source. Infinity if it has none. */
-export function budgetFor(budgets: Budgets | undefined, { role, name }: Source): number {
+export function budgetFor(budgets: Budgets | undefined, { role, name }: WorkSource): number {
   const own = listBudgets(budgets).find((one) => one.role === role && one.name === name);
   return own?.max ?? Infinity;
 }

@@ -14,7 +14,7 @@ import { typesReadBy, whyMessagesHinder } from '../engine/system/pile-up.ts';
 import { getOrMake, memoize } from '../base/maps.ts';
 import { longestWaitIn } from '../engine/verdict/time.ts';
 import { sinceStart } from '../protocol/clock-time.ts';
-import type { Source } from '../protocol/budgets.ts';
+import type { WorkSource } from '../protocol/budgets.ts';
 import { vocabularyOf } from '../engine/statechart/chart.ts';
 import type { LocalState } from '../engine/statechart/local-state.ts';
 import type { Action } from '../engine/system/action.ts';
@@ -49,7 +49,7 @@ export interface ConfirmedGrowth {
 }
 
 /** A stimulus or a timer that may drive some growth. */
-export interface GrowthSource extends Source {
+export interface GrowthSource extends WorkSource {
   /** Present for a timer. */
   readonly delayMs?: number;
 }
@@ -61,8 +61,8 @@ export function sourceOf(
   { timers }: Pick<LocalState, 'timers'>,
 ): GrowthSource | undefined {
   const name = sourceNameOf(action);
-  if (name === undefined || action.kind === 'stimulus')
-    return name === undefined ? name : { role, name };
+  if (name === undefined) return undefined;
+  if (action.kind === 'stimulus') return { role, name };
   const { delay } = timers.find((one) => vocabularies(chart).timerName(one) === name)!;
   return { role, name, delayMs: delay };
 }

@@ -3,7 +3,7 @@ import type { StartedWait } from '../engine/system/time/clock-reads.ts';
 import type { EarlyEnding, SearchName } from './outcome.ts';
 import type { PropertyResult, Scope } from '../engine/verdict/verdict.ts';
 import type { Trace } from '../engine/verdict/trace.ts';
-import type { Source } from '../protocol/budgets.ts';
+import type { WorkSource } from '../protocol/budgets.ts';
 
 /** One thing that a search has established. The order of entries never changes a verdict. */
 export type LedgerEntry =
@@ -37,7 +37,7 @@ export interface NoRun extends Claim {
   readonly chosen?: readonly (keyof Scope)[];
   /** Present if Faultline has chosen budgets for work: their sources, the budget of each, and the lowest that passes. */
   readonly budget?: {
-    readonly sources: readonly Source[];
+    readonly sources: readonly WorkSource[];
     readonly max: number;
     readonly least: number;
   };
@@ -59,6 +59,8 @@ export interface Suspicion extends Claim {
 export interface GridViolation extends Pick<FoundRun, 'trace' | 'isShortest'> {
   /** Whether it is only a violation if no moment between two ticks undoes it, as with an unreached goal. */
   readonly needsAllMoments: boolean;
+  /** Whether it claims that nothing happens after a horizon either, which only samples of later times have tested. */
+  readonly needsLaterTimes?: boolean;
 }
 
 /**

@@ -36,7 +36,7 @@ export type SearchDoubt =
 
 /** What a user can change so that zones decide a model. */
 export type Hindrance =
-  | { readonly kind: 'expression' | 'name' }
+  | { readonly kind: 'expression' | 'name' | 'budgets' }
   | { readonly kind: 'collection'; readonly name: string; readonly size: number }
   | { readonly kind: 'processes'; readonly role: string; readonly count: number };
 

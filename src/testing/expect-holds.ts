@@ -16,7 +16,7 @@ import { plainPalette, sectionsText } from '../report/text-layout.ts';
 import { CheckDeadline } from './check-deadline.ts';
 import { shareTraceText } from './shared-page.ts';
 import type { CheckOptions } from '../searches/options.ts';
-import type { CheckResult } from '../check/result.ts';
+import { hasChosenBudgets, type CheckResult } from '../check/result.ts';
 
 /**
  * Fails the test if a protocol doesn't hold. The message is the report of the check, with a diagram of each
@@ -125,8 +125,7 @@ function tellBound(result: CheckResult): void {
   const { model, bound, properties, aging } = result;
   const hasGrid = properties.some(({ scope }) => scope?.grid !== undefined);
   const isOwnGrid = aging === undefined && model.time.horizon !== undefined;
-  const hasChosenBudgets = model.budgets !== undefined && result.climbed !== undefined;
-  const isChosen = bound?.isChosen === true || hasChosenBudgets || (hasGrid && !isOwnGrid);
+  const isChosen = bound?.isChosen === true || hasChosenBudgets(result) || (hasGrid && !isOwnGrid);
   if (result.verdict !== 'holds in bounds' || !isChosen) return;
   console.info(`"${model.protocol.id}" holds ${scopeText(result)}.${climbedText(result)}`);
 }

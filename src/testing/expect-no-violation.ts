@@ -22,7 +22,7 @@ import { requireLimits, type WalkResult } from '../check/walk.ts';
 import { testCoverage } from './coverage-file.ts';
 import { testFolder } from './share-text.ts';
 import { isDebugged } from './programs/watchdog.ts';
-import { currentTimeout, Deadline } from './test-timeout.ts';
+import { currentTimeout, TestDeadline } from './test-timeout.ts';
 import { runLive } from './live-runs.ts';
 import { keepingGlobals } from '../protocol/without-clock.ts';
 import { worstViolation } from '../engine/verdict/verdict.ts';
@@ -100,7 +100,7 @@ export async function expectNoViolation(
   const { runs = 100, stepsMax = 200, faultWeight = 1 } = options;
   requireKeys('What expectNoViolation is given', options, runsOptionKeys);
   requireLimits('expectNoViolation', { runs, stepsMax, faultWeight }, 1);
-  const deadline = new Deadline(isDebugged() ? undefined : currentTimeout());
+  const deadline = new TestDeadline(isDebugged() ? undefined : currentTimeout());
   await keepingGlobals(async () => {
     const model = modelForRuns(protocol, options);
     for (const text of ruledOutTexts(model)) console.warn(text);
@@ -125,7 +125,7 @@ async function runToLimit(...[model, ...rest]: Parameters<typeof runCharts>): Pr
 }
 
 type RunLimits = Record<'runs' | 'stepsMax' | 'faultWeight', number> & {
-  readonly deadline: Deadline;
+  readonly deadline: TestDeadline;
 };
 
 /** The result of the runs, with the options that repeat a violation. */

@@ -56,7 +56,7 @@ function timeoutError(reached: string, { ms, fix }: TestTimeout): Error {
 const blockingMargin = { share: 0.1, minMs: 2 * marginMs, maxMs: 1000 };
 
 /** Ends work that blocks the thread, which no timer can do, shortly before the running test would time out. */
-export class Deadline {
+export class TestDeadline {
   /** Whether {@link isOver} has returned true, so that some work is missing. */
   hasCut = false;
   readonly #timeout: TestTimeout | undefined;

@@ -222,7 +222,7 @@ describe('The reference of the JSON output', () => {
     ['### `check --json`', `${recorded['check --json']} doubts skipped`],
     [
       '### A property of a check',
-      `${recorded['a property of a check']} why copiesMax cutOff missing constants`,
+      `${recorded['a property of a check']} why copiesMax cutOff unconfirmed missing constants`,
     ],
     ['### A mutant', recorded['a mutant']],
     ['### `list --json`', recorded['list --json']],

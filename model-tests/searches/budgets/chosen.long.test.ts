@@ -1,7 +1,7 @@
 import { check, checkSync, type CheckResult } from 'faultline';
 import { describe, expect, it } from 'vitest';
 import { faultline } from '../../interfaces/cli/support/faultline.ts';
-import { orders, readings, tickets } from './protocols.ts';
+import { drafts, keypads, orders, readings, tickets } from './protocols.ts';
 
 const asCommand = { search: 'auto', agesFirst: true } as const;
 const budgetsIn = ({ properties }: CheckResult) => properties[0]!.scope?.budgets;
@@ -48,6 +48,13 @@ describe('Budgets that Faultline chooses', () => {
       'violated',
     );
   });
+
+  it.each([drafts, keypads])(
+    'hide no short run of $id in which one process does all the work',
+    (protocol) => {
+      expect(checkSync(protocol, asCommand).verdict).toBe('violated');
+    },
+  );
 
   it('leave a bug behind a threshold to the climb', () => {
     const { verdict, searches } = checkSync(orders, {

@@ -1,7 +1,7 @@
 import { checkSync, propertiesFor, type Budgets } from 'faultline';
 import { describe, expect, it } from 'vitest';
 import type { View } from '../../../src/protocol/view.ts';
-import { orders } from './protocols.ts';
+import { orders, readings } from './protocols.ts';
 
 const budgetOf = (order: number): Budgets => ({ user: { order } });
 
@@ -44,12 +44,25 @@ describe('A declared budget', () => {
     expect(scopeWith(budgetOf(2))).toEqual({ budgets: { user: { order: 2, browse: 0 } } });
   });
 
+  it('can be shared by the sources that begin alike', () => {
+    const statesWith = (user: Budgets[string]) =>
+      checkSync(orders, { budgets: { user } }).distinctStates;
+    expect(statesWith({ 'ord*': 1 })).toBe(statesWith({ order: 1 }));
+  });
+
+  it('is left out if its timer only exists with other parameters', () => {
+    const budgets = { sensor: { 1000: 2 }, alarm: { 5000: 1 } };
+    const { properties } = checkSync(readings, { budgets, parameters: { alarmMs: 6000 } });
+    expect(properties[0]!.scope!.budgets).toEqual({ sensor: { 1000: 2 } });
+  });
+
   it.each<[unknown, string]>([
+    [{ user: { added: 2 } }, 'FL104'],
     [{ users: { order: 2 } }, 'did you mean "user"'],
     [{ user: { ordre: 2 } }, 'did you mean "order"'],
     [{ user: { order: -1 } }, 'FL108'],
     [{ user: { order: '2' } }, 'FL108'],
-    [{ order: 2 }, 'FL108'],
+    [{ user: 2 }, 'a record by stimulus or timer'],
     [3, 'FL108'],
   ])('is refused if it is %j', (budgets, says) => {
     expect(() => checkSync(orders, { budgets: budgets as Budgets })).toThrow(says);

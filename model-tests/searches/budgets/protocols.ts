@@ -150,3 +150,54 @@ export const readings = defineProtocol({
     ),
   }),
 });
+
+/** Each of four editors keeps all its drafts. Its third draft gets lost if it follows the second within half a second. */
+export const drafts = defineProtocol({
+  id: 'drafts',
+  roles: () => {
+    const editor = createMachine({
+      context: { saved: [] as string[], savedAt: 0, isLost: false },
+      on: {
+        save: {
+          actions: assign(({ context: { saved, savedAt }, event }) => ({
+            saved: [...saved, event.text as string],
+            savedAt: Date.now(),
+            isLost: saved.length === 2 && Date.now() > savedAt && Date.now() < savedAt + 500,
+          })),
+        },
+      },
+    });
+    const stimuli = ['short', 'long'].map((text) => ({ type: 'save', text }));
+    return { editor: role(editor, { count: 4, stimuli }) };
+  },
+  time: { timeouts: 'timed', tick: 1000 },
+  properties: ({ invariant }) => ({
+    kept: invariant('no draft is lost', (view) =>
+      view.all('editor').every(({ context }) => !context.isLost),
+    ),
+  }),
+});
+
+/** Each of two keypads keeps all digits. One code of five digits opens the safe. */
+export const keypads = defineProtocol({
+  id: 'keypads',
+  roles: () => {
+    const keypad = createMachine({
+      context: { digits: [] as number[] },
+      on: {
+        press: {
+          actions: assign({
+            digits: ({ context, event }) => [...context.digits, event.digit as number],
+          }),
+        },
+      },
+    });
+    const stimuli = [1, 2, 3, 4, 5, 6, 7].map((digit) => ({ type: 'press', digit }));
+    return { keypad: role(keypad, { count: 2, stimuli }) };
+  },
+  properties: ({ invariant }) => ({
+    shut: invariant('the safe stays shut', (view) =>
+      view.all('keypad').every(({ context }) => context.digits.join('') !== '41527'),
+    ),
+  }),
+});

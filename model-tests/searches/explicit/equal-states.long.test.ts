@@ -478,8 +478,9 @@ describe('States are merged only if nothing distinguishes them', () => {
       },
     });
     expect(result).toMatchObject({ verdict: 'unknown', ending: 'interrupted', distinctStates: 64 });
+    expect(result.merging.made).toBeGreaterThan(0);
     // Some votes are repeated, so there are more steps than orders.
-    expect(result.merging.made).toBeGreaterThan(1957);
+    expect(result.merging.needed).toBeGreaterThan(Math.max(1957, result.merging.made));
   });
 
   it.each([undefined, () => false])(

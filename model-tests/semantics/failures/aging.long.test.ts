@@ -48,7 +48,9 @@ const checked = (protocol: Protocol, options: CheckOptions = {}) =>
   checkWithoutZones(protocol, { ...options, agesFirst: true });
 const textOf = (result: CheckResult) =>
   checkText(result, { columns: 400, unicode: true, palette: plainPalette, seconds: 0 });
-const traceOf = ({ properties }: CheckResult) => properties.find(({ trace }) => trace)!.trace!;
+/** Without zones, a behavior that never ends may rest on samples, and is then only shown. */
+const traceOf = ({ properties }: CheckResult) =>
+  properties.flatMap(({ trace, unconfirmed }) => trace ?? unconfirmed?.trace ?? [])[0]!;
 const ticksIn = (result: CheckResult) =>
   traceOf(result).steps.filter(({ action }) => action.kind === 'tick').length;
 
@@ -294,7 +296,10 @@ describe('A call that reads more with an older time', () => {
         }),
       }),
     });
-    expect(checked(protocol).verdict).toBe('violated');
+    expect(checked(protocol).properties).toMatchObject([
+      { verdict: 'unknown', unconfirmed: { trace: { cycle: expect.anything() } } },
+    ]);
+    expect(checkSync(protocol).verdict).toBe('violated');
   });
 });
 
@@ -413,9 +418,10 @@ describe('A message with a time', () => {
     const fields = { faults: { pause: { max: 'unbounded', roles: ['server'] } } } as const;
     const verdicts = [weak, strong].map((fair) => {
       const fairness = [fair('deliver'), weak('timeout'), weak('resume'), strong('tick')];
-      return checked(pinging('done', fields, fairness)).verdict;
+      const { verdict, properties } = checked(pinging('done', fields, fairness));
+      return properties[0]!.unconfirmed?.trace?.cycle === undefined ? verdict : 'has a cycle';
     });
-    expect(verdicts).toEqual(['violated', 'holds in bounds']);
+    expect(verdicts).toEqual(['has a cycle', 'holds in bounds']);
   });
 
   it.each([
@@ -710,7 +716,7 @@ describe('Where times cannot age, the verdict names the horizon and the reason',
       'the search for all time has no end',
     ],
   ])('for %s', (_, protocol, why) => {
-    const result = checked(protocol);
+    const result = checkWithoutZones(protocol, { agesFirst: true }, ['budgets']);
     const horizon = result.aging!.horizon!;
     expect(horizon).toBeGreaterThanOrEqual(32);
     expect(result.properties[0]!.scope).toEqual({

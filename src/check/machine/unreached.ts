@@ -151,7 +151,10 @@ function howToGetFurther(
     first &&
       `write ${JSON.stringify(first.line)} to the events file, with values for which ${first.barrier.name} is taken`,
     machine.madeWith?.length && 'export the machine with real arguments from another file',
-    !coverage.complete && 'allow more states with --states-max',
+    !coverage.complete &&
+      (surroundings.system.stateSlots.model.budgets
+        ? 'raise --budget'
+        : 'allow more states with --states-max'),
   ].filter((way) => typeof way === 'string');
   return {
     names: [...new Set(lines.flatMap(({ line }) => line.events?.[0]?.type ?? []))],

@@ -99,9 +99,10 @@ function endsAtBound(variant: Variant): boolean {
 /** Whether the bound on runs is as high as it will get. A test's timeout has no say, because a lower bound could hide a bug. */
 function hasFinalBound({ variant, standing }: Account): boolean {
   const [{ ledger, open }, { completed, ownWork: work = 0 }] = [variant, standing];
-  const hasOther = ledger.passingScopes !== undefined || passesInBudgets(ledger);
+  const hasOther = ledger.passingScopes !== undefined;
   if (ledger.model.time.timeouts === 'timed')
-    return work >= raisingWork[hasOther ? 'ample' : 'passing'];
+    return work >= raisingWork[hasOther || passesInBudgets(ledger) ? 'ample' : 'passing'];
+  if (passesInBudgets(ledger) && work >= raisingWork.short) return true;
   if (completed === undefined) return work >= raisingWork[hasOther ? 'ample' : 'short'];
   if (ledger.fact('hasOnlyLivelocks') === true && work >= raisingWork.passing) return true;
   const { bound, factor, outcome } = completed;

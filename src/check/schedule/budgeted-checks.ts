@@ -29,6 +29,11 @@ import { SourceChoice } from './source-choice.ts';
 
 /** A set of sources is given up if its check with a budget of 1 takes more work than this. */
 const trialWorkMax = 3_000_000;
+/**
+ * A bug may need more work of one process than all processes together can be given. In a timed model, no other search
+ * would find it between two ticks, so a check with a much higher budget visits the short runs before a pass.
+ */
+const shortRuns = { budgetFactor: 4, workMax: 2_000_000 };
 /** The work that a check needs apart from its searches, such as for its tables and its result. */
 const setupWork = 30_000;
 /** A turn ends after this much work, so that the last budget doesn't depend on the turns of other searches. */
@@ -62,6 +67,9 @@ export class BudgetedChecks implements SlicedSearch {
   #completed: Completed | undefined;
   #running: CheckLedger | undefined;
   #progress = noProgress;
+  /** The work for the short runs, which doesn't count against raising the budgets. */
+  #shortRunsWork = 0;
+  #shortRunsStart: number | undefined;
 
   /** @param mayPass - Whether the model still seems to keep growing, so that a pass within budgets is the best result. */
   constructor(ledger: CheckLedger, mayPass: () => boolean) {
@@ -100,9 +108,10 @@ export class BudgetedChecks implements SlicedSearch {
   /** Checks with a budget of 1, 2, 3 and so on for some sources. Returns the ending of the last check. */
   *#raiseBudget(sources: readonly GrowthSource[]): Pausable<Ending> {
     let lastWork: number | undefined;
+    let needsShortRuns = this.#ledger.model.time.timeouts === 'timed';
     for (let max = 1; ; max = nextBudget(max, this.#leastBudget(sources))) {
       const workBefore = this.work;
-      const ending = yield* this.#check(sources, max);
+      const ending = yield* this.#check(sources, max, max === 1 ? trialWorkMax : Infinity);
       if (ending.kind !== 'checked') return ending;
       const { outcome } = ending;
       const least = this.#leastBudget(sources);
@@ -113,17 +122,34 @@ export class BudgetedChecks implements SlicedSearch {
       if (this.#completed?.isPassing === true && isWeaker(scopes, this.#completed.scopes))
         return ending;
       const work = this.work - workBefore;
+      const isPassing =
+        max >= least && outcome.properties.every(({ verdict }) => verdict !== 'unknown');
+      if (isPassing && needsShortRuns && outcome.constrainedStates > 0) {
+        needsShortRuns = false;
+        if (yield* this.#isRefutedInShortRuns(sources, max)) return ending;
+      }
+      const nextWork = work * Math.max(growthFactorMin, work / (lastWork ?? work));
       this.#completed = {
         outcome,
         scopes,
-        isPassing: max >= least && outcome.properties.every(({ verdict }) => verdict !== 'unknown'),
+        isPassing,
         reached: once(() => exercisedTransitions(outcome)),
-        nextWork: this.work + work * Math.max(growthFactorMin, work / (lastWork ?? work)),
+        nextWork: this.work - this.#shortRunsWork + nextWork,
       };
       lastWork = work;
       if (outcome.constrainedStates === 0) return ending;
       yield;
     }
+  }
+
+  *#isRefutedInShortRuns(sources: readonly GrowthSource[], max: number): Pausable<boolean> {
+    const { model, options } = this.#ledger;
+    this.#shortRunsStart = this.work;
+    yield* this.#check(sources, shortRuns.budgetFactor * max, shortRuns.workMax);
+    this.#shortRunsWork += this.work - this.#shortRunsStart;
+    this.#shortRunsStart = undefined;
+    const runs = ofKind(this.#findings, 'run');
+    return options.keepGoing !== true && runs.some(({ property }) => endsSearch(model, property));
   }
 
   /**
@@ -139,7 +165,7 @@ export class BudgetedChecks implements SlicedSearch {
     return Math.max(budgetMin, Math.floor(horizonMs / delayMs));
   }
 
-  *#check(sources: readonly GrowthSource[], max: number): Pausable<Ending> {
+  *#check(sources: readonly GrowthSource[], max: number, workMax: number): Pausable<Ending> {
     const scheduler = this.#schedulerFor(sources, max);
     const { ledger } = scheduler;
     const steps = scheduler.run();
@@ -151,7 +177,7 @@ export class BudgetedChecks implements SlicedSearch {
         if (step.done === true) return { kind: 'checked', outcome: step.value };
         const growth = growthOf(ledger);
         if (growth !== undefined) return { kind: 'grows', growth };
-        if (max === 1 && ledger.work() > trialWorkMax) return { kind: 'too large' };
+        if (ledger.work() > workMax) return { kind: 'too large' };
         this.isInSlice = scheduler.isInSlice;
         yield;
       }
@@ -212,7 +238,7 @@ export class BudgetedChecks implements SlicedSearch {
       states: this.#progress.distinct,
       hasVerdicts: true,
       budgeted,
-      ownWork: this.#roundedWork,
+      ownWork: (this.#shortRunsStart ?? this.#roundedWork) - this.#shortRunsWork,
     };
   }
 

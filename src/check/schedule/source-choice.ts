@@ -4,7 +4,7 @@
  *
  * Source: the hitting sets of Reiter, "A theory of diagnosis from first principles", AI 32(1), 1987.
  */
-import { budgetFor, type Source } from '../../protocol/budgets.ts';
+import { budgetFor, type WorkSource } from '../../protocol/budgets.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { GrowthSource } from '../../searches/growth.ts';
 
@@ -26,7 +26,7 @@ export class SourceChoice {
    *
    * @param limited - The sources that had a budget in that run, so that they haven't caused its growth.
    */
-  addRun(sources: readonly GrowthSource[], limited: readonly Source[] = []): void {
+  addRun(sources: readonly GrowthSource[], limited: readonly WorkSource[] = []): void {
     const free = sources.filter(
       (one) => this.#mayLimit(one) && !limited.some((other) => isSame(one, other)),
     );
@@ -89,12 +89,12 @@ const setsMax = 1000;
  */
 const costs = { stimulus: 1000, fairStimulus: 1200, timer: 1400, timedTimer: 10_000 };
 
-function isSame(one: Source, other: Source): boolean {
+function isSame(one: WorkSource, other: WorkSource): boolean {
   return one.role === other.role && one.name === other.name;
 }
 
 /** Whether some property assumes that a stimulus keeps coming, so that its budget cuts off fair runs. */
-function isAssumedFair({ properties }: Model, { name }: Source): boolean {
+function isAssumedFair({ properties }: Model, { name }: WorkSource): boolean {
   return Object.values(properties)
     .flatMap((one) => ('fairness' in one ? one.fairness : []))
     .some(({ of }) => of.kind === 'stimulus' && (of.event ?? name) === name);

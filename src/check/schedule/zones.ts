@@ -7,7 +7,7 @@ import { hasManyTicks, resultsFrom } from '../ledger.ts';
 import { ZoneSearch } from '../../searches/zones/adapter.ts';
 import { claims, mayProve, type Account, type Attempt, type CheckLedger } from './accounts.ts';
 import { portableAttempts } from './attempts.ts';
-import { choosesBound, isFavored, mayShare, needsHelp } from './outlook.ts';
+import { choosesBound, isFavored, mayShare, needsHelp, passesInBudgets } from './outlook.ts';
 import { allowsZones, furtherVariant } from './variants.ts';
 
 /** Aging goes first for one turn, in which a tiny model finishes. */
@@ -19,7 +19,7 @@ const leadWork = {
   usual: 3_000_000,
   /** The model has waits of so many ticks that a search in ticks has little hope. */
   realDurations: 8_000_000,
-  /** Zones have their end in sight, follow a hint at a violation, or are the only search that can run. */
+  /** Zones have their end in sight or budgets that promise one, follow a hint at a violation, or are the only search that can run. */
   promising: 20_000_000,
 };
 
@@ -70,7 +70,7 @@ function areDue(ledger: CheckLedger): boolean {
 function areDueWithoutClocks(ledger: CheckLedger): boolean {
   const { ticks } = ledger;
   const grows = ledger.fact('risen')?.isOfMessages === false;
-  if (ticks.isOver) {
+  if (ticks.isOver || (passesInBudgets(ledger) && !ticks.accounts.some(mayProve))) {
     const wasHeldBack = ledger.model.protocol.constraint !== undefined && !ledger.hasAllStates;
     return canAddMoments(ledger) || (wasHeldBack && (grows || ledger.reached.hasLongWait));
   }
@@ -97,7 +97,8 @@ function isPointless(ledger: CheckLedger): boolean {
 function leadWorkOf(ledger: CheckLedger, { standing: { isBlocked, isPromising } }: Account) {
   if (isBlocked === true && ledger.hasAllStates) return leadWork.blocked;
   if (isPromising === true || ledger.oddDelay !== undefined) return leadWork.promising;
-  if (isBlocked !== true && ledger.reached.waitsLong) return leadWork.realDurations;
+  if (isBlocked !== true && ledger.reached.waitsLong)
+    return leadWork[ledger.model.budgets === undefined ? 'realDurations' : 'promising'];
   const { ticks } = ledger;
   // In a finite model, zones are only faster than ticks if there are long waits.
   const mayBeFinite = ticks.timing === 'declared' && !ticks.isOver && !ledger.fact('risen');

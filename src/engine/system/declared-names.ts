@@ -100,16 +100,6 @@ function findEvents({ config, implementations, events, root }: Chart, name: stri
   };
 }
 
-/** Finds a name that may mean a stimulus or a timer. */
-export const stimuliAndTimers: Pick<UsedName, 'namesIn' | 'isMeant'> = {
-  namesIn: (chart, name) => {
-    const events = eventsIn(chart, name);
-    const timers = timerNamesIn(chart);
-    return { known: [...events.known, ...timers.known], mayGrow: events.mayGrow || timers.mayGrow };
-  },
-  isMeant: (known, name) => isTimerCalled(known, name) || matchesType(known, name),
-};
-
 /**
  * Checks the type of a stimulus against the chart of its role.
  *
@@ -152,7 +142,14 @@ export function requireRoleNames(model: Model, contextOf: (index: number) => obj
       namesIn: timerNamesIn,
       isMeant: isTimerCalled,
     });
-    require(failures, `"failures" of "${role}" names the stimulus or timer`, stimuliAndTimers);
+    require(failures, `"failures" of "${role}" names the stimulus or timer`, {
+      namesIn: (chart, name) => {
+        const [events, timers] = [eventsIn(chart, name), timerNamesIn(chart)];
+        const known = [...events.known, ...timers.known];
+        return { known, mayGrow: events.mayGrow || timers.mayGrow };
+      },
+      isMeant: (known, name) => isTimerCalled(known, name) || matchesType(known, name),
+    });
     if (durable.length === 0) continue;
     const first = Object.keys(contextOf(index));
     require(durable, `"durable" of "${role}" names the context key`, {

@@ -6,11 +6,11 @@ import {
   type Budgets,
   type SourceBudget,
 } from '../../protocol/budgets.ts';
-import type { Model } from '../../protocol/model.ts';
+import { timerNamesIn, type Names } from '../statechart/names.ts';
+import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
-import { isObject } from '../../protocol/records.ts';
 import { isTimerCalled, type Action } from './action.ts';
-import { requireKnownName, stimuliAndTimers } from './declared-names.ts';
+import { requireKnownName } from './declared-names.ts';
 
 /** The type of the stimulus, or the name of the timer, that starts a step. Undefined for any other action. */
 export function sourceNameOf(action: Action): string | undefined {
@@ -26,9 +26,7 @@ export function budgetsSpentBy(
 ): readonly SourceBudget[] {
   const source = sourceNameOf(action);
   if (source === undefined) return [];
-  const isMeant = (name: string) =>
-    action.kind === 'timeout' ? isTimerCalled(source, name) : source === name;
-  return listBudgets(budgets).filter((one) => one.role === role && isMeant(one.name));
+  return listBudgets(budgets).filter((one) => one.role === role && isTimerCalled(source, one.name));
 }
 
 /**
@@ -39,16 +37,37 @@ export function budgetsSpentBy(
 export function withBudgets(model: Model, given?: Budgets): Model {
   const declared = model.budgets ?? model.protocol.budgetsFor?.(model.parameters);
   const all = [declared, given].flatMap((one) => readBudgets(model, one));
-  const used = all.filter(({ role }) => model.processes.some((one) => one.role === role));
+  const used = all.filter((one) => hasSource(model, one));
   const isSame = used.length === 0 || (given === undefined && model.budgets !== undefined);
   return isSame ? model : { ...model, budgets: budgetsFrom(used) };
 }
 
+/** A timer may only exist with other parameters, as one whose delay is a parameter. */
+function hasSource(model: Model, { role, name }: SourceBudget): boolean {
+  return model.processes.some((one) => {
+    if (one.role !== role) return false;
+    const { known, mayGrow } = sourcesIn(one.stimuli, one.chart);
+    return mayGrow || known.some((source) => isTimerCalled(source, name));
+  });
+}
+
+function sourcesIn(
+  stimuli: ProcessDeclaration['stimuli'],
+  chart: ProcessDeclaration['chart'],
+): Names {
+  const { known, mayGrow } = timerNamesIn(chart);
+  return { known: [...stimuli.map(({ type }) => type), ...known], mayGrow };
+}
+
 function readBudgets(model: Model, budgets: Budgets | undefined): readonly SourceBudget[] {
   if (budgets === undefined) return [];
-  const isRecord = (value: unknown) => isObject(value) && !Array.isArray(value);
-  const isNested = isRecord(budgets) && Object.values(budgets).every(isRecord);
-  requireKind('"budgets"', budgets, 'a record by role, such as { writer: { begin: 3 } }', isNested);
+  requireKind('"budgets"', budgets, 'a record by role, such as { writer: { begin: 3 } }');
+  for (const [role, own] of Object.entries(budgets))
+    requireKind(
+      `"budgets" of "${role}"`,
+      own,
+      'a record by stimulus or timer, such as { begin: 3 }',
+    );
   const roles = Object.keys(model.protocol.rolesFor(model.parameters));
   const unknown = Object.keys(budgets).find((role) => !roles.includes(role));
   if (unknown !== undefined) {
@@ -63,12 +82,21 @@ function readBudgets(model: Model, budgets: Budgets | undefined): readonly Sourc
     if (!Number.isSafeInteger(max) || max < 0) {
       throw new FaultlineError(
         'FL108',
-        `The budget for "${name}" of "${role}" is ${typeof max === 'number' ? max : JSON.stringify(max)}, which is not valid.`,
+        `The budget for "${name}" of "${role}" is not valid.`,
         'give a whole number, 0 or more.',
       );
     }
-    const use = `A budget of "${role}" names the stimulus or timer`;
-    requireKnownName(model, { name, use, code: 'FL104', role, ...stimuliAndTimers });
+    const players = model.processes.filter((one) => one.role === role);
+    const stimuli = players.flatMap((one) => one.stimuli);
+    if (players.length === 0) continue;
+    requireKnownName(model, {
+      name,
+      use: `A budget of "${role}" names the stimulus or timer`,
+      code: 'FL104',
+      role,
+      namesIn: (chart) => sourcesIn(stimuli, chart),
+      isMeant: isTimerCalled,
+    });
   }
   return list;
 }

@@ -70,7 +70,7 @@ export function modelParts(model: Model, code?: string): ModelParts {
       return [`the property "${name}"`, property] as const;
     }),
     ['the constraint', protocol.constraint],
-    ...(model.budgets ? [['the budgets', model.budgets] as const] : []),
+    ...(model.budgets ? [['the limit on work', model.budgets] as const] : []),
     // Last, so that a more specific difference is reported.
     ['the code of the spec, or of a file that it imports,', code],
   ];

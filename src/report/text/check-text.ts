@@ -1,4 +1,5 @@
 import { unreachable } from '../../base/errors.ts';
+import { hasChosenBudgets } from '../../check/result.ts';
 import { notAskedIn, type Model } from '../../protocol/model.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import { hasLongerRuns, type EarlyEnding } from '../../searches/outcome.ts';
@@ -10,7 +11,14 @@ import { conditionText, doubtLines, withVacuityText, wordDoubts } from './doubts
 import { countsZones, provedText, zoneTexts } from './zones-text.ts';
 import { commonScope, noProofText, scopeText } from './scope-text.ts';
 import { copiesText, coveredText, coveringEndingText } from './covering-text.ts';
-import { boundText, budgetsText, climbedText, valuesText, growthLines } from './growth-text.ts';
+import {
+  boundText,
+  budgetsText,
+  higherBudgetsText,
+  climbedText,
+  valuesText,
+  growthLines,
+} from './growth-text.ts';
 import { largestLines } from './profile-text.ts';
 import { limitLines } from './limits-text.ts';
 import { machineText } from './machine-text.ts';
@@ -510,7 +518,11 @@ function completeText(result: ExplainedCheck): string {
   if (isBoundOnCopies) bounds.push('within the bound on copies');
   if (!hasHorizon && result.skipsMoments) bounds.unshift('at whole ticks');
   if (bounds.length === 0) return 'Every reachable state was visited.';
-  return `Every reachable state was visited ${bounds.join(' and ')}.`;
+  const isOpen = model.budgets && result.verdict === 'unknown' && !hasChosenBudgets(result);
+  const advice = isOpen
+    ? ` To check more, pass ${higherBudgetsText(model.budgets, model.parameters)}.`
+    : '';
+  return `Every reachable state was visited ${bounds.join(' and ')}.${advice}`;
 }
 
 /** What a text about fault levels needs besides the result. */

@@ -255,7 +255,7 @@ function lowBudgetText({ sources, max, least, wait, parameters }: DoubtOf<'low b
     sources.map((one) => ({ ...one, max: least })),
     parameters,
   );
-  return `A budget of ${max} is too low to pass, because ${why}. To check that, however long it takes, pass ${option}.`;
+  return `A budget of ${max} is too low to pass, because ${why}. To try that, pass ${option}.`;
 }
 
 function shortBoundText({ bound: { counts, max }, least }: DoubtOf<'short bound'>): string {
@@ -276,6 +276,8 @@ function undecidedText({ why, hindrance }: DoubtOf<'undecided'>): string {
       return `${start} ${why}. A proof can follow the same logic if it is written with comparisons and added constants alone, without a loop. ${walkStep}`;
     case 'name':
       return `${start} ${why}. Use the same name each time.`;
+    case 'budgets':
+      return `${start} ${why}. Lower a budget, or let the check choose the budgets.`;
     case 'collection':
       return `${start} ${hindrance.name} grows to ${counted(hindrance.size, 'entry', 'entries')} or more. ${walkStep}`;
     case 'processes':

@@ -34,6 +34,12 @@ export function budgetOptionText(budgets: readonly SourceBudget[], parameters: o
   return onOneLine(values.map((value) => `${flag} ${forShell(value)}`).join(' '));
 }
 
+/** The option that raises each of some budgets by one. */
+export function higherBudgetsText(budgets: Budgets, parameters: object): string {
+  const higher = listBudgets(budgets).map((one) => ({ ...one, max: one.max + 1 }));
+  return budgetOptionText(higher, parameters);
+}
+
 /** Says that a bound has left out some runs, and why there are such runs. */
 function longerRunsText(result: Bounded): string {
   const {

@@ -16,6 +16,7 @@ import {
   type Glyphs,
   type TextOptions,
 } from '../text-layout.ts';
+import { budgetsText } from './growth-text.ts';
 import { doubtsOf, doubtText, listText } from './doubts.ts';
 
 /** The number of rows on a screen. */
@@ -435,6 +436,9 @@ function exploredText(result: ExplainedCheck, seconds: number): string {
   const { distinctStates, constrainedStates, isExplored, depth } = result;
   const states = `${counted(distinctStates, 'state')} in ${durationText(seconds)}`;
   if (result.isTimeUp) return `Visited ${states}, and then the time was up.`;
+  const { budgets } = result.model;
+  if (isExplored && constrainedStates > 0 && budgets !== undefined)
+    return `Visited ${states}: all ${budgetsText(budgets)}, and with lists of bounded length.`;
   if (isExplored && constrainedStates > 0)
     return `Visited ${states}: all with lists of bounded length.`;
   const isOpen = result.machine?.findings.some(({ kind }) => kind === 'notExplored') === true;

@@ -5,7 +5,7 @@ import type { PropertyResult, Scope } from '../../engine/verdict/verdict.ts';
 import { isZoneProperty } from '../../searches/zones/scope.ts';
 import { counted, grouped, onOneLine } from '../text-layout.ts';
 import {
-  budgetOptionText,
+  higherBudgetsText,
   budgetsText,
   climbedText,
   keepsGrowingText,
@@ -117,14 +117,16 @@ export function noProofText(result: ExplainedCheck): string | undefined {
 /** A reason as a clause, and a next step as a sentence. */
 type Advice = readonly [why: string, step: string];
 
-function ofBudgets(
-  { growth, model, bound }: ExplainedCheck,
-  { budgets }: Scope,
-): Advice | undefined {
-  if (budgets === undefined || bound !== undefined) return undefined;
-  const why = growth[0] ? keepsGrowingText(growth[0].what) : 'there are runs with more work';
-  const higher = listBudgets(budgets).map((one) => ({ ...one, max: one.max + 1 }));
-  return [why, `To check more, pass ${budgetOptionText(higher, model.parameters)}`];
+function ofBudgets(result: ExplainedCheck, scope: Scope): Advice | undefined {
+  const { growth, model, bound } = result;
+  if (scope.budgets === undefined || bound !== undefined) return undefined;
+  const pass = `pass ${higherBudgetsText(scope.budgets, model.parameters)}`;
+  if (growth[0]) return [keepsGrowingText(growth[0].what), `To check more, ${pass}`];
+  // The counts don't tell which of several limits has cut off a run.
+  const [, otherStep] = ofOwnBound(result, scope) ?? [];
+  return otherStep === undefined
+    ? ['there are runs with more work', `To check more, ${pass}`]
+    : ['there are runs beyond these limits', `${otherStep}, and ${pass}`];
 }
 
 function ofOwnBound(result: ExplainedCheck, { events, depth, constraint, grid }: Scope) {

@@ -198,7 +198,7 @@ export class ZoneSearch implements SlicedSearch {
    * replay nor rule out.
    */
   #entries(): Ledger {
-    const { proved, replays, steps, traces } = this.#run;
+    const { proved, replays, steps, traces, unconfirmed } = this.#run;
     const behind = Math.max(0, ...steps.terms.decider.thresholds.counter);
     const suspicion = (property: string, why: string) =>
       ({ kind: 'suspicion', property, by: 'zones', within: {}, notes: { why } }) as const;
@@ -219,6 +219,13 @@ export class ZoneSearch implements SlicedSearch {
         within: this.#isCutOff ? { budgets: this.#model.budgets! } : {},
       })),
       ...(this.#run.followsCode && whyNoZones(this.#model) === undefined ? [thresholds] : []),
+      ...[...unconfirmed].map(([name, trace]) => ({
+        ...suspicion(
+          name,
+          'it is violated at the moments that were tried, but a step may be possible at a later one',
+        ),
+        violation: { trace, isShortest: false, needsAllMoments: true },
+      })),
       ...[...replays.skipped].map((name) =>
         suspicion(
           name,
@@ -327,6 +334,7 @@ function hindranceOf(run: ZoneRun): Hindrance | undefined {
       ? { kind: 'expression' }
       : undefined;
   if (proof !== undefined) return undefined;
+  if (obstacle === undefined && steps.model.budgets !== undefined) return { kind: 'budgets' };
   const { role, index } = steps.model.processes.reduce((most, one) =>
     one.index > most.index ? one : most,
   );

@@ -3,6 +3,7 @@
  * exact, until each property has a proof or a replayed trace. `adapter.ts` states what it proves.
  */
 import type { Pausable } from '../../engine/explore/pausable.ts';
+import { timeReadersAfter } from '../../engine/verdict/timeless-end.ts';
 import { actionType, type Action } from '../../engine/system/action.ts';
 import { livenessTermsOf, type FairProperty } from '../../engine/verdict/property-kinds.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
@@ -80,6 +81,8 @@ export class ZoneRun {
   readonly open: Map<string, ZoneProperty>;
   /** The replayed counterexamples and witnesses. */
   readonly traces = new Map<string, Trace>();
+  /** The deadlocks that may end at a time that zones haven't tried. */
+  readonly unconfirmed = new Map<string, Trace>();
   /** The properties that have no counterexample, or no witness. */
   readonly proved = new Set<string>();
   /** The properties that some zone has seemed to violate or witness, with or without a real run. */
@@ -452,8 +455,18 @@ export class ZoneRun {
 
   #noteTrace(name: string, trace: Trace | undefined): void {
     if (trace === undefined) return;
+    if (this.#restsOnSamples(name, trace))
+      return void getOrMake(this.unconfirmed, name, () => trace);
     this.traces.set(name, trace);
     this.open.delete(name);
+  }
+
+  /** Whether a deadlock may end at a later time, by code for which zones have only tried some values. */
+  #restsOnSamples(name: string, trace: Trace): boolean {
+    const property = this.open.get(name);
+    if (this.followsCode || property?.kind !== 'deadlockFree') return false;
+    const { steps, property: isRead } = timeReadersAfter(trace, name, property);
+    return steps || isRead;
   }
 
   #prove(names: readonly string[]): void {

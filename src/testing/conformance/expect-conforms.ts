@@ -7,7 +7,7 @@ import { xstateTestModel } from '../../engine/reference/live-chart.ts';
 import type { Action } from '../../engine/system/action.ts';
 import { counted } from '../../report/text-layout.ts';
 import { testCoverage } from '../coverage-file.ts';
-import { currentTimeout, Deadline } from '../test-timeout.ts';
+import { currentTimeout, TestDeadline } from '../test-timeout.ts';
 import { ConformanceTest, describeUndeclared } from './conformance-test.ts';
 import { Continuations, type Continuation } from './continuations.ts';
 import { coverSteps, repeatSteps, shortcuts } from './cover-steps.ts';
@@ -281,7 +281,7 @@ async function planProcesses(
   onAction?: (action: Action) => void,
 ): Promise<readonly PlannedProcess[]> {
   const { protocol } = model;
-  const deadline = new Deadline(currentTimeout());
+  const deadline = new TestDeadline(currentTimeout());
   const requireTime = (doing: string) => {
     if (deadline.isOver())
       throw deadline.error(`No step of "${protocol.id}" was tested: time ran out ${doing}.`);

@@ -118,24 +118,25 @@ export function constraintOf(model: Model): ((view: View) => boolean) | undefine
   return (view) => !isOverBudget(view) && (isInside === undefined || isInside(view));
 }
 
-function withinHorizon({ protocol, time }: Model): ((view: View) => boolean) | undefined {
+function withinHorizon({ protocol, time, budgets }: Model): ((view: View) => boolean) | undefined {
   const { constraint } = protocol;
-  if (time.horizon === undefined) return constraint;
-  const end = timeAfter(time.horizon, time);
+  if (time.horizon === undefined && (budgets === undefined || constraint === undefined))
+    return constraint;
+  const end = time.horizon === undefined ? undefined : timeAfter(time.horizon, time);
   return (view) => {
-    if (view.now > end) return false;
+    if (end !== undefined && view.now > end) return false;
     const isInside = constraint === undefined || constraint(view);
     if (!isInside) constrained.add(time);
     return isInside;
   };
 }
 
-/** The models with a horizon in which the protocol's constraint has been false. Copies of a model share their `time`. */
+/** The models with a horizon or budgets in which the protocol's constraint has been false. Copies of a model share their `time`. */
 const constrained = new WeakSet<Time>();
 
 /**
- * Whether the protocol's constraint has cut off a state of a model with a horizon. A search's own count can't tell,
- * because it includes the states beyond the horizon.
+ * Whether the protocol's constraint has cut off a state of a model with a horizon or budgets. A search's own count can't
+ * tell, because it includes the states beyond these.
  */
 export function hasLeftConstraint({ time }: Model): boolean {
   return constrained.has(time);
