@@ -178,7 +178,7 @@ const pureHelpers = [
   ...['milestoneProperty', 'milestoneText', 'mutationEntry', 'mutationName', 'SpecError'],
   ...['areOverlapping', 'changesBetween', 'distinctParts', 'endOf', 'startInputs', 'stepsOf'],
   ...['traceFileOf', 'trafficKey', 'piledUpIn', 'whyMessagesHinder', 'withoutWords'],
-  ...['actionType', 'roleOf', 'hasLongerRuns', 'suggestedEvents', 'isZoneProperty'],
+  ...['actionType', 'roleOf', 'hasLongerRuns', 'isCutShort', 'hasChosenBudgets', 'isZoneProperty'],
 ];
 
 /** The getters of a `Step` that run its model. */

@@ -293,7 +293,7 @@ export const benchModels: readonly BenchModel[] = [
   growing('election', 'fixed', 6),
   growing('jobs', 'bug', 4),
   growing('jobs', 'fixed', 6),
-  ...budgeted('topup', 'form.pay', ['specs/examples/growing/topup.ts', '--fixed']),
+  ...budgeted('topup', 'browser.submit', ['specs/examples/growing/topup.ts', '--fixed']),
   ...budgeted('tickets', 'store.upload', ['model-tests/searches/budgets/protocols.ts#tickets']),
   zoned('short-poll-long-lease, bug', 2, 'durations/short-poll-long-lease.ts'),
   zoned('leader-election, bug', 2, 'leader-election.ts'),

@@ -57,8 +57,6 @@ const tables: Readonly<Record<string, PageTable>> = {
       'keeps growing: stale-promise, fixed',
       'budgets: topup, chosen',
       'budgets: topup, declared',
-      'budgets: tickets, chosen',
-      'budgets: tickets, declared',
       'threshold: snapshot --every 100, bug',
       'threshold: snapshot --every 100, fixed',
     ],

@@ -36,8 +36,8 @@ export function expectSize({
   const result = checkSync(protocol, optionsFor(size));
   const { distinct, generated, depth, properties, unexercised } = resultIn(protocol.id, size);
   expect(countsOf(result)).toEqual([distinct, generated, depth]);
-  const unexpected = result.properties.filter(({ verdict, expected }) =>
-    expected === 'holds' ? !verdict.startsWith('holds') : verdict !== 'violated',
+  const unexpected = result.properties.filter(({ verdict, expected, unconfirmed }) =>
+    expected === 'holds' ? !verdict.startsWith('holds') : verdict !== 'violated' && !unconfirmed,
   );
   expect(unexpected.map(({ name, verdict }) => `${name} ${verdict}`)).toEqual([]);
   const { caughtIn = {}, verdicts = {} } = recordOf(protocol.id);

@@ -67,7 +67,7 @@ export type Doubt =
       /** The highest budget that was completed, and the lowest that passes. */
       readonly max: number;
       readonly least: number;
-      /** The longest wait of a timed model. The budget of a timer has to outlast it. */
+      /** The longest wait of a timed model, if the budget of a timer has to outlast it. */
       readonly wait: Wait | undefined;
       /** The parameters of the protocol, which may have taken the name of the option. */
       readonly parameters: object;

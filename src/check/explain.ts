@@ -22,7 +22,7 @@ import { missesMoments } from './entries.ts';
 import { hasLongerRuns } from '../searches/outcome.ts';
 import { withoutTurnedOff, type UnexplainedParts } from './turned-off.ts';
 import type { WalkedProperty, WalkResult } from './walk.ts';
-import type { CheckResult } from './result.ts';
+import { passesByChosenBudgets, type CheckResult } from './result.ts';
 
 /** What a caller will show of a result. Each part takes time to compute, and some as long as the search. */
 export interface Shown {
@@ -80,6 +80,8 @@ export function explainCheck(result: CheckResult, shown: Shown): ExplainedCheck 
   const isCompared = shown.coverage === 'unexplained' && result.isExplored;
   return {
     ...withoutCoverage(result),
+    // The budgets say more than the bound that they imply.
+    ...(passesByChosenBudgets(result) && { bound: undefined }),
     properties,
     worst,
     doubts: isOnlyTrace ? doubtsAboutViolation(result) : doubtsAbout(result),

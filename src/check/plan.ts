@@ -16,7 +16,7 @@ import { heapTest } from './memory.ts';
 import { unknownCoverage } from '../searches/outcome.ts';
 import { perform, wait, type Waiting } from './waiting.ts';
 import type { AsyncCheckOptions } from '../searches/options.ts';
-import type { CheckResult, CheckOutcome, Search } from './result.ts';
+import { withBoundOfBudgets, type CheckResult, type CheckOutcome, type Search } from './result.ts';
 
 /** What the caller of a check can do. */
 export interface Abilities {
@@ -96,7 +96,7 @@ function* decide(
       return conclude(again, auditOutcome(again, options), options);
   }
   const revised = abilities.revise?.(result);
-  if (revised === undefined) return result;
+  if (revised === undefined) return withBoundOfBudgets(result);
   return yield* decide(revised, options, { ...abilities, variables: undefined });
 }
 

@@ -4,6 +4,8 @@ import type { Doubt } from './doubts.ts';
 import type { Growth } from '../searches/growth.ts';
 import type { Hindrance, SearchOutcome, SearchReport } from '../searches/outcome.ts';
 import type { MachineFindings } from './machine/finding.ts';
+import { countedEventsOf } from '../engine/verdict/run-bound.ts';
+import { listBudgets } from '../protocol/budgets.ts';
 import type { Model } from '../protocol/model.ts';
 import type { SearchResult, Verdict } from '../engine/verdict/verdict.ts';
 import type { SpecCoverage } from '../searches/coverage.ts';
@@ -100,4 +102,23 @@ export function hasChosenBudgets({
   climbed,
 }: Pick<CheckResult, 'model' | 'climbed'>): boolean {
   return model.budgets !== undefined && climbed !== undefined;
+}
+
+/** Whether a result passes within chosen budgets, and needs no bound on runs for that. */
+export function passesByChosenBudgets(result: CheckResult): boolean {
+  const hasBound = result.properties.some(
+    ({ scope }) => (scope?.events ?? scope?.depth) !== undefined,
+  );
+  return result.verdict === 'holds in bounds' && hasChosenBudgets(result) && !hasBound;
+}
+
+/** Adds the bound on runs that chosen budgets imply. Programs rely on `bound` after a pass of a model that keeps growing. */
+export function withBoundOfBudgets(result: CheckResult): CheckResult {
+  if (!passesByChosenBudgets(result)) return result;
+  const { model, distinctStates: states } = result;
+  const max = Math.min(...listBudgets(model.budgets).map((one) => one.max));
+  // A copy would compute the coverage.
+  return Object.assign(result, {
+    bound: { counts: countedEventsOf(model), max, states, isChosen: true },
+  });
 }

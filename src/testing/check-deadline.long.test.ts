@@ -52,14 +52,14 @@ describe('expectHolds in a test with a timeout', () => {
     );
   });
 
-  it('prints the bound of a pass in one line', () => {
+  it('prints the budgets of a pass in one line', () => {
     giveTime(600_000, true);
     const info = vi.spyOn(console, 'info').mockImplementation(() => {});
-    const { max } = expectHolds(counting(Infinity, 6)).bound!;
+    const max = expectHolds(counting(Infinity, 6)).model.budgets!.counter!.add!;
     expect(info.mock.calls).toEqual([
       [
         expect.stringMatching(
-          `^"counters" holds in every run with up to ${max} .* took .count. of counter to .*$`,
+          `^"counters" holds with up to ${max} × add for each counter\\..* took .count. of counter to .*$`,
         ),
       ],
     ]);

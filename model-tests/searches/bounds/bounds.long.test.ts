@@ -2,8 +2,10 @@ import {
   check,
   checkJson,
   checkSync,
+  checkText,
   defineProtocol,
   mutate,
+  plainPalette,
   role,
   walkSync,
   type CheckResult,
@@ -101,7 +103,10 @@ describe('A bound that Faultline chooses', () => {
       onProgress: ({ bound = 0 }) => (signal.aborted ||= bound > 60),
     });
     expect([result.verdict, result.ending]).toEqual(['unknown', 'interrupted']);
-    expect(result.bound?.max).toBeGreaterThan(4);
+    const options = { columns: 400, unicode: true, palette: plainPalette, seconds: 0 };
+    expect(checkText(result, options)).toMatch(
+      /Every state with up to \d+ × ask for each sender was visited/,
+    );
   });
 });
 

@@ -9,13 +9,13 @@ import { checkWithoutZones } from '../../support/without-zones.ts';
 import { growing } from '../turns/protocols.ts';
 import { rally } from './protocols.ts';
 
-describe('A bound that Faultline chooses', () => {
+describe('A limit that Faultline chooses', () => {
   it('passes without a warning about livelocks, and names what grows', async () => {
     const spec = 'model-tests/searches/bounds/protocols.ts#numbered-attempts';
     const { code, stdout, stderr } = await faultline(['check', spec, '--fixed']);
     const text = (stdout + stderr).replaceAll(/\s+/g, ' ');
     expect(text).toMatch(
-      /no proof, because `id` of client keeps growing\..* Holds in every run with up to [\d ]+ timeouts and stimuli \([\d ]+ states, /,
+      /no proof, because `id` of client keeps growing\..* Holds with up to [\d ]+ × .* for each client \(/,
     );
     expect(text).not.toContain('livelock');
     expect(code).toBe(0);
@@ -32,17 +32,19 @@ describe('A bound that Faultline chooses', () => {
     const result = checkSync(protocol);
     const page = (await study(protocol, limits)).checks.get('size only');
     const { original } = await mutate(protocol, { mutants: [] });
+    const budgets = { sender: { ask: expect.any(Number) } };
     for (const one of [result, page, original])
-      expect(one).toMatchObject({ verdict: 'holds in bounds', bound: { isChosen: true } });
+      expect(one).toMatchObject({
+        verdict: 'holds in bounds',
+        properties: [{ scope: { budgets } }],
+      });
     const lab = await checkModel(protocol, settingsFor('spec', 'only'), usualSearch, {});
     expect([lab.verdict, lab.repeats]).toEqual([
       'holds in bounds',
-      expect.stringMatching(/^Every run with up to [\d\s]+ timeouts/),
+      expect.stringMatching(/with up to [\d\s]+ × ask for each sender/),
     ]);
-    expect(checkSync(protocol, { eventsMax: result.bound!.max }).bound).toEqual({
-      ...result.bound,
-      isChosen: false,
-    });
+    const again = checkSync(protocol, { budgets: result.model.budgets });
+    expect(again.distinctStates).toBe(result.distinctStates);
   });
 
   it('counts steps if messages alone drive the growth', () => {

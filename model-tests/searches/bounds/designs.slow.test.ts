@@ -13,8 +13,12 @@ describe('a check without eventsMax', () => {
 
   it.each(boundedDesigns)('ends with $verdict for the fixed $protocol.id', async (design) => {
     const options = { parameters: { fixed: true }, search: 'auto' } as const;
-    const { verdict, bound } = await check(design.protocol, options);
-    expect([verdict, bound?.isChosen]).toEqual([design.verdict, true]);
-    expect(bound?.max).toBeGreaterThanOrEqual(design.boundMin);
+    const { verdict, bound, model } = await check(design.protocol, options);
+    const { boundMin, budgetMin } = design;
+    expect([verdict, model.budgets === undefined]).toEqual([
+      design.verdict,
+      boundMin !== undefined,
+    ]);
+    expect(bound?.max).toBeGreaterThanOrEqual((boundMin ?? budgetMin)!);
   });
 });

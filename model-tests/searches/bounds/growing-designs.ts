@@ -23,13 +23,17 @@ export const provedDesigns: readonly Design[] = [
   { protocol: recurringJob },
 ];
 
-/** The other designs, with the verdict on the fix, and the bound that its check reaches by itself at least. */
-export const boundedDesigns: readonly (Design & { verdict: Verdict; boundMin: number })[] = [
-  { protocol: abp, bugEvents: 5, verdict: 'holds in bounds', boundMin: 10 },
-  { protocol: selectiveRepeat, bugEvents: 4, verdict: 'holds in bounds', boundMin: 7 },
+/** The other designs, with the verdict on the fix, and the budget or else the bound that its check reaches by itself at least. */
+export const boundedDesigns: readonly (Design & {
+  verdict: Verdict;
+  budgetMin?: number;
+  boundMin?: number;
+})[] = [
+  { protocol: abp, bugEvents: 5, verdict: 'holds in bounds', budgetMin: 10 },
+  { protocol: selectiveRepeat, bugEvents: 4, verdict: 'holds in bounds', budgetMin: 2 },
   { protocol: retriedReadIndex, verdict: 'holds in bounds', boundMin: 4 },
-  { protocol: walletTopup, bugEvents: 4, verdict: 'holds in bounds', boundMin: 10 },
-  { protocol: stalePromise, bugEvents: 1, verdict: 'unknown', boundMin: 3 },
+  { protocol: walletTopup, bugEvents: 4, verdict: 'holds in bounds', budgetMin: 4 },
+  { protocol: stalePromise, bugEvents: 1, verdict: 'holds in bounds', budgetMin: 2 },
   { protocol: watchedElection, bugEvents: 1, verdict: 'unknown', boundMin: 2 },
 ];
 

@@ -18,6 +18,7 @@ describe('Budgets that Faultline chooses', () => {
     expect(result.verdict).toBe('holds in bounds');
     expect(budgetsIn(result)).toEqual({ user: { order: expect.any(Number) } });
     expect(budgetsIn(result)!.user!.order).toBeGreaterThanOrEqual(3);
+    expect(result.bound).toMatchObject({ max: budgetsIn(result)!.user!.order, isChosen: true });
     expect(result.climbed).not.toHaveLength(0);
   });
 

@@ -1,5 +1,6 @@
-import { checkSync, propertiesFor, type Budgets } from 'faultline';
+import { checkSync, defineProtocol, propertiesFor, role, type Budgets } from 'faultline';
 import { describe, expect, it } from 'vitest';
+import { assign, createMachine } from 'xstate';
 import type { View } from '../../../src/protocol/view.ts';
 import { orders, readings } from './protocols.ts';
 
@@ -48,6 +49,26 @@ describe('A declared budget', () => {
     const statesWith = (user: Budgets[string]) =>
       checkSync(orders, { budgets: { user } }).distinctStates;
     expect(statesWith({ 'ord*': 1 })).toBe(statesWith({ order: 1 }));
+  });
+
+  it('limits a stimulus that depends on the state', () => {
+    const notes = createMachine({
+      context: { ids: [0] },
+      on: {
+        copy: { actions: assign({ ids: ({ context }) => [...context.ids, context.ids.length] }) },
+      },
+    });
+    const protocol = defineProtocol({
+      id: 'notes',
+      roles: () => ({
+        app: role(notes, {
+          stimuli: ({ context }) => context.ids.map((id) => ({ type: 'copy', id })),
+        }),
+      }),
+      properties: ({ invariant }) => ({ any: invariant('anything goes', () => true) }),
+    });
+    expect(checkSync(protocol, { budgets: { app: { copy: 3 } } }).distinctStates).toBe(4);
+    expect(() => checkSync(protocol, { budgets: { app: { coppy: 3 } } })).toThrow('FL104');
   });
 
   it('is left out if its timer only exists with other parameters', () => {

@@ -1,6 +1,6 @@
 /** Small protocols with an endless source of work. */
 import { boolean, defineProtocol, integer, reply, role, send } from 'faultline';
-import { assign, createMachine, type AnyEventObject } from 'xstate';
+import { assign, createMachine } from 'xstate';
 
 /** Users add orders to a list that never forgets, and can browse it. It overflows at `capacity` orders. */
 export const orders = defineProtocol({
@@ -29,10 +29,7 @@ export const orders = defineProtocol({
         add: {
           actions: [
             assign({
-              orders: ({ context, event }) => [
-                ...context.orders,
-                String((event as AnyEventObject).from),
-              ],
+              orders: ({ context, event }) => [...context.orders, String(event.from)],
             }),
             reply({ type: 'added' }),
           ],

@@ -9,8 +9,8 @@ describe.each([
   ['redlock-expired-on-arrival', 'freshLock', 'holds'],
   ['sqs-heartbeat-after-delete', 'noInvalidHandle', 'holds'],
   ['stan-skipped-redelivery', 'acknowledged', 'holds'],
-  // Its endless ids are the names of leases.
-  ['rpcx-dead-lease', 'discoverable', 'holds in bounds'],
+  // Its endless ids are the names of leases, and the budgets for its timers take too many ticks.
+  ['rpcx-dead-lease', 'discoverable', 'unknown'],
   // Three clocks that drift need more zones than a check allows.
   ['tikv-lease-ticks', 'noStaleReads', 'unknown'],
 ])('The design %s', (file, property, verdictOfFix) => {

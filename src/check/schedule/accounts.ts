@@ -164,8 +164,14 @@ export class CheckLedger {
   get entries(): Ledger {
     const entries = entriesOf(this.accounts);
     const hasChosen = ofKind(entries, 'no run').some(({ chosen = [] }) => chosen.length > 0);
+    const passesInBudgets =
+      this.stop === undefined &&
+      this.fact('budgeted')?.isPassing === true &&
+      ofKind(entries, 'no run').some(({ budget }) => budget);
     const stops = this.variants.flatMap((variant): Ledger => {
       const { timing, limit: by } = variant;
+      // A search without budgets has no end, so it may well reach a limit before the climb has ended.
+      if (passesInBudgets && (variant.isTicks || timing === 'aging')) return [];
       // A limit needs no entry if the variant is the whole check, whose ending then shows the limit, or only runs for
       // its counts.
       const isExempt = timing === 'declared' ? !hasChosen : timing === 'horizon' && this.isAged;

@@ -79,7 +79,8 @@ export const cheapestAttempt: Attempt = {
     const { variant, standing } = own;
     if (isSettled(variant) || isOutOfReach(variant)) return undefined;
     if (standing.hasFinding === true) return claims.favorite;
-    if (hasFinalBound(own)) return claims.resting;
+    const isTimed = variant.model.time.timeouts === 'timed';
+    if (hasLookedForBugs(own) || (!isTimed && hasFinalBound(own))) return claims.resting;
     return endsAtBound(variant) ? claims.favorite : claims.beside;
   },
   start: (variant) => {
@@ -96,13 +97,17 @@ function endsAtBound(variant: Variant): boolean {
   return needsBound(variant) && !isCutByStates(variant);
 }
 
+/** Whether a search whose bound won't be the result has had its work. */
+function hasLookedForBugs({ variant: { ledger }, standing: { ownWork = 0 } }: Account): boolean {
+  const isBudgeted = passesInBudgets(ledger);
+  if (ledger.model.time.timeouts !== 'timed') return isBudgeted && ownWork >= raisingWork.short;
+  return ownWork >= raisingWork[isBudgeted || ledger.passingScopes ? 'ample' : 'passing'];
+}
+
 /** Whether the bound on runs is as high as it will get. A test's timeout has no say, because a lower bound could hide a bug. */
 function hasFinalBound({ variant, standing }: Account): boolean {
   const [{ ledger, open }, { completed, ownWork: work = 0 }] = [variant, standing];
   const hasOther = ledger.passingScopes !== undefined;
-  if (ledger.model.time.timeouts === 'timed')
-    return work >= raisingWork[hasOther || passesInBudgets(ledger) ? 'ample' : 'passing'];
-  if (passesInBudgets(ledger) && work >= raisingWork.short) return true;
   if (completed === undefined) return work >= raisingWork[hasOther ? 'ample' : 'short'];
   if (ledger.fact('hasOnlyLivelocks') === true && work >= raisingWork.passing) return true;
   const { bound, factor, outcome } = completed;

@@ -44,6 +44,8 @@ function needsBudgets(ledger: CheckLedger): boolean {
   const variants = [ticks, ledger.last('aging') ?? ticks];
   if (options.mutant !== undefined || variants.some(isCutByStates)) return false;
   if (ledger.hasAllRuns || ledger.isAged) return false;
+  // A bound on copies leaves retries unlimited, which a budget for their timer wouldn't.
+  if (ticks.timing === 'declared' && ticks.isDecided) return false;
   if (variants.some(needsBound)) return true;
   const isSearching = variants.some(({ accounts }) =>
     accounts.some((one) => mayProve(one) && one.claim?.isAwaited === true),

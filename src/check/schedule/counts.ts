@@ -14,6 +14,7 @@ import { verdictOnProperties } from '../conclude.ts';
 import { endlessWait, type Doubt } from '../doubts.ts';
 import { missesMoments } from '../entries.ts';
 import {
+  budgetMin,
   confirmationsOf,
   isFullScope,
   judge,
@@ -137,15 +138,20 @@ function hasOnlyGrids(ledger: CheckLedger): boolean {
   return hasGrid && ledger.fact('isProved') !== true;
 }
 
+/** Whether the checks with chosen budgets have all the scopes of the result, apart from proofs. */
+function restsOnBudgets(ledger: CheckLedger, { grounds, verdict }: Judged): boolean {
+  const budgets = ledger.last('budgets');
+  if (budgets?.outcomes[0] === undefined || ledger.isFinal || verdict === 'violated') return false;
+  if (verdict === 'unknown' && ledger.accounts.some(({ outcome }) => outcome?.bound)) return false;
+  return grounds.every(
+    ({ entry, from }) =>
+      entry.kind === 'run' || isFullScope(entry.within) || from?.variant === budgets,
+  );
+}
+
 /** The variant whose counts the check reports: the first one that agrees with the verdict. */
 function countedVariant(ledger: CheckLedger, found: Judged): Variant {
-  const budgets = ledger.last('budgets');
-  const isOwn = ({ entry, from }: Judged['grounds'][number]) =>
-    entry.kind === 'run' || isFullScope(entry.within) || from?.variant === budgets;
-  const hasOtherBound = ledger.accounts.some(({ outcome }) => outcome?.bound);
-  const isBudgeted = found.grounds.every(isOwn) && !ledger.isFinal && found.verdict !== 'violated';
-  if (budgets?.outcomes[0] && isBudgeted && (!hasOtherBound || found.verdict !== 'unknown'))
-    return budgets;
+  if (restsOnBudgets(ledger, found)) return ledger.last('budgets')!;
   const [best, zones] = [bestInTicks(ledger, found), ledger.last('zones')];
   if (zones === undefined || mainOf(zones) === undefined) return best!;
   if (best === undefined) return zones;
@@ -259,6 +265,18 @@ function settledEnding(variant: Variant, main: CheckOutcome): CheckOutcome['endi
   return isOver && (ledger.options.keepGoing === true || !isViolated) ? 'complete' : 'stopped';
 }
 
+/** What keeps growing, if anything, with the budgets or the bound that the check has completed. */
+function confirmedGrowth(
+  ledger: CheckLedger,
+  { budgets }: CheckOutcome['model'],
+  bound: CheckOutcome['bound'],
+): readonly Growth[] {
+  const growth = ledger.fact('growth') ?? (budgets && ledger.fact('growingList'));
+  const events = bound && bound.counts !== 'steps' && bound.max > 0 ? { events: bound.max } : {};
+  const limit = budgets === ledger.model.budgets ? events : { budgets: budgets! };
+  return growth ? [growthOf(growth, limit)] : [];
+}
+
 /** Adds what keeps growing, the bound that was completed, and the transitions that were only taken beyond that bound or the budgets. */
 function withChosenBound(ledger: CheckLedger, accounts: readonly Account[], outcome: CheckOutcome) {
   const { completed } = accounts.find(({ standing }) => standing.completed)?.standing ?? {};
@@ -266,16 +284,12 @@ function withChosenBound(ledger: CheckLedger, accounts: readonly Account[], outc
   // The bound of a timed model has only served to look for bugs.
   const bound =
     ledger.model.time.timeouts === 'timed' ? undefined : (completed?.bound ?? outcome.bound);
-  const { budgets } = outcome.model;
-  const growth = ledger.fact('growth') ?? (budgets && ledger.fact('growingList'));
-  const events = bound && bound.counts !== 'steps' && bound.max > 0 ? { events: bound.max } : {};
-  const limit = budgets === ledger.model.budgets ? events : { budgets: budgets! };
-  const main = growth ? [growthOf(growth, limit)] : [];
+  const main = confirmedGrowth(ledger, outcome.model, bound);
   const known =
     isCutShort(outcome.ending) || !completed
       ? outcome.growth
       : setsWithEqualItems(completed.outcome.knownSteps[0]!.tables);
-  const isMain = ({ what }: Growth) => what === growth?.what;
+  const isMain = ({ what }: Growth) => what === main[0]?.what;
   const within =
     outcome.ending === 'complete'
       ? (completed?.reached ?? exercisedTransitions(outcome))
@@ -330,7 +344,11 @@ function doubtsOf(ledger: CheckLedger, counted: Variant, main: CheckOutcome, fou
     .map((one): Doubt => {
       if (one.kind === 'endless wait') return endlessWait(main.model, one.wait);
       if (one.kind === 'short bound') return { ...one, bound: main.bound! };
-      return { ...one, parameters: main.model.parameters, wait: ledger.reached.longestWait };
+      return {
+        ...one,
+        parameters: main.model.parameters,
+        wait: one.least > budgetMin ? ledger.reached.longestWait : undefined,
+      };
     });
   const finer = grounds.find(
     ({ entry, from }) =>

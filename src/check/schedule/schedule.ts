@@ -314,7 +314,9 @@ export class Scheduler {
     if (isShortOfMemory?.() === true) ledger.stop ??= 'bytesMax';
     else if (isOutOfTime?.() === true) ledger.stop ??= 'statesMax';
     if (onProgress !== undefined && !(isSideline(account) && this.#shown)) {
-      const growing = ledger.fact('growth') && { remaining: undefined };
+      const growing = (ledger.fact('growth') ?? ledger.fact('budgeted')) && {
+        remaining: undefined,
+      };
       const own = { search: name, timing: variant.timing };
       this.#shown = { ...own, ...search.progress(), ...growing, bytes: this.#bytes };
     }

@@ -96,11 +96,19 @@ export function agedVariant(ledger: CheckLedger): Variant | undefined {
  */
 export function variantsAfter(account: Account, error: unknown): readonly Variant[] | undefined {
   const { variant } = account;
-  const { model, timing, ledger } = variant;
-  if (timing === 'budgets') return isOddDelay(error) ? [] : undefined;
+  if (variant.timing === 'budgets') return isOddDelay(error) ? [] : undefined;
   if (error instanceof AgesTooCoarse) return withFinerAges(variant, error);
   if (error instanceof CannotAge) return giveUp(variant, error.message);
-  if (!(error instanceof FaultlineError) || timing === 'zones') return undefined;
+  const isInTicks = error instanceof FaultlineError && variant.timing !== 'zones';
+  return isInTicks ? variantsAfterErrorInTicks(account, error) : undefined;
+}
+
+function variantsAfterErrorInTicks(
+  account: Account,
+  error: FaultlineError,
+): readonly Variant[] | undefined {
+  const { variant } = account;
+  const { model, timing, ledger } = variant;
   const [asked, ticks] = [horizonAskedBy(error), ledger.ticks];
   const longer = (horizon = 0) =>
     horizon > (ticks.model.time.horizon ?? 0) ? [withHorizon(ledger, horizon, ticks)] : [];

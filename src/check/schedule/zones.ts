@@ -19,7 +19,7 @@ const leadWork = {
   usual: 3_000_000,
   /** The model has waits of so many ticks that a search in ticks has little hope. */
   realDurations: 8_000_000,
-  /** Zones have their end in sight or budgets that promise one, follow a hint at a violation, or are the only search that can run. */
+  /** Zones have their end in sight, follow a hint at a violation, or are the only search that can run. */
   promising: 20_000_000,
 };
 
@@ -70,7 +70,7 @@ function areDue(ledger: CheckLedger): boolean {
 function areDueWithoutClocks(ledger: CheckLedger): boolean {
   const { ticks } = ledger;
   const grows = ledger.fact('risen')?.isOfMessages === false;
-  if (ticks.isOver || (passesInBudgets(ledger) && !ticks.accounts.some(mayProve))) {
+  if (hasResultInTicks(ledger)) {
     const wasHeldBack = ledger.model.protocol.constraint !== undefined && !ledger.hasAllStates;
     return canAddMoments(ledger) || (wasHeldBack && (grows || ledger.reached.hasLongWait));
   }
@@ -82,6 +82,11 @@ function areDueWithoutClocks(ledger: CheckLedger): boolean {
   if (grows && mayShare(ticks) && ledger.options.mutant === undefined) return true;
   if (mayShare(ticks) && ledger.reached.waitsLong) return true;
   return ledger.reached.hasLongWait && needsHelp(ticks) && !isFavored(ticks);
+}
+
+function hasResultInTicks(ledger: CheckLedger): boolean {
+  const { ticks } = ledger;
+  return ticks.isOver || (passesInBudgets(ledger) && !ticks.accounts.some(mayProve));
 }
 
 /** Whether the verdicts are final, and zones can't even shorten a counterexample by waiting in stretches. */
@@ -97,8 +102,7 @@ function isPointless(ledger: CheckLedger): boolean {
 function leadWorkOf(ledger: CheckLedger, { standing: { isBlocked, isPromising } }: Account) {
   if (isBlocked === true && ledger.hasAllStates) return leadWork.blocked;
   if (isPromising === true || ledger.oddDelay !== undefined) return leadWork.promising;
-  if (isBlocked !== true && ledger.reached.waitsLong)
-    return leadWork[ledger.model.budgets === undefined ? 'realDurations' : 'promising'];
+  if (isBlocked !== true && ledger.reached.waitsLong) return leadWork.realDurations;
   const { ticks } = ledger;
   // In a finite model, zones are only faster than ticks if there are long waits.
   const mayBeFinite = ticks.timing === 'declared' && !ticks.isOver && !ledger.fact('risen');

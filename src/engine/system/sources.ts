@@ -10,7 +10,8 @@ import { timerNamesIn, type Names } from '../statechart/names.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
 import { isTimerCalled, type Action } from './action.ts';
-import { requireKnownName } from './declared-names.ts';
+import { matchesType } from '../statechart/chart.ts';
+import { eventsIn, requireKnownName } from './declared-names.ts';
 
 /** The type of the stimulus, or the name of the timer, that starts a step. Undefined for any other action. */
 export function sourceNameOf(action: Action): string | undefined {
@@ -35,28 +36,41 @@ export function budgetsSpentBy(
  * @throws FaultlineError `FL108` for an invalid budget, `FL104` for a role or a source that doesn't exist.
  */
 export function withBudgets(model: Model, given?: Budgets): Model {
-  const declared = model.budgets ?? model.protocol.budgetsFor?.(model.parameters);
-  const all = [declared, given].flatMap((one) => readBudgets(model, one));
-  const used = all.filter((one) => hasSource(model, one));
-  const isSame = used.length === 0 || (given === undefined && model.budgets !== undefined);
-  return isSame ? model : { ...model, budgets: budgetsFrom(used) };
+  const read = (budgets: Budgets | undefined) =>
+    readBudgets(model, budgets).filter((one) => hasSource(model, one));
+  if (model.budgets !== undefined && given === undefined) return model;
+  const own = model.budgets
+    ? listBudgets(model.budgets)
+    : read(model.protocol.budgetsFor?.(model.parameters));
+  const all = [...own, ...read(given)];
+  return all.length === 0 ? model : { ...model, budgets: budgetsFrom(all) };
 }
 
 /** A timer may only exist with other parameters, as one whose delay is a parameter. */
-function hasSource(model: Model, { role, name }: SourceBudget): boolean {
-  return model.processes.some((one) => {
-    if (one.role !== role) return false;
-    const { known, mayGrow } = sourcesIn(one.stimuli, one.chart);
+function hasSource({ processes }: Model, { role, name }: SourceBudget): boolean {
+  const players = processes.filter((one) => one.role === role);
+  return players.some(({ chart }) => {
+    const { known, mayGrow } = sourcesIn(players, chart, name);
     return mayGrow || known.some((source) => isTimerCalled(source, name));
   });
 }
 
+/** The stimuli and timers of a role. If its stimuli depend on the state, any event of its chart may be one. */
 function sourcesIn(
-  stimuli: ProcessDeclaration['stimuli'],
+  players: readonly ProcessDeclaration[],
   chart: ProcessDeclaration['chart'],
+  name: string,
 ): Names {
-  const { known, mayGrow } = timerNamesIn(chart);
-  return { known: [...stimuli.map(({ type }) => type), ...known], mayGrow };
+  const timers = timerNamesIn(chart);
+  const fixed = players.flatMap(({ stimuli }) => stimuli.map(({ type }) => type));
+  if (players.every(({ chooseStimuli }) => chooseStimuli === undefined))
+    return { known: [...fixed, ...timers.known], mayGrow: timers.mayGrow };
+  const events = eventsIn(chart, name);
+  const isMatched = events.known.some((one) => matchesType(one, name));
+  return {
+    known: [...events.known, ...timers.known],
+    mayGrow: isMatched || events.mayGrow || timers.mayGrow,
+  };
 }
 
 function readBudgets(model: Model, budgets: Budgets | undefined): readonly SourceBudget[] {
@@ -87,14 +101,13 @@ function readBudgets(model: Model, budgets: Budgets | undefined): readonly Sourc
       );
     }
     const players = model.processes.filter((one) => one.role === role);
-    const stimuli = players.flatMap((one) => one.stimuli);
     if (players.length === 0) continue;
     requireKnownName(model, {
       name,
       use: `A budget of "${role}" names the stimulus or timer`,
       code: 'FL104',
       role,
-      namesIn: (chart) => sourcesIn(stimuli, chart),
+      namesIn: (chart) => sourcesIn(players, chart, name),
       isMeant: isTimerCalled,
     });
   }

@@ -260,7 +260,10 @@ export interface SearchResult {
   readonly symmetry: number;
   /** Whether obsolete messages were dropped. Present only if a role declares some, or if they were inferred. */
   readonly obsolete?: ObsoleteUse;
-  /** The runs that were checked completely. Present only if there are longer ones: see `eventsMax`. */
+  /**
+   * The runs that were checked completely. Present only if there are longer ones: see `eventsMax`. With chosen budgets,
+   * it is the bound that they imply, with the states within the budgets.
+   */
   readonly bound?: RunBound | undefined;
   /** How far ahead the processes look. Present only if the model reads the clock. */
   readonly waits?: Waits;

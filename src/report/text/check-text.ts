@@ -2,7 +2,7 @@ import { unreachable } from '../../base/errors.ts';
 import { hasChosenBudgets } from '../../check/result.ts';
 import { notAskedIn, type Model } from '../../protocol/model.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
-import { hasLongerRuns, type EarlyEnding } from '../../searches/outcome.ts';
+import { hasLongerRuns, isCutShort, type EarlyEnding } from '../../searches/outcome.ts';
 import { isLiveness } from '../../protocol/property.ts';
 import type { ExplainedLevels } from '../../check/fault-levels.ts';
 import type { Explained, ExplainedCheck } from '../../check/explain.ts';
@@ -438,6 +438,9 @@ function verdictText(result: ExplainedCheck, condition: string): string {
 
 function endingText(result: ExplainedCheck): string {
   const { bound, ending, constrainedStates, model } = result;
+  const hasCompleted = result.isExplored && isCutShort(ending) && result.growth.length > 0;
+  if (hasCompleted && model.budgets !== undefined && bound === undefined)
+    return `${searchEndingText(result)} Every state ${budgetsText(model.budgets)} was visited.`;
   if (bound === undefined) return searchEndingText(result) + climbedText(result);
   if (ending !== 'complete') return `${searchEndingText(result)} ${boundText(result)}`;
   const isConstrained = constrainedStates > 0 && model.protocol.constraint !== undefined;

@@ -1,5 +1,4 @@
 import type { Doubt } from '../../check/doubts.ts';
-import { budgetMin } from '../../check/ledger.ts';
 import type { Verdict } from '../../engine/verdict/verdict.ts';
 import { counted, grouped, onOneLine, wrap, type TextOptions } from '../text-layout.ts';
 import { auditText } from './audit-text.ts';
@@ -248,7 +247,7 @@ function endlessWaitText({ what, ticks, from, horizon }: DoubtOf<'endless wait'>
 
 function lowBudgetText({ sources, max, least, wait, parameters }: DoubtOf<'low budget'>): string {
   const why =
-    least > budgetMin && wait !== undefined
+    wait !== undefined
       ? `${wait.what} waits for ${counted(Math.ceil(wait.ticks), 'tick')}, which needs ${least}`
       : `many bugs need ${least}`;
   const option = budgetOptionText(
