@@ -3,7 +3,8 @@
  * its results so far. No row measures time. Its work would take hours, or it counts the steps after the stop.
  */
 import { readFileSync } from 'node:fs';
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { stop as stopEsbuild } from 'esbuild';
+import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
 import { assign, createMachine } from 'xstate';
 import { commands } from '../../src/cli/command-table.ts';
 import * as docgen from '../../src/docgen/index.ts';
@@ -17,6 +18,8 @@ import { scratchProject } from './cli/support/scratch-project.ts';
 const { check, checkFaultLevels, defineProtocol, mutate, role, walk } = library;
 
 afterEach(() => vi.restoreAllMocks());
+// `documentProtocol` starts esbuild, which pings its pipe every second. A later race test in this worker would report that.
+afterAll(() => stopEsbuild());
 
 /** Jumps through all numbers below 2^16, in an order that zones can't follow. */
 const scramble = (value: number) => (5 * value + 1) % 65_536;

@@ -5,6 +5,7 @@ import { finishedSearch } from '../searches/sliced-search.ts';
 import { portableAttempts } from './schedule/attempts.ts';
 import { plainAttempt } from './schedule/plain.ts';
 import { runSchedule } from './schedule/schedule.ts';
+import { entriesOf } from './entries.ts';
 import { withPauses } from './given-options.ts';
 import { runCheck } from './plan.ts';
 import { withProbedHorizon } from '../engine/system/time/clock-probe.ts';
@@ -35,8 +36,9 @@ export async function searchTogether(model: Model, options: ClusterOptions): Pro
   const run = new ClusterRun(probed, withAids(options));
   await run.run();
   const outcome = run.outcome();
-  if (probed.time.horizon === model.time.horizon || outcome.ending === 'interrupted')
-    return outcome;
+  // The user has asked for the ticks up to a horizon, so what they show is the answer.
+  if (model.time.horizon !== undefined) return { ...outcome, ledger: entriesOf(outcome, 'plain') };
+  if (probed.time.horizon === undefined || outcome.ending === 'interrupted') return outcome;
   // The model reads the clock. Each process runs the searches for all time by itself, so that all reach the same
   // verdict.
   return runSchedule(
