@@ -20,8 +20,10 @@ export function established({
   };
 }
 
-/** The verdict of a search that knows only whole ticks: a property holds if it holds at every tick. */
-export function verdictInTicks({ verdict, scope }: PropertyResult): PropertyResult['verdict'] {
+/** The verdict of a search that knows only whole ticks: what happens between two ticks doesn't count. */
+export function verdictInTicks(result: PropertyResult): PropertyResult['verdict'] {
+  const { verdict, scope, unconfirmed } = result;
+  if (unconfirmed !== undefined) return 'violated';
   const isOnlyGrid = Object.keys(scope ?? {}).join() === 'grid';
   return isOnlyGrid && Object.keys(scope!.grid!).join() === 'tickMs' ? 'holds' : verdict;
 }

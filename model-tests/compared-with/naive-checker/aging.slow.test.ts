@@ -206,8 +206,16 @@ function protocolOf(sketch: Sketch, times: Times = 'read', resends = false): Pro
 }
 
 const options = { keepGoing: true, statesMax };
-const withAges = (protocol: Protocol) =>
-  checkWithoutZones(protocol, { ...options, agesFirst: true });
+
+/** Checks with aging. Only zones could confirm a deadlock or a cycle that rests on samples, so here it counts as found. */
+function withAges(protocol: Protocol): CheckResult {
+  const result = checkWithoutZones(protocol, { ...options, agesFirst: true });
+  const properties = result.properties.map((one) =>
+    one.unconfirmed ? { ...one, verdict: 'violated' as const, trace: one.unconfirmed.trace } : one,
+  );
+  return { ...result, properties };
+}
+
 const hasAged = ({ aging }: CheckResult) => aging !== undefined && aging.why === undefined;
 const sketches = fc.sample(agingSketch, { seed, numRuns });
 
