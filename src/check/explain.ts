@@ -77,7 +77,9 @@ export function explainCheck(result: CheckResult, shown: Shown): ExplainedCheck 
     coverage === null || result.ending === 'stopped' ? [] : unexercisedParts(result, coverage);
   // The verdict names the observations and premises.
   const inCharts = unexercised.filter(({ kind }) => kind !== 'observation' && kind !== 'premise');
-  const isCompared = shown.coverage === 'unexplained' && result.isExplored;
+  // An interrupted check may have explored a budget, but it has no time for further searches.
+  const isCompared =
+    shown.coverage === 'unexplained' && result.isExplored && result.ending !== 'interrupted';
   return {
     ...withoutCoverage(result),
     // The budgets say more than the bound that they imply.

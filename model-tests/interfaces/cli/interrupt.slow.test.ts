@@ -27,7 +27,7 @@ describe('SIGTERM and SIGHUP', () => {
       const words = [...endless, '--keep-going', '--save', folder];
       const { code, stdout } = await faultline(words, { onStderr: pressWhen(['way'], signal) });
       expect(code).toBe(130);
-      expect(oneLine(stdout)).toContain('The search was interrupted');
+      expect(oneLine(stdout)).toMatch(/Unknown\. The (?:search|check) was interrupted/);
       expect(readdirSync(folder)).toEqual(['endless.canCount.json']);
       rmSync(folder, { recursive: true });
     },
@@ -72,7 +72,9 @@ describe('a guard that never returns', () => {
 
 describe('Ctrl-C', () => {
   it('prints the results so far, with exit code 130', async () => {
-    const { code, stdout } = await faultline(endless, { onStderr: pressWhen(['under way']) });
+    const { code, stdout } = await faultline([...endless, '--search', 'plain'], {
+      onStderr: pressWhen(['under way']),
+    });
     expect(code).toBe(130);
     const [, depth, explored, found] =
       /interrupted at depth (\d+): (\d+) of the (\d+) states found/.exec(oneLine(stdout)) ?? [];

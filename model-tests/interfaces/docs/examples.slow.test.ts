@@ -11,6 +11,7 @@ import { typeProblems } from './type-problems.ts';
 const known: Readonly<Record<string, readonly string[]>> = {
   faultline: [
     ...Object.keys(faultline),
+    'Budgets',
     'LooksOf',
     'MutationsOf',
     'ProcessId',
