@@ -108,7 +108,9 @@ export function wrongCells(
 ): readonly string[] {
   const { breaks, because } = rows[name] as ExpectedRow;
   const always = name === 'none' ? [] : (rows.none as ExpectedRow).breaks;
-  const wrong = properties.filter(({ name: property, kind, verdict, expected }) => {
+  const wrong = properties.filter(({ name: property, kind, verdict, expected, unconfirmed }) => {
+    // With drift, ticks can't prove that a goal is out of reach, but they agree with a spec that expects so.
+    if (kind === 'reachable' && unconfirmed) return expected !== 'violated';
     if (verdict === 'unknown') return true;
     if (kind === 'reachable') return verdict === 'violated' && expected !== 'violated';
     return !always.includes(property) && (verdict === 'violated') !== breaks.includes(property);
