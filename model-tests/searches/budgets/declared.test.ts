@@ -1,6 +1,6 @@
 import { checkSync, defineProtocol, propertiesFor, role, type Budgets } from 'faultline';
 import { describe, expect, it } from 'vitest';
-import { assign, createMachine } from 'xstate';
+import { assign, createMachine, enqueueActions, raise } from 'xstate';
 import type { View } from '../../../src/protocol/view.ts';
 import { orders, readings } from './protocols.ts';
 
@@ -49,6 +49,28 @@ describe('A declared budget', () => {
     const statesWith = (user: Budgets[string]) =>
       checkSync(orders, { budgets: { user } }).distinctStates;
     expect(statesWith({ 'ord*': 1 })).toBe(statesWith({ order: 1 }));
+  });
+
+  it('limits a timer by the type of its event', () => {
+    const again = raise({ type: 'tick' }, { delay: 100 });
+    const ticker = createMachine({
+      context: { count: 0 },
+      entry: again,
+      on: {
+        tick: { actions: [assign({ count: ({ context }) => Number(context.count) + 1 }), again] },
+      },
+    } as never);
+    const protocol = defineProtocol({ id: 'ticker', roles: () => ({ ticker: role(ticker) }) });
+    const options = { budgets: { ticker: { tick: 2 } }, statesMax: 100 };
+    expect(checkSync(protocol, options).distinctStates).toBe(3);
+  });
+
+  it('must have a source, also if the chart raises events in a function', () => {
+    const actions = enqueueActions(({ enqueue }) => enqueue.raise({ type: 'inner' }));
+    const chart = createMachine({ on: { begin: { actions } } });
+    const roles = () => ({ writer: role(chart, { stimuli: ['begin'] }) });
+    const budgets = { writer: { begn: 2 } };
+    expect(() => checkSync(defineProtocol({ id: 'raising', roles }), { budgets })).toThrow('FL104');
   });
 
   it('limits a stimulus that depends on the state', () => {

@@ -34,7 +34,9 @@ export function timerNamesIn(chart: AnyStateMachine): Names {
   const machines = machinesIn(chart);
   const timers = machines.flatMap(timersOf);
   const mayStartMore = (machine: AnyStateMachine) =>
-    callsIn(machine, ['raise', 'sendTo', 'sendParent', 'spawn', 'spawnChild']);
+    callsIn(machine, ['spawn', 'spawnChild']) ||
+    callsIn(machine, ['raise', 'sendParent'], 2) ||
+    callsIn(machine, ['sendTo'], 3);
   return {
     known: [...new Set(timers.flatMap(({ names }) => names))],
     mayGrow: timers.some(({ timer }) => timer === undefined) || machines.some(mayStartMore),
@@ -49,6 +51,13 @@ export function timerNamesIn(chart: AnyStateMachine): Names {
 export function timersCalled(chart: AnyStateMachine, name: string): readonly string[] {
   return getOrMake(calledTimers(chart), name, () => findTimers(chart, name));
 }
+
+/** The names by which a declaration can mean a timer, such as the type of its event, given the name that actions use. */
+export function namesOfTimer(chart: AnyStateMachine, timer: string): readonly string[] {
+  return writtenTimers(chart).flatMap((one) => (one.timer === timer ? one.names : []));
+}
+
+const writtenTimers = memoize((chart: AnyStateMachine) => machinesIn(chart).flatMap(timersOf));
 
 const calledTimers = memoize((_: AnyStateMachine) => new Map<string, readonly string[]>());
 
@@ -120,9 +129,21 @@ export function assignedKeysIn(chart: AnyStateMachine): Names {
   };
 }
 
-/** Whether a function in the chart calls one of these functions of XState, as one in `enqueueActions` can. */
-function callsIn({ config, implementations }: AnyStateMachine, names: readonly string[]): boolean {
-  return hasCode([config, implementations], names, (node) => isCallOf(node, ...names));
+/**
+ * Whether a function in the chart calls one of these functions of XState, as one in `enqueueActions` can.
+ *
+ * @param argumentsMin - Calls with fewer arguments don't count. For example, only the second argument of `raise` has a delay.
+ */
+function callsIn(
+  { config, implementations }: AnyStateMachine,
+  names: readonly string[],
+  argumentsMin = 0,
+): boolean {
+  const isCall = (node: SyntaxNode) =>
+    isCallOf(node, ...names) &&
+    (node.arguments.length >= argumentsMin ||
+      node.arguments.some(({ type }) => type === 'SpreadElement'));
+  return hasCode([config, implementations], names, isCall);
 }
 
 /** The effects of a type, whether named or written in place. */

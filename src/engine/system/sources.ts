@@ -6,7 +6,7 @@ import {
   type Budgets,
   type SourceBudget,
 } from '../../protocol/budgets.ts';
-import { timerNamesIn, type Names } from '../statechart/names.ts';
+import { namesOfTimer, timerNamesIn, type Names } from '../statechart/names.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
 import { isTimerCalled, type Action } from './action.ts';
@@ -21,13 +21,18 @@ export function sourceNameOf(action: Action): string | undefined {
 
 /** The budgets that an action of a process with this role spends. */
 export function budgetsSpentBy(
-  { budgets }: Model,
+  { budgets, processes }: Model,
   role: string,
   action: Action,
 ): readonly SourceBudget[] {
   const source = sourceNameOf(action);
   if (source === undefined) return [];
-  return listBudgets(budgets).filter((one) => one.role === role && isTimerCalled(source, one.name));
+  const { chart } = processes.find((one) => one.role === role)!;
+  const aliases = action.kind === 'timeout' ? namesOfTimer(chart, source) : [];
+  return listBudgets(budgets).filter(
+    (one) =>
+      one.role === role && [source, ...aliases].some((name) => isTimerCalled(name, one.name)),
+  );
 }
 
 /**
