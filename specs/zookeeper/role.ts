@@ -4,6 +4,7 @@ import type { ProcessId, Sent } from '#faultline';
 import type { Fixed, Role, ServerChart } from '#faultline/internal';
 import { treeChangeTexts, zooKeeperCommand } from './commands.ts';
 import type * as api from './messages.ts';
+import { endingConnection } from './crashes.ts';
 import { withRestartingClients } from './restarts.ts';
 import { earlierService, rememberingService, service, type ServiceInput } from './service.ts';
 import { directoryText, isSame, parsePath, type Tree, type Znode } from './tree.ts';
@@ -59,7 +60,7 @@ export function ensemble(options: EnsembleOptions): Role {
   const chart = options.remembersWatches === false ? service : rememberingService;
   const declared = role(withSessionsMax(chart, sessionsMax), {
     input: inputFor(options),
-    // The servers log nodes and sessions, and client libraries set their watches again.
+    // The servers log nodes and sessions. In `faultline run` and in older traces, watches survive a restart, too.
     durable: ['zxid', 'nodes', 'creates', 'sessions', 'opened', 'watches'],
     failures: ['session *'],
     awaits: { 'session *': ({ context, timer }) => ownersOf(context, timer) },
@@ -73,6 +74,7 @@ export function ensemble(options: EnsembleOptions): Role {
       chart: withRestartingClients(own.chart),
       durable: [...own.durable, 'detached'],
     }),
+    connection: endingConnection,
     requests: requestShapes(versions),
     messageText: zooKeeperCommand,
     changeTexts: treeChangeTexts,

@@ -348,7 +348,8 @@ function isSameDirectory(left: string, right: string): boolean {
   return directoryText(left) === directoryText(right);
 }
 
-function isSameWatch(left: Watch, right: Watch): boolean {
+/** Whether two watches are the same. */
+export function isSameWatch(left: Watch, right: Watch): boolean {
   if (left.session !== right.session) return false;
   if (left.kind === 'child')
     return right.kind === 'child' && isSameDirectory(left.directory, right.directory);

@@ -10,6 +10,7 @@ import {
   countedFaults,
   isCounted,
   isInScope,
+  limitOf,
   type FaultKind,
   type Faults,
   type Network,
@@ -43,6 +44,7 @@ import { chosenFaults, withoutIncluded, type FaultChoices } from './chosen-fault
 import { uncountedExcuses, whyRuledOut } from './premises.ts';
 import { misleadingFaults, validateSilentTags } from './silent-tags.ts';
 import { withoutClock } from './without-clock.ts';
+import { withEndingConnections } from './server-crashes.ts';
 import { noticesRestarts, type ServerTraits } from './server.ts';
 import { strictPolicy, type ProcessPolicy } from './policy.ts';
 import { isSameData } from './plain-data.ts';
@@ -92,6 +94,8 @@ export interface ProcessDeclaration {
   readonly logRules?: RoleLogRules;
   /** Present if the process is a ready-made server. */
   readonly server?: ServerTraits;
+  /** See the field of `Role`. @internal */
+  readonly revivesSessions?: boolean;
   /** Present if the process runs ordinary code. Its chart is then empty. */
   readonly program?: Program;
   /** What happens when the chart leaves the model. The processes of a role share it. @internal */
@@ -252,7 +256,7 @@ export function modelForRuns(protocol: Protocol, choices: ModelChoices = {}): Mo
     validateMutation(choices.mutation, { ...mutation?.charts, ...mutation?.durable }, roles);
   }
   const processes = Object.entries(roles).flatMap(([name, role]) =>
-    processesOf(name, roleUnder(wanted.faults, role), mutation),
+    processesOf(name, roleUnder(wanted.faults, name, role), mutation),
   );
   const { network, faults, included } = withoutIncluded({
     ...wanted,
@@ -472,23 +476,41 @@ function startsOf(
   );
 }
 
-/** The role as these faults need it: a server gets the transitions for closed connections only if processes can restart. */
-function roleUnder({ crash }: Faults, role: Role): Role {
+/** A model whose ready-made servers are made for other faults than its own. @internal */
+export function withServersUnder(model: Model, faults: Faults): Model {
+  const { protocol, parameters } = model;
+  const mutation = model.mutation === undefined ? undefined : protocol.mutations[model.mutation];
+  const processes = Object.entries(rolesOf(protocol, parameters)).flatMap(([name, role]) =>
+    processesOf(name, roleUnder(faults, name, role), mutation),
+  );
+  return { ...model, processes };
+}
+
+/** The role as these faults need it: a server gets the rules for restarts and crashes only if they can happen. */
+function roleUnder({ crash }: Faults, name: string, role: Role): Role {
   const { server } = role;
-  return crash?.restart === true && noticesRestarts(server)
-    ? { ...role, ...server!.withRestarts!(role) }
-    : role;
+  if (server === undefined) return role;
+  const mayRestart = crash?.restart === true && noticesRestarts(server);
+  const changed = mayRestart ? { ...role, ...server.withRestarts!(role) } : role;
+  const mayCrash =
+    limitOf(crash) > 0 && idsOf(name, role).some((id) => isInScope(crash!, { id, role: name }));
+  return mayCrash && server.isOrdered && server.connection
+    ? withEndingConnections(changed, server.connection)
+    : { ...changed, server: { ...server, connection: undefined } };
+}
+
+function idsOf(name: string, { count }: Role): readonly ProcessId[] {
+  return count === undefined ? [name] : processIds(name, count);
 }
 
 /** Makes the processes of a role. They run the mutated chart if the mutation changes it. */
 function processesOf(name: string, role: Role, mutation: Mutation<RoleRecord> | undefined) {
-  const ids = role.count === undefined ? [name] : processIds(name, role.count);
   const chart = mutation?.charts?.[name]?.(role.chart) ?? role.chart;
   const policy = role.makePolicy?.() ?? strictPolicy();
   // A check freezes the answers of actors, so it takes a copy. No chart can tell, because each delivery is a copy
   // anyway.
   const actors = frozenCopy(role.actors);
-  return ids.map((id, index): ProcessDeclaration => {
+  return idsOf(name, role).map((id, index): ProcessDeclaration => {
     const info = { id, index };
     const inputs = inputsOf(role, name, info);
     const { stimuli, ...chosen } = declaredStimuli(role, name, info);
@@ -514,6 +536,7 @@ function processesOf(name: string, role: Role, mutation: Mutation<RoleRecord> | 
       ...(role.ghostFields && { ghostFields: role.ghostFields }),
       ...(role.obsolete && { obsolete: role.obsolete }),
       ...(role.server && { server: role.server }),
+      ...(role.revivesSessions && { revivesSessions: true }),
       ...(role.program && { program: role.program }),
     };
   });

@@ -294,6 +294,8 @@ export interface Role<
   readonly obsolete?: IsObsolete | undefined;
   /** Present if the role is a ready-made server. */
   readonly server?: ServerTraits;
+  /** Whether a timer that starts anew gets heartbeats although its client has restarted, as in older traces. @internal */
+  readonly revivesSessions?: boolean;
   /** Present if the role is made of ordinary code. Its chart is then empty. */
   readonly program?: Program;
   /** Makes the policy of its processes, once for each model. Default: the strict one. @internal */

@@ -7,6 +7,7 @@ import { withTimeTexts } from './clock-time.ts';
 import { FaultlineError } from '../base/errors.ts';
 import type { Network, Time } from './faults.ts';
 import type { Envelope, ProcessId, Role } from './role.ts';
+import { restoreWatches, type ConnectionTraits } from './server-crashes.ts';
 import { requireShape, shape, type Shape } from './shape.ts';
 
 /** What sets a ready-made server, such as etcd, apart from other roles. Its functions get events of its own types. */
@@ -28,6 +29,10 @@ export interface ServerTraits {
    * client continues its earlier connection.
    */
   readonly withRestarts?: ((role: Role) => Pick<Partial<Role>, 'chart' | 'durable'>) | undefined;
+  /** What a crash of the server does to its connections. In a model, only a server that can crash has this field. */
+  readonly connection?: ConnectionTraits | undefined;
+  /** Whether the timer with this ID ends a lifetime that each request tests, so that no request sees an overdue key. */
+  readonly expiresOnRequest?: ((timer: string) => boolean) | undefined;
   /** Whether the server stores when its timers are due, so that they keep running while it is down. */
   readonly storesTimers?: boolean;
   /** Whether the server can reply before it has written, as earlier versions did. */
@@ -65,8 +70,12 @@ export interface ServerTraits {
   readonly isEarlier?: boolean;
 }
 
-/** An earlier version of the ready-made servers: before ADR 39, the option `remembersWatches`, or `ordered`. */
-export type ServerVersion = 'beforeRestarts' | 'beforeRestoredWatches' | 'beforeConnections';
+/**
+ * An earlier version of the ready-made servers: before a server's crash ended its connections, before a client's restart
+ * did, or before the option `remembersWatches` or `ordered`.
+ */
+export type ServerVersion =
+  'beforeCrashes' | 'beforeRestarts' | 'beforeRestoredWatches' | 'beforeConnections';
 
 /** Why symmetric processes are not interchangeable, and what to write instead. Both are parts of an error, without a period. */
 export interface Asymmetry {
@@ -258,6 +267,7 @@ export function commandText(
 ): string | undefined {
   if (closesConnection(model, message)) return 'connection closed';
   const server = serverTraits(model, message.to) ?? serverTraits(model, message.from);
+  if (server?.connection && message.type === restoreWatches) return 'restore watches';
   const text = server?.messageText?.(message as never, replies as readonly never[]);
   return text && withTimeTexts(text);
 }

@@ -170,9 +170,14 @@ export const actionStyles: { readonly [Kind in ActionKind]: ActionStyle<Kind> } 
     mark: 'lost',
     word: 'lost',
     arrow: { line: 'solid', end: 'cross' },
-    sentence: ({ process, from, message }, code) =>
-      `the network loses ${code(eventText(message))} from ${from} to ${process}`,
-    brief: ({ message }) => `drop ${eventText(message)}`,
+    sentence: ({ process, from, message, inCrash }, code) => {
+      const loss = `${inCrash ? 'the crash' : 'the network'} loses ${code(eventText(message))} from ${from} to ${process}`;
+      return inCrash === 'resent'
+        ? `${loss}, and the client's library sends the request again`
+        : loss;
+    },
+    brief: ({ message, inCrash }) =>
+      `drop ${eventText(message)}${inCrash === 'resent' ? ', resend' : ''}`,
   },
   duplicate: {
     symbol: '⧉',

@@ -6,6 +6,7 @@ import {
   type ModelChoices,
   type ProcessDeclaration,
 } from '../protocol/model.ts';
+import { withChangedRoles, withoutConnections } from '../protocol/server-crashes.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { durablePart, nonceType, type ProcessId } from '../protocol/role.ts';
 import { hears, unnamed } from '../engine/statechart/chart.ts';
@@ -117,7 +118,7 @@ export function runProcess(options: RunOptions): Promise<RunningProcess> {
 export async function startProcess(
   options: RunOptions,
 ): Promise<RunningProcess & Pick<Running, 'sendChoice'>> {
-  const model = modelOf(options.protocol, options);
+  const model = modelOf(withChangedRoles(options.protocol, withoutConnections), options);
   const declaration = model.processes.find(({ id }) => id === options.process);
   if (declaration === undefined) {
     throw new FaultlineError(

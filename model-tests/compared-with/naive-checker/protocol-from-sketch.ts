@@ -292,6 +292,8 @@ export function withServer(protocol: Protocol, roleIndex: number): Protocol {
     streams: [['b']],
     withRestarts: () => ({}),
     storesTimers: roleIndex % 3 > 0,
+    ...(roleIndex % 4 > 1 && { connection: { watchEvents: ['b'] } }),
+    ...(roleIndex % 3 === 1 && { expiresOnRequest: () => true }),
     requests: { a: shape.any, b: shape.any },
   };
   const rolesFor: Protocol['rolesFor'] = (parameters) =>

@@ -264,9 +264,10 @@ describe('The role of etcd', () => {
   });
 
   it('keeps its keys in a crash', () => {
-    const client = sending(txn([put('k')]), txn([], [{ key: ['k'], version: 1 }]));
+    const client = sending(txn([put('k')]), txn([], [{ key: ['k'], version: 0, result: '>' }]));
     const faults = { crash: { max: 1, restart: true, roles: ['server'] } };
-    const isLost = (view: View) => heardIn(view).some(({ succeeded }) => succeeded === false);
+    // With only one reply, the crash may have lost the put before it ran.
+    const isLost = (view: View) => heardIn(view)[1]?.succeeded === false;
     expect(canReach({ server: etcd(), client }, isLost, { faults })).toBe(false);
   });
 

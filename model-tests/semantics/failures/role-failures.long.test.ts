@@ -120,8 +120,8 @@ describe('The option "failures"', () => {
     const counts = [false, true].map(
       (symmetry) => checkSync({ ...protocol, properties: {} }, { symmetry }).distinctStates,
     );
-    // 8 states of the workers (6 up to symmetry), each with 2 of the monitor, and 3 (2) with a restart since both were down.
-    expect(counts).toEqual([8 * 2 + 3, 6 * 2 + 2]);
+    // 13 states of the workers, counting which have restarted (8 up to symmetry), each with 2 of the monitor.
+    expect(counts).toEqual([13 * 2, 8 * 2]);
   });
 
   it('refuses a name that the chart lacks', () => {

@@ -49,8 +49,8 @@ function zonesOf(protocol: Protocol): ZoneRun {
   return run;
 }
 
-/** The protocol under the rules of earlier versions. */
-const earlier = (protocol: Protocol) => withEarlierServers(modelOf(protocol))[0]!;
+/** The protocol under the rules of the versions in which a restart closed no connection. */
+const earlier = (protocol: Protocol) => withEarlierServers(modelOf(protocol))[1]!;
 
 /** Expects a protocol to hold, although it had a counterexample, which must still replay. */
 function expectMended(protocol: Protocol) {
@@ -318,7 +318,7 @@ describe('Among programs,', () => {
       ...protocol.rolesFor(given),
       idle: program(() => ({})),
     });
-    return expectNoViolation({ ...protocol, rolesFor }, { seed: 1, runs: 100, stepsMax: 60 });
+    return expectNoViolation({ ...protocol, rolesFor }, { seed: 1, runs: 400, stepsMax: 60 });
   };
 
   it('a restarted client gets no earlier reply', async () => {

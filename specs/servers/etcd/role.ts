@@ -2,7 +2,14 @@ import { alterChart, reply, role, withEvent } from '#faultline';
 import { asServer, requireShape, shape } from '#faultline/internal';
 import type { ProcessId, Received, Sent } from '#faultline';
 import type { Fixed, Role, ServerChart } from '#faultline/internal';
-import { assign, emit, enqueueActions, type AnyStateMachine, type EventObject } from 'xstate';
+import {
+  assign,
+  emit,
+  enqueueActions,
+  type AnyEventObject,
+  type AnyStateMachine,
+  type EventObject,
+} from 'xstate';
 import { etcdChangeTexts, etcdMessageText, etcdRequests, leaseTtlHint } from './commands.ts';
 import { serverSentences } from './looks.ts';
 import type * as api from './messages.ts';
@@ -96,7 +103,7 @@ export function etcd(given: EtcdOptions = {}): Role {
       ...leases.map((lease) => ({ type: 'expire', lease }) as const),
       ...(compactions > 0 ? ['compact' as const] : []),
     ],
-    // Client libraries resume their watches after a restart.
+    // In `faultline run` and in older traces, watches survive a restart.
     durable: ['store', 'watchers', 'expiriesLeft', 'compactionsLeft'],
     failures: ['expire', 'session *'],
     awaits: {
@@ -114,11 +121,15 @@ export function etcd(given: EtcdOptions = {}): Role {
       earlier: { beforeConnections: { chart: server, durable: [] } },
     }),
     withRestarts: (own) => ({ chart: withClosedStreams(own.chart, terms) }),
+    connection: {
+      keys: ['watchers'],
+      resends: restoresIn,
+      withRestoring,
+      watchEvents,
+      expiryEvents: ['leaseExpired'],
+    },
     // These are gRPC streams of their own, so a reply can overtake an earlier watch event or the news of an expiry.
-    streams: [
-      ['watchResponse', 'watchCanceled', 'watchProgress'],
-      ['leaseKeptAlive', 'leaseExpired'],
-    ],
+    streams: [watchEvents, ['leaseKeptAlive', 'leaseExpired']],
     history: { path: ['store', 'history'], readForgotten },
     requests: etcdRequests,
     messageText: etcdMessageText,
@@ -144,6 +155,8 @@ export function etcd(given: EtcdOptions = {}): Role {
     },
   });
 }
+
+const watchEvents = ['watchResponse', 'watchCanceled', 'watchProgress'];
 
 const setExpiries = 'set "expiries" to the number of leases that may expire';
 
@@ -212,10 +225,17 @@ function openedBy(request: WatchRequest, { revision }: Store): OpenWatch {
 /** The watchers after a client's watch is closed, and perhaps opened anew. */
 function replacing(context: Context, { from, watch = 0 }: Closed, ...opened: readonly OpenWatch[]) {
   const all = [...watchesOf(context, from).filter((one) => one.watch !== watch), ...opened];
-  const { [from]: _replaced, ...others } = context.watchers;
-  const newest = all.pop();
+  return withWatches(context.watchers, from, all);
+}
+
+function withWatches(watchers: Context['watchers'], client: ProcessId, all: readonly OpenWatch[]) {
+  const { [client]: _replaced, ...others } = watchers;
+  const newest = all.at(-1);
   if (newest === undefined) return others;
-  return { ...others, [from]: { ...newest, ...(all.length > 0 && { earlier: all }) } };
+  return {
+    ...others,
+    [client]: { ...newest, ...(all.length > 1 && { earlier: all.slice(0, -1) }) },
+  };
 }
 
 type Closed = Pick<WatchRequest, 'from' | 'watch'>;
@@ -277,6 +297,45 @@ function withManyWatches(chart: typeof server): typeof server {
         },
       },
     },
+  });
+}
+
+/** The watches of a client, and the last revision whose events they have sent. */
+interface Restore extends EventObject {
+  readonly from: ProcessId;
+  readonly watches: readonly OpenWatch[];
+  readonly revision: number;
+}
+
+function restoresIn(context: Context): readonly Restore[] {
+  return Object.keys(context.watchers).map((from) => ({
+    type: 'restoreWatches',
+    from,
+    watches: watchesOf(context, from),
+    revision: context.store.revision,
+  }));
+}
+
+/** A server at which watches go on after the last revision that they have seen, unless the next one has been compacted. */
+function withRestoring(chart: AnyStateMachine): AnyStateMachine {
+  const restore = enqueueActions<Context, Restore, undefined, AnyEventObject>(
+    ({ context: { store, watchers }, event: { from: to, watches, revision: seen }, enqueue }) => {
+      const { compactRevision } = store;
+      if (seen + 1 < compactRevision) {
+        const canceled = { type: 'watchCanceled', to, compactRevision };
+        for (const event of watches.map(({ watch }) => ({ ...canceled, watch })))
+          enqueue.emit(event);
+        return;
+      }
+      enqueue.assign({ watchers: withWatches(watchers, to, watches) });
+      for (let revision = seen + 1; revision <= store.revision; revision += 1) {
+        for (const event of watches.flatMap((open) => eventsAt(store, revision, to, open)))
+          enqueue.emit(event);
+      }
+    },
+  );
+  return alterChart(chart, {
+    states: { serving: { on: { restoreWatches: { actions: restore } } } },
   });
 }
 

@@ -24,7 +24,10 @@ export function keyTimer(key: string, entry: RedisEntry | undefined): string | u
   return entry?.px === undefined ? undefined : (entry.timer ?? `ttl ${key}`);
 }
 
-/** The keys that each client watches. `null` means that one of them has changed, so its next transaction fails. */
+/**
+ * The keys that each client watches. Its next transaction fails after `null`, which means that one of them has changed. It
+ * also fails after an empty list, which means that a crash has ended the watch, unless the client sends a new `WATCH`.
+ */
 export type RedisWatches = Readonly<Record<ProcessId, readonly string[] | null>>;
 
 /**

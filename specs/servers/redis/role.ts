@@ -2,9 +2,10 @@ import { alterChart, role, withEvent } from '#faultline';
 import { asServer, requireShape, shape } from '#faultline/internal';
 import type { ProcessId, Received, Sent } from '#faultline';
 import type { ServerChart } from '#faultline/internal';
-import type { EmittedFrom, EventObject } from 'xstate';
+import type { AnyStateMachine, EmittedFrom, EventObject } from 'xstate';
 import {
   blockedPop,
+  isPopTimer,
   popTimeoutMs,
   readyPops,
   requireUnblocked,
@@ -148,7 +149,8 @@ export function redis<const Count extends number | undefined = undefined>(
   const declared = role<RedisChart, Count>(chart as unknown as RedisChart, {
     ...(count !== undefined && { count }),
     input: {},
-    durable,
+    // Without connections, no library reports that a crash has ended a watch.
+    durable: ordered ? durable : durable.filter((key) => key !== 'watches'),
     ...(failovers > 0 && {
       stimuli: ({ context }) => replicationStimuli(context),
       failures: ['failover', 'catchUp'],
@@ -156,12 +158,17 @@ export function redis<const Count extends number | undefined = undefined>(
   });
   return asServer(declared, {
     isOrdered: ordered,
-    ...(given.ordered === undefined && { earlier: { beforeConnections: {} } }),
+    earlier: {
+      ...(!ordered && { beforeCrashes: { durable } }),
+      ...(given.ordered === undefined && { beforeConnections: {} }),
+    },
     withRestarts: (own) => ({
       chart: alterChart(own.chart, { on: { connectionClosed: { actions: forgetClient } } }),
     }),
-    // Redis stores the time at which a key expires.
+    connection,
+    // Redis stores the time at which a key expires, and tests it whenever a command uses the key.
     storesTimers: true,
+    expiresOnRequest: (timer) => !isPopTimer(timer),
     requests: requestsFor(scripts),
     asymmetricRequests: {
       eval: {
@@ -263,6 +270,24 @@ const forgetClient = redisAction<Received<EventObject>>(({ context, event: { fro
   if (pop.timer !== undefined) enqueue.cancel(pop.timer);
 });
 
+/**
+ * A crash ends all watches and blocked pops. A library may send a blocked pop again. It can't restore a watch, but it may
+ * refuse the next transaction, as node-redis does. ioredis sends that transaction without its guard.
+ */
+const connection = {
+  keys: ['watches'],
+  resends: ({ watches = {}, blocked = [] }: RedisContext) => [
+    ...Object.keys(watches).map((from) => ({ type: 'restoreWatches', from })),
+    ...blocked.map(({ timer: _timer, ...pop }) => ({ type: 'command', ...pop })),
+  ],
+  withRestoring: (chart: AnyStateMachine) =>
+    alterChart(chart, { on: { restoreWatches: { actions: noteLostWatch } } }),
+};
+
+const noteLostWatch = redisAction<Received<EventObject>>(({ context, event, enqueue }) => {
+  enqueue.assign({ watches: { ...context.watches, [event.from]: [] } });
+});
+
 /** A server that also executes commands on any keys. */
 function withCommands(chart: typeof server, serve: unknown, failovers: number): typeof server {
   const timeOut = redisAction<PopTimedOut>(({ context: { blocked = [] }, event, enqueue }) => {
@@ -272,7 +297,7 @@ function withCommands(chart: typeof server, serve: unknown, failovers: number): 
   return alterChart(chart, {
     context: ({ input }: { readonly input: { readonly recovered?: Partial<RedisContext> } }) => {
       const { recovered = {} } = input;
-      // A restart closes the connections, so a transaction that relies on a watch fails.
+      // Only `faultline run` and older traces recover watches. A transaction that relies on one fails.
       const watches = recovered.watches && { watches: withFailed(recovered.watches, () => true) };
       const empty = { key: null, fence: 0 };
       const replicas = Array.from({ length: failovers }, () => datasetOf(empty));
@@ -355,7 +380,7 @@ function resultOf(
     case 'command':
       return ['WATCH', 'UNWATCH'].includes(nameIn(request)) ? 'OK' : keys.execute(request.args);
     case 'exec':
-      return watches[request.from] === null
+      return watches[request.from] === null || watches[request.from]?.length === 0
         ? null
         : request.commands.map((args) => keys.execute(args));
     case 'eval':

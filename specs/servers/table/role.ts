@@ -93,6 +93,7 @@ export function table(rows: RowsById = {}, options: TableOptions = {}): Role {
     isOrdered: ordered,
     ...(Object.keys(options).length === 0 && { earlier: { beforeConnections: {} } }),
     withRestarts: ({ chart }) => ({ chart: alterChart(chart, { on: { connectionClosed: {} } }) }),
+    connection: {},
     requests: statementsFor(columns),
     messageText: statementText,
     changeTexts: rowChangeTexts,

@@ -2,18 +2,32 @@ import { separates } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import { vocabularyOf } from '../statechart/chart.ts';
 import type { Timer } from '../statechart/local-state.ts';
-import type { Action } from '../system/action.ts';
+import type { LocalStep } from '../statechart/local-step.ts';
+import type { Action, EventData } from '../system/action.ts';
 import { awaitingName } from '../system/declared-names.ts';
-import { isFailureTimer } from '../system/failures.ts';
+import { isFailureTimer, type SessionTimer } from '../system/failures.ts';
+import {
+  abandonedBy,
+  earlierSenderOf,
+  hasSessions,
+  includesSession,
+  orphansAfter,
+  sessionsIn,
+  sortedSessions,
+  type Sessions,
+} from '../system/sessions.ts';
 import type { Context, ReferenceProcess, ReferenceState } from './reference-steps.ts';
 
 /** The IDs of the timers of a process that are failures in a state: see the option `failures` of roles. */
 export function failingTimers(state: ReferenceState, process: ReferenceProcess): readonly string[] {
   return process.state.timers
-    .filter((timer) => mayFail(process, timer) && !process.orphans.includes(timer.id))
+    .filter((timer) => mayFail(process, timer))
     .filter((timer) => {
       const awaited = awaitedFor(process, timer);
-      return awaited.length === 0 || awaited.some((id) => isHeard(state, process, id));
+      const isAlive = (client: string) =>
+        isHeard(state, process, client) &&
+        !includesSession(process.orphans, { id: timer.id, client });
+      return awaited.length === 0 || awaited.some(isAlive);
     })
     .map(({ id }) => id);
 }
@@ -40,17 +54,12 @@ export function withHeartbeats(
   const begun = action.kind === 'crash' ? (action.during?.action ?? action) : action;
   const processes = after.processes.map((process, index) => {
     const isActing = 'process' in action && action.process === process.declaration.id;
-    if (isActing || process.wake !== undefined) return process;
+    if (isActing || process.declaration.failures === undefined) return process;
     const { timers } = process.state;
     const failed = failingTimers(before, before.processes[index]!);
-    const isOrphan = (timer: Timer) =>
-      process.orphans.includes(timer.id) ||
-      (begun.kind === 'restart' &&
-        mayFail(process, timer) &&
-        !failed.includes(timer.id) &&
-        awaitedFor(process, timer).includes(begun.process));
-    const next = { ...process, orphans: timers.filter(isOrphan).map(({ id }) => id) };
-    if (time.timeouts !== 'timed') return next;
+    const abandoned = begun.kind === 'restart' ? sessionsOf(process, begun.process, failed) : [];
+    const next = { ...process, orphans: sortedSessions([...process.orphans, ...abandoned]) };
+    if (time.timeouts !== 'timed' || process.wake !== undefined) return next;
     const failing = failingTimers(after, next);
     const restarted = timers
       .filter(({ id }) => failed.includes(id) !== failing.includes(id))
@@ -58,6 +67,41 @@ export function withHeartbeats(
     return { ...next, ticks: { ...next.ticks, ...Object.fromEntries(restarted) } };
   });
   return { ...after, processes };
+}
+
+/**
+ * The sessions that the restart of a client turns into orphans.
+ *
+ * @param failed - The IDs of the timers that still got heartbeats before the restart.
+ */
+function sessionsOf(
+  { declaration, state, wake }: ReferenceProcess,
+  client: string,
+  failed: readonly string[],
+): readonly SessionTimer[] {
+  const all = sessionsIn(declaration, state);
+  const own = abandonedBy(declaration, state, client);
+  if (!declaration.revivesSessions) return own;
+  const isAbandoned = ({ id }: SessionTimer) =>
+    !failed.includes(id) && own.some((one) => one.id === id);
+  return wake === undefined ? all.filter(isAbandoned) : [];
+}
+
+/** The sessions of a process, and its orphans. */
+export function sessionsAt({ declaration, state, orphans }: ReferenceProcess): Sessions {
+  return { all: sessionsIn(declaration, state), orphans };
+}
+
+/** The orphans of a process after its step, which may handle a message. */
+export function orphansAfterStep(
+  process: ReferenceProcess,
+  step: LocalStep,
+  message: EventData | undefined,
+): readonly SessionTimer[] {
+  const { declaration, orphans } = process;
+  const isEarlier = hasSessions(declaration) && earlierSenderOf(declaration, message) !== undefined;
+  if (orphans.length === 0 && !isEarlier) return orphans;
+  return orphansAfter(declaration, sessionsAt(process), step, message);
 }
 
 /**

@@ -2,8 +2,15 @@
 import type { Model } from '../../protocol/model.ts';
 import { closesConnection, connectionClosed, serversOf } from '../../protocol/server.ts';
 import type { LocalState } from '../statechart/local-state.ts';
+import type { EventData } from '../system/action.ts';
 import { storesTimers } from '../system/server-restarts.ts';
-import type { ReferenceMessage, ReferenceProcess, ReferenceState } from './reference-steps.ts';
+import { isMarkedBy, markOf, needsMarks } from '../system/sessions.ts';
+import type {
+  ReferenceMessage,
+  ReferenceModel,
+  ReferenceProcess,
+  ReferenceState,
+} from './reference-steps.ts';
 
 /** Whether a message is `connectionClosed`. */
 export function isClosing(
@@ -39,6 +46,52 @@ export function withClosedConnections(
   });
   const kept = state.letters.filter(({ from, to }) => to !== client || !servers.includes(from));
   return { ...state, letters: [...kept, ...closings] };
+}
+
+/**
+ * The state after the restart of a client has marked its messages to roles with sessions: see `needsMarks`.
+ *
+ * @param sent - Makes a message that is newly in flight.
+ */
+export function withMarkedMessages(
+  model: Model,
+  state: ReferenceState,
+  client: string,
+  sent: (event: EventData) => ReferenceMessage,
+): ReferenceState {
+  const servers = model.processes.filter((one) => one.id !== client && needsMarks(one));
+  if (servers.length === 0) return state;
+  const isOld = ({ from, to, message }: ReferenceMessage) =>
+    from === client && servers.some(({ id }) => id === to) && !isMarkedBy(message, from);
+  const letters = state.letters.map((one) => {
+    if (!isOld(one)) return one;
+    const { message, key } = sent({ ...one.message, ...markOf(client), to: one.to });
+    return { ...one, message, key };
+  });
+  // A set may hold the marked message already, and keeps the older one.
+  const isFirst = ({ key }: ReferenceMessage, at: number) =>
+    model.network.order !== 'set' ||
+    letters[at] === state.letters[at] ||
+    letters.findIndex((other) => other.key === key) === at;
+  return { ...state, letters: letters.filter(isFirst) };
+}
+
+/** Whether requests have to wait until a key has expired: see `ServerTraits.expiresOnRequest`. */
+export function isOverdue({ symbols }: ReferenceModel, process: ReferenceProcess): boolean {
+  if (symbols === undefined) return process.isOverdue === true;
+  return lifetimesIn(process, process.ticks).some(([id]) => symbols.isOverdue(process, id));
+}
+
+/** The ticks that are left of the lifetimes that requests test, by the IDs of their timers. */
+export function lifetimesIn({ declaration }: ReferenceProcess, ticks: ReferenceProcess['ticks']) {
+  const isLifetime = declaration.server?.expiresOnRequest;
+  return isLifetime === undefined ? [] : Object.entries(ticks).filter(([id]) => isLifetime(id));
+}
+
+/** The field `isOverdue` of a process once its timers have these ticks left. It lasts while a lifetime is due. */
+export function stillOverdue(process: ReferenceProcess, ticks: ReferenceProcess['ticks']) {
+  if (process.isOverdue !== true) return {};
+  return { isOverdue: lifetimesIn(process, ticks).some(([, left]) => left <= 0) };
 }
 
 /** The timers that keep running after a crash, given the state in which the process would restart. */

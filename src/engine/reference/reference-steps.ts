@@ -32,8 +32,16 @@ import { isTakenLater } from '../system/time/clock-reads.ts';
 import { timeAfter } from '../system/time/horizon.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { atTime } from '../../protocol/without-clock.ts';
-import { failingTimers, mayFail } from './reference-failures.ts';
-import { isClosed, isClosing, withClosedConnections } from './reference-servers.ts';
+import type { SessionTimer } from '../system/failures.ts';
+import { failingTimers, mayFail, orphansAfterStep } from './reference-failures.ts';
+import {
+  isClosed,
+  isClosing,
+  isOverdue,
+  stillOverdue,
+  withClosedConnections,
+  withMarkedMessages,
+} from './reference-servers.ts';
 import { withStoredTimers } from '../system/server-restarts.ts';
 import { requireSilent } from '../system/monitor-table.ts';
 import type { StateRecord } from '../system/state-record.ts';
@@ -57,6 +65,8 @@ export interface SymbolRules {
   ): LocalStep;
   /** Whether the timer with this ID is due, and the next to fire. */
   isNext(process: ReferenceProcess, id: string, failures: readonly string[]): boolean;
+  /** Whether the time at which the timer with this ID was due has passed. */
+  isOverdue(process: ReferenceProcess, id: string): boolean;
   isSameData(one: unknown, other: unknown): boolean;
 }
 
@@ -94,8 +104,10 @@ export interface ReferenceProcess {
    * unless timeouts are accurate.
    */
   readonly suspects: Readonly<Record<string, readonly string[]>>;
-  /** The IDs of the timers among its role's `failures` whose awaited process has restarted. */
-  readonly orphans: readonly string[];
+  /** The sessions whose client has restarted. */
+  readonly orphans: readonly SessionTimer[];
+  /** See `Clock.isOverdue`. In a state with symbols, the deadlines tell. */
+  readonly isOverdue?: boolean;
 }
 
 /** A message in flight. */
@@ -209,7 +221,7 @@ export class StateKeys {
       const { state, wake, paused, offsets, isWatched = false } = process;
       const text = wake === undefined ? state.key : `down ${diskText(wake.recovered)}`;
       const input = canFail(this.#model, 'crash', process.declaration) ? process.input : 0;
-      return `${this.#numberOf(text)} ${input} ${paused} ${clockText(process)} ${offsets.join()} ${isWatched} ${suspectsText(process)} ${process.orphans.toSorted().join()}`;
+      return `${this.#numberOf(text)} ${input} ${paused} ${clockText(process)} ${offsets.join()} ${isWatched} ${suspectsText(process)} ${JSON.stringify(process.orphans)} ${process.isOverdue === true}`;
     });
     const world = `${canonical(used, 'budgets')} ${partition && partitionText(partition)} ${time}`;
     const watching = monitors.map(({ key }, index) => {
@@ -427,6 +439,8 @@ export interface Emitted {
   readonly state: ReferenceState;
   readonly process: ReferenceProcess;
   readonly step: LocalStep;
+  /** The stimulus that it handles, or the message with its sender. */
+  readonly message?: EventData;
 }
 
 /** The `ticks` of every process in an untimed model. They share one object, so that its text is computed only once. */
@@ -436,14 +450,14 @@ const noTicks: ReferenceProcess['ticks'] = {};
  * The state after a complete step: the process is in its next state, its timers run, and its
  * messages are in flight.
  */
-export function emitAll(model: Model, { state, process, step }: Emitted): ReferenceState {
+export function emitAll(model: Model, { state, process, step, message }: Emitted): ReferenceState {
   const { timers } = step.next;
   const { ticks, order } = timersAfter(model, process, step);
   const suspects = Object.fromEntries(
     timers.map(({ id }, at) => [id, process.suspects[step.timersBefore[at] ?? ''] ?? []]),
   );
-  const orphans = process.orphans.flatMap((id) => timers[step.timersBefore.indexOf(id)]?.id ?? []);
-  const about = { ticks, order, suspects, orphans };
+  const orphans = orphansAfterStep(process, step, message);
+  const about = { ticks, order, suspects, orphans, ...stillOverdue(process, ticks) };
   const next = { ...process, state: step.next, wake: undefined, paused: false, ...about };
   const moved = { ...state, processes: replaced(state.processes, process, next) };
   const passed = [moved];
@@ -563,7 +577,8 @@ function send(
   return { ...state, letters: [...state.letters, newMessage(model, from, event)] };
 }
 
-function newMessage({ time }: Model, from: string, event: EventData): ReferenceMessage {
+/** A message that is newly in flight. */
+export function newMessage({ time }: Model, from: string, event: EventData): ReferenceMessage {
   const { to, message, key } = transported(event, from);
   return { from, to, message, key, due: time.delayMax ?? Infinity, isReceived: false };
 }
@@ -613,7 +628,8 @@ export interface StartedStep extends Emitted {
   readonly readsClock?: boolean;
 }
 
-type MessageAction = Action & { readonly kind: 'deliver' | FaultKindOn<'message'> };
+/** An action on a message in flight. */
+export type ActionOnMessage = Action & { readonly kind: 'deliver' | FaultKindOn<'message'> };
 
 /**
  * Prepares the step that an action starts: the message is removed and budgets are spent, but the
@@ -649,7 +665,8 @@ export function startedStep(
       const event = declaredName(process.declaration, action.event);
       const next = chartStep(model, state, process, { kind: 'event', event });
       if (!next.step.taken) return undefined;
-      return stepOf(withWorkSpent(model, state, process, action), process, next);
+      const spent = withWorkSpent(model, state, process, action);
+      return { ...stepOf(spent, process, next), message: event };
     }
     case 'answer': {
       const process = awake(state, action.process);
@@ -682,7 +699,7 @@ const withoutStep = {
 export function networkFault(
   model: Model,
   state: ReferenceState,
-  action: MessageAction,
+  action: ActionOnMessage,
 ): ReferenceState | undefined {
   const queued = queuedMessageOf(model, state, action);
   const { kind, process } = action;
@@ -738,7 +755,7 @@ export function awake(state: ReferenceState, id: string): ReferenceProcess | und
 function received(
   model: Model,
   state: ReferenceState,
-  action: MessageAction,
+  action: ActionOnMessage,
 ): StartedStep | undefined {
   const { from, process: to, message, kind } = action;
   const { order, delivery, ignored } = networkBetween(model, { from, to });
@@ -746,6 +763,7 @@ function received(
   const process = awake(state, to);
   if (queued === undefined || process === undefined || isCut(state, from, to)) return undefined;
   if (order === 'fifo' && queueFor(model, state, queued)[0] !== queued) return undefined;
+  if (isOverdue(model, process)) return undefined;
   // Check the budget first: a step costs far more, and most models have no duplicates.
   const used = kind === 'duplicate' ? duplicated(model, state, to) : state;
   if (used === undefined) return undefined;
@@ -755,14 +773,15 @@ function received(
   const event: EventData = { ...arrived, from };
   const step = chartStep(model, state, process, { kind: 'event', event });
   if ((delivery === 'keeps' || ignored === 'deferred') && !step.step.taken) return undefined;
-  if (kind === 'duplicate') return stepOf(used, process, step);
+  const handled = (after: ReferenceState) => ({ ...stepOf(after, process, step), message: event });
+  if (kind === 'duplicate') return handled(used);
   if (delivery === 'keeps') {
     const isReceived = model.time.timeouts === 'accurate';
     const kept = replaced(state.letters, queued, { ...queued, isReceived });
-    return stepOf({ ...state, letters: kept }, process, step);
+    return handled({ ...state, letters: kept });
   }
   const letters = state.letters.filter((other) => other !== queued);
-  return stepOf({ ...state, letters }, process, step);
+  return handled({ ...state, letters });
 }
 
 /** The forms in which a message can arrive: one for each order of its `anyOrder` list, with the original first. */
@@ -777,10 +796,10 @@ function duplicated(model: Model, state: ReferenceState, to: string): ReferenceS
 }
 
 /** The message that an action refers to. Among equal messages, the one that is due first. */
-function queuedMessageOf(
+export function queuedMessageOf(
   model: Model,
   state: ReferenceState,
-  { from, process, message, place }: MessageAction,
+  { from, process, message, place }: ActionOnMessage,
 ): ReferenceMessage | undefined {
   const channel = queueFor(model, state, { from, to: process, message });
   // Actions generated from a state contain the same message object, whose key is already known.
@@ -809,7 +828,8 @@ function restarted(
   const input = isLost ? given : restartInput(given, recovered);
   const step = chartStep(model, state, process, { kind: 'start', input });
   const closed = withClosedConnections(model, used, id, (event) => newMessage(model, id, event));
-  return { ...stepOf(closed, process, step), durable: isLost ? emptyDisk : recovered };
+  const marked = withMarkedMessages(model, closed, id, (event) => newMessage(model, id, event));
+  return { ...stepOf(marked, process, step), durable: isLost ? emptyDisk : recovered };
 }
 
 /** The state after a message between two processes is lost, or when it could have been. */

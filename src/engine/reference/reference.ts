@@ -24,9 +24,17 @@ import {
   networkBetween,
   queueIndex,
 } from '../../protocol/server.ts';
-import { failingTimers, ticksOfFailure, withHeartbeats } from './reference-failures.ts';
-import { isClosing, timersWhileDown } from './reference-servers.ts';
-import { commitsFirst, storesTimers, writesTimer } from '../system/server-restarts.ts';
+import { candidateLosses, lostInCrash, withResends } from './reference-crashes.ts';
+import {
+  failingTimers,
+  orphansAfterStep,
+  sessionsAt,
+  ticksOfFailure,
+  withHeartbeats,
+} from './reference-failures.ts';
+import { isClosing, lifetimesIn, stillOverdue, timersWhileDown } from './reference-servers.ts';
+import { orphansAfterCrash, sortedSessions } from '../system/sessions.ts';
+import { commitsFirst, cutsSteps, storesTimers, writesTimer } from '../system/server-restarts.ts';
 import { publicStart } from './public-step.ts';
 import type { Emission, LocalStep } from '../statechart/local-step.ts';
 import type { LocalState } from '../statechart/local-state.ts';
@@ -318,6 +326,7 @@ export class Reference {
       case 'restart':
         return this.#done(this.#started(state, action));
       case 'drop':
+        return (action.inCrash ? lostInCrash : networkFault)(model, state, action);
       case 'reorder':
         return networkFault(model, state, action);
       case 'duplicate':
@@ -370,7 +379,7 @@ function firstStepsOf(
   started: Emitted,
 ): readonly [undefined, ...(StepCut | undefined)[]] {
   const mayBeCut =
-    model.faults.crash?.cutsBroadcast === true &&
+    cutsSteps(model, started.process.declaration) &&
     canFail(model, 'crash', started.process.declaration) &&
     started.step.emissions.length > 0;
   if (!mayBeCut) return [undefined];
@@ -454,12 +463,20 @@ function choicesOf(
   const channel = queueFor(model, state, queued);
   const at = channel.indexOf(queued);
   const subject = { process: to, from, message };
-  if (channel.findIndex((other) => other.key === key) === at) {
-    const kinds = ['deliver', ...faultKindsOn('message')] as const;
-    return kinds.map((kind) => ({ kind, ...subject }));
-  }
-  if (networkBetween(model, queued).order !== 'fifo') return [];
-  return faultKindsOn('message').map((kind) => ({ kind, ...subject, place: at + 1 }));
+  const isFirst = channel.findIndex((other) => other.key === key) === at;
+  if (!isFirst && networkBetween(model, queued).order !== 'fifo') return [];
+  const placed = isFirst ? subject : { ...subject, place: at + 1 };
+  const kinds = isFirst
+    ? (['deliver', ...faultKindsOn('message')] as const)
+    : faultKindsOn('message');
+  return [
+    ...kinds.map((kind): Action => ({ kind, ...placed })),
+    ...candidateLosses(model, queued).map((inCrash): Action => ({
+      kind: 'drop',
+      ...placed,
+      inCrash,
+    })),
+  ];
 }
 
 /** The state after a process crashes between two steps, pauses or resumes. */
@@ -471,7 +488,8 @@ function crashOrPause(
   const process = state.processes.find(({ declaration }) => declaration.id === id);
   if (process === undefined || process.wake !== undefined) return undefined;
   if (kind === 'crash') {
-    return crashed(model, state, process, process.state.snapshot.context as Context);
+    const down = crashed(model, state, [process], process.state.snapshot.context as Context);
+    return down && withResends(model, down, process);
   }
   if (process.paused !== (kind === 'resume')) return undefined;
   const changed = { ...process, paused: kind === 'pause' };
@@ -483,11 +501,13 @@ function crashOrPause(
 /**
  * The state after a process crashes with the context `written`; undefined when this crash is not
  * allowed.
+ *
+ * @param process - The process, and if the crash interrupts a step, also the process as it would be after that step.
  */
 function crashed(
   model: Model,
   state: ReferenceState,
-  process: ReferenceProcess,
+  [process, stepped = process]: readonly [ReferenceProcess, ReferenceProcess?],
   written: Context,
 ): ReferenceState | undefined {
   const { id, durable } = process.declaration;
@@ -500,14 +520,19 @@ function crashed(
   const isEmpty = written === emptyDisk && durable.length > 0;
   const recovered = isEmpty ? emptyDisk : transportedCopy(durablePart(written, durable));
   const whileDown = stateWhileDown(model, state, process, recovered);
+  const timers = timersWhileDown(model, process, whileDown);
+  const orphans = [process, stepped].flatMap((one) =>
+    one.orphans.length === 0 ? [] : orphansAfterCrash(one.declaration, sessionsAt(one), whileDown),
+  );
   const downProcess = {
     ...process,
     state: whileDown,
     wake: { recovered },
     paused: false,
-    ...timersWhileDown(model, process, whileDown),
+    ...timers,
+    ...stillOverdue(process, timers.ticks),
     suspects: {},
-    orphans: [],
+    orphans: sortedSessions(orphans),
   };
   const next = { ...used, processes: replaced(used.processes, process, downProcess) };
   // If the process can't restart, timers see that it is down, and needn't suspect it.
@@ -687,7 +712,17 @@ function withClockLater(
     const left = before - count - drift;
     return [id, failures.includes(id) ? ticksOfFailure(model, process, id, left) : left] as const;
   });
-  const next = { ...process, offsets, ticks: Object.fromEntries(ticks), isWatched: false };
+  const left = Object.fromEntries(ticks);
+  const isMissed =
+    awake(later, process.declaration.id) === undefined &&
+    lifetimesIn(process, left).some(([, rest]) => rest < 0);
+  const next = {
+    ...process,
+    offsets,
+    ticks: left,
+    isWatched: false,
+    ...(isMissed && { isOverdue: true }),
+  };
   if (later.time === undefined || process.wake === undefined) return next;
   return { ...next, state: stateWhileDown(model, later, next, process.wake.recovered) };
 }
@@ -710,7 +745,7 @@ function cutOff(
   started: StartedStep | undefined,
   cut: StepCut,
 ): ReferenceState | undefined {
-  if (started === undefined || model.faults.crash?.cutsBroadcast !== true) return undefined;
+  if (started === undefined || !cutsSteps(model, started.process.declaration)) return undefined;
   const stepEffects = effectsOf(model, started);
   const done = shortestWith(stepEffects, cut);
   if (done === undefined || isWhole(stepEffects, done, cut)) return undefined;
@@ -724,9 +759,15 @@ function cutOff(
     (before, effect) => (effect.kind === 'write' ? effect.written : before),
     started.durable,
   );
-  const downProcess = crashed(model, up, runningProcess, written);
-  if (downProcess === undefined) return undefined;
-  const passed = [downProcess];
+  const { step, message: handled } = started;
+  const stepped = {
+    ...process,
+    state: step.next,
+    orphans: orphansAfterStep(process, step, handled),
+  };
+  const down = crashed(model, up, [runningProcess, stepped], written);
+  if (down === undefined) return undefined;
+  const passed = [down];
   for (const effect of done) {
     if (effect.kind === 'write') continue;
     const { emission, message } = effect;

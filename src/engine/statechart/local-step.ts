@@ -139,7 +139,10 @@ export function applyEffects(place: StepPlace, executed: readonly Executable[]):
     switch (type) {
       case actionTypes.emit: {
         if (place.policy.emissions === 'dropped') break;
-        const event = emittedEvent(place, (params as { event: unknown }).event);
+        const emitted = emittedEvent(place, (params as { event: unknown }).event);
+        const event =
+          place.policy.asSent?.(emitted, place.event, place.from?.snapshot.context ?? {}) ??
+          emitted;
         emissions.push({ event, context: info.context, state });
         if (place.policy.madeUpIds.size === 0 && freezeIfJson(event)) break;
         const cause = place.from === undefined ? '' : ` on event "${place.event.type}"`;

@@ -1,5 +1,6 @@
 import { getOrMake } from '../../base/maps.ts';
 import type { FaultKindOn, Partition } from '../../protocol/faults.ts';
+import type { CrashLoss } from '../../protocol/server-crashes.ts';
 import type { ActionRole } from '../explore/transition-system.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { cutText, roleOf, type Action, type CutStep, type EventData } from './action.ts';
@@ -62,6 +63,19 @@ export class ActionTable {
       const subject = { from: this.#id(from), message: withoutFrom(event) };
       return { kind, process: this.#id(to), ...subject, ...(place !== undefined && { place }) };
     });
+  }
+
+  /** The number of an action in which the crash of a server loses a message: see {@link message}. */
+  lostInCrash(message: number, place: number | undefined, inCrash: CrashLoss): number {
+    const { event, from, to } = this.#messageTable.message(message);
+    return this.#number(`${inCrash} ${message} ${place}`, () => ({
+      kind: 'drop',
+      process: this.#id(to),
+      from: this.#id(from),
+      message: withoutFrom(event),
+      ...(place !== undefined && { place }),
+      inCrash,
+    }));
   }
 
   /**

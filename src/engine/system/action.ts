@@ -7,6 +7,7 @@ import {
 } from '../../protocol/faults.ts';
 import { jsonData } from '../../protocol/plain-data.ts';
 import type { ProcessId } from '../../protocol/role.ts';
+import { requestField, type CrashLoss } from '../../protocol/server-crashes.ts';
 import { answerText, type Answer } from '../statechart/answer.ts';
 import { withTimeLabels, withTimeTexts, exactDurationText } from '../../protocol/clock-time.ts';
 
@@ -31,6 +32,11 @@ export type Action =
       readonly place?: number;
       /** The message as it arrives, if a list in it has another order than was sent: see the role's `anyOrder`. */
       readonly received?: EventData;
+      /**
+       * Present if the crash of a ready-made server drops the message, which takes no budget. With `resent`, the client
+       * library sends the request again.
+       */
+      readonly inCrash?: CrashLoss;
     }
   | {
       readonly kind: 'timeout';
@@ -147,7 +153,7 @@ function writeLabel(action: Action, writeStimulus: typeof eventText): string {
     case 'drop':
     case 'duplicate':
     case 'reorder':
-      return `${action.kind} ${eventLabel(action.received ?? action.message)} ${action.from} → ${action.process}${placeText(action.place)}`;
+      return `${action.kind} ${eventLabel(action.received ?? action.message)} ${action.from} → ${action.process}${placeText(action.place)}${action.inCrash ? crashLossTexts[action.inCrash] : ''}`;
     case 'timeout':
       return `timeout ${action.timer} at ${action.process}`;
     case 'stimulus':
@@ -220,6 +226,11 @@ export function heardText(heard: CutStep['heard']): string {
   return heard === undefined ? '' : `, ${heard.join(' and ')} heard`;
 }
 
+const crashLossTexts: Readonly<Record<CrashLoss, string>> = {
+  lost: ' in the crash',
+  resent: ' in the crash, and resend the request',
+};
+
 function placeText(place: number | undefined): string {
   return place === undefined ? '' : `, number ${place} in the queue`;
 }
@@ -238,7 +249,7 @@ export function stimulusText(event: EventData): string {
 }
 
 function eventLabel(event: EventData): string {
-  return writeEvent(event, ['type', 'from', 'to']);
+  return writeEvent(event, ['type', 'from', 'to', requestField]);
 }
 
 function stimulusLabel(event: EventData): string {
@@ -267,19 +278,19 @@ const repairs: ReadonlySet<ActionKind> = new Set(
 );
 
 /**
- * The kind of fault whose budget an action spends; undefined for progress and plain repairs. A
+ * The kind of fault whose budget an action spends; undefined for progress, plain repairs and the losses in a crash. A
  * restart with amnesia repairs a crash but is also a fault.
  */
 export function faultOf(action: Action): FaultKind | undefined {
   if (action.kind === 'restart' && action.amnesia !== true) return undefined;
   if (action.kind === 'tick' && action.drift === undefined) return undefined;
-  return faultByAction.get(action.kind);
+  return 'inCrash' in action ? undefined : faultByAction.get(action.kind);
 }
 
 /** Whether an action makes progress, repairs a fault, or is a fault. */
 export function roleOf(action: Action): 'progress' | 'repair' | 'fault' {
   if (repairs.has(action.kind)) return 'repair';
-  return faultOf(action) === undefined ? 'progress' : 'fault';
+  return faultOf(action) !== undefined || 'inCrash' in action ? 'fault' : 'progress';
 }
 
 /** Whether an action is a fault. False for repairs. */

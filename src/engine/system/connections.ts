@@ -9,6 +9,7 @@ import {
   serversOf,
 } from '../../protocol/server.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
+import { markOf, needsMarks } from './sessions.ts';
 import { disabled, type Effect, type Move } from './slot-tables.ts';
 import type { ChannelSlot, StateSlots } from './state-slots.ts';
 
@@ -29,6 +30,38 @@ export function closingEffects(stateSlots: StateSlots, client: number): readonly
         ? value
         : stateSlots.queueValue(slot, channel.push(value, messageTable.itemOf(message)));
     return [stateSlots.effect('close', slot, close), ...onReplies(stateSlots, requests, true)];
+  });
+}
+
+/** The effects of a restart on the client's messages to roles that have sessions but no connections: see `needsMarks`. */
+export function markingEffects(stateSlots: StateSlots, client: number): readonly Effect[] {
+  const { model, messageTable, inboxes } = stateSlots;
+  const marked = (item: number) => {
+    const message = messageTable.messageOf(item);
+    if (messageTable.message(message).from !== client) return item;
+    const { from, ...sent } = messageTable.envelope(message);
+    return messageTable.itemLike(item, messageTable.number(client, { ...sent, ...markOf(from) }));
+  };
+  // A set may hold the marked message already. It keeps the older one, which is due first.
+  const inBag = (bag: number) =>
+    inboxes
+      .items(bag)
+      .map(marked)
+      .sort((one, other) => one - other)
+      .reduce((inbox, item) => inboxes.add(inbox, item), 0);
+  return model.processes.flatMap((declaration, server) => {
+    if (server === client || !needsMarks(declaration)) return [];
+    const [queue] = stateSlots.channelsBetween(client, server);
+    if (queue !== undefined) {
+      const { slot, channel } = queue;
+      return stateSlots.effect('mark', slot, (value) =>
+        stateSlots.queueValue(slot, channel.holding(value, channel.items(value).map(marked))),
+      );
+    }
+    return stateSlots.effect(`mark ${client}`, server, (value) => {
+      const { local, inbox } = stateSlots.pair(server, value);
+      return stateSlots.pairValue(server, local, inBag(inbox));
+    });
   });
 }
 

@@ -9,6 +9,7 @@ import { sameSlots } from '../explore/transition-system.ts';
 import type { ActionTable } from './action-table.ts';
 import type { ClockMove } from './time/clock.ts';
 import { isClosingItem, reopeningEffects } from './connections.ts';
+import { crashLossMoves } from './crash-losses.ts';
 import type { Channel } from './network.ts';
 import type { ProcessSteps } from './process-steps.ts';
 import {
@@ -414,6 +415,7 @@ export class InboxMoves {
   #canArrive(index: number, local: number, message: number): boolean {
     const now = this.#steps.table(index).local(local);
     const { from } = this.#steps.stateSlots.messageTable.message(message);
+    if (now.clock.isOverdue === true) return false;
     return this.#steps.isAwake(now) && !now.blockedSenders.includes(from);
   }
 }
@@ -444,6 +446,7 @@ export class ChannelMoves {
     const { local, inbox } = stateSlots.pair(to, value);
     const now = this.#steps.table(to).local(local);
     if (!this.#steps.isAwake(now) || now.blockedSenders.includes(from)) return [];
+    if (now.clock.isOverdue === true) return [];
     const message = stateSlots.messageTable.messageOf(item);
     const action = actions.message('deliver', message);
     const before = [stateSlots.pop(channel)];
@@ -456,14 +459,15 @@ export class ChannelMoves {
   }
 
   /** The moves for faults of the messages in a channel, at any position in the queue. */
-  faults({ slot, to, channel }: ChannelSlot, value: number): readonly Move[] {
+  faults(queue: ChannelSlot, value: number): readonly Move[] {
+    const { slot, to, channel } = queue;
     const { stateSlots, actions } = this.#steps;
     const { messageTable, model } = stateSlots;
     const items = channel.items(value);
     const messages = items.map((item) => messageTable.messageOf(item));
     const kinds = this.#steps.messageFaults(to);
     stateSlots.inboxes.sizes.queueFaults += kinds.length * items.length;
-    const moves: Move[] = [];
+    const moves: Move[] = [...crashLossMoves(this.#steps, queue, value)];
     // The fault of one item in a row of equal ones leaves the same queue as that of any other.
     let queues: Partial<Record<FaultKindOn<'message'>, number>> = {};
     for (let at = 0; at < items.length; at += 1) {

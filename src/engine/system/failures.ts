@@ -2,7 +2,6 @@ import type { Time } from '../../protocol/faults.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
 import type { ProcessId } from '../../protocol/role.ts';
 import type { Timer } from '../statechart/local-state.ts';
-import type { LocalStep } from '../statechart/local-step.ts';
 import { timersCalled } from '../statechart/names.ts';
 import { isTimerCalled } from './action.ts';
 import { ticksOf, type Clock } from './time/clock.ts';
@@ -18,8 +17,15 @@ export interface Silence {
   readonly stopped: readonly ProcessId[];
   /** The processes that a partition separates from this one, in either direction. Sorted. */
   readonly cutOff: readonly ProcessId[];
-  /** The IDs of the timers whose awaited process has restarted. It sends no heartbeats for its earlier life. Sorted. */
-  readonly orphans: readonly string[];
+  /** The sessions whose client has restarted. It sends no heartbeats for its earlier life. See `sessions.ts`. */
+  readonly orphans: readonly SessionTimer[];
+}
+
+/** A running timer among the `failures` of a role, and one of the processes that it awaits. */
+export interface SessionTimer {
+  /** The ID of the timer. */
+  readonly id: string;
+  readonly client: ProcessId;
 }
 
 /** All heartbeats arrive. */
@@ -52,36 +58,26 @@ export function isFailureTimer(
   );
 }
 
-/** Whether a timer awaits processes, and none of them sends heartbeats. */
-export function areSilent({ stopped, cutOff }: Silence, awaited: readonly ProcessId[]): boolean {
-  return awaited.length > 0 && awaited.every((id) => stopped.includes(id) || cutOff.includes(id));
+/** Whether the timer with this ID awaits processes, and none of them sends heartbeats. */
+export function areSilent(
+  { stopped, cutOff, orphans }: Silence,
+  timer: string,
+  awaited: readonly ProcessId[],
+): boolean {
+  const isSilent = (client: ProcessId) =>
+    stopped.includes(client) ||
+    cutOff.includes(client) ||
+    orphans.some((one) => one.id === timer && one.client === client);
+  return awaited.length > 0 && awaited.every(isSilent);
 }
 
-/**
- * The silence after a change.
- *
- * @param abandoned - The IDs of the timers that become orphans if the change is a restart.
- */
-export function silenceAfter(
-  silence: Silence,
-  change: SilenceChange,
-  abandoned: readonly string[],
-): Silence {
+/** The silence after a change, apart from the sessions that a restart turns into orphans. */
+export function silenceAfter(silence: Silence, change: SilenceChange): Silence {
   if (change.kind === 'partition') return { ...silence, cutOff: change.cutOff.toSorted() };
   const { kind, process } = change;
   const others = silence.stopped.filter((id) => id !== process);
-  if (kind === 'crash' || kind === 'pause') {
-    return { ...silence, stopped: [...others, process].sort() };
-  }
-  const orphans = new Set([...silence.orphans, ...(kind === 'restart' ? abandoned : [])]);
-  return { ...silence, stopped: others, orphans: [...orphans].sort() };
-}
-
-/** The silence after a step of the process. A timer that starts anew is no orphan. */
-export function silenceAfterStep(silence: Silence, { next, timersBefore }: LocalStep): Silence {
-  if (silence.orphans.length === 0) return silence;
-  const kept = next.timers.filter((_, at) => silence.orphans.includes(timersBefore[at] ?? ''));
-  return { ...silence, orphans: kept.map(({ id }) => id).sort() };
+  const isStopped = kind === 'crash' || kind === 'pause';
+  return { ...silence, stopped: isStopped ? [...others, process].sort() : others };
 }
 
 /** A text key for a silence: equal exactly for equal ones, and empty if all heartbeats arrive. */

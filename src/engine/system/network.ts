@@ -115,6 +115,13 @@ export class MessageTable {
     return item - Math.min(count, this.ticksLeft(item) ?? 0);
   }
 
+  /** The item of another message that is due at the same time as `item`. */
+  itemLike(item: number, message: number): number {
+    return this.#delayMax === undefined
+      ? message
+      : message * (this.#delayMax + 1) + this.ticksLeft(item)!;
+  }
+
   /**
    * The number of a message that process `from` sends.
    *
@@ -377,29 +384,29 @@ export class Channel {
   /** The channel after an item is added at the end. */
   push(value: number, item: number): number {
     if (this.#contents[value]!.closed) return value;
-    return this.#with(value, [...this.items(value), item]);
+    return this.holding(value, [...this.items(value), item]);
   }
 
   /** The channel after its head is removed. */
   pop(value: number): number {
-    return this.#with(value, this.items(value).slice(1));
+    return this.holding(value, this.items(value).slice(1));
   }
 
   /** The channel without the item at `index`, counted from 0. */
   without(value: number, index: number): number {
-    return this.#with(value, this.items(value).toSpliced(index, 1));
+    return this.holding(value, this.items(value).toSpliced(index, 1));
   }
 
   /** The channel after the item at `index` is duplicated. The copy comes directly behind it. */
   doubled(value: number, index: number): number {
     const items = this.items(value);
-    return this.#with(value, items.toSpliced(index, 0, items[index]!));
+    return this.holding(value, items.toSpliced(index, 0, items[index]!));
   }
 
   /** The channel after the item at `index` moves to the head. */
   overtaken(value: number, index: number): number {
     const items = this.items(value);
-    return this.#with(value, [items[index] as number, ...items.toSpliced(index, 1)]);
+    return this.holding(value, [items[index] as number, ...items.toSpliced(index, 1)]);
   }
 
   /**
@@ -427,7 +434,7 @@ export class Channel {
     const { items, cut, deaf } = this.#contents[value]!;
     const isDue = items.some((item) => (this.#messageTable.ticksLeft(item) ?? count) < count);
     if (isDue && !cut && !deaf) return -1;
-    return this.#with(
+    return this.holding(
       value,
       items.map((item) => this.#messageTable.tickLater(item, count)),
     );
@@ -443,7 +450,8 @@ export class Channel {
     return this.#intern({ ...rest, items: items.map(itemLike) });
   }
 
-  #with(value: number, items: readonly number[]): number {
+  /** The channel with other items. */
+  holding(value: number, items: readonly number[]): number {
     const { cut, deaf, closed } = this.#contents[value]!;
     return this.#intern({ items, cut, deaf, closed });
   }

@@ -5,7 +5,8 @@ import type { Timer } from '../statechart/local-state.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { accurateTimeout, awaitedBy } from './accurate-timeouts.ts';
 import { amnesia, restart } from './chart-steps.ts';
-import { closingEffects } from './connections.ts';
+import { closingEffects, markingEffects } from './connections.ts';
+import { resendingEffects } from './crash-losses.ts';
 import type { Effect, Move } from './slot-tables.ts';
 import type { ProcessStep, ProcessSteps } from './process-steps.ts';
 import type { Pair } from './state-slots.ts';
@@ -109,7 +110,10 @@ export class ProcessMoves {
     if (!this.#steps.canFail('crash', index)) return [];
     const { stateSlots, actions } = this.#steps;
     const own = stateSlots.pairValue(index, this.#steps.table(index).crash(local), inbox);
-    const effects = this.#steps.crashEffects(index);
+    const effects = [
+      ...this.#steps.crashEffects(index),
+      ...resendingEffects(stateSlots, index, local),
+    ];
     return [{ own, action: actions.life('crash', index), effects }];
   }
 
@@ -123,6 +127,7 @@ export class ProcessMoves {
       ...this.#steps.resumeReceiving(index),
       ...stateSlots.noticed('restart', index),
       ...closingEffects(stateSlots, index),
+      ...markingEffects(stateSlots, index),
     ];
     const recovered = table.local(local).wake?.recovered ?? {};
     const step = { index, local, inbox };

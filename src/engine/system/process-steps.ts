@@ -24,7 +24,7 @@ import { cutText, labelOf } from './action.ts';
 import { withLostReplies } from './connections.ts';
 import type { ProcessState } from './process-states.ts';
 import type { NumberedStep, ProcessTable } from './process-table.ts';
-import { commitsFirst, storesTimers, writesTimer } from './server-restarts.ts';
+import { commitsFirst, cutsSteps, storesTimers, writesTimer } from './server-restarts.ts';
 import type { Effect, Move } from './slot-tables.ts';
 import type { StateSlots } from './state-slots.ts';
 
@@ -195,7 +195,7 @@ export class ProcessSteps {
     const move = this.moveOf(step);
     const variants = this.#withSuspicions(step, move) ?? [move];
     const whole = withLostReplies(this.stateSlots, index, step.outcome.step, variants);
-    const mayBeCut = this.stateSlots.model.faults.crash?.cutsBroadcast === true;
+    const mayBeCut = cutsSteps(this.stateSlots.model, this.table(index).declaration);
     if (!mayBeCut || !this.canFail('crash', index)) return whole;
     return [...whole, ...this.#cutMoves(step)];
   }
@@ -255,7 +255,7 @@ export class ProcessSteps {
     const { stateSlots } = this;
     const { next, step } = this.table(index).start(choice, offset);
     const whole = { next, effects: this.#sendsOf(index, step, undefined) };
-    const mayBeCut = stateSlots.model.faults.crash?.cutsBroadcast === true;
+    const mayBeCut = cutsSteps(stateSlots.model, this.table(index).declaration);
     if (!mayBeCut || !this.canFail('crash', index) || step.emissions.length === 0) return [whole];
     const cuts = this.#cutsOf(index, step, emptyDisk).map((cut) => ({
       text: cutText(cut),
@@ -296,7 +296,7 @@ export class ProcessSteps {
     const written = step.durable ?? (state.snapshot.context as Context);
     return this.#cutsOf(index, outcome.step, written).map((cut) => {
       const hasOldTimers = cut.writes === 0 && storesTimers(table.declaration);
-      const down = table.crash(hasOldTimers ? local : outcome.next, cut.written);
+      const down = table.crash(hasOldTimers ? local : outcome.next, cut.written, local);
       // The crash effects apply even if the process was down before, because its restart has made the channels listen
       // again.
       const sends = stateSlots.emissions(index, outcome.step, cut.emitted, (at) =>

@@ -38,10 +38,19 @@ import {
 } from './time/clock.ts';
 import { ClockReads, isTakenLater, type TimedModel } from './time/clock-reads.ts';
 import { timeAfter } from './time/horizon.ts';
-import { silenceAfterStep } from './failures.ts';
+import type { SessionTimer } from './failures.ts';
 import { Merging, type Trial } from './forms/merging.ts';
 import type { MessageTable } from './network.ts';
 import { storesTimers, withStoredTimers } from './server-restarts.ts';
+import {
+  earlierSenderOf,
+  hasSessions,
+  orphansAfter,
+  orphansAfterCrash,
+  sessionsIn,
+  sortedSessions,
+  type Sessions,
+} from './sessions.ts';
 import { isIgnored, StepTable } from './step-table.ts';
 import { StimulusTable, type Stimulus } from './stimulus-table.ts';
 import type { Action } from './action.ts';
@@ -87,6 +96,7 @@ export class ProcessTable {
   readonly #steps: StepTable;
   /** Whether the process can crash. */
   readonly #crashes: boolean;
+  readonly #hasSessions: boolean;
   readonly #chartSteps: ChartSteps;
   readonly timers: TimerTable;
   readonly #forms: ProcessForms;
@@ -115,6 +125,7 @@ export class ProcessTable {
     const { role, durable } = declaration;
     const { crash } = model.faults;
     this.#crashes = crash !== undefined && limitOf(crash) > 0 && isInScope(crash, declaration);
+    this.#hasSessions = hasSessions(declaration);
     const isCut = this.#crashes && crash?.cutsBroadcast === true;
     const durableOf = isCut ? (context: Context) => durablePart(context, durable) : undefined;
     this.#steps = new StepTable({
@@ -279,7 +290,7 @@ export class ProcessTable {
    */
   take(local: number, trigger: Trigger): NumberedStep {
     const isStart = trigger.kind === 'start';
-    if (!isStart && this.#isPlain(local)) {
+    if (!isStart && this.#isPlain(local) && !this.#isFromEarlierLife(trigger)) {
       const step = this.#chartSteps.stepOn(local, trigger);
       const stays = !step.taken && isIgnored(step, this.local(local).state);
       return {
@@ -323,6 +334,11 @@ export class ProcessTable {
     return this.onStep === undefined && !isTimed && this.locals.isHealthy(local);
   }
 
+  #isFromEarlierLife(trigger: Trigger): boolean {
+    if (!this.#hasSessions || trigger.kind !== 'event') return false;
+    return earlierSenderOf(this.declaration, trigger.event) !== undefined;
+  }
+
   /** The trigger of this process with the same data, which is always the same object. */
   triggerLike(trigger: Trigger): Trigger {
     if (trigger.kind === 'start') return trigger;
@@ -342,8 +358,9 @@ export class ProcessTable {
    * The local state after a crash: it keeps the durable context and the step of a later restart.
    *
    * @param context - The context at the time of the crash, or `emptyDisk`. Default: the current context.
+   * @param before - If the crash interrupts a step that leads to `local`, the local state before that step.
    */
-  crash(local: number, context?: Context): number {
+  crash(local: number, context?: Context, before = local): number {
     const { durable } = this.declaration;
     const { state, blockedSenders, input, silence } = this.local(local);
     const recovered =
@@ -355,8 +372,34 @@ export class ProcessTable {
       clock: this.#clockWhileDown(local, recovered),
       blockedSenders,
       input,
-      silence: { ...silence, orphans: [] },
+      silence: { ...silence, orphans: this.#orphansWhileDown([before, local], recovered) },
     });
+  }
+
+  #orphansWhileDown(locals: readonly number[], recovered: Context): readonly SessionTimer[] {
+    const states = locals.map((local) => this.local(local));
+    if (states.every(({ silence }) => silence.orphans.length === 0)) return [];
+    const down = stateWhileDown(
+      this.#chartSteps.restartStep(recovered, states[0]!).step,
+      recovered,
+    );
+    return sortedSessions(
+      states.flatMap((one) => orphansAfterCrash(this.declaration, this.#sessionsOf(one), down)),
+    );
+  }
+
+  #sessionsOf({ state, silence: { orphans } }: ProcessState): Sessions {
+    return { all: sessionsIn(this.declaration, state), orphans };
+  }
+
+  /** A condition with the orphans after a step from a local state. */
+  #withOrphans(from: ProcessCondition, local: number, step: LocalStep, trigger?: Trigger) {
+    const isEarlier = trigger !== undefined && this.#isFromEarlierLife(trigger);
+    if (from.silence.orphans.length === 0 && !isEarlier) return from;
+    const message = trigger?.kind === 'event' ? trigger.event : undefined;
+    const before = this.#sessionsOf(this.local(local));
+    const orphans = orphansAfter(this.declaration, before, step, message);
+    return { ...from, silence: { ...from.silence, orphans } };
   }
 
   /**
@@ -370,11 +413,18 @@ export class ProcessTable {
       return withoutTimers(clock);
     const { step } = this.#chartSteps.restartStep(recovered, from);
     const stored = withStoredTimers(step, idsOf(state.timers));
-    return clockAfterStep(clock, state.timers, stored, this.#model.time);
+    return this.#clockAfter(clock, state.timers, stored);
+  }
+
+  #clockAfter(before: Clock, timers: readonly Timer[], changes: TimerChanges): Clock {
+    const clock = clockAfterStep(before, timers, changes, this.#model.time);
+    const isOver = clock.isOverdue === true && !this.timers.hasExpired(changes.next, clock, 1);
+    return isOver ? { ...clock, isOverdue: false } : clock;
   }
 
   #restarted(local: number, { step, readsClock }: Start): NumberedStep {
-    const from = this.#watching(this.locals.conditionOf(local), readsClock);
+    const watching = this.#watching(this.locals.conditionOf(local), readsClock);
+    const from = this.#withOrphans(watching, local, step);
     if (from.clock.remaining.length === 0) return this.#outcome(step, from, []);
     const { timers } = this.local(local).state;
     return this.#outcome(step, from, timers, withStoredTimers(step, idsOf(timers)));
@@ -448,7 +498,8 @@ export class ProcessTable {
     const { state } = this.local(local);
     const before = this.#watching(from, this.#dependsOnTime(local, trigger, step));
     const stays = before === from && !from.paused && isIgnored(step, state);
-    return stays ? { next: local, step } : this.#outcome(step, before, state.timers);
+    if (stays) return { next: local, step };
+    return this.#outcome(step, this.#withOrphans(before, local, step, trigger), state.timers);
   }
 
   /** Whether a step at the horizon reads the clock, unless the chart ignores its event for good. */
@@ -503,12 +554,12 @@ export class ProcessTable {
     timers: readonly Timer[],
     changes: TimerChanges = step,
   ): NumberedStep {
-    const { input, blockedSenders } = from;
+    const { input, blockedSenders, silence } = from;
     const { id, server } = this.declaration;
     if (server !== undefined && this.#model.time.timeouts === 'timed') {
       requireLifetimes(id, step.next.timers, this.#model.time);
     }
-    const stepped = clockAfterStep(from.clock, timers, changes, this.#model.time);
+    const stepped = this.#clockAfter(from.clock, timers, changes);
     // Heartbeats restart timers without a step, so the order in which steps have started them says nothing.
     const hasTurns =
       stepped.turns.length === 0 || !step.next.timers.some((timer) => this.timers.mayFail(timer));
@@ -519,7 +570,6 @@ export class ProcessTable {
       return from.suspects[timers.findIndex((timer) => timer.id === before)] ?? [];
     });
     const suspects = kept.some((each) => each.length > 0) ? kept : noSuspects;
-    const silence = silenceAfterStep(from.silence, step);
     const condition = { input, paused: false, clock, blockedSenders, suspects, silence };
     return { next: this.#up(this.#steps.numberAfter(step), condition), step };
   }

@@ -1,9 +1,17 @@
 /** What a crash does to the writes and the timers of a ready-made server: see ADR 39. */
-import type { ProcessDeclaration } from '../../protocol/model.ts';
+import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
 import type { TimerChanges } from './time/clock.ts';
 
 type Server = Pick<ProcessDeclaration, 'server'>;
+
+/**
+ * Whether a crash can interrupt the steps of a process. A server with connections needs no such crashes: its steps are
+ * atomic, and a crash after one can lose its messages.
+ */
+export function cutsSteps({ faults }: Pick<Model, 'faults'>, { server }: Server): boolean {
+  return faults.crash?.cutsBroadcast === true && server?.connection === undefined;
+}
 
 /** Whether each step writes everything at once, before it emits anything. The order of the chart's actions doesn't count. */
 export function commitsFirst({ server }: Server): boolean {

@@ -442,14 +442,15 @@ export class System {
   #listOwners(): readonly Owner[] {
     const { processes, environmentSlot, isTimed, partitions, channels, model } = this.stateSlots;
     const hasFaults = faultKindsOn('message').some((kind) => budgetOf(model, kind) !== undefined);
+    const mayBreak = (index: number) => model.processes[index]!.server?.connection !== undefined;
     const moves = environmentSlot >= 0 && (isTimed || partitions.length > 0);
     return [
       ...[...processes.keys()].map((slot) => ({ slot, feed: -1 })),
       // A tick that changes nothing is not a move.
       ...(moves ? [{ slot: environmentSlot, feed: -1, skipsUnchanged: true }] : []),
-      ...channels.flatMap(({ slot, to }) => [
+      ...channels.flatMap(({ slot, from, to }) => [
         { slot: to, feed: slot },
-        ...(hasFaults ? [{ slot, feed: -1 }] : []),
+        ...(hasFaults || [from, to].some(mayBreak) ? [{ slot, feed: -1 }] : []),
       ]),
     ];
   }

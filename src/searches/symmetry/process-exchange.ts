@@ -1,3 +1,4 @@
+import { sortedSessions } from '../../engine/system/sessions.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import { absent, PairMap } from '../../engine/explore/pair-map.ts';
 import { separates, type Partition } from '../../protocol/faults.ts';
@@ -116,7 +117,9 @@ export class Exchange {
       silence: {
         stopped: this.#renamed(silence.stopped).toSorted(),
         cutOff: this.#renamed(silence.cutOff).toSorted(),
-        orphans: silence.orphans,
+        orphans: sortedSessions(
+          silence.orphans.map(({ id, client }) => ({ id, client: this.#renamed(client) })),
+        ),
       },
     });
   }

@@ -244,6 +244,10 @@ export class SymbolicSteps implements SymbolRules {
     return [clock, ...ends].every((end) => terms.isAtMost(ticks[id]!, end));
   }
 
+  isOverdue({ declaration, ticks }: ReferenceProcess, id: string): boolean {
+    return !this.terms.isAtMost(this.waits.clockOf(declaration.id).symbol, ticks[id]!);
+  }
+
   isSameData(one: unknown, other: unknown): boolean {
     return this.reporter.operators.isSameData(one, other);
   }

@@ -9,6 +9,7 @@ import {
   type ReferenceMessage,
   type ReferenceState,
 } from '../../engine/reference/reference-steps.ts';
+import { needsMarks } from '../../engine/system/sessions.ts';
 import { Cases, type ZoneVariable } from './cases.ts';
 import type { SymbolicSteps } from './local-steps.ts';
 import { withTerms, type OpenMessage, type StateShape } from './shapes.ts';
@@ -38,7 +39,9 @@ export class Piles {
 
   /** Starts to reduce, unless it has started or the model looks at single messages in a pile. Returns whether it did. */
   turnOn(): boolean {
-    const { network, time } = this.#steps.model;
+    const { network, time, faults, processes } = this.#steps.model;
+    // A restart would turn a pile into a single marked message.
+    if (faults.crash?.restart === true && processes.some(needsMarks)) return false;
     const mayWait = network.delivery === 'keeps' || network.ignored === 'deferred';
     if (this.isOn || mayWait || network.reordering || time.timeouts === 'accurate') return false;
     return (this.isOn = true);
@@ -99,11 +102,10 @@ export function withRestOfPile(
   after: readonly OpenMessage[],
 ): readonly OpenMessage[] {
   const { low, high, due } = boundsOf(pile);
-  return after.toSpliced(
-    before.indexOf(pile),
-    0,
-    withTerms(pile, [...high, ...due, ...low, ...high]),
-  );
+  // A resent request may be ahead of the pile in the list.
+  const place = before.indexOf(pile);
+  const at = place === 0 ? 0 : after.indexOf(before[place - 1]!) + 1;
+  return after.toSpliced(at, 0, withTerms(pile, [...high, ...due, ...low, ...high]));
 }
 
 /** The newest copy stays apart, because it is often the only one that its receiver accepts. */

@@ -13,7 +13,8 @@ import { roleOf, type Action } from '../../engine/system/action.ts';
 import { getOrMake } from '../../base/maps.ts';
 import { canFail } from '../../protocol/faults.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
-import { noticesRestarts, serverTraits } from '../../protocol/server.ts';
+import { noticesRestarts } from '../../protocol/server.ts';
+import { needsMarks } from '../../engine/system/sessions.ts';
 import { Cases, Unsupported, type Case, type AnsweredTest, type ZoneVariable } from './cases.ts';
 import { openDelay } from './holes.ts';
 import { IdLists } from './id-lists.ts';
@@ -387,11 +388,14 @@ function neighborhoodsOf(model: Model): readonly Neighborhood[] {
     ),
     sees: seesAll ? () => true : sees,
   });
-  // A set ignores a message that is in flight already, and so does a restart with `connectionClosed`.
+  // A set ignores a message that is in flight already. A restart and a lost reply also look at the earlier requests.
   const mayRestart = (process: ProcessDeclaration) =>
     faults.crash?.restart === true && canFail(model, 'crash', process);
-  const seesSent = (process: ProcessDeclaration, to: string) =>
-    network.order === 'set' || (mayRestart(process) && noticesRestarts(serverTraits(model, to)));
+  const seesSent = (process: ProcessDeclaration, to: string) => {
+    const receiver = processes.find(({ id }) => id === to)!;
+    if (network.order === 'set' || receiver.server?.connection !== undefined) return true;
+    return mayRestart(process) && (noticesRestarts(receiver.server) || needsMarks(receiver));
+  };
   const { partition } = faults;
   return [
     ...processes.map((one) =>

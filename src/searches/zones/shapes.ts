@@ -283,7 +283,7 @@ export class ShapeTable {
       terms.giveUp('makes a running timer await another process');
     const running = order.filter((timer) => !renewed.includes(timer));
     const suspected = Object.entries(suspects).filter(([, others]) => others.length > 0);
-    const key = `${declaration.id} ${own.id} ${input} ${paused} ${order.join()}|${suspected.join(' ')}|${orphans.join()}|${failing.join()}`;
+    const key = `${declaration.id} ${own.id} ${input} ${paused} ${order.join()}|${suspected.join(' ')}|${JSON.stringify(orphans)}|${failing.join()}`;
     const part = this.#intern(key, () => {
       const ends = running.map((timer) =>
         terms.variable(`timer ${declaration.id} ${timer}`, 'time', ''),

@@ -61,10 +61,12 @@ const adviseConnections = ({ network }: LiveRun) =>
 function findLoss(run: LiveRun, steps: readonly LiveStep[]): BrokenAssumption | undefined {
   const { live, snapshots } = run;
   if (live.model.network.order === 'connections') return undefined;
-  const at = steps.findIndex(({ kind }, index) => {
+  const at = steps.findIndex(({ kind, offer }, index) => {
     const [before, after] = [snapshots[index]!, snapshots[index + 1]!];
     const isDropping = kind === 'partition' && after.inFlight.length < before.inFlight.length;
-    return kind === 'drop' || isDropping || after.cutOff.length > 0;
+    return (
+      (kind === 'drop' && offer.inCrash === undefined) || isDropping || after.cutOff.length > 0
+    );
   });
   if (at < 0) return undefined;
   const says = `This run needs a loss without a reconnect: in step ${at + 1}, a message is lost and neither end notices.`;

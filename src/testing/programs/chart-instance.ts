@@ -12,6 +12,15 @@ import {
   storesTimers,
   withStoredTimers,
 } from '../../engine/system/server-restarts.ts';
+import {
+  hasSessions,
+  includesSession,
+  laterSessionsOf,
+  markOf,
+  needsMarks,
+  orphansAfter,
+  sessionsIn,
+} from '../../engine/system/sessions.ts';
 import type { TimerChanges } from '../../engine/system/time/clock.ts';
 import { memoize } from '../../base/maps.ts';
 import { startTime } from '../../protocol/clock-time.ts';
@@ -42,16 +51,23 @@ export interface ChartSetup {
   readonly disk: Disk;
   /** Those that ran before a crash. */
   readonly timers?: readonly RunningTimer[] | undefined;
-  /** The number of times that another process has started, and whether its heartbeats arrive. */
-  readonly watch: (other: ProcessId) => { readonly starts: number; readonly isHeard: boolean };
+  readonly watch: (other: ProcessId) => WatchedProcess;
+}
+
+/** What the sessions of a chart need to know about another process. */
+interface WatchedProcess {
+  /** How often it has started. */
+  readonly starts: number;
+  /** Whether its heartbeats arrive. */
+  readonly isHeard: boolean;
+  /** False if it has restarted, and has sent nothing to this chart since. */
+  readonly isKnown: boolean;
 }
 
 interface ChartTimer extends RunningTimer {
   readonly id: string;
-  /** How often the awaited processes have started, all together. */
-  readonly starts?: number;
-  /** Whether an awaited process has restarted, and so will never renew the timer. */
-  readonly isOrphan?: boolean;
+  /** For the timer of a session, the start of each client whose heartbeats it awaits, counted from 1. 0 for an earlier start. */
+  readonly lives?: Readonly<Record<ProcessId, number>>;
 }
 
 /** The key of a chart's durable context on its disk. */
@@ -87,7 +103,8 @@ export class ChartInstance implements Instance {
           )
         : step;
     const timers = changes === undefined ? this.#timers : this.#timersAfter(changes, clockMs);
-    this.#timers = timers.map((timer) => this.#withHeartbeats(timer, clockMs));
+    const sessions = step === undefined ? timers : this.#withLives(timers, step, input);
+    this.#timers = sessions.map((timer) => this.#withHeartbeats(timer, clockMs));
     const stimuli = stimuliIn(declaration, state.snapshot) as readonly EventData[];
     return {
       effects: step === undefined ? [] : this.#listEffects(step, input),
@@ -97,7 +114,7 @@ export class ChartInstance implements Instance {
       answers: state.answers.filter((answer) => take({ kind: 'answer', answer }).taken),
       isVolatile:
         (this.#isTimed && stimuli.length + state.answers.length > 0) ||
-        this.#timers.some(({ starts }) => starts !== undefined),
+        this.#timers.some(({ lives }) => lives !== undefined),
       chart: { state, timers: this.#timers },
     };
   }
@@ -176,25 +193,44 @@ export class ChartInstance implements Instance {
     return [...kept, ...started];
   }
 
+  /** The timers after a step, each with the lives of the clients that it awaits: see `sessions.ts`. */
+  #withLives(timers: readonly ChartTimer[], step: LocalStep, input: InstanceInput) {
+    const { declaration, model, watch } = this.#setup;
+    if (!hasSessions(declaration)) return timers;
+    const earlier = input.kind === 'start' ? (this.#setup.timers ?? []) : this.#timers;
+    const all = (earlier as readonly ChartTimer[]).flatMap(({ id, lives = {} }) =>
+      Object.entries(lives).map(([client, life]) => ({ id, client, life })),
+    );
+    const old = all.filter(({ client, life }) => life !== watch(client).starts);
+    const unheard = model.processes.filter(
+      ({ id }) => needsMarks(declaration) && !watch(id).isKnown,
+    );
+    const before = { all, orphans: [...old, ...unheard.map(({ id }) => laterSessionsOf(id))] };
+    const isOld = input.kind === 'deliver' && input.isFromEarlierLife === true;
+    const message = isOld ? { type: '', from: input.from, ...markOf(input.from) } : undefined;
+    const orphans = orphansAfter(declaration, before, step, message);
+    const sessions = sessionsIn(declaration, step.next);
+    return timers.map(({ lives: _lives, ...timer }): ChartTimer => {
+      const lives = sessions
+        .filter(({ id }) => id === timer.id)
+        .map((one) => [one.client, includesSession(orphans, one) ? 0 : watch(one.client).starts]);
+      return lives.length === 0 ? timer : { ...timer, lives: Object.fromEntries(lives) as never };
+    });
+  }
+
   /** Applies a role's `failures`, as `reference-failures.ts` does in ticks. */
   #withHeartbeats(timer: ChartTimer, clockMs: number): ChartTimer {
     const { declaration, model, watch } = this.#setup;
-    if (timer.isOrphan === true || !isFailureTimer(declaration, timer.name)) return timer;
-    const awaiting = awaitingName(declaration, timer.name);
-    if (awaiting === undefined) return { ...timer, isFailure: true };
-    const context = this.#state!.snapshot.context as Context;
-    const awaited = [
-      ...declaration.awaits[awaiting]!({ ...declaration, context, timer: timer.name }),
-    ]
-      .filter((id) => id !== declaration.id)
-      .map(watch);
-    const starts = awaited.reduce((sum, other) => sum + other.starts, 0);
-    if (timer.isFailure === false && starts !== timer.starts) return { ...timer, isOrphan: true };
-    const isFailure = awaited.length === 0 || awaited.some(({ isHeard }) => isHeard);
-    if (isFailure === timer.isFailure) return { ...timer, starts };
+    if (!isFailureTimer(declaration, timer.name)) return timer;
+    if (awaitingName(declaration, timer.name) === undefined) return { ...timer, isFailure: true };
+    const lives = Object.entries(timer.lives ?? {});
+    const isRenewing = ([client, life]: readonly [ProcessId, number]) =>
+      watch(client).isHeard && watch(client).starts === life;
+    const isFailure = lives.length === 0 || lives.some(isRenewing);
+    if (isFailure === timer.isFailure) return timer;
     const { tick = 1, delayMax = Infinity } = model.time;
     const isRenewed = isFailure && delayMax * tick < timer.delayMs;
-    return { ...timer, starts, isFailure, dueMs: isRenewed ? Infinity : clockMs + timer.delayMs };
+    return { ...timer, isFailure, dueMs: isRenewed ? Infinity : clockMs + timer.delayMs };
   }
 
   /** Timers fire in the order in which they are due, and equal ones in the order in which they were started. */

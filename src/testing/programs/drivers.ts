@@ -40,13 +40,24 @@ export async function driveRandomly(run: LiveRun, rules: RandomRules): Promise<v
     },
   };
   while (!judge.isOver && steps.length < rules.stepsMax) {
-    const move = choose(offers, steps.length, findAchiever(run));
+    const move = drawCrashLoss(run, rules) ?? choose(offers, steps.length, findAchiever(run));
     if (move === undefined) return;
     await run.take(move);
     if (move.kind !== 'stimulus') continue;
     stimulated.push(move.offer.process);
     spent = listSpent(run, stimulated);
   }
+}
+
+/** How often a step loses a message if the crash of a server allows that. The crash itself was the rare event. */
+const crashLossShare = 0.4;
+
+function drawCrashLoss({ offers, processes }: LiveRun, { fraction }: RandomRules) {
+  if (!processes.some(({ instance, declaration }) => !instance && declaration.server))
+    return undefined;
+  const losses = offers.list('drop').filter(({ inCrash }) => inCrash !== undefined);
+  if (losses.length === 0 || fraction() >= crashLossShare) return undefined;
+  return { kind: 'drop', offer: losses[Math.floor(fraction() * losses.length)]! } as const;
 }
 
 /** The process that has just reached a milestone: see `Strategy`. */

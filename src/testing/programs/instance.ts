@@ -22,7 +22,13 @@ export type Disk = ReadonlyMap<string, unknown>;
 /** The cause of a step. */
 export type InstanceInput =
   | { readonly kind: 'start' }
-  | { readonly kind: 'deliver'; readonly from: ProcessId; readonly packet: Packet }
+  | {
+      readonly kind: 'deliver';
+      readonly from: ProcessId;
+      readonly packet: Packet;
+      /** Whether the sender has restarted since it sent the packet. */
+      readonly isFromEarlierLife?: boolean;
+    }
   | { readonly kind: 'timeout'; readonly timer: RunningTimer }
   | { readonly kind: 'stimulus'; readonly event: EventData }
   | { readonly kind: 'answer'; readonly answer: Answer }

@@ -1,8 +1,17 @@
+import { isObject } from '../../protocol/records.ts';
 import type { StepOffer } from '../../searches/walks/strategies.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import { separates, type Partition } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { ProcessId } from '../../protocol/role.ts';
+import {
+  lostReplies,
+  requestField,
+  requestLosses,
+  resendIndex,
+  restoreWatches,
+  type CrashLoss,
+} from '../../protocol/server-crashes.ts';
 import {
   closesConnection,
   connectionClosed,
@@ -27,6 +36,16 @@ export interface LiveMessage extends StepOffer {
   readonly sentMs: number;
   /** The key of the step that has sent it. */
   readonly cause: number;
+  /** How often its sender had started when it was sent. */
+  readonly life: number;
+  /** For the reply of a server that can crash, the request that it answers. */
+  readonly request?: Packet;
+}
+
+/** A message that can be lost now, because a ready-made server is down. */
+export interface LostInCrash {
+  readonly message: LiveMessage;
+  readonly loss: CrashLoss;
 }
 
 /** One end of an open connection. */
@@ -81,7 +100,7 @@ export class LiveNetwork {
       const type = findMessageType(packet.body) ?? packet.type;
       requireRequest(this.#model, { ...packetEvent(packet), type, from: sender.id, to });
     }
-    const message = this.#makeMessage(sender, receiver, packet);
+    const message = withRequestApart(this.#makeMessage(sender, receiver, packet));
     const isClosed = this.#ends && sender !== receiver && !this.#ends.get(message.channel)?.maySend;
     const isLost =
       isClosed === true || this.#isDropped(message) || this.#isClosing(receiver, sender);
@@ -99,6 +118,61 @@ export class LiveNetwork {
       ),
       ...servers.map((id) => this.#makeMessage(client, this.#run.findProcess(id), packet)),
     ];
+  }
+
+  /** Lets client libraries react to the crash of a server: see `server-crashes.ts`. */
+  resendAfterCrash(server: LiveProcess): void {
+    const resends = server.declaration.server?.connection?.resends;
+    // With the order `connections`, a client hears of the crash, and reacts itself.
+    if (resends === undefined || this.#ends !== undefined) return;
+    for (const { from, ...body } of resends(server.output.context as never))
+      this.#resend(this.#run.findProcess(from), server, { kind: 'message', type: body.type, body });
+  }
+
+  /** The messages that can be lost because a server is down. */
+  listCrashLosses(): readonly LostInCrash[] {
+    const mayRestart = this.#model.faults.crash?.restart === true;
+    const isUp = (id: ProcessId) => this.#run.findProcess(id).instance !== undefined;
+    return this.#run.processes.flatMap(({ id, instance, declaration }) => {
+      const connection = declaration.server?.connection;
+      if (connection === undefined || instance !== undefined) return [];
+      const requests = this.inFlight.filter((one) => one.process === id && this.mayFail(one));
+      const replies = this.inFlight.filter(({ from }) => from === id);
+      const lossOf = (message: LiveMessage): readonly LostInCrash[] => {
+        const { channel, queue: stream, process: client } = message;
+        const queue = replies.filter((one) => one.channel === channel && one.queue === stream);
+        const events = queue.map(({ type, request }) => ({ type, [requestField]: request?.body }));
+        const isRestored = requests.some(
+          (one) => one.from === client && one.type === restoreWatches,
+        );
+        return lostReplies(connection, events, mayRestart && isUp(client))
+          .filter(({ at, endsWatches }) => queue[at] === message && !(endsWatches && isRestored))
+          .map(({ loss }) => ({ message, loss }));
+      };
+      const lostRequests = requests.flatMap((message) => {
+        const queue = this.inFlight.filter(({ channel }) => channel === message.channel);
+        const losses = requestLosses(connection, queue, queue.indexOf(message));
+        return losses.flatMap((loss) =>
+          loss === 'lost' || isUp(message.from) ? { message, loss } : [],
+        );
+      });
+      return [...(mayRestart ? lostRequests : []), ...replies.flatMap(lossOf)];
+    });
+  }
+
+  /** Takes one of {@link listCrashLosses}. */
+  loseInCrash({ message, loss }: LostInCrash): void {
+    this.#remove(message);
+    if (loss === 'lost') return;
+    if (message.request === undefined) this.inFlight.push(message);
+    else this.#resend(message.receiver, this.#run.findProcess(message.from), message.request);
+  }
+
+  #resend(client: LiveProcess, server: LiveProcess, packet: Packet): void {
+    const message = this.#makeMessage(client, server, packet);
+    const queue = this.inFlight.filter(({ channel }) => channel === message.channel);
+    const ahead = queue[resendIndex(queue) - 1];
+    this.inFlight.splice(ahead === undefined ? 0 : this.inFlight.indexOf(ahead) + 1, 0, message);
   }
 
   #isClosing(client: LiveProcess, server: LiveProcess): boolean {
@@ -132,6 +206,7 @@ export class LiveNetwork {
       queue: queue ?? (this.#ends && 0),
       sentMs: this.#run.elapsedMs,
       cause: this.#run.steps.at(-1)?.key ?? -1,
+      life: sender.starts,
     };
   }
 
@@ -144,7 +219,7 @@ export class LiveNetwork {
     /** For each channel, a bit for each queue whose head has been seen. A notice is in all queues. */
     const seen: number[] = [];
     return this.inFlight.filter(({ from, receiver, packet: { kind }, channel, queue }) => {
-      if (receiver.instance === undefined || receiver.isPaused) return false;
+      if (receiver.instance === undefined || receiver.isPaused || isOverdue(receiver)) return false;
       // An asynchronous start may need a reply, so other messages don't hold that up.
       const isStarting = receiver.output.context === undefined;
       if (isStarting && (kind === 'message' || kind === 'request')) return false;
@@ -248,4 +323,26 @@ export class LiveNetwork {
     const notice = this.#makeMessage(peer, own, { kind: 'notice', type, body: undefined });
     this.inFlight.push(notice);
   }
+}
+
+/** A reply without its request in the body, where a program would see it. */
+function withRequestApart(message: LiveMessage): LiveMessage {
+  const { packet } = message;
+  if (!isObject(packet.body) || !(requestField in packet.body)) return message;
+  const { [requestField]: asked, ...body } = packet.body;
+  const content = { type: (asked as { readonly type: string }).type, body: asked };
+  const request: Packet =
+    packet.kind === 'reply'
+      ? { ...content, kind: 'request', id: packet.id }
+      : { ...content, kind: 'message' };
+  return { ...message, packet: { ...packet, body }, request };
+}
+
+/** Whether requests have to wait until a key has expired: see `ServerTraits.expiresOnRequest`. */
+function isOverdue({ declaration, output, clockMs }: LiveProcess): boolean {
+  const isLifetime = declaration.server?.expiresOnRequest;
+  if (isLifetime === undefined) return false;
+  return (
+    output.chart?.timers.some(({ name, dueMs }) => dueMs < clockMs && isLifetime(name)) === true
+  );
 }

@@ -2,6 +2,7 @@ import { inStep } from '../../base/errors.ts';
 import type { ChosenMove } from '../../searches/walks/strategies.ts';
 import type { EventData } from '../../engine/system/action.ts';
 import { listOrders } from '../../engine/system/any-order.ts';
+import { cutsSteps } from '../../engine/system/server-restarts.ts';
 import type { FaultKind } from '../../protocol/faults.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
 import type { ProcessId } from '../../protocol/role.ts';
@@ -40,6 +41,8 @@ export interface LiveProcess {
   clockMs: number;
   isPaused: boolean;
   starts: number;
+  /** For each sender, how often it had started when it sent its newest delivered message. */
+  readonly heardLives: Map<ProcessId, number>;
 }
 
 /** A move that a run has taken, with what came of it. Its `amount` and `cut` are those that have had an effect. */
@@ -155,6 +158,7 @@ export class LiveRun {
       clockMs: 0,
       isPaused: false,
       starts: 0,
+      heardLives: new Map(),
     }));
     this.network = new LiveNetwork(this, live.model);
     this.judge = new RunJudge(this);
@@ -195,7 +199,14 @@ export class LiveRun {
     switch (kind) {
       case 'deliver':
         this.network.deliver(message);
-        return { kind, from: message.from, packet: this.#inChosenOrder(step, message) };
+        if (message.life > (process.heardLives.get(message.from) ?? 1))
+          process.heardLives.set(message.from, message.life);
+        return {
+          kind,
+          from: message.from,
+          packet: this.#inChosenOrder(step, message),
+          isFromEarlierLife: message.life < this.findProcess(message.from).starts,
+        };
       case 'timeout':
       case 'tick':
       case 'drift':
@@ -208,6 +219,7 @@ export class LiveRun {
       case 'drop':
       case 'duplicate':
       case 'reorder':
+        if (offer.inCrash !== undefined) return void this.network.loseInCrash(offer.inCrash);
         this.#spend(kind, process);
         return void this.network[kind](message);
       case 'crash':
@@ -312,7 +324,7 @@ export class LiveRun {
   }
 
   #instantiate(
-    { id, index, declaration, starts, disk, timers }: LiveProcess,
+    { id, index, declaration, starts, disk, timers, heardLives }: LiveProcess,
     mayLog: boolean,
   ): Instance {
     const { live, network } = this;
@@ -331,11 +343,12 @@ export class LiveRun {
       });
     }
     const watch = (otherId: ProcessId) => {
-      if (!live.ids.includes(otherId)) return { starts: 0, isHeard: true };
+      if (!live.ids.includes(otherId)) return { starts: 0, isHeard: true, isKnown: true };
       const other = this.findProcess(otherId);
       const isSilent = !other.instance || (other.isPaused && declaration.suspectsPaused === true);
       const isApart = network.isCut(id, otherId) || network.isCut(otherId, id);
-      return { starts: other.starts, isHeard: !isSilent && !isApart };
+      const isKnown = other.starts <= (heardLives.get(otherId) ?? 1);
+      return { starts: other.starts, isHeard: !isSilent && !isApart, isKnown };
     };
     const input = declaration.inputs[model.starts[seed % model.starts.length]![index]!];
     const stepper = live.stepperFor(declaration);
@@ -368,7 +381,7 @@ export class LiveRun {
   }
 
   #mayCut(process: LiveProcess): boolean {
-    return this.live.model.faults.crash?.cutsBroadcast === true && this.offers.mayCrash(process);
+    return cutsSteps(this.live.model, process.declaration) && this.offers.mayCrash(process);
   }
 
   #perform(process: LiveProcess, effect: InstanceEffect): unknown {
@@ -401,6 +414,7 @@ export class LiveRun {
     process.isPaused = false;
     this.#outages.set(process.id, this.elapsedMs);
     this.network.reconnect();
+    this.network.resendAfterCrash(process);
     if (!this.judge.readsProcesses) return;
     // Properties see the context with which the process would restart. A trial start shows it, and has no effects.
     const trial = this.#instantiate(process, false);

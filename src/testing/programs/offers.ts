@@ -12,13 +12,15 @@ import {
 import type { Model } from '../../protocol/model.ts';
 import { isConnection } from '../../protocol/server.ts';
 import type { InstanceInput } from './instance.ts';
-import type { LiveMessage } from './live-network.ts';
+import type { LiveMessage, LostInCrash } from './live-network.ts';
 import type { LiveProcess, LiveRun } from './live-run.ts';
 
 /** Something that can happen in a live run, with what the run needs to let it happen. */
 export interface LiveOffer extends StepOffer, Partial<Pick<LiveMessage, 'packet' | 'cause'>> {
   readonly input?: InstanceInput;
   readonly partition?: Partition;
+  /** Present for a `drop` that the crash of a server causes. It takes no budget. */
+  readonly inCrash?: LostInCrash;
 }
 
 /** Lists the steps that are possible in the current state of a run. Each kind is listed only if a strategy asks for it. */
@@ -116,6 +118,10 @@ export class LiveOffers implements Offers<LiveOffer> {
       case 'tick':
         return this.slackMs > 0 ? [everywhere, ...this.#findSlowClocks()] : [];
       case 'drop':
+        return [
+          ...this.#findMessages(kind),
+          ...network.listCrashLosses().map((inCrash) => ({ ...inCrash.message, inCrash })),
+        ];
       case 'duplicate':
       case 'reorder':
         return this.#findMessages(kind);

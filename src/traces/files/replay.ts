@@ -1,7 +1,7 @@
 import { FaultlineError } from '../../base/errors.ts';
 import { Successors } from '../../engine/explore/transition-system.ts';
 import { isCounted, untimed } from '../../protocol/faults.ts';
-import { modelOf, withFlags, type Model } from '../../protocol/model.ts';
+import { modelOf, withFlags, type Model, withServersUnder } from '../../protocol/model.ts';
 import { withRoomFor } from '../../protocol/free-play.ts';
 import { legacyValues } from '../../protocol/parameters.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
@@ -146,7 +146,11 @@ function propertyOf(protocol: Protocol, { property }: TraceFile): NamedProperty 
 function modelFor(protocol: Protocol, file: TraceFile): Model {
   const { mutation, network, faults, time = untimed, ticksPerError } = file;
   const parameters = { ...legacyValues(protocol.parameters), ...file.parameters };
-  const model = modelOf(withRoomFor(protocol, parameters), { parameters, mutation });
+  const plain = modelOf(withRoomFor(protocol, parameters), { parameters, mutation });
+  // The chart of a ready-made server depends on who can crash, which an option may have changed.
+  const model = plain.processes.some(({ server }) => server)
+    ? withServersUnder(plain, faults)
+    : plain;
   const roles = Object.keys(protocol.rolesFor(model.parameters));
   // The limit on delayMax protects searches. In a trace with fine ticks, delayMax may be far higher.
   const limited = time.delayMax ? { ...time, delayMax: 1 } : time;

@@ -23,7 +23,8 @@ import { ModelStepper } from '../simulation/stepper.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { checkDigits } from './check-digits.ts';
 import { withEarlierClockErrors } from './earlier-drift.ts';
-import { withChangedRoles, withEarlierServers, withoutOrder } from './earlier-servers.ts';
+import { withChangedRoles } from '../../protocol/server-crashes.ts';
+import { withEarlierServers, withoutOrder } from './earlier-servers.ts';
 import {
   legacySettings,
   linkLengthMax,

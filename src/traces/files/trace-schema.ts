@@ -150,7 +150,14 @@ const plainProcessKinds = { pause: 'pause', resume: 'resume' } as const satisfie
 
 const action = z
   .discriminatedUnion('kind', [
-    z.object({ kind: z.enum(['deliver', ...faultKindsOn('message')]), ...delivery }),
+    z.object({
+      kind: z.enum(['deliver', ...faultKindsOn('message')]),
+      ...delivery,
+      inCrash: described(
+        z.exactOptional(z.enum(['lost', 'resent'])),
+        'Present if the crash of a server drops the message. With "resent", its request is sent again.',
+      ),
+    }),
     timeout,
     stimulus,
     answer,

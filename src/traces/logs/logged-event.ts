@@ -7,6 +7,7 @@ import {
   type FaultKindOn,
 } from '../../protocol/faults.ts';
 import { modelOf, withFlags, type Model, type ModelChoices } from '../../protocol/model.ts';
+import { withChangedRoles, withoutConnections } from '../../protocol/server-crashes.ts';
 import { mostOf, uncountedExcuses } from '../../protocol/premises.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import type { ProcessId } from '../../protocol/role.ts';
@@ -73,7 +74,7 @@ export function modelForLogs(protocol: Protocol, choices: ModelChoices = {}): Mo
     restart: true,
     ...(amnesia !== undefined && amnesia !== 0 && { amnesia: max }),
   };
-  const model = modelOf(protocol, {
+  const model = modelOf(withChangedRoles(protocol, withoutConnections), {
     ...choices,
     network: {
       ...choices.network,
@@ -88,6 +89,7 @@ export function modelForLogs(protocol: Protocol, choices: ModelChoices = {}): Mo
     ...model,
     faults: { ...chosen, ...(chosen.crash && { crash: withoutLimits(chosen.crash) }) },
     time: { timeouts: 'nondeterministic' },
+    protocol,
     // No log has the event `connectionClosed`, and `run` delivers old replies to a restarted process.
     processes: model.processes.map((one) =>
       one.server ? { ...one, server: { ...one.server, withRestarts: undefined } } : one,

@@ -35,6 +35,8 @@ export interface Clock {
   readonly lost: number;
   /** Undefined in a model without clocks. */
   readonly reading: ClockReading | undefined;
+  /** Whether a key of a server has outlived its time while the server was down or paused. No request may see that key. */
+  readonly isOverdue?: boolean;
 }
 
 /** What a clock shows. */
@@ -158,7 +160,9 @@ export function clockAfterStep(
 }
 
 /** A text key for a clock: equal exactly for equal clocks, and empty for a free one. */
-export function clockText({ remaining, turns, gained, lost, reading }: Clock): string {
+export function clockText(clock: Clock): string {
+  const { remaining, turns, gained, lost, reading } = clock;
+  if (clock.isOverdue === true) return `overdue ${clockText({ ...clock, isOverdue: false })}`;
   if (reading !== undefined) {
     const { time, offset, isWatched } = reading;
     return `${remaining.join()} ${turns.join()} ${time} ${offset} ${isWatched}`;

@@ -5,7 +5,15 @@ import type { Vocabulary } from '../../statechart/chart.ts';
 import type { ProcessCondition, ProcessState } from '../process-states.ts';
 import type { LocalState, Timer } from '../../statechart/local-state.ts';
 import type { Trigger } from '../../statechart/trigger.ts';
-import { freeClock, hasDueTimer, isNext, tickLater, ticksOf, type ClockMove } from './clock.ts';
+import {
+  freeClock,
+  hasDueTimer,
+  isNext,
+  tickLater,
+  ticksOf,
+  type Clock,
+  type ClockMove,
+} from './clock.ts';
 import type { TimedModel } from './clock-reads.ts';
 import { awaitingName } from '../declared-names.ts';
 import {
@@ -14,8 +22,10 @@ import {
   isFailureTimer,
   silenceAfter,
   withoutFailures,
+  type SessionTimer,
   type SilenceChange,
 } from '../failures.ts';
+import { abandonedBy, sessionsIn, sortedSessions } from '../sessions.ts';
 
 type Context = Readonly<Record<string, unknown>>;
 
@@ -73,32 +83,38 @@ export class TimerTable {
   /** For each running timer, whether it is a failure now. */
   #failuresIn({ state, silence }: Pick<ProcessState, 'state' | 'silence'>): readonly boolean[] {
     return state.timers.map(
-      (timer) =>
-        this.mayFail(timer) &&
-        !silence.orphans.includes(timer.id) &&
-        !areSilent(silence, this.awaitedIn(state, timer)),
+      (timer) => this.mayFail(timer) && !areSilent(silence, timer.id, this.awaitedIn(state, timer)),
     );
   }
 
   /** The local state after heartbeats have stopped or resumed. The timers that wait for them start anew. */
   noticing(local: number, change: SilenceChange): number {
     const from = this.#process.local(local);
-    const { state, alive, clock } = from;
-    const isAbandoned = (timer: Timer) => {
-      if (change.kind !== 'restart') return false;
-      const awaited = this.awaitedIn(state, timer);
-      return (
-        this.mayFail(timer) && awaited.includes(change.process) && areSilent(from.silence, awaited)
-      );
-    };
-    const abandoned = alive ? state.timers.filter(isAbandoned).map(({ id }) => id) : [];
-    const silence = silenceAfter(from.silence, change, abandoned);
+    const { state, clock } = from;
+    const orphans =
+      change.kind === 'restart'
+        ? this.#orphansAtRestart(local, change.process)
+        : from.silence.orphans;
+    const silence = { ...silenceAfter(from.silence, change), orphans };
     if (clock.remaining.length === 0) return this.#process.with(local, { silence });
     const [before, after] = [this.#failuresAt(local), this.#failuresIn({ state, silence })];
     const remaining = clock.remaining.map((left, at) =>
       before[at] === after[at] ? left : ticksOf(state.timers[at]!, this.#model.time),
     );
     return this.#process.with(local, { silence, clock: { ...clock, remaining } });
+  }
+
+  /** The orphans after the restart of a client. */
+  #orphansAtRestart(local: number, client: ProcessId): readonly SessionTimer[] {
+    const { declaration } = this.#process;
+    const { state, alive, silence } = this.#process.local(local);
+    const all = sessionsIn(declaration, state);
+    const own = abandonedBy(declaration, state, client);
+    if (!declaration.revivesSessions) return sortedSessions([...silence.orphans, ...own]);
+    const silent = state.timers.filter((_, at) => alive && !this.#failuresAt(local)[at]);
+    const isAbandoned = ({ id }: SessionTimer) =>
+      [silent, own].every((list) => list.some((one) => one.id === id));
+    return sortedSessions([...silence.orphans, ...all.filter(isAbandoned)]);
   }
 
   /** The name by which the role declares the processes that a timer awaits, if any. */
@@ -142,8 +158,10 @@ export class TimerTable {
     const failures = this.#process.declaration.failures && this.#failuresAt(local);
     const running = failures === undefined ? clock : withoutFailures(clock, failures);
     if (alive && !paused && hasDueTimer(running, count)) return -1;
-    const later = tickLater(running, move, this.#model.faults.drift?.ticks ?? 0, count);
-    if (later === undefined) return -1;
+    const moved = tickLater(running, move, this.#model.faults.drift?.ticks ?? 0, count);
+    if (moved === undefined) return -1;
+    const isMissed = (!alive || paused) && this.hasExpired(state, clock, move * count);
+    const later = isMissed ? { ...moved, isOverdue: true } : moved;
     if (failures === undefined) return this.#process.with(local, { clock: later });
     const remaining = later.remaining.map((left, at) => {
       if (failures[at] !== true) return left;
@@ -152,6 +170,12 @@ export class TimerTable {
       return failureTicks(timer, clock.remaining[at]! - move * count, this.#model.time, isAwaiting);
     });
     return this.#process.with(local, { clock: { ...later, remaining } });
+  }
+
+  /** Whether a lifetime that requests test has fewer ticks left than these: see `ServerTraits.expiresOnRequest`. */
+  hasExpired({ timers }: LocalState, { remaining }: Clock, ticks: number): boolean {
+    const isLifetime = this.#process.declaration.server?.expiresOnRequest;
+    return timers.some(({ id }, at) => isLifetime?.(id) === true && remaining[at]! < ticks);
   }
 }
 

@@ -4,6 +4,7 @@ import { knownKind } from '../../../engine/statechart/actor-logic.ts';
 import { ownCodeFields, routeType } from '../../../engine/xstate.ts';
 import { getOrMake } from '../../../base/maps.ts';
 import type { Model, ProcessDeclaration } from '../../../protocol/model.ts';
+import type { ServerTraits } from '../../../protocol/server.ts';
 import { strictPolicy } from '../../../protocol/policy.ts';
 import { isObject } from '../../../protocol/records.ts';
 import { broadcast, reply, send } from '../../../protocol/send.ts';
@@ -41,12 +42,13 @@ export function reportingModel(model: Model, reporter: Reporter): Model {
   for (const make of [...creators.map((name) => xstate[name]), send, reply, broadcast])
     reporter.replace(make);
   const processes = model.processes.map((process): ProcessDeclaration => {
-    const { chart, inputs, stimuli, chooseStimuli, awaits, anyOrder } = process;
+    const { chart, inputs, stimuli, chooseStimuli, awaits, anyOrder, policy, server } = process;
     reporter.markOutside([inputs, process.actors, stimuli, stimuli.map(declaredEvent)]);
     return {
       ...process,
       chart: copier.chart(chart),
-      policy: strictPolicy(),
+      policy: { ...strictPolicy(), ...(policy.asSent && { asSent: policy.asSent }) },
+      ...(server?.connection && { server: copier.server(server) }),
       chooseStimuli: copier.stimuli(chooseStimuli) as never,
       awaits: mapFields(awaits, (awaited) => copier.processes(awaited, model)),
       ...(anyOrder && { anyOrder: mapFields(anyOrder, copier.name) }),
@@ -201,6 +203,11 @@ class ChartCopier {
   /** An actor, or its name. */
   readonly #address: Copy = (given) =>
     this.#computed(given, (result) => (isOpen(result) ? this.#refuseName(result) : result));
+
+  /** The traits of a server that can crash. */
+  server({ connection, ...traits }: ServerTraits): ServerTraits {
+    return { ...traits, connection: copyFields(connection, { resends: this.#data }) };
+  }
 
   /** A function that lists processes. */
   processes(given: unknown, { processes }: Model): unknown {

@@ -1,0 +1,105 @@
+/** The rules of the reference interpreter for the connections of a server that has crashed: see `server-crashes.ts`. */
+import type { Model } from '../../protocol/model.ts';
+import {
+  lostReplies,
+  requestLosses,
+  requestOf,
+  resendIndex,
+  restoreWatches,
+  type CrashLoss,
+} from '../../protocol/server-crashes.ts';
+import { serverTraits } from '../../protocol/server.ts';
+import type { EventData } from '../system/action.ts';
+import { isClosing } from './reference-servers.ts';
+import {
+  newMessage,
+  queuedMessageOf,
+  queueFor,
+  suspecting,
+  type ActionOnMessage,
+  type ReferenceMessage,
+  type ReferenceProcess,
+  type ReferenceState,
+} from './reference-steps.ts';
+
+/** The state after client libraries have reacted to the crash of a process. */
+export function withResends(
+  model: Model,
+  state: ReferenceState,
+  { declaration: { id, server }, state: { snapshot } }: ReferenceProcess,
+): ReferenceState {
+  const resends = server?.connection?.resends;
+  if (resends === undefined || model.faults.crash?.restart !== true) return state;
+  return resends(snapshot.context as never).reduce(
+    (before, { from, ...request }) => withResent(model, before, from, { ...request, to: id }),
+    state,
+  );
+}
+
+/** The ways in which a crash could lose a message, whatever the state is. */
+export function candidateLosses(
+  model: Model,
+  { from, to }: ReferenceMessage,
+): readonly CrashLoss[] {
+  return [from, to].some((id) => serverTraits(model, id)?.connection) ? ['lost', 'resent'] : [];
+}
+
+/** The ways in which a message can be lost now, because a server is down. */
+function crashLossesOf(
+  model: Model,
+  state: ReferenceState,
+  queued: ReferenceMessage,
+): readonly CrashLoss[] {
+  const { from, to } = queued;
+  const isDown = (id: string) =>
+    state.processes.some(({ declaration, wake }) => declaration.id === id && wake !== undefined);
+  const mayRestart = model.faults.crash?.restart === true;
+  const ofSender = serverTraits(model, from)?.connection;
+  const queue = queueFor(model, state, queued);
+  const messages = queue.map(({ message }) => message);
+  if (ofSender === undefined) {
+    const ofReceiver = serverTraits(model, to)?.connection;
+    if (!ofReceiver || !mayRestart || !isDown(to) || isClosing(model, queued)) return [];
+    const losses = requestLosses(ofReceiver, messages, queue.indexOf(queued));
+    return losses.filter((loss) => loss === 'lost' || !isDown(from));
+  }
+  if (!isDown(from)) return [];
+  const isRestored = state.letters.some(
+    (one) => one.from === to && one.to === from && one.message.type === restoreWatches,
+  );
+  return lostReplies(ofSender, messages, mayRestart && !isDown(to))
+    .filter(({ at, endsWatches }) => queue[at] === queued && !(endsWatches && isRestored))
+    .map(({ loss }) => loss);
+}
+
+/** The state after a crash has lost a message. Undefined if it can't. */
+export function lostInCrash(
+  model: Model,
+  state: ReferenceState,
+  action: ActionOnMessage,
+): ReferenceState | undefined {
+  const queued = queuedMessageOf(model, state, action);
+  if (queued === undefined || !crashLossesOf(model, state, queued).includes(action.inCrash!))
+    return undefined;
+  const { from, to, message } = queued;
+  const rest = { ...state, letters: state.letters.filter((other) => other !== queued) };
+  const isReply = serverTraits(model, from)?.connection !== undefined;
+  if (action.inCrash === 'lost')
+    return isReply ? suspecting(model, rest, to, from) : suspecting(model, rest, from, to);
+  if (isReply) return withResent(model, rest, to, { ...requestOf(message)!, to: from });
+  return { ...rest, letters: [...rest.letters, newMessage(model, from, { ...message, to })] };
+}
+
+/** The state with a request ahead of those that its client has sent later. */
+function withResent(
+  model: Model,
+  state: ReferenceState,
+  client: string,
+  request: EventData,
+): ReferenceState {
+  const resent = newMessage(model, client, request);
+  const queue = queueFor(model, state, resent);
+  const ahead = queue[resendIndex(queue.map(({ message }) => message)) - 1];
+  const at = ahead === undefined ? 0 : state.letters.indexOf(ahead) + 1;
+  return { ...state, letters: state.letters.toSpliced(at, 0, resent) };
+}

@@ -1,0 +1,114 @@
+/** The moves and effects by which the crash of a ready-made server ends its connections: see `server-crashes.ts`. */
+import {
+  lostReplies,
+  requestLosses,
+  requestOf,
+  resendIndex,
+  restoreWatches,
+  type CrashLoss,
+  type TypedEvent,
+} from '../../protocol/server-crashes.ts';
+import { isClosingItem } from './connections.ts';
+import type { ProcessSteps } from './process-steps.ts';
+import { disabled, onlyLocal, type Effect, type Move } from './slot-tables.ts';
+import type { ChannelSlot, StateSlots } from './state-slots.ts';
+
+/** The effects of a crash in a local state: client libraries restore their watches, and repeat a request that waits. */
+export function resendingEffects(
+  stateSlots: StateSlots,
+  server: number,
+  local: number,
+): readonly Effect[] {
+  const { processes, faults } = stateSlots.model;
+  const resends = processes[server]!.server?.connection?.resends;
+  if (resends === undefined || faults.crash?.restart !== true) return [];
+  const { snapshot } = stateSlots.processes[server]!.local(local).state;
+  return resends(snapshot.context as never).map(({ from, ...request }) => {
+    const client = processes.findIndex(({ id }) => id === from);
+    return resending(stateSlots, client, server, request);
+  });
+}
+
+/** The moves that lose a message of a channel because a server is down. */
+export function crashLossMoves(
+  { stateSlots, actions }: ProcessSteps,
+  { slot, from, to, channel }: ChannelSlot,
+  value: number,
+): readonly Move[] {
+  const { processes, faults } = stateSlots.model;
+  const ofSender = processes[from]!.server?.connection;
+  const ofReceiver = processes[to]!.server?.connection;
+  if (ofSender === undefined && ofReceiver === undefined) return [];
+  const items = channel.items(value);
+  const messages = items.map((item) => stateSlots.messageTable.messageOf(item));
+  const queue = eventsOf(stateSlots, items);
+  const losing = (at: number, loss: CrashLoss, effects: readonly Effect[]): Move => {
+    const place = messages.indexOf(messages[at]!) < at ? at + 1 : undefined;
+    const action = actions.lostInCrash(messages[at]!, place, loss);
+    return { own: stateSlots.queueValue(slot, channel.without(value, at)), action, effects };
+  };
+  const mayRestart = faults.crash?.restart === true;
+  if (ofSender === undefined) {
+    const isDown = onlyIfUp(stateSlots, to, false);
+    const losingRequest = (at: number, loss: CrashLoss): Move => {
+      if (loss === 'lost') return losing(at, loss, [isDown, ...stateSlots.suspectAt(from, [to])]);
+      const later = [...items.toSpliced(at, 1), stateSlots.messageTable.itemOf(messages[at]!)];
+      const own = stateSlots.queueValue(slot, channel.holding(value, later));
+      return { ...losing(at, loss, [isDown, onlyIfUp(stateSlots, from, true)]), own };
+    };
+    return items.flatMap((item, at) =>
+      mayRestart && !isClosingItem(stateSlots, item)
+        ? requestLosses(ofReceiver!, queue, at).map((loss) => losingRequest(at, loss))
+        : [],
+    );
+  }
+  return lostReplies(ofSender, queue, mayRestart).map(({ at, loss, endsWatches }) =>
+    losing(at, loss, [
+      onlyIfUp(stateSlots, from, false),
+      ...(endsWatches ? [onlyUnrestored(stateSlots, to, from)] : []),
+      ...(loss === 'resent'
+        ? [onlyIfUp(stateSlots, to, true), resending(stateSlots, to, from, requestOf(queue[at]!)!)]
+        : stateSlots.suspectAt(to, [from])),
+    ]),
+  );
+}
+
+/** The effect that puts a request ahead of those that a client has sent later. */
+function resending(
+  stateSlots: StateSlots,
+  client: number,
+  server: number,
+  request: TypedEvent,
+): Effect {
+  const { messageTable, model } = stateSlots;
+  const message = messageTable.number(client, { ...request, to: model.processes[server]!.id });
+  const { slot, channel } = stateSlots.channelFrom(client, server, 0);
+  return stateSlots.effect(`resend ${message}`, slot, (value) => {
+    const items = channel.items(value);
+    const at = resendIndex(eventsOf(stateSlots, items));
+    const more = items.toSpliced(at, 0, messageTable.itemOf(message));
+    return stateSlots.queueValue(slot, channel.holding(value, more));
+  });
+}
+
+/** The test that a process is up, or that it is down. */
+function onlyIfUp(stateSlots: StateSlots, index: number, isUp: boolean): Effect {
+  const table = stateSlots.processes[index]!;
+  const test = (value: number) =>
+    table.local(stateSlots.pair(index, value).local).alive === isUp ? value : disabled;
+  return stateSlots.effect(`only up ${isUp}`, index, test, onlyLocal);
+}
+
+/** The test that a client's library won't restore its watches. */
+function onlyUnrestored(stateSlots: StateSlots, client: number, server: number): Effect {
+  const { slot, channel } = stateSlots.channelFrom(client, server, 0);
+  return stateSlots.effect('only unrestored', slot, (value) =>
+    eventsOf(stateSlots, channel.items(value)).some(({ type }) => type === restoreWatches)
+      ? disabled
+      : value,
+  );
+}
+
+function eventsOf({ messageTable }: StateSlots, items: readonly number[]): readonly TypedEvent[] {
+  return items.map((item) => messageTable.message(messageTable.messageOf(item)).event);
+}

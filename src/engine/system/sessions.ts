@@ -1,0 +1,170 @@
+/**
+ * Which sessions have lost their heartbeats for good. A session is a timer among a role's `failures` that awaits a
+ * process. The heartbeats come from one life of that process, so they end with its crash, even if it restarts.
+ */
+import { memoize } from '../../base/maps.ts';
+import type { ProcessDeclaration } from '../../protocol/model.ts';
+import type { ProcessId } from '../../protocol/role.ts';
+import type { TypedEvent } from '../../protocol/server-crashes.ts';
+import { connectionClosed, noticesRestarts } from '../../protocol/server.ts';
+import { vocabularyOf } from '../statechart/chart.ts';
+import type { LocalState } from '../statechart/local-state.ts';
+import type { LocalStep } from '../statechart/local-step.ts';
+import { isTimerCalled } from './action.ts';
+import { awaitingName } from './declared-names.ts';
+import { isFailureTimer, type SessionTimer } from './failures.ts';
+
+/** The sessions of a process, and those among them whose client has restarted. */
+export interface Sessions {
+  readonly all: readonly SessionTimer[];
+  readonly orphans: readonly SessionTimer[];
+}
+
+/** The field that marks a message whose sender has restarted. It names that sender, because a chart may pass the message on. */
+export function markOf(sender: ProcessId): { readonly fromEarlierLife: ProcessId } {
+  return { fromEarlierLife: sender };
+}
+
+/** Whether a message has the mark of this sender. */
+export function isMarkedBy(message: object, sender: ProcessId | undefined): boolean {
+  return 'fromEarlierLife' in message && message.fromEarlierLife === sender;
+}
+
+/**
+ * The orphan that stands for all sessions that a server may still start for a restarted client, for example when a lock
+ * passes to a waiter. It lasts until the server handles a message from the client's new life.
+ */
+export function laterSessionsOf(client: ProcessId): SessionTimer {
+  return { id: '', client };
+}
+
+/** Whether a role has a timer in both `failures` and `awaits`. */
+export function hasSessions({ failures = [], awaits }: ProcessDeclaration): boolean {
+  return Object.keys(awaits).some((name) =>
+    failures.some((failure) => isTimerCalled(name, failure) || isTimerCalled(failure, name)),
+  );
+}
+
+/**
+ * Whether the restart of another process marks its messages to this one: see {@link markOf}. A connection needs
+ * no marks, because `connectionClosed` follows its earlier messages.
+ */
+export function needsMarks(server: ProcessDeclaration): boolean {
+  return hasSessions(server) && !noticesRestarts(server.server) && !server.revivesSessions;
+}
+
+/** The sessions that run in a state of a chart. */
+export function sessionsIn(
+  declaration: ProcessDeclaration,
+  state: LocalState,
+): readonly SessionTimer[] {
+  const context = state.snapshot.context as Readonly<Record<string, unknown>>;
+  return state.timers.flatMap(({ id }) => {
+    const timer = timerName(declaration, id);
+    const name = awaitingName(declaration, timer);
+    if (name === undefined || !isFailureTimer(declaration, timer)) return [];
+    const awaited = new Set(declaration.awaits[name]!({ ...declaration, context, timer }));
+    return [...awaited].flatMap((client) => (client === declaration.id ? [] : { id, client }));
+  });
+}
+
+const wordsOf = memoize((chart: ProcessDeclaration['chart']) => vocabularyOf(chart));
+
+function timerName({ chart }: ProcessDeclaration, id: string): string {
+  return wordsOf(chart).timerName({ id });
+}
+
+/** The sender of a message, if that has restarted since. */
+export function earlierSenderOf(
+  server: ProcessDeclaration,
+  message: TypedEvent | undefined,
+): ProcessId | undefined {
+  if (message === undefined || server.revivesSessions) return undefined;
+  const from = senderOf(message);
+  return isMarkedBy(message, from) || closes(server, message) ? from : undefined;
+}
+
+function senderOf(message: TypedEvent | undefined): ProcessId | undefined {
+  return (message as { readonly from?: ProcessId } | undefined)?.from;
+}
+
+function closes({ server }: ProcessDeclaration, message: TypedEvent | undefined): boolean {
+  return message?.type === connectionClosed.type && noticesRestarts(server);
+}
+
+/**
+ * The orphans after a step. A timer that replaces an orphan's timer is an orphan too, for example after a keep-alive or a
+ * restart of the server. So is the timer of a session that a client's earlier life has asked for.
+ *
+ * @param message - The message that the step handles, if any.
+ */
+export function orphansAfter(
+  server: ProcessDeclaration,
+  { all, orphans }: Sessions,
+  { next, timersBefore, taken }: Pick<LocalStep, 'next' | 'timersBefore' | 'taken'>,
+  message?: TypedEvent,
+): readonly SessionTimer[] {
+  const earlier = earlierSenderOf(server, message);
+  const stopped = server.revivesSessions ? [] : all.filter(({ id }) => !timersBefore.includes(id));
+  const heard = taken && earlier === undefined ? senderOf(message) : undefined;
+  const unheard = orphans.filter(({ id, client }) => id === '' && client !== heard);
+  const isOrphan = (session: SessionTimer) => {
+    const { client } = session;
+    if (client === earlier && closes(server, message)) return true;
+    const id = timersBefore[next.timers.findIndex((timer) => timer.id === session.id)];
+    const before =
+      id === undefined
+        ? replacedBy(server, session, stopped)
+        : all.filter((one) => one.id === id && one.client === client);
+    if (before.length === 0)
+      return client === earlier || includesSession(unheard, laterSessionsOf(client));
+    return before.some((one) => includesSession(orphans, one));
+  };
+  return sortedSessions([...unheard, ...sessionsIn(server, next).filter(isOrphan)]);
+}
+
+/** The sessions that become orphans when a client restarts. */
+export function abandonedBy(
+  server: ProcessDeclaration,
+  state: LocalState,
+  client: ProcessId,
+): readonly SessionTimer[] {
+  const own = sessionsIn(server, state).filter((one) => one.client === client);
+  return needsMarks(server) ? [...own, laterSessionsOf(client)] : own;
+}
+
+/** The orphans of a process that has crashed, given the state in which it would restart. */
+export function orphansAfterCrash(
+  server: ProcessDeclaration,
+  before: Sessions,
+  next: LocalState,
+): readonly SessionTimer[] {
+  return orphansAfter(server, before, { next, timersBefore: [], taken: true });
+}
+
+/** The stopped sessions that a new timer continues. Timers that only share a name with `*` are different sessions. */
+function replacedBy(
+  server: ProcessDeclaration,
+  session: SessionTimer,
+  stopped: readonly SessionTimer[],
+): readonly SessionTimer[] {
+  if (includesSession(stopped, session)) return [session];
+  const declared = ({ id }: SessionTimer) => awaitingName(server, timerName(server, id))!;
+  const name = declared(session);
+  const isOther = (one: SessionTimer) => name.endsWith('*') && declared(one) === name;
+  return stopped.filter((one) => one.client === session.client && !isOther(one));
+}
+
+/** Whether a list has a session. */
+export function includesSession(
+  sessions: readonly SessionTimer[],
+  { id, client }: SessionTimer,
+): boolean {
+  return sessions.some((one) => one.id === id && one.client === client);
+}
+
+/** Sessions in the order that states use, each once. */
+export function sortedSessions(sessions: readonly SessionTimer[]): readonly SessionTimer[] {
+  const byText = new Map(sessions.map((one) => [JSON.stringify([one.id, one.client]), one]));
+  return [...byText.keys()].sort().map((text) => byText.get(text)!);
+}

@@ -1,0 +1,150 @@
+/**
+ * What the crash of a ready-made server does to its connections: see ADR 39.
+ *
+ * While the server is down, each request and each reply in flight can be lost. A client library may hide that: it sends
+ * an unanswered request again, and it registers its watches again. These requests can be lost too, so a search sees both
+ * kinds of library.
+ */
+import type { AnyStateMachine, EventObject } from 'xstate';
+import { strictPolicy, type ProcessPolicy } from './policy.ts';
+import type { Protocol } from './protocol.ts';
+import type { Envelope, ProcessId, Role } from './role.ts';
+
+/** What a server keeps for each connection. */
+export interface ConnectionTraits {
+  /** The keys of the context that a crash empties, such as the watches. */
+  readonly keys?: readonly string[];
+  /**
+   * The requests that client libraries send after a crash in this context: first {@link restoreWatches}, and then a request
+   * that the server has not answered yet.
+   */
+  readonly resends?: (context: never) => readonly Resend[];
+  /** Adds the transition for {@link restoreWatches} to the chart. */
+  readonly withRestoring?: (chart: AnyStateMachine) => AnyStateMachine;
+  /** Whether a library may restore its watches only after it has sent the requests that have waited for the server. */
+  readonly mayRestoreLate?: boolean;
+  /** Whether a request sets a watch and gets a reply. A library doesn't both restore that watch and send the request again. */
+  readonly setsWatch?: (request: never) => boolean;
+  /** The types of the events of watches. A library that restores its watches misses none. */
+  readonly watchEvents?: readonly string[];
+  /** The types of the messages that report an expiry. A crash loses none, because the next heartbeat would bring it again. */
+  readonly expiryEvents?: readonly string[];
+}
+
+/** A message or another event, of which these rules read only the type. */
+export type TypedEvent = EventObject;
+
+/** A request, with its client. */
+export type Resend = EventObject & { readonly from: ProcessId };
+
+/** The type of the request in which a client library registers all its watches again. */
+export const restoreWatches = 'restoreWatches';
+
+/** The field in which a reply holds its request, if the server can crash. Labels and texts leave it out. */
+export const requestField = '$request';
+
+/** What a client library does about a message that a crash has lost: nothing, or it sends the request again. */
+export type CrashLoss = 'lost' | 'resent';
+
+/** The role of a server that can crash. */
+export function withEndingConnections(role: Role, connection: ConnectionTraits): Role {
+  const { keys = [], withRestoring } = connection;
+  return {
+    ...role,
+    chart: withRestoring?.(role.chart) ?? role.chart,
+    durable: role.durable.filter((key) => !keys.includes(key)),
+    ghostFields: [...(role.ghostFields ?? []), requestField],
+    makePolicy: () => ({ ...strictPolicy(), asSent: addingRequests(connection) }),
+  };
+}
+
+/** Makes the function that adds its request to each reply. Only Redis answers in a later step, for a blocked pop. */
+function addingRequests(connection: ConnectionTraits): NonNullable<ProcessPolicy['asSent']> {
+  const { watchEvents = [], expiryEvents = [], resends } = connection;
+  return (event, cause, context) => {
+    const { to, type } = event as Envelope;
+    if (to === undefined || watchEvents.includes(type) || expiryEvents.includes(type)) return event;
+    const waiting = (cause as Partial<Resend>).from === to ? [cause] : resends?.(context as never);
+    const asked = (waiting as readonly Resend[] | undefined)?.findLast(({ from }) => from === to);
+    if (asked === undefined || asked.type === restoreWatches) return event;
+    const { from: _from, ...request } = asked;
+    return { ...event, [requestField]: request };
+  };
+}
+
+/** The request that a message answers. Undefined unless it is the reply of a server that can crash. */
+export function requestOf(message: EventObject): EventObject | undefined {
+  return (message as { readonly [requestField]?: EventObject })[requestField];
+}
+
+/** A message in a queue from a crashed server that can be lost now. */
+export interface LostReply {
+  /** Its index in the queue. */
+  readonly at: number;
+  readonly loss: CrashLoss;
+  /** Whether the client's {@link restoreWatches} has to be lost first, as it has for the event of a watch. */
+  readonly endsWatches: boolean;
+}
+
+/**
+ * The losses that are possible in a queue from a crashed server. A connection loses its last messages, so a search takes
+ * them from the end, one by one.
+ *
+ * @param mayResend - Whether the client is up, and the server can restart.
+ */
+export function lostReplies(
+  { watchEvents = [], setsWatch }: ConnectionTraits,
+  queue: readonly EventObject[],
+  mayResend: boolean,
+): readonly LostReply[] {
+  const reply = queue.findLastIndex((message) => requestOf(message) !== undefined);
+  const event = queue.findLastIndex(({ type }) => watchEvents.includes(type));
+  const losses: LostReply[] = [];
+  if (event > reply) losses.push({ at: event, loss: 'lost', endsWatches: true });
+  if (reply < 0) return losses;
+  losses.push({ at: reply, loss: 'lost', endsWatches: false });
+  // If a request sets its watch again, the earlier watch has ended, and has sent no event.
+  const endsWatches = setsWatch?.(requestOf(queue[reply]!) as never) === true;
+  if (mayResend && !(endsWatches && event > reply))
+    losses.push({ at: reply, loss: 'resent', endsWatches });
+  return losses;
+}
+
+/**
+ * The losses that are possible for a request to a crashed server, given its index in the queue. Only {@link restoreWatches}
+ * can be `resent`, and then goes to the end of the queue.
+ */
+export function requestLosses(
+  { mayRestoreLate }: ConnectionTraits,
+  queue: readonly EventObject[],
+  at: number,
+): readonly CrashLoss[] {
+  const isRestore = queue[at]!.type === restoreWatches;
+  // Behind `connectionClosed`, the watches would belong to the client's next life.
+  const mayWait = at < queue.length - 1 && queue.every(({ type }) => type !== 'connectionClosed');
+  return mayRestoreLate === true && isRestore && mayWait ? ['lost', 'resent'] : ['lost'];
+}
+
+/** The index in a client's queue at which a resent request goes: ahead of all others, except {@link restoreWatches}. */
+export function resendIndex([head]: readonly EventObject[]): number {
+  return head?.type === restoreWatches ? 1 : 0;
+}
+
+/** A protocol with a change applied to each role. */
+export function withChangedRoles(protocol: Protocol, change: (role: Role) => Role): Protocol {
+  const rolesFor: Protocol['rolesFor'] = (parameters) =>
+    Object.fromEntries(
+      Object.entries(protocol.rolesFor(parameters)).map(([name, role]) => [name, change(role)]),
+    );
+  return { ...protocol, rolesFor };
+}
+
+/** A role without the rules that follow messages through a crash. `faultline run` and its logs have none of them. */
+export function withoutConnections(role: Role): Role {
+  const { server } = role;
+  return {
+    ...role,
+    revivesSessions: true,
+    ...(server && { server: { ...server, connection: undefined } }),
+  };
+}
