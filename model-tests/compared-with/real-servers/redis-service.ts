@@ -49,7 +49,7 @@ const newerRedis = fileURLToPath(
 /** A Redis server that writes every change to its disk before it replies, as the server of the specs. */
 export class RedisService implements RealService {
   readonly sent: EventData[] = [];
-  readonly #port: number;
+  readonly port: number;
   readonly #folder = temporaryFolder();
   readonly #process: ServerProcess;
 
@@ -60,7 +60,7 @@ export class RedisService implements RealService {
 
   private constructor(port: number, ownScripts: Readonly<Record<string, string>>) {
     this.#scripts = ownScripts;
-    this.#port = port;
+    this.port = port;
     this.#process = new ServerProcess({
       command: existsSync(newerRedis) ? newerRedis : 'redis-server',
       args: [
@@ -109,7 +109,7 @@ export class RedisService implements RealService {
 
   /** Becomes a replica of another server. */
   async follow(primary: RedisService): Promise<void> {
-    await this.#connection('test').call('REPLICAOF', '127.0.0.1', primary.#port);
+    await this.#connection('test').call('REPLICAOF', '127.0.0.1', primary.port);
   }
 
   /** Waits until this replica has all writes of its primary. Then it stops replicating, and accepts writes itself. */
@@ -190,7 +190,7 @@ export class RedisService implements RealService {
     if (known !== undefined) return known;
     const connection = new Redis({
       host: '127.0.0.1',
-      port: this.#port,
+      port: this.port,
       connectionName: client,
       retryStrategy: () => null,
     });

@@ -63,12 +63,12 @@ export class ServerProcess {
     }
   }
 
-  /** Kills the server without any warning (`kill -9`). */
-  async kill(): Promise<void> {
+  /** Kills the server without any warning, by default with `kill -9`. */
+  async kill(signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
     const child = this.#child;
     this.#child = undefined;
     if (child?.exitCode !== null || child.signalCode !== null) return;
-    child.kill('SIGKILL');
+    child.kill(signal);
     await once(child, 'exit');
   }
 }

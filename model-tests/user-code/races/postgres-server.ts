@@ -49,5 +49,5 @@ export async function startPostgres(folder: string) {
     await server.kill();
     remove();
   };
-  return { address, stop };
+  return { address, server, stop };
 }

@@ -1,0 +1,86 @@
+/** Real servers and their client libraries judge what the ready-made roles do in a crash of either side. */
+import { modelOf } from 'faultline';
+import fc from 'fast-check';
+import { existsSync } from 'node:fs';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { withEarlierServers } from '../../../../src/traces/files/earlier-servers.ts';
+import { postgres } from '../../../user-code/races/postgres-server.ts';
+import { isInstalled } from '../server-process.ts';
+import { zooKeeperJar } from '../zookeeper-service.ts';
+import { clients, explainedCount, historyOf, protocolFor, type ScriptStep } from './history.ts';
+import {
+  startEtcdSubject,
+  startRedisSubject,
+  startTableSubject,
+  startZooKeeperSubject,
+  type RunningSubject,
+} from './subjects.ts';
+
+/** `CRASH_SEED=$RANDOM CRASH_SCRIPTS=100` tries others. */
+const seed = Number(process.env.CRASH_SEED ?? 20_270_105);
+const numRuns = Number(process.env.CRASH_SCRIPTS ?? 6);
+
+function scriptsFor({ operations }: RunningSubject): readonly (readonly ScriptStep[])[] {
+  const client = fc.constantFrom(...clients);
+  const call = fc.tuple(client, fc.constantFrom(...operations));
+  const calls = fc.array(call, { maxLength: 3 });
+  const held = fc.constantFrom('replies', 'requests', 'nothing');
+  const plain = fc.record({ kind: fc.constant('call'), call });
+  const serverCrash = fc.record({
+    kind: fc.constant('server crash'),
+    held: fc.tuple(held, held),
+    before: calls,
+    during: fc.array(call, { maxLength: 2 }),
+    victim: fc.oneof({ arbitrary: fc.constant(null), weight: 3 }, { arbitrary: client, weight: 1 }),
+  });
+  const clientCrash = fc.record({ kind: fc.constant('client crash'), call });
+  const steps = fc.array(fc.oneof(plain, plain, plain, clientCrash), {
+    minLength: 1,
+    maxLength: 3,
+  });
+  const again = fc.array(serverCrash, { maxLength: 1 });
+  const script = fc.tuple(steps, serverCrash, steps, again).map((parts) => parts.flat());
+  return fc.sample(script, { seed, numRuns });
+}
+
+const lostReply: ScriptStep = {
+  kind: 'server crash',
+  held: ['replies', 'nothing'],
+  before: [['client1', 'write']],
+  during: [],
+  victim: null,
+};
+
+describe.each([
+  ['Redis with ioredis', isInstalled('redis-server'), startRedisSubject],
+  ['etcd with etcd3', isInstalled('etcd'), startEtcdSubject],
+  [
+    'ZooKeeper with node-zookeeper-client',
+    isInstalled('java') && existsSync(zooKeeperJar),
+    startZooKeeperSubject,
+  ],
+  ['PostgreSQL with pg', postgres !== undefined, startTableSubject],
+] as const)('%s', (_title, isThere, start) => {
+  let subject: RunningSubject;
+  beforeAll(async () => void (isThere && (subject = await start())));
+  afterAll(() => (isThere ? subject.stop() : undefined));
+
+  it('has only histories that are runs of the model', async ({ skip }) => {
+    skip(!isThere, 'the server is not installed');
+    for (const script of scriptsFor(subject)) {
+      const history = await historyOf(subject, script);
+      const count = explainedCount(protocolFor(subject.role, history), history, subject.shown);
+      const about = [script, ...history.slice(0, count + 1)].map((one) => JSON.stringify(one));
+      expect.soft(count, about.join('\n')).toBe(history.length);
+    }
+  });
+
+  it('has a history that the earlier rules lack', async ({ skip }) => {
+    skip(!isThere, 'the server is not installed');
+    const history = await historyOf(subject, [lostReply]);
+    const protocol = protocolFor(subject.role, history);
+    const [earlier] = withEarlierServers(modelOf(protocol));
+    expect(explainedCount(protocol, history, subject.shown)).toBe(history.length);
+    expect(explainedCount(earlier!, history, subject.shown)).toBeLessThan(history.length);
+  });
+});
