@@ -32,7 +32,7 @@ const shownSizes: Readonly<Record<string, string>> = { raft: 'deposing' };
  */
 export const specPages: readonly GeneratedPage[] = everySpec.flatMap((protocol) => {
   const readme = `specs/${protocol.id}/README.md`;
-  const options = `specs/${protocol.id}/options/README.md`;
+  const options = `specs/${protocol.id}/extensions/README.md`;
   const pictures = picturesIn(readPage(readme), protocol);
   if (readPage(options) === '') return [specPage(readme, protocol, 'all'), ...pictures];
   return [specPage(readme, protocol, 'core'), specPage(options, protocol, 'options'), ...pictures];

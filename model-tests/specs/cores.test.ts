@@ -7,7 +7,7 @@ import { chartTexts } from '../../src/cli/lab/chart-source.ts';
 const cores = {
   'two-phase-commit': ['atomic-commit/decision.ts'],
   'three-phase-commit': ['atomic-commit/decision.ts', 'two-phase-commit/chart.ts'],
-  redlock: ['helpers/majority.ts', 'redis-lock/server.ts'],
+  redlock: ['helpers/majority.ts', 'redlock/server.ts'],
   paxos: ['helpers/majority.ts', 'paxos/votes.ts'],
   raft: [
     'helpers/majority.ts',

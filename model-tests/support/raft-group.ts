@@ -1,6 +1,6 @@
 import { propertiesFor, type Protocol, type ViewOf } from '#faultline';
 import { raft, type roles } from '../../specs/raft/spec.ts';
-import { isLog } from '../../specs/raft/options/state.ts';
+import { isLog } from '../../specs/raft/extensions/state.ts';
 import { groupState, replicatedGroup } from '../../specs/replicated-group/spec.ts';
 
 type View = ViewOf<typeof roles>;

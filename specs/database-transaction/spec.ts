@@ -14,7 +14,7 @@ import {
   type ValuesOf,
 } from '#faultline';
 import { assign, emit, setup, type InputFrom } from 'xstate';
-import { nothingPresumed } from '../two-phase-commit/options/base.ts';
+import { nothingPresumed } from '../two-phase-commit/extensions/base.ts';
 import {
   coordinator as twoPhaseCoordinator,
   type Abort,

@@ -11,15 +11,15 @@ import { asCandidate, isUpToDate, type RequestVote } from './election.ts';
 import type { AppendEntries } from './replication.ts';
 import type { roles } from './spec.ts';
 import { termAt } from './state.ts';
-import { peersOf } from './options/membership.ts';
-import type { FullChart } from './options/server.ts';
+import { peersOf } from './extensions/membership.ts';
+import type { FullChart } from './extensions/server.ts';
 import {
   fullStartOf,
   ready,
   type FullEntry,
   type FullInput,
   type FullServer,
-} from './options/state.ts';
+} from './extensions/state.ts';
 
 type Process = LoggedProcess<FullChart>;
 

@@ -1,12 +1,12 @@
 import type { MutationsOf } from '#faultline';
 import { assertEvent, assign, enqueueActions } from 'xstate';
 import { isUpToDate } from './election.ts';
-import { fullCommittable, nextEntryFor } from './options/core-changes.ts';
-import { peersOf } from './options/membership.ts';
-import { fullStartOf, type FullInput, type FullPersistent } from './options/state.ts';
+import { fullCommittable, nextEntryFor } from './extensions/core-changes.ts';
+import { peersOf } from './extensions/membership.ts';
+import { fullStartOf, type FullInput, type FullPersistent } from './extensions/state.ts';
 import type { roles } from './spec.ts';
-import { leadershipMutations } from './options/leadership-mutations.ts';
-import { committingUpTo, isFree, optionMutations, votingIf } from './options/option-mutations.ts';
+import { leadershipMutations } from './extensions/leadership-mutations.ts';
+import { committingUpTo, isFree, optionMutations, votingIf } from './extensions/option-mutations.ts';
 
 /** A server that finds other data on stable storage than it has written. */
 const forgetting = (lost: Partial<FullPersistent>) => ({

@@ -6,15 +6,15 @@ import { textbookRuns } from './lab/textbook-runs.ts';
 import { situations } from './lab/situations.ts';
 import { mutations } from './mutations.ts';
 import { survivors } from './survivors.ts';
-import { isWithinBounds } from './options/bounds.ts';
+import { isWithinBounds } from './extensions/bounds.ts';
 import { logs } from './logs.ts';
-import { membersAtFirst } from './options/membership.ts';
-import { monitors } from './options/monitors.ts';
-import { dropsObsolete, isObsolete } from './options/obsolete.ts';
-import { brokenByAmnesia, candidateCount, furtherProperties } from './options/properties.ts';
-import { chartWith } from './options/server.ts';
-import type { FullEntry } from './options/state.ts';
-import { timeFor } from './options/timing.ts';
+import { membersAtFirst } from './extensions/membership.ts';
+import { monitors } from './extensions/monitors.ts';
+import { dropsObsolete, isObsolete } from './extensions/obsolete.ts';
+import { brokenByAmnesia, candidateCount, furtherProperties } from './extensions/properties.ts';
+import { chartWith } from './extensions/server.ts';
+import type { FullEntry } from './extensions/state.ts';
+import { timeFor } from './extensions/timing.ts';
 import {
   hasNoop,
   parameters,
@@ -29,7 +29,7 @@ import type * as core from './state.ts';
 // The protocol itself is in `chart.ts`. This file joins it with its options, and declares what a check needs.
 
 export { logMonitors } from './monitors.ts';
-export { fullServer as server } from './options/server.ts';
+export { fullServer as server } from './extensions/server.ts';
 
 /** Observed: a server has won the election of this term, with this log. */
 export type Elected<LogEntry = FullEntry> = core.Elected<LogEntry>;

@@ -9,11 +9,11 @@ import { primary, replica } from './options/options.ts';
 import { properties } from './properties.ts';
 import { expiringReplica, extendingPrimary } from './options/replicated-expiry.ts';
 import { survivors } from './survivors.ts';
-import * as redis from './server.ts';
-import type { CompareAndDelete, Extended, Nil, NotExtended, Ok, Token } from './server.ts';
+import * as redis from '../redlock/server.ts';
+import type { CompareAndDelete, Extended, Nil, NotExtended, Ok, Token } from '../redlock/server.ts';
 
-export type { CompareAndDelete, Extended, Nil, NotExtended, Ok, Stored, Token } from './server.ts';
-export { isSame } from './server.ts';
+export type { CompareAndDelete, Extended, Nil, NotExtended, Ok, Stored, Token } from '../redlock/server.ts';
+export { isSame } from '../redlock/server.ts';
 
 /** Client to server: SET key token NX PX, and INCR fence if the key was absent, in one script. */
 export type Set = redis.Set & Lifetime;

@@ -2,7 +2,7 @@ import { broadcast, send, withEvent } from '#faultline';
 import type { ProcessId, Received, Sent } from '#faultline';
 import { assign, setup } from 'xstate';
 import { isMajority } from '../helpers/majority.ts';
-import type { CompareAndDelete, Nil, Ok, Set, Token } from '../redis-lock/server.ts';
+import type { CompareAndDelete, Nil, Ok, Set, Token } from './server.ts';
 
 /**
  * A Redlock client. It asks all instances for the lock, one after another. It holds the lock if a majority granted it

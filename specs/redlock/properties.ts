@@ -1,7 +1,7 @@
 import { propertiesFor, weak, withTag, type ProcessId, type ViewOf } from '#faultline';
 import { isMajority } from '../helpers/majority.ts';
 import type { Reaching } from '../redis-lock/properties.ts';
-import { isSame } from '../redis-lock/server.ts';
+import { isSame } from './server.ts';
 import type { roles } from './spec.ts';
 
 type View = ViewOf<typeof roles>;

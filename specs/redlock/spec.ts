@@ -7,9 +7,9 @@ import { file, looks, outage, sentences, sequel } from './lab/looks.ts';
 import { textbookRuns } from './lab/textbook-runs.ts';
 import { mutations } from './mutations.ts';
 import { survivors } from './survivors.ts';
-import { client } from './options/base.ts';
-import { realClient, realDrift, realServer, realTime } from './options/durations.ts';
-import { forgetfulServer, majorityClient, parallelClient } from './options/options.ts';
+import { client } from './extensions/base.ts';
+import { realClient, realDrift, realServer, realTime } from './extensions/durations.ts';
+import { forgetfulServer, majorityClient, parallelClient } from './extensions/options.ts';
 import { properties } from './properties.ts';
 
 export { lockMonitors } from './monitors.ts';

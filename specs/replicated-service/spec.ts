@@ -18,7 +18,7 @@ import {
 import { assign, emit, raise, setup } from 'xstate';
 import { isMajority } from '../helpers/majority.ts';
 import { isAllowed } from '../helpers/possible-faults.ts';
-import type { FullLog, Observed } from '../raft/options/state.ts';
+import type { FullLog, Observed } from '../raft/extensions/state.ts';
 import { logMonitors } from '../raft/monitors.ts';
 import { fencing, isFresh } from '../redis-lock/fencing.ts';
 import { looks, sentences } from './lab/looks.ts';

@@ -1,5 +1,5 @@
 import type { ProcessId } from '#faultline';
-import type { FullEntry, FullLog } from '../raft/options/state.ts';
+import type { FullEntry, FullLog } from '../raft/extensions/state.ts';
 
 /** What a client asks for: to write a key, or to read it if there is no value. */
 export interface Call {

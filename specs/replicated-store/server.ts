@@ -2,12 +2,12 @@ import { alterChart, broadcast, reply, type ProcessId, type Received, type Sent 
 import { and, assertEvent, assign, enqueueActions, raise, setup } from 'xstate';
 import type { EventFrom } from 'xstate';
 import { asCandidate, type RequestVote } from '../raft/election.ts';
-import { peersOf } from '../raft/options/membership.ts';
-import { nextEntryFor } from '../raft/options/core-changes.ts';
-import type { FullAppendEntries } from '../raft/options/state.ts';
+import { peersOf } from '../raft/extensions/membership.ts';
+import { nextEntryFor } from '../raft/extensions/core-changes.ts';
+import type { FullAppendEntries } from '../raft/extensions/state.ts';
 import type { Appended } from '../raft/replication.ts';
 import { server as raftServer } from '../raft/spec.ts';
-import { fullStartOf, type FullLog, type FullInput } from '../raft/options/state.ts';
+import { fullStartOf, type FullLog, type FullInput } from '../raft/extensions/state.ts';
 import { termAt } from '../raft/state.ts';
 import type { Reply, Request } from './client.ts';
 import { clientOf, entryOf, executed, executedOn, lastCallIn, refusalOf } from './data.ts';

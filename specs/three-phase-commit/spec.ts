@@ -4,17 +4,17 @@ import { looks, sentences } from './lab/looks.ts';
 import { textbookRuns } from './lab/textbook-runs.ts';
 import { mutations } from './mutations.ts';
 import { survivors } from './survivors.ts';
-import { coordinator, participant } from './options/base.ts';
+import { coordinator, participant } from './extensions/base.ts';
 import {
   coordinatorByQuorum,
   participantByQuorum,
   recoveringCoordinator,
   recoveringParticipant,
-} from './options/options.ts';
-import { quorumCoordinator, quorumParticipant } from './options/quorum.ts';
+} from './extensions/options.ts';
+import { quorumCoordinator, quorumParticipant } from './extensions/quorum.ts';
 import { expectations, promises, properties } from './properties.ts';
 
-export type { Phase, StateReport } from './options/base.ts';
+export type { Phase, StateReport } from './extensions/base.ts';
 export { coordinator, participant };
 
 /** The size of the model, its variant and its faults. */

@@ -5,8 +5,8 @@ import { textbookRuns } from './lab/textbook-runs.ts';
 import { logs } from './logs.ts';
 import { mutations } from './mutations.ts';
 import { survivors } from './survivors.ts';
-import { coordinator, participant } from './options/base.ts';
-import { expectedIfPatient, withOptions } from './options/options.ts';
+import { coordinator, participant } from './extensions/base.ts';
+import { expectedIfPatient, withOptions } from './extensions/options.ts';
 import { properties } from './properties.ts';
 
 export type { Abort, Ack, Commit, DecisionRequest, Log, No, Prepare, Yes } from './chart.ts';

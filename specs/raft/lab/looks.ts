@@ -1,6 +1,6 @@
 import type { LooksOf, ProcessLook, RunSoFar, SentencesOf, ViewOf } from '#faultline';
 import { commandNames, numberLook, outdated, votesOf } from '../../consensus/lab/looks.ts';
-import type { FullEntry, FullLog, FullServer } from '../options/state.ts';
+import type { FullEntry, FullLog, FullServer } from '../extensions/state.ts';
 import type { roles } from '../spec.ts';
 
 type View = ViewOf<typeof roles>;

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { transition } from 'xstate';
 import { lengthsIn } from '../../../model-tests/support/results.ts';
 import { server } from '../spec.ts';
-import { fullStartOf } from '../options/state.ts';
+import { fullStartOf } from '../extensions/state.ts';
 
 describe('Raft', () => {
   it('has witnesses of the expected lengths', () => {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { createActor } from 'xstate';
 import { lengthsIn } from '../../../model-tests/support/results.ts';
-import { client } from '../options/base.ts';
-import { parallelClient } from '../options/options.ts';
+import { client } from '../extensions/base.ts';
+import { parallelClient } from '../extensions/options.ts';
 
 describe('Redlock', () => {
   it('has witnesses of the expected lengths', () => {

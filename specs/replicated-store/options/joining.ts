@@ -3,10 +3,10 @@ import type { NonceEvent, ProcessId, Received, Sent } from '#faultline';
 import { and, assign, enqueueActions, not, setup, type EmittedFrom, type EventFrom } from 'xstate';
 import type { Extended } from '../../helpers/extend-chart.ts';
 import type { LogEnd, RequestVote, Vote } from '../../raft/election.ts';
-import { peersOf } from '../../raft/options/membership.ts';
+import { peersOf } from '../../raft/extensions/membership.ts';
 import type { server as raftServer } from '../../raft/spec.ts';
 import { termAt } from '../../raft/state.ts';
-import type { FullServer, FullInput } from '../../raft/options/state.ts';
+import type { FullServer, FullInput } from '../../raft/extensions/state.ts';
 import { discardedBy } from './snapshots.ts';
 
 /**
@@ -27,7 +27,7 @@ export interface Joined {
 /** The keys of {@link Joined}. */
 export const joinedKeys = ['incarnation', 'firstIncarnations', 'isJoining', 'catchUpTo'] as const;
 
-declare module '../../raft/options/state.ts' {
+declare module '../../raft/extensions/state.ts' {
   // eslint-disable-next-line @typescript-eslint/no-empty-object-type -- It adds the keys to the type of Raft's chart.
   interface FullPersistent extends Joined {}
 }

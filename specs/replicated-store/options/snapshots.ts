@@ -1,12 +1,12 @@
 import type { ProcessId } from '#faultline';
-import type { InstallSnapshot } from '../../raft/options/options.ts';
+import type { InstallSnapshot } from '../../raft/extensions/options.ts';
 import { termAt } from '../../raft/state.ts';
-import type { FullLog, FullServer } from '../../raft/options/state.ts';
+import type { FullLog, FullServer } from '../../raft/extensions/state.ts';
 import { partsOf, withParts, type Part } from './archive.ts';
 import { noData, recentData, replacedBy, snapshotOf } from '../data.ts';
 
 // The chart of the store has the type of Raft's, and one more durable key.
-declare module '../../raft/options/state.ts' {
+declare module '../../raft/extensions/state.ts' {
   interface FullPersistent {
     /** Only in the replicated store: the data that the snapshot has no room for. */
     readonly archive?: readonly Part[];

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { fullStartOf, type FullEntry } from '../../raft/options/state.ts';
+import { fullStartOf, type FullEntry } from '../../raft/extensions/state.ts';
 import { termAt } from '../../raft/state.ts';
 import { dataAfter, entryOf, invoke, noData, snapshotOf, type Call } from '../data.ts';
 import {
