@@ -116,10 +116,13 @@ export default {
       to: { path: 'node_modules/@?preact/' },
     },
     {
-      // The examples import the package by its name, so that users can copy them.
-      name: 'specs import the checker as #faultline',
-      from: { path: '^specs/(?!examples/)', pathNot: tests },
-      to: { path: '^src/', dependencyTypesNot: ['aliased-subpath-import'] },
+      name: 'specs import the checker by a name, not by a path',
+      from: { path: '^specs/', pathNot: tests },
+      to: {
+        path: '^src/',
+        dependencyTypes: ['local'],
+        dependencyTypesNot: ['aliased-subpath-import'],
+      },
     },
     {
       name: 'a search has a row in .config/layers.ts',

@@ -56,8 +56,14 @@ const output = {
   comments: { jsdoc: false },
 } satisfies OutputOptions;
 
-/** Charts show the names of functions, which a joined file would number. */
-const separateFiles = { ...output, preserveModules: true, preserveModulesRoot: packageFolder };
+const specOutput = {
+  ...output,
+  // Charts show the names of functions, which a joined file would number.
+  preserveModules: true,
+  preserveModulesRoot: packageFolder,
+  // The files that users copy import the package by its name. In the package, they load only its small part.
+  paths: { faultline: '#faultline' },
+};
 
 /** The ES modules of the library and the commands, with their copies of esbuild and XState. */
 export function codeBundles(): BuildOptions[] {
@@ -81,7 +87,7 @@ export function specsBundle(): BuildOptions {
     ...shared,
     input: withOutputNames(specFiles()),
     plugins: [forbidUnwatchedImports()],
-    output: separateFiles,
+    output: specOutput,
   };
 }
 
@@ -91,7 +97,7 @@ export function commonJsBundles(): BuildOptions[] {
     {
       ...shared,
       input: withOutputNames(specFiles().filter((file) => /[\\/](?:spec|role)\.ts$/.test(file))),
-      output: { ...separateFiles, format: 'cjs', entryFileNames: '[name].cjs' },
+      output: { ...specOutput, format: 'cjs', entryFileNames: '[name].cjs' },
     },
     {
       ...shared,

@@ -89,7 +89,8 @@ function parseBundle(code: string): Bundle {
   const imports = new Map<string, string>();
   const statements = parseStatements(code).filter((node) => {
     if (node.type !== 'ImportDeclaration') return true;
-    if (!/^(?:xstate|#faultline(?:\/internal)?)$/.test(String(node.source.value))) return true;
+    if (!/^(?:xstate|#?faultline|#faultline\/internal)$/.test(String(node.source.value)))
+      return true;
     const named = node.specifiers.filter((one) => one.type === 'ImportSpecifier');
     for (const { local, imported } of named) imports.set(local.name, (imported as Identifier).name);
     return named.length < node.specifiers.length;

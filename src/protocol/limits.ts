@@ -6,6 +6,8 @@ import { allFaultKinds, type FaultKind } from './faults.ts';
 export interface ModelLimits {
   /** What the `constraint` allows, in the protocol's terms: `'2 terms and 1 entry'`. */
   readonly bounds?: string | undefined;
+  /** Each rule of the protocol's source that the model changes or leaves out, as a clause: `'the coordinator has no vote'`. */
+  readonly differs?: readonly string[] | undefined;
   /** A fault that is known to break the protocol. A model that has this fault doesn't mention it. */
   readonly brokenBy?: BreakingFault | undefined;
   /** A size that covers more than this model. */
@@ -34,7 +36,7 @@ export function checkedLimits(
   }: { readonly id: string; readonly properties: object; readonly sizes: object },
 ): ModelLimits | undefined {
   if (limits === undefined) return undefined;
-  const { optional, record, text, oneOf } = shape;
+  const { optional, record, text, oneOf, list } = shape;
   const fault = {
     fault: oneOf(...allFaultKinds),
     property: oneOf(...Object.keys(properties)),
@@ -44,7 +46,12 @@ export function checkedLimits(
   const stronger = optional(
     names.length > 0 ? oneOf(...names) : shape.where('the name of a size', () => false),
   );
-  const fields = { bounds: optional(text), brokenBy: optional(record(fault)), stronger };
+  const fields = {
+    bounds: optional(text),
+    differs: optional(list(text)),
+    brokenBy: optional(record(fault)),
+    stronger,
+  };
   requireShape(`"${id}" declares "limits"`, limits, record(fields));
   return limits;
 }

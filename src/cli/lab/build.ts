@@ -131,7 +131,9 @@ function specModules(top: string, forSpecs: string): Plugin {
   return {
     name: 'specs',
     setup: (bundling) => {
-      bundling.onResolve({ filter: /^#faultline(?:\/internal)?$/ }, () => ({ path: forSpecs }));
+      bundling.onResolve({ filter: /^#?faultline$|^#faultline\/internal$/ }, () => ({
+        path: forSpecs,
+      }));
       // A check is three times as fast in WebAssembly.
       bundling.onLoad({ filter: /[\\/]kernel[\\/]code\.ts$/ }, () => {
         if (kernelCode === undefined) return undefined;

@@ -1,3 +1,4 @@
+import { differencesOf } from '../text/limits-text.ts';
 import { modelNotes } from '../text/model-text.ts';
 import type { Faults, Network, Time } from '../../protocol/faults.ts';
 import { notAskedIn, type Model } from '../../protocol/model.ts';
@@ -72,10 +73,13 @@ interface Checked extends ModelJson {
   readonly notAsked: readonly string[];
   /** Sentences about the faults, such as which properties they rule out, and why. Present only if there are some. */
   readonly notes?: readonly string[];
+  /** The rules of the protocol's source that the model changes or leaves out. Present only if the protocol names some. */
+  readonly differs?: readonly string[];
 }
 
 function checkedJson(model: Model, { spec, seconds }: AboutCheck): Checked {
   const notes = modelNotes(model);
+  const differs = differencesOf(model);
   return {
     schemaVersion: 1,
     spec,
@@ -83,6 +87,7 @@ function checkedJson(model: Model, { spec, seconds }: AboutCheck): Checked {
     seconds,
     notAsked: notAskedIn(model),
     ...(notes.length > 0 && { notes }),
+    ...(differs.length > 0 && { differs }),
   };
 }
 

@@ -26,7 +26,7 @@ import { coveredText, coveringStatesText } from './covering-text.ts';
 import { neverText } from './unexercised-text.ts';
 import { doubtLines, doubtsOf } from './doubts.ts';
 import { growthLines } from './growth-text.ts';
-import { limitLines } from './limits-text.ts';
+import { differencesOf, limitLines } from './limits-text.ts';
 import { modelNotes } from './model-text.ts';
 import { largestLines } from './profile-text.ts';
 import { costlyText, exactStates } from './symbolic-text.ts';
@@ -95,8 +95,10 @@ export function checkSummary(result: ExplainedCheck, options: SummaryOptions): s
   const also = `Also violated: ${others.map(({ name }) => name).join(', ')} (--verbose shows how).`;
   const unbroken = doubtsOf(result, 'uncaught mutation')[0]?.property;
   const missed = unbroken && `The mutation should violate ${unbroken}, but doesn't.`;
+  const differs = 'The model differs from its source (--verbose shows how).';
   const above = [
     ...head,
+    ...(differencesOf(model).length === 0 ? [] : hang('  ', differs, columns)),
     ...(others.length === 0 ? [] : hang('  ', onOneLine(also), columns)),
     ...(missed === undefined ? [] : hang('  ', missed, columns).map(palette.warn)),
     '',

@@ -11,25 +11,39 @@ import { modelForRuns, type Model } from '../../protocol/model.ts';
 import { hasConnections } from '../../protocol/server.ts';
 import { hang, onOneLine, type TextOptions } from '../text-layout.ts';
 
-/** The faults that weren't tried, the one that is known to break the protocol, and a stronger size. */
+/** How the model differs from its source. After a pass, also what the check didn't cover. */
 export function limitLines(
   { model, verdict }: Pick<ExplainedCheck, 'model' | 'verdict'>,
   { columns, palette }: Pick<TextOptions, 'columns' | 'palette'>,
 ): readonly string[] {
+  const differences = differencesOf(model);
+  const sentences = [
+    differences.length > 0 && `Differs from the source: ${differences.join('; ')}.`,
+    ...(verdict === 'violated' || model.mutation !== undefined ? [] : gapsIn(model)),
+  ];
+  return sentences.flatMap((one) =>
+    one ? hang('  - ', onOneLine(one), columns).map(palette.warn) : [],
+  );
+}
+
+/** The rules of its source that a model changes or leaves out. */
+export function differencesOf({ protocol, parameters }: Model): readonly string[] {
+  return protocol.limitsFor?.(parameters)?.differs ?? [];
+}
+
+/** The faults that weren't tried, the one that is known to break the protocol, and a stronger size. */
+function gapsIn(model: Model): readonly (string | false)[] {
   const limits = model.protocol.limitsFor?.(model.parameters);
-  if (limits === undefined || verdict === 'violated' || model.mutation !== undefined) return [];
+  if (limits === undefined) return [];
   const { brokenBy, stronger } = limits;
   const untried = untriedIn(model);
-  const sentences = [
+  return [
     untried.length > 0 && `Not tried: ${untried.join(', ')}.`,
     brokenBy !== undefined &&
       !isTried(model, brokenBy.fault) &&
       `One ${faultKinds[brokenBy.fault].noun[0]} breaks ${brokenBy.property}: ${brokenBy.options}`,
     stronger !== undefined && isCoveredBy(stronger, model) && `Stronger model: --size ${stronger}`,
   ];
-  return sentences.flatMap((one) =>
-    one ? hang('  - ', onOneLine(one), columns).map(palette.warn) : [],
-  );
 }
 
 /** Whether a size is another model that has the faults and options of this one. Only the protocol can rank its other numbers. */
