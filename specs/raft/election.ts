@@ -1,7 +1,7 @@
 import { broadcast, reply, type Received, type Sent } from '#faultline';
 import { assertEvent, assign, emit, raise, setup } from 'xstate';
 import { isMajority } from '../helpers/majority.ts';
-import { restartTimer } from '../helpers/restart-timer.ts';
+import { restartTimer } from './restart-timer.ts';
 import type { ClientRequest } from './replication.ts';
 import { followerState, othersOf, termAt } from './state.ts';
 import type { Applied, Elected, Log, Message, Server, ServerInput } from './state.ts';

@@ -11,7 +11,7 @@ import { asCandidate, isUpToDate, type RequestVote } from './election.ts';
 import type { AppendEntries } from './replication.ts';
 import type { roles } from './spec.ts';
 import { termAt } from './state.ts';
-import { peersOf } from './extensions/membership.ts';
+import { peersOf } from './extensions/members.ts';
 import type { FullChart } from './extensions/server.ts';
 import {
   fullStartOf,

@@ -1,8 +1,8 @@
 import type { MutationsOf } from '#faultline';
 import { assertEvent, assign, enqueueActions } from 'xstate';
 import { isUpToDate } from './election.ts';
-import { fullCommittable, nextEntryFor } from './extensions/core-changes.ts';
-import { peersOf } from './extensions/membership.ts';
+import { fullCommittable, nextEntryFor } from './extensions/full-log.ts';
+import { peersOf } from './extensions/members.ts';
 import { fullStartOf, type FullInput, type FullPersistent } from './extensions/state.ts';
 import type { roles } from './spec.ts';
 import { leadershipMutations } from './extensions/leadership-mutations.ts';

@@ -8,10 +8,10 @@ import { mutations } from './mutations.ts';
 import { survivors } from './survivors.ts';
 import { isWithinBounds } from './extensions/bounds.ts';
 import { logs } from './logs.ts';
-import { membersAtFirst } from './extensions/membership.ts';
+import { membersAtFirst } from './extensions/members.ts';
 import { monitors } from './extensions/monitors.ts';
 import { dropsObsolete, isObsolete } from './extensions/obsolete.ts';
-import { brokenByAmnesia, candidateCount, furtherProperties } from './extensions/properties.ts';
+import { brokenByAmnesia, candidateCount, furtherProperties } from './further-properties.ts';
 import { chartWith } from './extensions/server.ts';
 import type { FullEntry } from './extensions/state.ts';
 import { timeFor } from './extensions/timing.ts';
@@ -28,7 +28,7 @@ import type * as core from './state.ts';
 
 // The protocol itself is in `chart.ts`. This file joins it with its options, and declares what a check needs.
 
-export { logMonitors } from './monitors.ts';
+export { logMonitors } from '../consensus/log-monitors.ts';
 export { fullServer as server } from './extensions/server.ts';
 
 /** Observed: a server has won the election of this term, with this log. */

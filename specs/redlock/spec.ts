@@ -10,7 +10,7 @@ import { survivors } from './survivors.ts';
 import { client } from './extensions/base.ts';
 import { realClient, realDrift, realServer, realTime } from './extensions/durations.ts';
 import { forgetfulServer, majorityClient, parallelClient } from './extensions/options.ts';
-import { properties } from './properties.ts';
+import { properties } from './further-properties.ts';
 
 export { lockMonitors } from './monitors.ts';
 export { client };

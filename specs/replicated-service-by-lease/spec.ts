@@ -13,7 +13,7 @@ import {
 import { emit } from 'xstate';
 import { isAllowed } from '../helpers/possible-faults.ts';
 import { candidate, store } from '../leader-lease/spec.ts';
-import { logMonitors } from '../raft/monitors.ts';
+import { logMonitors } from '../consensus/log-monitors.ts';
 import { leaderInterface } from '../replicated-service/leader-interface.ts';
 import {
   areFenced,

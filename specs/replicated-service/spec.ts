@@ -19,7 +19,7 @@ import { assign, emit, raise, setup } from 'xstate';
 import { isMajority } from '../helpers/majority.ts';
 import { isAllowed } from '../helpers/possible-faults.ts';
 import type { FullLog, Observed } from '../raft/extensions/state.ts';
-import { logMonitors } from '../raft/monitors.ts';
+import { logMonitors } from '../consensus/log-monitors.ts';
 import { fencing, isFresh } from '../redis-lock/fencing.ts';
 import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';

@@ -2,8 +2,8 @@ import { alterChart, broadcast, reply, type ProcessId, type Received, type Sent 
 import { and, assertEvent, assign, enqueueActions, raise, setup } from 'xstate';
 import type { EventFrom } from 'xstate';
 import { asCandidate, type RequestVote } from '../raft/election.ts';
-import { peersOf } from '../raft/extensions/membership.ts';
-import { nextEntryFor } from '../raft/extensions/core-changes.ts';
+import { peersOf } from '../raft/extensions/members.ts';
+import { nextEntryFor } from '../raft/extensions/full-log.ts';
 import type { FullAppendEntries } from '../raft/extensions/state.ts';
 import type { Appended } from '../raft/replication.ts';
 import { server as raftServer } from '../raft/spec.ts';

@@ -10,7 +10,7 @@ import {
 } from '#faultline';
 import type { Monitor, ProcessId, Received } from '#faultline';
 import type { ValuesOf, ViewOf } from '#faultline';
-import { logMonitors } from '../raft/monitors.ts';
+import { logMonitors } from '../consensus/log-monitors.ts';
 import {
   canForget,
   isWithinLossBounds,

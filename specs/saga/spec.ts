@@ -15,7 +15,7 @@ import {
   type ValuesOf,
 } from '#faultline';
 import { assign, emit, setup } from 'xstate';
-import { restartTimer } from '../helpers/restart-timer.ts';
+import { restartTimer } from '../raft/restart-timer.ts';
 import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 import { confirmingOrchestrator, lockingService, withPivot } from './options/options.ts';

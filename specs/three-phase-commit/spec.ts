@@ -10,9 +10,9 @@ import {
   participantByQuorum,
   recoveringCoordinator,
   recoveringParticipant,
-} from './extensions/options.ts';
+} from './extensions/recovery.ts';
 import { quorumCoordinator, quorumParticipant } from './extensions/quorum.ts';
-import { expectations, promises, properties } from './properties.ts';
+import { expectations, promises, properties } from './further-properties.ts';
 
 export type { Phase, StateReport } from './extensions/base.ts';
 export { coordinator, participant };

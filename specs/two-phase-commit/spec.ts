@@ -6,8 +6,8 @@ import { logs } from './logs.ts';
 import { mutations } from './mutations.ts';
 import { survivors } from './survivors.ts';
 import { coordinator, participant } from './extensions/base.ts';
-import { expectedIfPatient, withOptions } from './extensions/options.ts';
-import { properties } from './properties.ts';
+import { expectedIfPatient, withOptions } from './extensions/presumption.ts';
+import { properties } from './further-properties.ts';
 
 export type { Abort, Ack, Commit, DecisionRequest, Log, No, Prepare, Yes } from './chart.ts';
 export { coordinator, participant };

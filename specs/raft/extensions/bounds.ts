@@ -1,7 +1,7 @@
 import type { ViewOf } from '#faultline';
 import { readsMax } from '../parameters.ts';
 import type { roles } from '../spec.ts';
-import { membershipsOf } from './membership.ts';
+import { membershipsOf } from './members.ts';
 import { noop, type FullLog } from './state.ts';
 
 /**

@@ -1,8 +1,8 @@
 import { alterChart, type ProcessId } from '#faultline';
 import { and, assertEvent, assign, cancel, enqueueActions, not, raise } from 'xstate';
 import { alsoDoing, insertAction } from '../../helpers/transitions.ts';
-import { sentToMembers } from './core-changes.ts';
-import { isQuorum, peersOf } from './membership.ts';
+import { sentToMembers } from './full-log.ts';
+import { isQuorum, peersOf } from './members.ts';
 import { rules } from './options.ts';
 import type { FullChart } from './server.ts';
 import { logWithNoop } from './state.ts';

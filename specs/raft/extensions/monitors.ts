@@ -1,8 +1,8 @@
 import { monitor, observer, type ProcessId, type Received } from '#faultline';
 import { clients } from '../../multi-paxos/clients.ts';
-import { logMonitors, states } from '../monitors.ts';
+import { logMonitors, states } from '../../consensus/log-monitors.ts';
 import type { Applied } from '../state.ts';
-import { areMost } from './membership.ts';
+import { areMost } from './members.ts';
 import type { Doubted, Reading, Stood } from './state.ts';
 
 /**

@@ -1,10 +1,10 @@
 import { alterChart, broadcast, reply, type ProcessId } from '#faultline';
 import { and, assertEvent, assign, emit, enqueueActions, not } from 'xstate';
-import { restartTimer } from '../../helpers/restart-timer.ts';
+import { restartTimer } from '../restart-timer.ts';
 import { actionsOf, insertAction, transitionsIn } from '../../helpers/transitions.ts';
 import { asCandidate, isUpToDate, type LogEnd } from '../election.ts';
 import { termAt } from '../state.ts';
-import { fullCommittable, rewritten } from './core-changes.ts';
+import { fullCommittable, rewritten } from './full-log.ts';
 import {
   changedBy,
   isOutside,
@@ -14,7 +14,7 @@ import {
   membersOf,
   membershipsOf,
   peersOf,
-} from './membership.ts';
+} from './members.ts';
 import type { FullChart } from './server.ts';
 import { fullTypes, logWithNoop, stored, type FullLog, type FullServer } from './state.ts';
 

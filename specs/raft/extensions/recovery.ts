@@ -1,7 +1,7 @@
 import { propertiesFor, weak, type ViewOf } from '#faultline';
 import { hasNoop } from '../parameters.ts';
 import type { roles } from '../spec.ts';
-import { isQuorum, membersAtFirst, membersOf } from './membership.ts';
+import { isQuorum, membersAtFirst, membersOf } from './members.ts';
 import type { FullServer } from './state.ts';
 
 type View = ViewOf<typeof roles>;

@@ -8,7 +8,7 @@ import {
   forgettingReads,
   replicatingFullLog,
   withFewerReplies,
-} from './core-changes.ts';
+} from './full-log.ts';
 import {
   allRules,
   withCheckQuorum,
@@ -17,7 +17,7 @@ import {
   withNoop,
   withTransfer,
 } from './leadership.ts';
-import { membersAtFirst } from './membership.ts';
+import { membersAtFirst } from './members.ts';
 import {
   withEarlierRetries,
   withFsync,

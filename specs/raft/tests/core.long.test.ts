@@ -1,7 +1,7 @@
 import { checkSync, defineProtocol, processIds, role } from '#faultline';
 import { expect, it } from 'vitest';
 import { server } from '../chart.ts';
-import { logMonitors } from '../monitors.ts';
+import { logMonitors } from '../../consensus/log-monitors.ts';
 import { raft, roles, server as fullServer } from '../spec.ts';
 
 /** Two servers with one chart of figure 2, and no option around it. */

@@ -2,7 +2,7 @@ import { checkSync, propertiesFor, walkSync, type ViewOf } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { verdictsOf } from '../../../model-tests/compared-with/published-models/counts.ts';
 import { caughtBy, counterexampleOf, withOnly } from '../../../model-tests/support/caught.ts';
-import { membersOf } from '../extensions/membership.ts';
+import { membersOf } from '../extensions/members.ts';
 import { raft, type roles } from '../spec.ts';
 
 describe('Recovery', () => {

@@ -3,7 +3,7 @@ import type { NonceEvent, ProcessId, Received, Sent } from '#faultline';
 import { and, assign, enqueueActions, not, setup, type EmittedFrom, type EventFrom } from 'xstate';
 import type { Extended } from '../../helpers/extend-chart.ts';
 import type { LogEnd, RequestVote, Vote } from '../../raft/election.ts';
-import { peersOf } from '../../raft/extensions/membership.ts';
+import { peersOf } from '../../raft/extensions/members.ts';
 import type { server as raftServer } from '../../raft/spec.ts';
 import { termAt } from '../../raft/state.ts';
 import type { FullServer, FullInput } from '../../raft/extensions/state.ts';

@@ -5,7 +5,7 @@ import { isMajority } from '../../helpers/majority.ts';
 import { rulesOf } from '../../helpers/rules-of.ts';
 import { actionsOf, transitionsIn } from '../../helpers/transitions.ts';
 import { participant, type coordinator, type Phase, type StateReport } from './base.ts';
-import { coordinatorByQuorum, decisionIn, isIn } from './options.ts';
+import { coordinatorByQuorum, decisionIn, isIn } from './recovery.ts';
 
 /** A backup coordinator also has the latest known phase of each site that has replied. */
 type Site = ContextFrom<typeof participant> & {

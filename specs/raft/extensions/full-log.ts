@@ -5,7 +5,7 @@ import { rulesOf } from '../../helpers/rules-of.ts';
 import { server } from '../chart.ts';
 import { requestFor } from '../replication.ts';
 import { termAt, type Server } from '../state.ts';
-import { membersOf, membershipsOf } from './membership.ts';
+import { membersOf, membershipsOf } from './members.ts';
 import type { InstallSnapshot } from './options.ts';
 import type { FullChart } from './server.ts';
 import { commandsIn, noReads, ready, stored } from './state.ts';

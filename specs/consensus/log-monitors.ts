@@ -2,7 +2,7 @@ import { monitor, observer, withEvent, type ProcessId, type Received } from '#fa
 import { shape } from '#faultline/internal';
 import { assign, setup } from 'xstate';
 import { fieldChecker, isSameValue } from '../helpers/observations.ts';
-import type { Applied, Elected } from './state.ts';
+import type { Applied, Elected } from '../raft/state.ts';
 
 /** The names of the states of these monitors. */
 export const states = ['watching', 'broken'] as const;

@@ -1,14 +1,14 @@
 import { historyIn, propertiesFor, strong, weak, type ViewOf } from '#faultline';
-import { chosenLog, consensus } from '../../consensus/spec.ts';
-import { hasRead } from '../../multi-paxos/clients.ts';
-import { isUpToDate } from '../election.ts';
-import { hasNoop } from '../parameters.ts';
-import type { roles } from '../spec.ts';
-import { startsWith } from '../state.ts';
-import { isOutside, isQuorum, membersAtFirst, membershipsOf } from './membership.ts';
-import { dropsObsolete } from './obsolete.ts';
-import { recovery } from './recovery.ts';
-import { isLog, noop, type FullLog } from './state.ts';
+import { chosenLog, consensus } from '../consensus/spec.ts';
+import { hasRead } from '../multi-paxos/clients.ts';
+import { isUpToDate } from './election.ts';
+import { hasNoop } from './parameters.ts';
+import type { roles } from './spec.ts';
+import { startsWith } from './state.ts';
+import { isOutside, isQuorum, membersAtFirst, membershipsOf } from './extensions/members.ts';
+import { dropsObsolete } from './extensions/obsolete.ts';
+import { recovery } from './extensions/recovery.ts';
+import { isLog, noop, type FullLog } from './extensions/state.ts';
 
 type View = ViewOf<typeof roles>;
 type Given = View['parameters'];
