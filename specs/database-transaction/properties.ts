@@ -9,7 +9,8 @@ import {
   someDecided,
   type Transaction,
 } from '../atomic-commit/spec.ts';
-import { areLeftWaiting, deliveries } from '../two-phase-commit/blocking.ts';
+import { areLeftWaiting } from '../two-phase-commit/blocking.ts';
+import { deliveries } from '../two-phase-commit/properties.ts';
 import type { Reading, roles, TransactionObserved, Version } from './spec.ts';
 
 /** What a transaction has done at one shard. */

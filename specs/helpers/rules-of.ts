@@ -1,18 +1,22 @@
 import { assignmentOf, eventsEmittedBy } from '#faultline/internal';
-import type { AnyStateMachine, ContextFrom, EmittedFrom } from 'xstate';
+import type { AnyStateMachine, ContextFrom, EmittedFrom, InputFrom } from 'xstate';
 
 /**
- * The guards and actions of a chart as plain functions, so that an option can wrap a rule instead of restating it. The
- * option can show the rule another context or event, and can add to the result.
+ * The guards and actions of a chart as plain functions, so that an extension or a mutation can add to a rule instead of
+ * restating it.
  *
  * @example
  * const core = rulesOf(server);
  * const isStale = (step) => core.holds('isStale', step) && step.context.answersStale;
  */
 export function rulesOf<Chart extends AnyStateMachine>(chart: Chart): Rules<Chart>;
-export function rulesOf(chart: { readonly implementations: Implementations }): object {
+export function rulesOf(chart: {
+  readonly implementations: Implementations;
+  readonly config: { readonly context?: unknown };
+}): object {
   const { guards, actions } = chart.implementations;
   return {
+    started: (input: unknown) => valueOf(chart.config.context, { input }),
     holds: (name: string, step: object, params?: unknown) => valueOf(guards[name], step, params),
     assigned: (name: string, step: object, params?: unknown) => {
       const assignment = assignmentOf(actions[name]);
@@ -31,6 +35,8 @@ export function rulesOf(chart: { readonly implementations: Implementations }): o
 }
 
 interface Rules<Chart extends AnyStateMachine> {
+  /** The initial context. */
+  started(input: InputFrom<Chart>): ContextFrom<Chart>;
   /** The result of a guard. It must be a function of its own, not a combination such as `and(…)`. */
   holds(guard: Name<Chart, 'guards'>, step: Step<Chart>, params?: unknown): boolean;
   /** The fields that an `assign` sets. */

@@ -1,5 +1,5 @@
-import { broadcast, reply, withEvent } from '#faultline';
-import type { ProcessId, Received, Sent } from '#faultline';
+import { broadcast, reply, withEvent } from 'faultline';
+import type { ProcessId, Received, Sent } from 'faultline';
 import { and, assign, emit, setup } from 'xstate';
 
 /**

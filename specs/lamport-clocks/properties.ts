@@ -1,7 +1,7 @@
-import { monitor, observer, propertiesFor, weak } from '#faultline';
-import type { Envelope, ProcessId, Received, ViewOf } from '#faultline';
+import { monitor, observer, propertiesFor, weak } from 'faultline';
+import type { Envelope, ProcessId, Received, ViewOf } from 'faultline';
 import type { Happened } from './chart.ts';
-import type { roles } from './spec.ts';
+import type { roles } from './model.ts';
 
 const { invariant, reachable, deadlockFree, leadsTo } = propertiesFor<typeof roles>();
 

@@ -10,6 +10,7 @@ import { startOf } from './state.ts';
  *
  * Source: Ongaro & Ousterhout 2014, figures 2 and 4.
  * Differs: every newer term restarts the election timer, but granting a vote in the current term doesn't.
+ * Left out: the response to a client.
  */
 export const server = replication.createMachine({
   id: 'server',
@@ -76,7 +77,7 @@ export const server = replication.createMachine({
     leader: {
       on: {
         // Append a client's command to the log, and send each follower its next entry.
-        clientRequest: { actions: ['appendCommand', 'observeCall', 'replicate'] },
+        clientRequest: { actions: ['appendCommand', 'replicate'] },
         appended: [
           // On success, update nextIndex and matchIndex. On a refusal, decrement nextIndex and retry.
           // `replicateNext` sends the entry at nextIndex, if the log is that long.
@@ -85,8 +86,8 @@ export const server = replication.createMachine({
         ],
       },
       always: [
-        // Commit an entry of the current term that a majority has stored, apply it, and respond to the client.
-        { guard: 'canCommit', actions: ['commit', 'observeApplied', 'answerClient', 'replicate'] },
+        // Commit an entry of the current term that a majority has stored, and apply it.
+        { guard: 'canCommit', actions: ['commit', 'observeApplied', 'replicate'] },
       ],
       // Repeat the heartbeats, so that no follower times out.
       after: { heartbeat: { target: 'leader', reenter: true, actions: ['replicate'] } },

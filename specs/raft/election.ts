@@ -1,6 +1,5 @@
-import { broadcast, reply, type Received, type Sent } from '#faultline';
+import { broadcast, reply, type ProcessId, type Received, type Sent } from 'faultline';
 import { assertEvent, assign, emit, raise, setup } from 'xstate';
-import { isMajority } from '../helpers/majority.ts';
 import { restartTimer } from './restart-timer.ts';
 import type { ClientRequest } from './replication.ts';
 import { followerState, othersOf, termAt } from './state.ts';
@@ -44,6 +43,11 @@ export function isUpToDate({ lastLogIndex, lastLogTerm }: LogEnd, log: Log): boo
   return lastLogIndex >= log.length;
 }
 
+/** The votes of a candidate, with that of one more server. */
+export function votesWith({ servers, votesGranted }: Server, voter: ProcessId) {
+  return servers.filter((id) => id === voter || votesGranted.includes(id));
+}
+
 /**
  * How servers elect a leader, and how terms end.
  *
@@ -75,7 +79,7 @@ export const election = setup({
       assertEvent(event, 'vote');
       return event.term === context.currentTerm && event.voteGranted;
     },
-    isElected: ({ context }) => isMajority(context.votesGranted.length, context.servers.length),
+    isElected: ({ context }) => context.votesGranted.length > context.servers.length / 2,
   },
   actions: {
     // Rules for all servers.
@@ -99,9 +103,9 @@ export const election = setup({
     ),
     restartRetry: restartTimer('retry', 'server.candidate'),
     recordVote: assign({
-      votesGranted: ({ context: { servers, votesGranted }, event }) => {
+      votesGranted: ({ context, event }) => {
         assertEvent(event, 'vote');
-        return servers.filter((id) => id === event.from || votesGranted.includes(id));
+        return votesWith(context, event.from);
       },
     }),
     observeElected: emit(({ context: { currentTerm, log } }) => {

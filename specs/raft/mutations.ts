@@ -1,20 +1,79 @@
-import type { MutationsOf } from '#faultline';
-import { assertEvent, assign, enqueueActions } from 'xstate';
-import { isUpToDate } from './election.ts';
-import { fullCommittable, nextEntryFor } from './extensions/full-log.ts';
-import { peersOf } from './extensions/members.ts';
-import { fullStartOf, type FullInput, type FullPersistent } from './extensions/state.ts';
+import { alterChart, type ChartChange, type MutationsOf, type Received } from '#faultline';
+import { assertEvent, assign, enqueueActions, type ContextFrom, type InputFrom } from 'xstate';
+import { rulesOf } from '../helpers/rules-of.ts';
+import { isUpToDate, type RequestVote } from './election.ts';
+import type { FullChart } from './extensions/server.ts';
 import type { roles } from './spec.ts';
-import { leadershipMutations } from './extensions/leadership-mutations.ts';
-import { committingUpTo, isFree, optionMutations, votingIf } from './extensions/option-mutations.ts';
+import type { Persistent } from './state.ts';
 
-/** A server that finds other data on stable storage than it has written. */
-const forgetting = (lost: Partial<FullPersistent>) => ({
-  context: ({ input }: { readonly input: FullInput }) => {
-    const { recovered } = input;
-    return fullStartOf({ ...input, ...(recovered && { recovered: { ...recovered, ...lost } }) });
+// These bugs change only what the core has, so they apply to the chart of `model.ts` and to every extension of it.
+
+/** A server that votes by another rule, in the term of the request. */
+export const votingIf = (
+  mayVote: (server: ContextFrom<FullChart>, request: Received<RequestVote>) => boolean,
+): ChartChange<FullChart> => ({
+  guards: {
+    mayVote: ({ context, event }) => {
+      assertEvent(event, 'requestVote');
+      return event.term === context.currentTerm && mayVote(context, event);
+    },
   },
 });
+
+/** Whether a server has not voted for another candidate in this term. */
+export const isFree = ({ votedFor }: ContextFrom<FullChart>, { from }: Received<RequestVote>) =>
+  (votedFor ?? from) === from;
+
+/** A leader that commits up to another index. */
+export const committingUpTo = (
+  indexFor: (context: ContextFrom<FullChart>) => number,
+): ChartChange<FullChart> => ({
+  guards: { canCommit: ({ context }) => indexFor(context) > context.commitIndex },
+  actions: { commit: assign({ commitIndex: ({ context }) => indexFor(context) }) },
+});
+
+/** A server that finds other data on stable storage than it has written. */
+const forgetting = (lost: Partial<Persistent>) => (chart: FullChart) =>
+  alterChart(chart, {
+    context: ({ input }: { readonly input: InputFrom<FullChart> }) => {
+      const recovered = input.recovered && { ...input.recovered, ...lost };
+      return rulesOf(chart).started({ ...input, ...(recovered && { recovered }) });
+    },
+  });
+
+/** A leader that takes all entries for those of its own term when it commits. */
+function ignoringTerms(chart: FullChart): FullChart {
+  const correct = rulesOf(chart);
+  const indexFor = (context: ContextFrom<FullChart>) => {
+    const log = context.log.map((entry) => ({ ...entry, term: context.currentTerm }));
+    return correct.assigned('commit', { context: { ...context, log } }).commitIndex ?? 0;
+  };
+  return chart.provide({
+    guards: { canCommit: ({ context }) => indexFor(context) > context.commitIndex },
+    actions: { commit: assign({ commitIndex: ({ context }) => indexFor(context) }) },
+  });
+}
+
+/** A follower that trusts the commitIndex of any request, and a leader that also sends heartbeats without an entry. */
+function trustingHeartbeats(chart: FullChart): FullChart {
+  const correct = rulesOf(chart);
+  return chart.provide({
+    actions: {
+      replicate: enqueueActions(({ context, enqueue }) => {
+        for (const request of correct.sent('replicate', { context })) {
+          enqueue.emit(request);
+          if (request.type === 'appendEntries') enqueue.emit({ ...request, entries: [] });
+        }
+      }),
+      updateCommitIndex: enqueueActions(({ context: { currentTerm, log }, event, enqueue }) => {
+        assertEvent(event, 'appendEntries');
+        enqueue.assign({ commitIndex: event.leaderCommit });
+        const entries = log.slice(0, event.leaderCommit);
+        enqueue.emit({ type: 'applied', term: currentTerm, entries });
+      }),
+    },
+  });
+}
 
 /**
  * Bugs in Raft.
@@ -81,12 +140,7 @@ export const mutations = {
     violates: 'leaderCompleteness',
     steps: 20,
     parameters: { terms: 4, candidates: 2 },
-    charts: {
-      server: committingUpTo((context) => {
-        const log = context.log.map((entry) => ({ ...entry, term: context.currentTerm }));
-        return fullCommittable({ ...context, log });
-      }),
-    },
+    charts: { server: ignoringTerms },
   },
   'minority-commit': {
     says: 'a leader commits an entry that is one server short of a majority',
@@ -120,25 +174,7 @@ export const mutations = {
     violates: 'stateMachineSafety',
     steps: 11,
     parameters: { terms: 2, candidates: 2 },
-    charts: {
-      server: {
-        actions: {
-          replicate: enqueueActions(({ context, enqueue }) => {
-            for (const to of peersOf(context)) {
-              const next = nextEntryFor(context, to);
-              enqueue.emit({ to, ...next });
-              if (next.type === 'appendEntries') enqueue.emit({ to, ...next, entries: [] });
-            }
-          }),
-          updateCommitIndex: enqueueActions(({ context: { currentTerm, log }, event, enqueue }) => {
-            assertEvent(event, 'appendEntries');
-            enqueue.assign({ commitIndex: event.leaderCommit });
-            const entries = log.slice(0, event.leaderCommit);
-            enqueue.emit({ type: 'applied', term: currentTerm, entries });
-          }),
-        },
-      },
-    },
+    charts: { server: trustingHeartbeats },
   },
   'applied-at-once': {
     says: 'a follower applies an entry as soon as it stores it',
@@ -207,6 +243,4 @@ export const mutations = {
     parameters: { terms: 1, candidates: 1, once: true },
     charts: { server: { states: { leader: { after: undefined } } } },
   },
-  ...optionMutations,
-  ...leadershipMutations,
 } as const satisfies MutationsOf<typeof roles>;

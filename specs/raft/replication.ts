@@ -1,6 +1,5 @@
-import { reply, type ProcessId } from '#faultline';
+import { reply, type ProcessId } from 'faultline';
 import { assertEvent, assign, emit, enqueueActions } from 'xstate';
-import { isMajority } from '../helpers/majority.ts';
 import { election } from './election.ts';
 import { othersOf, termAt, type Applied, type Log, type Server } from './state.ts';
 
@@ -49,7 +48,7 @@ export function requestFor(context: Server, to: ProcessId): AppendEntries {
 }
 
 /** AppendEntries RPC, rule 2: whether a log has the entry before the new ones, with the same term. */
-function hasPrevious(log: Log, { prevLogIndex, prevLogTerm }: AppendEntries): boolean {
+export function hasPrevious(log: Log, { prevLogIndex, prevLogTerm }: AppendEntries): boolean {
   return prevLogIndex <= log.length && termAt(log, prevLogIndex) === prevLogTerm;
 }
 
@@ -57,7 +56,7 @@ function hasPrevious(log: Log, { prevLogIndex, prevLogTerm }: AppendEntries): bo
  * AppendEntries RPC, rules 3 and 4: appends the entries that the log lacks. If a new entry conflicts with an existing
  * one, the existing entry and all that follow it are deleted. Without a conflict, nothing is deleted.
  */
-function appendTo(log: Log, prevLogIndex: number, entries: Log): Log {
+export function appendTo(log: Log, prevLogIndex: number, entries: Log): Log {
   const first = entries.findIndex(({ term }, at) => termAt(log, prevLogIndex + 1 + at) !== term);
   if (first < 0) return log;
   return [...log.slice(0, prevLogIndex + first), ...entries.slice(first)];
@@ -69,13 +68,21 @@ function appendTo(log: Log, prevLogIndex: number, entries: Log): Log {
  *
  * Source: Ongaro & Ousterhout 2014, §5.4.2. Figure 8 shows why the term matters.
  */
-function committable({ id, servers, currentTerm, log, commitIndex, matchIndex }: Server): number {
-  for (let index = log.length; index > commitIndex; index -= 1) {
-    const having = servers.filter((other) => other === id || (matchIndex[other] ?? 0) >= index);
-    if (termAt(log, index) === currentTerm && isMajority(having.length, servers.length))
-      return index;
+export function committable(leader: Server, majorityIndex: number): number {
+  const { currentTerm, log, commitIndex } = leader;
+  for (let index = majorityIndex; index > commitIndex; index -= 1) {
+    if (termAt(log, index) === currentTerm) return index;
   }
   return commitIndex;
+}
+
+/** The highest index that a majority has stored, as far as the leader knows. The leader itself has its whole log. */
+function storedByMajority({ id, servers, log, matchIndex }: Server): number {
+  for (let index = log.length; index > 0; index -= 1) {
+    const having = servers.filter((other) => other === id || (matchIndex[other] ?? 0) >= index);
+    if (having.length > servers.length / 2) return index;
+  }
+  return 0;
 }
 
 /** The rule for all servers: apply the log up to commitIndex. The monitors stand in for the state machine. */
@@ -116,7 +123,8 @@ export const replication = election.extend({
       if (index === 0) return false;
       return term === currentTerm && !success && nextIndex[from] === index + 1;
     },
-    canCommit: ({ context }) => committable(context) > context.commitIndex,
+    canCommit: ({ context }) =>
+      committable(context, storedByMajority(context)) > context.commitIndex,
   },
   actions: {
     // Leaders.
@@ -156,7 +164,9 @@ export const replication = election.extend({
       const isBehind = context.log.length >= (context.nextIndex[to] ?? 0);
       if (isBehind) enqueue.emit({ to, ...requestFor(context, to) });
     }),
-    commit: assign({ commitIndex: ({ context }) => committable(context) }),
+    commit: assign({
+      commitIndex: ({ context }) => committable(context, storedByMajority(context)),
+    }),
     observeApplied: emit(({ context }) => appliedOf(context)),
 
     // AppendEntries RPC.
@@ -182,10 +192,6 @@ export const replication = election.extend({
       const index = event.prevLogIndex;
       return { type: 'appended', term: context.currentTerm, success: false, index };
     }),
-
-    // Clients aren't modeled, so a request isn't recorded and a response has no receiver. An option adds both.
-    observeCall: assign({}),
-    answerClient: assign({}),
   },
   delays: { heartbeat: 100 },
 });

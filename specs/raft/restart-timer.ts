@@ -1,4 +1,4 @@
-import { sharedEffect } from '#faultline';
+import { sharedEffect } from 'faultline';
 import { raise } from 'xstate';
 
 /**

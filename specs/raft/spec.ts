@@ -1,100 +1,96 @@
-import { defineProtocol, processIds, role, type ProcessId } from '#faultline';
+import { defineProtocol, processIds } from '#faultline';
+import { extendRole } from '../helpers/extend-role.ts';
 import { isAllowed, possibleCrashes } from '../helpers/possible-faults.ts';
-import { aliases, looks, sentences } from './lab/looks.ts';
-import { outage } from './lab/outage.ts';
-import { textbookRuns } from './lab/textbook-runs.ts';
-import { situations } from './lab/situations.ts';
-import { mutations } from './mutations.ts';
-import { survivors } from './survivors.ts';
+import * as amnesia from './extensions/amnesia.ts';
+import * as checkQuorum from './extensions/check-quorum.ts';
+import * as clients from './extensions/clients.ts';
+import * as fewerReplies from './extensions/fewer-replies.ts';
+import * as fsync from './extensions/fsync.ts';
+import * as leases from './extensions/leases.ts';
+import * as liveness from './extensions/liveness.ts';
+import * as membership from './extensions/membership.ts';
+import * as noop from './extensions/noop.ts';
+import * as obsolete from './extensions/obsolete.ts';
+import * as preVote from './extensions/pre-vote.ts';
+import * as reads from './extensions/reads.ts';
+import * as snapshots from './extensions/snapshots.ts';
+import * as timing from './extensions/timing.ts';
+import * as transfer from './extensions/transfer.ts';
 import { isWithinBounds } from './extensions/bounds.ts';
-import { logs } from './logs.ts';
 import { membersAtFirst } from './extensions/members.ts';
-import { monitors } from './extensions/monitors.ts';
-import { dropsObsolete, isObsolete } from './extensions/obsolete.ts';
-import { brokenByAmnesia, candidateCount, furtherProperties } from './further-properties.ts';
 import { chartWith } from './extensions/server.ts';
 import type { FullEntry } from './extensions/state.ts';
-import { timeFor } from './extensions/timing.ts';
-import {
-  hasNoop,
-  parameters,
-  readsMax,
-  sizeDescriptions,
-  sizes,
-  type Given,
-} from './parameters.ts';
-import { logProperties } from './properties.ts';
-import type * as core from './state.ts';
+import { properties as further } from './further-properties.ts';
+import { aliases, looks, sentences } from './lab/looks.ts';
+import { outage } from './lab/outage.ts';
+import { situations } from './lab/situations.ts';
+import { textbookRuns } from './lab/textbook-runs.ts';
+import { logs } from './logs.ts';
+import * as core from './model.ts';
+import { mutations } from './mutations.ts';
+import { parameters, type Given } from './parameters.ts';
+import { monitors, properties } from './properties.ts';
+import type * as state from './state.ts';
+import { survivors } from './survivors.ts';
 
-// The protocol itself is in `chart.ts`. This file joins it with its options, and declares what a check needs.
+// To learn Raft, read `model.ts` and `chart.ts`. This file joins that model with its extensions, the lab and the pages.
 
 export { logMonitors } from '../consensus/log-monitors.ts';
 export { fullServer as server } from './extensions/server.ts';
 
 /** Observed: a server has won the election of this term, with this log. */
-export type Elected<LogEntry = FullEntry> = core.Elected<LogEntry>;
+export type Elected<LogEntry = FullEntry> = state.Elected<LogEntry>;
 
 /** Observed: a server has applied these entries to its state machine, in its term. */
-export type Applied<LogEntry = FullEntry> = core.Applied<LogEntry>;
-
-/**
- * Two safe ways to write to disk. A leader that sends only entries on its disk can count its own copy immediately. A
- * leader that sends entries immediately, so that all disks work in parallel, has to wait before it counts its own copy.
- */
-const waitsWhere = {
-  'before-sending': { toAnswer: true, toSend: true, toCount: false },
-  'while-sending': { toAnswer: true, toSend: false, toCount: true },
-};
+export type Applied<LogEntry = FullEntry> = state.Applied<LogEntry>;
 
 /** The servers. Each one has a client that sends requests only to it. */
 export const roles = (given: Given) => {
-  const { servers, entries, changes, joint, compacts, clients, fsyncs } = given;
-  const ids = processIds('server', servers);
+  const { server } = core.roles(given);
+  const ids = processIds('server', given.servers);
+  const commandOf = (index: number) => `v${index + 1}`;
+  const hasLog = given.entries > 0 || noop.hasNoop(given);
   return {
-    server: role(chartWith(given), {
-      count: servers,
-      input: ({ id, index }) => ({
-        id,
-        servers: ids,
+    server: extendRole(server, chartWith(given), {
+      input: ({ index }) => ({
         members: ids.slice(0, membersAtFirst(given)),
-        // A leader that ignores candidates learns of a newer term only from these replies.
-        answersStale: given.stale || given.checkQuorum,
+        answersStale: fewerReplies.answersStale(given),
         asksFirst: given.prevote,
-        ...(given.timed && { isPatient: index >= given.candidates }),
-        ...(clients && { client: { command: `v${index + 1}`, written: 'v1' } }),
-        ...(fsyncs !== 'at-once' && { waits: waitsWhere[fsyncs] }),
+        ...timing.inputFor(given, index),
+        ...clients.inputFor(given, commandOf(index)),
+        ...fsync.inputFor(given),
       }),
-      durable: ['currentTerm', 'votedFor', 'log', 'snapshotIndex', 'fsyncIndex'],
-      obsolete: dropsObsolete(given) ? isObsolete : undefined,
-      stimuli: ({ index }) => {
-        const targets = given.transfers
-          ? ids.slice(0, given.timed ? servers : given.candidates)
-          : [];
-        const transfers = targets.map((id) => ({ type: 'transferRequest' as const, server: id }));
-        if (entries === 0 && !hasNoop(given)) return transfers;
-        const command = `v${index + 1}`;
-        const changing = changes ? ids : [];
-        const memberships = joint ? membershipsAmong(ids) : [];
-        return [
-          ...(entries > 0 ? [{ type: 'clientRequest' as const, command }] : []),
-          ...(readsMax(given) > 0 ? ['readRequest' as const] : []),
-          ...(compacts ? ['takeSnapshot' as const] : []),
-          ...(fsyncs === 'at-once' ? [] : ['fsync' as const]),
-          ...changing.map((id) => ({ type: 'changeMember' as const, server: id, command })),
-          ...memberships.map((members) => ({ type: 'changeMembers' as const, members, command })),
-          ...transfers,
+      durable: ['snapshotIndex', 'fsyncIndex'],
+      obsolete: obsolete.dropsObsolete(given) ? obsolete.isObsolete : undefined,
+      stimuli: (process) => {
+        const aboutLog = [
+          ...(given.entries > 0 ? server.stimuliOf(process) : []),
+          ...reads.stimuliFor(given),
+          ...snapshots.stimuliFor(given),
+          ...fsync.stimuliFor(given),
+          ...membership.stimuliFor(given, ids, commandOf(process.index)),
         ];
+        return [...(hasLog ? aboutLog : []), ...transfer.stimuliFor(given, ids)];
       },
     }),
   };
 };
 
-/** All possible memberships, each in the order of the servers. */
-function membershipsAmong(servers: readonly ProcessId[]): readonly (readonly ProcessId[])[] {
-  return servers.flatMap((id, index) => [
-    [id],
-    ...membershipsAmong(servers.slice(index + 1)).map((others) => [id, ...others]),
-  ]);
+/** The rules of the sources that a model changes or leaves out. */
+function differencesFor(given: Given): readonly string[] {
+  const ofCore = core.model.limitsFor?.(given)?.differs ?? [];
+  return [
+    ...fewerReplies.differencesFor(given),
+    ...ofCore.filter((rule) => !(given.clients && rule.startsWith('clients'))),
+    ...preVote.differencesFor(given),
+    ...membership.differencesFor(given),
+    ...snapshots.differencesFor(given),
+    ...reads.differencesFor(given),
+    ...checkQuorum.differencesFor(given),
+    ...transfer.differencesFor(given),
+    ...leases.differencesFor(given),
+    ...timing.differencesFor(given),
+  ].filter((rule) => rule !== false);
 }
 
 /** Raft: a replicated log with a strong leader. */
@@ -105,44 +101,100 @@ export const raft = defineProtocol({
     "Raft keeps the same log of commands on several servers, even while some of them are down. All servers that execute this log have the same data. One server is the leader. It appends commands to its log and replicates them to the others. An entry is committed, and never lost, once a majority has stored it in the term in which it was written. If the followers don't hear from the leader for a while, one of them starts an election in a new term and wins with a majority of the votes. A server votes only for a candidate whose log is at least as up-to-date as its own. So every leader has all committed entries.",
   source: 'Ongaro & Ousterhout 2014',
   parameters,
-  sizes,
-  sizeDescriptions,
+  sizes: {
+    tiny: { candidates: 2, terms: 1 },
+    deposing: { candidates: 2 },
+    small: { candidates: 2, crashes: 1 },
+    medium: { candidates: 2, terms: 3 },
+    large: { candidates: 2, terms: 3, crashes: 1 },
+    five: { servers: 5, candidates: 2 },
+    ...fewerReplies.sizes,
+    ...liveness.sizes,
+    ...amnesia.sizes,
+    ...obsolete.sizes,
+    ...preVote.sizes,
+    ...membership.sizes,
+    ...snapshots.sizes,
+    ...reads.sizes,
+    ...clients.sizes,
+    ...fsync.sizes,
+    ...noop.sizes,
+    ...checkQuorum.sizes,
+    ...transfer.sizes,
+    ...leases.sizes,
+    ...timing.sizes,
+  },
+  sizeDescriptions: {
+    tiny: 'one election',
+    deposing: 'a second election deposes the leader',
+    small: 'two elections and a crash',
+    medium: 'three elections',
+    large: 'three elections and a crash',
+    five: 'five servers',
+    ...fewerReplies.sizeDescriptions,
+    ...liveness.sizeDescriptions,
+    ...amnesia.sizeDescriptions,
+    ...obsolete.sizeDescriptions,
+    ...preVote.sizeDescriptions,
+    ...membership.sizeDescriptions,
+    ...snapshots.sizeDescriptions,
+    ...reads.sizeDescriptions,
+    ...clients.sizeDescriptions,
+    ...fsync.sizeDescriptions,
+    ...noop.sizeDescriptions,
+    ...checkQuorum.sizeDescriptions,
+    ...transfer.sizeDescriptions,
+    ...leases.sizeDescriptions,
+    ...timing.sizeDescriptions,
+  },
   roles,
   network: (given) => {
-    if (given.once) return { order: 'set', loss: { max: 'unbounded' } };
-    // Without time, a message can be received at any moment, repeatedly or never, as in TLA+.
-    return given.timed ? { order: 'set' } : { order: 'set', delivery: 'keeps' };
+    if (given.once) return liveness.network;
+    // With time, a message arrives once, and in time.
+    return given.timed ? { order: 'set' } : core.model.networkFor(given);
   },
-  faults: ({ crashes, restarts, amnesias, isolations }) => ({
-    crash: { max: crashes, restart: restarts, amnesia: restarts ? amnesias : 0 },
-    ...(isolations > 0 && {
-      partition: { max: isolations, shapes: ['isolated'], messages: 'dropped' },
-    }),
-  }),
-  time: timeFor,
+  faults: (given) => {
+    const { crash } = core.model.faultsFor(given);
+    const amnesias = given.restarts ? given.amnesias : 0;
+    return {
+      ...(crash && { crash: { ...crash, restart: given.restarts, amnesia: amnesias } }),
+      ...timing.faultsFor(given),
+    };
+  },
+  time: timing.timeFor,
   constraint: isWithinBounds,
-  properties: { ...logProperties, ...furtherProperties },
-  monitors,
+  // Results list the properties in this order.
+  properties: {
+    ...properties,
+    committedIsStored: further.committedIsStored,
+    matchesAcknowledged: further.matchesAcknowledged,
+    ...preVote.properties,
+    refinesConsensus: further.refinesConsensus,
+    ...liveness.properties,
+    canCommit: further.canCommit,
+    canRecover: further.canRecover,
+    ...membership.properties,
+    ...snapshots.properties,
+    ...reads.properties,
+    ...clients.properties,
+    canDepose: further.canDepose,
+    canConflict: further.canConflict,
+    recovers: timing.properties.recovers,
+    ...checkQuorum.properties,
+    ...transfer.properties,
+    canFailOver: timing.properties.canFailOver,
+  },
+  monitors: { ...monitors, ...preVote.monitors, ...reads.monitors, ...clients.monitors },
   expectations: (declared, { faults }) => {
     const given = { ...declared, ...possibleCrashes(declared, faults) };
-    const { once, stale, prevote, terms, crashes } = given;
-    const candidates = candidateCount(given);
-    const areSeveral = candidates > 1;
-    // With two candidates and an odd number of servers, one of them always gets a majority.
-    const canSplit = areSeveral && !(candidates === 2 && membersAtFirst(given) % 2 === 1);
-    return {
-      // Candidates can split the vote again and again, and a pre-vote may get no reply.
-      ...(once && ((prevote && terms > 1) || canSplit) && { elects: 'violated' }),
-      // A restarted candidate has a newer term. But it doesn't tell an older leader about it, unless `stale` is set.
-      ...(once && !stale && areSeveral && terms > 1 && crashes > 0 && { commits: 'violated' }),
-      ...brokenByAmnesia(given),
-    };
+    return { ...liveness.expectationsFor(given), ...amnesia.expectationsFor(given) };
   },
   faultNote: ({ once, timed, isolations }, { faults: { partition } }) =>
     once && !timed && isolations === 0 && isAllowed(partition) && partition?.mustHeal !== true
       ? "A server that stays cut off can't win or commit: size isolated checks that the majority goes on."
       : undefined,
-  limits: ({ terms, entries, candidates, servers, crashes, timed }) => {
+  limits: (given) => {
+    const { terms, entries, candidates, servers, crashes, timed } = given;
     const [size, isCovered] =
       crashes === 0
         ? ['full', entries <= 2]
@@ -153,6 +205,7 @@ export const raft = defineProtocol({
         `${entries} ${entries === 1 ? 'entry' : 'entries'} from clients`,
         ...(timed ? [] : [`${Math.min(candidates, servers)} of ${servers} servers as candidates`]),
       ].join(', '),
+      differs: differencesFor(given),
       brokenBy: { fault: 'amnesia', property: 'electionSafety', options: '--size amnesic' },
       stronger: isCovered && terms <= 3 && servers <= 3 ? size : undefined,
     };
@@ -190,7 +243,20 @@ export const raft = defineProtocol({
     },
     { asLongAs: 'servers ask for pre-votes', properties: ['noDisruption', 'preVotesForElectable'] },
   ],
-  mutations,
+  mutations: {
+    ...mutations,
+    ...preVote.mutations,
+    ...membership.mutations,
+    ...snapshots.mutations,
+    ...reads.mutations,
+    ...clients.mutations,
+    ...fsync.mutations,
+    ...noop.mutations,
+    ...checkQuorum.mutations,
+    ...transfer.mutations,
+    ...leases.mutations,
+    ...timing.mutations,
+  },
   survivors,
   logs,
   aliases,

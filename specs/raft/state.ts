@@ -1,4 +1,4 @@
-import type { ProcessId } from '#faultline';
+import type { ProcessId } from 'faultline';
 import type { RequestVote, Vote } from './election.ts';
 import type { AppendEntries, Appended } from './replication.ts';
 
@@ -26,7 +26,7 @@ export interface Server extends Persistent {
   readonly matchIndex: Readonly<Record<ProcessId, number>>;
 }
 
-/** Persistent state on all servers. A server writes it to stable storage before it replies, so it survives a crash: see `durable` in `spec.ts`. */
+/** Persistent state on all servers. A server writes it to stable storage before it replies, so it survives a crash: see `durable` in `model.ts`. */
 export interface Persistent {
   /** The latest term that the server has seen. */
   readonly currentTerm: number;

@@ -1,16 +1,14 @@
-import { broadcast, send, withEvent } from '#faultline';
-import type { ProcessId, Received, Sent } from '#faultline';
+import { broadcast, withEvent } from 'faultline';
+import type { ProcessId, Received, Sent } from 'faultline';
 import { assign, setup } from 'xstate';
-import { isMajority } from '../helpers/majority.ts';
 import type { CompareAndDelete, Nil, Ok, Set, Token } from './server.ts';
 
 /**
- * A Redlock client. It asks all instances for the lock, one after another. It holds the lock if a majority granted it
+ * A Redlock client. It asks all instances for the lock in parallel. It holds the lock if a majority granted it
  * and the validity time, which starts before the first request, is not over.
  *
  * Source: Redis 2024, "Distributed Locks with Redis", section "The Redlock Algorithm".
- * Differs: the source asks in parallel.
- * Left out: replies that arrive after the client has moved on to the next instance.
+ * Left out: the random delay before the next attempt, and replies that arrive after the timeout.
  */
 export const client = setup({
   types: {
@@ -25,8 +23,8 @@ export const client = setup({
       readonly attempts: number;
       /** The random value of the current attempt, or of the last one. */
       readonly token: Token;
-      /** The index of the instance that is asked. */
-      readonly asked: number;
+      /** The instances whose replies it waits for. */
+      readonly missing: readonly ProcessId[];
       /** How many instances have granted the request. */
       readonly granted: number;
     },
@@ -36,22 +34,27 @@ export const client = setup({
   },
   guards: {
     hasAttemptsLeft: ({ context }) => context.token.attempt < context.attempts,
-    hasNextInstance: ({ context }) => context.asked + 1 < context.nodes.length,
-    hasMajority: ({ context }) => isMajority(context.granted, context.nodes.length),
     isExpected: ({ context }, { from, token }: Received<Ok | Nil>) =>
-      from === context.nodes[context.asked] && token.attempt === context.token.attempt,
+      context.missing.includes(from) && token.attempt === context.token.attempt,
+    allReplied: ({ context }) => context.missing.length === 0,
+    hasMajority: ({ context }) => context.granted > context.nodes.length / 2,
   },
   actions: {
     startAttempt: assign({
       token: ({ context: { token } }) => ({ ...token, attempt: token.attempt + 1 }),
     }),
-    sendRequest: send(
-      ({ context: { nodes, asked } }) => nodes[asked] ?? '',
+    sendRequest: broadcast(
+      ({ context }) => context.nodes,
       ({ context: { token } }) => ({ type: 'set', token }),
     ),
+    expectAll: assign({ missing: ({ context }) => context.nodes }),
+    expectNone: assign({ missing: [] }),
+    recordReply: assign({
+      missing: ({ context }, { from }: Received<Ok | Nil>) =>
+        context.missing.filter((id) => id !== from),
+    }),
     countGrant: assign({ granted: ({ context }) => context.granted + 1 }),
-    selectNextInstance: assign({ asked: ({ context }) => context.asked + 1 }),
-    resetRound: assign({ asked: 0, granted: 0 }),
+    resetRound: assign({ granted: 0 }),
     unlockAll: broadcast(
       ({ context }) => context.nodes,
       ({ context: { token } }) => ({ type: 'compareAndDelete', token }),
@@ -65,7 +68,7 @@ export const client = setup({
     nodes,
     attempts,
     token: { client: id, attempt: 0 },
-    asked: 0,
+    missing: [],
     granted: 0,
   }),
   initial: 'idle',
@@ -84,22 +87,22 @@ export const client = setup({
       after: { validity: 'releasing' },
       initial: 'asking',
       states: {
-        // Step 2: ask all instances, one after another, each with a short timeout.
+        // Step 2: ask all instances in parallel, and wait only a short time for their replies.
         asking: {
+          entry: 'expectAll',
+          exit: 'expectNone',
           on: {
-            ok: { guard: withEvent('isExpected'), target: 'granted' },
-            nil: { guard: withEvent('isExpected'), target: 'next' },
-          },
-          after: { nodeTimeout: 'next' },
-        },
-        granted: { always: { target: 'next', actions: 'countGrant' } },
-        next: {
-          always: [
-            {
-              guard: 'hasNextInstance',
-              target: 'asking',
-              actions: ['selectNextInstance', 'sendRequest'],
+            ok: {
+              guard: withEvent('isExpected'),
+              actions: [withEvent('recordReply'), 'countGrant'],
             },
+            nil: { guard: withEvent('isExpected'), actions: withEvent('recordReply') },
+          },
+          always: { guard: 'allReplied', target: 'deciding' },
+          after: { nodeTimeout: 'deciding' },
+        },
+        deciding: {
+          always: [
             // Step 3: the lock is acquired if a majority granted it in time.
             { guard: 'hasMajority', target: 'holding' },
             // Step 5: otherwise unlock all instances.

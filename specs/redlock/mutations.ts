@@ -1,6 +1,5 @@
 import { broadcast, type MutationsOf, type ProcessId } from '#faultline';
 import { assign } from 'xstate';
-import { isMajority } from '../helpers/majority.ts';
 import { clockJumps } from '../redis-lock/mutations.ts';
 import type { roles } from './spec.ts';
 
@@ -54,44 +53,6 @@ export const mutations = {
       },
     },
   },
-  'extends-by-minority': {
-    says: 'a client keeps the lock if a single server extends its key',
-    group: 'Extending the lock',
-    violates: 'mutualExclusion',
-    steps: 19,
-    parameters: { extensions: 1, asks: 'majority' },
-    charts: {
-      client: {
-        guards: {
-          hasMajority: ({ context: { request, granted, nodes } }) =>
-            request === 'compareAndExpire' ? granted > 0 : isMajority(granted, nodes.length),
-        },
-      },
-    },
-  },
-  'extends-from-reply': {
-    says: 'the new validity time of an extension starts with the reply that completes the majority',
-    group: 'Extending the lock',
-    violates: 'mutualExclusion',
-    steps: 26,
-    parameters: { extensions: 1, crashes: 1 },
-    charts: {
-      client: {
-        states: {
-          'trying.holding': {
-            entry: undefined,
-            always: {
-              guard: ({ context }: { context: { request: string } }) =>
-                context.request === 'compareAndExpire',
-              target: '#client.counting',
-              actions: 'finishExtension',
-            },
-          },
-          counting: { always: 'trying.holding' },
-        },
-      },
-    },
-  },
   'del-without-token': {
     says: 'a client releases the lock with DEL, even if the key belongs to another client',
     violates: 'mutualExclusion',
@@ -122,31 +83,11 @@ export const mutations = {
       },
     },
   },
-  'random-fences': {
-    says: 'a client uses its random value as fencing token, so the next holder may have a smaller one',
-    group: 'Fencing tokens',
-    violates: 'fencingSafety',
-    steps: 20,
-    parameters: { fenced: true, writes: true },
-    charts: {
-      client: {
-        actions: { setFencingToken: assign({ fence: ({ context }) => 9 - context.counted }) },
-      },
-    },
-  },
   'restart-no-persistence': {
     says: 'a server restarts immediately, without its key',
     violates: 'mutualExclusion',
     steps: 16,
     faults: { crash: { roles: ['node'], max: 1, restart: true, amnesia: 1 } },
-  },
-  'drift-no-margin': {
-    says: 'the clock of a server drifts by as much as the margin, and the client has no key to spare',
-    group: 'Other ways to ask the servers',
-    violates: 'mutualExclusion',
-    steps: 15,
-    parameters: { asks: 'majority' },
-    faults: { drift: { roles: ['node'], ticks: 1, max: 1 } },
   },
   'clock-jump': {
     says: 'the clock of a server jumps by a whole time to live, which no margin covers',

@@ -1,5 +1,5 @@
-import { reply, withEvent } from '#faultline';
-import type { ProcessId, Received, Sent } from '#faultline';
+import { reply, withEvent } from 'faultline';
+import type { ProcessId, Received, Sent } from 'faultline';
 import { assign, setup } from 'xstate';
 
 /**

@@ -1,95 +1,60 @@
-import { boolean, choice, defineProtocol, integer, processIds, role } from '#faultline';
-import type { ValuesOf } from '#faultline';
+import { defineProtocol, role, type ValuesOf } from '#faultline';
+import { extendRole } from '../helpers/extend-role.ts';
 import { resource } from '../redis-lock/fencing.ts';
 import { server } from '../redis-lock/spec.ts';
 import { expectations } from './expectations.ts';
+import { extensible } from './extensions/base.ts';
+import * as delayedRestart from './extensions/delayed-restart.ts';
+import * as durations from './extensions/durations.ts';
+import * as fencing from './extensions/fencing.ts';
+import * as inTurn from './extensions/in-turn.ts';
+import * as lockExtension from './extensions/lock-extension.ts';
+import { properties as further } from './further-properties.ts';
 import { file, looks, outage, sentences, sequel } from './lab/looks.ts';
 import { textbookRuns } from './lab/textbook-runs.ts';
+import * as core from './model.ts';
 import { mutations } from './mutations.ts';
+import { properties } from './properties.ts';
 import { survivors } from './survivors.ts';
-import { client } from './extensions/base.ts';
-import { realClient, realDrift, realServer, realTime } from './extensions/durations.ts';
-import { forgetfulServer, majorityClient, parallelClient } from './extensions/options.ts';
-import { properties } from './further-properties.ts';
+
+// To learn Redlock, read `model.ts` and `chart.ts`. This file joins that model with its extensions, the lab and the pages.
 
 export { lockMonitors } from './monitors.ts';
-export { client };
 
-/** The size of the model, and its faults. */
+/** A client that asks the servers in turn. Its input lets it extend the lock, and derive fencing tokens. */
+export const client = fencing.withFencing(
+  lockExtension.extendingLock(inTurn.askingInTurn(extensible)),
+);
+
 const parameters = {
-  nodes: integer({ min: 1, max: 5, default: 3, says: 'how many Redis servers' }),
-  asks: choice(['all', 'majority', 'parallel'], {
-    says: 'whether a client asks all servers in turn, stops at a majority, or asks all in parallel, as published',
-    group: 'Other ways to ask the servers',
-    legacy: 'majority',
-  }),
-  clients: integer({ min: 1, max: 3, default: 2, says: 'how many clients' }),
-  attempts: integer({ min: 1, max: 2, says: 'how often each client tries to acquire the lock' }),
-  extensions: integer({
-    min: 0,
-    max: 1,
-    says: 'how often each client extends the lock',
-    group: 'Extending the lock',
-  }),
-  delay: integer({ min: 0, max: 3, says: 'how many ticks a message may take' }),
-  pauses: integer({ min: 0, max: 1, says: 'how many pauses of clients in total' }),
-  crashes: integer({ min: 0, max: 1, says: 'how many crashes of servers in total' }),
-  amnesias: integer({ min: 0, max: 1, says: 'how many restarts lose the key' }),
-  delayed: boolean({
-    says: 'whether servers have no persistence, and grant no key for a whole time to live after a restart',
-    group: 'Delayed restarts',
-  }),
-  drifts: integer({ min: 0, max: 1, says: 'how many times a server clock drifts by a tick' }),
-  margin: integer({
-    min: 1,
-    max: 2,
-    says: 'how many ticks clients stop before their first key can expire',
-  }),
-  fenced: boolean({
-    says: 'whether clients derive fencing tokens from the counters of the servers',
-    group: 'Fencing tokens',
-  }),
-  writes: boolean({
-    says: 'whether lock holders write to the protected resource',
-    group: 'Fencing tokens',
-  }),
-  real: boolean({
-    says: 'whether keys live for 10 s and attempts are unlimited; replaces attempts, delay, drifts and margin',
-    group: 'Real durations',
-  }),
+  ...core.parameters,
+  ...inTurn.parameters,
+  ...lockExtension.parameters,
+  ...delayedRestart.parameters,
+  ...fencing.parameters,
+  ...durations.parameters,
 };
 
 /** Independent servers, clients, and the resource that the lock protects. */
-export const roles = ({
-  nodes,
-  asks,
-  clients,
-  attempts,
-  extensions,
-  delayed,
-  margin,
-  fenced,
-  writes,
-  real = false,
-}: Omit<ValuesOf<typeof parameters>, 'real'> & { readonly real?: boolean }) => {
-  const asking = {
-    all: client,
-    majority: majorityClient(client),
-    parallel: parallelClient(client),
-  }[asks];
-  const chart = margin === 2 ? asking.provide({ delays: { validity: 10 } }) : asking;
-  const node = delayed ? forgetfulServer : server;
+export const roles = (
+  given: Omit<ValuesOf<typeof parameters>, 'real'> & { readonly real?: boolean },
+) => {
+  const { asks, extensions, delayed, margin, fenced, writes, real = false } = given;
+  const plain = core.roles(given);
+  const asking =
+    asks === 'all'
+      ? client
+      : fencing.withFencing(lockExtension.extendingLock(inTurn.extend(extensible, given)));
+  const chart = margin === 2 ? durations.withWideMargin(asking) : asking;
+  const node = delayed ? delayedRestart.forgetfulServer : server;
   return {
-    node: role(real ? realServer(node) : node, {
-      count: nodes,
-      input: {},
-      durable: delayed ? [] : ['key', 'fence'],
-    }),
-    client: role(real ? realClient(asking) : chart, {
-      count: clients,
-      input: ({ id }) => ({ id, nodes: processIds('node', nodes), attempts, extensions, fenced }),
+    node: {
+      ...extendRole(plain.node, real ? durations.realServer(node) : node),
+      ...(delayed && { durable: [] }),
+    },
+    client: extendRole(plain.client, real ? durations.realClient(asking) : chart, {
+      input: () => ({ extensions, fenced }),
       stimuli: ['acquire', 'extend', 'release', ...(writes ? ['work' as const] : [])],
-      symmetric: true,
     }),
     resource: role(resource, { count: writes ? 1 : 0, input: {}, durable: ['last'] }),
   };
@@ -107,49 +72,60 @@ export const redlock = defineProtocol({
     tiny: { nodes: 3, delay: 0 },
     small: { nodes: 3, delay: 0, crashes: 1 },
     medium: { nodes: 3, delay: 0, pauses: 1, crashes: 1 },
-    extended: { nodes: 3, delay: 0, extensions: 1, crashes: 1 },
-    fenced: { nodes: 3, delay: 0, clients: 3, fenced: true },
-    written: { nodes: 3, delay: 0, fenced: true, writes: true },
     alone: { nodes: 3, delay: 0, clients: 1, crashes: 1 },
     large: { nodes: 3, delay: 1 },
-    parallel: { nodes: 3, delay: 0, asks: 'parallel' },
-    'parallel-delay': { nodes: 3, delay: 1, asks: 'parallel' },
-    majority: { nodes: 3, delay: 0, extensions: 1, asks: 'majority' },
-    real: { nodes: 3, fenced: true, real: true },
     full: { nodes: 3, delay: 1, crashes: 1, drifts: 1, margin: 2 },
+    ...inTurn.sizes,
+    ...lockExtension.sizes,
+    ...fencing.sizes,
+    ...durations.sizes,
   },
   sizeDescriptions: {
-    extended: 'clients extend the lock',
-    fenced: 'three clients derive fencing tokens from counters',
-    written: 'holders write to the file with fencing tokens',
     alone: 'a single client, and a server crashes',
-    parallel: 'clients ask all servers at once',
-    'parallel-delay': 'clients ask all servers at once, and messages take time',
-    majority: 'clients stop asking at a majority',
-    real: 'a 10 s lock with unlimited attempts, and server clocks that are off by up to 50 ms',
     full: '3 servers, 2 clients, message delays, a crash, and clock drift within the margin',
+    ...inTurn.sizeDescriptions,
+    ...lockExtension.sizeDescriptions,
+    ...fencing.sizeDescriptions,
+    ...durations.sizeDescriptions,
   },
   roles,
-  network: { order: 'unordered' },
-  faults: ({ pauses, crashes, amnesias, delayed, drifts, real }) => ({
-    ...(pauses > 0 && { pause: { roles: ['client'], max: pauses } }),
-    ...(crashes > 0 && {
-      // A delayed server keeps nothing on disk, so it has nothing to lose.
-      crash: {
-        roles: ['node'],
-        max: crashes,
-        restart: true,
-        amnesia: delayed ? 0 : amnesias,
-        diskless: delayed,
-      },
-    }),
-    ...(drifts > 0 && { drift: { roles: ['node'], ticks: 1, max: drifts } }),
-    ...(real && { drift: realDrift }),
-  }),
-  time: ({ delay, real }) => (real ? realTime : { timeouts: 'timed', tick: 10, delayMax: delay }),
-  properties,
+  network: core.model.networkFor,
+  faults: (given) => {
+    const faults = core.model.faultsFor(given);
+    const crash = given.delayed ? delayedRestart.crash : { diskless: false };
+    return {
+      ...faults,
+      ...(faults.crash && { crash: { ...faults.crash, ...crash } }),
+      ...(given.real && { drift: durations.realDrift }),
+    };
+  },
+  time: (given) => (given.real ? durations.realTime : core.model.timeFor(given)),
+  // Results list the properties in this order.
+  properties: {
+    mutualExclusion: properties.mutualExclusion,
+    exclusionInTime: { ...properties.exclusionInTime, asked: durations.isBounded },
+    ...fencing.properties,
+    servesLone: further.servesLone,
+    deadlockFreedom: { ...properties.deadlockFreedom, asked: durations.isBounded },
+    givesBack: properties.givesBack,
+    ownerOnlyRelease: { ...properties.ownerOnlyRelease, asked: durations.isBounded },
+    releaseFrees: further.releaseFrees,
+    endsFree: further.endsFree,
+    canHoldInTurn: further.canHoldInTurn,
+    canHoldWithoutOne: further.canHoldWithoutOne,
+    ...lockExtension.properties,
+    canSplit: further.canSplit,
+    canBeRefused: further.canBeRefused,
+    canComeToNothing: further.canComeToNothing,
+  },
   expectations,
-  limits: ({ nodes, clients, delay, real }) => ({
+  limits: ({ nodes, clients, delay, real, asks, extensions, delayed }) => ({
+    differs: [
+      ...inTurn.differencesFor({ asks }),
+      ...(core.model.limitsFor?.({})?.differs ?? []),
+      extensions > 0 && "a client doesn't use the lock while it extends it",
+      delayed && 'a delayed server refuses requests instead of being down',
+    ].filter((rule) => rule !== false),
     brokenBy:
       clients > 1
         ? { fault: 'pause', property: 'mutualExclusion', options: '--pauses 1' }
@@ -174,7 +150,12 @@ export const redlock = defineProtocol({
       properties: ['servesLone'],
     },
   ],
-  mutations,
+  mutations: {
+    ...mutations,
+    ...inTurn.mutations,
+    ...lockExtension.mutations,
+    ...fencing.mutations,
+  },
   survivors,
   looks,
   outage,

@@ -1,8 +1,6 @@
-import { broadcast, reply, send, withEvent } from '#faultline';
-import type { ProcessId, Received, Sent } from '#faultline';
+import { broadcast, reply, send, withEvent } from 'faultline';
+import type { ProcessId, Received, Sent } from 'faultline';
 import { assign, setup } from 'xstate';
-import type { Vote } from '../atomic-commit/decision.ts';
-import type { Abort, Ack, Commit, No, Yes } from '../two-phase-commit/chart.ts';
 
 /**
  * The coordinator. It requests votes. If all are yes, it tells all participants so, and commits when they have
@@ -115,7 +113,7 @@ const { createMachine, createStateConfig } = setup({
       readonly seen: readonly Phase[];
       /** The log. */
       readonly phase: Phase;
-      readonly vote: Vote;
+      readonly vote: 'yes' | 'no' | null;
     },
     events: {} as
       | Received<CanCommit | Command | StateReport | Ack>
@@ -336,11 +334,18 @@ export const participant = createMachine({
 
 /** Coordinator to participants: can you commit? */
 export type CanCommit = { readonly type: 'canCommit' };
+/** The votes. A yes is a promise to commit if the coordinator decides so. */
+type Yes = { readonly type: 'yes' };
+type No = { readonly type: 'no' };
 /**
  * From the current coordinator: all have voted yes. The reply is an ack. It is not a decision: if every process that
  * knows of it crashes, a backup coordinator aborts.
  */
 type PreCommit = { readonly type: 'preCommit' };
+type Ack = { readonly type: 'ack' };
+/** The decisions. */
+type Commit = { readonly type: 'commit' };
+type Abort = { readonly type: 'abort' };
 /** Backup coordinator to the participants after it: which phase are you in? (STATE-REQ) */
 type StateRequest = { readonly type: 'stateRequest' };
 /** The reply to a stateRequest. */

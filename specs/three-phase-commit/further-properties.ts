@@ -1,60 +1,23 @@
-import { propertiesFor, weak, type ViewOf } from '#faultline';
+import { propertiesFor, type ViewOf } from '#faultline';
 import {
   allDecided,
-  allUpDecided,
   allVotedYes,
   atomicCommit,
   atomicCommitState,
-  keepsDecisions,
-  someDecided,
   type Decision,
   type Transaction,
 } from '../atomic-commit/spec.ts';
+import { violatedWithQuorums } from './extensions/quorum.ts';
 import type { Phase, roles } from './spec.ts';
+
+// The properties that `model.ts` leaves out. BT is Babaoglu & Toueg 1993, and BHG is Bernstein, Hadzilacos & Goodman 1987.
 
 type View = ViewOf<typeof roles>;
 
-const { invariant, stepInvariant, reachable, refines, deadlockFree, leadsTo } =
-  propertiesFor<typeof roles>();
+const { invariant, reachable, refines } = propertiesFor<typeof roles>();
 
-/** Messages arrive, timers fire when they can, and participants vote when they are asked. */
-const fair = [weak('deliver'), weak('timeout'), weak('stimulus')];
-
-/**
- * What three-phase commit guarantees, and situations that can occur.
- *
- * BT is Babaoglu & Toueg 1993, BHG is Bernstein, Hadzilacos & Goodman 1987, chapter 7. Votes and phases are taken from the logs, so they survive a crash.
- */
-export const properties = {
-  agreement: invariant(
-    'no two processes decide differently',
-    (view) => !(isAnyIn(view, 'committed') && isAnyIn(view, 'aborted')),
-    { harm: 'one commits, another aborts', source: 'BT AC1; BHG AC1' },
-  ),
-
-  // The votes are read from the logs. After a lost disk, a missing vote proves nothing.
-  commitValidity: invariant(
-    'a process commits only if every participant has voted yes',
-    (view) => !someDecided(transactionIn(view), 'commit') || allVotedYes(transactionIn(view)),
-    { harm: 'a commit lacks a yes vote', source: 'BT AC2; BHG AC3', unlessFault: ['amnesia'] },
-  ),
-
-  stability: stepInvariant(
-    'a decision is never changed',
-    (before, after) => keepsDecisions(transactionIn(before), transactionIn(after)),
-    { harm: 'a decision changes', source: 'BT AC4; BHG AC2' },
-  ),
-
-  abortValidity: invariant(
-    'a process aborts only if a participant has voted no or a failure has occurred',
-    (view) => !someDecided(transactionIn(view), 'abort') || someVotedNo(view),
-    {
-      harm: 'a transaction aborts without a reason',
-      source: 'BT AC3; BHG AC4',
-      unlessFault: true,
-    },
-  ),
-
+/** Why the protocol is correct. */
+export const reasons = {
   refinesAtomicCommit: refines(
     'decisions are made only as atomic commit allows',
     atomicCommit,
@@ -105,36 +68,10 @@ export const properties = {
     },
     { asked: ({ variant }) => variant === 'plain' },
   ),
+};
 
-  termination: deadlockFree('the protocol stops only when every process that is up has decided', {
-    harm: 'a process never decides',
-    ends: allUpDecided,
-    source: 'BT AC5',
-  }),
-
-  neverBlocks: leadsTo(
-    'once a transaction has started, every process that is up eventually decides, even if others stay down',
-    {
-      whenever: (view) => !view.process('coordinator').matches('initial'),
-      eventually: allUpDecided,
-    },
-    { harm: 'a process blocks forever', source: 'BT AC5; Skeen 1981', fairness: fair },
-  ),
-
-  commits: leadsTo(
-    'if all participants vote yes, all eventually commit, unless there is a failure',
-    {
-      whenever: (view) => allVotedYes(transactionIn(view)),
-      eventually: (view) => allDecided(transactionIn(view), 'commit'),
-    },
-    {
-      harm: 'all vote yes, yet not all commit',
-      source: 'BT AC3; BHG AC4',
-      fairness: fair,
-      unlessFault: true,
-    },
-  ),
-
+/** Situations that can occur. */
+export const goals = {
   canCommit: reachable('every process commits', (view) =>
     allDecided(transactionIn(view), 'commit'),
   ),
@@ -165,16 +102,6 @@ export const properties = {
       participantsAre(view, 'waiting') &&
       (['preCommit', 'commit', 'abort'] as const).every((type) => view.inFlight(type).length === 0),
     { source: 'BHG §7.4 and §7.5', needs: ['crash'] },
-  ),
-
-  canFailTotally: reachable(
-    'all processes are up, but none knows the decision, because each of them has crashed',
-    (view) => allProcesses(view).every((process) => isRecovering(view, process)),
-    {
-      source: 'BHG §7.5, total failure',
-      needs: ['restart', 'restart'],
-      asked: ({ variant }) => variant === 'recovering',
-    },
   ),
 };
 
@@ -222,10 +149,6 @@ function participantsAre(view: View, phase: Phase): boolean {
 function isWithoutDecision(view: View): boolean {
   const { alive, context } = view.process('coordinator');
   return !alive && decisionIn(context.phase) === null;
-}
-
-function someVotedNo(view: View): boolean {
-  return view.all('participant').some(({ context }) => context.vote === 'no');
 }
 
 /** The main guarantees, with their conditions. */
@@ -286,42 +209,5 @@ function violatedWithoutQuorums({
         neverBlocks: violated,
         termination: violated,
       }),
-  };
-}
-
-function violatedWithQuorums(chosen: Chosen) {
-  const { participants, crashes, partitions, freezes, recovers, asynchronous } = chosen;
-  const restarts = recovers ? crashes : 0;
-  return {
-    // A single participant is never a majority.
-    ...(participants === 1 && { canAbortAfterYes: violated }),
-    ...(participants === 1 && restarts < 2 && { canCommitWithout: violated }),
-    // A majority doesn't wait for the other sites.
-    ...(participants > 1 && { committedBesideWaiting: violated }),
-    ...(participants > 1 &&
-      (partitions + freezes + restarts > 0 || asynchronous) && {
-        abortedBesidePreCommitted: violated,
-      }),
-    ...blockedWithQuorums(chosen),
-  };
-}
-
-function blockedWithQuorums({
-  participants,
-  crashes,
-  partitions,
-  freezes,
-  recovers,
-  asynchronous,
-}: Chosen) {
-  // A backup doesn't poll the sites that it has given up on, even if they are up.
-  const canLackQuorum = 2 * crashes > participants || (asynchronous && crashes + participants > 2);
-  const canPauseQuorum = freezes > 0 && (asynchronous || 2 * (crashes + freezes) > participants);
-  const canWaitForever = partitions > 0 || (canPauseQuorum && crashes > 0 && !asynchronous);
-  return {
-    ...((partitions > 0 || canLackQuorum || canPauseQuorum) && { neverBlocks: violated }),
-    ...((canWaitForever || (canLackQuorum && (!recovers || participants > 1))) && {
-      termination: violated,
-    }),
   };
 }

@@ -1,6 +1,5 @@
 import type { MutationsOf } from '#faultline';
-import type { AnyStateMachine } from 'xstate';
-import type { Phase, roles } from './spec.ts';
+import type { roles } from './spec.ts';
 
 /** The popular description of the protocol, without its termination protocol. */
 const withoutTermination = {
@@ -39,27 +38,6 @@ export const mutations = {
     steps: 7,
     parameters: { participants: 1, crashes: 0 },
     faults: { partition: { max: 1, heal: false } },
-  },
-  'recovers-alone': {
-    says: 'a restarted participant without a decision in its log aborts without asking others',
-    group: 'Recovery and quorums',
-    violates: 'agreement',
-    steps: 7,
-    parameters: { participants: 1, crashes: 1, variant: 'recovering' },
-    charts: {
-      participant: { states: { recovering: { always: 'aborted' } } },
-    },
-  },
-  'minority-decides': {
-    says: 'a backup coordinator decides alone, although a decision needs a majority',
-    group: 'Recovery and quorums',
-    violates: 'agreement',
-    steps: 11,
-    parameters: { participants: 2, crashes: 0, partitions: 1, variant: 'quorum' },
-    charts: {
-      participant: (chart: AnyStateMachine) =>
-        chart.provide({ guards: { allAnswered: () => true, hasQuorum: () => true } }),
-    },
   },
   'inaccurate-timeouts': {
     says: 'a timeout fires although the other process is up',
@@ -113,38 +91,4 @@ export const mutations = {
       },
     },
   },
-  'no-prepare-to-abort': {
-    says: 'a backup coordinator aborts as soon as a majority of the sites report that they have no preCommit',
-    group: 'Recovery and quorums',
-    violates: 'agreement',
-    steps: 15,
-    parameters: { participants: 2, crashes: 0, freezes: 1, variant: 'quorum' },
-    charts: {
-      participant: {
-        states: {
-          'leading.preAborting': { entry: undefined, always: '#participant.aborted.leading' },
-        },
-      },
-    },
-  },
-  'forgets-prepare-to-abort': {
-    says: 'a restarted participant has forgotten that it prepared to abort, and can join the commit quorum',
-    group: 'Recovery and quorums',
-    violates: 'agreement',
-    steps: 17,
-    parameters: {
-      participants: 2,
-      crashes: 1,
-      variant: 'quorum',
-      recovers: true,
-      asynchronous: true,
-    },
-    charts: {
-      participant: { states: { starting: { entry: { type: 'log', params: withoutPreAbort } } } },
-    },
-  },
 } as const satisfies MutationsOf<typeof roles>;
-
-function withoutPreAbort({ context }: { readonly context: { readonly phase: Phase } }): Phase {
-  return context.phase === 'preAborted' ? 'waiting' : context.phase;
-}

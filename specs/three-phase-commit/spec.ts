@@ -1,104 +1,55 @@
-import { boolean, choice, defineProtocol, integer, processIds, role } from '#faultline';
-import type { ValuesOf } from '#faultline';
+import { boolean, choice, defineProtocol, integer, type ValuesOf } from '#faultline';
+import { extendRole } from '../helpers/extend-role.ts';
+import { coordinator, participant } from './extensions/base.ts';
+import * as quorum from './extensions/quorum.ts';
+import * as recovery from './extensions/recovery.ts';
+import { expectations, goals, promises, reasons } from './further-properties.ts';
 import { looks, sentences } from './lab/looks.ts';
 import { textbookRuns } from './lab/textbook-runs.ts';
+import * as core from './model.ts';
 import { mutations } from './mutations.ts';
+import { liveness, safety } from './properties.ts';
 import { survivors } from './survivors.ts';
-import { coordinator, participant } from './extensions/base.ts';
-import {
-  coordinatorByQuorum,
-  participantByQuorum,
-  recoveringCoordinator,
-  recoveringParticipant,
-} from './extensions/recovery.ts';
-import { quorumCoordinator, quorumParticipant } from './extensions/quorum.ts';
-import { expectations, promises, properties } from './further-properties.ts';
+
+// To learn the protocol, read `model.ts` and `chart.ts`. This file joins that model with its extensions, the lab and the pages.
 
 export type { Phase, StateReport } from './extensions/base.ts';
 export { coordinator, participant };
 
-/** The size of the model, its variant and its faults. */
 const parameters = {
-  participants: integer({ min: 1, max: 9, default: 3, says: 'how many participants' }),
-  crashes: integer({ min: 0, max: 9, default: 1, says: 'how many crashes in total' }),
-  partitions: integer({ min: 0, max: 1, says: 'whether the network can be partitioned' }),
+  ...core.parameters,
+  freezes: integer({ min: 0, max: 9, says: 'how many pauses in total' }),
+  asynchronous: boolean({ says: 'whether timers can fire at any moment' }),
   variant: choice(['plain', 'recovering', 'quorum'], {
     says: 'whether processes restart, or whether decisions need a majority',
     group: 'Recovery and quorums',
   }),
-  aborts: choice(['prepared', 'at-once'], {
-    says: 'with quorums: whether a majority prepares to abort, as published, or a backup aborts at once',
-    group: 'Recovery and quorums',
-    legacy: 'at-once',
-  }),
-  freezes: integer({ min: 0, max: 9, says: 'how many pauses in total' }),
-  recovers: boolean({
-    says: 'with quorums: whether crashed processes restart',
-    group: 'Recovery and quorums',
-  }),
-  asynchronous: boolean({ says: 'whether timers can fire at any moment' }),
+  ...quorum.parameters,
 };
 
-/**
- * The processes, and for each timer the processes it waits for: it fires if none of them can answer any more. When
- * replies are counted, it waits for one participant at a time.
- */
-export const roles = ({
-  participants,
-  variant,
-  aborts,
-  freezes,
-  partitions,
-}: ValuesOf<typeof parameters>) => {
-  const ids = processIds('participant', participants);
+/** The processes. A timer also fires for a paused process, and for one that has moved on after a wrong timeout. */
+export const roles = (given: ValuesOf<typeof parameters>) => {
+  const { participants, variant, freezes, partitions } = given;
+  const plain = core.roles(given);
   const charts = {
     plain: { coordinator, participant },
     recovering: {
-      coordinator: recoveringCoordinator(coordinator),
-      participant: recoveringParticipant(participant),
+      coordinator: recovery.recoveringCoordinator(coordinator),
+      participant: recovery.recoveringParticipant(participant),
     },
-    quorum:
-      aborts === 'prepared'
-        ? {
-            coordinator: quorumCoordinator(coordinator),
-            participant: quorumParticipant(participant, ids.length + 1),
-          }
-        : {
-            coordinator: coordinatorByQuorum(coordinator),
-            participant: participantByQuorum(participant, ids.length + 1),
-          },
+    quorum: quorum.chartsFor(given, participants + 1),
   }[variant];
   // After a wrong timeout, a process may decide or take over while another still waits for it. With quorums and a
   // partition, some wait forever anyway, so the size `paused` does without these timeouts and keeps its count.
   const givesUp = variant !== 'quorum' || freezes === 0 || partitions === 0;
   const movedOn = ['decided', 'backup'];
   return {
-    coordinator: role(charts.coordinator, {
-      input: { participants: ids },
-      durable: ['phase'],
-      stimuli: ['begin'],
-      awaits: {
-        voteTimeout: ({ context }) => context.missing,
-        ackTimeout: ({ context }) => context.missing.slice(0, 1),
-      },
+    coordinator: extendRole(plain.coordinator, charts.coordinator, {
       suspectsPaused: true,
       // A follower acknowledges at once, so a missing ack was lost.
       ...(givesUp && { givesUpOn: { voteTimeout: movedOn, ackTimeout: [...movedOn, 'follower'] } }),
     }),
-    participant: role(charts.participant, {
-      count: participants,
-      input: ({ index }) => ({
-        coordinator: 'coordinator',
-        before: ids.slice(0, index),
-        after: ids.slice(index + 1),
-      }),
-      durable: ['phase', 'vote'],
-      stimuli: ['chooseYes', 'chooseNo'],
-      awaits: {
-        canCommitTimeout: ({ context }) => context.leaders.slice(0, 1),
-        leaderTimeout: ({ context }) => context.leaders.slice(0, 1),
-        answerTimeout: ({ context }) => context.missing.slice(0, 1),
-      },
+    participant: extendRole(plain.participant, charts.participant, {
       suspectsPaused: true,
       ...(givesUp && {
         givesUpOn: {
@@ -125,47 +76,46 @@ export const threePhaseCommit = defineProtocol({
     medium: { participants: 3, crashes: 4 },
     large: { participants: 4, crashes: 1 },
     partitioned: { participants: 2, crashes: 0, partitions: 1 },
-    quorum: { participants: 2, crashes: 0, partitions: 1, variant: 'quorum' },
-    recovering: { participants: 2, crashes: 1, variant: 'recovering' },
-    paused: { participants: 2, crashes: 1, partitions: 1, freezes: 1, variant: 'quorum' },
-    asynchronous: {
-      participants: 2,
-      crashes: 1,
-      variant: 'quorum',
-      recovers: true,
-      asynchronous: true,
-    },
     full: { participants: 4, crashes: 5 },
+    ...recovery.sizes,
+    ...quorum.sizes,
   },
   sizeDescriptions: {
-    quorum: 'decisions need a majority',
-    recovering: 'crashed processes restart',
-    paused: 'quorums, with a pause, a partition and a crash',
-    asynchronous: 'quorums, a restart, and timers that fire at any moment',
     full: '4 participants, and every process can crash, even during a broadcast',
+    ...recovery.sizeDescriptions,
+    ...quorum.sizeDescriptions,
   },
   roles,
   // A process that learns about a restart has already received all earlier messages of that process.
-  network: ({ variant }) => ({ order: variant === 'recovering' ? 'fifo' : 'unordered' }),
-  // A process can crash during a broadcast, so that only some processes get the message.
-  faults: ({ crashes, partitions, freezes, variant, recovers }) => ({
-    crash: {
-      max: crashes,
-      restart: variant === 'recovering' || (variant === 'quorum' && recovers),
-      cutsBroadcast: true,
-    },
-    partition: { max: partitions, heal: false },
-    ...(freezes > 0 && { pause: { max: freezes } }),
-  }),
-  // With accurate timeouts, a suspected process is down, paused or cut off, and none of its messages is in flight.
-  time: ({ asynchronous }) => ({ timeouts: asynchronous ? 'nondeterministic' : 'accurate' }),
-  properties,
+  network: (given) =>
+    given.variant === 'recovering' ? { order: 'fifo' } : core.model.networkFor(given),
+  faults: (given) => {
+    const faults = core.model.faultsFor(given);
+    const restart =
+      given.variant === 'recovering' || (given.variant === 'quorum' && given.recovers);
+    return {
+      ...faults,
+      ...(faults.crash && { crash: { ...faults.crash, restart } }),
+      ...(given.freezes > 0 && { pause: { max: given.freezes } }),
+    };
+  },
+  time: (given) =>
+    given.asynchronous ? { timeouts: 'nondeterministic' } : core.model.timeFor(given),
+  properties: { ...safety, ...reasons, ...liveness, ...goals, ...recovery.properties },
   expectations,
   faultNote: ({ variant }, { faults: { crash } }) =>
     variant === 'plain' && crash?.restart === true && crash.max !== 0
       ? 'The plain protocol has no recovery, so a restarted process starts over. For restarts, add --variant recovering.'
       : undefined,
-  limits: ({ variant, participants }) => ({
+  limits: ({ variant, participants, aborts }) => ({
+    differs: [
+      ...(core.model.limitsFor?.({})?.differs ?? []),
+      ...(variant === 'recovering'
+        ? ['after a total failure, the process that failed last is not sought']
+        : []),
+      ...(variant === 'quorum' ? ["a backup polls once, without Skeen's merge protocol"] : []),
+      ...(variant === 'quorum' && aborts === 'at-once' ? ['no site prepares to abort'] : []),
+    ],
     brokenBy:
       variant === 'plain'
         ? { fault: 'partition', property: 'agreement', options: '--partitions 1' }
@@ -173,7 +123,7 @@ export const threePhaseCommit = defineProtocol({
     stronger: variant === 'plain' && participants <= 4 ? 'full' : undefined,
   }),
   promises,
-  mutations,
+  mutations: { ...mutations, ...recovery.mutations, ...quorum.mutations },
   survivors,
   looks,
   sentences,

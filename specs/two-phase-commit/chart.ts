@@ -1,7 +1,6 @@
-import { broadcast, reply, send, withEvent } from '#faultline';
-import type { ProcessId, Received, Sent } from '#faultline';
+import { broadcast, reply, send, withEvent } from 'faultline';
+import type { ProcessId, Received, Sent } from 'faultline';
 import { assign, setup } from 'xstate';
-import type { Decision, Vote } from '../atomic-commit/decision.ts';
 
 /**
  * The coordinator. It requests votes, commits if all are yes, and aborts otherwise.
@@ -235,9 +234,12 @@ function decisionAfterCrash({ vote, decision }: Log): Decision {
 
 /** The log of a participant. It survives a crash. */
 export interface Log {
-  readonly vote: Vote;
+  readonly vote: 'yes' | 'no' | null;
   readonly decision: Decision;
 }
+
+/** The decision of a process; `null` before there is one. */
+export type Decision = 'commit' | 'abort' | null;
 
 /** Coordinator to participants: how do you vote? (VOTE-REQ) The reply is yes or no. */
 export type Prepare = { readonly type: 'prepare' };

@@ -1,20 +1,20 @@
-import { propertiesFor, weak, type ViewOf } from '#faultline';
+import { propertiesFor, type ViewOf } from '#faultline';
 import {
   allDecided,
-  allUpDecided,
   allVotedYes,
   atomicCommit,
   atomicCommitState,
-  keepsDecisions,
   someDecided,
   type Transaction,
 } from '../atomic-commit/spec.ts';
-import { acknowledged } from './acknowledgments.ts';
-import { areLeftWaiting, fair, hasRecovered } from './blocking.ts';
+import { areLeftWaiting, hasRecovered } from './blocking.ts';
+import { keepsDecision } from './extensions/presumption.ts';
+import { fair } from './properties.ts';
 import type { roles } from './spec.ts';
 
-const { invariant, stepInvariant, reachable, refines, deadlockFree, leadsTo } =
-  propertiesFor<typeof roles>();
+// The properties that `model.ts` leaves out. BT is Babaoglu & Toueg 1993, and BHG is Bernstein, Hadzilacos & Goodman 1987.
+
+const { invariant, reachable, refines, deadlockFree, leadsTo } = propertiesFor<typeof roles>();
 
 type View = ViewOf<typeof roles>;
 
@@ -22,38 +22,12 @@ type View = ViewOf<typeof roles>;
 function transactionIn(view: View): Transaction {
   const { decision } = view.process('coordinator').context;
   const participants = view.all('participant').map(({ context }) => context);
-  const isKept = view.parameters.presumes === 'nothing';
+  const isKept = keepsDecision(view.parameters);
   return { participants, ...(isKept && { coordinator: decision }) };
 }
 
-/** Whether the transaction has started, or the coordinator crashed before it could. */
-const isUnderWay = (view: View) => !view.process('coordinator').matches('init');
-
-/**
- * What two-phase commit guarantees, and what it can't. The literature numbers the conditions of atomic commit in two ways,
- * so each property cites both: BT is Babaoglu & Toueg 1993, BHG is Bernstein, Hadzilacos & Goodman 1987, chapter 7.
- */
-export const properties = {
-  agreement: invariant(
-    'no two processes decide differently',
-    (view) =>
-      !(someDecided(transactionIn(view), 'commit') && someDecided(transactionIn(view), 'abort')),
-    { harm: 'one commits, another aborts', source: 'BT AC1; BHG AC1' },
-  ),
-
-  // The votes are read from the logs. After a lost disk, a missing vote proves nothing.
-  commitValidity: invariant(
-    'a process commits only if every participant has voted yes',
-    (view) => !someDecided(transactionIn(view), 'commit') || allVotedYes(transactionIn(view)),
-    { harm: 'a commit lacks a yes vote', source: 'BT AC2; BHG AC3', unlessFault: ['amnesia'] },
-  ),
-
-  stability: stepInvariant(
-    'a decision is never changed',
-    (before, after) => keepsDecisions(transactionIn(before), transactionIn(after)),
-    { harm: 'a decision changes', source: 'BT AC4; BHG AC2' },
-  ),
-
+/** Which decision the processes make. */
+export const outcomes = {
   // Differs: the sources allow an abort only after a failure. Here, a timeout can fire at any time without leaving a
   // trace in the state, so the coordinator can always abort. A coordinator that has forgotten its decision may have
   // aborted.
@@ -100,42 +74,33 @@ export const properties = {
       source: 'BT AC1 and AC4',
     },
   ),
+};
 
-  // The safety part of termination. It doesn't limit how long a decision takes: a waiting participant asks again and
-  // again, so there is always an enabled action. For the liveness part, see `decides`.
-  termination: deadlockFree('the protocol stops only when every process that is up has decided', {
-    harm: 'a process never decides',
-    ends: allUpDecided,
-    source: 'BHG AC5, which is BT AC5 for a system whose failures are repaired',
-  }),
-
-  decides: leadsTo(
-    'once a transaction has started, every process eventually decides, provided that crashed processes restart',
-    {
-      whenever: isUnderWay,
-      eventually: (view) => view.processes.every((process) => process.hasTag('decided')),
-    },
-    {
-      harm: 'a process never decides',
-      source: 'BHG AC5',
-      fairness: [...fair, weak('resume')],
-      assumes: ['restart'],
-    },
+/** What the acknowledgments of the decision guarantee. */
+export const acknowledgments = {
+  // Only then can it delete its log entry. A presumption lets it forget one of the two outcomes sooner.
+  forgetsLast: invariant(
+    'without a crash, the coordinator is done only when every participant has logged the decision',
+    (view) =>
+      !view.process('coordinator').matches('done') ||
+      view.all('participant').every(({ context }) => context.decision !== null),
+    { asked: ({ presumes }) => presumes === 'nothing', unlessFault: ['crash'] },
   ),
 
-  // The protocol can block for as long as the coordinator is down, paused or cut off: see `canBlock`.
-  neverBlocks: leadsTo(
-    'once a transaction has started, every process that is up eventually decides, even if others stay down',
-    { whenever: isUnderWay, eventually: allUpDecided },
+  settles: deadlockFree(
+    'without a fault, a coordinator that has decided gets all acknowledgments before the protocol stops',
     {
-      harm: 'a process blocks forever',
-      source: 'against BT AC5; Skeen 1981; BHG §7.4',
-      fairness: fair,
+      ends: (view) => {
+        const coordinator = view.process('coordinator');
+        return !coordinator.matches('committed') && !coordinator.matches('aborted');
+      },
+      unlessFault: true,
     },
   ),
+};
 
-  ...acknowledged,
-
+/** Situations that can occur. */
+export const goals = {
   canCommit: reachable('every process commits', (view) =>
     allDecided(transactionIn(view), 'commit'),
   ),

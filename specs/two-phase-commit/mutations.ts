@@ -140,40 +140,4 @@ export const mutations = {
       },
     },
   },
-  'never-commits': {
-    says: 'the coordinator aborts when it has all votes, even if all are yes',
-    group: 'Patient processes',
-    violates: 'commits',
-    steps: 5,
-    parameters: { participants: 1, crashes: 0, patient: true },
-    charts: {
-      coordinator: { states: { waiting: { always: { target: 'aborted' } } } },
-    },
-  },
-  'forgets-too-soon': {
-    says: 'with presumed abort, the coordinator forgets a commit before all participants have acknowledged it',
-    group: 'Presumed abort and presumed commit',
-    violates: 'agreement',
-    steps: 11,
-    parameters: { participants: 2, crashes: 0, presumes: 'abort' },
-    charts: { coordinator: { guards: { isSettled: () => true } } },
-  },
-  'begin-not-logged': {
-    says: 'with presumed commit, the coordinator requests votes without logging the start of the transaction',
-    group: 'Presumed abort and presumed commit',
-    violates: 'commitValidity',
-    steps: 8,
-    parameters: { participants: 2, crashes: 1, presumes: 'commit' },
-    charts: { coordinator: { states: { init: { on: { begin: { actions: 'requestVotes' } } } } } },
-  },
-  'decision-not-repeated': {
-    says: 'the coordinator sends its decision only once, in a network that loses messages',
-    group: 'Resending the decision',
-    violates: 'forgets',
-    steps: 5,
-    parameters: { participants: 1, crashes: 0, resends: true, unreliable: true },
-    charts: {
-      coordinator: { states: { committed: { after: undefined }, aborted: { after: undefined } } },
-    },
-  },
 } as const satisfies MutationsOf<typeof roles>;

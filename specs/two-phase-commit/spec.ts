@@ -1,61 +1,40 @@
-import { boolean, choice, defineProtocol, integer, processIds, role } from '#faultline';
-import type { ValuesOf } from '#faultline';
+import { boolean, defineProtocol, type ValuesOf } from '#faultline';
+import { extendRole } from '../helpers/extend-role.ts';
+import { coordinator, participant } from './extensions/base.ts';
+import * as patience from './extensions/patience.ts';
+import * as presumption from './extensions/presumption.ts';
+import * as resending from './extensions/resending.ts';
+import { acknowledgments, goals, outcomes } from './further-properties.ts';
 import { looks, sentences } from './lab/looks.ts';
 import { textbookRuns } from './lab/textbook-runs.ts';
 import { logs } from './logs.ts';
+import * as core from './model.ts';
 import { mutations } from './mutations.ts';
+import { liveness } from './properties.ts';
 import { survivors } from './survivors.ts';
-import { coordinator, participant } from './extensions/base.ts';
-import { expectedIfPatient, withOptions } from './extensions/presumption.ts';
-import { properties } from './further-properties.ts';
+
+// To learn the protocol, read `model.ts` and `chart.ts`. This file joins that model with its extensions, the lab and the pages.
 
 export type { Abort, Ack, Commit, DecisionRequest, Log, No, Prepare, Yes } from './chart.ts';
 export { coordinator, participant };
 
 const parameters = {
-  participants: integer({ min: 1, max: 9, default: 3, says: 'how many participants' }),
-  crashes: integer({ min: 0, max: 3, default: 1, says: 'how many crashes in total' }),
-  cooperative: boolean({ says: 'whether participants ask each other for the decision' }),
-  presumes: choice(['nothing', 'abort', 'commit'], {
-    says: 'the presumed outcome of a transaction without a log entry at the coordinator',
-    group: 'Presumed abort and presumed commit',
-  }),
-  patient: boolean({
-    says: 'whether no process mistakes a slow reply for a failure before the decision',
-    group: 'Patient processes',
-  }),
-  resends: boolean({
-    says: 'whether the coordinator repeats its decision until it is acknowledged',
-    group: 'Resending the decision',
-  }),
-  unreliable: boolean({ says: 'whether the network can lose one message and duplicate one' }),
+  ...core.parameters,
   partitioned: boolean({ says: 'whether the network can be partitioned once, and then heals' }),
+  ...presumption.parameters,
+  ...patience.parameters,
+  ...resending.parameters,
 };
 
 /** One coordinator, and the participants. */
-export const roles = ({
-  participants,
-  cooperative,
-  ...options
-}: Omit<ValuesOf<typeof parameters>, 'partitioned'>) => {
-  const ids = processIds('participant', participants);
-  const charts = withOptions({ coordinator, participant }, options);
+export const roles = (given: Omit<ValuesOf<typeof parameters>, 'partitioned'>) => {
+  const plain = core.roles(given);
+  const presuming = presumption.extend({ coordinator, participant }, given);
+  const charts = patience.extend(resending.extend(presuming, given), given);
   return {
-    coordinator: role(charts.coordinator, {
-      input: { participants: ids },
-      durable: ['begun', 'decision'],
-      stimuli: ['begin'],
-    }),
-    participant: role(charts.participant, {
-      count: participants,
-      input: ({ id }) => ({
-        coordinator: 'coordinator',
-        peers: cooperative ? ids.filter((other) => other !== id) : [],
-        ...(options.presumes !== 'nothing' && { presumption: options.presumes }),
-      }),
-      durable: ['vote', 'decision'],
-      stimuli: ['chooseYes', 'chooseNo'],
-      symmetric: true,
+    coordinator: extendRole(plain.coordinator, charts.coordinator, { durable: ['begun'] }),
+    participant: extendRole(plain.participant, charts.participant, {
+      input: () => (given.presumes === 'nothing' ? {} : { presumption: given.presumes }),
     }),
   };
 };
@@ -73,43 +52,52 @@ export const twoPhaseCommit = defineProtocol({
     small: { participants: 2, crashes: 2, cooperative: true },
     medium: { participants: 3, crashes: 1 },
     large: { participants: 3, crashes: 2 },
-    'presumed-abort': { participants: 2, crashes: 2, cooperative: true, presumes: 'abort' },
-    'presumed-commit': { participants: 2, crashes: 2, cooperative: true, presumes: 'commit' },
-    patient: { participants: 2, crashes: 0, patient: true },
     unreliable: { participants: 2, crashes: 0, unreliable: true },
-    resending: { participants: 1, crashes: 1, resends: true, unreliable: true },
     full: { participants: 3, crashes: 2, unreliable: true, partitioned: true },
+    ...presumption.sizes,
+    ...patience.sizes,
+    ...resending.sizes,
   },
   sizeDescriptions: {
-    'presumed-abort': 'a transaction without a log entry counts as aborted',
-    'presumed-commit': 'a transaction without a log entry counts as committed',
-    patient: 'no process mistakes a slow reply for a failure',
     unreliable: 'a message is lost, and one is duplicated',
-    resending: 'the coordinator repeats its decision until it is acknowledged',
     full: '3 participants, 2 crashes, a lost and a duplicated message, and a partition that heals',
+    ...presumption.sizeDescriptions,
+    ...patience.sizeDescriptions,
+    ...resending.sizeDescriptions,
   },
   roles,
-  // A repeated message that is still in flight is not added again, so there are finitely many states.
-  network: ({ unreliable }) => ({
-    order: 'set',
-    ...(unreliable && { loss: { max: 1 }, duplication: { max: 1 } }),
+  network: core.model.networkFor,
+  faults: (given) => ({
+    ...core.model.faultsFor(given),
+    ...(given.partitioned && { partition: { max: 1, mustHeal: true } }),
   }),
-  faults: ({ crashes, partitioned }) => ({
-    crash: { max: crashes, restart: true },
-    ...(partitioned && { partition: { max: 1, mustHeal: true } }),
+  properties: {
+    ...presumption.safety,
+    ...outcomes,
+    ...liveness,
+    ...acknowledgments,
+    ...resending.properties,
+    ...goals,
+  },
+  expectations: (given, allowed) => ({
+    ...core.model.expectationsFor(given, allowed),
+    ...(given.crashes === 0 && {
+      canBlock: 'violated',
+      canRecover: 'violated',
+      canRecoverUndecided: 'violated',
+    }),
+    ...(given.patient && patience.expectedIfPatient(given)),
   }),
-  properties,
-  // Blocking until a restart is the known price of the protocol. A coordinator that can't restart, or that hangs, fails the check.
-  expectations: (options, { faults }) => ({
-    ...(options.crashes === 0
-      ? { canBlock: 'violated', canRecover: 'violated', canRecoverUndecided: 'violated' }
-      : faults.crash?.restart === true && !faults.pause?.max && { neverBlocks: 'violated' }),
-    ...(options.patient && expectedIfPatient(options)),
-  }),
-  limits: ({ participants, crashes }) => ({
+  limits: (given) => ({
+    differs: [
+      ...(core.model.limitsFor?.(given)?.differs ?? []),
+      ...(given.patient ? ['no timeout causes an abort'] : []),
+    ],
     brokenBy:
-      crashes > 0 ? { fault: 'amnesia', property: 'agreement', options: '--amnesia 1' } : undefined,
-    stronger: participants <= 3 && crashes <= 2 ? 'full' : undefined,
+      given.crashes > 0
+        ? { fault: 'amnesia', property: 'agreement', options: '--amnesia 1' }
+        : undefined,
+    stronger: given.participants <= 3 && given.crashes <= 2 ? 'full' : undefined,
   }),
   promises: [
     {
@@ -131,7 +119,12 @@ export const twoPhaseCommit = defineProtocol({
       properties: ['forgets'],
     },
   ],
-  mutations,
+  mutations: {
+    ...mutations,
+    ...patience.mutations,
+    ...presumption.mutations,
+    ...resending.mutations,
+  },
   survivors,
   logs,
   looks,

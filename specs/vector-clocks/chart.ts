@@ -1,5 +1,5 @@
-import { send, withEvent } from '#faultline';
-import type { ProcessId, Received, Sent } from '#faultline';
+import { send, withEvent } from 'faultline';
+import type { ProcessId, Received, Sent } from 'faultline';
 import { assign, setup } from 'xstate';
 
 /**

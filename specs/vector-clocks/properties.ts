@@ -1,6 +1,6 @@
-import { propertiesFor, type ProcessId, type ViewOf } from '#faultline';
+import { propertiesFor, type ProcessId, type ViewOf } from 'faultline';
 import type { EventName, LoggedEvent, VectorClock } from './chart.ts';
-import type { roles } from './spec.ts';
+import type { roles } from './model.ts';
 
 const { invariant, stepInvariant, reachable } = propertiesFor<typeof roles>();
 

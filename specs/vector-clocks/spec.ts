@@ -1,24 +1,20 @@
-import { boolean, choice, defineProtocol, integer, processIds, role } from '#faultline';
-import type { ValuesOf } from '#faultline';
-import { isAllowed } from '../helpers/possible-faults.ts';
-import { process, type VectorClock } from './chart.ts';
+import { boolean, choice, defineProtocol, type ValuesOf } from '#faultline';
+import { extendRole } from '../helpers/extend-role.ts';
+import type { VectorClock } from './chart.ts';
 import { looks, sentences } from './lab/looks.ts';
 import { textbookRuns } from './lab/textbook-runs.ts';
+import * as core from './model.ts';
 import { mutations } from './mutations.ts';
 import { survivors } from './survivors.ts';
 import { properties } from './properties.ts';
 
+// To learn the protocol, read `model.ts` and `chart.ts`. This file adds sizes and mutations, the lab and the pages.
+
 export { vectorClockMonitors } from './monitors.ts';
 export type { Durable, EventName, VectorClock } from './chart.ts';
 
-/** The size of the model, and its events. */
 const parameters = {
-  processes: integer({ min: 2, max: 4, says: 'how many processes' }),
-  rounds: integer({ min: 1, max: 4, default: 2, says: 'how often each process acts or sends' }),
-  crashes: integer({ min: 0, max: 2, says: 'how many crashes in total' }),
-  unreliable: boolean({
-    says: 'whether the network can lose one message, duplicate one, and be partitioned once',
-  }),
+  ...core.parameters,
   addressed: boolean({
     says: 'whether the label of a send names its receiver, as lessons need',
     group: 'For lessons and older traces',
@@ -31,25 +27,13 @@ const parameters = {
 };
 
 /** The processes, which are all alike. */
-export const roles = ({
-  processes,
-  rounds,
-  addressed,
-}: Omit<ValuesOf<typeof parameters>, 'unreliable'>) => {
-  const ids = processIds('process', processes);
+export const roles = (given: Omit<ValuesOf<typeof parameters>, 'unreliable'>) => {
+  const { process } = core.roles(given);
+  const withReceiver = (stimulus: { readonly type: string }) =>
+    given.addressed && 'to' in stimulus ? { ...stimulus, receiver: stimulus.to } : stimulus;
   return {
-    process: role(process, {
-      count: processes,
-      input: ({ id }) => ({ self: id, processes: ids, rounds }),
-      durable: ['clock', 'log', 'rounds'],
-      ghostFields: ['sentBy'],
-      symmetric: true,
-      stimuli: ({ id }) => [
-        'act',
-        ...ids
-          .filter((to) => to !== id)
-          .map((to) => ({ type: 'send' as const, to, ...(addressed && { receiver: to }) })),
-      ],
+    process: extendRole(process, process.chart, {
+      stimuli: (one) => process.stimuliOf(one).map(withReceiver),
     }),
   };
 };
@@ -86,26 +70,16 @@ export const vectorClocks = defineProtocol({
     full: '3 processes that each act or send once, 2 crashes, a lost and a duplicated message, and a partition',
   },
   roles,
-  network: ({ unreliable }) => ({
-    order: 'unordered',
-    ...(unreliable && { loss: { max: 1 }, duplication: { max: 1 } }),
-  }),
-  faults: ({ crashes, unreliable }) => ({
-    crash: { max: crashes, restart: true },
-    ...(unreliable && { partition: { max: 1 } }),
-  }),
+  network: core.model.networkFor,
+  faults: core.model.faultsFor,
   properties: { ...properties, strongClockCondition },
-  expectations: ({ processes, rounds }, { faults }) => ({
-    // This needs a third process that relays a message.
-    ...(processes === 2 && { canRelay: 'violated' }),
-    ...(!isAllowed(faults.crash) && { canGoOn: 'violated' }),
-    ...(rounds === 1 && { canOvertake: 'violated' }),
-  }),
+  expectations: core.model.expectationsFor,
   faultNote: (_, { faults }) =>
     (faults.crash?.amnesia ?? 0) !== 0
       ? 'A lost disk also erases the events that the properties compare, so they miss violations. The mutation restart-reuses-id erases only the clock.'
       : undefined,
   limits: ({ processes, rounds }) => ({
+    ...core.model.limitsFor?.({}),
     stronger: (processes < 3 ? rounds <= 2 : processes === 3 && rounds === 1) ? 'full' : undefined,
   }),
   promises: [

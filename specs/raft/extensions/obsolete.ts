@@ -1,6 +1,25 @@
-import type { Received } from '#faultline';
-import type { Given } from '../parameters.ts';
+import { boolean, type Received } from '#faultline';
+import type { Given, Sizes } from '../parameters.ts';
 import type { FullMessage, FullServer } from './state.ts';
+
+/** The option. */
+export const parameters = {
+  prunes: boolean({
+    says: 'whether the search drops obsolete messages, as it does with five servers',
+  }),
+};
+
+/** The named models that are too large without this option. */
+export const sizes = {
+  'figure-8': { candidates: 2, terms: 4, prunes: true },
+  full: { candidates: 3, terms: 3, entries: 2, prunes: true },
+} satisfies Sizes;
+
+/** What each size is for. */
+export const sizeDescriptions = {
+  'figure-8': 'four elections, as figure 8 of the paper needs',
+  full: '3 servers that all start elections, 3 terms, 2 entries, and any loss or duplication of messages',
+} satisfies Record<keyof typeof sizes, string>;
 
 /** Whether a search drops obsolete messages. Smaller models keep every message, as the TLA+ specification does. */
 export function dropsObsolete(given: Given): boolean {

@@ -1,120 +1,106 @@
 import { extendChart } from '../../helpers/extend-chart.ts';
 import { server } from '../chart.ts';
-import { hasNoop, readsMax, type Given } from '../parameters.ts';
-import {
-  answeringClients,
-  countingPreVotes,
-  electingByMembers,
-  forgettingReads,
-  replicatingFullLog,
-  withFewerReplies,
-} from './full-log.ts';
-import {
-  allRules,
-  withCheckQuorum,
-  withLeaderStickiness,
-  withLeases,
-  withNoop,
-  withTransfer,
-} from './leadership.ts';
-import { membersAtFirst } from './members.ts';
-import {
-  withEarlierRetries,
-  withFsync,
-  withMembershipChanges,
-  withNonMembers,
-  withPreVote,
-  withReads,
-  withSnapshots,
-} from './options.ts';
+import type { Given } from '../parameters.ts';
+import * as checkQuorum from './check-quorum.ts';
+import * as clients from './clients.ts';
+import * as fewerReplies from './fewer-replies.ts';
+import * as fsync from './fsync.ts';
+import * as fullLog from './full-log.ts';
+import * as leases from './leases.ts';
+import * as membership from './membership.ts';
+import * as noop from './noop.ts';
+import * as preVote from './pre-vote.ts';
+import * as reads from './reads.ts';
+import * as snapshots from './snapshots.ts';
 import { fullStartOf } from './state.ts';
 import type { FullEmitted, FullEvent, FullInput, FullServer } from './state.ts';
-import { withShortTimeouts, withTimeouts } from './timing.ts';
+import * as stickiness from './stickiness.ts';
+import * as timing from './timing.ts';
+import * as transfer from './transfer.ts';
 
-/** The guards, actions and delays that options add. */
-const additions = allRules.createMachine({ context: ({ input }) => fullStartOf(input) });
-const implementations: object = additions.implementations;
-
-type Added = Required<Parameters<typeof additions.provide>[0]>;
-type ParamsOf<Rule> = Rule extends (args: never, params: infer Params) => unknown ? Params : never;
-type Named<Rules, Name = keyof Rules> = Name extends keyof Rules & string
-  ? { type: Name; params: ParamsOf<Rules[Name]> }
-  : never;
-
-/** The chart of figure 2 with these additions, and with the fields of all options. No transition uses them yet. */
-const extensible = extendChart(
-  server,
-  {
-    input: {} as FullInput,
-    context: {} as FullServer,
-    events: {} as FullEvent,
-    emitted: {} as FullEmitted,
-    actions: {} as Named<Added['actions']>,
-    guards: {} as Named<Added['guards']>,
-    delays: {} as keyof Added['delays'],
-  },
-  (core, input) => fullStartOf(input, core),
-).provide(implementations);
-
-/** The type of a server with options. */
-export type FullChart = typeof extensible;
-
-/**
- * A Raft server, for protocols that build on Raft. It has the transitions of figure 2, and the guards and actions of all
- * options, which follow its input.
- */
-export const fullServer: FullChart = [
-  withFewerReplies,
-  answeringClients,
-  countingPreVotes,
-  electingByMembers,
-  forgettingReads,
-  replicatingFullLog,
-].reduce((chart, change) => change(chart), extensible);
-
-const charts = new Map<string, FullChart>();
-
-/** The chart of figure 2 with the chosen options. The same options always give the same chart. */
+/** The chart of figure 2 with the chosen extensions. The same choice always gives the same chart. */
 export function chartWith(given: Given): FullChart {
-  const options = [withFewerReplies, ...logOptions(given), ...leadershipOptions(given)];
-  const key = options.map(Boolean).join();
+  // An extension builds on the transitions of those above it.
+  const changes = [
+    ...fewerReplies.changes,
+    ...clients.changesFor(given),
+    ...preVote.changesFor(given),
+    ...membership.changesFor(given),
+    ...snapshots.changesFor(given),
+    ...reads.changesFor(given),
+    ...fsync.changesFor(given),
+    (membership.hasNonMembers(given) || given.compacts || fsync.writesLate(given)) &&
+      fullLog.replicatingFullLog,
+    ...noop.changesFor(given),
+    ...checkQuorum.changesFor(given),
+    ...transfer.changesFor(given),
+    ...leases.changesFor(given),
+    ...stickiness.changesFor(given),
+    ...timing.changesFor(given),
+  ];
+  const key = changes.map(Boolean).join();
   const chart =
     charts.get(key) ??
-    options.reduce((before, option) => (option === false ? before : option(before)), extensible);
+    changes.reduce((before, change) => (change === false ? before : change(before)), extensible);
   charts.set(key, chart);
   return chart;
 }
 
-function logOptions(given: Given) {
-  const { changes, joint, compacts, prevote, rules } = given;
-  const hasNonMembers = changes || joint || membersAtFirst(given) < given.servers;
-  const hasReads = readsMax(given) > 0;
-  const writesLate = given.fsyncs !== 'at-once';
-  return [
-    prevote && withPreVote,
-    prevote && countingPreVotes,
-    (changes || joint) && withMembershipChanges,
-    hasNonMembers && electingByMembers,
-    hasNonMembers && rules === 'current' && withNonMembers,
-    prevote && rules === 'earlier' && withEarlierRetries,
-    compacts && withSnapshots,
-    hasReads && withReads,
-    hasReads && forgettingReads,
-    writesLate && withFsync,
-    (hasNonMembers || compacts || writesLate) && replicatingFullLog,
-    given.clients && answeringClients,
-  ];
-}
+const charts = new Map<string, FullChart>();
 
-function leadershipOptions(given: Given) {
-  const { checkQuorum, leases } = given;
-  return [
-    hasNoop(given) && withNoop,
-    checkQuorum && withCheckQuorum,
-    given.transfers && withTransfer,
-    leases && withLeases,
-    (checkQuorum || leases) && withLeaderStickiness,
-    leases && withShortTimeouts,
-    given.timed && withTimeouts,
-  ];
-}
+/** The guards, actions and delays that extensions add. */
+const additions = [
+  clients.rules,
+  preVote.rules,
+  membership.rules,
+  snapshots.rules,
+  reads.rules,
+  fsync.rules,
+  noop.rules,
+  checkQuorum.rules,
+  transfer.rules,
+  leases.rules,
+  stickiness.rules,
+] as const;
+
+/** The chart of figure 2 with these additions, and with the fields of all extensions. No transition uses them yet. */
+const extensible = additions.reduce(
+  (chart, { implementations }: { readonly implementations: object }) =>
+    chart.provide(implementations),
+  extendChart(
+    server,
+    {
+      input: {} as FullInput,
+      context: {} as FullServer,
+      events: {} as FullEvent,
+      emitted: {} as FullEmitted,
+      actions: {} as Named<Added['actions']>,
+      guards: {} as Named<Added['guards']>,
+      delays: {} as 'electionMin' | 'lease',
+    },
+    (core, input) => fullStartOf(input, core),
+  ),
+);
+
+type Added = Required<Parameters<(typeof additions)[number]['provide']>[0]>;
+type ParamsOf<Rule> = Rule extends (args: never, params: infer Params) => unknown ? Params : never;
+type Named<Rules> = Rules extends unknown
+  ? { [Name in keyof Rules & string]: { type: Name; params: ParamsOf<Rules[Name]> } }[keyof Rules &
+      string]
+  : never;
+
+/** The type of a server with extensions. */
+export type FullChart = typeof extensible;
+
+/**
+ * A Raft server, for protocols that build on Raft. It has the transitions of figure 2, and the guards and actions of all
+ * extensions, which follow its input.
+ */
+export const fullServer: FullChart = [
+  ...fewerReplies.changes,
+  clients.withClients,
+  preVote.countingPreVotes,
+  membership.electingByMembers,
+  reads.forgettingReads,
+  fullLog.replicatingFullLog,
+].reduce((chart, change) => change(chart), extensible);

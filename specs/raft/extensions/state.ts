@@ -3,19 +3,28 @@ import { setup } from 'xstate';
 import type { Client, Served } from '../../multi-paxos/clients.ts';
 import type { RequestVote, Vote } from '../election.ts';
 import type { AppendEntries, Appended, ClientRequest } from '../replication.ts';
-import { startOf } from '../state.ts';
+import { startOf, termAt } from '../state.ts';
 import type { Applied, Elected, Entry, Persistent, Server } from '../state.ts';
-import type { LeadershipEvent, LeadershipState, TimeoutNow } from './leadership.ts';
-import type { Option, OptionRequest } from './options.ts';
+import type { CheckQuorumState } from './check-quorum.ts';
+import type { LeaseState } from './leases.ts';
+import type { MembershipRequest } from './membership.ts';
+import type { PreVoteMessage, PreVoteObservation } from './pre-vote.ts';
+import type { ReadMessage, Reading, ReadState } from './reads.ts';
+import type { InstallSnapshot } from './snapshots.ts';
+import type { StickinessState } from './stickiness.ts';
+import type { TimeoutNow, TransferRequest, TransferState } from './transfer.ts';
 
-/** The context of a server with the fields of all options. Every model has these fields, because saved traces contain them. */
+/** The context of a server with the fields of all extensions. Every model has these fields, because saved traces contain them. */
 export interface FullServer
-  extends Omit<Server, 'log'>, Situation, FullPersistent, LeadershipState {
-  /** For a leader: the number of reads it has received. Otherwise 0. */
-  readonly round: number;
-  /** For a leader: the servers that have confirmed the current read; `null` if there is no open read. */
-  readonly confirmedBy: readonly ProcessId[] | null;
-}
+  extends
+    Omit<Server, 'log'>,
+    Situation,
+    FullPersistent,
+    ReadState,
+    CheckQuorumState,
+    StickinessState,
+    TransferState,
+    LeaseState {}
 
 /** A log entry that can also change the membership. */
 export interface FullEntry extends Entry {
@@ -76,7 +85,7 @@ export type FullInput = Situation & { readonly recovered?: FullPersistent };
 /** A follower has no open reads. */
 export const noReads = { round: 0, confirmedBy: null };
 
-/** The initial context, also after a restart: that of the core, with the fields of the options. */
+/** The initial context, also after a restart: that of the core, with the fields of the extensions. */
 export function fullStartOf(input: FullInput, core: Server = startOf(input)): FullServer {
   const { recovered, ...given } = input;
   const { currentTerm, votedFor, log: written, commitIndex, ...rest } = core;
@@ -109,37 +118,36 @@ export interface FullAppendEntries extends AppendEntries {
 
 /** All messages between servers. */
 export type FullMessage =
-  FullRequestVote | Vote | FullAppendEntries | Appended | Option | TimeoutNow;
+  | FullRequestVote
+  | Vote
+  | FullAppendEntries
+  | Appended
+  | PreVoteMessage
+  | InstallSnapshot
+  | ReadMessage
+  | TimeoutNow;
 
-/** All messages, all requests from outside the cluster, and the timers of options. */
-export type FullEvent = Received<FullMessage> | ClientRequest | OptionRequest | LeadershipEvent;
-
-/** Observed: a server requests pre-votes, because it has not heard from a leader of this term for a while. */
-export interface Doubted {
-  readonly type: 'doubted';
-  readonly term: number;
-}
-
-/** Observed: a server has enough pre-votes, and starts an election in this term. */
-export interface Stood {
-  readonly type: 'stood';
-  readonly term: number;
-  /** The members of the cluster; two lists for a joint membership. */
-  readonly memberships: readonly (readonly ProcessId[])[];
-}
-
-/** Observed: a leader has received a read request, or has answered it with the entries applied up to this index. */
-export type Reading =
-  | { readonly type: 'asked'; readonly term: number }
-  | { readonly type: 'read'; readonly term: number; readonly index: number };
+/** All messages, all requests from outside the cluster, and the timers of extensions. */
+export type FullEvent =
+  | Received<FullMessage>
+  | ClientRequest
+  | MembershipRequest
+  | TransferRequest
+  | { readonly type: 'takeSnapshot' }
+  | { readonly type: 'fsync' }
+  | { readonly type: 'readRequest' }
+  | { readonly type: 'quorumCheck' }
+  | { readonly type: 'leaderSilence' }
+  | { readonly type: 'transferTimeout' }
+  | { readonly type: 'leaseEnd' };
 
 /** What monitors observe at a server. */
-export type Observed = Elected<FullEntry> | Applied<FullEntry> | Doubted | Stood | Reading;
+export type Observed = Elected<FullEntry> | Applied<FullEntry> | PreVoteObservation | Reading;
 
 /** All that a server emits. */
 export type FullEmitted = Sent<FullMessage> | Observed | Served;
 
-/** The types for the guards and actions of options. */
+/** The types for the guards and actions of extensions. */
 export const fullTypes = setup({
   types: {
     input: {} as FullInput,
@@ -147,7 +155,14 @@ export const fullTypes = setup({
     events: {} as FullEvent,
     emitted: {} as FullEmitted,
   },
+  // The shortest election timeout. Its timers are started by `raise`, because each heartbeat would restart an `after`.
+  delays: { electionMin: 300 },
 });
+
+/** The configuration of a chart that only carries the guards and actions of an extension. `server.ts` collects them. */
+export const withoutStates = {
+  context: ({ input }: { readonly input: FullInput }) => fullStartOf(input),
+};
 
 /** The command of the empty entry with which a leader can begin its term. */
 export const noop = 'no-op';
@@ -157,9 +172,14 @@ export function logWithNoop({ log, currentTerm }: FullServer): FullLog {
   return [...log, { term: currentTerm, command: noop }];
 }
 
-/** The commands of a log; `null` for membership changes. */
-export function commandsIn(log: FullLog): readonly (string | null)[] {
-  return log.map(({ command, members }) => (members === undefined ? command : null));
+/**
+ * Whether the leader has committed an entry of its own term. Otherwise, it may rely on a membership that another leader
+ * has changed in the meantime, and doesn't know what is committed.
+ *
+ * Source: Ongaro, "bug in single-server membership changes", raft-dev, 2015.
+ */
+export function hasCommittedOwn({ log, commitIndex, currentTerm }: FullServer): boolean {
+  return termAt(log, commitIndex) === currentTerm;
 }
 
 /** The last index on disk. A snapshot is always on disk. */

@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { createActor } from 'xstate';
 import { lengthsIn } from '../../../model-tests/support/results.ts';
-import { client } from '../extensions/base.ts';
-import { parallelClient } from '../extensions/options.ts';
+import { client } from '../chart.ts';
 
 describe('Redlock', () => {
   it('has witnesses of the expected lengths', () => {
@@ -28,23 +27,16 @@ describe('Redlock', () => {
   });
 });
 
-describe('A client that asks in parallel', () => {
-  const deaf = { guards: { isExpected: () => false } };
-
-  it.each([
-    ['of the core', parallelClient(client), 1],
-    ['that is provided before the option', parallelClient(client.provide(deaf)), 0],
-    ['that is provided after the option', parallelClient(client).provide(deaf), 0],
-  ])('follows the isExpected %s', (_, chart, granted) => {
-    const nodes = ['node1', 'node2', 'node3'];
-    const input = { id: 'client1', nodes, attempts: 1, extensions: 0, fenced: false };
-    const actor = createActor(chart, { input }).start();
-    actor.send({ type: 'acquire' });
-    const { token } = actor.getSnapshot().context;
-    const grant = { type: 'ok', from: 'node2', token, fence: 0 } as const;
-    // The duplicate must not count.
-    actor.send(grant);
-    actor.send(grant);
-    expect(actor.stop().getSnapshot().context.granted).toBe(granted);
+it('counts each server once, whichever replies first', () => {
+  const nodes = ['node1', 'node2', 'node3'];
+  const actor = createActor(client, { input: { id: 'client1', nodes, attempts: 1 } }).start();
+  actor.send({ type: 'acquire' });
+  const { token } = actor.getSnapshot().context;
+  const grant = { type: 'ok', from: 'node2', token, fence: 0 } as const;
+  actor.send(grant);
+  actor.send(grant);
+  expect(actor.stop().getSnapshot().context).toMatchObject({
+    granted: 1,
+    missing: ['node1', 'node3'],
   });
 });

@@ -10,7 +10,7 @@ import { describe, expect, it } from 'vitest';
 import { emit, type AnyStateMachine } from 'xstate';
 import { etcdElection } from '../../etcd-election/spec.ts';
 import { leaderLease, monitors as leaseMonitors } from '../../leader-lease/spec.ts';
-import { monitors as raftMonitors } from '../../raft/extensions/monitors.ts';
+import { monitors as raftMonitors } from '../../raft/properties.ts';
 import { raft } from '../../raft/spec.ts';
 import { zookeeperElection } from '../../zookeeper-election/spec.ts';
 import { asLeadership, leaderInterface } from '../leader-interface.ts';

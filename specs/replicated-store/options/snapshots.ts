@@ -1,5 +1,5 @@
 import type { ProcessId } from '#faultline';
-import type { InstallSnapshot } from '../../raft/extensions/options.ts';
+import type { InstallSnapshot } from '../../raft/extensions/snapshots.ts';
 import { termAt } from '../../raft/state.ts';
 import type { FullLog, FullServer } from '../../raft/extensions/state.ts';
 import { partsOf, withParts, type Part } from './archive.ts';

@@ -11,7 +11,7 @@ export type Phase = core.Phase | 'preAborted';
 /** The reply to a stateRequest. */
 export type StateReport = { readonly type: 'stateReport'; readonly phase: Phase };
 
-/** The coordinator of `chart.ts`, with what options need: it reads its log after a restart, and has more phases. */
+/** The coordinator of `chart.ts`, with what extensions need: it reads its log after a restart, and has more phases. */
 export const coordinator = extendChart(
   core.coordinator,
   {
@@ -27,7 +27,7 @@ export const coordinator = extendChart(
     recovered ? { ...context, phase: phaseAfterCrash(recovered) } : context,
 );
 
-/** The participant of `chart.ts`, with what options need: it reads its log after a restart, and has more phases. */
+/** The participant of `chart.ts`, with what extensions need: it reads its log after a restart, and has more phases. */
 export const participant = extendChart(
   core.participant,
   {
@@ -62,3 +62,13 @@ export const participant = extendChart(
 function phaseAfterCrash(log: { readonly phase: Phase }): Phase {
   return log.phase === 'initial' ? 'aborted' : log.phase;
 }
+
+/** A guard: whether the log has this phase. */
+export const isIn =
+  (phase: Phase) =>
+  ({ context }: { readonly context: { readonly phase: Phase } }) =>
+    context.phase === phase;
+
+/** The message that announces the decision in the log. */
+export const decisionIn = ({ context }: { readonly context: { readonly phase: Phase } }) =>
+  ({ type: context.phase === 'committed' ? 'commit' : 'abort' }) as const;

@@ -1,11 +1,20 @@
-import { alterChart, broadcast, reply, send } from '#faultline';
-import type { ProcessId, Received, Sent } from '#faultline';
-import { and, assign, not, setup, type ContextFrom } from 'xstate';
+import { alterChart, boolean, broadcast, choice, reply, send } from '#faultline';
+import type { MutationsOf, ProcessId, ValuesOf, Received, Sent } from '#faultline';
+import { and, assign, not, setup, type AnyStateMachine, type ContextFrom } from 'xstate';
 import { isMajority } from '../../helpers/majority.ts';
 import { rulesOf } from '../../helpers/rules-of.ts';
 import { actionsOf, transitionsIn } from '../../helpers/transitions.ts';
-import { participant, type coordinator, type Phase, type StateReport } from './base.ts';
-import { coordinatorByQuorum, decisionIn, isIn } from './recovery.ts';
+import type { roles } from '../spec.ts';
+import {
+  coordinator,
+  decisionIn,
+  isIn,
+  participant,
+  type Phase,
+  type StateReport,
+} from './base.ts';
+
+// `--variant quorum`: a decision needs a majority, so wrong timeouts can block the protocol, but not split it.
 
 /** A backup coordinator also has the latest known phase of each site that has replied. */
 type Site = ContextFrom<typeof participant> & {
@@ -35,10 +44,9 @@ const { createAction } = setup({
  *
  * @param sites - The number of sites, including the coordinator.
  */
-export function quorumParticipant(chart: typeof participant, sites: number): typeof participant {
+function quorumParticipant(chart: typeof participant, sites: number): typeof participant {
   const guards = {
-    hasSeen: ({ context }: { context: Site }, phase: Phase) =>
-      core.holds('hasSeen', { context: { ...context, seen: knownPhases(context) } }, phase),
+    hasSeen: ({ context }: { context: Site }, phase: Phase) => knownPhases(context).includes(phase),
     hasQuorum: ({ context }: { context: Site }, phases: readonly Phase[]) =>
       isMajority(knownPhases(context).filter((one) => phases.includes(one)).length, sites),
   };
@@ -49,7 +57,7 @@ export function quorumParticipant(chart: typeof participant, sites: number): typ
 }
 
 /** The coordinator of the quorum-based protocol. It is a site like the others, so a restarted participant polls it, too. */
-export const quorumCoordinator = (chart: typeof coordinator) =>
+const quorumCoordinator = (chart: typeof coordinator) =>
   alterChart(coordinatorByQuorum(chart), {
     initial: 'starting',
     states: {
@@ -77,6 +85,40 @@ export const quorumCoordinator = (chart: typeof coordinator) =>
       aborted: informing,
     },
   });
+
+/**
+ * A coordinator that commits as soon as a majority of the sites, including itself, knows that all votes are yes.
+ *
+ * Source: Skeen 1982, with a majority as the quorum for both commit and abort.
+ */
+const coordinatorByQuorum = (chart: typeof coordinator) =>
+  chart.provide({
+    guards: {
+      allAnswered: ({ context }) => {
+        const { phase, participants, missing } = context;
+        if (phase !== 'preCommitted') return rulesOf(chart).holds('allAnswered', { context });
+        return isMajority(1 + participants.length - missing.length, participants.length + 1);
+      },
+    },
+    actions: { suspectFirst: assign({}) },
+  });
+
+/**
+ * A participant that needs the replies of a majority of the sites to end the transaction, but aborts without preparing
+ * (`--aborts at-once`). This is unsafe: a site that has reported "waiting" can still acknowledge a preCommit, and then
+ * counts for both majorities.
+ *
+ * @param sites - The number of sites, including the coordinator.
+ */
+function participantByQuorum(chart: typeof participant, sites: number) {
+  return chart.provide({
+    guards: {
+      allAnswered: ({ context: { after, missing } }) =>
+        isMajority(1 + after.length - missing.length, sites),
+    },
+    actions: { suspectFirst: assign({}) },
+  });
+}
 
 function knownPhases({ phase, reports = {} }: Site): readonly Phase[] {
   return [phase, ...Object.values(reports)];
@@ -214,3 +256,139 @@ const leading = {
     },
   },
 };
+
+/** The options of this variant. */
+export const parameters = {
+  aborts: choice(['prepared', 'at-once'], {
+    says: 'with quorums: whether a majority prepares to abort, as published, or a backup aborts at once',
+    group: 'Recovery and quorums',
+    legacy: 'at-once',
+  }),
+  recovers: boolean({
+    says: 'with quorums: whether crashed processes restart',
+    group: 'Recovery and quorums',
+  }),
+};
+
+/** The charts of this variant. The sites are the participants and the coordinator. */
+export const chartsFor = ({ aborts }: ValuesOf<typeof parameters>, sites: number) =>
+  aborts === 'prepared'
+    ? {
+        coordinator: quorumCoordinator(coordinator),
+        participant: quorumParticipant(participant, sites),
+      }
+    : {
+        coordinator: coordinatorByQuorum(coordinator),
+        participant: participantByQuorum(participant, sites),
+      };
+
+/** The named models. */
+export const sizes = {
+  quorum: { participants: 2, crashes: 0, partitions: 1, variant: 'quorum' },
+  paused: { participants: 2, crashes: 1, partitions: 1, freezes: 1, variant: 'quorum' },
+  asynchronous: {
+    participants: 2,
+    crashes: 1,
+    variant: 'quorum',
+    recovers: true,
+    asynchronous: true,
+  },
+} as const;
+
+/** What each size is for. */
+export const sizeDescriptions = {
+  quorum: 'decisions need a majority',
+  paused: 'quorums, with a pause, a partition and a crash',
+  asynchronous: 'quorums, a restart, and timers that fire at any moment',
+} satisfies Record<keyof typeof sizes, string>;
+
+const violated = 'violated' as const;
+
+type Chosen = Parameters<typeof roles>[0];
+
+/** The properties that this variant is known to violate. */
+export function violatedWithQuorums(chosen: Chosen) {
+  const { participants, crashes, partitions, freezes, recovers, asynchronous } = chosen;
+  const restarts = recovers ? crashes : 0;
+  return {
+    // A single participant is never a majority.
+    ...(participants === 1 && { canAbortAfterYes: violated }),
+    ...(participants === 1 && restarts < 2 && { canCommitWithout: violated }),
+    // A majority doesn't wait for the other sites.
+    ...(participants > 1 && { committedBesideWaiting: violated }),
+    ...(participants > 1 &&
+      (partitions + freezes + restarts > 0 || asynchronous) && {
+        abortedBesidePreCommitted: violated,
+      }),
+    ...blockedWithQuorums(chosen),
+  };
+}
+
+function blockedWithQuorums({
+  participants,
+  crashes,
+  partitions,
+  freezes,
+  recovers,
+  asynchronous,
+}: Chosen) {
+  // A backup doesn't poll the sites that it has given up on, even if they are up.
+  const canLackQuorum = 2 * crashes > participants || (asynchronous && crashes + participants > 2);
+  const canPauseQuorum = freezes > 0 && (asynchronous || 2 * (crashes + freezes) > participants);
+  const canWaitForever = partitions > 0 || (canPauseQuorum && crashes > 0 && !asynchronous);
+  return {
+    ...((partitions > 0 || canLackQuorum || canPauseQuorum) && { neverBlocks: violated }),
+    ...((canWaitForever || (canLackQuorum && (!recovers || participants > 1))) && {
+      termination: violated,
+    }),
+  };
+}
+
+/** Bugs in quorums. */
+export const mutations = {
+  'minority-decides': {
+    says: 'a backup coordinator decides alone, although a decision needs a majority',
+    group: 'Recovery and quorums',
+    violates: 'agreement',
+    steps: 11,
+    parameters: { participants: 2, crashes: 0, partitions: 1, variant: 'quorum' },
+    charts: {
+      participant: (chart: AnyStateMachine) =>
+        chart.provide({ guards: { allAnswered: () => true, hasQuorum: () => true } }),
+    },
+  },
+  'no-prepare-to-abort': {
+    says: 'a backup coordinator aborts as soon as a majority of the sites report that they have no preCommit',
+    group: 'Recovery and quorums',
+    violates: 'agreement',
+    steps: 15,
+    parameters: { participants: 2, crashes: 0, freezes: 1, variant: 'quorum' },
+    charts: {
+      participant: {
+        states: {
+          'leading.preAborting': { entry: undefined, always: '#participant.aborted.leading' },
+        },
+      },
+    },
+  },
+  'forgets-prepare-to-abort': {
+    says: 'a restarted participant has forgotten that it prepared to abort, and can join the commit quorum',
+    group: 'Recovery and quorums',
+    violates: 'agreement',
+    steps: 17,
+    parameters: {
+      participants: 2,
+      crashes: 1,
+      variant: 'quorum',
+      recovers: true,
+      asynchronous: true,
+    },
+    charts: {
+      participant: { states: { starting: { entry: { type: 'log', params: withoutPreAbort } } } },
+    },
+  },
+} as const satisfies MutationsOf<typeof roles>;
+
+function withoutPreAbort({ context }: { readonly context: { readonly phase: Phase } }): Phase {
+  return context.phase === 'preAborted' ? 'waiting' : context.phase;
+}

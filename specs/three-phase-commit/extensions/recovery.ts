@@ -1,44 +1,11 @@
-import { alterChart, broadcast, reply, withEvent } from '#faultline';
-import type { ProcessId, Received, Sent } from '#faultline';
+import { alterChart, broadcast, propertiesFor, reply, withEvent } from '#faultline';
+import type { MutationsOf, ProcessId, Received, Sent } from '#faultline';
 import { assign, setup, type ContextFrom } from 'xstate';
-import { isMajority } from '../../helpers/majority.ts';
-import { rulesOf } from '../../helpers/rules-of.ts';
 import type { Abort, Commit, DecisionRequest } from '../../two-phase-commit/chart.ts';
-import type { coordinator, participant, Phase, StateReport } from './base.ts';
+import type { roles } from '../spec.ts';
+import { decisionIn, isIn, type coordinator, type participant, type StateReport } from './base.ts';
 
-/**
- * A coordinator that commits as soon as a majority of the sites, including itself, knows that all votes are yes.
- *
- * Source: Skeen 1982, with a majority as the quorum for both commit and abort.
- */
-export const coordinatorByQuorum = (chart: typeof coordinator) =>
-  chart.provide({
-    guards: {
-      allAnswered: ({ context }) => {
-        const { phase, participants, missing } = context;
-        if (phase !== 'preCommitted') return rulesOf(chart).holds('allAnswered', { context });
-        return isMajority(1 + participants.length - missing.length, participants.length + 1);
-      },
-    },
-    actions: { suspectFirst: assign({}) },
-  });
-
-/**
- * A participant that needs the replies of a majority of the sites to end the transaction, but aborts without preparing
- * (`--aborts at-once`). This is unsafe: a site that has reported "waiting" can still acknowledge a preCommit, and then
- * counts for both majorities. `quorum.ts` has the correct protocol.
- *
- * @param sites - The number of sites, including the coordinator.
- */
-export function participantByQuorum(chart: typeof participant, sites: number) {
-  return chart.provide({
-    guards: {
-      allAnswered: ({ context: { after, missing } }) =>
-        isMajority(1 + after.length - missing.length, sites),
-    },
-    actions: { suspectFirst: assign({}) },
-  });
-}
+// `--variant recovering`: crashed processes restart, and ask the others for the decision.
 
 type AtCoordinator = ContextFrom<typeof coordinator>;
 
@@ -58,12 +25,6 @@ const emitted = {} as Answer;
 const ofCoordinator = setup({ types: { context: {} as AtCoordinator, events, emitted } });
 
 const ofParticipant = setup({ types: { context: {} as AtParticipant, events, emitted } });
-
-/** A guard: whether the log has this phase. */
-export const isIn =
-  (phase: Phase) =>
-  ({ context }: { readonly context: { readonly phase: Phase } }) =>
-    context.phase === phase;
 
 /** Where a process starts and restarts: it announces the decision, or asks the others for it. */
 const starting = ({ ask, tell }: { readonly ask: unknown; readonly tell: unknown }) => ({
@@ -87,10 +48,6 @@ const recovering = {
     preCommit: repeatRequest,
   },
 };
-
-/** The message that announces the decision in the log. */
-export const decisionIn = ({ context }: { readonly context: { readonly phase: Phase } }) =>
-  ({ type: context.phase === 'committed' ? 'commit' : 'abort' }) as const;
 
 /** A process that asks has restarted, so its earlier reply will not arrive. */
 const recordReply = withEvent('recordReply');
@@ -217,3 +174,42 @@ export const recoveringParticipant = (chart: typeof participant) =>
       aborted: informing,
     },
   });
+
+/** The named models. */
+export const sizes = {
+  recovering: { participants: 2, crashes: 1, variant: 'recovering' },
+} as const;
+
+/** What each size is for. */
+export const sizeDescriptions = {
+  recovering: 'crashed processes restart',
+} satisfies Record<keyof typeof sizes, string>;
+
+const { reachable } = propertiesFor<typeof roles>();
+
+/** A situation that recovery can reach. BHG is Bernstein, Hadzilacos & Goodman 1987. */
+export const properties = {
+  canFailTotally: reachable(
+    'all processes are up, but none knows the decision, because each of them has crashed',
+    (view) => view.processes.every((process) => process.hasTag('recovering')),
+    {
+      source: 'BHG §7.5, total failure',
+      needs: ['restart', 'restart'],
+      asked: ({ variant }) => variant === 'recovering',
+    },
+  ),
+};
+
+/** A bug in recovery. */
+export const mutations = {
+  'recovers-alone': {
+    says: 'a restarted participant without a decision in its log aborts without asking others',
+    group: 'Recovery and quorums',
+    violates: 'agreement',
+    steps: 7,
+    parameters: { participants: 1, crashes: 1, variant: 'recovering' },
+    charts: {
+      participant: { states: { recovering: { always: 'aborted' } } },
+    },
+  },
+} as const satisfies MutationsOf<typeof roles>;

@@ -1,10 +1,10 @@
 import type { ProcessId } from '#faultline';
 import type { ContextFrom, InputFrom } from 'xstate';
-import type { Decision } from '../../atomic-commit/decision.ts';
 import { extendChart } from '../../helpers/extend-chart.ts';
+import type { Decision } from '../chart.ts';
 import * as core from '../chart.ts';
 
-/** The coordinator of `chart.ts`, with the fields and delays that options need. It behaves the same. */
+/** The coordinator of `chart.ts`, with the fields and delays that extensions need. It behaves the same. */
 export const coordinator = extendChart(
   core.coordinator,
   {
@@ -49,3 +49,9 @@ export interface Presumption {
 
 /** The context without a presumed outcome. */
 export const nothingPresumed: Presumption = { presumption: null, begun: false, forgotten: false };
+
+/** The charts that an extension changes. */
+export interface Charts {
+  readonly coordinator: typeof coordinator;
+  readonly participant: typeof participant;
+}

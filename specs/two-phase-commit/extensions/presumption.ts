@@ -1,32 +1,11 @@
-import { alterChart } from '#faultline';
-import { assign, enqueueActions, type ContextFrom } from 'xstate';
+import { alterChart, choice, type MutationsOf, type ValuesOf } from '#faultline';
+import { assign, enqueueActions } from 'xstate';
 import { extendChart } from '../../helpers/extend-chart.ts';
 import { rulesOf } from '../../helpers/rules-of.ts';
 import { actionsOf } from '../../helpers/transitions.ts';
-import type { coordinator, participant } from './base.ts';
-
-interface Charts {
-  readonly coordinator: typeof coordinator;
-  readonly participant: typeof participant;
-}
-
-/** Changes the charts for these options. */
-export function withOptions(
-  charts: Charts,
-  {
-    presumes,
-    patient,
-    resends,
-  }: {
-    readonly presumes: 'nothing' | 'abort' | 'commit';
-    readonly patient: boolean;
-    readonly resends: boolean;
-  },
-): Charts {
-  const presuming = presumes === 'nothing' ? charts : withPresumption(charts, presumes);
-  const resending = resends ? withResending(presuming) : presuming;
-  return patient ? withoutSuspicion(resending) : resending;
-}
+import { loggedDecisions, safetyOf } from '../properties.ts';
+import type { roles } from '../spec.ts';
+import type { Charts } from './base.ts';
 
 /**
  * Presumed abort and presumed commit. A coordinator without a log entry replies with the presumed decision. So this
@@ -36,7 +15,8 @@ export function withOptions(
  * Source: Mohan, Lindsay & Obermarck 1986, §3 and §4.
  */
 function withPresumption(charts: Charts, outcome: 'abort' | 'commit'): Charts {
-  const [ofCoordinator, ofParticipant] = [rulesOf(charts.coordinator), rulesOf(charts.participant)];
+  const ofCoordinator = rulesOf(charts.coordinator);
+  const ofParticipant = rulesOf(charts.participant);
   const presuming = extendChart(
     charts.coordinator,
     {},
@@ -102,70 +82,57 @@ function withPresumption(charts: Charts, outcome: 'abort' | 'commit'): Charts {
   };
 }
 
-/**
- * A coordinator that repeats its decision to the participants that have not acknowledged it. Otherwise, one lost
- * acknowledgment makes it keep the transaction in its log forever.
- *
- * Source: Mohan, Lindsay & Obermarck 1986, the recovery process.
- */
-function withResending({ coordinator, participant }: Charts): Charts {
-  const core = rulesOf(coordinator);
-  const toMissing = (
-    action: 'sendCommit' | 'sendAbort',
-    context: ContextFrom<typeof coordinator>,
-  ) => core.sent(action, { context }).filter(({ to }) => !context.acknowledged.includes(to));
-  const selective = coordinator.provide({
-    actions: {
-      sendCommit: enqueueActions(({ context, enqueue }) => {
-        for (const commit of toMissing('sendCommit', context)) enqueue.emit(commit);
-      }),
-      sendAbort: enqueueActions(({ context, enqueue }) => {
-        for (const abort of toMissing('sendAbort', context)) enqueue.emit(abort);
-      }),
-    },
-  });
-  // Reentering the state sends the decision and restarts the timer.
-  const states = {
-    committed: { after: { ackTimeout: { target: 'committed', reenter: true } } },
-    aborted: { after: { ackTimeout: { target: 'aborted', reenter: true } } },
-  };
-  return { coordinator: alterChart(selective, { states }), participant };
-}
+/** The option. */
+export const parameters = {
+  presumes: choice(['nothing', 'abort', 'commit'], {
+    says: 'the presumed outcome of a transaction without a log entry at the coordinator',
+    group: 'Presumed abort and presumed commit',
+  }),
+};
 
-/** The charts without the timeouts that cause an abort. */
-function withoutSuspicion(charts: Charts): Charts {
-  return {
-    coordinator: alterChart(charts.coordinator, { states: { waiting: { after: undefined } } }),
-    participant: alterChart(charts.participant, {
-      states: { 'working.waiting': { after: undefined } },
-    }),
-  };
-}
+/** The charts for the value of the option. */
+export const extend = (charts: Charts, { presumes }: ValuesOf<typeof parameters>) =>
+  presumes === 'nothing' ? charts : withPresumption(charts, presumes);
 
-/** What goes wrong if no process mistakes a slow reply for a failure. */
-export function expectedIfPatient({
-  participants,
-  crashes,
-  cooperative,
-  presumes,
-}: {
-  readonly participants: number;
-  readonly crashes: number;
-  readonly cooperative: boolean;
-  readonly presumes: string;
-}) {
-  const violated = 'violated' as const;
-  return {
-    // The coordinator commits if all votes are yes. But it waits forever for a crashed participant.
-    canAbortAfterYes: violated,
-    ...(crashes > 0 && { decides: violated }),
-    // A restarted coordinator with an empty log doesn't start the transaction again, so participants wait for it
-    // forever. The coordinator also waits forever if no participant is left that asks.
-    ...(crashes > 0 &&
-      (presumes !== 'nothing' || crashes >= participants) && { termination: violated }),
-    // A participant that is asked for the decision before its vote aborts. Then the coordinator waits forever for its
-    // vote.
-    ...(cooperative &&
-      participants > 1 && { termination: violated, decides: violated, neverBlocks: violated }),
-  };
-}
+/** The named models. */
+export const sizes = {
+  'presumed-abort': { participants: 2, crashes: 2, cooperative: true, presumes: 'abort' },
+  'presumed-commit': { participants: 2, crashes: 2, cooperative: true, presumes: 'commit' },
+} as const;
+
+/** What each size is for. */
+export const sizeDescriptions = {
+  'presumed-abort': 'a transaction without a log entry counts as aborted',
+  'presumed-commit': 'a transaction without a log entry counts as committed',
+} satisfies Record<keyof typeof sizes, string>;
+
+/** Whether the coordinator keeps its decision in its log forever. */
+export const keepsDecision = (given: object) =>
+  !('presumes' in given) || given.presumes === 'nothing';
+
+/** The guarantees of the model. If the coordinator can forget its decision, they apply only to the participants. */
+export const safety = safetyOf((view) =>
+  keepsDecision(view.parameters)
+    ? loggedDecisions(view)
+    : view.all('participant').map(({ context }) => context.decision),
+);
+
+/** Bugs in presumptions. */
+export const mutations = {
+  'forgets-too-soon': {
+    says: 'with presumed abort, the coordinator forgets a commit before all participants have acknowledged it',
+    group: 'Presumed abort and presumed commit',
+    violates: 'agreement',
+    steps: 11,
+    parameters: { participants: 2, crashes: 0, presumes: 'abort' },
+    charts: { coordinator: { guards: { isSettled: () => true } } },
+  },
+  'begin-not-logged': {
+    says: 'with presumed commit, the coordinator requests votes without logging the start of the transaction',
+    group: 'Presumed abort and presumed commit',
+    violates: 'commitValidity',
+    steps: 8,
+    parameters: { participants: 2, crashes: 1, presumes: 'commit' },
+    charts: { coordinator: { states: { init: { on: { begin: { actions: 'requestVotes' } } } } } },
+  },
+} as const satisfies MutationsOf<typeof roles>;
