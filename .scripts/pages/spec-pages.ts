@@ -12,6 +12,7 @@ import { warmFaultline } from '../../model-tests/interfaces/cli/support/warm.ts'
 import { everySpec } from '../../model-tests/support/every-spec.ts';
 import { recordedMutants } from '../../model-tests/support/mutants.ts';
 import { randomRuns } from '../../model-tests/support/random-runs.ts';
+import { repositoryRoot } from '../../model-tests/support/read-tree.ts';
 import { recordOf, resultIn } from '../../model-tests/support/results.ts';
 import { decidedProperties } from './deciding-sizes.ts';
 import type { GeneratedPage } from './generated-page.ts';
@@ -23,7 +24,7 @@ import { picturesIn } from './spec-pictures.ts';
 const shownSizes: Readonly<Record<string, string>> = { raft: 'deposing' };
 
 /**
- * The README of every spec, and the page of its options if it has one, with their tables and pictures. If there are two pages,
+ * The README of every spec, and the page of its extensions if it has one, with their tables and pictures. If there are two pages,
  * the tables of the README show the core, and those of the other page show the rest.
  *
  * The section `draw redlock --chart client` contains the output of that command, and `check redlock --pauses 1` the
@@ -56,10 +57,22 @@ function specPage(path: string, protocol: Protocol, scope: Scope): GeneratedPage
 
 async function sectionText(name: string, protocol: Protocol, scope: Scope) {
   if (/^(?:draw|check|replay) /.test(name)) return outputOf(name);
+  if (name === 'model') return modelSection(protocol.id);
   if (Object.hasOwn(protocol.properties, name)) return traceOf(name, protocol);
   const mutants = recordedMutants(protocol.id);
   if (name !== 'mutants' || mutants === undefined) return undefined;
   return mutantsSection(protocol, mutants, scope === 'options' ? '../../..' : '../..');
+}
+
+/** The `model.ts` of a main protocol, and what its check prints. */
+async function modelSection(id: string): Promise<string> {
+  const path = `specs/${id}/model.ts`;
+  const { stdout } = await warmFaultline(['check', path], { cwd: repositoryRoot });
+  const result = stdout.replace(/\s\([\d.]+\ss\)/, '');
+  return [
+    `\`\`\`text\n$ npx faultline check ${path}\n${result}\`\`\``,
+    `\`\`\`ts\n${readPage(path)}\`\`\``,
+  ].join('\n\n');
 }
 
 function withTables(page: string, protocol: Protocol, scope: Scope): string {

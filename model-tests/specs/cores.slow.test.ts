@@ -21,7 +21,8 @@ const sizesOf = {
   'two-phase-commit': ['tiny', 'small'],
   'three-phase-commit': ['tiny'],
   // The server is that of the single-instance lock, and has commands that only an extension uses.
-  redlock: ['tiny', 'extended'],
+  // Only in size `parallel` does a client ask as the core does.
+  redlock: ['parallel', 'extended'],
   paxos: ['tiny'],
   // The other sizes leave out replies to old terms.
   raft: ['tiny', 'deposing', 'stale'],
@@ -63,8 +64,9 @@ const replacedBy: Readonly<Record<string, RegExp>> = {
   'patient=true': /(vote|prepare)Timeout$/,
   // Quorums have another termination protocol.
   'variant=quorum': /^participant\.leading\.|ackTimeout$|(committed|aborted)\.stateRequest$/,
-  // The state is gone, and a reply runs the actions of its transition.
-  'asks=parallel': /granted\.(entry|exit)$/,
+  // Asking in turn replaces the states in which a client waits for all replies.
+  'asks=all': /trying\.(asking|deciding\.e)/,
+  'asks=majority': /trying\.(asking|deciding\.e)/,
   // Every election starts after a pre-vote, with the actions of the follower's timeout.
   'prevote=true': /candidate\.electionTimeout$/,
 };
@@ -191,7 +193,7 @@ async function bundleSpec(
       return { contents: edit(file, readFileSync(path, 'utf8')), loader: 'ts' };
     });
   };
-  const packages = { '#faultline': faultline, '#faultline/internal': internal, xstate };
+  const packages = { faultline, '#faultline': faultline, '#faultline/internal': internal, xstate };
   const { outputFiles } = await build({
     entryPoints: [specFile(id)],
     bundle: true,

@@ -5,24 +5,21 @@ import { chartTexts } from '../../src/cli/lab/chart-source.ts';
 
 /** For each protocol, the other files that a reader of its `chart.ts` needs. */
 const cores = {
-  'two-phase-commit': ['atomic-commit/decision.ts'],
-  'three-phase-commit': ['atomic-commit/decision.ts', 'two-phase-commit/chart.ts'],
-  redlock: ['helpers/majority.ts', 'redlock/server.ts'],
+  'two-phase-commit': [],
+  'three-phase-commit': [],
+  redlock: ['redlock/server.ts'],
   paxos: ['helpers/majority.ts', 'paxos/votes.ts'],
-  raft: [
-    'helpers/majority.ts',
-    'helpers/restart-timer.ts',
-    'raft/election.ts',
-    'raft/replication.ts',
-    'raft/state.ts',
-  ],
+  raft: ['raft/election.ts', 'raft/replication.ts', 'raft/restart-timer.ts', 'raft/state.ts'],
   'lamport-clocks': [],
   'vector-clocks': [],
 };
 
-it.each(Object.entries(cores))('The core of %s imports no option, even for a type', (id, files) => {
-  expect(importsOf(`${id}/chart.ts`)).toEqual(files);
-});
+it.each(Object.entries(cores))(
+  'The core of %s imports no extension, even for a type',
+  (id, files) => {
+    expect(importsOf(`${id}/chart.ts`)).toEqual(files);
+  },
+);
 
 it.each([
   ['three-phase-commit', ['coordinator', 'participant']],

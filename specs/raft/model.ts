@@ -6,10 +6,10 @@ import type { Server } from './state.ts';
 /** The numbers that you can set, as in `--terms 3`. */
 export const parameters = {
   servers: integer({ min: 1, max: 5, default: 3, says: 'how many servers' }),
-  candidates: integer({ min: 1, max: 5, default: 3, says: 'how many servers start elections' }),
+  candidates: integer({ min: 1, max: 5, default: 2, says: 'how many servers start elections' }),
   terms: integer({ min: 1, max: 6, default: 2, says: 'the highest term explored' }),
   entries: integer({ min: 0, max: 4, default: 1, says: 'the maximum length of a log' }),
-  crashes: integer({ min: 0, max: 3, says: 'how many crashes in total' }),
+  crashes: integer({ min: 0, max: 3, default: 1, says: 'how many crashes in total' }),
 };
 
 type Given = ValuesOf<typeof parameters>;

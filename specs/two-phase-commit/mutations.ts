@@ -33,6 +33,7 @@ export const mutations = {
     parameters: { participants: 1, crashes: 1 },
     charts: {
       coordinator: {
+        delays: { logging: 10 },
         states: {
           // Logging takes time here, so the coordinator can crash before it is done.
           waiting: { always: { target: 'writing' } },

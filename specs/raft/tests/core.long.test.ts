@@ -1,34 +1,8 @@
-import { checkSync, defineProtocol, processIds, role } from '#faultline';
+import { checkSync } from '#faultline';
 import { expect, it } from 'vitest';
 import { server } from '../chart.ts';
-import { logMonitors } from '../../consensus/log-monitors.ts';
-import { raft, roles, server as fullServer } from '../spec.ts';
-
-/** Two servers with one chart of figure 2, and no option around it. */
-const pairOf = (chart: typeof server) =>
-  defineProtocol({
-    id: 'core',
-    roles: () => ({
-      server: role(chart, {
-        count: 2,
-        input: ({ id }) => ({ id, servers: processIds('server', 2) }),
-        stimuli: ({ id }) => [{ type: 'clientRequest' as const, command: id }],
-      }),
-    }),
-    network: { order: 'set', delivery: 'keeps' },
-    constraint: (view) =>
-      view
-        .all('server')
-        .every(({ context }) => context.currentTerm <= 2 && context.log.length <= 1),
-    monitors: logMonitors,
-  });
-
-it('has a core that is safe on its own, and unsafe without the rule of one vote per term', () => {
-  expect(checkSync(pairOf(server)).verdict).toBe('holds in bounds');
-  const careless = server.provide({ guards: { mayVote: 'isCurrent' } });
-  const { properties } = checkSync(pairOf(careless));
-  expect(properties.find(({ name }) => name === 'electionSafety')?.verdict).toBe('violated');
-});
+import { model } from '../model.ts';
+import { logMonitors, raft, roles, server as fullServer } from '../spec.ts';
 
 it("checks the core's own rules of replication in models without options", () => {
   const { guards, actions } = roles(checkSync(raft, { size: 'tiny' }).model.parameters as never)
@@ -59,3 +33,20 @@ it.each([
   ]);
   expect(core!.distinctStates).toBeGreaterThan(100);
 });
+
+it.each([undefined, 'vote-twice', 'no-up-to-date-check', 'applied-at-once'])(
+  'has the same results with the monitors for programs as with its own, with the mutation %s',
+  (mutation) => {
+    const [own, general] = [model.monitorsFor, () => logMonitors].map((monitorsFor) => {
+      const { distinctStates, properties } = checkSync(
+        { ...model, monitorsFor, mutations: raft.mutations },
+        { mutation, parameters: { crashes: 0 }, search: 'breadth-first', statesMax: 20_000 },
+      );
+      return [
+        distinctStates,
+        properties.map(({ verdict, trace }) => [verdict, trace?.steps.length]),
+      ];
+    });
+    expect(own).toEqual(general);
+  },
+);

@@ -1,0 +1,87 @@
+import { basename } from 'node:path';
+import { checkSync } from '#faultline';
+import { describe, expect, it } from 'vitest';
+import { faultline } from '../interfaces/cli/support/faultline.ts';
+import { scratchProject } from '../interfaces/cli/support/scratch-project.ts';
+import { withOnly } from '../support/caught.ts';
+import { everySpec } from '../support/every-spec.ts';
+import { textbookModels } from '../support/models.ts';
+import { readPage } from '../support/page-files.ts';
+import { importsOf } from '../support/spec-imports.ts';
+
+/** The mutations that a model shows by another property than the spec, or only with other parameters. */
+const shownOtherwise: Readonly<Record<string, { violates?: string; parameters?: object }>> = {
+  'restart-aborts': { violates: 'agreement' },
+  'unilateral-commit-after-yes': { violates: 'agreement' },
+  'ack-any': { violates: 'agreement' },
+  'clock-jump': { parameters: {} },
+  'applied-at-once': { violates: 'stateMachineSafety' },
+  'sent-is-stored': { violates: 'leaderCompleteness', parameters: {} },
+};
+
+/** These bugs only stop the progress, which a model can't ask if a message never has to arrive. */
+const hidden = ['votes-not-asked-again', 'no-heartbeats'];
+
+describe.each(Object.entries(textbookModels))('The model of %s', (id, model) => {
+  const spec = everySpec.find((one) => one.id === id)!;
+  const ofCore = Object.entries(spec.mutations).filter(
+    ([name, { group }]) => group === undefined && !hidden.includes(name),
+  );
+
+  it.each(ofCore)(
+    'catches the mutation %s',
+    (name, declared) => {
+      const { violates, parameters } = { ...declared, ...shownOtherwise[name] };
+      const protocol = {
+        ...withOnly([violates], model),
+        mutations: { [name]: { ...declared, violates, parameters: {} } },
+      };
+      const { properties } = checkSync(protocol, {
+        mutation: name,
+        parameters: { ...(id === 'raft' && { crashes: 0 }), ...parameters },
+      });
+      expect(properties).toMatchObject([{ name: violates, verdict: 'violated' }]);
+    },
+    120_000,
+  );
+});
+
+/** Copies a model with the files that it imports into an empty folder. */
+function copyOf(id: string) {
+  const files = [`${id}/model.ts`, ...importsOf(`${id}/model.ts`)];
+  return scratchProject(
+    Object.fromEntries(files.map((file) => [basename(file), readPage(`specs/${file}`)])),
+  );
+}
+
+it.each(Object.keys(textbookModels))(
+  'A copy of the model of %s passes, and names how it differs from its source',
+  async (id) => {
+    const small = id === 'raft' ? ['--terms', '1'] : [];
+    const { code, stdout } = await copyOf(id).run('check', 'model.ts', ...small);
+    expect([code, stdout]).toEqual([0, expect.stringContaining('Differs from the source: ')]);
+  },
+);
+
+it("A copy of Raft's model fails without the check that a candidate's log is up-to-date", async () => {
+  const { read, write, run } = copyOf('raft');
+  write('election.ts', read('election.ts').replace(' && isUpToDate(event, log)', ''));
+  const { code, stdout } = await run('check', 'model.ts');
+  expect([code, stdout]).toEqual([
+    1,
+    expect.stringContaining('How leaderCompleteness is violated'),
+  ]);
+});
+
+it.each([
+  ['raft --size tiny', 'rule 1 of both RPCs', true],
+  ['raft --size tiny --stale', 'rule 1 of both RPCs', false],
+  ['raft --size tiny', 'clients get no response', true],
+  ['raft --size tiny --clients', 'clients get no response', false],
+  ['redlock --nodes 1 --pauses 1', 'in turn', true],
+  ['redlock --nodes 1 --asks parallel', 'in turn', false],
+])('The result of %s names the difference "%s": %s', async (words, rule, isNamed) => {
+  const { stdout } = await faultline(['check', ...words.split(' '), '--json']);
+  const { differs } = JSON.parse(stdout) as { differs: string[] };
+  expect(differs.some((one) => one.includes(rule))).toBe(isNamed);
+});
