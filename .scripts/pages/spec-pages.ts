@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { checkSync, mermaidSequence, modelOf, type Protocol } from '#faultline';
 import { coreOf } from '#faultline/internal';
 import {
@@ -14,6 +15,7 @@ import { recordedMutants } from '../../model-tests/support/mutants.ts';
 import { randomRuns } from '../../model-tests/support/random-runs.ts';
 import { repositoryRoot } from '../../model-tests/support/read-tree.ts';
 import { recordOf, resultIn } from '../../model-tests/support/results.ts';
+import { importsOf } from '../../model-tests/support/spec-imports.ts';
 import { decidedProperties } from './deciding-sizes.ts';
 import type { GeneratedPage } from './generated-page.ts';
 import { mutantsSection } from './mutants-section.ts';
@@ -69,9 +71,15 @@ async function modelSection(id: string): Promise<string> {
   const path = `specs/${id}/model.ts`;
   const { stdout } = await warmFaultline(['check', path], { cwd: repositoryRoot });
   const result = stdout.replace(/\s\([\d.]+\ss\)/, '');
+  const files = importsOf(`${id}/model.ts`).map((file) => posix.basename(file));
+  const links = files.map((file) => `[\`${file}\`](${file})`).join(', ');
   return [
-    `\`\`\`text\n$ npx faultline check ${path}\n${result}\`\`\``,
+    'This is the model, [`model.ts`](model.ts). It joins the unaltered charts with the network, the faults and the properties:',
     `\`\`\`ts\n${readPage(path)}\`\`\``,
+    'This is its verdict:',
+    `\`\`\`text\n$ npx faultline check ${path}\n${result}\`\`\``,
+    `To start your own model, copy \`model.ts\` and the files that it needs from \`node_modules/faultline/specs/${id}/\`: ${links}. ` +
+      `Check your copy by its path. \`npx faultline check ${id}\` checks the package's *spec* instead, which builds on this model. The tables below are about the spec.`,
   ].join('\n\n');
 }
 

@@ -55,11 +55,11 @@ function copyOf(id: string) {
 }
 
 it.each(Object.keys(textbookModels))(
-  'A copy of the model of %s passes, and names how it differs from its source',
+  'A copy of the model of %s passes, and names what it leaves out',
   async (id) => {
     const small = id === 'raft' ? ['--terms', '1'] : [];
     const { code, stdout } = await copyOf(id).run('check', 'model.ts', ...small);
-    expect([code, stdout]).toEqual([0, expect.stringContaining('Differs from the source: ')]);
+    expect([code, stdout]).toEqual([0, expect.stringContaining('Not tried: ')]);
   },
 );
 
@@ -78,6 +78,9 @@ it.each([
   ['raft --size tiny --stale', 'rule 1 of both RPCs', false],
   ['raft --size tiny', 'clients get no response', true],
   ['raft --size tiny --clients', 'clients get no response', false],
+  ['two-phase-commit --participants 1', 'logs no start', true],
+  ['two-phase-commit --participants 1 --presumes commit', 'logs no start', false],
+  ['redlock --nodes 1 --delayed', 'whole time to live again', false],
   ['redlock --nodes 1 --pauses 1', 'in turn', true],
   ['redlock --nodes 1 --asks parallel', 'in turn', false],
 ])('The result of %s names the difference "%s": %s', async (words, rule, isNamed) => {

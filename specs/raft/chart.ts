@@ -25,13 +25,13 @@ export const server = replication.createMachine({
       { guard: 'isNewer', target: '.follower', actions: ['adoptTerm', 'reprocess'] },
       // Rule 2: grant the vote if it is still free, and the candidate's log is up-to-date.
       { guard: 'mayVote', actions: ['vote', { type: 'answerVote', params: true }] },
-      // Rule 1: refuse an old term.
+      // Rule 1: refuse an old term. This line only replies: `mayVote` requires the current term itself.
       { guard: 'isStale', actions: { type: 'answerVote', params: false } },
     ],
     // "AppendEntries RPC". Entering `follower` restarts the election timer, and ends a candidacy.
     appendEntries: [
       { guard: 'isNewer', target: '.follower', actions: ['adoptTerm', 'reprocess'] },
-      // Rule 1: refuse an old term.
+      // Rule 1: refuse an old term. This line only replies: `matchesLog` requires the current term itself.
       { guard: 'isStale', actions: 'refuseAppend' },
       // Rules 3 to 5, if the log matches: delete conflicting entries, append the new ones, and advance commitIndex.
       {

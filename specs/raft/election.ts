@@ -67,7 +67,7 @@ export const election = setup({
     isCurrent: ({ context, event }) => 'term' in event && event.term === context.currentTerm,
     isStale: ({ context, event }) => 'term' in event && event.term < context.currentTerm,
 
-    // RequestVote RPC, rule 2.
+    // RequestVote RPC: the term is current (rule 1), the vote is free, and the candidate's log is up-to-date (rule 2).
     mayVote: ({ context: { currentTerm, votedFor, log }, event }) => {
       assertEvent(event, 'requestVote');
       const isFree = votedFor === null || votedFor === event.from;

@@ -61,7 +61,7 @@ export const monitors = {
 
 /** Whether two logs are identical up to the last entry that has the same index and term in both. */
 function doMatch(log: Log, other: Log): boolean {
-  const last = log.findLastIndex(({ term }, at) => other[at]?.term === term);
+  const last = log.map(({ term }, at) => other[at]?.term === term).lastIndexOf(true);
   return startsWith(other, log.slice(0, last + 1));
 }
 

@@ -104,7 +104,7 @@ function forOthers(context: Server, value: number) {
  */
 export const replication = election.extend({
   guards: {
-    // AppendEntries RPC.
+    // AppendEntries RPC: the term is current (rule 1), and the log has the previous entry (rule 2).
     matchesLog: ({ context, event }) => {
       assertEvent(event, 'appendEntries');
       return event.term === context.currentTerm && hasPrevious(context.log, event);

@@ -1,4 +1,5 @@
 import { defineProtocol, processIds } from '#faultline';
+import { differencesIn } from '../helpers/differences.ts';
 import { extendRole } from '../helpers/extend-role.ts';
 import { isAllowed, possibleCrashes } from '../helpers/possible-faults.ts';
 import * as amnesia from './extensions/amnesia.ts';
@@ -78,14 +79,14 @@ export const roles = (given: Given) => {
 
 /** The rules of the sources that a model changes or leaves out. */
 function differencesFor(given: Given): readonly string[] {
-  const ofCore = core.model.limitsFor?.(given)?.differs ?? [];
   return [
     ...fewerReplies.differencesFor(given),
-    ...ofCore.filter((rule) => !(given.clients && rule.startsWith('clients'))),
+    ...differencesIn(core.model, given, [given.clients && 'no response']),
     ...preVote.differencesFor(given),
     ...membership.differencesFor(given),
     ...snapshots.differencesFor(given),
     ...reads.differencesFor(given),
+    ...fsync.differencesFor(given),
     ...checkQuorum.differencesFor(given),
     ...transfer.differencesFor(given),
     ...leases.differencesFor(given),

@@ -45,7 +45,8 @@ export const model = defineProtocol({
   properties,
   limits: {
     differs: [
-      'the delay before a retry is not random',
+      'a retry has no random delay',
+      'late replies are ignored',
       'a restart gives a key its whole time to live again',
     ],
   },

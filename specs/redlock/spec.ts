@@ -1,9 +1,11 @@
 import { defineProtocol, role, type ValuesOf } from '#faultline';
+// The lab shows the source of the chart that is imported first.
+import { extensible } from './extensions/base.ts';
+import { differencesIn } from '../helpers/differences.ts';
 import { extendRole } from '../helpers/extend-role.ts';
 import { resource } from '../redis-lock/fencing.ts';
 import { server } from '../redis-lock/spec.ts';
 import { expectations } from './expectations.ts';
-import { extensible } from './extensions/base.ts';
 import * as delayedRestart from './extensions/delayed-restart.ts';
 import * as durations from './extensions/durations.ts';
 import * as fencing from './extensions/fencing.ts';
@@ -119,10 +121,15 @@ export const redlock = defineProtocol({
     canComeToNothing: further.canComeToNothing,
   },
   expectations,
-  limits: ({ nodes, clients, delay, real, asks, extensions, delayed }) => ({
+  limits: ({ nodes, clients, delay, real, asks, extensions, delayed, writes }) => ({
     differs: [
       ...inTurn.differencesFor({ asks }),
-      ...(core.model.limitsFor?.({})?.differs ?? []),
+      ...differencesIn(core.model, {}, [
+        delayed && 'time to live again',
+        real && 'no random delay',
+      ]),
+      real && 'the delay before the next attempt is at least 50 ms, also after a release',
+      writes && "a client ignores the resource's replies",
       extensions > 0 && "a client doesn't use the lock while it extends it",
       delayed && 'a delayed server refuses requests instead of being down',
     ].filter((rule) => rule !== false),

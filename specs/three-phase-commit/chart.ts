@@ -140,7 +140,7 @@ const { createMachine, createStateConfig } = setup({
     // If a second backup coordinator asks, the first one has crashed.
     recordRequester: assign({
       asker: ({ context }, { from }: Received<StateRequest>) =>
-        context.leaders.findLast((id) => id === from || id === context.asker) ?? from,
+        context.leaders.filter((id) => id === from || id === context.asker).at(-1) ?? from,
     }),
     reportState: send(
       ({ context }) => context.asker ?? context.coordinator,

@@ -59,7 +59,8 @@ export const model = defineProtocol({
     differs: [
       'the coordinator has no vote, and aborts at the first no',
       'an abort or a preCommit goes to all participants',
-      'backups take over in a fixed order, and get a reply only when all earlier ones are suspected',
+      "backups take over in a fixed order, and poll the others, unlike Skeen's",
+      'a participant delays its report until it suspects all earlier coordinators',
     ],
   },
 });

@@ -1,4 +1,5 @@
 import { boolean, choice, defineProtocol, integer, type ValuesOf } from '#faultline';
+import { differencesIn } from '../helpers/differences.ts';
 import { extendRole } from '../helpers/extend-role.ts';
 import { coordinator, participant } from './extensions/base.ts';
 import * as quorum from './extensions/quorum.ts';
@@ -109,11 +110,13 @@ export const threePhaseCommit = defineProtocol({
       : undefined,
   limits: ({ variant, participants, aborts }) => ({
     differs: [
-      ...(core.model.limitsFor?.({})?.differs ?? []),
+      ...differencesIn(core.model, {}, [variant === 'quorum' && 'delays its report']),
       ...(variant === 'recovering'
         ? ['after a total failure, the process that failed last is not sought']
         : []),
-      ...(variant === 'quorum' ? ["a backup polls once, without Skeen's merge protocol"] : []),
+      ...(variant === 'quorum'
+        ? ["no backup polls again when a partition heals (Skeen's merge protocol)"]
+        : []),
       ...(variant === 'quorum' && aborts === 'at-once' ? ['no site prepares to abort'] : []),
     ],
     brokenBy:

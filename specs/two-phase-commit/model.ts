@@ -53,7 +53,9 @@ export const model = defineProtocol({
   limits: ({ cooperative }) => ({
     differs: [
       'the coordinator has no vote, aborts at the first no, and sends its abort to all',
-      'it logs neither start nor end, and ignores questions before it decides',
+      'it ignores questions until it decides',
+      'it logs no start',
+      'it logs no end',
       ...(cooperative ? [] : ["participants don't ask each other (--cooperative)"]),
     ],
   }),

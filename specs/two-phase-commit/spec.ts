@@ -1,4 +1,5 @@
 import { boolean, defineProtocol, type ValuesOf } from '#faultline';
+import { differencesIn } from '../helpers/differences.ts';
 import { extendRole } from '../helpers/extend-role.ts';
 import { coordinator, participant } from './extensions/base.ts';
 import * as patience from './extensions/patience.ts';
@@ -90,7 +91,10 @@ export const twoPhaseCommit = defineProtocol({
   }),
   limits: (given) => ({
     differs: [
-      ...(core.model.limitsFor?.(given)?.differs ?? []),
+      ...differencesIn(core.model, given, [
+        given.presumes === 'commit' && 'no start',
+        given.presumes !== 'nothing' && 'no end',
+      ]),
       ...(given.patient ? ['no timeout causes an abort'] : []),
     ],
     brokenBy:

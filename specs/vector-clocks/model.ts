@@ -52,7 +52,6 @@ export const model = defineProtocol({
     ...(!faults.crash?.max && { canGoOn: 'violated' }),
     ...(rounds === 1 && { canOvertake: 'violated' }),
   }),
-  limits: {
-    differs: ['a receiver takes the maximum before it increments, which gives the same clock'],
-  },
+  // With this field, a result names the faults that weren't tried.
+  limits: {},
 });

@@ -79,7 +79,6 @@ export const vectorClocks = defineProtocol({
       ? 'A lost disk also erases the events that the properties compare, so they miss violations. The mutation restart-reuses-id erases only the clock.'
       : undefined,
   limits: ({ processes, rounds }) => ({
-    ...core.model.limitsFor?.({}),
     stronger: (processes < 3 ? rounds <= 2 : processes === 3 && rounds === 1) ? 'full' : undefined,
   }),
   promises: [

@@ -19,18 +19,18 @@ type Json = Readonly<Record<string, unknown>>;
 /** The fields that users' scripts can rely on. Removing or renaming one needs a new version of the format. */
 const recorded = {
   'check --json': `schemaVersion protocol spec size mutation parameters network faults time
-    verdict properties notAsked notes ending distinctStates generatedStates
+    verdict properties notAsked notes differs ending distinctStates generatedStates
     depth frontier endStates constrainedStates localSteps seconds bytes
     search traces symmetry assumed unfailing merging growth coverage
     searches obsolete symbolic covering zones aging bound climbed isTimeUp
     machine`,
   'a property of a check': 'name says kind verdict scope expected trace steps',
   'check --faults-up-to --json': `schemaVersion protocol spec size parameters mutation network faults
-    properties notAsked notes verdict faultsThatBreak faultsPossible seconds
+    properties notAsked notes differs verdict faultsThatBreak faultsPossible seconds
     levels`,
   'a level': 'faults broken distinctStates generatedStates depth ending isExplored',
   'walk --json': `schemaVersion protocol spec size parameters mutation network faults
-    seconds ending notAsked notes doubts verdict properties seed walks steps
+    seconds ending notAsked notes differs doubts verdict properties seed walks steps
     faultSteps actions depth live`,
   'a property of a walk': 'name kind says expected steps trace verdict behaviors',
   'mutate --json': `schemaVersion spec protocol size parameters mutation network faults

@@ -53,6 +53,11 @@ export const writesLate = ({ fsyncs }: Given) => fsyncs !== 'at-once';
 /** The changes of the chart. */
 export const changesFor = (given: Given) => [writesLate(given) && withFsync];
 
+/** The rules of figure 2 that a model changes. */
+export const differencesFor = (given: Given) => [
+  writesLate(given) && 'a follower replies to entries only when they arrive again after its fsync',
+];
+
 /**
  * Two safe ways to write to disk. A leader that sends only entries on its disk can count its own copy immediately. A
  * leader that sends entries immediately, so that all disks work in parallel, has to wait before it counts its own copy.

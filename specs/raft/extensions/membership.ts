@@ -169,8 +169,9 @@ export const changesFor = (given: Given) => [
 ];
 
 /** The rules of the thesis that a model leaves out. */
-export const differencesFor = ({ changes, joint }: Given) => [
-  (changes || joint) && 'a new member counts before it has caught up',
+export const differencesFor = (given: Given) => [
+  (given.changes || given.joint) && 'a new member counts before it has caught up',
+  hasNonMembers(given) && given.rules === 'earlier' && 'non-members start elections',
 ];
 
 /** The requests that a server can get, with the command of its client. */

@@ -19,11 +19,13 @@ import type { FullChart } from './server.ts';
 import { fullTypes, withoutStates } from './state.ts';
 
 /**
- * A server that asks before an election whether it would win it, so that it doesn't depose a leader that the others
- * still hear from.
+ * A server that asks before an election whether it would win it. In basic Raft, a server that is cut off raises its term
+ * with every election that it tries. When it returns, that term deposes a working leader. With pre-votes, it raises its
+ * term only after a majority has also stopped hearing from the leader.
  *
  * Source: Ongaro 2014, §9.6.
- * Differs: the request has the current term, not the next one; a refusal gets no reply.
+ * Differs: the request has the sender's current term, not the next one, and a receiver with an older term adopts it. Only
+ * a server that asks for pre-votes itself grants one. A refusal gets no reply.
  */
 function withPreVote(chart: FullChart): FullChart {
   const election = chart.config.states?.follower?.after?.electionTimeout;
@@ -35,7 +37,7 @@ function withPreVote(chart: FullChart): FullChart {
       preCandidate: {
         entry: ['startPreVote', 'observePreVote', 'requestPreVotes'],
         on: {
-          // Only servers that have not heard from a leader for a while grant a pre-vote. It changes no state.
+          // Only servers that have not heard from a leader for a while are in this state. Their grant binds them to nothing.
           preVote: { guard: 'mayPreVote', actions: 'answerPreVote' },
           preVoted: { guard: 'isCurrent', actions: 'recordVote' },
         },
@@ -74,7 +76,7 @@ function withEarlierRetries(chart: FullChart): FullChart {
 export const rules = fullTypes
   .extend({
     guards: {
-      // A server answers this only if it has not heard from a leader for a while itself.
+      // As `mayVote`, but it doesn't matter whether the vote is free.
       mayPreVote: ({ context: { currentTerm, log }, event }) => {
         assertEvent(event, 'preVote');
         return event.term === currentTerm && isUpToDate(event, log);
@@ -148,7 +150,8 @@ export const changesFor = ({ prevote, rules: version }: Given) => [
 ];
 
 /** The rules of the thesis that a model changes. */
-export const differencesFor = ({ prevote }: Given) => [
+export const differencesFor = ({ prevote, rules: version }: Given) => [
+  prevote && version === 'earlier' && 'pre-votes are requested at most twice',
   prevote &&
     'a preVote has the current term, and only a server that asks for pre-votes itself replies',
 ];

@@ -88,7 +88,7 @@ export const changesFor = ({ compacts }: Given) => [compacts && withSnapshots];
 
 /** The rules of figure 13 that a model changes. */
 export const differencesFor = ({ compacts }: Given) => [
-  compacts && 'a snapshot is sent in one message',
+  compacts && 'a snapshot is sent in one message, and gets the same reply as entries',
 ];
 
 /** A server can replace the entries that it has applied with a snapshot at any time. */
