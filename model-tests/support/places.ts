@@ -23,7 +23,7 @@ export function strayTopLevel(files: readonly SourceText[]): readonly string[] {
 }
 
 const sharedInSpecs = ['README.md', 'examples', 'helpers', 'servers'];
-const foldersOfSpec = ['lab', 'options', 'pictures', 'results', 'tests'];
+const foldersOfSpec = ['lab', 'extensions', 'options', 'pictures', 'results', 'tests'];
 const inEverySpec = ['README.md', 'lab/', 'results/', 'tests/'];
 
 /** Finds files of `specs/` that are misplaced or missing, by the layout in `specs/README.md`. */

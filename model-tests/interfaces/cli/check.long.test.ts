@@ -22,6 +22,9 @@ describe('faultline check', () => {
     See how:
   npx faultline check two-phase-commit --size small --only neverBlocks
   - 1 property wasn't checked, and 1 is expected to fail (--verbose)
+  - Differs from the source: the coordinator has no vote, aborts at the first
+    no, and sends its abort to all; it ignores questions until it decides; it
+    logs no start; it logs no end.
   - Not tried: dropped messages, duplicated messages, losses of durable data,
     pauses, partitions.
   - One loss of durable data breaks agreement: --amnesia 1

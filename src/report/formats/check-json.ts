@@ -1,4 +1,4 @@
-import { differencesOf } from '../text/limits-text.ts';
+import { changedRulesOf } from '../text/limits-text.ts';
 import { modelNotes } from '../text/model-text.ts';
 import type { Faults, Network, Time } from '../../protocol/faults.ts';
 import { notAskedIn, type Model } from '../../protocol/model.ts';
@@ -79,7 +79,7 @@ interface Checked extends ModelJson {
 
 function checkedJson(model: Model, { spec, seconds }: AboutCheck): Checked {
   const notes = modelNotes(model);
-  const differs = differencesOf(model);
+  const differs = changedRulesOf(model);
   return {
     schemaVersion: 1,
     spec,

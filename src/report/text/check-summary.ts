@@ -26,7 +26,7 @@ import { coveredText, coveringStatesText } from './covering-text.ts';
 import { neverText } from './unexercised-text.ts';
 import { doubtLines, doubtsOf } from './doubts.ts';
 import { growthLines } from './growth-text.ts';
-import { differencesOf, limitLines } from './limits-text.ts';
+import { changedRulesOf, limitLines } from './limits-text.ts';
 import { modelNotes } from './model-text.ts';
 import { largestLines } from './profile-text.ts';
 import { costlyText, exactStates } from './symbolic-text.ts';
@@ -98,7 +98,7 @@ export function checkSummary(result: ExplainedCheck, options: SummaryOptions): s
   const differs = 'The model differs from its source (--verbose shows how).';
   const above = [
     ...head,
-    ...(differencesOf(model).length === 0 ? [] : hang('  ', differs, columns)),
+    ...(changedRulesOf(model).length === 0 ? [] : hang('  ', differs, columns)),
     ...(others.length === 0 ? [] : hang('  ', onOneLine(also), columns)),
     ...(missed === undefined ? [] : hang('  ', missed, columns).map(palette.warn)),
     '',

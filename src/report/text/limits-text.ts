@@ -16,7 +16,7 @@ export function limitLines(
   { model, verdict }: Pick<ExplainedCheck, 'model' | 'verdict'>,
   { columns, palette }: Pick<TextOptions, 'columns' | 'palette'>,
 ): readonly string[] {
-  const differences = differencesOf(model);
+  const differences = changedRulesOf(model);
   const sentences = [
     differences.length > 0 && `Differs from the source: ${differences.join('; ')}.`,
     ...(verdict === 'violated' || model.mutation !== undefined ? [] : gapsIn(model)),
@@ -27,7 +27,7 @@ export function limitLines(
 }
 
 /** The rules of its source that a model changes or leaves out. */
-export function differencesOf({ protocol, parameters }: Model): readonly string[] {
+export function changedRulesOf({ protocol, parameters }: Model): readonly string[] {
   return protocol.limitsFor?.(parameters)?.differs ?? [];
 }
 
