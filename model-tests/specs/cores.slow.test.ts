@@ -33,8 +33,9 @@ const sizesOf = {
 /** Most functions show in the first states of a search, so short searches come first. */
 const stateLimits = [150, 20_000];
 
-/** Raft's core itself overwrites these fields of its initial context, when it enters `follower`. */
-const resetByCore = /^raft\/(state|chart)\.ts.* \.(votesGranted|nextIndex|matchIndex)$/;
+/** The cores overwrite these fields of their initial contexts before they read them, in `follower` and in `asking`. */
+const resetByCore =
+  /^raft\/(state|chart)\.ts.* \.(votesGranted|nextIndex|matchIndex)$|^redlock\/chart\.ts.* \.missing$/;
 
 it.each(Object.entries(sizesOf))(
   'The recorded sizes of %s execute every function of the core, and use its result',

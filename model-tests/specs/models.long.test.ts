@@ -22,10 +22,13 @@ const shownOtherwise: Readonly<Record<string, { violates?: string; parameters?: 
 /** These bugs only stop the progress, which a model can't ask if a message never has to arrive. */
 const hidden = ['votes-not-asked-again', 'no-heartbeats'];
 
+/** The library takes minutes to prove that their counterexamples are the shortest, so the tests of copies below plant them. */
+const deep = ['figure-8', 'up-to-date-by-length'];
+
 describe.each(Object.entries(textbookModels))('The model of %s', (id, model) => {
   const spec = everySpec.find((one) => one.id === id)!;
   const ofCore = Object.entries(spec.mutations).filter(
-    ([name, { group }]) => group === undefined && !hidden.includes(name),
+    ([name, { group }]) => group === undefined && ![...hidden, ...deep].includes(name),
   );
 
   it.each(ofCore)(
@@ -63,15 +66,33 @@ it.each(Object.keys(textbookModels))(
   },
 );
 
-it("A copy of Raft's model fails without the check that a candidate's log is up-to-date", async () => {
-  const { read, write, run } = copyOf('raft');
-  write('election.ts', read('election.ts').replace(' && isUpToDate(event, log)', ''));
-  const { code, stdout } = await run('check', 'model.ts');
-  expect([code, stdout]).toEqual([
-    1,
-    expect.stringContaining('How leaderCompleteness is violated'),
-  ]);
-});
+it.each([
+  ['the check that a log is up-to-date', 'election.ts', ' && isUpToDate(event, log)', ''],
+  [
+    'comparing the last terms',
+    'election.ts',
+    'if (lastLogTerm !== lastTerm) return lastLogTerm > lastTerm;',
+    '--terms 3 --crashes 0',
+  ],
+  [
+    'the rule of figure 8',
+    'replication.ts',
+    'if (termAt(log, index) === currentTerm)',
+    '--terms 4 --crashes 0',
+  ],
+])(
+  "A copy of Raft's model fails without %s",
+  async (_, file, rule, options) => {
+    const { read, write, run } = copyOf('raft');
+    write(file, read(file).replace(rule, ''));
+    const { code, stdout } = await run('check', 'model.ts', ...options.split(' ').filter(Boolean));
+    expect([code, stdout]).toEqual([
+      1,
+      expect.stringContaining('How leaderCompleteness is violated'),
+    ]);
+  },
+  180_000,
+);
 
 it.each([
   ['raft --size tiny', 'rule 1 of both RPCs', true],

@@ -12,7 +12,15 @@ import { survivors } from './survivors.ts';
 import * as redis from '../redlock/server.ts';
 import type { CompareAndDelete, Extended, Nil, NotExtended, Ok, Token } from '../redlock/server.ts';
 
-export type { CompareAndDelete, Extended, Nil, NotExtended, Ok, Stored, Token } from '../redlock/server.ts';
+export type {
+  CompareAndDelete,
+  Extended,
+  Nil,
+  NotExtended,
+  Ok,
+  Stored,
+  Token,
+} from '../redlock/server.ts';
 export { isSame } from '../redlock/server.ts';
 
 /** Client to server: SET key token NX PX, and INCR fence if the key was absent, in one script. */

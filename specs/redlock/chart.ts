@@ -37,7 +37,7 @@ export const client = setup({
     isExpected: ({ context }, { from, token }: Received<Ok | Nil>) =>
       context.missing.includes(from) && token.attempt === context.token.attempt,
     allReplied: ({ context }) => context.missing.length === 0,
-    hasMajority: ({ context }) => context.granted > context.nodes.length / 2,
+    hasMajority: ({ context }) => 2 * context.granted > context.nodes.length,
   },
   actions: {
     startAttempt: assign({

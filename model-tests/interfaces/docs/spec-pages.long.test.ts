@@ -16,14 +16,14 @@ describe('The READMEs of the specs', () => {
       .map((name) => `specs/${name}/README.md`);
     const readmes = specPages
       .map(({ path }) => path)
-      .filter((path) => !/\/(?:options|pictures)\//.test(path));
+      .filter((path) => !/\/(?:extensions|pictures)\//.test(path));
     expect(readmes.sort()).toEqual(folders.sort());
   });
 
   it('have tables, and count the mutants if any are recorded', () => {
     for (const { id } of everySpec) {
       const readme = readPage(`specs/${id}/README.md`);
-      const sections = sectionsOf(readme + readPage(`specs/${id}/options/README.md`));
+      const sections = sectionsOf(readme + readPage(`specs/${id}/extensions/README.md`));
       expect(hasProtocolSections(readme), id).toBe(true);
       expect(sections.includes('mutants'), id).toBe(recordedMutants(id) !== undefined);
     }
@@ -31,7 +31,7 @@ describe('The READMEs of the specs', () => {
 
   it('link only to files that the package has, too', () => {
     const isShipped =
-      /^(?:specs\/(?:servers\/)?[\w-]+\/(?:options\/)?(?:README\.md|[\w-]+\.ts|pictures\/[\w-]+\.svg)|docs\/.+\.md)$/;
+      /^(?:specs\/(?:servers\/)?[\w-]+\/(?:extensions\/)?(?:README\.md|[\w-]+\.ts|pictures\/[\w-]+\.svg)|docs\/.+\.md)$/;
     const targets = readdirSync(join(repositoryRoot, 'specs'), {
       recursive: true,
       encoding: 'utf8',
