@@ -110,7 +110,7 @@ export const threePhaseCommit = defineProtocol({
       : undefined,
   limits: ({ variant, participants, aborts }) => ({
     differs: [
-      ...differencesIn(core.model, {}, [variant === 'quorum' && 'delays its report']),
+      ...differencesIn(core.model, {}),
       ...(variant === 'recovering'
         ? ['after a total failure, the process that failed last is not sought']
         : []),
