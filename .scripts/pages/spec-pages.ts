@@ -20,7 +20,7 @@ import { decidedProperties } from './deciding-sizes.ts';
 import type { GeneratedPage } from './generated-page.ts';
 import { mutantsSection } from './mutants-section.ts';
 import { readPage } from '../../model-tests/support/page-files.ts';
-import { picturesIn } from './spec-pictures.ts';
+import { automataSection, automatonPages, picturesIn } from './spec-pictures.ts';
 
 /** The size whose traces a README shows, if the smallest one shows too little. */
 const shownSizes: Readonly<Record<string, string>> = { raft: 'deposing' };
@@ -36,7 +36,10 @@ const shownSizes: Readonly<Record<string, string>> = { raft: 'deposing' };
 export const specPages: readonly GeneratedPage[] = everySpec.flatMap((protocol) => {
   const readme = `specs/${protocol.id}/README.md`;
   const options = `specs/${protocol.id}/extensions/README.md`;
-  const pictures = picturesIn(readPage(readme), protocol);
+  const pictures = [
+    ...picturesIn(readPage(readme), protocol),
+    ...automatonPages(readPage(readme), protocol),
+  ];
   if (readPage(options) === '') return [specPage(readme, protocol, 'all'), ...pictures];
   return [specPage(readme, protocol, 'core'), specPage(options, protocol, 'options'), ...pictures];
 });
@@ -59,6 +62,7 @@ function specPage(path: string, protocol: Protocol, scope: Scope): GeneratedPage
 
 async function sectionText(name: string, protocol: Protocol, scope: Scope) {
   if (/^(?:draw|check|replay) /.test(name)) return outputOf(name);
+  if (name.startsWith('automata ')) return automataSection(protocol, name);
   if (name === 'model') return modelSection(protocol.id);
   if (Object.hasOwn(protocol.properties, name)) return traceOf(name, protocol);
   const mutants = recordedMutants(protocol.id);

@@ -26,16 +26,44 @@ export function picturesIn(
   protocol: Protocol,
 ): readonly (GeneratedPage & { readonly command: string })[] {
   const sections = [...readme.matchAll(/^<!-- generated: (.+) -->\n([^]*?)^<!-- end -->$/gm)];
-  return sections.flatMap(([, command = '', text = '']) =>
-    [...text.matchAll(/\]\(pictures\/([\w-]+)\.svg\)/g)].map(([, name = '']) => ({
-      command,
-      path: `specs/${protocol.id}/pictures/${name}.svg`,
-      render: async () => {
-        const draw = command.startsWith('draw ') ? drawChart : drawTrace;
-        return compact(await draw(protocol, command.split(' '), name));
-      },
-    })),
-  );
+  return sections
+    .filter(([, command = '']) => !command.startsWith('automata '))
+    .flatMap(([, command = '', text = '']) =>
+      [...text.matchAll(/\]\(pictures\/([\w-]+)\.svg\)/g)].map(([, name = '']) => ({
+        command,
+        path: `specs/${protocol.id}/pictures/${name}.svg`,
+        render: async () => {
+          const draw = command.startsWith('draw ') ? drawChart : drawTrace;
+          return compact(await draw(protocol, command.split(' '), name));
+        },
+      })),
+    );
+}
+
+/** The text of the section `automata <spec> <options>`, which shows the automaton of each role in that model. */
+export function automataSection(protocol: Protocol, name: string): string {
+  const command = `npx faultline draw ${name.slice('automata '.length)} --automaton`;
+  const roles = rolesIn(protocol);
+  return [
+    'A process rests in these states. An arrow says what it receives, and after the slash what it sends:',
+    ...roles.map((role) => `![The automaton of the ${role}](pictures/automaton-${role}.svg)`),
+    `Drawn from the checked steps, by \`${command} --chart ${roles[0]}\`.`,
+  ].join('\n\n');
+}
+
+/** The pictures of that section. */
+export function automatonPages(readme: string, protocol: Protocol): readonly GeneratedPage[] {
+  const words = /^<!-- generated: automata (.+) -->$/m.exec(readme)?.[1]?.split(' ');
+  if (words === undefined) return [];
+  return rolesIn(protocol).map((role) => ({
+    path: `specs/${protocol.id}/pictures/automaton-${role}.svg`,
+    render: async () =>
+      compact((await warmFaultline(['draw', ...words, '--automaton', '--chart', role])).stdout),
+  }));
+}
+
+function rolesIn(protocol: Protocol): readonly string[] {
+  return [...new Set(modelOf(protocol).processes.map(({ role }) => role))];
 }
 
 /** The package has these pictures. An image in a page shows no tooltips, and needs no indentation. */

@@ -86,6 +86,7 @@ export const process = setup({
   initial: 'idle',
   on: {
     request: {
+      description: 'max(clock, timestamp) + 1',
       actions: [
         withEvent('advanceClockPast'),
         withEvent('observeReceipt'),
@@ -94,6 +95,7 @@ export const process = setup({
       ],
     },
     acknowledgement: {
+      description: 'max(clock, timestamp) + 1',
       actions: [
         withEvent('advanceClockPast'),
         withEvent('observeReceipt'),
@@ -101,6 +103,7 @@ export const process = setup({
       ],
     },
     release: {
+      description: 'max(clock, timestamp) + 1',
       actions: [
         withEvent('advanceClockPast'),
         withEvent('observeReceipt'),
@@ -112,6 +115,7 @@ export const process = setup({
     idle: {
       on: {
         want: {
+          description: 'clock + 1',
           guard: 'hasMoreRounds',
           target: 'requesting',
           actions: ['countRound', 'advanceClock', 'observe', 'queueOwnRequest', 'sendRequest'],
@@ -125,6 +129,7 @@ export const process = setup({
     critical: {
       on: {
         exit: {
+          description: 'clock + 1',
           target: 'idle',
           actions: ['advanceClock', 'observe', 'removeOwnRequest', 'sendRelease'],
         },

@@ -61,10 +61,12 @@ export const process = setup({
   }),
   on: {
     act: {
+      description: 'add 1 to its own component',
       guard: 'hasMoreRounds',
       actions: ['countRound', 'countEvent', { type: 'logEvent', params: { sentBy: null } }],
     },
     send: {
+      description: 'add 1 to its own component',
       guard: 'hasMoreRounds',
       actions: [
         'countRound',
@@ -73,7 +75,10 @@ export const process = setup({
         withEvent('sendMessage'),
       ],
     },
-    message: { actions: [withEvent('merge'), 'countEvent', withEvent('logEvent')] },
+    message: {
+      description: 'take the maximum of each component, then add 1 to its own',
+      actions: [withEvent('merge'), 'countEvent', withEvent('logEvent')],
+    },
   },
 });
 

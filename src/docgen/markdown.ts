@@ -227,7 +227,7 @@ function limitOf(
 /**
  * Extracts the introduction of a README: the text after the title, up to the section with the first generated part.
  * Without generated parts, it ends at the first section. The table of faults belongs to it. So do generated charts and counterexamples:
- * each is replaced by a mark with its command, where the page draws it again. The listing of a model is omitted.
+ * each is replaced by a mark with its command, where the page draws it again. The listing of a model and the automata are omitted.
  *
  * Links to files next to the README would break, so only their text is kept. A sentence that only links to such a file,
  * such as `In full: [references](…)`, is omitted.
@@ -239,7 +239,7 @@ export function proseOf(readme: string, pictureAt?: (path: string) => string): s
   const [, ...lines] = readme
     .replace(/^\s*(?=# )/, '')
     .replace(/^<!-- generated: (?:about|survival) -->\n([^]*?)\n<!-- end -->$/gm, '$1')
-    .replace(/^<!-- generated: model -->\n[^]*?^<!-- end -->\n+/m, '')
+    .replace(/^<!-- generated: (?:model|automata .+) -->\n[^]*?^<!-- end -->\n+/gm, '')
     .replace(drawn, '<!-- figure: $1 -->')
     .split('\n');
   const generated = lines.findIndex((line) => line.startsWith('<!-- generated:'));

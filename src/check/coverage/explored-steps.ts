@@ -23,6 +23,8 @@ export interface ExploredSteps {
   readonly model: Model;
   /** Whether every reachable state was explored. */
   readonly complete: boolean;
+  /** Whether the search ended. Unlike `complete`, this allows states that the constraint cut off. */
+  readonly isExplored?: boolean;
   readonly distinctStates: number;
   /** The number of states at each distance from an initial state, starting at 0. */
   readonly layers: readonly number[];
@@ -32,6 +34,24 @@ export interface ExploredSteps {
   readonly messages: readonly MessageCount[];
   /** The distinct contents of these messages, by type. See {@link messageFields}. */
   readonly contents: Readonly<Record<string, readonly MessageContent[]>>;
+  /** The distinct steps of the roles without their data, in the order of the search. The caches of older pages lack them. */
+  readonly roleSteps?: readonly RoleStep[];
+}
+
+/** A whole step of a process, from a state in which it rests to the next one. */
+export interface RoleStep {
+  readonly role: string;
+  /** What causes it. A receipt is the delivery of a message. */
+  readonly cause: 'start' | 'restart' | 'receipt' | 'local';
+  /** The type of the message or stimulus, the answer of an actor, `timeout`, `start` or `restart`. */
+  readonly trigger: string;
+  /** The paths of the active states before and after it, separated by commas. For a start, both are the same. */
+  readonly from: string;
+  readonly to: string;
+  /** The types of the messages that it sends. Observations aren't messages. */
+  readonly sent: readonly string[];
+  /** The transitions that it takes, in order, by their positions such as `prepared.on.commit[1]`. */
+  readonly transitions: readonly string[];
 }
 
 /** The options of {@link exploredSteps}. */
@@ -75,11 +95,13 @@ export function exploredStepsOf(run: SearchRun): ExploredSteps {
   return {
     model: run.model,
     complete: run.search.ending === 'complete' && run.search.constrained === 0,
+    isExplored: run.search.ending === 'complete',
     distinctStates: run.search.progress().distinct,
     layers: layersOf(run),
     parts: counts.parts(),
     messages: counts.messages(),
     contents: counts.contents(),
+    roleSteps: counts.roleSteps(),
   };
 }
 
@@ -162,6 +184,8 @@ class StepCounts {
   /** The contents of messages, by type. */
   readonly #contents = new Map<string, Map<string, MessageContent>>();
 
+  readonly #roleSteps = new Map<string, RoleStep>();
+
   constructor(system: System) {
     const { processes } = system.stateSlots;
     this.#system = system;
@@ -227,6 +251,11 @@ class StepCounts {
     );
   }
 
+  /** The distinct steps of the roles. */
+  roleSteps(): readonly RoleStep[] {
+    return [...this.#roleSteps.values()];
+  }
+
   /** Adds a step that has not occurred yet. */
   #summaryOf(
     { declaration }: ProcessTable,
@@ -243,6 +272,11 @@ class StepCounts {
       count: 0,
     };
     this.#steps.push(summary);
+    const cause = causeOf(action);
+    if (cause !== undefined) {
+      const roleStep = { role, ...cause, from: state, ...effectsOf(step) };
+      this.#roleSteps.set(JSON.stringify(roleStep), roleStep);
+    }
     return summary;
   }
 
@@ -264,6 +298,30 @@ class StepCounts {
   ): string {
     return JSON.stringify([message.type, this.#roles.get(from) ?? from, role]);
   }
+}
+
+/** Undefined for a crash that cuts a step short: the whole step is an action of its own. */
+function causeOf(action: Action | undefined): Pick<RoleStep, 'cause' | 'trigger'> | undefined {
+  if (action === undefined) return { cause: 'start', trigger: 'start' };
+  if (action.kind === 'restart') return { cause: 'restart', trigger: 'restart' };
+  if ('message' in action) return { cause: 'receipt', trigger: action.message.type };
+  if (action.kind === 'stimulus') return { cause: 'local', trigger: action.event.type };
+  if (action.kind === 'answer')
+    return { cause: 'local', trigger: `${action.actor} ${action.outcome}` };
+  return action.kind === 'timeout' ? { cause: 'local', trigger: 'timeout' } : undefined;
+}
+
+function effectsOf({
+  next,
+  emissions,
+  visited,
+}: LocalStep): Pick<RoleStep, 'to' | 'sent' | 'transitions'> {
+  const messages = emissions.filter(({ event }) => 'to' in event);
+  return {
+    to: stateText(next.snapshot.value),
+    sent: [...new Set(messages.map(({ event }) => event.type))],
+    transitions: visited.filter(({ kind }) => kind === 'transition').map(({ name }) => name),
+  };
 }
 
 function add(counts: Map<string, number>, key: string, count: number): void {

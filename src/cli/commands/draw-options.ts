@@ -39,6 +39,10 @@ export const drawDeclaration = {
         trace: pathOption('<file>', 'highlight the path that each process takes in a saved trace'),
         step: countOption('show only the first n steps of the trace', 0),
         process: textOption('<id>', 'show only this process of the trace'),
+        automaton: switchOption(
+          'draw the states in which the role rests, and its whole steps between them, as a search finds them',
+        ),
+        withRestarts: switchOption('with --automaton: also draw the restarts'),
         flow: switchOption('draw the messages between the roles instead of a statechart'),
         statesMax: countOption('explore at most n states (default: 1000000)'),
       },

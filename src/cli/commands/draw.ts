@@ -2,7 +2,8 @@ import { FaultlineError } from '../../base/errors.ts';
 import { modelOf, type Model, type ModelChoices } from '../../protocol/model.ts';
 import { chartDot, chartMermaid } from '../../report/pictures/chart/formats.ts';
 import { monitorChart } from '../../report/pictures/chart/graph.ts';
-import { isContainer } from '../../report/pictures/chart/labels.ts';
+import { automatonOf, automatonPicture } from '../../report/pictures/chart/automaton.ts';
+import { isContainer, noNotes } from '../../report/pictures/chart/labels.ts';
 import { chartLayout, requireDrawable } from '../../report/pictures/chart/layout.ts';
 import {
   coverageOf,
@@ -37,7 +38,7 @@ import type { DrawInput } from './draw-options.ts';
 
 /** `faultline draw`. */
 export const drawCommand: CommandRun<DrawInput> = async (typed) => {
-  const takesSteps = (['trace', 'coverage', 'flow'] as const).some(
+  const takesSteps = (['trace', 'coverage', 'flow', 'automaton'] as const).some(
     (name) => typed.written[name] !== undefined,
   );
   const open = await openSpec(typed, typed.argument, takesSteps);
@@ -66,10 +67,13 @@ export const drawCommand: CommandRun<DrawInput> = async (typed) => {
     explore: () => (explored ??= exploredSteps(found.protocol, { ...choices, statesMax })),
   };
   requireTrace(drawing);
-  const text = given.options.flow === true ? flowText(drawing) : await chartText(drawing);
+  const text = await textOf(drawing);
   if (path === undefined) await printText(text);
   else writeText(path, text);
-  if (explored?.complete === false) {
+  if (
+    explored?.isExplored === false ||
+    (explored?.complete === false && given.options.automaton !== true)
+  ) {
     const states = counted(explored.distinctStates, 'state');
     writeOut(`The picture has the steps of only the first ${states}.\n`, process.stderr);
   }
@@ -89,6 +93,37 @@ interface Drawing {
   /** Explores the model, once. */
   readonly explore: () => ExploredSteps;
   readonly given: DrawInput;
+}
+
+function textOf(drawing: Drawing): Promise<Text> | Text {
+  const { options, written } = drawing.given;
+  if (options.automaton === true) return automatonText(drawing);
+  if (written.withRestarts !== undefined) refuseOption(written.withRestarts, 'add --automaton.');
+  return options.flow === true ? flowText(drawing) : chartText(drawing);
+}
+
+async function automatonText(drawing: Drawing): Promise<Text> {
+  const { found, choices, format, theme, given } = drawing;
+  const other = given.written.flow ?? given.written.coverage ?? given.written.inside;
+  if (other !== undefined) refuseOption(other, 'remove it, or remove --automaton.');
+  const model = modelOf(found.protocol, choices);
+  const roles = [...new Set(model.processes.map(({ role }) => role))];
+  const role = given.options.chart ?? (roles.length === 1 ? roles[0]! : undefined);
+  const use = `use --chart with one of ${roles.join(', ')}.`;
+  if (role === undefined)
+    throw new FaultlineError('FL601', 'There are several roles, and none was chosen.', use);
+  const process = model.processes.find((one) => one.role === role);
+  if (process === undefined) throw new FaultlineError('FL601', `There is no role "${role}".`, use);
+  const chart = outlineWithCode(process.chart);
+  const automaton = automatonOf(drawing.explore(), role, chart, given.options.withRestarts);
+  const { outline, caption } = automaton;
+  const overlay = { notes: noNotes, marks: {}, caption };
+  if (format === 'mermaid') return chartMermaid(outline, overlay);
+  if (format === 'dot') return chartDot(outline, overlay);
+  if (format === 'svg')
+    return pictureText(await automatonPicture(automaton, layoutEngine), { theme });
+  const layout = await chartLayout(outline, layoutEngine);
+  return jsonText({ ...layout, caption, ...exploredJson(drawing.explore()) });
 }
 
 function flowText({ format, theme, explore }: Drawing): Text {

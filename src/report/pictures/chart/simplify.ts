@@ -28,7 +28,7 @@ export function drawnOutline(outline: DrawnOutline): DrawnOutline {
     return { ...arrow, guard: guard?.replaceAll(inlineFunction, 'inline guard') ?? null, effects };
   });
   const arrows = named.map((plain): DrawnArrow => {
-    const arrow = { ...plain, choice: choiceAmong(named, plain) };
+    const arrow = { ...plain, choice: plain.choice ?? choiceAmong(named, plain) };
     if (!restarts(arrow)) return arrow;
     const source = states.get(arrow.source);
     if (source === undefined || !isContainer(source)) return { ...arrow, targets: [] };

@@ -1,0 +1,203 @@
+import { defineProtocol, reply, role, send, type Protocol } from '#faultline';
+import { exploredSteps, type ExploredStepsOptions } from '#faultline/internal';
+import { describe, expect, it } from 'vitest';
+import { and, assign, createMachine, emit, type AnyStateMachine } from 'xstate';
+import { raft } from '../../../specs/raft/spec.ts';
+import { threePhaseCommit } from '../../../specs/three-phase-commit/spec.ts';
+import { twoPhaseCommit } from '../../../specs/two-phase-commit/spec.ts';
+import { vectorClocks } from '../../../specs/vector-clocks/spec.ts';
+import { outlineWithCode } from '../../../src/engine/statechart/chart-outline.ts';
+import { automatonOf } from '../../../src/report/pictures/chart/automaton.ts';
+import { faultline } from '../cli/support/faultline.ts';
+
+/** The names of the states, and each arrow as `from → to: trigger [guard] / effects`. */
+function drawn(
+  protocol: Protocol,
+  name: string,
+  options: ExploredStepsOptions = {},
+  withRestarts = false,
+) {
+  const explored = exploredSteps(protocol, options);
+  const { chart } = explored.model.processes.find((one) => one.role === name)!;
+  const { outline, caption } = automatonOf(explored, name, outlineWithCode(chart), withRestarts);
+  const keyOf = (path: string) => outline.states.find((state) => state.path === path)!.key;
+  const arrows = outline.arrows.map(
+    ({ source, targets: [target = source], trigger, guard, effects }) =>
+      [
+        `${keyOf(source)} → ${keyOf(target)}: ${trigger}`,
+        guard && `[${guard}]`,
+        effects.length > 0 && `/ ${effects.join(', ')}`,
+      ]
+        .filter(Boolean)
+        .join(' '),
+  );
+  return { states: outline.states.slice(1).map(({ key }) => key), arrows, caption, outline };
+}
+
+describe('The automaton', () => {
+  it("of Raft has the arrows of the paper's figure 4", () => {
+    const { states, arrows } = drawn(raft, 'server', { size: 'deposing' });
+    expect(states).toEqual(['follower', 'candidate', 'leader']);
+    expect(arrows).toEqual(
+      expect.arrayContaining([
+        'follower → candidate: timeout / requestVote',
+        'candidate → candidate: timeout / requestVote',
+        'candidate → leader: vote [isElected] / appendEntries',
+        'candidate → follower: requestVote [isNewer] / vote',
+        'leader → follower: appendEntries [isNewer] / (appended)',
+      ]),
+    );
+    expect(arrows.filter((arrow) => /^(follower → leader|leader → candidate)/.test(arrow))).toEqual(
+      [],
+    );
+  });
+
+  it('of three-phase commit keeps its precommit when it closes compound states', () => {
+    const { states, arrows } = drawn(threePhaseCommit, 'participant', { size: 'small' });
+    expect(states.toSorted()).toEqual([
+      'aborted',
+      'committed',
+      'initial',
+      'leading',
+      'preCommitted',
+      'waiting',
+    ]);
+    expect(arrows).toContain('waiting → preCommitted: preCommit / ack');
+  });
+
+  it('has restarts only on request', () => {
+    const restart =
+      '(crashed) → prepared: restart [not hasLoggedCommit and not hasLoggedAbort and hasLoggedYes]';
+    const without = drawn(twoPhaseCommit, 'participant', { size: 'tiny' });
+    expect([without.arrows.includes(restart), without.caption]).toEqual([
+      false,
+      expect.stringContaining('Restarts are left out.'),
+    ]);
+    expect(drawn(twoPhaseCommit, 'participant', { size: 'tiny' }, true).arrows).toContain(restart);
+  });
+
+  it('states the rule of a clock by its description', () => {
+    expect(drawn(vectorClocks, 'process', { size: 'tiny' }).arrows).toContain(
+      'process → process: message / take the maximum of each component, then add 1 to its own',
+    );
+  });
+
+  it('says whether its search has ended', () => {
+    const captionWith = (statesMax: number) =>
+      drawn(twoPhaseCommit, 'coordinator', { size: 'tiny', statesMax }).caption;
+    expect(captionWith(100)).toContain('may lack steps');
+    expect(captionWith(100_000)).toMatch(
+      /in all 8\s041 states of Two-phase commit \(size tiny\)\./,
+    );
+  });
+});
+
+describe("The automaton of a user's chart", () => {
+  const echo = createMachine({ on: { ping: { actions: reply({ type: 'pong' }) } } });
+  const protocolOf = (chart: AnyStateMachine) =>
+    defineProtocol({
+      id: 'own',
+      roles: () => ({ own: role(chart, { stimuli: ['go'] }), echo: role(echo) }),
+    });
+
+  it('has no transient state, no observation and no unused transition, and shows what the start sends', () => {
+    const chart = createMachine({
+      initial: 'asking',
+      states: {
+        asking: {
+          description: 'waits for the echo',
+          entry: send('echo', { type: 'ping' }),
+          on: { pong: 'noting', never: 'lost' },
+        },
+        noting: { entry: emit({ type: 'noted' }), always: 'done' },
+        done: { on: { go: {} } },
+        lost: {},
+      },
+    });
+    const { arrows, outline } = drawn(protocolOf(chart), 'own');
+    expect(arrows).toEqual(['waits for the echo → done: pong']);
+    expect(outline.states[1]!.description).toBe('at the start / ping');
+  });
+
+  it.each([
+    [
+      'a compound guard',
+      [{ guard: and(['odd', 'big']), target: 'b' }, 'c'],
+      ['b: go [odd and big]', 'c: go [not (odd and big)]'],
+    ],
+    [
+      'two guards for one state',
+      [{ guard: 'big', target: 'b' }, { guard: 'odd', target: 'b' }, 'c'],
+      ['b: go [odd or big]', 'c: go [not big and not odd]'],
+    ],
+    [
+      'an alternative that stays',
+      [{ guard: 'big' }, { guard: 'odd', target: 'b' }],
+      ['b: go [not big and odd]'],
+    ],
+    [
+      'a transient state',
+      [{ guard: 'odd', target: 'choice' }, 'd'],
+      ['b: go [odd and big]', 'c: go [odd and not big]', 'd: go [not odd]'],
+    ],
+  ])('has true conditions with %s', (_, go, expected) => {
+    const chart = createMachine(
+      {
+        context: { count: 0 },
+        initial: 'a',
+        states: {
+          a: {
+            on: { go: go as never },
+            after: {
+              1: {
+                target: 'a',
+                reenter: true,
+                actions: assign({ count: ({ context }) => (context.count + 1) % 4 }),
+              },
+            },
+          },
+          choice: { always: [{ guard: 'big', target: 'b' }, { target: 'c' }] },
+          b: {},
+          c: {},
+          d: {},
+        },
+      },
+      {
+        guards: {
+          odd: ({ context }) => context.count % 2 === 1,
+          big: ({ context }) => context.count > 1,
+        },
+      },
+    );
+    expect(drawn(protocolOf(chart), 'own').arrows.toSorted()).toEqual(
+      expected.map((arrow) => `a → ${arrow}`),
+    );
+  });
+
+  it('tells states with the same key apart', () => {
+    const inner = (next: string) => ({
+      initial: 'first',
+      states: { first: { on: { go: 'second' } }, second: { on: { go: next } } },
+    });
+    const chart = createMachine({
+      id: 'own',
+      initial: 'left',
+      states: { left: inner('#own.right'), right: inner('#own.left') },
+    });
+    expect(drawn(protocolOf(chart), 'own').states).toEqual([
+      'left.first',
+      'left.second',
+      'right.first',
+      'right.second',
+    ]);
+  });
+});
+
+it.each([
+  ['--automaton', 'use --chart with one of coordinator, participant'],
+  ['--automaton --chart participant --coverage', 'remove it, or remove --automaton'],
+  ['--chart participant --with-restarts', 'add --automaton'],
+])('`draw two-phase-commit %s` is refused with a fix', async (words, fix) => {
+  const { code, stderr } = await faultline(['draw', 'two-phase-commit', ...words.split(' ')]);
+  expect([code, stderr.replaceAll(/\s+/g, ' ')]).toEqual([2, expect.stringContaining(fix)]);
+});

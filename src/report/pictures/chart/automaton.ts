@@ -1,0 +1,265 @@
+/**
+ * The automaton of a role, as a textbook draws it: the states in which a process rests, and the whole steps between them,
+ * labeled "received / sent". It comes from the steps of a search, so it has no transient states and no unused transitions.
+ */
+import { getOrMake } from '../../../base/maps.ts';
+import type { ExploredSteps, RoleStep } from '../../../check/coverage/explored-steps.ts';
+import type { ChartOutline, OutlineState } from '../../../engine/statechart/chart-outline.ts';
+import { counted } from '../../text-layout.ts';
+import { changedFaultTexts, effectiveParametersText } from '../../text/model-text.ts';
+import type { Picture } from '../svg.ts';
+import type { LayoutEngine } from './graph.ts';
+import type { DrawnArrow } from './labels.ts';
+import { chartLayout } from './layout.ts';
+import { chartPicture } from './picture.ts';
+import { conditionOf } from './step-guards.ts';
+
+/** An automaton in the form of a flat chart. */
+export interface Automaton {
+  readonly outline: ChartOutline;
+  /** For which model it was computed, and whether it may lack steps. */
+  readonly caption: string;
+}
+
+/** With more states than this, compound states are drawn as one, so that the picture fits a slide. */
+const statesMax = 6;
+
+/** The box from which the arrows of restarts lead. No state has this name, because a dot separates the keys of a path. */
+const down = '.down';
+
+/**
+ * Computes the automaton of a role from the steps of a search.
+ *
+ * @param chart - The outline of the role's chart, which has the guards and the descriptions.
+ * @param withRestarts - Whether to draw restarts, and the states that only a restart leads to.
+ */
+export function automatonOf(
+  explored: ExploredSteps,
+  role: string,
+  chart: ChartOutline,
+  withRestarts = false,
+): Automaton {
+  const all = (explored.roleSteps ?? []).filter((step) => step.role === role);
+  const wanted = all.flatMap((step) => {
+    if (step.cause !== 'restart') return [step];
+    return withRestarts ? [{ ...step, from: down }] : [];
+  });
+  const steps = withFewerStates(reachable(wanted), chart);
+  const starts = steps.filter(({ cause }) => cause === 'start');
+  const moves = steps.filter(({ cause }) => cause !== 'start');
+  const paths = [
+    ...new Set([...starts.map(({ to }) => to), ...moves.flatMap(({ from, to }) => [from, to])]),
+  ];
+  const names = namesOf(paths, chart);
+  // The automaton is flat, so its paths have no dots. They keep their words, by which the layout recognizes failures.
+  const idOf = (path: string) => `${path.replaceAll('.', ' ')} ${paths.indexOf(path)}`;
+  const states = paths.map((path): OutlineState => ({
+    ...bareState,
+    path: idOf(path),
+    key: names.get(path)!,
+    kind: chart.states.some(
+      (state) => state.path === path && state.parent === '' && state.kind === 'final',
+    )
+      ? 'final'
+      : 'atomic',
+    description: startNote(path, starts),
+  }));
+  const root: OutlineState = {
+    ...bareState,
+    path: '',
+    key: role,
+    parent: null,
+    kind: 'compound',
+    initial: idOf(paths[0]!),
+  };
+  const arrows = arrowsOf(moves, chart).map((arrow) => ({
+    ...arrow,
+    source: idOf(arrow.source),
+    targets: arrow.targets.map(idOf),
+  }));
+  const notes = [
+    arrows.some(({ effects }) => effects.some((one) => one.startsWith('('))) &&
+      'Only some steps have an effect in parentheses.',
+    wanted.length < all.length && 'Restarts are left out.',
+  ];
+  return {
+    outline: { id: role, states: [root, ...states], arrows, mainPath: [] },
+    caption: [scopeText(explored), ...notes].filter(Boolean).join(' '),
+  };
+}
+
+/** Lays out an automaton, and draws it with its caption. */
+export async function automatonPicture(
+  { outline, caption }: Automaton,
+  engine: LayoutEngine,
+): Promise<Picture> {
+  const picture = chartPicture(await chartLayout(outline, engine), {}, caption);
+  return { ...picture, title: `Automaton of ${outline.id}` };
+}
+
+const bareState = { parent: '', initial: null, tags: [], entry: [], exit: [], description: null };
+
+/** The dot shows only one start, and no messages. */
+function startNote(path: string, starts: readonly RoleStep[]): string | null {
+  const own = starts.filter(({ to }) => to === path);
+  const sent = effectsIn(own.map((step) => step.sent));
+  if (sent.length > 0) return `at the start / ${sent.join(', ')}`;
+  return own.length === 0 || path === starts[0]!.to ? null : 'another start';
+}
+
+/** The effects of several steps. Those that only some of the steps have are in parentheses. */
+function effectsIn(steps: readonly (readonly string[])[]): readonly string[] {
+  return [...new Set(steps.flat())].map((effect) =>
+    steps.every((own) => own.includes(effect)) ? effect : `(${effect})`,
+  );
+}
+
+function scopeText({ model, distinctStates, complete, isExplored }: ExploredSteps): string {
+  const { protocol, size, mutation } = model;
+  const parameters = size === undefined ? effectiveParametersText(model) : `size ${size}`;
+  const choices = [
+    parameters,
+    ...changedFaultTexts(model),
+    mutation && `mutation ${mutation}`,
+  ].filter(Boolean);
+  const name = choices.length === 0 ? protocol.title : `${protocol.title} (${choices.join(', ')})`;
+  const states = counted(distinctStates, 'state');
+  if (isExplored !== true) {
+    return `"Received / sent", in the first ${states} of ${name}. The search didn't end, so the picture may lack steps.`;
+  }
+  return `"Received / sent", in all ${states} of ${name}${complete ? '' : ', within its bounds'}.`;
+}
+
+/** The steps that begin in a state to which these steps lead from a start. */
+function reachable(steps: readonly RoleStep[]): readonly RoleStep[] {
+  const states = new Set([
+    down,
+    ...steps.filter(({ cause }) => cause === 'start').map(({ to }) => to),
+  ]);
+  for (const state of states) {
+    for (const { from, to } of steps) if (from === state) states.add(to);
+  }
+  return steps.filter(({ from }) => states.has(from));
+}
+
+/** Closes compound states until the picture is small. */
+function withFewerStates(steps: readonly RoleStep[], chart: ChartOutline): readonly RoleStep[] {
+  const containers = chart.states
+    .filter(({ path, kind }) => path !== '' && (kind === 'compound' || kind === 'parallel'))
+    .map(({ path }) => ({
+      path,
+      interest: interestIn(path, steps, chart),
+      depth: path.split('.').length,
+    }))
+    .sort((one, other) => one.interest - other.interest || other.depth - one.depth)
+    .map(({ path }) => path);
+  const countOf = (some: readonly RoleStep[]) => new Set(some.map(({ to }) => to)).size;
+  let drawn = steps;
+  for (const path of containers) {
+    if (countOf(drawn) <= statesMax) break;
+    const close = (state: string) =>
+      [...new Set(state.split(', ').map((one) => (isInside(one, path) ? path : one)))].join(', ');
+    const closed = drawn.map((step) => ({
+      ...step,
+      from: close(step.from),
+      to: close(step.to),
+    }));
+    // A state around most of the chart stays open.
+    if (2 * countOf(closed) >= statesMax) drawn = closed;
+  }
+  return drawn;
+}
+
+/** How much the inside of a compound state tells: 0 if no step leaves it, and most if it sends messages on the main path. */
+function interestIn(
+  path: string,
+  steps: readonly RoleStep[],
+  { mainPath = [] }: ChartOutline,
+): number {
+  const own = steps.filter(({ from }) => isInside(from, path));
+  if (own.every(({ to }) => isInside(to, path))) return 0;
+  const sends = own.some(
+    ({ from, to, sent }) => from !== to && isInside(to, path) && sent.length > 0,
+  );
+  const isOnMainPath = mainPath.some((state) => isInside(state, path));
+  return 1 + Number(sends) + Number(isOnMainPath);
+}
+
+function isInside(state: string, path: string): boolean {
+  return state.split(', ').some((one) => one === path || one.startsWith(`${path}.`));
+}
+
+/**
+ * The name of each state: its description, or else its key. The only drawn state inside a compound state has the name of
+ * that state. If two states would share a name, both keep their paths.
+ */
+function namesOf(states: readonly string[], chart: ChartOutline): ReadonlyMap<string, string> {
+  const leaves = new Set(states.flatMap((state) => state.split(', ')));
+  const nameOf = (leaf: string) => {
+    const isAlone = (path: string) =>
+      [...leaves].every((other) => other === leaf || !isInside(other, path));
+    const outermost = chart.states.find(
+      ({ path }) => (path !== '' || leaf === '') && isInside(leaf, path) && isAlone(path),
+    );
+    return leaf === down ? '(crashed)' : (outermost?.description ?? outermost?.key ?? leaf);
+  };
+  // The states of parallel regions need their paths.
+  const names = states.map((state) => (state.includes(', ') ? state : nameOf(state)));
+  const isUnique = (name: string) => names.indexOf(name) === names.lastIndexOf(name);
+  return new Map(
+    states.map((state, at) => [state, isUnique(names[at]!) || state === down ? names[at]! : state]),
+  );
+}
+
+/** The steps that lead from one state to another on one trigger. */
+interface Outcome {
+  readonly from: string;
+  readonly to: string;
+  readonly trigger: string;
+  readonly steps: RoleStep[];
+}
+
+/** One arrow for all triggers that have the same states, guard and effects. A step without any effect to show has none. */
+function arrowsOf(steps: readonly RoleStep[], chart: ChartOutline): readonly DrawnArrow[] {
+  const outcomes = new Map<string, Outcome>();
+  for (const step of steps) {
+    const { from, to, trigger } = step;
+    getOrMake(outcomes, JSON.stringify([from, to, trigger]), () => ({
+      from,
+      to,
+      trigger,
+      steps: [],
+    })).steps.push(step);
+  }
+  const descriptions = new Map(chart.arrows.map(({ name, description }) => [name, description]));
+  const arrows = new Map<string, DrawnArrow>();
+  for (const outcome of outcomes.values()) {
+    const { from, to, trigger } = outcome;
+    const rivals = steps.filter(
+      (step) => step.from === from && step.trigger === trigger && step.to !== to,
+    );
+    const guard = from === to ? null : conditionOf(outcome.steps, rivals, chart);
+    const rulesOf = ({ transitions }: RoleStep) =>
+      transitions
+        .flatMap((name) => descriptions.get(name) ?? [])
+        .filter((rule) => guard?.includes(rule) !== true);
+    const effects = effectsIn(outcome.steps.map((step) => [...rulesOf(step), ...step.sent]));
+    if (from === to && effects.length === 0) continue;
+    const key = JSON.stringify([from, to, guard, effects]);
+    const triggers = [arrows.get(key)?.trigger ?? [], trigger].flat().join(', ');
+    arrows.set(key, {
+      name: `${from} → ${to} on ${triggers}`,
+      kind: 'event',
+      trigger: triggers,
+      guard,
+      effects,
+      source: from,
+      targets: from === to ? [] : [to],
+      reenters: false,
+      description: null,
+      // The search has resolved the order of the alternatives.
+      choice: { place: 0, guard: guard === null ? '' : `[${guard}]` },
+    });
+  }
+  return [...arrows.values()];
+}

@@ -1,0 +1,105 @@
+/** Words the condition of an arrow of an automaton, from the guards that its steps have passed and failed. */
+import type { RoleStep } from '../../../check/coverage/explored-steps.ts';
+import type { ChartOutline, OutlineArrow } from '../../../engine/statechart/chart-outline.ts';
+
+/** A guard, and its result in a step. */
+interface Test {
+  /** Its name, or the description of its alternative. */
+  readonly guard: string;
+  readonly isTrue: boolean;
+  readonly transition: OutlineArrow;
+}
+
+/**
+ * The condition under which an event leads to these steps, and not to their rivals. Every step meets it.
+ *
+ * @param rivals - The steps from the same state on the same event that end elsewhere.
+ * @returns Null if no guard decides.
+ */
+export function conditionOf(
+  steps: readonly RoleStep[],
+  rivals: readonly RoleStep[],
+  chart: ChartOutline,
+): string | null {
+  const own = steps.map((step) => testsIn(step, chart));
+  const others = rivals.map((step) => testsIn(step, chart));
+  const common = own[0]!.filter((test) =>
+    own.every((tests) => resultOf(test, tests) === test.isTrue),
+  );
+  const main = mainTest(common, others);
+  // A search skips a step that changes nothing, so an alternative without a target and without effects leaves no rival.
+  const idle = common.filter(
+    ({ isTrue, transition }) =>
+      !isTrue && transition.targets.length + transition.effects.length === 0,
+  );
+  const chosen = new Set([...idle, ...(main === undefined ? [] : [main])]);
+  for (const tests of others) {
+    if ([...chosen].some((test) => excludes(test, tests))) continue;
+    const needed = common.findLast((test) => excludes(test, tests));
+    if (needed !== undefined) chosen.add(needed);
+  }
+  if (chosen.size > 0)
+    return joined(
+      common.filter((test) => chosen.has(test)),
+      'and',
+    );
+  // Several guards can lead to the same state.
+  const alternatives = own.flatMap((tests) => mainTest(tests, others) ?? []);
+  return alternatives.length === own.length ? joined(alternatives, 'or') : null;
+}
+
+/** The guards that a step has tried, in order: before each transition, the alternatives above it have failed. */
+function testsIn({ transitions }: RoleStep, { arrows }: ChartOutline): readonly Test[] {
+  const tests = transitions.flatMap((name) => {
+    const taken = arrows.find((arrow) => arrow.name === name);
+    if (taken === undefined) return [];
+    const alternatives = arrows.filter(
+      ({ source, kind, trigger }) =>
+        source === taken.source && kind === taken.kind && trigger === taken.trigger,
+    );
+    // The description of a transition without alternatives says what it does, and not when.
+    const isChoice = alternatives.length > 1 || taken.kind === 'always';
+    return alternatives.slice(0, alternatives.indexOf(taken) + 1).flatMap((transition) => {
+      const { guard, names, description } = transition;
+      if (guard === null) return [];
+      return {
+        guard: (isChoice ? description : null) ?? names?.guard ?? guard,
+        isTrue: transition === taken,
+        transition,
+      };
+    });
+  });
+  // A step can try a guard again, with another result.
+  return tests.filter((test, at) => tests.findIndex(({ guard }) => guard === test.guard) === at);
+}
+
+/** The passed guard that says most: the last one that a rival hasn't passed, or without rivals the first one that leads to a state. */
+function mainTest(tests: readonly Test[], rivals: readonly (readonly Test[])[]): Test | undefined {
+  const passed = tests.filter(({ isTrue }) => isTrue);
+  if (rivals.length === 0) return passed.find(({ transition }) => transition.targets.length > 0);
+  return passed.findLast((test) => rivals.every((other) => resultOf(test, other) !== true));
+}
+
+function resultOf({ guard }: Test, tests: readonly Test[]): boolean | undefined {
+  return tests.find((test) => test.guard === guard)?.isTrue;
+}
+
+/** Whether another step had the opposite result. A step that ends without an `always` doesn't list its failed guard. */
+function excludes(test: Test, other: readonly Test[]): boolean {
+  const result = resultOf(test, other);
+  if (result !== undefined) return result !== test.isTrue;
+  return (
+    test.isTrue &&
+    test.transition.kind === 'always' &&
+    other.every(({ transition }) => transition.targets.length === 0)
+  );
+}
+
+function joined(tests: readonly Test[], word: 'and' | 'or'): string {
+  const distinct = [...new Map(tests.map((test) => [test.guard, test])).values()];
+  const texts = distinct.map(({ guard, isTrue }) => {
+    const isSimple = /^[\w$.]+(?:\([^()]*\))?$/.test(guard) || (isTrue && distinct.length === 1);
+    return `${isTrue ? '' : 'not '}${isSimple ? guard : `(${guard})`}`;
+  });
+  return texts.join(` ${word} `);
+}
