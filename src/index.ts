@@ -1,5 +1,7 @@
 /**
- * Declare a protocol, check it, and show the results. Most protocols need only these twenty names:
+ * Declare a protocol, check it, and show the results.
+ *
+ * Most protocols need only these twenty names:
  *
  * - Declare a protocol: `defineProtocol`, `role`, `processIds`, `integer`, `boolean`, `choice`
  * - Write its charts: `send`, `reply`, `broadcast`, `Sent`, `Received`

@@ -10,7 +10,7 @@ import { lessonPage } from './lesson-page.ts';
 import { ordersPage } from './orders-page.ts';
 import { picturePages } from './picture-pages.ts';
 import { protocolPage, specsIndex } from './protocol-page.ts';
-import { resultsTable } from './results-table.ts';
+import { shortResultsTable } from './results-table.ts';
 import { searchModesPage } from './search-modes-page.ts';
 import { withShownOutput } from './shown-output.ts';
 import { specPages } from './spec-pages.ts';
@@ -19,7 +19,7 @@ import { specPages } from './spec-pages.ts';
 const pagesWithCommands: readonly GeneratedPage[] = [
   {
     path: 'README.md',
-    render: (present) => withShownOutput(withSection(present, 'results', resultsTable())),
+    render: (present) => withShownOutput(withSection(present, 'results', shortResultsTable())),
   },
   { path: 'docs/guide/first-protocol.md', render: withShownOutput },
   { path: 'docs/guide/which-verdict.md', render: withShownOutput },

@@ -11,7 +11,6 @@ const commands = {
   'send-before-log': 'check two-phase-commit --mutation send-before-log --format svg',
   'never-blocks': 'check two-phase-commit --size tiny --verbose --format svg',
   participant: 'draw two-phase-commit --size tiny --chart participant --coverage',
-  'participant-chart': 'draw two-phase-commit --chart participant',
   messages: 'draw two-phase-commit --size tiny --flow',
   states: 'graph two-phase-commit-abstract --resource-managers 2 --format svg',
   'two-leaders': 'replay #raft/deposing?t=0.0.2.0.3.7.3&k=2d203e --format svg',

@@ -3,6 +3,7 @@ import { questions } from '../../docs/.vitepress/questions.ts';
 import { everySpec, mainSpecs } from '../../model-tests/support/every-spec.ts';
 import { withSection } from 'faultline/docgen';
 import type { GeneratedPage } from './generated-page.ts';
+import { resultsTable } from './results-table.ts';
 
 /** The index of `specs/`, with the main protocols first. */
 export const specsIndex: GeneratedPage = {
@@ -10,7 +11,8 @@ export const specsIndex: GeneratedPage = {
   render: (present) => {
     const others = everySpec.filter((protocol) => !mainSpecs.includes(protocol));
     const withMain = withSection(present, 'main', tableOf(mainSpecs, ''));
-    return withSection(withMain, 'more', tableOf(others, ''));
+    const withResults = withSection(withMain, 'results', resultsTable());
+    return withSection(withResults, 'more', tableOf(others, ''));
   },
 };
 

@@ -1,4 +1,4 @@
-// The table with which the README begins: the recorded result of size `full` of each main protocol, and what breaks the protocol.
+// The tables of results in the README and in the index of the specs: the recorded result of size `full` of each main protocol, and what breaks the protocol.
 import { modelOf, type Protocol } from '#faultline';
 import { code, codes, groupedDigits, plain, table } from '../../src/docgen/markdown.ts';
 import { verdictsIn } from '../../src/docgen/recorded.ts';
@@ -13,8 +13,28 @@ const mistakes: Readonly<Record<string, string>> = { 'vector-clocks': 'increment
 /** How many further properties a row names. */
 const namesMax = 3;
 
+/** One short line for each main protocol. */
+export function shortResultsTable(): string {
+  const rows = mainSpecs.map((protocol) => {
+    const { id, title, properties } = protocol;
+    const { cause, property } = breakOf(protocol);
+    const { verdict } = verdictsIn(recordOf(id).verdicts!.full!).find(
+      ({ name }) => name === property,
+    )!;
+    if (!verdict.startsWith('holds'))
+      throw new Error(`Size full of ${id} doesn't verify "${property}".`);
+    return [
+      `[${title.replace(/ and .*/, '')}](specs/${id}/README.md)`,
+      `${plain(properties[property]!.says)}${verdict === 'holds' ? '' : ' †'}`,
+      groupedDigits(resultIn(id, 'full').distinct),
+      plain(cause),
+    ];
+  });
+  return table(['protocol', 'what holds', 'states', 'what breaks it'], rows)!;
+}
+
 /**
- * One row for each main protocol.
+ * One row for each main protocol, with its model and its commands.
  *
  * @throws Error if size `full` doesn't verify the property that the row's fault or mistake breaks.
  */
@@ -30,7 +50,7 @@ function rowOf(protocol: Protocol): readonly string[] {
   const withCommand = (text: string, words: string) =>
     `${plain(text)}<br />${code(`npx faultline check ${id} ${words}`)}`;
   return [
-    `[${title}](specs/${id}/README.md)`,
+    `[${title}](${id}/README.md)`,
     holdsText(protocol, property),
     withCommand(sizeDescriptions!.full!, '--size full'),
     groupedDigits(distinct),

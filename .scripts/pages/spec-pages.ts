@@ -62,7 +62,8 @@ function specPage(path: string, protocol: Protocol, scope: Scope): GeneratedPage
 
 async function sectionText(name: string, protocol: Protocol, scope: Scope) {
   if (/^(?:draw|check|replay) /.test(name)) return outputOf(name);
-  if (name.startsWith('automata ')) return automataSection(protocol, name);
+  if (name.startsWith('automata '))
+    return automataSection(protocol, name, readPage(`specs/${protocol.id}/README.md`));
   if (name === 'model') return modelSection(protocol.id);
   if (Object.hasOwn(protocol.properties, name)) return traceOf(name, protocol);
   const mutants = recordedMutants(protocol.id);

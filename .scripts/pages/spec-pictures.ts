@@ -1,3 +1,12 @@
+import { getOrMake } from '../../src/base/maps.ts';
+import { automataLegend, chosenSteps } from '../../src/docgen/automata.ts';
+import {
+  automataOf,
+  automatonPicture,
+  parenthesesNote,
+  type Automaton,
+} from '../../src/report/pictures/chart/automaton.ts';
+import { chartMermaid } from '../../src/report/pictures/chart/formats.ts';
 import { replayTrace, spacetimeSvg, type Protocol, type Trace, type TraceFile } from '#faultline';
 import type { AnyStateMachine } from 'xstate';
 import { loadEngine } from '../../src/docgen/figures.ts';
@@ -40,30 +49,53 @@ export function picturesIn(
     );
 }
 
-/** The text of the section `automata <spec> <options>`, which shows the automaton of each role in that model. */
-export function automataSection(protocol: Protocol, name: string): string {
-  const command = `npx faultline draw ${name.slice('automata '.length)} --automaton`;
-  const roles = rolesIn(protocol);
+/**
+ * The text of the section `automata <spec> <options>`, which shows the automaton of each role in that model.
+ * A README with pictures gets pictures, and any other one gets Mermaid.
+ */
+export function automataSection(protocol: Protocol, name: string, readme: string): string {
+  const automata = automataIn(protocol, name);
+  const shown = automata.map(({ outline }) =>
+    hasPictures(readme)
+      ? `![The automaton of the ${outline.id}](pictures/automaton-${outline.id}.svg)`
+      : `The ${outline.id}:\n\n\`\`\`mermaid\n${chartMermaid(outline)}\`\`\``,
+  );
+  const command = `npx faultline draw ${name.slice('automata '.length)} --automaton --chart ${automata[0]!.outline.id}`;
+  const hasParentheses =
+    !hasPictures(readme) && automata.some(({ caption }) => caption.includes(parenthesesNote));
   return [
-    'A process rests in these states. An arrow says what it receives, and after the slash what it sends:',
-    ...roles.map((role) => `![The automaton of the ${role}](pictures/automaton-${role}.svg)`),
-    `Drawn from the checked steps, by \`${command} --chart ${roles[0]}\`.`,
+    automataLegend,
+    ...shown,
+    `${hasParentheses ? `${parenthesesNote} ` : ''}Drawn from the checked steps without restarts, as by \`${command}\`.`,
   ].join('\n\n');
 }
 
 /** The pictures of that section. */
 export function automatonPages(readme: string, protocol: Protocol): readonly GeneratedPage[] {
-  const words = /^<!-- generated: automata (.+) -->$/m.exec(readme)?.[1]?.split(' ');
-  if (words === undefined) return [];
-  return rolesIn(protocol).map((role) => ({
+  const name = /^<!-- generated: (automata .+) -->$/m.exec(readme)?.[1];
+  if (name === undefined || !hasPictures(readme)) return [];
+  const roles = new Set(modelOf(protocol).processes.map(({ role }) => role));
+  return [...roles].map((role) => ({
     path: `specs/${protocol.id}/pictures/automaton-${role}.svg`,
-    render: async () =>
-      compact((await warmFaultline(['draw', ...words, '--automaton', '--chart', role])).stdout),
+    render: async () => {
+      const automaton = automataIn(protocol, name).find(({ outline }) => outline.id === role)!;
+      return compact(pictureText(await automatonPicture(automaton, await loadEngine())));
+    },
   }));
 }
 
-function rolesIn(protocol: Protocol): readonly string[] {
-  return [...new Set(modelOf(protocol).processes.map(({ role }) => role))];
+function hasPictures(readme: string): boolean {
+  return readme.includes('](pictures/');
+}
+
+const automataByName = new Map<string, readonly Automaton[]>();
+
+function automataIn(protocol: Protocol, name: string): readonly Automaton[] {
+  return getOrMake(automataByName, name, () => {
+    const explored = chosenSteps(protocol, name.split(' ').slice(2));
+    if (explored.isExplored !== true) throw new Error(`The search for "${name}" doesn't end.`);
+    return automataOf(explored);
+  });
 }
 
 /** The package has these pictures. An image in a page shows no tooltips, and needs no indentation. */

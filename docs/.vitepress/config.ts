@@ -13,6 +13,7 @@ import { showParts } from './parts.ts';
 import { questions } from './questions.ts';
 import { writeRedirects } from './redirects.ts';
 import { search } from './search.ts';
+import { keepOptions, labelCells } from './tables.ts';
 import { playStories } from './stories.ts';
 
 const docs = fileURLToPath(new URL('..', import.meta.url));
@@ -160,6 +161,8 @@ export default defineConfig({
       stayInside(md);
       openInLab(md, base);
       keepNumbers(md);
+      labelCells(md);
+      keepOptions(md);
       playStories(md, base);
       showParts(md, base);
     },
@@ -183,13 +186,12 @@ export default defineConfig({
       frontmatter: {
         ...frontmatter,
         hasCommands: relativePath !== 'guide/install.md' && text.includes('npx faultline'),
-        ...(relativePath.startsWith('protocols/') && {
-          pageClass: 'protocol',
-          aside: relativePath.endsWith('/report.md'),
-        }),
+        ...(relativePath.startsWith('protocols/') && { pageClass: 'protocol' }),
         ...(courses.some(({ id }) => relativePath === `learn/${id}.md`) && { pageClass: 'plan' }),
         // These begin with wide pictures.
-        ...(/^learn\/(?:index|why-it-is-hard|quiz)\.md$/.test(relativePath) && { aside: false }),
+        ...(/^(?:learn|protocols)\/(?:index|why-it-is-hard|quiz)\.md$/.test(relativePath) && {
+          aside: false,
+        }),
         ...(relativePath === 'reference/glossary.md' && { outline: 2 }),
         // These are looked up, not read in order.
         ...(/^reference\/api\/./.test(relativePath) && { prev: false, next: false }),

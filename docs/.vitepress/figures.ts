@@ -33,9 +33,16 @@ export function showFigures(md: MarkdownRenderer): void {
       return plain(tokens, index, ...more);
     });
     token.attrSet('src', path);
-    const kind = isLarge ? 'figure large' : 'figure';
+    const kind = ['figure', isLarge && 'large', isReadAsWhole(svg) && 'whole']
+      .filter(Boolean)
+      .join(' ');
     return `<span class="${kind}" role="group" aria-label="${md.utils.escapeHtml(token.content)}" tabindex="0">${shown.join('')}</span>`;
   };
+}
+
+/** A slide or an automaton, of which a part alone tells nothing. */
+function isReadAsWhole(svg: string): boolean {
+  return /storyboard|>Automaton of /.test(svg);
 }
 
 /** Room is left for a picture that is not loaded yet, so that nothing moves when it is. */

@@ -7,8 +7,13 @@ export const search: DefaultTheme.Config['search'] = {
     detailedView: true,
     _render(source, env, md) {
       const page = env.relativePath;
-      // Reports only use terms.
-      if (/^protocols\/.+\/report\.md$/.test(page)) return '';
+      // Only one section of a report explains terms. The others just use them.
+      if (/^protocols\/.+\/report\.md$/.test(page)) {
+        return md.render(
+          [title, modeled].map((part) => part.exec(source)?.[0] ?? '').join('\n\n'),
+          env,
+        );
+      }
       // Of the API, only names and summaries: the rest is types.
       const text = page.startsWith('reference/api/') ? source.split(/^##/m, 1).join('') : source;
       // The lists of all lessons and protocols would be found before the pages that they list, and the quiz has answers.
@@ -27,4 +32,6 @@ export const search: DefaultTheme.Config['search'] = {
   },
 };
 
+const title = /^# .*/m;
+const modeled = /^## What is modeled\n[^]*?(?=\n## )/m;
 const generated = /^<!-- generated: [^]*?^<!-- end -->$/gm;

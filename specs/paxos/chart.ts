@@ -135,6 +135,7 @@ export const acceptor = setup({
     listening: {
       on: {
         prepare: {
+          description: 'report the last accepted value',
           guard: withEvent('isAbovePromise'),
           actions: [withEvent('recordPromise'), 'promise'],
         },
@@ -190,7 +191,11 @@ export const learner = setup({
     listening: {
       on: {
         accepted: [
-          { guard: and(['isUnseen', 'completesMajority']), actions: ['recordVote', 'learn'] },
+          {
+            description: 'completes a majority: learn the value',
+            guard: and(['isUnseen', 'completesMajority']),
+            actions: ['recordVote', 'learn'],
+          },
           { guard: 'isUnseen', actions: 'recordVote' },
         ],
       },

@@ -1,5 +1,7 @@
 /**
- * Declare a protocol, check it, and show the results. Most protocols need only these twenty names:
+ * Declare a protocol, check it, and show the results.
+ *
+ * Most protocols need only these twenty names:
  *
  * - Declare a protocol: {@link defineProtocol}, {@link role}, {@link processIds}, {@link integer}, {@link boolean}, {@link choice}
  * - Write its charts: {@link send}, {@link reply}, {@link broadcast}, {@link Sent}, {@link Received}

@@ -24,7 +24,8 @@ import { machineFiles, type MachinePage } from './machine-page.ts';
 import { proseOf } from './markdown.ts';
 import { planFiles, writeFiles, type PlannedFile } from './output.ts';
 import { pagesAbout } from './page.ts';
-import { withFigures, type FigureSearch } from './readme-figures.ts';
+import { automataFigures } from './automata.ts';
+import { withFigures, withoutAutomata, type FigureSearch } from './readme-figures.ts';
 import { knownSizes, readRecorded } from './recorded.ts';
 import {
   gapTexts,
@@ -282,9 +283,12 @@ export async function documentation({
   const files = new Map<string, string>();
   const keep = savingTo(files, protocol.id);
   const figures = await makeFigures(protocol, study, keep);
-  const shown =
-    prose === undefined ? undefined : await withFigures(prose, { protocol, study, keep, search });
-  return new Map([...pagesAbout(protocol, { study, figures, prose: shown }), ...files]);
+  const sources = { protocol, study, keep, search };
+  const { options, rest } = withoutAutomata(prose ?? '');
+  const automata = await automataFigures(sources, options);
+  const shown = prose === undefined ? undefined : await withFigures(rest, sources);
+  const parts = { study, figures, automata, prose: shown?.text, failures: shown?.failures };
+  return new Map([...pagesAbout(protocol, parts), ...files]);
 }
 
 /** Keeps pictures in a folder, and returns the path of each. */

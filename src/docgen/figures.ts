@@ -123,6 +123,11 @@ export async function makeFigures(
   };
 }
 
+/** Whether some Markdown has a picture from {@link traceFigure} of a run that a property is about. */
+export function showsCounterexample(markdown: string): boolean {
+  return markdown.includes('![A trace: ');
+}
+
 /** Draws a textbook run as a slide, and any other trace as a space-time diagram, in several pictures if it is long. */
 export function traceFigure(
   trace: Trace,

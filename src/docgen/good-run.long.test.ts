@@ -135,7 +135,7 @@ it('survives a constraint that throws in a state that the check has not reached'
   expect(await describeGoodRun(protocol, 3)).toBeUndefined();
 });
 
-it('begins the page of a protocol without a README', async () => {
+it('follows the automata on the page of a protocol without a README', async () => {
   const client = createMachine({
     initial: 'waiting',
     states: {
@@ -158,7 +158,7 @@ it('begins the page of a protocol without a README', async () => {
   });
   const files = await documentation({ protocol, study: await runStudy(protocol) });
   expect(files.get('echo.md')).toContain(
-    '# Echo\n\nA run without faults, from start to end:\n\n![A trace](echo/good-run.svg)\n\n## What was checked',
+    '(echo/automaton-server.svg)\n\nA run without faults, from start to end:\n\n![A trace](echo/good-run.svg)\n\n## What was checked',
   );
   expect(files.get('echo/good-run.svg')).toContain('pong');
 });

@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { integer } from '../protocol/parameters.ts';
 import { defineProtocol } from '../protocol/protocol.ts';
 import { role } from '../protocol/role.ts';
+import { automataLegend } from './automata.ts';
 import { documentation } from './document-protocol.ts';
 import { introductionPage } from './introduction.ts';
 import { inOrder, study } from './study.ts';
@@ -37,12 +38,40 @@ it('explains first, promises nothing that a size breaks, and reports on another 
   const files = await documentation({ protocol, study: inOrder(protocol, found), prose });
   const [page = '', report = ''] = ['lamps.md', 'lamps/report.md'].map((path) => files.get(path));
   expect(page).toContain(
-    'Lamps shine.\n\n## What it guarantees\n\nIt does not guarantee:\n\n- at most one lamp is on (violated in size `two`)\n- every lamp is off (violated in size `one`)\n',
+    '## How does it fail?\n\nIt does not guarantee:\n\n- at most one lamp is on (violated in size `two`)\n- every lamp is off (violated in size `one`)\n',
   );
   expect(page).toContain('(lamps/report.md)');
   expect(page).not.toContain('The switch.');
   expect(report).toContain('## What is modeled\n\nThe switch.\n\n## What was checked');
   expect(report).toContain('](chart-lamp.svg)');
+});
+
+it("sorts an author's sections by their figures, and takes the automata from the model that they name", async () => {
+  const found = await study(protocol, { spec: 'lamps', statesMax: 100, mutationStatesMax: 100 });
+  const prose = [
+    'Lamps shine.',
+    '<!-- figure: automata lamps --lamps 2 -->',
+    '## The switch\n\n```sh\n## no heading\n```\n\n### Its spring',
+    '## Two at once\n\n<!-- figure: check lamps --lamps 2 --only single -->',
+    '## The remedy',
+  ].join('\n\n');
+  const files = await documentation({ protocol, study: inOrder(protocol, found), prose });
+  const page = files.get('lamps.md')!;
+  expect(page.match(/^##.*/gm)).toEqual([
+    '## How does it work?',
+    '### The switch',
+    '## no heading',
+    '#### Its spring',
+    '## What does it guarantee?',
+    '## How does it fail?',
+    '### Two at once',
+    '### The remedy',
+    '## What was checked?',
+  ]);
+  expect(page).toContain(
+    'It does not guarantee:\n\n- at most one lamp is on. A run violates it in this model: lamps = 2.\n- every lamp is off',
+  );
+  expect(files.get('lamps/automaton-lamp.svg')).toContain('From all 4 states');
 });
 
 it.each([{ statesMax: 3 }, { statesMax: 1 }, { statesMax: 9, selection: { sizes: ['one'] } }])(
@@ -51,12 +80,13 @@ it.each([{ statesMax: 3 }, { statesMax: 1 }, { statesMax: 9, selection: { sizes:
     const found = await study(protocol, { spec: 'lamps', mutationStatesMax: 1, ...limits });
     const parts = { study: inOrder(protocol, found, limits.selection), prose: '', report: '' };
     const page = introductionPage(protocol, parts);
-    expect(page).toContain('It does not guarantee:\n\n- at most one lamp is on');
+    expect(page).toMatch(/(?:It does not guarantee|has shown it):\n\n- at most one lamp is on/);
+    expect(page).toContain('verify no guarantee.');
     expect(page.includes('this page covers only `one`')).toBe('selection' in limits);
   },
 );
 
-it('begins with a run that goes well, in the words of the looks, and then has its promises', async () => {
+it('begins with the automata and a run that goes well, in the words of the looks, and then has its promises', async () => {
   const hall = defineProtocol({
     id: 'hall',
     parameters: { watts: integer({ min: 1, max: 9, default: 7 }) },
@@ -75,22 +105,25 @@ it('begins with a run that goes well, in the words of the looks, and then has it
   expect(files.get('hall.md')).toContain(
     [
       'Lamps shine.',
+      '[How does it work?](#how-does-it-work) · [What does it guarantee?](#what-does-it-guarantee) · [What was checked?](#what-was-checked)',
+      '## How does it work?',
+      automataLegend,
+      '![The automaton of lamp](hall/automaton-lamp.svg)',
       'A run without faults. At its end, both are on:',
       '![A trace: lit](hall/good-run.svg)',
-      '## What it guarantees',
-      '**With 2 lamps**:',
+      '### Why?',
+      'For light.',
+      '## What does it guarantee?',
       [
-        '- Messages arrive in any order; none is lost or duplicated.',
-        '- No process crashes.',
-        '- Parameters: `watts=7`.',
-      ].join('\n'),
-      [
-        '| guarantee | condition | property |',
-        '| --- | --- | --- |',
-        '| No fuse blows. † | as long as the power is steady | `main` |',
-        '| All is fine. † | none | `fine` |',
+        '| guarantee | condition | checked with | property |',
+        '| --- | --- | --- | --- |',
+        '| No fuse blows. † | as long as the power is steady | [2 lamps](#what-was-checked) | `main` |',
+        '| All is fine. † | none | [2 lamps](#what-was-checked) | `fine` |',
       ].join('\n'),
     ].join('\n\n'),
+  );
+  expect(files.get('hall.md')).toContain(
+    '**With 2 lamps**:\n\n- Messages arrive in any order; none is lost or duplicated.\n- No process crashes.\n- Checked: `main`, `fine`.',
   );
   expect(files.get('hall/good-run.svg')).toContain('>800 lumens<');
   expect(files.get('hall/good-run.svg')).not.toContain('watts');
@@ -141,13 +174,13 @@ it('names a model that stops for a property of final states, even if a larger on
   });
   const found = await study(hall, { spec: 'hall', statesMax: 100, mutationStatesMax: 1 });
   const page = introductionPage(hall, { study: inOrder(hall, found), prose: '', report: '' });
-  expect(page).toMatch(/\(size `dim`\)[^]*In `bright`: The protocol never stops/);
+  expect(page).toMatch(/In `bright`: The protocol never stops[^]*\(size `dim`\)/);
 });
 
 it.each([
   [['one'], undefined, /not verified here.*\n\n- two are never on/],
   [['one'], { lamps: 2 }, /not verified here.*\n\n- two are never on \(try size `two`\)/],
-  [['one', 'two'], { lamps: 2 }, /\(size `two`\)[^]*\| Two are never on\. \| none \|/],
+  [['one', 'two'], { lamps: 2 }, /\| Two are never on\. \| none \|[^]*\(size `two`\)/],
 ])(
   'verifies a property only in a size that catches its mutation: %j, declared with %j',
   async (sizes, parameters, text) => {

@@ -1,10 +1,11 @@
 import type { Protocol } from '../protocol/protocol.ts';
 import { counted } from '../report/text-layout.ts';
-import type { Figures } from './figures.ts';
+import { showsCounterexample, type Figures } from './figures.ts';
 import { standingsOf } from './guarantees.ts';
 import { joined, plain, sentence, table, type Part } from './markdown.ts';
 import { pageMark } from './output.ts';
-import { promisesSection } from './promises.ts';
+import { promiseParts } from './promises.ts';
+import type { ShownFailure } from './readme-figures.ts';
 import type { Study } from './study.ts';
 
 /** The input of the page that explains a protocol. */
@@ -15,29 +16,78 @@ interface IntroductionParts {
   /** The path of the report, relative to the page. */
   readonly report: string;
   readonly figures?: Pick<Figures, 'goodRun'>;
+  /** The pictures of the roles' automata. */
+  readonly automata?: Part;
+  /** The violations that the figures of the introduction show. */
+  readonly failures?: readonly ShownFailure[] | undefined;
 }
 
 /** The number of mutations that a reader can take in. */
 const bugsMax = 8;
 
-/** Generates the page that explains a protocol: its purpose, its guarantees, and what breaks them. */
+const howItWorks = 'How does it work?';
+
+/**
+ * Generates the page that explains a protocol. It follows a student's questions: what the protocol is for, how it works, what
+ * it guarantees and how it fails. The models and their parameters come last.
+ */
 export function introductionPage(protocol: Protocol, parts: IntroductionParts): string {
-  const { prose, study, figures } = parts;
-  const [opening = '', ...sections] = prose.split(/\n+(?=## )|^(?=## )/);
-  // The run comes before the first figure, and the sentence that introduces it.
-  const [purpose, ...figured] = opening.split(/\n\n(?=(?:.+\n)*.+:\n\n!\[|!\[)/);
+  const { prose, study, figures, automata, failures } = parts;
+  const { purpose, account, details, failing } = proseByQuestion(prose);
+  const promises = promiseParts(protocol, study, failures);
+  const answers = Object.entries({
+    [howItWorks]: joined(automata, account, figures?.goodRun(), details),
+    'What does it guarantee?': joined(promises.guarantees),
+    'How does it fail?': joined(promises.failures, failing, bugsSection(protocol, parts)),
+    'What was checked?': joined(promises.models, reportLink(parts)),
+  }).filter(([, answer]) => answer !== '');
+  const outline = answers.map(
+    ([question]) => `[${question}](#${question.toLowerCase().slice(0, -1).replaceAll(' ', '-')})`,
+  );
   const text = joined(
     pageMark,
     `# ${plain(protocol.title)}`,
-    purpose === '' ? undefined : purpose,
-    figures?.goodRun(),
-    ...figured,
-    promisesSection(protocol, study),
-    ...sections,
-    bugsSection(protocol, parts),
-    reportSection(parts),
+    purpose,
+    outline.join(' · '),
+    ...answers.flatMap(([question, answer]) => [`## ${question}`, answer]),
   );
   return `${text}\n`;
+}
+
+/**
+ * Divides an introduction. Its text up to the first figure is the purpose. The sections before the first counterexample or
+ * table of faults explain how the protocol works, and the others how it fails. They become subsections.
+ */
+function proseByQuestion(prose: string) {
+  const [opening = '', ...sections] = splitAtSections(prose);
+  // A figure keeps the sentence that introduces it.
+  const [purpose = '', ...figured] = `\n\n${opening}`.split(/\n\n(?=(?:.+\n)*.+:\n\n!\[|!\[)/);
+  const account = sections.find((section) => section.startsWith(`## ${howItWorks}\n`));
+  const others = sections.filter((section) => section !== account);
+  const firstFailing = others.findIndex(
+    (section) => showsCounterexample(section) || section.startsWith('## What does it survive?'),
+  );
+  const working = firstFailing < 0 ? others : others.slice(0, firstFailing);
+  return {
+    purpose: purpose.trim(),
+    account: account?.slice(`## ${howItWorks}`.length).trim(),
+    details: joined(...figured, ...working.map(asSubsection)),
+    failing: joined(...others.slice(working.length).map(asSubsection)),
+  };
+}
+
+/** The signs that begin a heading. A code block matches as a whole, so that its lines are never taken for headings. */
+const headingsOrCode = /^(`{3,}|~{3,})[^]*?^\1|^#{2,5}(?= )/gm;
+
+/** The text before the first section, and each section. */
+function splitAtSections(prose: string): readonly string[] {
+  const headings = [...prose.matchAll(headingsOrCode)].filter(([found]) => found === '##');
+  const starts = [0, ...headings.map(({ index }) => index)];
+  return starts.map((start, at) => prose.slice(start, starts[at + 1]).trimEnd());
+}
+
+function asSubsection(section: string): string {
+  return section.replace(headingsOrCode, (found) => (found.startsWith('#') ? `#${found}` : found));
 }
 
 /** The section of an introduction about the spec instead of the protocol. It belongs to the report. */
@@ -73,17 +123,14 @@ function bugsSection(protocol: Protocol, { study, report }: IntroductionParts): 
   if (rows.length === 0) return undefined;
   const rest = study.mutations.length - rows.length;
   return joined(
-    '## What would break it',
+    '### What would break it',
     'Each of these changes violates a property. The link leads to a shortest counterexample.',
     table(['change', 'violated property', 'counterexample'], rows),
     rest > 0 ? `The report has [${rest} more](${report}#what-breaks-it).` : undefined,
   );
 }
 
-function reportSection({ study: { sizes, mutations }, report }: IntroductionParts): string {
+function reportLink({ study: { sizes, mutations }, report }: IntroductionParts): string {
   const bugs = mutations.length === 0 ? '' : `, ${counted(mutations.length, 'deliberate bug')}`;
-  return joined(
-    '## What was checked',
-    `[The report](${report}) has the results of ${counted(sizes.length, 'size')}${bugs}, the charts, the messages, and the commands that repeat every check.`,
-  );
+  return `[The report](${report}) has the results of ${counted(sizes.length, 'size')}${bugs}, the charts, the messages, and the commands that repeat every check.`;
 }

@@ -226,8 +226,8 @@ function limitOf(
 
 /**
  * Extracts the introduction of a README: the text after the title, up to the section with the first generated part.
- * Without generated parts, it ends at the first section. The table of faults belongs to it. So do generated charts and counterexamples:
- * each is replaced by a mark with its command, where the page draws it again. The listing of a model and the automata are omitted.
+ * Without generated parts, it ends at the first section. The table of faults belongs to it. So do generated automata, charts and counterexamples:
+ * each is replaced by a mark with its command, where the page draws it again. The listing of a model is omitted.
  *
  * Links to files next to the README would break, so only their text is kept. A sentence that only links to such a file,
  * such as `In full: [references](…)`, is omitted.
@@ -239,7 +239,8 @@ export function proseOf(readme: string, pictureAt?: (path: string) => string): s
   const [, ...lines] = readme
     .replace(/^\s*(?=# )/, '')
     .replace(/^<!-- generated: (?:about|survival) -->\n([^]*?)\n<!-- end -->$/gm, '$1')
-    .replace(/^<!-- generated: (?:model|automata .+) -->\n[^]*?^<!-- end -->\n+/gm, '')
+    .replace(/^<!-- generated: model -->\n[^]*?^<!-- end -->\n+/m, '')
+    .replace(pictureOfFile, '$1')
     .replace(drawn, '<!-- figure: $1 -->')
     .split('\n');
   const generated = lines.findIndex((line) => line.startsWith('<!-- generated:'));
@@ -259,9 +260,12 @@ export function proseOf(readme: string, pictureAt?: (path: string) => string): s
   return text === '' ? undefined : text;
 }
 
-/** A generated chart or counterexample, with the command that made it. */
+/** The saved picture of a chart in a file. A page can't draw it again: the protocol may have altered that chart. */
+const pictureOfFile = /^<!-- generated: draw \S+\.\w+ --chart \S+ -->\n(!\[.*\))\n<!-- end -->$/gm;
+
+/** A generated picture, with the command that made it. */
 const drawn =
-  /^<!-- generated: (draw \S+ --chart \S+|(?:check|replay) .+) -->\n[^]*?^<!-- end -->$/gm;
+  /^<!-- generated: (draw \S+ --chart \S+|(?:automata|check|replay) .+) -->\n[^]*?^<!-- end -->$/gm;
 
 /** A sentence of up to three words, a colon and a link to a file. */
 const leading =

@@ -32,6 +32,7 @@ import {
 } from './markdown.ts';
 import { dividedProse, introductionPage } from './introduction.ts';
 import { pageMark } from './output.ts';
+import type { ShownFailure } from './readme-figures.ts';
 import { knownCatchingSizes, knownSizes } from './recorded.ts';
 import { doubtList, doubtTexts } from './doubts.ts';
 import { monitorsSection, rolesSection, statesSection } from './roles.ts';
@@ -44,6 +45,10 @@ export interface PageParts {
   readonly figures: Figures;
   /** The hand-written introduction, as Markdown. For a report, the part of it that is about the spec. */
   readonly prose?: string | undefined;
+  /** The pictures of the roles' automata. */
+  readonly automata?: Part;
+  /** The violations that the figures of the introduction show. */
+  readonly failures?: readonly ShownFailure[] | undefined;
 }
 
 /**
@@ -61,7 +66,7 @@ export function pagesAbout(protocol: Protocol, parts: PageParts): ReadonlyMap<st
   const folder = encodeURIComponent(id);
   const report = `${folder}/report.md`;
   return new Map([
-    [path, introductionPage(protocol, { study, prose: explains, report, figures })],
+    [path, introductionPage(protocol, { ...parts, prose: explains, report })],
     // The pictures are beside the report.
     [
       `${id}/report.md`,
@@ -73,13 +78,14 @@ export function pagesAbout(protocol: Protocol, parts: PageParts): ReadonlyMap<st
 }
 
 /** Generates the report about a protocol: the results, and how to reproduce them. */
-function reportPage(protocol: Protocol, { study, figures, prose }: PageParts): string {
+function reportPage(protocol: Protocol, { study, figures, prose, automata }: PageParts): string {
   const { title, about, source } = protocol;
   const text = joined(
     pageMark,
     `# ${plain(title)}${prose === undefined ? '' : ': the report'}`,
     prose === undefined && about !== undefined ? plain(about) : undefined,
     source && `**Source.** ${plain(source)}`,
+    automata,
     prose ?? figures.goodRun(),
     sizesSection(protocol, study),
     propertiesSection(protocol, study),

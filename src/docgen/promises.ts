@@ -1,4 +1,4 @@
-/** The section "What it guarantees" of a protocol's page. */
+/** What the page of a protocol says about its properties: the guarantees, the failures, and the models that were checked. */
 import { groupedBy } from '../base/maps.ts';
 import { allFaultKinds } from '../protocol/faults.ts';
 import type { Model } from '../protocol/model.ts';
@@ -11,59 +11,88 @@ import { inWords } from './conditions.ts';
 import { doubtList, doubtTexts } from './doubts.ts';
 import { standingsOf, type Guarantee, type NoGuarantee } from './guarantees.ts';
 import { code, codes, folded, joined, plain, sentence, table, type Part } from './markdown.ts';
+import type { ShownFailure } from './readme-figures.ts';
 import { knownSizes } from './recorded.ts';
 import type { Study } from './study.ts';
 
+/** What a page says about the properties of a protocol, as Markdown. */
+export interface PromiseParts {
+  /** The table of the guarantees. Those that only options have are folded away. */
+  readonly guarantees: Part;
+  /** The list of the properties that a run has violated. */
+  readonly failures: Part;
+  /** The models of the guarantees, and the other properties, each under the reason why it is no guarantee. */
+  readonly models: Part;
+}
+
 /**
- * Shows what a protocol guarantees, in a table for each model. The other properties follow, each under the reason why it is no
- * guarantee. The guarantees that only options have are folded away.
+ * Sorts the properties of a protocol by what its checks say about them.
+ *
+ * @param shown - The violations that the page's figures show. They come first.
  */
-export function promisesSection(protocol: Protocol, study: Study): Part {
+export function promiseParts(
+  protocol: Protocol,
+  study: Study,
+  shown: readonly ShownFailure[] = [],
+): PromiseParts {
   const standings = standingsOf(protocol, study);
-  if (standings.length === 0) return undefined;
   const guarantees = standings.filter((one) => one.kind === 'guarantee');
-  const others = standings.filter((one) => one.kind !== 'guarantee');
-  const ofOptions = modelTables(guarantees.filter(({ isCore }) => !isCore));
-  const [broken, untested, undecided, unchecked] = (
-    ['broken', 'untested', 'undecided', 'unchecked'] as const
-  ).map((kind) =>
-    others
-      .filter((one) => one.kind === kind)
-      .map(itemOf)
-      .join('\n'),
-  );
+  const others = standings
+    .filter((one) => one.kind !== 'guarantee')
+    .filter(({ name }) => shown.every(({ property }) => property !== name));
+  const listOf = (isWanted: (standing: NoGuarantee) => boolean) =>
+    others.filter(isWanted).map(itemOf).join('\n');
+  const failures = [
+    ...shown.map(
+      ({ property, how }) => `- ${plain(protocol.properties[property]?.says ?? property)}. ${how}`,
+    ),
+    listOf(({ kind, model }) => kind === 'broken' && model !== undefined),
+  ].filter((item) => item !== '');
+  const ofOptions = modelTexts(guarantees.filter(({ isCore }) => !isCore));
+  const expected = listOf(({ kind, model }) => kind === 'broken' && model === undefined);
+  const untested = listOf(({ kind }) => kind === 'untested');
+  const undecided = listOf(({ kind }) => kind === 'undecided');
+  const unchecked = listOf(({ kind }) => kind === 'unchecked');
+  return {
+    guarantees: standings.length === 0 ? undefined : guaranteesText(guarantees, study),
+    failures:
+      failures.length === 0 ? undefined : joined('It does not guarantee:', failures.join('\n')),
+    models: joined(
+      modelTexts(guarantees.filter(({ isCore }) => isCore)),
+      ofOptions && folded('The models of its options', ofOptions),
+      modelRemarks(guarantees, study),
+      expected &&
+        joined(
+          'The spec expects these properties to be violated, but no check for this page has shown it:',
+          expected,
+        ),
+      untested &&
+        joined(
+          'These properties are not verified here. No check found a violation, but the model may be too small for a bug to show:',
+          untested,
+        ),
+      undecided && joined('The checks for this page could not decide these properties:', undecided),
+      unchecked && folded('Not checked for this page', unchecked),
+    ),
+  };
+}
+
+function guaranteesText(guarantees: readonly Guarantee[], study: Study): string {
+  const head = ['guarantee', 'condition', 'checked with', 'property'];
+  const tableOf = (some: readonly Guarantee[]) => table(head, some.map(cellsOf));
+  const ofOptions = tableOf(guarantees.filter(({ isCore }) => !isCore));
   return joined(
-    '## What it guarantees',
-    modelTables(guarantees.filter(({ isCore }) => isCore)),
+    guarantees.length === 0
+      ? `[The checks for this page](${modelsAnchor}) verify no guarantee.`
+      : undefined,
+    tableOf(guarantees.filter(({ isCore }) => isCore)),
     ofOptions && folded('What its options guarantee', ofOptions),
-    remarks(guarantees, study),
-    broken && joined('It does not guarantee:', broken),
-    untested &&
-      joined(
-        'These properties are not verified here. No check found a violation, but the model may be too small for a bug to show:',
-        untested,
-      ),
-    undecided && joined('The checks for this page could not decide these properties:', undecided),
-    unchecked && folded('Not checked for this page', unchecked),
+    remarks(guarantees),
     doubtList(doubtTexts(knownSizes(study), ({ properties = [] }) => properties.length === 0)),
   );
 }
 
-/** For each model, its description and a table of its guarantees. */
-function modelTables(guarantees: readonly Guarantee[]): string {
-  const tables = [...groupedBy(guarantees, ({ model }) => model).values()].map((group) => {
-    const scopes = group.map(scopeOf);
-    const shared = new Set(scopes).size === 1 ? scopes[0]! : '';
-    const rows = group.map((one, index) => [
-      ...cellsOf(one),
-      shared ? '' : scopes[index]!,
-      code(one.name),
-    ]);
-    const head = ['guarantee', 'condition', 'checked', 'property'];
-    return joined(modelText(group[0]!, shared), table(head, rows), furtherSizesText(group));
-  });
-  return joined(...tables);
-}
+const modelsAnchor = '#what-was-checked';
 
 /** The runs to which the verdict on a guarantee is limited. Empty if it covers all runs of the model. */
 function scopeOf({ name, model, result }: Guarantee): string {
@@ -78,29 +107,34 @@ function scopeOf({ name, model, result }: Guarantee): string {
   return plain(`only ${text}${bounds === undefined ? '' : ` (${bounds})`}`);
 }
 
-/** The processes, the parameters and the assumptions of a guarantee's model. */
-function modelText({ model, result }: Guarantee, scope: string): string {
-  const isDoubted = result.doubts?.some(
-    ({ kind, properties = [] }) => kind === 'vacuous' && properties.length === 0,
-  );
+function modelTexts(guarantees: readonly Guarantee[]): string {
+  return joined(...[...groupedBy(guarantees, ({ model }) => model).values()].map(modelText));
+}
+
+/** The processes, the assumptions and the parameters of the model of some guarantees. */
+function modelText(guarantees: readonly Guarantee[]): string {
+  const { model, result } = guarantees[0]!;
   const notes = [
     ...(model.size === undefined ? [] : [`size ${code(model.size)}`]),
     ...(result.isRecorded === true ? ['recorded'] : []),
-    ...(isDoubted === true ? ['see the doubts below'] : []),
   ];
   const set = settingsText(model);
+  const scopes = [...groupedBy(guarantees, scopeOf)].map(([scope, some]) => {
+    return `Checked${scope === '' ? '' : ` ${scope}`}: ${codes(some.map(({ name }) => name))}.`;
+  });
   const lines = [
     ...[networkText(model.network), ...failureTexts(model)].map(plain),
     ...(set === '' ? [] : [`Parameters: ${set}.`]),
-    ...(scope === '' ? [] : [`Checked ${scope}.`]),
+    ...scopes,
   ];
   return joined(
     `**With ${plain(processesText(model))}**${notes.length === 0 ? '' : ` (${notes.join(', ')})`}:`,
     lines.map((line) => `- ${line}`).join('\n'),
+    furtherSizesText(guarantees),
   );
 }
 
-/** The sizes in which all guarantees of a table hold with a fault that its model lacks, or with more processes. */
+/** The sizes in which all guarantees of a model hold with a fault that its model lacks, or with more processes. */
 function furtherSizesText([first, ...others]: readonly Guarantee[]): Part {
   const { model, holdsIn } = first!;
   const common = holdsIn.filter((one) => others.every((other) => other.holdsIn.includes(one)));
@@ -110,15 +144,17 @@ function furtherSizesText([first, ...others]: readonly Guarantee[]): Part {
       .flatMap((kind) => common.find((one) => mostOf(one, kind) > 0) ?? []),
     ...common.filter(({ processes }) => processes.length > model.processes.length).slice(0, 1),
   ]);
-  const texts = [...further].map((one) => `${code(one.size!)} (${settingsText(one)})`);
+  const texts = [...further].map((one) =>
+    [code(one.size!), settingsText(one) && `(${settingsText(one)})`].join(' ').trim(),
+  );
   if (texts.length === 0) return undefined;
   return `With other faults or more processes, the checks find no violation of these properties in size ${inWords(texts)}.`;
 }
 
-/** The numbers of a model, and the other parameters that differ from their defaults. */
+/** The parameters of a model that differ from their defaults. The report has all of them. */
 function settingsText({ parameters, protocol }: Model): string {
-  const set = Object.entries(parameters).filter(([name, value]) =>
-    typeof value === 'number' ? value > 0 : value !== protocol.parameters[name]!.default,
+  const set = Object.entries(parameters).filter(
+    ([name, value]) => value !== protocol.parameters[name]!.default,
   );
   return codes(set.map((one) => one.join('=')));
 }
@@ -144,16 +180,27 @@ function cellsOf(guarantee: Guarantee): readonly string[] {
   return [
     [text, ...doubts.map((doubt) => `**Doubt.** ${doubt}`)].join('<br />'),
     conditions.filter((one) => one !== '').join(', ') || 'none',
+    checkedText(guarantee),
+    code(guarantee.name),
   ];
+}
+
+/** `3 servers, in bounds` */
+function checkedText(guarantee: Guarantee): string {
+  const { model, result } = guarantee;
+  const isDoubted = result.doubts?.some(
+    ({ kind, properties = [] }) => kind === 'vacuous' && properties.length === 0,
+  );
+  return [
+    `[${plain(processesText(model))}](${modelsAnchor})`,
+    ...(scopeOf(guarantee) === '' ? [] : ['in bounds']),
+    ...(isDoubted === true ? ['see the doubts below'] : []),
+  ].join(', ');
 }
 
 function itemOf({ kind, says, condition, doubts, model }: NoGuarantee): string {
   const size = model?.size === undefined ? undefined : `size ${code(model.size)}`;
-  const violation =
-    model === undefined
-      ? 'the spec expects a violation, which no check for this page has shown'
-      : `violated${size === undefined ? '' : ` in ${size}`}`;
-  const note = kind === 'broken' ? violation : size && `try ${size}`;
+  const note = size && `${kind === 'broken' ? 'violated in' : 'try'} ${size}`;
   const proviso = condition === '' ? '' : `, ${uncapitalized(condition)}`;
   const text = `${plain(says + proviso)}${note === undefined ? '' : ` (${note})`}`;
   return `- ${[text, ...doubts].join('<br />')}`;
@@ -164,20 +211,26 @@ function uncapitalized(text: string): string {
 }
 
 /** What a reader must know to take the guarantees for no more than they are. */
-function remarks(guarantees: readonly Guarantee[], { sizes, leftOut }: Study): Part {
-  const names = codes(sizes.map(({ size }) => size ?? 'defaults'));
+function remarks(guarantees: readonly Guarantee[]): Part {
   const sentences = [
     guarantees.length > 0 &&
-      'Each table is about the model above it. A check says nothing about larger models or other faults.',
-    leftOut.sizes.length > 0 && `Of its sizes, this page covers only ${names}.`,
+      `Each row is about one model, with [its faults](${modelsAnchor}). A check says nothing about larger models or other faults.`,
     guarantees.some((one) => scopeOf(one) !== '') &&
-      'Where a check covers only some runs or moments, nothing is guaranteed beyond them.',
-    guarantees.some(({ result }) => result.isRecorded) &&
-      "A *recorded* result comes from a complete check that Faultline's tests repeat, and that takes too long to run for this page.",
+      '*In bounds* means that a check covers only some runs or moments, and nothing is guaranteed beyond them.',
     guarantees.some(({ assumesFairness }) => assumesFairness) &&
       '*Fairness* means that the steps that the property relies on, such as deliveries, are not postponed forever.',
     guarantees.some(({ hasMutation }) => !hasMutation) &&
       '† The spec has no deliberate bug against this property, so nothing shows that the model is large enough to test it.',
+  ];
+  return sentences.filter((text) => text !== false).join(' ') || undefined;
+}
+
+function modelRemarks(guarantees: readonly Guarantee[], { sizes, leftOut }: Study): Part {
+  const names = codes(sizes.map(({ size }) => size ?? 'defaults'));
+  const sentences = [
+    leftOut.sizes.length > 0 && `Of its sizes, this page covers only ${names}.`,
+    guarantees.some(({ result }) => result.isRecorded) &&
+      "A *recorded* result comes from a complete check that Faultline's tests repeat, and that takes too long to run for this page.",
   ];
   return sentences.filter((text) => text !== false).join(' ') || undefined;
 }

@@ -5,6 +5,7 @@ import { worstViolation } from '../engine/verdict/verdict.ts';
 import { faultKinds } from '../protocol/faults.ts';
 import { modelOf } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
+import { changedFaultTexts, chosenParametersText } from '../report/text/model-text.ts';
 import { counted } from '../report/text-layout.ts';
 import {
   choicesOf,
@@ -17,8 +18,10 @@ import {
 import { replayTrace } from '../traces/files/replay.ts';
 import { textbookTrace } from '../traces/files/textbook-trace.ts';
 import { traceOfLink } from '../traces/files/trace-link.ts';
+import { toldRun } from '../traces/simulation/told-run.ts';
 import { chartFigure, traceFigure } from './figures.ts';
 import { asking } from './catching-sizes.ts';
+import { sentence } from './markdown.ts';
 import { monitorsOf, rolesOf, type Study } from './study.ts';
 import type { AsyncCheckOptions } from '../searches/options.ts';
 import type { TraceProperty } from '../traces/simulation/explain-trace.ts';
@@ -43,29 +46,59 @@ const figureStatesMax = 5_000_000;
 
 const marks = /^<!-- figure: (.+) -->$/gm;
 
+/** A violation that a figure shows in the unaltered charts. */
+export interface ShownFailure {
+  readonly property: string;
+  /** What happens, or in which model, as a sentence in Markdown. */
+  readonly how: string;
+}
+
+/** An introduction with its figures. */
+export interface Illustrated {
+  readonly text: string;
+  /** In the order of the figures, of which the first is the famous one. */
+  readonly failures: readonly ShownFailure[];
+}
+
+const automataMark = /^<!-- figure: automata \S+(.*) -->$\n*/m;
+
+/** Separates the mark of the automata from an introduction, because the page decides where they stand. */
+export function withoutAutomata(prose: string) {
+  const options = automataMark.exec(prose)?.[1]?.split(/\s+/).filter(Boolean);
+  return { options, rest: prose.replace(automataMark, '') };
+}
+
 /**
  * Draws the figures of an introduction, which `proseOf` has marked with their commands.
  *
  * @throws FaultlineError `FL601` for a figure that can't be drawn: the text around it would make no sense without it.
  */
-export async function withFigures(prose: string, sources: FigureSources): Promise<string> {
-  const shown = new Map<string, string>();
+export async function withFigures(prose: string, sources: FigureSources): Promise<Illustrated> {
+  const figures = new Map<string, Figure>();
   for (const [, command = ''] of prose.matchAll(marks)) {
     try {
-      shown.set(command, await figureOf(command, `figure-${shown.size + 1}`, sources));
+      figures.set(command, await figureOf(command, `figure-${figures.size + 1}`, sources));
     } catch (error) {
       if (!(error instanceof FaultlineError)) throw error;
       const problem = `The figure "${command}" in the README of "${sources.protocol.id}" cannot be drawn. ${error.problem}`;
       throw new FaultlineError('FL601', problem, error.fix, { cause: error });
     }
   }
-  return prose.replace(marks, (_, command: string) => shown.get(command) ?? '');
+  return {
+    text: prose.replace(marks, (_, command: string) => figures.get(command)?.shown ?? ''),
+    failures: [...figures.values()].flatMap(({ failure }) => failure ?? []),
+  };
 }
 
-async function figureOf(command: string, file: string, sources: FigureSources): Promise<string> {
+interface Figure {
+  readonly shown: string;
+  readonly failure?: ShownFailure | undefined;
+}
+
+async function figureOf(command: string, file: string, sources: FigureSources): Promise<Figure> {
   const { protocol, keep, search } = sources;
   const [verb, argument = '', ...argv] = command.split(/\s+/);
-  if (verb === 'draw') return chartOf(argv[1] ?? '', sources);
+  if (verb === 'draw') return { shown: await chartOf(argv[1] ?? '', sources) };
   if (verb === 'replay') {
     const link = linkIn(argument.replaceAll(/^.*?(?=#)|['"]$/g, ''));
     if (link === undefined || !argument.includes('#')) {
@@ -75,7 +108,8 @@ async function figureOf(command: string, file: string, sources: FigureSources): 
       );
     }
     const { trace, violated } = traceOfLink(protocol, link);
-    return traceFigure(trace, violated, { file, keep });
+    const shown = traceFigure(trace, violated, { file, keep });
+    return { shown, failure: violated && failureIn(trace, violated) };
   }
   const { trace, property } =
     knownCounterexample(argv, sources) ?? (await counterexampleOf(protocol, argv, search));
@@ -83,7 +117,26 @@ async function figureOf(command: string, file: string, sources: FigureSources): 
     spec: protocol.id,
     property: { ...property, verdict: 'violated' },
   });
-  return traceFigure(told ?? trace, property, { file, keep });
+  const shown = traceFigure(told ?? trace, property, { file, keep });
+  return { shown, failure: failureIn(told ?? trace, property) };
+}
+
+/** Undefined if a mutation has changed the protocol itself, and not only the world around it. */
+function failureIn(trace: Trace, { name }: TraceProperty): ShownFailure | undefined {
+  const { model } = trace;
+  const mutation = model.protocol.mutations[model.mutation ?? ''];
+  if (mutation !== undefined) {
+    const { charts, durable, faults, network, time } = mutation;
+    if ((charts ?? durable) !== undefined || (faults ?? network ?? time) === undefined)
+      return undefined;
+  }
+  const settings = [chosenParametersText(model), ...changedFaultTexts(model)].filter(Boolean);
+  const circumstance =
+    mutation === undefined
+      ? `in this model: ${settings.join('. ') || 'the defaults'}`
+      : `if ${mutation.says}`;
+  const how = toldRun(trace, name)?.title ?? `A run violates it ${circumstance}`;
+  return { property: name, how: sentence(how) };
 }
 
 interface Counterexample {

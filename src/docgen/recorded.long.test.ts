@@ -7,7 +7,8 @@ import { boolean, integer } from '../protocol/parameters.ts';
 import { defineProtocol } from '../protocol/protocol.ts';
 import { role } from '../protocol/role.ts';
 import { catchingSection } from './page.ts';
-import { promisesSection } from './promises.ts';
+import { joined } from './markdown.ts';
+import { promiseParts } from './promises.ts';
 import { hashCode, readRecorded, type RecordedResults, type RecordedVerdicts } from './recorded.ts';
 import { inOrder, study } from './study.ts';
 
@@ -50,10 +51,17 @@ async function studyWith(five: RecordedVerdicts | undefined) {
   return { ...inOrder(protocol, found), recorded };
 }
 
-const sectionWith = async (five?: RecordedVerdicts) =>
-  promisesSection(protocol, await studyWith(five));
+/** The models, the guarantees and the failures on a page. */
+function promisesText(...input: Parameters<typeof promiseParts>): string {
+  const { models, guarantees, failures } = promiseParts(...input);
+  return joined(models, guarantees, failures);
+}
 
-const inFive = /^\*\*With 5 lamps\*\* \(size `five`, recorded\):\n\n(?:- [^C].*\n)+\n/m;
+const sectionWith = async (five?: RecordedVerdicts) =>
+  promisesText(protocol, await studyWith(five));
+
+const inFive =
+  /^\*\*With 5 lamps\*\* \(size `five`, recorded\):\n\n(?:- [^C].*\n)+- Checked: `fine`/m;
 const inOne = /^\*\*With 1 lamp\*\* \(size `one`\)/m;
 
 it.each<[RecordedVerdicts | undefined, RegExp]>([
@@ -90,7 +98,7 @@ it('leaves the same doubt about a smaller model to the report', async () => {
     dimmed: { holds: 'fine', violated: 'dark', doubts },
   };
   const doubted = { ...whole, recorded: { ...whole.recorded, verdicts } };
-  expect(promisesSection(protocol, doubted)).toMatch(/With 5 lamps[^]*\| All is fine\. \| none \|/);
+  expect(promisesText(protocol, doubted)).toMatch(/With 5 lamps[^]*\| All is fine\. \| none \|/);
 });
 
 it("lets no record hide a violation that the page's own check has found", async () => {
@@ -100,9 +108,11 @@ it("lets no record hide a violation that the page's own check has found", async 
 });
 
 it('folds away the guarantees of options', async () => {
-  const [core, options] = (await sectionWith())!.split('<details>');
+  const [core, options] = promiseParts(protocol, await studyWith(undefined)).guarantees!.split(
+    '<details>',
+  );
   expect(core).not.toContain('soft');
-  expect(options).toMatch(/With 6 lamps\*\* \(size `dimmed`[^]*\| The light is soft\. † \| none/);
+  expect(options).toMatch(/\| The light is soft\. † \| none \| \[6 lamps\]/);
 });
 
 it('reports the recorded size that catches a mutation', async () => {
@@ -118,7 +128,7 @@ it('names the option if no size of the core has verified a guarantee of the core
     selection,
   });
   const { recorded } = await studyWith(undefined);
-  expect(promisesSection(protocol, { ...inOrder(protocol, found, selection), recorded })).toContain(
+  expect(promisesText(protocol, { ...inOrder(protocol, found, selection), recorded })).toContain(
     '| All is fine. | with `dims=true` |',
   );
 });
@@ -137,8 +147,8 @@ it('points from a guarantee to a doubt about its whole model', async () => {
     }),
   });
   const found = await study(timed, { spec: 'fuse', statesMax: 10, mutationStatesMax: 10 });
-  expect(promisesSection(timed, inOrder(timed, found))).toContain(
-    '**With 1 fuse** (see the doubts below):',
+  expect(promisesText(timed, inOrder(timed, found))).toContain(
+    '| [1 fuse](#what-was-checked), in bounds, see the doubts below |',
   );
 });
 

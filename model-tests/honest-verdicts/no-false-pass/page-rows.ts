@@ -67,11 +67,11 @@ export const pageRows: Rows = {
       await says(docs('violated', staysDark), 'Violated: defaults.');
       await says(docs('bounded', `${staysUp}, constraint: isOff`));
       expect(pageOf('bounded')).toMatch(
-        /- Checked only within the constraint\.\n\n.*\n.*\n\| It is up\. .*\n\n.* covers only some runs/,
+        /\| It is up\. .*, in bounds \|.*\n\n.* covers only some runs[^]*- Checked only within the constraint: `up`/,
       );
       const code = await says(`${docs('cut', twoRules)} --states-max 1`, 'Not decided: defaults.');
       expect(pageOf('cut')).toContain(
-        '## What it guarantees\n\nIt does not guarantee:\n\n- it is dark (the spec expects a violation, which no check for this page has shown)\n\nThe checks for this page could not decide these properties:\n\n- it is up\n',
+        'verify no guarantee.\n\n## What was checked?\n\nThe spec expects these properties to be violated, but no check for this page has shown it:\n\n- it is dark\n\nThe checks for this page could not decide these properties:\n\n- it is up\n',
       );
       return code;
     },

@@ -3,19 +3,27 @@ import { modelOf } from '#faultline';
 import { expect, it } from 'vitest';
 import { derivedCondition } from '../../../src/docgen/conditions.ts';
 import { documentation } from '../../../src/docgen/document-protocol.ts';
-import { promisesSection } from '../../../src/docgen/promises.ts';
+import { joined, proseOf } from '../../../src/docgen/markdown.ts';
+import { promiseParts } from '../../../src/docgen/promises.ts';
 import { readRecorded } from '../../../src/docgen/recorded.ts';
 import { inOrder, study } from '../../../src/docgen/study.ts';
 import { everySpec } from '../../support/every-spec.ts';
+import { readPage } from '../../support/page-files.ts';
 import { repositoryRoot } from '../../support/read-tree.ts';
 
 const specNamed = (id: string) => everySpec.find((protocol) => protocol.id === id)!;
 
-/** The section about a single size. */
+/** The models, the guarantees and the failures on a page. */
+function promisesText(...input: Parameters<typeof promiseParts>): string {
+  const { models, guarantees, failures } = promiseParts(...input);
+  return joined(models, guarantees, failures);
+}
+
+/** That text for a single size. */
 async function sectionOf(protocol: Protocol, size = 'tiny'): Promise<string> {
   const selection = { sizes: [size] };
   const limits = { spec: protocol.id, statesMax: 20_000, mutationStatesMax: 20_000, selection };
-  return promisesSection(protocol, inOrder(protocol, await study(protocol, limits), selection))!;
+  return promisesText(protocol, inOrder(protocol, await study(protocol, limits), selection));
 }
 
 function rowsIn(section: string): readonly string[] {
@@ -31,12 +39,12 @@ function placesOf(section: string, property: string): readonly string[] {
   ];
 }
 
-it("begins Raft's guarantees with the model and its bounds, and names them once", async () => {
+it("names the model of Raft's guarantees, and its bounds once", async () => {
   const section = await sectionOf(specNamed('raft'));
-  expect(section).toMatch(/^## .*\n\n\*\*With 3 servers\*\* \(size `tiny`\):/);
+  expect(section).toMatch(/^\*\*With 3 servers\*\* \(size `tiny`\):/);
   expect(section.match(/terms up to 1, 1 entry from clients/g)).toHaveLength(1);
   expect(rowsIn(section)[0]).toBe(
-    '| At most one leader is elected in a term. | as long as servers keep their disks | `electionSafety` |',
+    '| At most one leader is elected in a term. | as long as servers keep their disks | [3 servers](#what-was-checked), in bounds | `electionSafety` |',
   );
 });
 
@@ -69,8 +77,8 @@ it.each([
   const selection = { sizes };
   const found = await study(raft, { spec: 'raft', statesMax: 5, mutationStatesMax: 1, selection });
   const recorded = readRecorded(`${repositoryRoot}/specs/raft/results/results.json`);
-  const section = promisesSection(raft, { ...inOrder(raft, found, selection), recorded })!;
-  expect(section.split('\n')[2]).toBe(`${model}:`);
+  const section = promisesText(raft, { ...inOrder(raft, found, selection), recorded });
+  expect(section.split('\n')[0]).toBe(`${model}:`);
 });
 
 it("says in which sizes Raft's guarantees hold with a crash, and with five servers", async () => {
@@ -78,7 +86,7 @@ it("says in which sizes Raft's guarantees hold with a crash, and with five serve
   const selection = { sizes: ['tiny', 'large', 'five', 'full'] };
   const found = await study(raft, { spec: 'raft', statesMax: 5, mutationStatesMax: 1, selection });
   const recorded = readRecorded(`${repositoryRoot}/specs/raft/results/results.json`);
-  expect(promisesSection(raft, { ...inOrder(raft, found, selection), recorded })).toMatch(
+  expect(promisesText(raft, { ...inOrder(raft, found, selection), recorded })).toMatch(
     /no violation of these properties in size `large` \(.*`crashes=1`\) and `five` \(`servers=5`/,
   );
 });
@@ -88,9 +96,34 @@ it('promises only what Redlock keeps, with its conditions', async () => {
   expect(placesOf(section, 'has validity time left')).toEqual([
     expect.stringMatching(/\| as long as .* no server loses a key that is still valid \|/),
   ]);
-  expect(placesOf(section, 'a greater fencing token')).toEqual(['It does not guarantee']);
-  // No size breaks this one, but the spec expects three clients that write to do so.
-  expect(placesOf(section, 'no write of another client')).toEqual(['It does not guarantee']);
+  // No run in this size breaks these two.
+  for (const property of ['a greater fencing token', 'no write of another client']) {
+    expect(placesOf(section, property)).toEqual([
+      expect.stringMatching(/^The spec expects these properties to be violated/),
+    ]);
+  }
+});
+
+it.each([
+  ['redlock', /^- at most one client believes that it holds the lock\. If a client freezes/],
+  ['three-phase-commit', /^- no two processes decide differently\. .*partition/],
+  ['two-phase-commit', /^- .*even if others stay down\. .*block/],
+  // Its figure shows a deliberate bug, which is no failure of Raft.
+  ['raft', /^$/],
+])('begins the failures of %s with the famous one', async (spec, first) => {
+  const protocol = specNamed(spec);
+  const selection = { sizes: ['tiny'], mutations: [] };
+  const found = await study(protocol, { spec, statesMax: 20, mutationStatesMax: 1, selection });
+  const prose = proseOf(readPage(`specs/${spec}/README.md`))!.replace(
+    /<!-- figure: (?:automata|draw) .*/g,
+    '',
+  );
+  const files = await documentation({
+    protocol,
+    study: inOrder(protocol, found, selection),
+    prose,
+  });
+  expect(/It does not guarantee:\n\n(.*)/.exec(files.get(`${spec}.md`)!)?.[1] ?? '').toMatch(first);
 });
 
 it('does not promise that two-phase commit never blocks', async () => {

@@ -10,6 +10,7 @@ import { siteSections } from '../../../src/report/pictures/header.ts';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { faultsIn } from '../../support/axe.ts';
 import { hasBrowser, launched, openContext } from '../../support/browser.ts';
+import { everySpec } from '../../support/every-spec.ts';
 import { repositoryRoot } from '../../support/read-tree.ts';
 import { fileAt, serveSite, type SiteServer } from '../../support/site-server.ts';
 
@@ -112,16 +113,16 @@ describe('the files of the site', () => {
     expect(ragged).toEqual([]);
   });
 
-  it('show Raft and Redlock with a good run, then promises, then stories and counterexamples', () => {
+  it('show Raft and Redlock with automata, a good run and stories, then promises, then counterexamples', () => {
     // Raft's counterexample goes on until the committed entry is overwritten.
     for (const [name, stories, violated] of [
       ['raft', 3, 'leaderCompleteness'],
       ['redlock', 1, 'mutualExclusion'],
     ] as const) {
       const text = readFileSync(join(site, `protocols/${name}.html`), 'utf8');
-      const [before = '', after = ''] = text.split('id="what-it-guarantees"');
-      expect(before).toContain('/good-run.');
-      expect(after.match(/<protocol-lab /g)).toHaveLength(stories);
+      const [before = '', after = ''] = text.split('id="what-does-it-guarantee"');
+      expect(before).toMatch(/\/automaton-[^]*\/good-run\./);
+      expect(text.match(/<protocol-lab /g)).toHaveLength(stories);
       expect(after).toContain(`alt="A trace: ${violated}"`);
     }
   });
@@ -364,6 +365,25 @@ describe.skipIf(!hasBrowser)('the site in a browser', () => {
     },
   );
 
+  it.each([1366, 390])(
+    'cuts off no table of a protocol at %i px, and has an outline',
+    async (width) => {
+      const { page, close } = await opened('protocols/index.html', 'light', width);
+      const cut: string[] = [];
+      for (const { id } of everySpec) {
+        await page.goto(`${server.url}protocols/${id}.html`);
+        const count = await page.evaluate<number>(`(() => {
+        for (const folded of document.querySelectorAll('details')) folded.open = true;
+        return [...document.querySelectorAll('.vp-doc table')].filter((one) => one.scrollWidth > one.clientWidth + 1).length;
+      })()`);
+        if (count > 0) cut.push(id);
+      }
+      expect(cut).toEqual([]);
+      await page.getByRole('button', { name: 'On this page' }).waitFor();
+      await close();
+    },
+  );
+
   it('opens a scaled-down picture on its own', async () => {
     const { page, close } = await opened('protocols/two-phase-commit.html', 'dark');
     const picture = page.getByRole('group', { name: 'The statechart of participant' }).first();
@@ -405,6 +425,14 @@ describe.skipIf(!hasBrowser)('the site in a browser', () => {
     ] as const) {
       await page.locator('#localsearch-input').fill(words);
       await page.locator(`#localsearch-list li:first-child a[href*="${place}"] .excerpt`).waitFor();
+    }
+    for (const [words, spec] of [
+      ['cooperative termination', 'two-phase-commit'],
+      ['commitIndex', 'raft'],
+      ['unlock all instances', 'redlock'],
+    ] as const) {
+      await page.locator('#localsearch-input').fill(words);
+      await page.locator(`#localsearch-list a[href*="protocols/${spec}"]`).first().waitFor();
     }
     await close();
   });

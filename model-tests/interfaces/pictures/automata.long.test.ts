@@ -2,12 +2,15 @@ import { defineProtocol, reply, role, send, type Protocol } from '#faultline';
 import { exploredSteps, type ExploredStepsOptions } from '#faultline/internal';
 import { describe, expect, it } from 'vitest';
 import { and, assign, createMachine, emit, type AnyStateMachine } from 'xstate';
+import { paxos } from '../../../specs/paxos/spec.ts';
 import { raft } from '../../../specs/raft/spec.ts';
 import { threePhaseCommit } from '../../../specs/three-phase-commit/spec.ts';
 import { twoPhaseCommit } from '../../../specs/two-phase-commit/spec.ts';
 import { vectorClocks } from '../../../specs/vector-clocks/spec.ts';
 import { outlineWithCode } from '../../../src/engine/statechart/chart-outline.ts';
 import { automatonOf } from '../../../src/report/pictures/chart/automaton.ts';
+import { mainSpecs } from '../../support/every-spec.ts';
+import { readPage } from '../../support/page-files.ts';
 import { faultline } from '../cli/support/faultline.ts';
 
 /** The names of the states, and each arrow as `from → to: trigger [guard] / effects`. */
@@ -44,6 +47,7 @@ describe('The automaton', () => {
         'candidate → candidate: timeout / requestVote',
         'candidate → leader: vote [isElected] / appendEntries',
         'candidate → follower: requestVote [isNewer] / vote',
+        'candidate → follower: appendEntries [matchesLog or isCurrent] / (appended)',
         'leader → follower: appendEntries [isNewer] / (appended)',
       ]),
     );
@@ -82,12 +86,36 @@ describe('The automaton', () => {
     );
   });
 
+  it('of a role with one state has the guards of its steps', () => {
+    expect(drawn(paxos, 'acceptor', { size: 'tiny' }).arrows).toEqual([
+      'listening → listening: prepare [isAbovePromise] / report the last accepted value, promise',
+      'listening → listening: accept [keepsPromise] / accepted',
+    ]);
+  });
+
+  it('names the parameters that differ from those of its size', () => {
+    const options = { size: 'tiny', parameters: { crashes: 0 } };
+    expect(drawn(twoPhaseCommit, 'coordinator', options).caption).toContain(
+      '(size tiny, crashes = 0)',
+    );
+  });
+
+  it.each(mainSpecs.map(({ id }) => id))('of each role of %s fits a slide', (id) => {
+    const paths = readPage(`specs/${id}/README.md`).match(/pictures\/automaton-\w+\.svg/g)!;
+    for (const path of paths) {
+      const [, width, height] = /width="(\d+).*?height="(\d+)/.exec(
+        readPage(`specs/${id}/${path}`),
+      )!;
+      expect([path, Number(width) <= 1280, Number(height) <= 720]).toEqual([path, true, true]);
+    }
+  });
+
   it('says whether its search has ended', () => {
     const captionWith = (statesMax: number) =>
       drawn(twoPhaseCommit, 'coordinator', { size: 'tiny', statesMax }).caption;
     expect(captionWith(100)).toContain('may lack steps');
     expect(captionWith(100_000)).toMatch(
-      /in all 8\s041 states of Two-phase commit \(size tiny\)\./,
+      /From all 8\s041 states of Two-phase commit \(size tiny\)\./,
     );
   });
 });

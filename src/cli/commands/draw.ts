@@ -2,8 +2,13 @@ import { FaultlineError } from '../../base/errors.ts';
 import { modelOf, type Model, type ModelChoices } from '../../protocol/model.ts';
 import { chartDot, chartMermaid } from '../../report/pictures/chart/formats.ts';
 import { monitorChart } from '../../report/pictures/chart/graph.ts';
-import { automatonOf, automatonPicture } from '../../report/pictures/chart/automaton.ts';
-import { isContainer, noNotes } from '../../report/pictures/chart/labels.ts';
+import {
+  automatonDot,
+  automatonMermaid,
+  automatonOf,
+  automatonPicture,
+} from '../../report/pictures/chart/automaton.ts';
+import { isContainer } from '../../report/pictures/chart/labels.ts';
 import { chartLayout, requireDrawable } from '../../report/pictures/chart/layout.ts';
 import {
   coverageOf,
@@ -117,9 +122,8 @@ async function automatonText(drawing: Drawing): Promise<Text> {
   const chart = outlineWithCode(process.chart);
   const automaton = automatonOf(drawing.explore(), role, chart, given.options.withRestarts);
   const { outline, caption } = automaton;
-  const overlay = { notes: noNotes, marks: {}, caption };
-  if (format === 'mermaid') return chartMermaid(outline, overlay);
-  if (format === 'dot') return chartDot(outline, overlay);
+  if (format === 'mermaid') return automatonMermaid(automaton);
+  if (format === 'dot') return automatonDot(automaton);
   if (format === 'svg')
     return pictureText(await automatonPicture(automaton, layoutEngine), { theme });
   const layout = await chartLayout(outline, layoutEngine);

@@ -2,17 +2,23 @@
  * The automaton of a role, as a textbook draws it: the states in which a process rests, and the whole steps between them,
  * labeled "received / sent". It comes from the steps of a search, so it has no transient states and no unused transitions.
  */
-import { getOrMake } from '../../../base/maps.ts';
+import { getOrMake, groupedBy } from '../../../base/maps.ts';
 import type { ExploredSteps, RoleStep } from '../../../check/coverage/explored-steps.ts';
-import type { ChartOutline, OutlineState } from '../../../engine/statechart/chart-outline.ts';
+import {
+  outlineWithCode,
+  type ChartOutline,
+  type OutlineState,
+} from '../../../engine/statechart/chart-outline.ts';
+import { modelOf } from '../../../protocol/model.ts';
 import { counted } from '../../text-layout.ts';
 import { changedFaultTexts, effectiveParametersText } from '../../text/model-text.ts';
 import type { Picture } from '../svg.ts';
+import { chartDot, chartMermaid } from './formats.ts';
 import type { LayoutEngine } from './graph.ts';
 import type { DrawnArrow } from './labels.ts';
-import { chartLayout } from './layout.ts';
+import { chartLayout, isDrawable } from './layout.ts';
 import { chartPicture } from './picture.ts';
-import { conditionOf } from './step-guards.ts';
+import { conditionOf, guardOfStay } from './step-guards.ts';
 
 /** An automaton in the form of a flat chart. */
 export interface Automaton {
@@ -20,6 +26,9 @@ export interface Automaton {
   /** For which model it was computed, and whether it may lack steps. */
   readonly caption: string;
 }
+
+/** What a caption says if the automaton has such an effect. */
+export const parenthesesNote = 'An effect in parentheses occurs only in some of the steps.';
 
 /** With more states than this, compound states are drawn as one, so that the picture fits a slide. */
 const statesMax = 6;
@@ -72,20 +81,35 @@ export function automatonOf(
     kind: 'compound',
     initial: idOf(paths[0]!),
   };
-  const arrows = arrowsOf(moves, chart).map((arrow) => ({
-    ...arrow,
-    source: idOf(arrow.source),
-    targets: arrow.targets.map(idOf),
-  }));
+  const mainPath = (chart.mainPath ?? []).flatMap((named) =>
+    paths
+      .filter((path) => isInside(path, named) || isInside(named, path))
+      .slice(0, 1)
+      .map(idOf),
+  );
+  const arrows = arrowsOf(moves, chart)
+    .map((arrow) => ({ ...arrow, source: idOf(arrow.source), targets: arrow.targets.map(idOf) }))
+    // The layout follows the first arrow of a state that leads on, which must not be a detour.
+    .sort((one, other) => Number(!isOn(mainPath, one)) - Number(!isOn(mainPath, other)));
   const notes = [
-    arrows.some(({ effects }) => effects.some((one) => one.startsWith('('))) &&
-      'Only some steps have an effect in parentheses.',
+    arrows.some(({ effects }) => effects.some((one) => one.startsWith('('))) && parenthesesNote,
     wanted.length < all.length && 'Restarts are left out.',
   ];
   return {
-    outline: { id: role, states: [root, ...states], arrows, mainPath: [] },
+    outline: { id: role, states: [root, ...states], arrows, mainPath },
     caption: [scopeText(explored), ...notes].filter(Boolean).join(' '),
   };
+}
+
+/** The automata of all roles that take a step. Those with one or two states, such as most servers, come last. */
+export function automataOf(explored: ExploredSteps): readonly Automaton[] {
+  // The root counts as a state.
+  const isSmall = ({ outline }: Automaton) => Number(outline.states.length <= 3);
+  return [...groupedBy(explored.model.processes, ({ role }) => role)]
+    .filter(([role]) => explored.roleSteps?.some((step) => step.role === role))
+    .map(([role, [first]]) => automatonOf(explored, role, outlineWithCode(first!.chart)))
+    .filter(({ outline }) => outline.arrows.length > 0 && isDrawable(outline))
+    .sort((one, other) => isSmall(one) - isSmall(other));
 }
 
 /** Lays out an automaton, and draws it with its caption. */
@@ -97,7 +121,21 @@ export async function automatonPicture(
   return { ...picture, title: `Automaton of ${outline.id}` };
 }
 
+/** An automaton in Mermaid, with its caption as the title. */
+export function automatonMermaid({ outline, caption }: Automaton): string {
+  return `---\ntitle: ${JSON.stringify(caption)}\n---\n${chartMermaid(outline)}`;
+}
+
+/** An automaton for Graphviz, with its caption as the label. */
+export function automatonDot({ outline, caption }: Automaton): string {
+  return chartDot(outline).replace(/\}\n$/, () => `  label=${JSON.stringify(caption)}\n}\n`);
+}
+
 const bareState = { parent: '', initial: null, tags: [], entry: [], exit: [], description: null };
+
+function isOn(path: readonly string[], { targets }: DrawnArrow): boolean {
+  return targets.some((target) => path.includes(target));
+}
 
 /** The dot shows only one start, and no messages. */
 function startNote(path: string, starts: readonly RoleStep[]): string | null {
@@ -116,18 +154,23 @@ function effectsIn(steps: readonly (readonly string[])[]): readonly string[] {
 
 function scopeText({ model, distinctStates, complete, isExplored }: ExploredSteps): string {
   const { protocol, size, mutation } = model;
-  const parameters = size === undefined ? effectiveParametersText(model) : `size ${size}`;
+  const usual = modelOf(protocol, { size }).parameters;
+  // The name of a size stands for its numbers.
+  const listed = Object.entries(model.parameters).filter(
+    ([name, value]) => value !== usual[name] || (size === undefined && Number(value) > 0),
+  );
   const choices = [
-    parameters,
+    size && `size ${size}`,
+    effectiveParametersText(model, listed),
     ...changedFaultTexts(model),
     mutation && `mutation ${mutation}`,
   ].filter(Boolean);
   const name = choices.length === 0 ? protocol.title : `${protocol.title} (${choices.join(', ')})`;
   const states = counted(distinctStates, 'state');
   if (isExplored !== true) {
-    return `"Received / sent", in the first ${states} of ${name}. The search didn't end, so the picture may lack steps.`;
+    return `Steps read "received / sent". From the first ${states} of ${name}. The search didn't end, so the picture may lack steps.`;
   }
-  return `"Received / sent", in all ${states} of ${name}${complete ? '' : ', within its bounds'}.`;
+  return `Steps read "received / sent". From all ${states} of ${name}${complete ? '' : ', within its bounds'}.`;
 }
 
 /** The steps that begin in a state to which these steps lead from a start. */
@@ -165,7 +208,7 @@ function withFewerStates(steps: readonly RoleStep[], chart: ChartOutline): reado
       to: close(step.to),
     }));
     // A state around most of the chart stays open.
-    if (2 * countOf(closed) >= statesMax) drawn = closed;
+    if (2 * countOf(closed) > statesMax) drawn = closed;
   }
   return drawn;
 }
@@ -203,8 +246,15 @@ function namesOf(states: readonly string[], chart: ChartOutline): ReadonlyMap<st
     );
     return leaf === down ? '(crashed)' : (outermost?.description ?? outermost?.key ?? leaf);
   };
-  // The states of parallel regions need their paths.
-  const names = states.map((state) => (state.includes(', ') ? state : nameOf(state)));
+  // The states of parallel regions need their paths. A region that never moves is left out.
+  const isConstant = (leaf: string) =>
+    states.length > 1 && states.every((state) => state === down || isInside(state, leaf));
+  const names = states.map((state) => {
+    const regions = state.split(', ');
+    return regions.length > 1
+      ? regions.filter((leaf) => !isConstant(leaf)).join(', ')
+      : nameOf(state);
+  });
   const isUnique = (name: string) => names.indexOf(name) === names.lastIndexOf(name);
   return new Map(
     states.map((state, at) => [state, isUnique(names[at]!) || state === down ? names[at]! : state]),
@@ -216,20 +266,31 @@ interface Outcome {
   readonly from: string;
   readonly to: string;
   readonly trigger: string;
+  /** The guard that all steps have passed, if the role has only one state. */
+  readonly rule: string | null;
   readonly steps: RoleStep[];
 }
 
-/** One arrow for all triggers that have the same states, guard and effects. A step without any effect to show has none. */
+/**
+ * One arrow for all triggers that have the same states, guard and effects. A step that stays in its state has no guard, and
+ * without an effect no arrow. The exception is a role with only one state, whose guards are all that there is to see.
+ */
 function arrowsOf(steps: readonly RoleStep[], chart: ChartOutline): readonly DrawnArrow[] {
   const outcomes = new Map<string, Outcome>();
-  for (const step of steps) {
+  const hasOneState = steps.every(({ from, to }) => from === to || from === down);
+  const placeOf = ({ transitions }: RoleStep) =>
+    chart.arrows.findIndex(({ name }) => name === transitions[0]);
+  // The guards of one state read as alternatives, so they keep the order of the chart.
+  const ordered = hasOneState
+    ? steps.toSorted((one, other) => placeOf(one) - placeOf(other))
+    : steps;
+  for (const step of ordered) {
     const { from, to, trigger } = step;
-    getOrMake(outcomes, JSON.stringify([from, to, trigger]), () => ({
-      from,
-      to,
-      trigger,
-      steps: [],
-    })).steps.push(step);
+    const rule = hasOneState && from === to ? guardOfStay(step, chart) : null;
+    const outcome = { from, to, trigger, rule };
+    getOrMake(outcomes, JSON.stringify(outcome), () => ({ ...outcome, steps: [] })).steps.push(
+      step,
+    );
   }
   const descriptions = new Map(chart.arrows.map(({ name, description }) => [name, description]));
   const arrows = new Map<string, DrawnArrow>();
@@ -238,13 +299,13 @@ function arrowsOf(steps: readonly RoleStep[], chart: ChartOutline): readonly Dra
     const rivals = steps.filter(
       (step) => step.from === from && step.trigger === trigger && step.to !== to,
     );
-    const guard = from === to ? null : conditionOf(outcome.steps, rivals, chart);
+    const guard = from === to ? outcome.rule : conditionOf(outcome.steps, rivals, chart);
     const rulesOf = ({ transitions }: RoleStep) =>
       transitions
         .flatMap((name) => descriptions.get(name) ?? [])
         .filter((rule) => guard?.includes(rule) !== true);
     const effects = effectsIn(outcome.steps.map((step) => [...rulesOf(step), ...step.sent]));
-    if (from === to && effects.length === 0) continue;
+    if (from === to && effects.length === 0 && !hasOneState) continue;
     const key = JSON.stringify([from, to, guard, effects]);
     const triggers = [arrows.get(key)?.trigger ?? [], trigger].flat().join(', ');
     arrows.set(key, {

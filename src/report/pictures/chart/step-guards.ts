@@ -32,6 +32,10 @@ export function conditionOf(
     ({ isTrue, transition }) =>
       !isTrue && transition.targets.length + transition.effects.length === 0,
   );
+  if (main !== undefined && rivals.length + idle.length === 0) {
+    const spare = spareTests(main, chart);
+    return spare && joined([main, ...spare], 'or');
+  }
   const chosen = new Set([...idle, ...(main === undefined ? [] : [main])]);
   for (const tests of others) {
     if ([...chosen].some((test) => excludes(test, tests))) continue;
@@ -49,28 +53,52 @@ export function conditionOf(
 }
 
 /** The guards that a step has tried, in order: before each transition, the alternatives above it have failed. */
-function testsIn({ transitions }: RoleStep, { arrows }: ChartOutline): readonly Test[] {
+function testsIn({ transitions }: RoleStep, chart: ChartOutline): readonly Test[] {
   const tests = transitions.flatMap((name) => {
-    const taken = arrows.find((arrow) => arrow.name === name);
+    const taken = chart.arrows.find((arrow) => arrow.name === name);
     if (taken === undefined) return [];
-    const alternatives = arrows.filter(
-      ({ source, kind, trigger }) =>
-        source === taken.source && kind === taken.kind && trigger === taken.trigger,
-    );
-    // The description of a transition without alternatives says what it does, and not when.
-    const isChoice = alternatives.length > 1 || taken.kind === 'always';
-    return alternatives.slice(0, alternatives.indexOf(taken) + 1).flatMap((transition) => {
-      const { guard, names, description } = transition;
-      if (guard === null) return [];
-      return {
-        guard: (isChoice ? description : null) ?? names?.guard ?? guard,
-        isTrue: transition === taken,
-        transition,
-      };
-    });
+    const alternatives = alternativesOf(taken, chart);
+    return alternatives
+      .slice(0, alternatives.indexOf(taken) + 1)
+      .flatMap((transition) => testOf(transition, transition === taken, chart) ?? []);
   });
   // A step can try a guard again, with another result.
   return tests.filter((test, at) => tests.findIndex(({ guard }) => guard === test.guard) === at);
+}
+
+/**
+ * The guards of the next alternatives that lead to the same state. A small model may never need them.
+ *
+ * @returns Null if one of them has no guard.
+ */
+function spareTests({ transition }: Test, chart: ChartOutline): readonly Test[] | null {
+  const alternatives = alternativesOf(transition, chart);
+  const later = alternatives.slice(alternatives.indexOf(transition) + 1);
+  const end = later.findIndex(({ targets }) => targets.join() !== transition.targets.join());
+  const tests = later.slice(0, end < 0 ? undefined : end).map((one) => testOf(one, true, chart));
+  return tests.every((test) => test !== undefined) ? tests : null;
+}
+
+/** A transition and the others of its state for the same event, in order. */
+function alternativesOf(transition: OutlineArrow, chart: ChartOutline): readonly OutlineArrow[] {
+  return chart.arrows.filter(
+    ({ source, kind, trigger }) =>
+      source === transition.source && kind === transition.kind && trigger === transition.trigger,
+  );
+}
+
+/** Undefined for a transition without a guard. */
+function testOf(transition: OutlineArrow, isTrue: boolean, chart: ChartOutline): Test | undefined {
+  const { guard, names, description, kind } = transition;
+  if (guard === null) return undefined;
+  // The description of a transition without alternatives says what it does, and not when.
+  const isChoice = kind === 'always' || alternativesOf(transition, chart).length > 1;
+  return { guard: (isChoice ? description : null) ?? names?.guard ?? guard, isTrue, transition };
+}
+
+/** The guard of a step that stays in its state: the first one that it has passed. Null if it has passed none. */
+export function guardOfStay(step: RoleStep, chart: ChartOutline): string | null {
+  return testsIn(step, chart).find(({ isTrue }) => isTrue)?.guard ?? null;
 }
 
 /** The passed guard that says most: the last one that a rival hasn't passed, or without rivals the first one that leads to a state. */

@@ -1,0 +1,68 @@
+/** The automata with which the page of a protocol opens. */
+import { exploredSteps, type ExploredSteps } from '../check/coverage/explored-steps.ts';
+import { optionsIn } from '../protocol/groups.ts';
+import type { Protocol } from '../protocol/protocol.ts';
+import { automataOf, automatonPicture } from '../report/pictures/chart/automaton.ts';
+import { pictureText } from '../report/pictures/svg.ts';
+import { choicesOf } from '../traces/files/link.ts';
+import { loadEngine, marked } from './figures.ts';
+import { image, joined, type Part } from './markdown.ts';
+import { settingsIn, type FigureSources } from './readme-figures.ts';
+import { fileName, type Study } from './study.ts';
+
+/** The sentence that introduces the automata of a protocol. */
+export const automataLegend =
+  'A process rests in these states. An arrow says what it receives, and after the slash what it sends:';
+
+/** The search for the automata can't be interrupted, so it must be short. */
+const statesMax = 200_000;
+
+/**
+ * Draws the automaton of each role. Undefined if the study knows no steps.
+ *
+ * @param options - The options of `draw` with which a README has chosen the model.
+ */
+export async function automataFigures(
+  { protocol, study, keep }: FigureSources,
+  options: readonly string[] | undefined,
+): Promise<Part> {
+  const explored =
+    options === undefined
+      ? richestSteps(protocol, study)
+      : chosenSteps(protocol, options, study.steps);
+  if (explored === undefined) return undefined;
+  const engine = await loadEngine();
+  const pictures: string[] = [];
+  for (const automaton of automataOf(explored)) {
+    const role = automaton.outline.id;
+    const svg = marked(pictureText(await automatonPicture(automaton, engine)));
+    pictures.push(
+      image(`The automaton of ${role}`, keep(`${fileName(`automaton-${role}`)}.svg`, svg)),
+    );
+  }
+  return pictures.length === 0 ? undefined : joined(automataLegend, ...pictures);
+}
+
+/** The steps of the model that some options of `draw` choose. A size whose search has ended isn't searched again. */
+export function chosenSteps(
+  protocol: Protocol,
+  options: readonly string[],
+  known: readonly ExploredSteps[] = [],
+): ExploredSteps {
+  const isOfSize = ({ model }: ExploredSteps) => options.join(' ') === `--size ${model.size}`;
+  return (
+    known.find((steps) => steps.isExplored === true && isOfSize(steps)) ??
+    exploredSteps(protocol, { ...choicesOf(protocol, settingsIn(protocol, options)), statesMax })
+  );
+}
+
+/** The size with the most kinds of steps. It has no options and its search has ended, if there is such a size. */
+function richestSteps(protocol: Protocol, { steps }: Study): ExploredSteps | undefined {
+  const isCore = ({ model }: ExploredSteps) => optionsIn(protocol, model.parameters).length === 0;
+  return steps.toSorted(
+    (one, other) =>
+      Number(isCore(other)) - Number(isCore(one)) ||
+      Number(other.isExplored === true) - Number(one.isExplored === true) ||
+      (other.roleSteps?.length ?? 0) - (one.roleSteps?.length ?? 0),
+  )[0];
+}
