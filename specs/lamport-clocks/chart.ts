@@ -86,7 +86,7 @@ export const process = setup({
   initial: 'idle',
   on: {
     request: {
-      description: 'max(clock, timestamp) + 1',
+      description: 'max(clock, stamp) + 1, enqueue',
       actions: [
         withEvent('advanceClockPast'),
         withEvent('observeReceipt'),
@@ -95,7 +95,7 @@ export const process = setup({
       ],
     },
     acknowledgement: {
-      description: 'max(clock, timestamp) + 1',
+      description: 'max(clock, stamp) + 1',
       actions: [
         withEvent('advanceClockPast'),
         withEvent('observeReceipt'),
@@ -103,7 +103,7 @@ export const process = setup({
       ],
     },
     release: {
-      description: 'max(clock, timestamp) + 1',
+      description: 'max(clock, stamp) + 1, dequeue',
       actions: [
         withEvent('advanceClockPast'),
         withEvent('observeReceipt'),
@@ -115,7 +115,7 @@ export const process = setup({
     idle: {
       on: {
         want: {
-          description: 'clock + 1',
+          description: 'clock + 1, enqueue',
           guard: 'hasMoreRounds',
           target: 'requesting',
           actions: ['countRound', 'advanceClock', 'observe', 'queueOwnRequest', 'sendRequest'],
@@ -129,7 +129,7 @@ export const process = setup({
     critical: {
       on: {
         exit: {
-          description: 'clock + 1',
+          description: 'clock + 1, dequeue',
           target: 'idle',
           actions: ['advanceClock', 'observe', 'removeOwnRequest', 'sendRelease'],
         },

@@ -80,6 +80,7 @@ export const proposer = setup({
       entry: ['startBallot', 'prepare'],
       on: {
         promise: {
+          description: 'adopt the value with the highest ballot',
           guard: withEvent('isUnseen'),
           actions: [withEvent('recordPromise'), withEvent('adoptHighest')],
         },
@@ -135,7 +136,7 @@ export const acceptor = setup({
     listening: {
       on: {
         prepare: {
-          description: 'report the last accepted value',
+          description: 'look up the last accepted proposal',
           guard: withEvent('isAbovePromise'),
           actions: [withEvent('recordPromise'), 'promise'],
         },
@@ -192,7 +193,7 @@ export const learner = setup({
       on: {
         accepted: [
           {
-            description: 'completes a majority: learn the value',
+            description: 'a majority has accepted this ballot',
             guard: and(['isUnseen', 'completesMajority']),
             actions: ['recordVote', 'learn'],
           },

@@ -22,7 +22,12 @@ export const server = replication.createMachine({
   on: {
     // "RequestVote RPC"
     requestVote: [
-      { guard: 'isNewer', target: '.follower', actions: ['adoptTerm', 'reprocess'] },
+      {
+        description: 'higher term',
+        guard: 'isNewer',
+        target: '.follower',
+        actions: ['adoptTerm', 'reprocess'],
+      },
       // Rule 2: grant the vote if it is still free, and the candidate's log is up-to-date.
       { guard: 'mayVote', actions: ['vote', { type: 'answerVote', params: true }] },
       // Rule 1: refuse an old term. This line only replies: `mayVote` requires the current term itself.
@@ -30,17 +35,28 @@ export const server = replication.createMachine({
     ],
     // "AppendEntries RPC". Entering `follower` restarts the election timer, and ends a candidacy.
     appendEntries: [
-      { guard: 'isNewer', target: '.follower', actions: ['adoptTerm', 'reprocess'] },
+      {
+        description: 'higher term',
+        guard: 'isNewer',
+        target: '.follower',
+        actions: ['adoptTerm', 'reprocess'],
+      },
       // Rule 1: refuse an old term. This line only replies: `matchesLog` requires the current term itself.
       { guard: 'isStale', actions: 'refuseAppend' },
       // Rules 3 to 5, if the log matches: delete conflicting entries, append the new ones, and advance commitIndex.
       {
+        description: 'from the current leader',
         guard: 'matchesLog',
         target: '.follower',
         actions: ['append', 'updateCommitIndex', 'answerAppended'],
       },
       // Rule 2: the term is current, but the log didn't match. It lacks the entry before the new ones.
-      { guard: 'isCurrent', target: '.follower', actions: 'refuseAppend' },
+      {
+        description: 'from the current leader',
+        guard: 'isCurrent',
+        target: '.follower',
+        actions: 'refuseAppend',
+      },
     ],
     vote: { guard: 'isNewer', target: '.follower', actions: 'adoptTerm' },
     appended: { guard: 'isNewer', target: '.follower', actions: 'adoptTerm' },
@@ -58,6 +74,7 @@ export const server = replication.createMachine({
       on: { vote: { guard: 'isGranted', actions: 'recordVote' } },
       // With the votes of a majority, become the leader and send the first heartbeats.
       always: {
+        description: 'majority of votes',
         guard: 'isElected',
         target: 'leader',
         actions: ['becomeLeader', 'observeElected', 'replicate'],

@@ -56,7 +56,7 @@ export const coordinator = setup({
         yes: { actions: withEvent('recordReply') },
         no: 'aborted',
       },
-      always: { guard: 'allAnswered', target: 'preCommitted' },
+      always: { description: 'all voted yes', guard: 'allAnswered', target: 'preCommitted' },
       after: { voteTimeout: 'aborted' },
     },
     // All votes are yes, but no process commits before all participants that are up know this. The timer waits for the
@@ -67,7 +67,11 @@ export const coordinator = setup({
       states: {
         counting: {
           on: { ack: { actions: withEvent('recordReply') } },
-          always: { guard: 'allAnswered', target: '#coordinator.committed' },
+          always: {
+            description: 'all acked or are down',
+            guard: 'allAnswered',
+            target: '#coordinator.committed',
+          },
           after: { ackTimeout: { target: 'counting', reenter: true, actions: 'suspectFirst' } },
         },
       },
@@ -220,7 +224,7 @@ const following = createStateConfig({
     leaderless: {
       entry: 'suspectLeader',
       always: [
-        { guard: 'isFirst', target: '#participant.leading' },
+        { description: 'all before it are down', guard: 'isFirst', target: '#participant.leading' },
         { guard: 'isPreCommitted', target: 'preCommitted' },
         { target: 'waiting' },
       ],
@@ -256,13 +260,18 @@ const leading = createStateConfig({
     // The rules TR1, TR2, TR4 and TR3 of the termination protocol, in this order.
     terminating: {
       always: [
-        { guard: { type: 'hasSeen', params: 'aborted' }, target: '#participant.aborted.leading' },
         {
+          description: 'one has aborted',
+          guard: { type: 'hasSeen', params: 'aborted' },
+          target: '#participant.aborted.leading',
+        },
+        {
+          description: 'one has committed',
           guard: { type: 'hasSeen', params: 'committed' },
           target: '#participant.committed.leading',
         },
         { guard: { type: 'hasSeen', params: 'preCommitted' }, target: 'preCommitting' },
-        { target: '#participant.aborted.leading' },
+        { description: 'all are uncertain', target: '#participant.aborted.leading' },
       ],
     },
     preCommitting: {
@@ -271,7 +280,11 @@ const leading = createStateConfig({
     },
     counting: {
       on: { ack: { actions: withEvent('recordReply') } },
-      always: { guard: 'allAnswered', target: '#participant.committed.leading' },
+      always: {
+        description: 'all acked or are down',
+        guard: 'allAnswered',
+        target: '#participant.committed.leading',
+      },
       after: { answerTimeout: { target: 'counting', reenter: true, actions: 'suspectFirst' } },
     },
   },

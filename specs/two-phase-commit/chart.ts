@@ -89,7 +89,7 @@ export const coordinator = setup({
         decisionRequest: { actions: 'answerCommit' },
         ack: { actions: withEvent('recordAck') },
       },
-      always: { guard: 'isSettled', target: 'done' },
+      always: { description: 'all have acknowledged', guard: 'isSettled', target: 'done' },
     },
     // It has decided to abort. It logs this decision first, too.
     aborted: {
@@ -99,7 +99,7 @@ export const coordinator = setup({
         decisionRequest: { actions: 'answerAbort' },
         ack: { actions: withEvent('recordAck') },
       },
-      always: { guard: 'isSettled', target: 'done' },
+      always: { description: 'all have acknowledged', guard: 'isSettled', target: 'done' },
     },
     // Every participant has logged the decision, so a late question needs no reply.
     done: { tags: 'decided', on: { decisionRequest: {} } },

@@ -61,12 +61,12 @@ export const process = setup({
   }),
   on: {
     act: {
-      description: 'add 1 to its own component',
+      description: 'add 1 to its own component of the clock',
       guard: 'hasMoreRounds',
       actions: ['countRound', 'countEvent', { type: 'logEvent', params: { sentBy: null } }],
     },
     send: {
-      description: 'add 1 to its own component',
+      description: 'add 1 to its own component of the clock',
       guard: 'hasMoreRounds',
       actions: [
         'countRound',
@@ -76,7 +76,7 @@ export const process = setup({
       ],
     },
     message: {
-      description: 'take the maximum of each component, then add 1 to its own',
+      description: 'take the maximum of both clocks in each component, then add 1 to its own',
       actions: [withEvent('merge'), 'countEvent', withEvent('logEvent')],
     },
   },

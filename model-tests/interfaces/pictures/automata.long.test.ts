@@ -43,12 +43,12 @@ describe('The automaton', () => {
     expect(states).toEqual(['follower', 'candidate', 'leader']);
     expect(arrows).toEqual(
       expect.arrayContaining([
-        'follower → candidate: timeout / requestVote',
-        'candidate → candidate: timeout / requestVote',
-        'candidate → leader: vote [isElected] / appendEntries',
-        'candidate → follower: requestVote [isNewer] / vote',
-        'candidate → follower: appendEntries [matchesLog or isCurrent] / (appended)',
-        'leader → follower: appendEntries [isNewer] / (appended)',
+        'follower → candidate: electionTimeout / requestVote',
+        'candidate → candidate: electionTimeout or after retry / requestVote',
+        'candidate → leader: vote [majority of votes] / appendEntries',
+        'candidate → follower: requestVote [higher term] / vote',
+        'candidate → follower: appendEntries [from the current leader] / (appended)',
+        'leader → follower: appendEntries [higher term] / (appended)',
       ]),
     );
     expect(arrows.filter((arrow) => /^(follower → leader|leader → candidate)/.test(arrow))).toEqual(
@@ -67,6 +67,9 @@ describe('The automaton', () => {
       'waiting',
     ]);
     expect(arrows).toContain('waiting → preCommitted: preCommit / ack');
+    expect(arrows).toContain(
+      'leading → aborted: stateReport or answerTimeout [one has aborted or all are uncertain] / abort',
+    );
   });
 
   it('has restarts only on request', () => {
@@ -82,13 +85,13 @@ describe('The automaton', () => {
 
   it('states the rule of a clock by its description', () => {
     expect(drawn(vectorClocks, 'process', { size: 'tiny' }).arrows).toContain(
-      'process → process: message / take the maximum of each component, then add 1 to its own',
+      'process → process: message / take the maximum of both clocks in each component, then add 1 to its own',
     );
   });
 
   it('of a role with one state has the guards of its steps', () => {
     expect(drawn(paxos, 'acceptor', { size: 'tiny' }).arrows).toEqual([
-      'listening → listening: prepare [isAbovePromise] / report the last accepted value, promise',
+      'listening → listening: prepare [isAbovePromise] / look up the last accepted proposal, send promise',
       'listening → listening: accept [keepsPromise] / accepted',
     ]);
   });
@@ -96,7 +99,7 @@ describe('The automaton', () => {
   it('names the parameters that differ from those of its size', () => {
     const options = { size: 'tiny', parameters: { crashes: 0 } };
     expect(drawn(twoPhaseCommit, 'coordinator', options).caption).toContain(
-      '(size tiny, crashes = 0)',
+      'participants, size tiny, crashes = 0)',
     );
   });
 
@@ -115,7 +118,7 @@ describe('The automaton', () => {
       drawn(twoPhaseCommit, 'coordinator', { size: 'tiny', statesMax }).caption;
     expect(captionWith(100)).toContain('may lack steps');
     expect(captionWith(100_000)).toMatch(
-      /From all 8\s041 states of Two-phase commit \(size tiny\)\./,
+      /From all 8\s041 states of Two-phase commit \(1 coordinator, 2 participants, size tiny\)\./,
     );
   });
 });

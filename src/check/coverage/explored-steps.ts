@@ -43,7 +43,7 @@ export interface RoleStep {
   readonly role: string;
   /** What causes it. A receipt is the delivery of a message. */
   readonly cause: 'start' | 'restart' | 'receipt' | 'local';
-  /** The type of the message or stimulus, the answer of an actor, `timeout`, `start` or `restart`. */
+  /** The type of the message or stimulus, the answer of an actor, a timer such as `voteTimeout` or `after ttl`, `start` or `restart`. */
   readonly trigger: string;
   /** The paths of the active states before and after it, separated by commas. For a start, both are the same. */
   readonly from: string;
@@ -308,7 +308,10 @@ function causeOf(action: Action | undefined): Pick<RoleStep, 'cause' | 'trigger'
   if (action.kind === 'stimulus') return { cause: 'local', trigger: action.event.type };
   if (action.kind === 'answer')
     return { cause: 'local', trigger: `${action.actor} ${action.outcome}` };
-  return action.kind === 'timeout' ? { cause: 'local', trigger: 'timeout' } : undefined;
+  if (action.kind !== 'timeout') return undefined;
+  // A timer is called like its delay, which may be a number, and perhaps also like its state.
+  const name = /^[A-Z_a-z]\w*/.exec(action.timer)?.[0] ?? 'timeout';
+  return { cause: 'local', trigger: /timeout$/i.test(name) ? name : `after ${name}` };
 }
 
 function effectsOf({

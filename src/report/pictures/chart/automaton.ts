@@ -18,7 +18,7 @@ import type { LayoutEngine } from './graph.ts';
 import type { DrawnArrow } from './labels.ts';
 import { chartLayout, isDrawable } from './layout.ts';
 import { chartPicture } from './picture.ts';
-import { conditionOf, guardOfStay } from './step-guards.ts';
+import { conditionOf, guardOfStay, rulesOf } from './step-guards.ts';
 
 /** An automaton in the form of a flat chart. */
 export interface Automaton {
@@ -92,7 +92,8 @@ export function automatonOf(
     // The layout follows the first arrow of a state that leads on, which must not be a detour.
     .sort((one, other) => Number(!isOn(mainPath, one)) - Number(!isOn(mainPath, other)));
   const notes = [
-    arrows.some(({ effects }) => effects.some((one) => one.startsWith('('))) && parenthesesNote,
+    arrows.some(({ effects }) => effects.some((one) => /^(?:send )?\(/.test(one))) &&
+      parenthesesNote,
     wanted.length < all.length && 'Restarts are left out.',
   ];
   return {
@@ -155,17 +156,18 @@ function effectsIn(steps: readonly (readonly string[])[]): readonly string[] {
 function scopeText({ model, distinctStates, complete, isExplored }: ExploredSteps): string {
   const { protocol, size, mutation } = model;
   const usual = modelOf(protocol, { size }).parameters;
-  // The name of a size stands for its numbers.
-  const listed = Object.entries(model.parameters).filter(
-    ([name, value]) => value !== usual[name] || (size === undefined && Number(value) > 0),
+  const processes = [...groupedBy(model.processes, ({ role }) => role)].map(([role, { length }]) =>
+    counted(length, role),
   );
+  const listed = Object.entries(model.parameters).filter(([name, value]) => value !== usual[name]);
   const choices = [
+    ...processes,
     size && `size ${size}`,
     effectiveParametersText(model, listed),
     ...changedFaultTexts(model),
     mutation && `mutation ${mutation}`,
   ].filter(Boolean);
-  const name = choices.length === 0 ? protocol.title : `${protocol.title} (${choices.join(', ')})`;
+  const name = `${protocol.title} (${choices.join(', ')})`;
   const states = counted(distinctStates, 'state');
   if (isExplored !== true) {
     return `Steps read "received / sent". From the first ${states} of ${name}. The search didn't end, so the picture may lack steps.`;
@@ -292,7 +294,6 @@ function arrowsOf(steps: readonly RoleStep[], chart: ChartOutline): readonly Dra
       step,
     );
   }
-  const descriptions = new Map(chart.arrows.map(({ name, description }) => [name, description]));
   const arrows = new Map<string, DrawnArrow>();
   for (const outcome of outcomes.values()) {
     const { from, to, trigger } = outcome;
@@ -300,14 +301,12 @@ function arrowsOf(steps: readonly RoleStep[], chart: ChartOutline): readonly Dra
       (step) => step.from === from && step.trigger === trigger && step.to !== to,
     );
     const guard = from === to ? outcome.rule : conditionOf(outcome.steps, rivals, chart);
-    const rulesOf = ({ transitions }: RoleStep) =>
-      transitions
-        .flatMap((name) => descriptions.get(name) ?? [])
-        .filter((rule) => guard?.includes(rule) !== true);
-    const effects = effectsIn(outcome.steps.map((step) => [...rulesOf(step), ...step.sent]));
+    const rules = effectsIn(outcome.steps.map((step) => rulesOf(step, chart)));
+    const sent = effectsIn(outcome.steps.map((step) => step.sent));
+    const effects = [...rules, ...sent.map((type) => (rules.length > 0 ? `send ${type}` : type))];
     if (from === to && effects.length === 0 && !hasOneState) continue;
     const key = JSON.stringify([from, to, guard, effects]);
-    const triggers = [arrows.get(key)?.trigger ?? [], trigger].flat().join(', ');
+    const triggers = [arrows.get(key)?.trigger ?? [], trigger].flat().join(' or ');
     arrows.set(key, {
       name: `${from} → ${to} on ${triggers}`,
       kind: 'event',

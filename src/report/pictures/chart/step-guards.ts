@@ -4,8 +4,10 @@ import type { ChartOutline, OutlineArrow } from '../../../engine/statechart/char
 
 /** A guard, and its result in a step. */
 interface Test {
-  /** Its name, or the description of its alternative. */
+  /** Its name. The last alternative needs no guard, and then has the name of its transition. */
   readonly guard: string;
+  /** Its name, or the description of its alternative. */
+  readonly text: string;
   readonly isTrue: boolean;
   readonly transition: OutlineArrow;
 }
@@ -42,14 +44,21 @@ export function conditionOf(
     const needed = common.findLast((test) => excludes(test, tests));
     if (needed !== undefined) chosen.add(needed);
   }
-  if (chosen.size > 0)
-    return joined(
-      common.filter((test) => chosen.has(test)),
-      'and',
-    );
+  const decides =
+    main !== undefined || others.every((tests) => [...chosen].some((one) => excludes(one, tests)));
   // Several guards can lead to the same state.
   const alternatives = own.flatMap((tests) => mainTest(tests, others) ?? []);
-  return alternatives.length === own.length ? joined(alternatives, 'or') : null;
+  if ((chosen.size === 0 || !decides) && alternatives.length === own.length)
+    return joined(alternatives, 'or');
+  const tests = common.filter((test) => chosen.has(test));
+  return tests.length === 0 ? null : joined(tests, 'and');
+}
+
+/** What the descriptions of a step's transitions say that it does. Those that state a condition are left out. */
+export function rulesOf({ transitions }: RoleStep, chart: ChartOutline): readonly string[] {
+  return chart.arrows
+    .filter((arrow) => transitions.includes(arrow.name) && !isChoice(arrow, chart))
+    .flatMap(({ description }) => description ?? []);
 }
 
 /** The guards that a step has tried, in order: before each transition, the alternatives above it have failed. */
@@ -87,18 +96,23 @@ function alternativesOf(transition: OutlineArrow, chart: ChartOutline): readonly
   );
 }
 
-/** Undefined for a transition without a guard. */
+/** Whether the description of a transition says when it is taken. Without alternatives, it says what the transition does. */
+function isChoice(transition: OutlineArrow, chart: ChartOutline): boolean {
+  const { kind, guard } = transition;
+  return (kind === 'always' && guard !== null) || alternativesOf(transition, chart).length > 1;
+}
+
+/** Undefined for a transition without a condition. */
 function testOf(transition: OutlineArrow, isTrue: boolean, chart: ChartOutline): Test | undefined {
-  const { guard, names, description, kind } = transition;
-  if (guard === null) return undefined;
-  // The description of a transition without alternatives says what it does, and not when.
-  const isChoice = kind === 'always' || alternativesOf(transition, chart).length > 1;
-  return { guard: (isChoice ? description : null) ?? names?.guard ?? guard, isTrue, transition };
+  const { guard, names, description, name } = transition;
+  const text = (isChoice(transition, chart) ? description : null) ?? names?.guard ?? guard;
+  if (text === null) return undefined;
+  return { guard: names?.guard ?? guard ?? name, text, isTrue, transition };
 }
 
 /** The guard of a step that stays in its state: the first one that it has passed. Null if it has passed none. */
 export function guardOfStay(step: RoleStep, chart: ChartOutline): string | null {
-  return testsIn(step, chart).find(({ isTrue }) => isTrue)?.guard ?? null;
+  return testsIn(step, chart).find(({ isTrue }) => isTrue)?.text ?? null;
 }
 
 /** The passed guard that says most: the last one that a rival hasn't passed, or without rivals the first one that leads to a state. */
@@ -124,10 +138,14 @@ function excludes(test: Test, other: readonly Test[]): boolean {
 }
 
 function joined(tests: readonly Test[], word: 'and' | 'or'): string {
-  const distinct = [...new Map(tests.map((test) => [test.guard, test])).values()];
-  const texts = distinct.map(({ guard, isTrue }) => {
-    const isSimple = /^[\w$.]+(?:\([^()]*\))?$/.test(guard) || (isTrue && distinct.length === 1);
-    return `${isTrue ? '' : 'not '}${isSimple ? guard : `(${guard})`}`;
+  const distinct = [
+    ...new Map(tests.map((test) => [`${test.isTrue} ${test.text}`, test])).values(),
+  ];
+  const texts = distinct.map(({ text, isTrue }) => {
+    const isName = /^[\w$.]+(?:\([^()]*\))?$/.test(text);
+    const isPhrase = /^[\w ]+$/.test(text) && !/\b(?:and|or|not)\b/.test(text);
+    const isSimple = isName || (isTrue && (isPhrase || distinct.length === 1));
+    return `${isTrue ? '' : 'not '}${isSimple ? text : `(${text})`}`;
   });
   return texts.join(` ${word} `);
 }
