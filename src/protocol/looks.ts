@@ -153,7 +153,7 @@ export interface LookCell {
   readonly note?: string | undefined;
   /** By default, the hue of its owner, or else of the process. */
   readonly color?: LookColor | undefined;
-  /** Solid if true, else dashed. */
+  /** Solid if true, else dashed. In a log, it means that this process knows the entry to be committed. */
   readonly isSettled?: boolean | undefined;
   /** The text of the entry that this one has overwritten. It is struck out before the cell's own. */
   readonly replaces?: string | undefined;

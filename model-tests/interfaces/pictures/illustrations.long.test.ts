@@ -49,7 +49,8 @@ describe("figure 8 of Raft's paper", () => {
     expect(chips.map(({ text, entry }) => [text, entry?.note, entry?.isSettled])).toEqual([
       ['a', '1', true],
       ['b', '2', false],
-      ['a', '1', true],
+      // server3 hasn't heard of the commit.
+      ['a', '1', false],
     ]);
     expect(pages.map(({ height }) => height <= pageHeight)).toEqual([true]);
   });

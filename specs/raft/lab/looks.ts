@@ -161,14 +161,13 @@ export function serverLook(
   texts: readonly string[],
   replaced: readonly (string | undefined)[] = [],
 ): ProcessLook {
-  const { currentTerm, votesGranted, servers, log } = server.context;
-  const committed = committedIn(run);
+  const { currentTerm, votesGranted, servers, log, commitIndex } = server.context;
   const items = log.map((entry, at) => ({
     text: texts[at],
     note: String(entry.term),
     color: entry.term,
-    // An entry is committed from the moment its leader commits it, even if this server hasn't heard of it.
-    isSettled: committed.has(JSON.stringify([at, entry])),
+    // A follower learns of a commit later than its leader, and a restarted server has forgotten it.
+    isSettled: at < commitIndex,
     replaces: replaced[at],
   }));
   const votes = server.matches('candidate')

@@ -98,13 +98,16 @@ const thingsOf = memoize((step: Step) => drawingOf(step).things);
  * @param place - Where the picture has the note of an entry, such as its term.
  */
 export function logNote({ path }: Step, place = 'on top'): string {
-  const log = path
+  const [owned] = path
     .flatMap(({ looks }) => Object.values(looks.processes))
-    .flatMap((look) => withPrimitives(look).cells ?? [])
-    .find(({ kind, items }) => kind === 'log' && items.length > 0);
-  if (log === undefined) return '';
+    .flatMap((look) => [withPrimitives(look).cells ?? []].flat().map((log) => ({ look, log })))
+    .filter(({ log }) => log.kind === 'log' && log.items.length > 0);
+  if (owned === undefined) return '';
+  const { look, log } = owned;
   const note = log.noteLabel === undefined ? '' : `, with its ${log.noteLabel} ${place}`;
-  return `Each box is an entry of a log${note}. A filled box is committed.`;
+  // The log of a group stands for the logs of all its replicas.
+  const filled = look.group === undefined ? 'its process knows that it is' : 'it is';
+  return `A box is a log entry${note}. It is filled if ${filled} committed.`;
 }
 
 /** A remark without a position. */
