@@ -11,13 +11,23 @@ export function slideTexts(svg: string) {
   return {
     size: /viewBox="0 0 ([^"]*)"/.exec(svg)?.[1],
     title: titleLines.map(({ text }) => text).join(' '),
-    fontSizeMin: Math.min(...texts.map(({ height }) => height)),
+    fontSizeMin: Math.min(...texts.map(({ size }) => size)),
     scenes: svg
       .split('<g data-scene')
       .slice(1)
       .map((part) => textsIn(part).flatMap(({ kind, text }) => (kind === '' ? text : []))),
     collisions: collisions.map(({ text }) => text),
   };
+}
+
+/** The messages of each scene of a slide: their name, and what becomes of each arrow. */
+export function slideMessages(svg: string): readonly (readonly string[])[] {
+  const inGroup = (group: string) => {
+    const fates = [...group.matchAll(/class="arrow (\w+)"/g)].map(([, fate]) => fate);
+    return `${textsIn(group)[0]?.text}: ${fates.join(' ')}`;
+  };
+  const scenes = svg.split('<g data-scene').slice(1);
+  return scenes.map((scene) => scene.split('<g class="messages"').slice(1).map(inGroup));
 }
 
 type Text = ReturnType<typeof textsIn>[number];
@@ -36,6 +46,14 @@ function textsIn(svg: string) {
     );
     const left = valueOf('text-anchor') === 'middle' ? x - width / 2 : x;
     const box = { x: left, y: y - 0.8 * height, width, height };
-    return { ...box, kind: valueOf('class'), text: text.replaceAll('&#39;', "'") };
+    // The name of a message is turned by 90 degrees.
+    const turned = { x: x - 0.8 * height, y: y - width / 2, width: height, height: width };
+    const isTurned = valueOf('class') === 'message';
+    return {
+      ...(isTurned ? turned : box),
+      size: height,
+      kind: valueOf('class'),
+      text: text.replaceAll('&#39;', "'"),
+    };
   });
 }

@@ -8,13 +8,13 @@ export const textbookRuns: readonly TextbookRun[] = [
     mutation: 'lamport-clock',
     scenes: [
       {
-        says: 'process1 has an event. It counts with one number instead of a vector.',
-        steps: ['stimulus act at process1'],
+        says: 'Event a sends a message that event b receives. So a has the smaller clock.',
+        steps: ['stimulus send(to=process2* at process1', 'deliver message* process1 → process2'],
       },
-      { says: 'process1 has another event, and counts to 2.', steps: ['stimulus act at process1'] },
+      { says: 'process2 has the internal event c.', steps: ['stimulus act at process2'] },
       {
-        says: "process2's event has clock 1, which is less than 2. But no message links the events: they are concurrent.",
-        steps: ['stimulus act at process2'],
+        says: 'Event d has a smaller clock than c. But they are concurrent: neither vector is smaller.',
+        steps: ['stimulus act at process1'],
       },
     ],
   },

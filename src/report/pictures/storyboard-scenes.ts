@@ -1,6 +1,4 @@
-import type { Action } from '../../engine/system/action.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
-import { groupedBy } from '../../base/maps.ts';
 import { isSameData } from '../../protocol/plain-data.ts';
 import { onOneLine } from '../text-layout.ts';
 import { valueText } from '../value-text.ts';
@@ -9,6 +7,9 @@ import { endOf, type Step } from '../../traces/simulation/step.ts';
 import type { ToldRun } from '../../traces/simulation/told-run.ts';
 import { partitionSides } from './network/crack.ts';
 import { drawingOf, type DrawnThing } from './network/process-look.ts';
+import { causality } from './causality.ts';
+import { clockLabel, clockRun } from './spacetime/clock-events.ts';
+import { arrowGroups, fatedMessages, type ArrowGroup } from './storyboard-arrows.ts';
 import { logNote } from './spacetime/illustration.ts';
 
 /** What a slide shows, without positions. */
@@ -19,8 +20,8 @@ export interface Board {
   /** The names of the processes that take no part in the run. */
   readonly leftOut: readonly string[];
   readonly scenes: readonly BoardScene[];
-  /** How to read the logs, if there are any. */
-  readonly logNote: string;
+  /** How to read the logs and the vectors, if there are any. */
+  readonly notes: readonly string[];
 }
 
 /** A column of a slide. */
@@ -31,12 +32,7 @@ export interface BoardScene {
   readonly kind: 'plain' | 'mistake' | 'harm';
   /** By row. */
   readonly cards: readonly Card[];
-  /** The rows of the sender and the receiver of its messages, each pair once. */
-  readonly arrows: readonly {
-    readonly from: number;
-    readonly to: number;
-    readonly isLost: boolean;
-  }[];
+  readonly arrows: readonly ArrowGroup[];
   /** The rows below which a partition cuts the network. */
   readonly cuts: readonly number[];
 }
@@ -69,9 +65,12 @@ export function boardOf(trace: Trace, explanation: TraceExplanation): Board {
       ]),
     );
   const [start, ...after] = [0, ...scenes.map(({ until }) => until)].map(cardsAt);
+  const messages = fatedMessages(trace);
+  const events = clockEvents(trace);
   const takesPart = ({ id }: DrawnThing) =>
     after.some((cards) => !isSameData(cards.get(id), start!.get(id))) ||
-    trace.steps.some(({ action }) => endsOf(action).includes(id));
+    trace.steps.some(({ action }) => 'process' in action && action.process === id) ||
+    messages.some(({ message }) => message.from === id || message.to === id);
   const { things } = drawingOf(endOf(trace));
   const shown = things.filter(takesPart);
   const ids = shown.map(({ id }) => id);
@@ -81,7 +80,10 @@ export function boardOf(trace: Trace, explanation: TraceExplanation): Board {
   return {
     title: onOneLine(title),
     names: shown.map(({ name }) => name),
-    logNote: logNote(endOf(trace), 'in parentheses'),
+    notes: [
+      logNote(endOf(trace), 'in parentheses'),
+      events.some(({ vector }) => vector !== '') ? vectorNote : '',
+    ].filter(Boolean),
     leftOut: things.filter((one) => one.role && !shown.includes(one)).map(({ name }) => name),
     scenes: scenes.map(({ says, from, until }, index) => {
       const isMistaken = from <= mistake && mistake <= until;
@@ -92,6 +94,7 @@ export function boardOf(trace: Trace, explanation: TraceExplanation): Board {
         from > (trace.cycle?.start ?? Infinity) && 'forever',
       ];
       const isLast = index === scenes.length - 1;
+      const isInScene = ({ step }: { readonly step: number }) => from <= step && step <= until;
       return {
         says: onOneLine(says),
         heading: [steps, ...notes].filter(Boolean).join(', '),
@@ -103,24 +106,63 @@ export function boardOf(trace: Trace, explanation: TraceExplanation): Board {
               : 'plain',
         cards: ids.map((id) => {
           const card = after[index]!.get(id) ?? { kind: '', words: [] };
+          const own = events.filter(({ process, step }) => process === id && step <= until);
+          const isSame = isSameData(card, (after[index - 1] ?? start!).get(id));
           return {
-            ...card,
-            isOld: !isLast && isSameData(card, (after[index - 1] ?? start!).get(id)),
+            ...withEvents(
+              card,
+              own.some(isInScene) ? own.filter(isInScene) : isLast ? own.slice(-1) : [],
+            ),
+            isOld: !isLast && isSame && !own.some(isInScene),
           };
         }),
-        arrows: arrowsOf(path.slice(from, until + 1), ids),
+        arrows: arrowGroups(messages.filter(isInScene), ids),
         cuts: cutsOf(path[until]!, ids),
       };
     }),
   };
 }
 
-/** The processes that an action is about. */
-function endsOf(action: Action): readonly string[] {
-  return [
-    ...('from' in action ? [action.from] : []),
-    ...('process' in action ? [action.process] : []),
-  ];
+/** An event of a process whose look has a logical clock. */
+interface NamedEvent {
+  readonly name: string;
+  readonly process: string;
+  readonly step: number;
+  /** What a vector clock would show, if the look has a single number. Otherwise empty. */
+  readonly vector: string;
+}
+
+const vectorNote = 'A vector counts the events that a process knows of, by process.';
+
+/** Names the events a, b, c, … Their vectors come from the messages of the run, so they are right even if the clocks are not. */
+function clockEvents(trace: Trace): readonly NamedEvent[] {
+  const ids = trace.start.processes.map(({ id }) => id);
+  const events = clockRun(endOf(trace), {}, 0).events.filter(({ clock }) => clock.length > 0);
+  const lanes = [...ids.keys()].filter((lane) => events.some((event) => event.lane === lane));
+  const causes = causality(trace);
+  return events.map(({ step, lane, clock }, index) => {
+    const past = [...causes[step - 1]!.past, step];
+    const known = events.filter((event) => past.includes(event.step));
+    const counts = lanes.map((one) => known.filter((event) => event.lane === one).length);
+    return {
+      name: events.length > 26 ? String(index + 1) : String.fromCodePoint(97 + index),
+      process: ids[lane]!,
+      step,
+      vector: clock.length === 1 && counts.length > 1 ? clockLabel(counts) : '',
+    };
+  });
+}
+
+/** Adds the names of some events to a card, and the vector of the last one. */
+function withEvents(card: Card, events: readonly NamedEvent[]): Card {
+  const last = events.at(-1);
+  if (last === undefined) return card;
+  const names =
+    events.length === 1
+      ? `event ${last.name}`
+      : `events ${events.map(({ name }) => name).join(', ')}`;
+  const vector = last.vector === '' ? [] : [{ text: `vector ${last.vector}`, kind: '' }];
+  return { ...card, words: [{ text: names, kind: '', bold: true }, ...card.words, ...vector] };
 }
 
 function cardOf(thing: DrawnThing, plainData: readonly string[]): Card {
@@ -168,18 +210,6 @@ function dataWithoutLook(
       reads.some(({ kind, of, name = key }) => kind === 'context' && of === id && name === key),
     )
     .map(([key, value]) => onOneLine(`${key} = ${valueText(value)}`));
-}
-
-function arrowsOf(steps: readonly Step[], ids: readonly string[]): BoardScene['arrows'] {
-  const arrows = steps.flatMap(({ traffic: { received, lost } }) =>
-    [...(received ? [received] : []), ...lost].map((message) => ({
-      from: ids.indexOf(message.envelope.from),
-      to: ids.indexOf(message.envelope.to),
-      isLost: message !== received,
-    })),
-  );
-  const drawn = arrows.filter(({ from, to }) => from !== to && from >= 0 && to >= 0);
-  return [...groupedBy(drawn, (arrow) => JSON.stringify(arrow)).values()].map(([first]) => first!);
 }
 
 function cutsOf({ partition }: Step, ids: readonly string[]): readonly number[] {

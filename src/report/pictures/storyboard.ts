@@ -11,7 +11,7 @@ import {
   type Face,
   type Point,
 } from './geometry.ts';
-import { arrowElement } from './spacetime/shapes.ts';
+import { arrowElements, arrowLegend, arrowsWidth, nameLength } from './storyboard-arrows.ts';
 import { boardOf, type Board, type BoardScene, type Card, type Word } from './storyboard-scenes.ts';
 import {
   element,
@@ -27,6 +27,17 @@ const [width, height, margin] = [1280, 720, 28];
 
 /** The sizes of the text to try. The last one can still be read from the back of a room. */
 const fontSizes = [28, 26, 24, 22, 20, 19, 18];
+
+/** How the text of the cards is set. */
+interface Setting {
+  readonly size: number;
+  /** Whether a state shares its line with the data after it, to save height. */
+  readonly isPacked: boolean;
+}
+
+const settings: readonly Setting[] = [false, true].flatMap((isPacked) =>
+  fontSizes.map((size) => ({ size, isPacked })),
+);
 
 const titleFace = { size: 36, bold: true };
 const headingFace = { size: 18, bold: true };
@@ -51,8 +62,8 @@ export function storyboardSvg(
   );
   const top = margin + title.length * leading(titleFace) + 14;
   const bottom = height - 16 - foot.length * leading(footFace);
-  for (const size of fontSizes) {
-    const grid = gridElements(board, { top, bottom: bottom - 10 }, size);
+  for (const setting of settings) {
+    const grid = gridElements(board, { top, bottom: bottom - 10 }, setting);
     if (grid === undefined) continue;
     const content = [
       ...lineElements(title, { x: margin, y: margin }, titleFace, 'title'),
@@ -68,54 +79,57 @@ export function storyboardSvg(
 
 /** The property, and a legend of what the slide has. */
 function footTexts({ model }: Trace, { says }: TraceProperty, board: Board): readonly string[] {
-  const { scenes, leftOut, logNote } = board;
+  const { protocol, mutation = '' } = model;
+  const { scenes, leftOut, notes } = board;
   const legend = [
-    scenes.some(({ arrows }) => arrows.length > 0) ? 'Arrows are messages.' : '',
-    logNote,
-    leftOut.length > 0 ? `Nothing happens to ${leftOut.join(', ')}.` : '',
+    ...arrowLegend(scenes.flatMap(({ arrows }) => arrows)),
+    ...notes,
+    ...(leftOut.length > 0 ? [`Nothing happens to ${leftOut.join(', ')}.`] : []),
   ];
-  const mutated = model.mutation === undefined ? '' : ` with the mutation ${model.mutation}`;
+  const change = protocol.mutations[mutation]?.says.replace(/\.$/, '');
+  const condition = change === undefined ? '' : ` if ${change}`;
   return [
-    onOneLine(`${model.protocol.title}${mutated} violates the property "${says}".`),
-    legend.filter(Boolean).join(' '),
+    onOneLine(`${protocol.title}: the property "${says}" is violated${condition}.`),
+    legend.join(' '),
   ].filter(Boolean);
 }
 
-/** The space inside a card, and between two arrows. */
-const [padding, arrowGap] = [7, 11];
+/** The space inside a card. */
+const padding = 7;
 
 /** The scenes between two heights. Undefined if they don't fit with this size of text. */
 function gridElements(
   { names, scenes }: Board,
   { top, bottom }: { readonly top: number; readonly bottom: number },
-  size: number,
+  setting: Setting,
 ): readonly SvgElement[] | undefined {
+  const { size } = setting;
   const [face, nameFace] = [{ size }, { size, bold: true }];
   const left = margin + largest(names.map((name) => textWidth(name, nameFace))) + 10;
-  const gutters = scenes.map(({ arrows }) => 14 + arrows.length * arrowGap);
-  const cardWidth = (width - margin - left - sum(gutters)) / scenes.length - 12;
+  const { cardWidth, gutters } = columnWidths(scenes, width - margin - left);
   const room = cardWidth - 2 * padding;
   const words = scenes.flatMap(({ cards }) => cards.flatMap((card) => card.words));
   const fits = (word: Word) => wordWidth(word, size) <= room;
-  if (!words.every(fits)) return undefined;
+  if (room <= 0 || !words.every(fits)) return undefined;
   const columns = scenes.map((scene, index) => {
     const own = gutters[index]! + cardWidth + 12;
     const x = left + sum(gutters.slice(0, index)) + index * (cardWidth + 12);
     return { scene, x, width: own, caption: wrapped(scene.says, own - 24, face) };
   });
-  if (columns.some((one) => textWidth(one.scene.heading, headingFace) > one.width - 24))
-    return undefined;
   const captionTop = top + 8 + leading(headingFace);
   const rowsTop =
     captionTop + largest(columns.map(({ caption }) => caption.length)) * leading(face) + 6;
   const heights = names.map((_, row) =>
-    largest(scenes.map(({ cards }) => cardHeight(inLines(cards[row]!, room, size), size))),
+    largest(scenes.map(({ cards }) => cardHeight(inLines(cards[row]!, room, setting), size))),
   );
   const gap = (bottom - rowsTop - sum(heights)) / names.length;
-  if (gap < 10) return undefined;
+  const nameLengths = scenes.flatMap(({ arrows }) => arrows.map(nameLength));
+  if (gap < 10 || nameLengths.some((length) => length > bottom - rowsTop - 6)) return undefined;
   const lanes = heights.map(
     (own, row) => rowsTop + sum(heights.slice(0, row)) + (row + 0.5) * gap + own / 2,
   );
+  const cutsOf = ({ cuts }: BoardScene) =>
+    cuts.map((row) => lanes[row]! + heights[row]! / 2 + gap / 2);
   return [
     ...columns.map(({ scene, x, width: own }) =>
       element('rect', {
@@ -132,7 +146,7 @@ function gridElements(
       ...lineElements([names[row]!], { x: margin, y: y - leading(face) / 2 }, nameFace, 'name'),
     ]),
     ...columns.map(({ scene, x, width: own, caption }, index) =>
-      element('g', { 'data-scene': index + 1 }, [
+      element('g', { 'data-scene': index + 1, class: `in-${scene.kind}` }, [
         ...lineElements(
           [scene.heading],
           { x: x + 10, y: top + 6 },
@@ -140,16 +154,23 @@ function gridElements(
           `heading ${scene.kind}`,
         ),
         ...lineElements(caption, { x: x + 10, y: captionTop }, face, 'caption'),
-        ...scene.cuts.flatMap((row) => {
-          const y = lanes[row]! + heights[row]! / 2 + gap / 2;
+        ...cutsOf(scene).map((y) => {
+          // The line leaves room for the crosses of the messages that it cuts off.
+          const start = x + gutters[index]!;
           return element('path', {
             class: 'cut',
-            d: `M${numberText(x)} ${numberText(y)}h${numberText(own - 6)}`,
+            d: `M${numberText(start)} ${numberText(y)}H${numberText(x + own - 6)}`,
           });
         }),
-        ...arrowElements(scene, x + 12, lanes),
+        ...arrowElements(scene.arrows, {
+          left: x + 5,
+          top: rowsTop,
+          bottom: bottom - 6,
+          lanes,
+          cuts: cutsOf(scene),
+        }),
         ...scene.cards.flatMap((card, row) => {
-          const lines = inLines(card, room, size);
+          const lines = inLines(card, room, setting);
           const high = cardHeight(lines, size);
           const box = {
             x: x + gutters[index]!,
@@ -164,29 +185,31 @@ function gridElements(
   ];
 }
 
-function arrowElements({ arrows }: BoardScene, left: number, lanes: readonly number[]) {
-  return arrows.map(({ from, to, isLost }, index) => {
-    const x = left + index * arrowGap;
-    // An arrow that is received stops 6 px before its last point.
-    const end = lanes[to]! + Math.sign(to - from) * (isLost ? -20 : 6);
-    const way = [lanes[from]!, end].map((y) => ({ x, y }));
-    const style = {
-      kind: '',
-      says: isLost ? 'lost' : 'delivered',
-      headLength: 11,
-      isOpenInFlight: false,
-    };
-    return arrowElement({ way, end: isLost ? 'lost' : 'received' }, style);
-  });
+/** The width of all cards, and the width before the cards of each scene, which has room for its arrows and its heading. */
+function columnWidths(scenes: readonly BoardScene[], total: number) {
+  const guttersFor = (cardWidth: number) =>
+    scenes.map(({ arrows, heading }) =>
+      Math.max(8 + arrowsWidth(arrows), textWidth(heading, headingFace) + 12 - cardWidth),
+    );
+  const fits = (cardWidth: number) =>
+    sum(guttersFor(cardWidth)) + scenes.length * (cardWidth + 12) <= total;
+  let cardWidth = Math.floor(total / scenes.length);
+  while (cardWidth > 0 && !fits(cardWidth)) cardWidth -= 1;
+  return { cardWidth, gutters: guttersFor(cardWidth) };
 }
 
 /** Each piece of data has a line, except that the entries of a log share theirs as far as they fit. */
-function inLines({ words }: Card, room: number, size: number): readonly (readonly Word[])[] {
+function inLines(
+  { words }: Card,
+  room: number,
+  { size, isPacked }: Setting,
+): readonly (readonly Word[])[] {
   const lines: Word[][] = [];
   for (const word of words) {
     const last = lines.at(-1) ?? [];
-    const goesOn = word.isBox && last[0]?.isBox && lineWidth([...last, word], size) <= room;
-    if (goesOn) last.push(word);
+    const followsState = isPacked && last.length === 1 && last[0]!.bold && !last[0]!.isBox;
+    const mayGoOn = word.isBox ? last[0]?.isBox : followsState;
+    if (mayGoOn && lineWidth([...last, word], size) <= room) last.push(word);
     else lines.push([word]);
   }
   return lines;
@@ -204,7 +227,7 @@ function cardElement(
     let x = box.x + (box.width - lineWidth(line, size)) / 2;
     return line.map((word) => {
       const place = { x, y, width: wordWidth(word, size), height: high };
-      x += place.width + entryGap;
+      x += place.width + gapAfter(word);
       return wordElement(word, place, size);
     });
   });
@@ -233,14 +256,16 @@ function lineElements(lines: readonly string[], { x, y }: Point, face: Face, kin
   );
 }
 
-const entryGap = 4;
+function gapAfter({ isBox }: Word): number {
+  return isBox ? 4 : 8;
+}
 
 function wordWidth({ text, bold = false, isBox }: Word, size: number): number {
   return textWidth(text, { size, bold }) + (isBox ? 14 : 0);
 }
 
 function lineWidth(line: readonly Word[], size: number): number {
-  return sum(line.map((word) => wordWidth(word, size) + entryGap)) - entryGap;
+  return sum(line.map((word) => wordWidth(word, size))) + sum(line.slice(0, -1).map(gapAfter));
 }
 
 function lineHeight(line: readonly Word[], size: number): number {
@@ -264,13 +289,17 @@ const rules: StyleRules = {
   '.heading.mistake': 'fill: var(--warn)',
   '.heading.harm, .bad text': 'fill: var(--bad)',
   '.ice text': 'fill: var(--process-7)',
-  '.scene': 'fill: var(--panel)',
-  '.scene.mistake': 'fill: var(--warn-soft)',
+  '.scene, .plate': 'fill: var(--panel)',
+  '.scene.mistake, .in-mistake .plate': 'fill: var(--warn-soft)',
   '.scene.harm': 'fill: var(--bad-soft); stroke: var(--bad); stroke-width: 2',
+  '.in-harm .plate': 'fill: var(--bad-soft)',
   '.lane': 'stroke: var(--line); stroke-width: 1.5; opacity: 0.5',
   '.cut': 'stroke: var(--bad); stroke-width: 5; stroke-dasharray: 14 7',
   '.arrow polyline': 'fill: none; stroke: var(--ink); stroke-width: 2',
-  '.arrow polygon': 'fill: var(--ink)',
+  '.arrow polygon, .arrow circle': 'fill: var(--ink)',
+  '.arrow:not(.received) polyline': 'stroke-dasharray: 4 4',
+  '.arrow.lost polyline': 'stroke: var(--bad)',
+  '.arrow .ring': 'fill: var(--surface); stroke: var(--ink); stroke-width: 2',
   '.mark, .struck line': 'fill: none; stroke: var(--bad); stroke-width: 3; stroke-linecap: round',
   '.hue-0': 'color: var(--line)',
   ...Object.fromEntries(

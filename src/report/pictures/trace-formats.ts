@@ -78,7 +78,7 @@ export const traceFormats = {
   },
   svg: {
     title: 'Picture (SVG)',
-    description: 'a space-time diagram',
+    description: 'a space-time diagram, or a slide of a textbook run',
     extension: 'svg',
     mediaType: 'image/svg+xml',
     hasTheme: true,
