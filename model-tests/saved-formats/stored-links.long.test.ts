@@ -32,6 +32,7 @@ const stored = [
   '#replicated-store/-?m=reads-without-log&t=0.0.2.0.3.6.2.7.8.4.9.6.c.f.1.f&k=4c41fb',
   '#replicated-store/-?m=snapshot-without-clients&t=0.0.2.0.7.0.3.0.b.b.1.6.2.1.9.3.j&k=8366a7',
   '#saga/-?m=exec-not-idempotent&t=0.0.4.5&k=79662e',
+  '#three-phase-commit/-?m=partition&t=0.0.0.0.0.1.0.0&k=ed9e80',
   '#three-phase-commit/-?m=naive-timeouts&t=0.0.1.1.0.2.2.2.0.0.1&k=40cd3b',
   '#three-phase-commit/quorum?q=partitions:0&f=c0,z1,p0&t=0.0.0.1.1.1.1.2.1.1.0.0.0.0.2.0&k=91f4de',
   '#two-phase-commit/-?m=unilateral-abort-after-yes&t=0.0.1.1.0.1&k=61f5f9',

@@ -12,9 +12,9 @@ const withoutTermination = {
 /**
  * Bugs in three-phase commit, and violated assumptions.
  *
- * The parameters are the smallest that show each bug. `steps` is the length of a shortest counterexample: a stimulus, a
- * delivery, a timeout, a crash and a partition are one step each. If a process crashes in the middle of a step, the
- * crash and the step count as one.
+ * The parameters are the smallest that show each bug, unless a comment says otherwise. `steps` is the length of a
+ * shortest counterexample: a stimulus, a delivery, a timeout, a crash and a partition are one step each. If a
+ * process crashes in the middle of a step, the crash and the step count as one.
  */
 export const mutations = {
   'naive-timeouts': {
@@ -35,8 +35,10 @@ export const mutations = {
   partition: {
     says: 'the network is partitioned, and each side assumes that the other has crashed',
     violates: 'agreement',
-    steps: 7,
-    parameters: { participants: 1, crashes: 0 },
+    steps: 19,
+    // One participant is enough for the bug. With three, each side is a group, as in the textbook.
+    parameters: { participants: 3, crashes: 0 },
+    legacyParameters: { participants: 1 },
     faults: { partition: { max: 1, heal: false } },
   },
   'inaccurate-timeouts': {

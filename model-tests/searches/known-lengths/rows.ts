@@ -223,6 +223,7 @@ export const knownLengths: readonly KnownLength[] = [
   {
     spec: 'three-phase-commit',
     mutation: 'partition',
+    choices: { parameters: { participants: 1 } },
     property: 'agreement',
     steps: 7,
     elsewhere: 9,

@@ -1,4 +1,4 @@
-import type { TextbookRun } from '#faultline';
+import { processIds, type TextbookRun } from '#faultline';
 
 const vote = (id: string) => [
   `deliver canCommit coordinator → ${id}`,
@@ -12,38 +12,48 @@ export function textbookRuns({
 }: {
   readonly participants: number;
 }): readonly TextbookRun[] {
-  const cutOff = `participant${participants}`;
-  const near = Array.from({ length: participants - 1 }, (_, index) => `participant${index + 1}`);
-  const sides = [['coordinator', ...near].join(' '), cutOff];
+  const ids = processIds('participant', participants);
+  const near = ids.slice(0, Math.floor(participants / 2));
+  const far = ids.slice(near.length);
+  const backup = `participant${near.length + 1}`;
+  const followers = far.slice(1);
+  const leaders = ['coordinator', ...near];
   const run: TextbookRun = {
     title: 'A partition makes three-phase commit both commit and abort.',
     violates: 'agreement',
     scenes: [
       {
-        says: 'All votes are yes, so the coordinator sends preCommit.',
-        steps: ['stimulus begin at coordinator', ...[...near, cutOff].flatMap(vote)],
+        says: 'All votes are yes, so the coordinator is preCommitted.',
+        steps: ['stimulus begin at coordinator', ...ids.flatMap(vote)],
       },
       {
-        says: `The network splits before preCommit reaches ${cutOff}.`,
+        says: `The network splits before preCommit reaches ${far.join(' and ')}.`,
         steps: [
           ...near.flatMap((id) => [
             `deliver preCommit coordinator → ${id}`,
             `deliver ack ${id} → coordinator`,
           ]),
-          `partition ${(participants > 2 ? sides.toReversed() : sides).join(' | ')}`,
+          `partition ${leaders.join(' ')} | ${far.join(' ')}`,
         ],
       },
       {
-        says: 'The coordinator assumes a crash, and commits.',
+        says: "The coordinator's side assumes that the other has crashed, and commits.",
         steps: [
-          'timeout ackTimeout at coordinator',
+          ...far.map(() => 'timeout ackTimeout at coordinator'),
           ...near.map((id) => `deliver commit coordinator → ${id}`),
         ],
       },
       {
-        says: `${cutOff} assumes a crash, too. Without preCommit, it aborts.`,
-        // It waits for each process on the other side in turn.
-        steps: ['coordinator', ...near].map(() => `timeout leaderTimeout at ${cutOff}`),
+        says: `${backup} assumes a crash, too, and is now leading. No process on its side is preCommitted, so that side aborts.`,
+        steps: [
+          // A participant waits for each process on the other side in turn.
+          ...far.flatMap((id) => leaders.map(() => `timeout leaderTimeout at ${id}`)),
+          ...followers.flatMap((id) => [
+            `deliver stateRequest ${backup} → ${id}`,
+            `deliver stateReport* ${id} → ${backup}`,
+          ]),
+          ...followers.map((id) => `deliver abort ${backup} → ${id}`),
+        ],
       },
     ],
   };

@@ -5,7 +5,7 @@ import {
   countsOf,
   verdictsOf,
 } from '../../../model-tests/compared-with/published-models/counts.ts';
-import { caughtBy, counterexampleOf } from '../../../model-tests/support/caught.ts';
+import { caughtBy, labelsOf } from '../../../model-tests/support/caught.ts';
 
 const promises = [
   'agreement',
@@ -77,7 +77,9 @@ describe('A partition', () => {
   });
 
   it('happens after the votes: one side aborts, and the other commits', () => {
-    expect(counterexampleOf(threePhaseCommit, 'partition').labels).toEqual([
+    const choices = { mutation: 'partition', parameters: { participants: 1 } };
+    const { properties } = checkSync(threePhaseCommit, choices);
+    expect(labelsOf(properties.find(({ name }) => name === 'agreement'))).toEqual([
       'stimulus begin at coordinator',
       'deliver canCommit coordinator → participant1',
       'stimulus chooseYes at participant1',
@@ -156,14 +158,12 @@ describe('Processes that recover', () => {
 });
 
 describe('A mutation of three-phase commit', () => {
-  // In a model written without charts, they take 12, 9 and 17 steps. There, sending a message is a separate step, a
+  // In a model written without charts, they take 12 and 17 steps. There, sending a message is a separate step, a
   // request and its vote are one step, a crash during a broadcast is an additional step, and a backup starts, asks and
   // decides in separate steps.
   it.each([
     // Two canCommit and a preCommit are sent, and a crash; two votes.
     { name: 'naive-timeouts', separate: 12, ours: 12 - 3 - 1 + 2 },
-    // A canCommit and a preCommit are sent, and the backup decides; one vote.
-    { name: 'partition', separate: 9, ours: 9 - 2 - 1 + 1 },
     // Two canCommit, a preCommit and a stateRequest are sent, and two crashes; two votes.
     { name: 'tr4-skip-precommit', separate: 17, ours: 17 - 4 - 2 + 2 },
   ])(
