@@ -222,6 +222,8 @@ const wordings: Record<Detail, (glyphs: Glyphs, names: DescribeOptions['names'])
     ...noteWording(),
     data: assignments(glyphs),
     hasAllLooks: false,
+    // In a lane, brackets mean the state of its process.
+    monitor: (name, _, after) => `monitor ${name}: ${after}`,
     messages: sentTypeTexts,
   }),
   note: noteWording,

@@ -30,6 +30,8 @@ export interface StepTextOptions extends TextOptions {
   readonly stepRowsMax?: number | undefined;
   /** Shows the states and data of the protocol's looks instead of most fields, as its pictures do. */
   readonly isPictured?: boolean | undefined;
+  /** Shows the scenes of a textbook run instead of its steps. */
+  readonly isByScene?: boolean | undefined;
 }
 
 /**

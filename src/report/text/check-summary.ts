@@ -74,6 +74,7 @@ export function checkSummary(result: ExplainedCheck, options: SummaryOptions): s
       ...surprises,
       ...uncheckedLines(result, options),
       ...limitLines(result, options),
+      ...(shown === undefined ? [] : sequelLines(result, shown, options)),
     ];
     const below = endLines(result, options);
     const trapped = shortestTrap(result.properties);
@@ -101,6 +102,7 @@ export function checkSummary(result: ExplainedCheck, options: SummaryOptions): s
     ...(changedRulesOf(model).length === 0 ? [] : hang('  ', differs, columns)),
     ...(others.length === 0 ? [] : hang('  ', onOneLine(also), columns)),
     ...(missed === undefined ? [] : hang('  ', missed, columns).map(palette.warn)),
+    ...sequelLines(result, worst, options),
     '',
   ];
   const lines: Lines = (detail) => [
@@ -124,12 +126,35 @@ function shortenedText(lines: Lines, worst: Explained<PropertyResult>, linesAfte
 }
 
 /** The summary, with more or less detail in its trace. */
-type Lines = (detail: Pick<StepTextOptions, 'stepRowsMax' | 'isPictured'>) => readonly string[];
+type Lines = (
+  detail: Pick<StepTextOptions, 'stepRowsMax' | 'isPictured' | 'isByScene'>,
+) => readonly string[];
 
 /** A text with the data of the protocol's looks. It has every field if the protocol has no looks or no sentences. */
 function picturedText(lines: Lines, { trace, explanation }: Explained<PropertyResult>): string {
   const hasLooks = (explanation?.stateLooks ?? []).length > 0;
-  return lines({ isPictured: hasLooks && isNarrated(trace!.model) }).join('\n');
+  const isPictured = hasLooks && isNarrated(trace!.model);
+  const text = lines({ isPictured }).join('\n');
+  const isTooLong = text.split('\n').length > toldLinesMax;
+  return isTooLong && isPictured && explanation?.told
+    ? lines({ isPictured, isByScene: true }).join('\n')
+    : text;
+}
+
+/** A textbook run that takes more lines than this is told scene by scene. */
+const toldLinesMax = 60;
+
+/** Says so if a textbook run has other parameters than the checked model, which its sequel needs. */
+function sequelLines(
+  { model }: ExplainedCheck,
+  { trace }: PropertyResult,
+  { columns }: SummaryOptions,
+) {
+  const changed = Object.entries(trace?.model.parameters ?? {})
+    .filter(([name, value]) => value !== model.parameters[name])
+    .map(([name, value]) => `${name}=${String(value)}`);
+  if (changed.length === 0) return [];
+  return hang('  ', `To show the damage, the run below has ${changed.join(', ')}.`, columns);
 }
 
 /**

@@ -229,7 +229,10 @@ function stepRows(chart: Chart, step: TakenStep, number: number, isLast: boolean
   return isLast ? [...rows, lastStatesRow(chart, step)] : rows;
 }
 
-/** A step with the type of its message, the changes of its look, and the plain values that the property read. */
+/**
+ * A step with the type of its message, the changes of its look, and the plain values that the property read. The state of a
+ * monitor is left out, because it would read as the state of the process.
+ */
 function pictured(
   { reasons = reasonsOf(), glyphs }: Chart,
   step: TakenStep,
@@ -241,7 +244,7 @@ function pictured(
   );
   const hasState = after !== undefined && action.kind !== 'crash';
   const kept = effects.filter(({ kind, text }) =>
-    kind === 'state' ? !hasState : kind === 'monitor' || (kind === 'read' && !isNested(text)),
+    kind === 'state' ? !hasState : kind === 'read' && !isNested(text),
   );
   const states = hasState && after !== '' && after !== before ? [`[${onOneLine(after)}]`] : [];
   const looks = reasons

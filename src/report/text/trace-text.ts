@@ -9,6 +9,8 @@ import type { AbstractStep, AbstractTrace } from '../../engine/refinement.ts';
 import { piledUpIn, type Change, type Trace, type TraceCycle } from '../../engine/verdict/trace.ts';
 import { endOf, type TakenStep } from '../../traces/simulation/step.ts';
 import type { DataRead } from '../../traces/simulation/property-reads.ts';
+import type { ToldRun } from '../../traces/simulation/told-run.ts';
+import { stateText } from '../../engine/statechart/chart.ts';
 import { trafficKey } from '../../traces/simulation/traffic.ts';
 import type { TraceExplanation, TraceProperty } from '../../traces/simulation/explain-trace.ts';
 import { historyLines } from '../history-text.ts';
@@ -25,7 +27,7 @@ import {
   nameOf,
   type StepTextOptions,
 } from '../step-text.ts';
-import { reasonsOf, wordedText, wordedValue, type Reasons } from '../reasons.ts';
+import { lookTexts, reasonsOf, wordedText, wordedValue, type Reasons } from '../reasons.ts';
 import { fittedValueText, partsRead, valueText } from '../value-text.ts';
 import { changeTexts, effectTexts } from '../step-description.ts';
 import {
@@ -75,6 +77,10 @@ export function wordTrace(
     const lines = refinementLines(trace, abstract, options, reasons);
     return [...inputs, ...lines, '', ...outcome].join('\n');
   }
+  if (options.isByScene && explanation.told) {
+    const scenes = sceneLines(trace, explanation.told, options);
+    return [...inputs, ...scenes, '', ...cycleLines(trace, options), ...outcome].join('\n');
+  }
   const chart = sequenceChart(trace, options, focusOn(reads, endOf(trace).state), reasons);
   const closing = [
     ...leftOutLines(chart?.leftOut ?? [], options),
@@ -91,6 +97,30 @@ export function wordTrace(
   return [...start, ...lines, ...(closing.length > 0 && !isTight ? [''] : []), ...closing].join(
     '\n',
   );
+}
+
+/** The sentence of each scene, and below it the processes whose looks it changes. */
+function sceneLines(trace: Trace, { scenes }: ToldRun, options: TraceTextOptions) {
+  const { columns, palette, unicode } = options;
+  const { path } = endOf(trace);
+  const textAt = (depth: number, index: number) => {
+    const { looks, state } = path[depth]!;
+    const { id, alive, paused, state: value } = state.processes[index]!;
+    const { name = id, state: word = stateText(value) } = looks.processes[id] ?? {};
+    const condition = alive ? word && `[${word}]` : 'crashed';
+    const texts = [condition, paused ? 'paused' : '', ...lookTexts(looks, id)].filter(Boolean);
+    return onOneLine(`${name}: ${texts.join('; ')}`).replaceAll('✓', glyphsFor(unicode).good);
+  };
+  return scenes.flatMap(({ says, from, until }) => {
+    const steps = from === until ? `Step ${from}` : `Steps ${from}-${until}`;
+    const changed = [...trace.start.processes.keys()]
+      .filter((index) => textAt(until, index) !== textAt(from - 1, index))
+      .map((index) => textAt(until, index));
+    return [
+      ...hang(`${steps}: `, onOneLine(says), columns).map(palette.strong),
+      ...changed.flatMap((text) => hang('  ', text, columns)),
+    ];
+  });
 }
 
 /** The messages, the cycle and the data at the end. The scenes of a textbook run say what matters about messages and data. */
