@@ -2,7 +2,7 @@
 import type { ParameterRecord, ParameterValues } from './parameters.ts';
 import type { SituationSteps, View } from './view.ts';
 
-/** How a run in the lab may go beyond its model. No check reads it. */
+/** How a run in the lab may go beyond its model. No verdict depends on it. */
 export interface FreePlay<Values = ParameterValues, SeenView = View> {
   /**
    * The integer parameters that only keep a check small, such as a number of attempts. The lab raises one when a move needs
@@ -13,7 +13,8 @@ export interface FreePlay<Values = ParameterValues, SeenView = View> {
   readonly recovery?: (parameters: Values) => Partial<Values>;
   /**
    * How a counterexample that ends in this state goes on until the damage shows: the steps, and the parameter values that
-   * they need. *Watch* plays them if all are possible, and if they end in a new `harm` of a look.
+   * they need. *Watch* plays them if all are possible, and if they end in a new `harm` of a look. A check shows the
+   * textbook run for these parameter values if that run is the longer one.
    */
   readonly sequel?: (
     view: SeenView,

@@ -3,8 +3,8 @@ import { FaultlineError, requireKeys, requireKind, type Keys } from '../base/err
 import { didYouMean } from './nearest.ts';
 
 /**
- * A well-known counterexample, told in a few scenes. It changes no verdict: a check shows it only if the search has found
- * its property violated, and if a replay of its steps violates that property, too.
+ * A well-known counterexample, told in a few scenes. A check shows it only if a replay of its steps violates its
+ * property. For a mutation, that replay spares the check a long search. Otherwise, the search must find a violation, too.
  *
  * @example
  * const blocked = {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { slideTexts } from '../../support/slide-texts.ts';
+import { slideMessages, slideTexts } from '../../support/slide-texts.ts';
 import { scratchProject } from './support/scratch-project.ts';
 
 /** A protocol without looks, in which two withdrawals overdraw an account. */
@@ -23,6 +23,73 @@ export const bank = defineProtocol({
     scenes: ${JSON.stringify(scenes.map((steps) => ({ says: 'Money moves.', steps: steps.map((type) => `stimulus ${type} at account`) })))},
   }],
 });`;
+
+/** A counter with 5000 states. A mutation lets it jump below 0, which rings a bell. */
+const alarm = (steps: readonly string[], constraint = 'undefined') => `
+import { assign, createMachine } from 'xstate';
+import { defineProtocol, role, send } from 'faultline';
+const counter = createMachine({
+  context: { count: 0 },
+  on: {
+    add: { guard: ({ context }) => context.count < 5000, actions: assign({ count: ({ context }) => context.count + 1 }) },
+    jump: { guard: 'mayJump', actions: [assign({ count: -1 }), send('bell', { type: 'ring' })] },
+  },
+}, { guards: { mayJump: () => false } });
+export const alarm = defineProtocol({
+  id: 'alarm',
+  roles: () => ({
+    counter: role(counter, { stimuli: ['add', 'jump'] }),
+    bell: role(createMachine({ on: { ring: {} } })),
+  }),
+  constraint: ${constraint},
+  properties: ({ invariant }) => ({
+    positive: invariant('never below 0', (view) => view.process('counter').context.count >= 0),
+  }),
+  mutations: {
+    jumps: { says: 'the counter can jump', violates: 'positive', charts: { counter: { guards: { mayJump: ({ context }) => context.count === 2 } } } },
+    harmless: { says: 'nothing changes', violates: 'positive', charts: { counter: { guards: { mayJump: () => false } } } },
+  },
+  textbookRuns: ['jumps', 'harmless'].map((mutation) => ({
+    title: 'The counter jumps.',
+    violates: 'positive',
+    mutation,
+    scenes: [{ says: 'It counts.', steps: ${JSON.stringify(steps.map((type) => `stimulus ${type} at counter`))} }],
+  })),
+});`;
+
+describe('a textbook run for a mutation', () => {
+  const steps = ['add', 'add', 'jump'];
+  const project = scratchProject({
+    'alarm.js': alarm(steps),
+    'bounded.js': alarm(steps, "(view) => view.process('counter').context.count < 1"),
+  });
+
+  it('is a slide with the words of the mutation, and with a message that stays in flight', async () => {
+    const { code, stdout } = await project.run(
+      'check',
+      'alarm.js',
+      '--mutation',
+      'jumps',
+      '--format',
+      'svg',
+    );
+    expect([code, slideMessages(stdout)]).toEqual([1, [['ring: inFlight']]]);
+    expect(stdout).toContain('is violated if the counter can jump.');
+  });
+
+  it.each([
+    ['is no counterexample', 'alarm.js', 'harmless'],
+    ['leaves the constraint', 'bounded.js', 'jumps'],
+  ])('decides nothing if it %s', async (_, file, mutation) => {
+    const words = ['check', file, '--mutation', mutation];
+    const [told, searched] = [
+      await project.run(...words),
+      await project.run(...words, '--verbose'),
+    ];
+    expect(told.code).toBe(searched.code);
+    expect(told.stdout).not.toContain('The counter jumps.');
+  });
+});
 
 describe("a textbook run of the user's own", () => {
   const project = scratchProject({

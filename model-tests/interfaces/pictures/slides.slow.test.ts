@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { slideTexts } from '../../support/slide-texts.ts';
+import { slideMessages, slideTexts } from '../../support/slide-texts.ts';
 import { warmFaultline } from '../cli/support/warm.ts';
 
 /** Each command with its exit code, the start of its title, and data that each of its scenes must show. */
@@ -19,19 +19,24 @@ const famous: readonly (readonly [string, number, string, readonly (readonly str
     'three-phase-commit --mutation partition',
     1,
     'A partition makes',
-    [['sent preCommit'], ['voted yes'], ['committed'], ['committed', 'aborted']],
+    [
+      ['0 of 3 acks'],
+      ['1 of 3 acks'],
+      ['committed', 'committed'],
+      ['committed', 'committed', 'aborted', 'aborted'],
+    ],
   ],
   [
     'three-phase-commit --mutation partition --participants 2',
     1,
     'A partition makes',
-    [['sent preCommit'], ['got preCommit'], ['committed'], ['committed', 'committed', 'aborted']],
+    [['0 of 2 acks'], ['1 of 2 acks'], ['committed'], ['committed', 'committed', 'aborted']],
   ],
   [
     'three-phase-commit --partitions 1 --only agreement',
     0,
     'A partition makes',
-    [['0 of 3 acks'], ['2 of 3 acks'], ['committed'], ['committed', 'aborted']],
+    [['0 of 3 acks'], ['1 of 3 acks'], ['committed'], ['committed', 'aborted']],
   ],
   [
     'raft --mutation figure-8',
@@ -49,13 +54,22 @@ const famous: readonly (readonly [string, number, string, readonly (readonly str
     'redlock --pauses 1',
     0,
     'If a client freezes',
-    [['holding'], ['frozen'], ['free', 'free', 'free', 'lease ran out'], ['holding', 'holding']],
+    [
+      ['holding'],
+      ['frozen', 'lease ran out'],
+      ['holding', 'holding'],
+      ['eggs (lost)', 'tea (client1)'],
+    ],
   ],
   [
     'vector-clocks --mutation lamport-clock',
     1,
     'A smaller Lamport clock',
-    [['clock 1'], ['clock 2'], ['clock 2', 'clock 1']],
+    [
+      ['event a', 'clock 1', 'vector [1,0]', 'event b', 'clock 2', 'vector [1,1]'],
+      ['event c', 'clock 3', 'vector [1,2]'],
+      ['event d', 'clock 2', 'vector [2,0]', 'event c', 'clock 3', 'vector [1,2]'],
+    ],
   ],
   [
     'paxos --mutation no-adopt',
@@ -72,7 +86,10 @@ const famous: readonly (readonly [string, number, string, readonly (readonly str
     'lamport-clocks --mutation no-ack-wait',
     1,
     'Without waiting',
-    [['printing'], ['printing', 'printing']],
+    [
+      ['event a', 'vector [1,0]'],
+      ['event a', 'vector [1,0]', 'event b', 'vector [0,1]'],
+    ],
   ],
 ];
 
@@ -90,10 +107,11 @@ describe.each(famous)('check %s', (command, exitCode, title, data) => {
     );
     expect(shown.map((texts) => texts.join())).toEqual(
       data.map(
-        (texts) => expect.stringMatching(texts.join('.*').replaceAll(/[()]/g, '\\$&')) as string,
+        (texts) => expect.stringMatching(texts.join('.*').replaceAll(/[()[\]]/g, '\\$&')) as string,
       ),
     );
-    expect(slide.scenes.flat().join()).not.toMatch(/[{[…]|fence|voted no|lost/);
+    expect(slide.scenes.flat().join()).not.toMatch(/[{…]|(?<!vector )\[|fence|voted no/);
+    expect(svg).not.toContain('mutation');
 
     // The search may note where its states come from, depending on its speed.
     const result = text.slice(text.search(/^.*: (?:\d+ \w+|up to )/m));
@@ -106,6 +124,60 @@ describe.each(famous)('check %s', (command, exitCode, title, data) => {
     // A known weakness has no link.
     expect(replayed).toBe(exitCode === 1 ? svg : undefined);
   }, 300_000);
+});
+
+it.each([
+  [
+    'three-phase-commit --mutation partition',
+    [
+      ['canCommit: received received received', 'yes: received received received'],
+      ['preCommit: lost lost received', 'ack: received'],
+      ['commit: lost lost received'],
+      ['stateRequest: received', 'stateReport: received', 'abort: received'],
+    ],
+  ],
+  [
+    'two-phase-commit --only neverBlocks',
+    [
+      ['prepare: received received received'],
+      ['yes: received received'],
+      ['yes: lost', 'decisionRequest: lost lost lost'],
+      [],
+    ],
+  ],
+  ['lamport-clocks --mutation no-ack-wait', [['request: inFlight'], ['request: inFlight']]],
+])('names the messages of %s, also those that never arrive', async (command, messages) => {
+  const { stdout } = await warmFaultline(['check', ...command.split(' '), '--format', 'svg']);
+  expect(slideMessages(stdout)).toEqual(messages);
+});
+
+describe('figure 8 of Raft', () => {
+  const words = ['check', 'raft', '--mutation', 'figure-8'];
+
+  it('fills only the entries that a server knows to be committed', async () => {
+    const { stdout } = await warmFaultline([...words, '--format', 'svg']);
+    const scenes = stdout.split('<g data-scene').slice(1);
+    // server3 has a copy of entry a from the third scene on, but never hears of the commit.
+    expect(scenes.map((scene) => scene.split(' settled"').length - 1)).toEqual([0, 0, 1, 1, 1]);
+  });
+
+  it('is told on one screen, scene by scene', async () => {
+    const { stdout } = await warmFaultline(words);
+    expect(stdout.split('\n').length).toBeLessThanOrEqual(40);
+    expect(stdout).toContain(
+      'Steps 18-20: server2 lacks a, but wins: b has a later term.\n  server1: [follower]; term 4',
+    );
+    expect(stdout).not.toContain('[broken]');
+  });
+
+  it('leaves the verdict to the search if you limit it', async () => {
+    expect((await warmFaultline([...words, '--states-max', '1000'])).code).toBe(3);
+  });
+});
+
+it('says which parameters a run needs to show the damage', async () => {
+  const { stdout } = await warmFaultline(['check', 'redlock', '--pauses', '1']);
+  expect(stdout).toContain('To show the damage, the run below has writes=true.');
 });
 
 it.each([

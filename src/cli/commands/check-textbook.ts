@@ -1,7 +1,14 @@
+import { ledgerOf, onGrid } from '../../check/entries.ts';
+import type { CheckOutcome } from '../../check/result.ts';
+import { declaredOf, type Model } from '../../protocol/model.ts';
+import type { AsyncCheckOptions } from '../../searches/options.ts';
+import type { LedgerEntry } from '../../searches/ledger-entry.ts';
+import { endOf } from '../../traces/simulation/step.ts';
+import { showsWitness } from '../../protocol/property-scopes.ts';
 import type { Explained } from '../../check/explain.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
-import { textbookTrace } from '../../traces/files/textbook-trace.ts';
+import { firstFittingRun, textbookTrace } from '../../traces/files/textbook-trace.ts';
 import { explainTrace } from '../../traces/simulation/explain-trace.ts';
 import { writeLine, type CheckRequest } from './check-output.ts';
 
@@ -9,8 +16,12 @@ import { writeLine, type CheckRequest } from './check-output.ts';
  * Returns a function that replaces the counterexample of a property by the first of its textbook runs that fits the model.
  * JSON and `--verbose` keep the counterexample that the search has found.
  */
-export function preferringTextbookRuns({ given, found: { spec }, output }: CheckRequest) {
-  const isWanted = output.format !== 'json' && given.options.verbose !== true;
+export function preferringTextbookRuns(request: CheckRequest) {
+  const {
+    found: { spec },
+    output,
+  } = request;
+  const isWanted = showsTextbookRuns(request);
   const known = new Map<string, Trace | undefined>();
   const firstFitting = (property: PropertyResult, found: Trace) =>
     textbookTrace(found, { spec, property }, ({ title }, { problem }) => {
@@ -33,4 +44,67 @@ export function preferringTextbookRuns({ given, found: { spec }, output }: Check
       ...(explanation && { explanation: explainTrace(trace, property) }),
     };
   };
+}
+
+function showsTextbookRuns({ given, output }: CheckRequest): boolean {
+  return output.format !== 'json' && given.options.verbose !== true;
+}
+
+/** The states of the short search that goes with a replayed violation. The audits need the steps of a search. */
+const shortStatesMax = 500;
+
+/**
+ * Runs a search, but cuts it short if a textbook run already proves the violation that the model's mutation should cause.
+ * The check would show that run anyway. If an option limits the search or asks for more, the search runs as usual.
+ */
+export async function searchUnlessTold(
+  request: CheckRequest,
+  model: Model,
+  options: AsyncCheckOptions,
+  search: (options: AsyncCheckOptions) => Promise<CheckOutcome>,
+): Promise<CheckOutcome> {
+  const isUsual = searchOptions.every((name) => request.given.written[name] === undefined);
+  const property = model.protocol.mutations[model.mutation ?? '']?.violates;
+  if (!isUsual || property === undefined || !showsTextbookRuns(request)) return search(options);
+  const run = replayedViolation(model, property, request.found.spec);
+  if (run === undefined) return search(options);
+  const short = await search({ ...options, search: 'breadth-first', statesMax: shortStatesMax });
+  if (short.ending === 'interrupted') return short;
+  if (short.ending !== 'statesMax') return search(options);
+  return { ...short, ending: 'stopped', ledger: [...ledgerOf(short), run] };
+}
+
+/** The options that limit or choose the search, or that ask for more than the first violation. */
+const searchOptions = [
+  'statesMax',
+  'depthMax',
+  'eventsMax',
+  'timeMax',
+  'budget',
+  'keepGoing',
+  'search',
+  'symbolic',
+  'lowMemory',
+  'workers',
+  'checkpoint',
+  'resume',
+  'profile',
+] as const;
+
+/** A textbook run that a complete search would also accept as a violation: it is finite, and within the model's bounds. */
+function replayedViolation(model: Model, name: string, spec: string): LedgerEntry | undefined {
+  const declared = model.properties[name];
+  if (declared === undefined || showsWitness(declared.kind)) return undefined;
+  if (declaredOf(model)[name] !== undefined || model.budgets !== undefined) return undefined;
+  const property = { ...declared, name, verdict: 'violated' } as const;
+  const trace = firstFittingRun({ model, initial: 0 }, { spec, property });
+  if (trace === undefined || trace.cycle !== undefined) return undefined;
+  const { constraint = () => true } = model.protocol;
+  if (!endOf(trace).path.every((step) => step.satisfies(constraint))) return undefined;
+  // In whole ticks, a deadlock may only be a suspicion, which a finer search could dismiss.
+  const entry = onGrid(
+    { kind: 'run', property: name, by: 'plain', trace, isShortest: false },
+    model,
+  );
+  return entry.kind === 'run' ? entry : undefined;
 }

@@ -32,7 +32,7 @@ import { bundledNames, type FoundSpec } from '../load/specs.ts';
 import { isProject } from '../project/source-files.ts';
 import { textOptions } from '../terminal.ts';
 import { makeFolder, saveAndPrint, saveTraces, themeOf, traceFormatOf } from '../trace-files.ts';
-import { preferringTextbookRuns } from './check-textbook.ts';
+import { preferringTextbookRuns, searchUnlessTold } from './check-textbook.ts';
 import type { CheckInput } from './check-options.ts';
 import {
   printCheck,
@@ -115,7 +115,8 @@ async function checkAndSave(request: CheckRequest, { chosen, options, cluster }:
   const elapsedSeconds = startTimer();
   let [seconds, isPrinted, saving] = [0, true, Promise.resolve()];
   const search: Search = async (model) => {
-    if (cluster === undefined) return searchVisibly(model, options, chosen);
+    if (cluster === undefined)
+      return searchUnlessTold(request, model, options, (own) => searchVisibly(model, own, chosen));
     if (eventsMaxOf(model, options) !== undefined)
       requireCompatible(['eventsMax', 'cluster'], protocol);
     const { searchInCluster } = await import('../cluster/cluster.ts');

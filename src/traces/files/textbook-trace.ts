@@ -1,27 +1,46 @@
 /** Turns a protocol's textbook run into a verified trace, which a check can show in place of its own counterexample. */
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { FaultlineError } from '../../base/errors.ts';
+import { modelOf, type Model } from '../../protocol/model.ts';
+import { isSameData } from '../../protocol/plain-data.ts';
 import { scriptOfScenes, type TextbookRun } from '../../protocol/textbook-run.ts';
 import { begin, traceOf } from '../simulation/run.ts';
 import { follow } from '../simulation/script.ts';
+import { endOf } from '../simulation/step.ts';
 import { ModelStepper } from '../simulation/stepper.ts';
 import { textbookRunsOf } from '../simulation/told-run.ts';
 import { replayTrace } from './replay.ts';
 import { traceToJson, type AboutTrace } from './trace-file.ts';
 
+/** Where a run begins. */
+type RunStart = Pick<Trace, 'model' | 'initial'>;
+
 /**
- * The first textbook run that violates the same property as a counterexample, in the same model. Undefined if there is none.
+ * The first textbook run that violates a property in a model. Undefined if there is none. If the protocol's sequel needs
+ * other parameters to show the damage, and the protocol has a longer run with these, this returns the longer run.
  *
  * @param onMisfit - Called for each run that the model's faults or timing rule out.
  */
 export function textbookTrace(
-  found: Trace,
+  start: RunStart,
   about: AboutTrace,
   onMisfit?: (run: TextbookRun, error: FaultlineError) => void,
 ): Trace | undefined {
-  for (const run of textbookRunsOf(found.model, about.property?.name)) {
+  const trace = firstFittingRun(start, about, onMisfit);
+  const model = trace && modelOfSequel(trace);
+  const longer = model && firstFittingRun({ model, initial: start.initial }, about);
+  return trace && longer && longer.steps.length > trace.steps.length ? longer : trace;
+}
+
+/** Like {@link textbookTrace}, but the run always belongs to the given model. */
+export function firstFittingRun(
+  start: RunStart,
+  about: AboutTrace,
+  onMisfit?: (run: TextbookRun, error: FaultlineError) => void,
+): Trace | undefined {
+  for (const run of textbookRunsOf(start.model, about.property?.name)) {
     try {
-      return verifiedRun(run, found, about);
+      return verifiedRun(run, start, about);
     } catch (error) {
       if (!(error instanceof FaultlineError)) throw error;
       onMisfit?.(run, error);
@@ -30,12 +49,26 @@ export function textbookTrace(
   return undefined;
 }
 
+/** The model of a trace with the parameters that its sequel needs. Undefined if it has them, or if they make no valid model. */
+function modelOfSequel(trace: Trace): Model | undefined {
+  const { protocol, parameters: own, mutation, network, faults, time } = trace.model;
+  const sequel = trace.cycle ? undefined : protocol.freePlay?.sequel?.(endOf(trace).view);
+  const parameters = { ...own, ...sequel?.parameters };
+  if (isSameData(parameters, own)) return undefined;
+  try {
+    return modelOf(protocol, { parameters, mutation, network, faults, time });
+  } catch (error) {
+    if (error instanceof FaultlineError) return undefined;
+    throw error;
+  }
+}
+
 /**
- * Takes the steps of a run in the model of a counterexample, and replays them as `faultline replay` would.
+ * Takes the steps of a run in a model, and replays them as `faultline replay` would.
  *
  * @throws FaultlineError if a step isn't possible, or if the run doesn't violate the property.
  */
-function verifiedRun(run: TextbookRun, { model, initial }: Trace, about: AboutTrace): Trace {
+function verifiedRun(run: TextbookRun, { model, initial }: RunStart, about: AboutTrace): Trace {
   const script = scriptOfScenes(run);
   const { session, steps: count } = follow(begin(new ModelStepper(model), initial), script);
   if (count < script.steps.length) {
