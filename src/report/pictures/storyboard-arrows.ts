@@ -62,7 +62,11 @@ interface RowArrow {
   readonly fate: MessageFate;
 }
 
-/** @param ids - The processes, by row. */
+/**
+ * Groups the messages of a scene by type. Equal arrows are drawn once.
+ *
+ * @param ids - The processes, by row.
+ */
 export function arrowGroups(
   messages: readonly FatedMessage[],
   ids: readonly string[],
