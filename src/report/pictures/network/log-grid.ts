@@ -79,6 +79,8 @@ export function logGrid(peers: readonly DrawnThing[], room: GridRoom): Piece {
 function headElement({ width }: GridRoom): SvgElement {
   let end = width;
   const legend = ['not yet', 'knows it is committed'].flatMap((text, isSettled) => {
+    // With the title, both parts take 264 px.
+    if (isSettled === 0 && width < 272) return [];
     const x = end - spanOf(text, typefaces.small);
     end = x - 36;
     const kind = isSettled === 1 ? 'f0 s0' : 'w0 s0 dashed';
