@@ -1,4 +1,4 @@
-import { jsonData } from '../../protocol/plain-data.ts';
+import { isSameData, jsonData } from '../../protocol/plain-data.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
 import type { Property } from '../../protocol/property.ts';
@@ -180,13 +180,23 @@ export function readCauses({ model, state, view, before, violated }: Judged): Re
   for (const name of violated) {
     const property = model.protocol.properties[name];
     const reads = property && readsOf(property, view, before?.view);
-    for (const { path, value } of reads?.here ?? []) {
+    for (const { path, value } of reads === undefined ? [] : tellingReads(reads)) {
       const part = partOf(path, value, ids);
       if (part === undefined || causes.get(part)?.includes(name) === true) continue;
       causes.set(part, [...(causes.get(part) ?? []), name]);
     }
   }
   return causes;
+}
+
+/** A step invariant that reads a value in both states looks for a change. If it finds one, the unchanged values are no cause. */
+function tellingReads({ before, here }: Reads): readonly ReadValue[] {
+  const earlier = new Map(before.map(({ path, value }) => [path, value]));
+  const unchanged = here.filter(
+    ({ path, value }) => earlier.has(path) && isSameData(earlier.get(path), value),
+  );
+  const hasChange = here.some((read) => earlier.has(read.path) && !unchanged.includes(read));
+  return hasChange ? here.filter((read) => !unchanged.includes(read)) : here;
 }
 
 /** Maps `server1.matches(leader)` to `server1 state` if it is true, and `server1.context.log.at` to `server1 log`. */
