@@ -3,6 +3,7 @@ import type { Envelope } from '../../protocol/role.ts';
 import {
   dotElements,
   flightElement,
+  labelBeside,
   placeDot,
   pointOn,
   wayOf,
@@ -11,11 +12,9 @@ import {
 import type { InFlightPicture } from '../../report/pictures/network/network-picture.ts';
 import { channelText } from '../../report/step-words.ts';
 import { drawnMessage } from '../../report/pictures/network/process-look.ts';
-import { textAt, typefaces } from '../../report/pictures/network/pieces.ts';
+import { boxAround, pieceAt, type Surface } from '../../report/pictures/network/pieces.ts';
 import type { SvgElement } from '../../report/pictures/svg.ts';
-import type { Step } from '../../traces/simulation/step.ts';
 import { bounced, countdowns } from '../commands/pass-time.ts';
-import { beat } from '../commands/player.ts';
 import { isFigure } from '../state/layout.ts';
 import { svgMarkup } from './picture.tsx';
 
@@ -39,6 +38,7 @@ export function PassingLayer({ picture }: LayerProps) {
       }
     }
   });
+  const surface = { ...picture.layout, taken: [...picture.taken] };
   return (
     <svg
       ref={layer}
@@ -47,7 +47,7 @@ export function PassingLayer({ picture }: LayerProps) {
       viewBox={`0 0 ${picture.width} ${picture.height}`}
     >
       {repeats.map(({ left, ...message }) => (
-        <Heartbeat key={channelText(message)} {...{ picture, message, left }} />
+        <Heartbeat key={channelText(message)} {...{ picture, message, left, surface }} />
       ))}
       {timers !== undefined &&
         bounced.value.map(({ id, message }) => <Bounce key={id} {...{ picture, message }} />)}
@@ -59,8 +59,13 @@ interface MessageProps extends LayerProps {
   readonly message: Envelope;
 }
 
-/** A message that is sent again and changes no state. */
-function Heartbeat({ picture, message, left }: MessageProps & { readonly left: number }) {
+interface HeartbeatProps extends MessageProps {
+  readonly left: number;
+  readonly surface: Surface;
+}
+
+/** A message that is sent again and changes no state. Its label stays beside the middle of its way, if there is room. */
+function Heartbeat({ picture, message, left, surface }: HeartbeatProps) {
   const way = wayOf(picture, message);
   if (way === undefined) return null;
   const drawn = drawnMessage(picture.step, message, picture.looks);
@@ -69,16 +74,14 @@ function Heartbeat({ picture, message, left }: MessageProps & { readonly left: n
     y: way.start.y - way.end.y,
   });
   const { x, y } = pointOn(way, 0.96 - 0.88 * left);
-  const label = isFigure
-    ? []
-    : [textAt(message.type, { x: 0, y: -20 }, typefaces.code, 'clear mid soft')];
+  const middle = boxAround(pointOn(way, 0.5), { width: 26, height: 26 });
+  const placed = { ...drawn, ...middle, way, behind: way.start, text: message.type, messages: [] };
+  const label = isFigure ? undefined : labelBeside(placed, surface);
+  const words = label === undefined ? [] : [pieceAt(label.piece, label.place)];
   return (
     <g class="heartbeat">
-      <g {...svgMarkup([wireElement(way, drawn.hue)])} />
-      <g
-        style={{ transform: `translate(${x}px, ${y}px)` }}
-        {...svgMarkup([tail, ...dot, ...label])}
-      />
+      <g {...svgMarkup([wireElement(way, drawn.hue), ...words])} />
+      <g style={{ transform: `translate(${x}px, ${y}px)` }} {...svgMarkup([tail, ...dot])} />
     </g>
   );
 }
@@ -93,17 +96,4 @@ function Bounce({ picture, message }: MessageProps) {
   const dot = { ...own, ...placeDot(way, surface), text: '', messages: [] };
   drawn.current ??= [wireElement(way, own.hue), flightElement(dot, surface, { from: way.start })];
   return <g class="bounce" {...svgMarkup(drawn.current)} />;
-}
-
-/** The last reply to the client, who is no process. */
-export function ClientReply({ node }: { readonly node: Step }) {
-  const { path } = beat.value === 'cause' ? (node.before ?? node) : node;
-  const last = path.findLast((step) => newReply(step) !== undefined);
-  return last === undefined ? null : <p class="client">To the client: {newReply(last)}</p>;
-}
-
-function newReply({ taken, looks, before }: Step): string | undefined {
-  const id = taken !== undefined && 'process' in taken.action ? taken.action.process : '';
-  const text = looks.processes[id]?.client?.reply;
-  return text === before?.looks.processes[id]?.client?.reply ? undefined : text;
 }

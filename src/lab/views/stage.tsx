@@ -33,7 +33,7 @@ import { EnvelopeActions } from './message-row.tsx';
 import { pointIn, processAt, usePartitionDrag } from './partition-drag.ts';
 import { ProcessCard } from './process-card.tsx';
 import { FittedPicture, PictureView, SavePicture, svgMarkup } from './picture.tsx';
-import { ClientReply, PassingLayer } from './stage-layers.tsx';
+import { PassingLayer } from './stage-layers.tsx';
 import { selectedNode } from '../../traces/simulation/run.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 
@@ -140,6 +140,7 @@ function useDrawing({ shown, flying, room }: DrawnProps) {
       looksAt: (step) => looksInLesson(place?.lesson, step, place?.stage),
       violated: isHidden ? [] : alarmsAt(node),
       words: now === undefined ? storyNow.value?.ended : undefined,
+      showsReply: isOperable && !isFigure,
       ignored,
     });
     const drawn = pictureElement(drawInFlight(picture, titleAt(shown)), { id: 'lab-in-flight' });
@@ -219,7 +220,6 @@ function Drawing(props: DrawnProps & { readonly flying: readonly EnvelopeInFligh
         <div class="stage-picture" {...playedIn(picture)}>
           <PictureView picture={drawn} />
           <PassingLayer picture={picture} />
-          {!isFigure && <ClientReply node={picture.step} />}
           {isDragged && <DrawnCut {...{ picture, drag }} />}
           {!isDragged && pointed !== undefined && (
             <EnvelopeActions

@@ -204,10 +204,13 @@ export function flightElement(
   const motion = from === undefined ? '' : way.isBlocked ? 'bounces' : 'moves';
   const style = from && `${offsetText('', local(from))}; ${offsetText('hit-', local(way.end))}`;
   const attributes = { class: 'envelope', 'data-messages': messages.join(' ') || undefined };
+  const words = label === undefined ? [] : [pieceAt(label.piece, local(label.place))];
   return element('g', { transform: moveTo(center) }, [
+    // Only the label's own place is known to be free, so the label doesn't move with the dot.
+    ...(from === undefined ? [] : words),
     element('g', { class: ['flight', motion, kind].filter(Boolean).join(' '), style }, [
       ...(hasTail ? [tail] : []),
-      ...(label === undefined ? [] : [pieceAt(label.piece, local(label.place))]),
+      ...(from === undefined ? words : []),
       element('g', attributes, [
         element('circle', { class: 'around', r: placed.width / 2 }),
         ...dot,
@@ -218,7 +221,7 @@ export function flightElement(
 }
 
 /** The phrase of a message, or else its type, if possible where it crosses no line. Equal messages get equal words. */
-function labelBeside(placed: PlacedEnvelope, surface: Surface, phrase: string | undefined) {
+export function labelBeside(placed: PlacedEnvelope, surface: Surface, phrase?: string) {
   const type = textPiece(cutTo(placed.text, 190, typefaces.code), typefaces.code, 'soft');
   const labels = phrase ? [170, 120, 96, 72].map((width) => labelPiece(phrase, width)) : [type];
   const tail = [centerOf(placed), placed.behind];

@@ -64,6 +64,7 @@ export function drawInFlight(picture: InFlightPicture, title: string): Picture {
     ...refusal,
     ...picture.harms,
     ...words,
+    ...(picture.reply === undefined ? [] : [picture.reply.element]),
     ...(grid === undefined ? [] : gridElements(grid)),
     ...picture.problems.map((line, at, { length }) =>
       textAt(
@@ -102,7 +103,8 @@ export function titled(picture: Picture): Picture {
   };
 }
 
-function descriptionOf({ partition, things, links, loops, channels }: InFlightPicture): string {
+function descriptionOf(picture: InFlightPicture): string {
+  const { partition, things, links, loops, channels, reply } = picture;
   const nameOf = (id: string) => things.find((thing) => thing.id === id)?.name ?? id;
   const said = [
     ...(partition === undefined ? [] : [`The network is partitioned: ${partitionText(partition)}`]),
@@ -111,6 +113,7 @@ function descriptionOf({ partition, things, links, loops, channels }: InFlightPi
     ...loops.map(({ label, around: ids }) => `${label}: ${ids.map(nameOf).join(', ')}`),
     ...channels.map(({ from, to, messages }) => `From ${from} to ${to}: ${messages.join(', ')}`),
     ...(channels.length === 0 ? ['No message is in flight'] : []),
+    ...(reply === undefined ? [] : [reply.text]),
   ];
   return `${said.join('. ')}.`;
 }

@@ -16,6 +16,7 @@ import { stepMessage, violatorsIn, type Beat, type UserWords } from './network-s
 import { channelText } from '../../step-words.ts';
 import {
   keptOn,
+  labelPiece,
   linesIn,
   pathPoint,
   centerOf,
@@ -23,6 +24,7 @@ import {
   pieceAt,
   tagPieces,
   takeBeside,
+  takeClear,
   type Dimensions,
   type Piece,
   type Surface,
@@ -43,6 +45,8 @@ export interface InFlightDetails extends FrameOptions {
   /** Whether messages go without labels, as in a figure that runs by itself. */
   readonly isUnlabeled?: boolean | undefined;
   readonly words?: UserWords | undefined;
+  /** Whether a corner of the plate has the last reply to the client, who is no process. */
+  readonly showsReply?: boolean | undefined;
   /** A message in flight that its receiver ignores, as in {@link channelText}, and why. It bounces off. */
   readonly ignored?: { readonly message: string; readonly reason: string } | undefined;
 }
@@ -83,6 +87,8 @@ export interface InFlightPicture extends Dimensions, Terrain, Omit<Drawing, 'thi
   /** The loops and links. */
   readonly ties: readonly SvgElement[];
   readonly harms: readonly SvgElement[];
+  /** The last reply to the client, if it has room. */
+  readonly reply: { readonly text: string; readonly element: SvgElement } | undefined;
   /** What all these cover. */
   readonly taken: readonly Box[];
   readonly lines: readonly (readonly Point[])[];
@@ -117,6 +123,7 @@ export function inFlightPicture(step: Step, details: InFlightDetails = {}): InFl
   const lines: (readonly Point[])[] = [];
   const surface = { ...layout, taken, lines };
   const { ties, harms } = tiesAndHarms(drawing, things, surface, shown === step ? step : undefined);
+  const reply = details.showsReply === true ? placedReply(shown, surface) : undefined;
   // A finger needs 44 pixels.
   const size = details.room?.isTouched === true ? 44 / layout.scale : 26;
   const channels = channelsOf(shown.state.messages, omittedAt?.(shown)).flatMap((channel) =>
@@ -144,6 +151,7 @@ export function inFlightPicture(step: Step, details: InFlightDetails = {}): InFl
     partners,
     ties,
     harms,
+    reply,
     taken,
     lines,
     grid,
@@ -184,6 +192,32 @@ function tiesAndHarms(
     ties: [...loops, ...linkElements(links, things, surface), ...harms.map(({ line }) => line)],
     harms: harms.map(({ tag }) => tag),
   };
+}
+
+/** Puts the last reply to the client into a free corner, in as few lines as possible. */
+function placedReply({ path }: Step, surface: Surface): InFlightPicture['reply'] {
+  const last = path.map(newReply).findLast((one) => one !== undefined);
+  if (last === undefined) return undefined;
+  const text = onOneLine(`To the client: ${last}`);
+  for (const isTop of [true, false]) {
+    const labels = [260, 140, 100].map((width) => labelPiece(text, width));
+    const taken = takeClear(surface, labels, [], ({ width, height }) => [
+      {
+        x: surface.width - width - 14,
+        y: isTop ? 14 : surface.height - height - 14,
+        width,
+        height,
+      },
+    ]);
+    if (taken) return { text, element: pieceAt({ ...taken.piece, kind: 'client' }, taken.place) };
+  }
+  return undefined;
+}
+
+function newReply({ taken, looks, before }: Step): string | undefined {
+  const id = taken !== undefined && 'process' in taken.action ? taken.action.process : '';
+  const text = looks.processes[id]?.client?.reply;
+  return text === before?.looks.processes[id]?.client?.reply ? undefined : text;
 }
 
 function isCrowded(things: readonly PlacedProcess[]): boolean {
