@@ -51,12 +51,14 @@ export const server = setup({
     // After a restart, the server continues with the stored key, if there is one.
     starting: { always: [{ guard: 'hasKey', target: 'present' }, { target: 'absent' }] },
     absent: {
+      description: 'free',
       on: {
         set: { target: 'present', actions: [withEvent('setKey'), withEvent('answerOk')] },
         compareAndExpire: { actions: withEvent('answerNotExtended') },
       },
     },
     present: {
+      description: 'locked',
       on: {
         set: { actions: withEvent('answerNil') },
         compareAndDelete: { guard: withEvent('ownsKey'), target: 'absent', actions: 'deleteKey' },

@@ -38,8 +38,8 @@ export interface ProcessLook {
   /** Its name in pictures and captions: `bank A`. By default, its id. */
   readonly name?: string | undefined;
   /**
-   * What the process is doing, in words that fit after "client1 is": `holding the lock`. By default, the state of its
-   * chart. An empty text shows nothing. A crashed process is always `down`.
+   * What the process is doing, in words that fit after "client1 is": `holding the lock`. By default, the description
+   * or the key of its chart's state. An empty text shows nothing. A crashed process is always `down`.
    */
   readonly state?: string | undefined;
   /** Its hue. If looks use numbers, a message has the hue of its `term`, `ballot`, `epoch` or `fence`. */

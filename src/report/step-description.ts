@@ -8,7 +8,12 @@ import { withPrimitives } from '../protocol/valid-look.ts';
 import { stateText } from '../engine/statechart/chart.ts';
 import { eventText } from '../engine/system/action.ts';
 import type { Change, TraceCycle } from '../engine/verdict/trace.ts';
-import type { Effects, StateLooks, TakenStep } from '../traces/simulation/step.ts';
+import {
+  stateLabel,
+  type Effects,
+  type StateLooks,
+  type TakenStep,
+} from '../traces/simulation/step.ts';
 import {
   actionText,
   codedActionSentence,
@@ -417,9 +422,8 @@ function captionWording(names: DescribeOptions['names']): Wording {
     impliesCrash: true,
     state: (process, before, after) => {
       const look = names?.after.processes[process] ?? {};
-      const was =
-        before === null ? '' : (names?.before.processes[process]?.state ?? stateText(before));
-      const is = look.state ?? stateText(after);
+      const was = before === null ? '' : stateLabel(names?.before, process, before);
+      const is = stateLabel(names?.after, process, after);
       if (is === '' || is === was) return '';
       return `${process} ${predicateOf(is, look.state !== undefined)}${votesText(look)}`;
     },
@@ -470,6 +474,7 @@ function predicateOf(state: string, isPhrase: boolean): string {
 const predicates = new Map([
   ...['leader', 'follower', 'candidate'].map((noun) => [noun, `is now a ${noun}`] as const),
   ...['committed', 'aborted', 'finished', 'resigned'].map((verb) => [verb, `has ${verb}`] as const),
+  ['critical', 'enters the critical section'],
 ]);
 
 /** The last reply may be a refusal, so a new state comes with the votes that it rests on. */

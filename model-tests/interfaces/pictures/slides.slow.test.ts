@@ -72,7 +72,7 @@ const famous: readonly (readonly [string, number, string, readonly (readonly str
     'lamport-clocks --mutation no-ack-wait',
     1,
     'Without waiting',
-    [['printing'], ['printing', 'printing']],
+    [['critical'], ['critical', 'critical']],
   ],
 ];
 

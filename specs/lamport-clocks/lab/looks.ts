@@ -15,9 +15,8 @@ export const looks: LooksOf<typeof roles> = {
       color: process.id,
       badge: `clock ${clock}`,
       value: requests.map(({ by, time }) => ({ text: `request ${time}`, by })),
-      ...(process.matches('critical') && { state: 'printing', fill: 'padlock' }),
+      ...(process.matches('critical') && { fill: 'padlock' }),
       ...(isWaiting && {
-        state: 'waiting',
         cells: votesOf(acknowledged.length, processes.length - 1, 'replies'),
       }),
     };

@@ -49,9 +49,9 @@ export const looks: LooksOf<typeof roles> = {
     refusal: outdated(run, 'ballot', promised),
   }),
   learner: ({ context: { learned } }) => ({
-    state: learned.length === 0 ? 'listening' : 'informed',
     fill: learned.length === 0 ? undefined : 'check',
     value: learned,
+    reason: learned.length === 0 ? undefined : `it learns that ${learned.at(-1)} is chosen`,
     harm: learned.length > 1 ? 'two values are chosen' : undefined,
   }),
 };

@@ -11,8 +11,8 @@ import type { Phase, roles } from '../spec.ts';
 
 /** How a decision looks. */
 const decisions: Partial<Record<Phase, ProcessLook>> = {
-  committed: { state: 'committed', ...outcomes.commit },
-  aborted: { state: 'aborted', ...outcomes.abort },
+  committed: outcomes.commit,
+  aborted: outcomes.abort,
 };
 
 /** The coordinator collects votes, then acknowledgments. A participant shows what it knows. */
@@ -35,7 +35,7 @@ export const looks: LooksOf<typeof roles> = {
     );
     return {
       ...undecided,
-      state: isAsking ? 'waiting' : 'ready',
+      state: phase,
       badge: phase === 'preCommitted' ? 'sent preCommit' : undefined,
       // A crashed coordinator has lost its replies.
       cells: isAsking && coordinator.alive ? replies : undefined,
@@ -48,12 +48,10 @@ export const looks: LooksOf<typeof roles> = {
     return {
       shape: 'drum',
       ...undecided,
-      state: phase === 'initial' ? 'ready' : 'waiting',
+      state: participant.matches('leading') ? 'leading' : phase,
       ...(phase === 'waiting' && { badge: 'voted yes' }),
       ...(phase === 'preCommitted' && { badge: 'got preCommit' }),
       ...(phase === 'preAborted' && { badge: 'got preAbort' }),
-      ...(participant.matches({ initial: 'voting' }) && { state: 'voting' }),
-      ...(participant.matches('leading') && { state: 'taking over' }),
       ...decisions[phase],
       reason: participant.matches({ aborted: 'leading' })
         ? abortReason(participant.context)

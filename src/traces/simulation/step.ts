@@ -6,6 +6,8 @@ import { FaultlineError } from '../../base/errors.ts';
 import type { Partition } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
+import { stateText } from '../../engine/statechart/chart.ts';
+import { stateName } from '../../engine/statechart/state-names.ts';
 import type { PastStep, ProcessLook, RunSoFar, SharedResource } from '../../protocol/looks.ts';
 import {
   unusedDeclarations,
@@ -429,11 +431,23 @@ function* backwards(last: Step): Iterable<Step> {
 /** How the processes of a state look, by their ids, and what they share. */
 export interface StateLooks {
   readonly processes: Readonly<Record<string, ProcessLook>>;
+  /** The names of their states, for looks without a `state`. */
+  readonly stateNames?: Readonly<Record<string, string>>;
   readonly resource: SharedResource | undefined;
   /** Why the protocol can't make progress, if it can't. */
   readonly outage?: string | undefined;
   /** The errors that looks threw, and what is wrong with the fields that are left out. */
   readonly problems?: readonly string[];
+}
+
+/**
+ * What pictures and their captions call the state of a process.
+ *
+ * @param value - XState's state value.
+ */
+export function stateLabel(looks: StateLooks | undefined, id: string, value: unknown): string {
+  if (value === null) return stateText(value);
+  return looks?.processes[id]?.state ?? looks?.stateNames?.[id] ?? stateText(value);
 }
 
 /** Evaluates the looks that a protocol declares. An error in a look must not hide the picture, so it becomes a problem. */
@@ -456,8 +470,13 @@ function looksOf(step: Step): StateLooks {
     const lookOf = () => looks[process.role]?.(process, view, run) ?? {};
     return [process.id, tried(`The look of ${process.id}`, validLook, lookOf) ?? {}] as const;
   });
+  const stateNames = step.state.processes.flatMap(({ id, state }) => {
+    const chart = step.model.processes.find((one) => one.id === id)?.chart;
+    return chart === undefined ? [] : [[id, stateName(chart, state)] as const];
+  });
   return {
     processes: Object.fromEntries(processes),
+    stateNames: Object.fromEntries(stateNames),
     resource: resource && tried('The resource', validResource, () => resource(view, run)),
     outage: outage && tried('The outage', validOutage, () => outage(view)),
     problems,

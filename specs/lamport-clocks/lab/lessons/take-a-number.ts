@@ -13,10 +13,9 @@ export const takeNumber = lesson<typeof roles>({
   looks: namesAbc,
   diagram: (view, id) => {
     const process = view.process(id === 'process1' ? id : 'process2');
-    const waits = process.matches('requesting') ? 'waiting' : undefined;
     return {
       clock: [process.context.clock],
-      note: process.matches('critical') ? 'printing' : waits,
+      note: (['requesting', 'critical'] as const).find((state) => process.matches(state)),
     };
   },
   stages: [
@@ -34,7 +33,7 @@ export const takeNumber = lesson<typeof roles>({
           steps: ['stimulus want at process2'],
         },
         {
-          say: "A gets the acknowledgment and prints. B knows of A's request, so any request of B's has a higher number.",
+          say: "A gets the acknowledgment, and prints in its critical section. B knows of A's request, so any request of B's has a higher number.",
           steps: ['deliver acknowledgement(clock=2) process2 → process1'],
         },
       ],

@@ -1,4 +1,3 @@
-import { stateText } from '../../../engine/statechart/chart.ts';
 import { eventText, isTimerCalled } from '../../../engine/system/action.ts';
 import type { ProcessRecord } from '../../../engine/system/state-record.ts';
 import { saysOf } from '../../../engine/verdict/trace.ts';
@@ -13,7 +12,7 @@ import type {
 } from '../../../protocol/looks.ts';
 import type { Envelope } from '../../../protocol/role.ts';
 import { fillOf, validLook, withPrimitives } from '../../../protocol/valid-look.ts';
-import type { StateLooks, Step } from '../../../traces/simulation/step.ts';
+import { stateLabel, type StateLooks, type Step } from '../../../traces/simulation/step.ts';
 import { onOneLine } from '../../text-layout.ts';
 import type { NameHues } from './colored-names.ts';
 import { envelopeOf, withNames } from '../../step-words.ts';
@@ -144,11 +143,14 @@ export function drawingOf(step: Step, declared: StateLooks = step.looks): Drawin
   const { name = '', usedBy = [], ...shared } = declared.resource ?? {};
   const stored = looks.get(name);
   if (stored !== undefined) looks.set(name, { ...shared, ...stored });
-  const things = processes.map((process) => thingOf(cast, process));
+  const valid = { ...declared, processes: Object.fromEntries(looks) };
+  const things = processes.map((process) =>
+    thingOf(cast, process, stateLabel(valid, process.id, process.state)),
+  );
   if (name !== '' && stored === undefined) {
-    looks.set(name, { shape: 'sheet', state: '', ...shared });
+    looks.set(name, { shape: 'sheet', ...shared });
     const record = { id: name, role: '', alive: true, state: '', context: {}, timers: [] };
-    things.push({ ...thingOf(cast, record), role: undefined });
+    things.push({ ...thingOf(cast, record, looks.get(name)?.state ?? ''), role: undefined });
   }
   const links = ids.flatMap((from) => {
     const own = looks.get(from)?.links ?? [];
@@ -180,7 +182,7 @@ export function isSetApart(look: ProcessLook): boolean {
   return fillOf(look) !== undefined;
 }
 
-function thingOf(cast: Cast, process: ProcessRecord): DrawnThing {
+function thingOf(cast: Cast, process: ProcessRecord, state: string): DrawnThing {
   const { id, role, alive } = process;
   const look = cast.looks.get(id) ?? {};
   const { name = id, shape = 'tile', fill, badge, refusal = '', harm = '' } = look;
@@ -190,7 +192,7 @@ function thingOf(cast: Cast, process: ProcessRecord): DrawnThing {
     id,
     role,
     name: onOneLine(name),
-    state: onOneLine((alive ? look.state : undefined) ?? stateText(process.state)),
+    state: onOneLine(state),
     isUp: alive,
     isFrozen: process.paused === true,
     hue: hueOf(cast, undefined, id),

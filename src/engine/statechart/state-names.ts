@@ -1,0 +1,38 @@
+/** The names of states in pictures. They follow the automaton of a role, but need no search. */
+import type { AnyStateMachine, AnyStateNode } from 'xstate';
+import { memoize } from '../../base/maps.ts';
+import { nodesBelow, nodesOf, stateText } from './chart.ts';
+
+/**
+ * The name of the state that a process is in: its description, or else its key. The only resting state inside a compound
+ * state has the name of that state. Parallel regions, and states that would share a name, keep their paths.
+ *
+ * @param value - XState's state value.
+ */
+export function stateName(chart: AnyStateMachine, value: unknown): string {
+  const path = stateText(value);
+  return uniqueNames(chart).get(path) ?? path;
+}
+
+/** By path, the names that only one resting state has. */
+const uniqueNames = memoize((chart: AnyStateMachine): ReadonlyMap<string, string> => {
+  const nodes = nodesOf(chart).slice(1);
+  const resting = nodes.filter(isResting);
+  const names = resting.map((leaf) => {
+    const outermost = nodes.find((node) => {
+      const inside = nodesBelow(node).filter(isResting);
+      return inside.length === 1 && inside[0] === leaf;
+    });
+    return outermost?.description ?? (outermost ?? leaf).key;
+  });
+  const isUnique = (name: string) => names.indexOf(name) === names.lastIndexOf(name);
+  return new Map(
+    names.flatMap((name, at) => (isUnique(name) ? [[resting[at]!.path.join('.'), name]] : [])),
+  );
+});
+
+/** Whether a step can end in a state: it is a leaf, and has no eventless transition that always leaves it. */
+function isResting({ type, always = [] }: AnyStateNode): boolean {
+  const isTransient = always.some(({ guard, target }) => guard === undefined && target?.[0]);
+  return (type === 'atomic' || type === 'final') && !isTransient;
+}
