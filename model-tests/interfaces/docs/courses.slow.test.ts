@@ -362,8 +362,15 @@ describe('the picture of a lesson', () => {
 });
 
 it('calls banks blocked only if the crashed coordinator alone could tell them the decision', () => {
-  const statesIn = (id: string) =>
-    drawn(id, 0).flatMap(({ name, state }) => (name.startsWith('bank') ? state : []));
-  expect(statesIn('one-crash-blocks-all')).toEqual(['blocked', 'blocked']);
-  expect(statesIn('sent-but-not-logged')).toEqual(['committed', 'aborted']);
+  const badgesIn = (id: string) =>
+    drawn(id, 0).flatMap(({ name, badge }) => (name.startsWith('bank') ? badge?.text : []));
+  expect(badgesIn('one-crash-blocks-all')).toEqual(["doesn't know", 'blocked']);
+  expect(badgesIn('sent-but-not-logged')).not.toContain('blocked');
+});
+
+it("shows that asking each other doesn't help blocked banks", () => {
+  const asked = solved('one-crash-blocks-all', 0).end.path.flatMap((step) =>
+    drawingOf(step).things.flatMap(({ id, badge }) => (badge?.text === "doesn't know" ? id : [])),
+  );
+  expect(asked).toEqual(['participant2', 'participant1']);
 });

@@ -21,30 +21,33 @@ export const looks: LooksOf<typeof roles> = {
   coordinator: (coordinator) => {
     const { participants, yes, decision } = coordinator.context;
     return {
-      ...(coordinator.matches('init') && { state: 'ready' }),
       ...(decision === null ? undecided : outcomes[decision]),
       cells: coordinator.matches('waiting')
         ? votesOf(yes.length, participants.length, 'yes votes')
         : undefined,
     };
   },
-  participant: (participant, view) => {
+  participant: (participant, view, { last }) => {
     const { vote, decision, coordinator } = participant.context;
     const hasAnyCommitted = view
       .all('participant')
       .some(({ context }) => context.decision === 'commit');
+    const isUncertain = participant.hasTag('uncertain');
+    const isAsked = last?.process === participant.id && last.event?.type === 'decisionRequest';
+    const wereBlocked = last !== undefined && areBlocked(last.before);
     return {
       shape: 'drum',
-      ...(areBlocked(view) && {
-        state: 'blocked',
-        reason: 'all have voted yes, so they are blocked without the coordinator',
-      }),
-      ...(participant.matches('working') && {
-        state: participant.matches({ working: 'voting' }) ? 'voting' : 'ready',
-      }),
       badge: vote === null ? undefined : `voted ${vote}`,
+      ...(areBlocked(view) && {
+        badge: 'blocked',
+        reason: wereBlocked
+          ? undefined
+          : 'all have voted yes, so they are blocked without the coordinator',
+      }),
+      ...(isUncertain &&
+        isAsked && { badge: "doesn't know", reason: `${participant.id} doesn't know it either` }),
       ...(decision === null ? undecided : outcomes[decision]),
-      links: participant.hasTag('uncertain') ? [{ to: coordinator, isDotted: true }] : [],
+      links: isUncertain ? [{ to: coordinator, isDotted: true }] : [],
       harm: splitDecision(decision === 'abort', hasAnyCommitted),
     };
   },

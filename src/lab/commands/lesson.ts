@@ -219,7 +219,11 @@ function tellNext(): void {
     goTo({ step: Infinity });
     return;
   }
-  show(follow(select(shown.session, 0), { steps: labels }).session);
+  // A saved link may have an earlier model of the story, which lacks some of its steps.
+  const stage = { ...place, protocol: shown.loaded.protocol, spec: shown.entry.name };
+  const play = isModelOfStage(shown.settings, stage) ? shown : playOfStage(stage);
+  if (play !== shown) showPlay(play);
+  show(follow(select(play.session, 0), { steps: labels }).session);
   playSteps(seen.length, labels.length);
 }
 

@@ -19,7 +19,7 @@ import {
   problemOf,
   specs,
 } from '../state/page.ts';
-import { addressOf, loadSpec } from '../state/spec-files.ts';
+import { addressOf, loadSpec, type SpecEntry } from '../state/spec-files.ts';
 import { begin, selectedNode, withCycle, type Run } from '../../traces/simulation/run.ts';
 import { follow } from '../../traces/simulation/script.ts';
 import { playOf, type Play } from '../session/play.ts';
@@ -44,7 +44,10 @@ export async function openAddress(hash: string): Promise<void> {
     if (!specs.value.includes(entry)) return await openAddress(hash);
     const lesson = loaded.lessons.find(({ id }) => id === link.lesson?.id);
     const place = lesson && { lesson, stage: link.lesson?.stage ?? 0 };
-    const { settings, session, problems } = openLink(loaded.protocol, link);
+    const { settings, session, problems } = openLink(
+      loaded.protocol,
+      withVariant(link, entry, hash),
+    );
     // A link without a model or steps opens the stage at its start.
     const isPlain = link.settings.size === undefined && link.choices.length === 0;
     const stagePlay =
@@ -71,6 +74,12 @@ export async function openAddress(hash: string): Promise<void> {
   } catch (error) {
     pageState.value = { kind: 'failed', problem: problemOf(error) };
   }
+}
+
+/** An address with only the name of a protocol opens the variant that its recorded answer is about. */
+function withVariant(link: Link, { name, opening }: SpecEntry, hash: string): Link {
+  if (hash !== `#${name}` || opening?.variant === undefined) return link;
+  return { ...link, settings: { ...link.settings, parameters: opening.variant } };
 }
 
 /** Shows the panes of a link; without any, those that its lesson needs. */

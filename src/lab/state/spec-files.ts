@@ -5,7 +5,12 @@ import type { EditorModule } from './code-editor.ts';
 import type { Headline } from './worker-messages.ts';
 
 /** An entry of `specs.json`, with the type of its recorded answer. */
-export type SpecEntry = ListedSpec<{ readonly size?: string; readonly headline: Headline }>;
+export type SpecEntry = ListedSpec<{
+  readonly size?: string;
+  /** The parameters with which the page opens, as the texts of a link. */
+  readonly variant?: Readonly<Record<string, string>>;
+  readonly headline: Headline;
+}>;
 
 /** Loads the list of specs. */
 export async function loadSpecs(): Promise<readonly SpecEntry[]> {

@@ -108,7 +108,7 @@ export const blocking = lesson<typeof roles>({
       then: ['timeout decisionTimeout at participant1'],
       answer: 'prepared',
       because:
-        "Bank A stays prepared, which the picture calls blocked. A timeout can't tell it whether to commit or abort, so it only asks for the decision. The states waiting and voting come before its vote.",
+        "Bank A stays prepared, so it is blocked. A timeout can't tell it whether to commit or abort, so it only asks for the decision. The states waiting and voting come before its vote.",
     },
     {
       kind: 'do',

@@ -9,7 +9,7 @@ export const oneCrash = lesson<typeof roles>({
   about: 'Two banks have voted yes. Then the coordinator crashes at the worst moment.',
   size: 'tiny',
   // Only processes that wait for the decision have a timer.
-  parameters: { patient: true },
+  parameters: { patient: true, cooperative: true },
   panes: ['network'],
   looks: participantsAsBanks,
   stages: [
@@ -35,11 +35,22 @@ export const oneCrash = lesson<typeof roles>({
           steps: ['crash coordinator'],
         },
         {
-          say: 'Bank A asks what was decided but gets no reply.',
+          say: "Bank A asks the others what was decided. The coordinator can't reply.",
           steps: ['timeout decisionTimeout at participant1'],
         },
+        {
+          say: "Bank B gets the question. But it has only voted yes, so it doesn't know either.",
+          steps: ['deliver decisionRequest participant1 → participant2'],
+        },
+        {
+          say: "Bank B asks, too. That doesn't help: only a bank that has the decision, or hasn't voted yes, could answer.",
+          steps: [
+            'timeout decisionTimeout at participant2',
+            'deliver decisionRequest participant2 → participant1',
+          ],
+        },
       ],
-      keeps: ['decisionRequest* participant1 → *'],
+      keeps: ['decisionRequest* → coordinator'],
       goal: ({ view }) =>
         !view.process('coordinator').alive &&
         view.all('participant').every((one) => one.matches('prepared')),
