@@ -1,3 +1,5 @@
+import { modelOf } from '../../protocol/model.ts';
+import { capitalized, counted } from '../../report/text-layout.ts';
 import { linkIn, modelFor, settingsFor, type Settings } from '../../traces/files/link.ts';
 import { openLink } from '../../traces/files/trace-link.ts';
 import { tipOf } from '../../traces/simulation/run.ts';
@@ -15,7 +17,13 @@ import {
 } from '../state/lab.ts';
 import { reveal } from '../state/layout.ts';
 import { announcement, type Offer } from '../state/page.ts';
-import { amountText, faultBudgetText, headlineOf, worstFound } from '../state/what-goes-wrong.ts';
+import {
+  amountText,
+  faultBudgetText,
+  harmOf,
+  headlineOf,
+  worstFound,
+} from '../state/what-goes-wrong.ts';
 import {
   searchOptions,
   usualSearch,
@@ -73,14 +81,15 @@ export function verdictFor(shown: OpenModel): ShownAnswer | undefined {
   const { entry, model } = shown;
   if (verdict.value?.model === model) return verdict.value;
   if (entry.opening === undefined) return undefined;
-  const { headline, size } = entry.opening;
-  const [usual, recorded] = [settingsFor(entry.name, undefined), settingsFor(entry.name, size)];
+  const { headline, size, variant = {} } = entry.opening;
+  const usual = settingsFor(entry.name, undefined);
+  const recorded = { ...settingsFor(entry.name, size), parameters: variant };
   const isOpen = (settings: Settings) => isSameModel(model, modelFor(model.protocol, settings));
   const exact = [{ budgets: {}, line: headline.line }, ...(headline.covered ?? [])].find(
     ({ budgets }) => isOpen({ ...recorded, budgets }),
   );
   const isSmaller = exact === undefined;
-  if (isSmaller && !isOpen(usual)) return undefined;
+  if (isSmaller && !isOpen(usual) && !isOpen({ ...usual, parameters: variant })) return undefined;
   const caveat =
     headline.word === 'Yes'
       ? 'It was found in a smaller model.'
@@ -100,11 +109,12 @@ export function verdictFor(shown: OpenModel): ShownAnswer | undefined {
 
 /**
  * The answer to show while that of a model is not known. If the reader has only added processes to a bundled protocol or
- * raised its bounds, it is the recorded answer, which names its size.
+ * raised its bounds, it is the recorded answer, which names its size. For a removed rule, it is the known bug.
  */
 export function withRecordedAnswer(shown: OpenModel, unknown: ShownAnswer): ShownAnswer {
   const { entry, model, settings } = shown;
   if (unknown.word !== 'Not known yet' || entry.opening === undefined) return unknown;
+  if (model.mutation !== undefined) return withKnownBug(shown, model.mutation, unknown);
   const { protocol, parameters } = model;
   const checked = modelFor(protocol, settingsFor(entry.name, entry.opening.size)).parameters;
   const raised = [processCounts(model)?.name ?? '', ...(protocol.freePlay?.bounds ?? [])].filter(
@@ -125,6 +135,25 @@ export function withRecordedAnswer(shown: OpenModel, unknown: ShownAnswer): Show
     claim: recorded.claim,
     line: `Not known yet for ${sizeIn(parameters)}. ${unknown.line}`,
     details: [...unknown.details, recorded.line, ...recorded.details],
+  };
+}
+
+/** The answer for a mutation of a bundled protocol. Faultline's tests find its bug, but a quick check may not get that deep. */
+function withKnownBug({ model }: OpenModel, mutation: string, unknown: ShownAnswer): ShownAnswer {
+  const { violates, steps } = model.protocol.mutations[mutation]!;
+  const isTested = isSameModel(model, modelOf(model.protocol, { mutation }));
+  // A check that the reader has started tells its progress.
+  const progress = unknown.offer?.word === 'Stop' ? ` ${unknown.line}` : '';
+  return {
+    ...unknown,
+    word: 'Yes',
+    ...(!isTested && { scope: 'with other settings' }),
+    claim: `${capitalized(harmOf(model, violates))}.`,
+    line: `It is a known bug${steps === undefined ? '' : `, and takes ${counted(steps, 'step')}`}.${progress}`,
+    details: [
+      `Faultline’s tests find this bug. The check on this page: ${unknown.line}`,
+      ...unknown.details,
+    ],
   };
 }
 

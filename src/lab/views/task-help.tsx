@@ -54,7 +54,7 @@ export function TaskHelp({ goal }: { readonly goal?: string }) {
   return (
     <>
       {longer !== undefined && (
-        <p class="quiet">
+        <p class="quiet longer">
           The lesson <a href={longer.link}>{longer.title}</a> explains this run step by step.
         </p>
       )}
