@@ -37,7 +37,7 @@ export const mutations = {
     },
   },
   'non-fifo': {
-    says: 'the network reorders messages: an acknowledgment overtakes a request',
+    says: "the channels aren't FIFO: an acknowledgment overtakes a request",
     violates: 'mutex',
     steps: 6,
     parameters: { processes: 2, rounds: 1 },

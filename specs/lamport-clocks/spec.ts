@@ -48,8 +48,8 @@ export const lamportClocks = defineProtocol({
         : undefined,
   }),
   promises: [
-    { properties: ['clockCondition'] },
     { asLongAs: 'channels deliver in order', properties: ['mutex', 'inOrder'] },
+    { properties: ['clockCondition'] },
     {
       asLongAs: 'no process crashes and no message is lost',
       properties: ['noStarvation', 'neverStuck'],

@@ -6,6 +6,7 @@ import { isObject } from '../protocol/records.ts';
 import { stateText } from '../engine/statechart/chart.ts';
 import { eventText, type Action, type EventData } from '../engine/system/action.ts';
 import type { Conduct, Mistake } from '../traces/simulation/mistake.ts';
+import { stateLabel } from '../traces/simulation/step.ts';
 import { lookTexts } from './reasons.ts';
 import { briefActionSentence } from './step-words.ts';
 import { counted, onOneLine } from './text-layout.ts';
@@ -40,7 +41,7 @@ export function correctionText(
 ): string {
   switch (mistake.kind) {
     case 'excluded':
-      return `the protocol isn't designed for this ${excludedNoun(mistake.action)}`;
+      return excludedText(mistake);
     case 'impossible':
       return onOneLine(impossibleText(mistake.action));
     case 'omitted':
@@ -64,6 +65,14 @@ const phrasesMax = 3;
 
 /** A longer value or message loses its middle. */
 const valueWidthMax = 60;
+
+function excludedText({ action, overtaken }: Extract<Mistake, { kind: 'excluded' }>): string {
+  if (action.kind !== 'deliver' || overtaken === undefined) {
+    return `the protocol isn't designed for this ${excludedNoun(action)}`;
+  }
+  const overtaking = `${action.from}'s ${action.message.type} overtakes its ${overtaken}`;
+  return onOneLine(`${overtaking}, but the protocol needs FIFO order`);
+}
 
 function excludedNoun(action: Action): string {
   if ('amnesia' in action) return 'loss of durable data';
@@ -112,8 +121,8 @@ function differencePhrases(actual: Conduct, correct: Conduct, model: Model, isPi
 function statePhrases(actual: Conduct, correct: Conduct, isPictured: boolean): readonly string[] {
   if (isSameData(actual.process.state, correct.process.state)) return [];
   const own = [actual, correct].map(({ process }) => stateText(process.state));
-  const shown = [actual, correct].map(
-    ({ process, looks }, side) => looks.processes[process.id]?.state ?? own[side],
+  const shown = [actual, correct].map(({ process, looks }) =>
+    stateLabel(looks, process.id, process.state),
   );
   const [is, should] = isPictured && shown[0] !== shown[1] && !shown.includes('') ? shown : own;
   return [`be in the state ${should}, not ${is}`];

@@ -15,6 +15,7 @@ describe.skipIf(!hasBrowser)('the lab keeps the cause in view', () => {
     const page = await openedAnew('#raft', screen);
     if (screen === phone) await page.locator('.menu > summary').click();
     await page.getByLabel('Remove a rule').selectOption('figure-8');
+    expect(await page.locator('.answer').textContent()).toBe('Yes.');
     await page.getByRole('button', { name: 'Show me' }).click();
     await page.keyboard.press('End');
     await page.locator('.sentence', { hasText: /\. Committed entry a is overwritten\./ }).waitFor();
@@ -36,6 +37,41 @@ describe.skipIf(!hasBrowser)('the lab keeps the cause in view', () => {
       expect(hint.x + hint.width).toBeLessThan(logs.x);
     }
     await clean(page);
+  });
+
+  it('keeps the whole task in view beside a hint', async () => {
+    const page = await openedAnew('#raft/-?m=figure-8', laptop);
+    await page.getByRole('button', { name: 'Hint' }).click();
+    const task = (await page.locator('#adversary > p').first().boundingBox())!;
+    const help = (await page.locator('#adversary .help').boundingBox())!;
+    expect(task.y + task.height).toBeLessThanOrEqual(help.y);
+  });
+
+  it('keeps the reply to the client off the logs', async () => {
+    const steps = '0.2.6.0.4.4.8.1.4.4.1.8.4.6.d.3.9.b.6.0.6';
+    const page = await openedAnew(`#raft/-?f=c2&t=${steps}&k=1aa0f1`, laptop);
+    const reply = (await page.locator('#network .client').boundingBox())!;
+    expect(reply.x + reply.width).toBeLessThan(
+      (await page.locator('#network .logs').boundingBox())!.x,
+    );
+  });
+
+  it('marks only the processes that are part of a violation', async () => {
+    const page = await openedAnew('#redlock/-?m=unlock-only-granted&t=0.0.2.0.1.3.3&k=2dffbc');
+    const marksOf = (id: string) => page.locator(`[data-thing=${id}] .mark`).count();
+    await expect.poll(() => marksOf('client1')).toBe(1);
+    expect(await marksOf('client2')).toBe(0);
+  });
+
+  it("says what goes wrong if Lamport's mutex has no FIFO channels", async () => {
+    const page = await openedAnew('#lamport-clocks', laptop);
+    await page.getByLabel('Remove a rule').selectOption('non-fifo');
+    await page.getByRole('button', { name: 'Show me' }).click();
+    await page.keyboard.press('End');
+    await page.locator('.reached', { hasText: 'With FIFO channels' }).waitFor();
+    expect(await page.locator('#mistake').textContent()).toBe(
+      "Mistake in step 4: process1's acknowledgement overtakes its request, but the protocol needs FIFO order.",
+    );
   });
 
   it.each([
@@ -61,7 +97,7 @@ describe.skipIf(!hasBrowser)('the lab keeps the cause in view', () => {
     const page = await openedAnew('#lamport-clocks', laptop);
     expect(await page.locator('.own-run').textContent()).toMatch(/^This run: Safe so far\.[^?]*$/);
     expect(await page.locator('.other-runs').textContent()).toMatch(
-      /^Can another run go wrong\? Yes\./,
+      /^Can another run go wrong\? Yes, in another way\./,
     );
   });
 

@@ -16,6 +16,7 @@ const facts: Readonly<Record<string, readonly [string, Fact]>> = {
   'all-or-nothing.1': ['The outcome is now abort', endsWith(/outcome=abort/)],
   'two-holders-one-writer.2': ["client2's change is lost", endsWith(/txn.* client1 → server/)],
   'take-a-number.2': ['A comes before B', isIn('process1', 'critical')],
+  'no-fifo.0': ['a process enters before it knows of an older request', byGoal],
   'a-new-leader-finishes.1': [
     'only one replica had command a',
     (end) =>

@@ -116,9 +116,9 @@ describe.skipIf(!hasBrowser)('the lab at first', () => {
   });
 
   it('plays a known weakness, too, instead of saying that nothing can go wrong', async () => {
-    const page = await openedAnew('#two-phase-commit/tiny');
+    const page = await openedAnew('#two-phase-commit');
     expect(await page.locator('.checked').textContent()).toContain(
-      'Yes. A process blocks forever.',
+      'Yes, in another way. A process blocks forever.',
     );
     // The options of the checker must not hide it.
     await page.getByRole('tab', { name: 'Checker' }).click();
@@ -132,12 +132,15 @@ describe.skipIf(!hasBrowser)('the lab at first', () => {
       recorded.slice(0, -2),
     );
     expect(recorded[0]).toContain('known weakness');
-    expect(recorded[1]).toContain('All 8,041 states with 2 participants and 1 crash');
+    expect(recorded[1]).toContain('All 64,077 states with 2 participants and 1 crash');
     // The shortest run has participants that vote no. The spec's own situation says more.
     await page.getByRole('tab', { name: 'Steps' }).click();
     await page.keyboard.press('Tab');
     await page.keyboard.press('Home');
     expect(await page.locator('.step[aria-label*="yes" i]').count()).toBeGreaterThanOrEqual(2);
+    expect(await page.locator('#steps').textContent()).toContain(
+      'asks participant2 for the decision',
+    );
   });
 
   it.each([

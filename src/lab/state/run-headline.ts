@@ -11,6 +11,8 @@ export interface RunHeadline {
   readonly word: string;
   /** What holds or what has broken, as sentences. */
   readonly claim: string;
+  /** The name of the property that holds, if `claim` states one. */
+  readonly kept?: string | undefined;
   /** The step that `word` names as the one that did harm. */
   readonly harmful?: Step | undefined;
 }
@@ -59,12 +61,13 @@ function safeHeadline({ model, judged, looks: { outage } }: Step): RunHeadline {
   const kept = judged.flatMap(({ name, property, is }) =>
     is === 'not judged' || showsWitness(property.kind) ? [] : name,
   );
-  const main = model.properties[mainAmong(model, kept) ?? ''];
+  const name = mainAmong(model, kept);
+  const main = model.properties[name ?? ''];
   // An outage doesn't mean that nothing completes: earlier votes still count, and a mutation may need fewer.
   if (main !== undefined && outage !== undefined) {
     return { tone: undefined, word: 'Safe so far', claim: `${capitalized(outage)}.` };
   }
   return main === undefined
     ? { tone: undefined, word: 'Not judged', claim: 'The protocol has no safety property.' }
-    : { tone: 'good', word: 'Safe so far', claim: `${capitalized(main.says)}.` };
+    : { tone: 'good', word: 'Safe so far', claim: `${capitalized(main.says)}.`, kept: name };
 }

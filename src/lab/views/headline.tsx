@@ -89,7 +89,7 @@ function OtherRuns({ shown, own }: VerdictProps & { readonly own: RunHeadline })
   const known = useSteady(useVerdict(shown, own.harmful));
   const { word, claim, line, details, offer, repeat, leftOut, isOwnRun = false } = known;
   const isBeyond = useMemo(() => leavesConstraint(tipOf(session)), [tipOf(session)]);
-  const scope = scopeOf(known) ?? (isBeyond && word === 'No' ? 'within bounds' : undefined);
+  const scope = scopeOf(known, own) ?? (isBeyond && word === 'No' ? 'within bounds' : undefined);
   const ofOwnRun = `this one ${isBroken ? 'did' : 'will'}`;
   const answer = [word, isOwnRun ? ofOwnRun : scope].filter(Boolean).join(', ');
   return (
@@ -150,8 +150,13 @@ function useSteady(answer: PageAnswer): PageAnswer {
   return kept.current;
 }
 
-/** The words that qualify an answer. */
-function scopeOf({ scope, word, leftOut }: ShownAnswer): string | undefined {
+/** The words that qualify an answer. A plain "Yes" would seem to deny the property in the headline beside it. */
+function scopeOf(
+  { scope, word, leftOut, run }: ShownAnswer,
+  { kept }: RunHeadline,
+): string | undefined {
+  if (run !== undefined && kept !== undefined && run.property !== kept)
+    return scope ?? 'in another way';
   const isSampled = word === 'No' && leftOut === 'times';
   return isSampled ? [scope, 'at sampled times'].filter(Boolean).join(', ') : scope;
 }

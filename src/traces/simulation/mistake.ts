@@ -18,8 +18,8 @@ export type Mistake = { readonly step: number } & (
   | { readonly kind: 'differs'; readonly actual: Conduct; readonly correct: Conduct }
   /** The correct chart doesn't have the step. */
   | { readonly kind: 'impossible'; readonly action: Action }
-  /** The protocol's own network, faults or timing rule the step out. */
-  | { readonly kind: 'excluded'; readonly action: Action }
+  /** The protocol's own network, faults or timing rule the step out. `overtaken` is the type of a message that is due first. */
+  | { readonly kind: 'excluded'; readonly action: Action; readonly overtaken?: string }
   /** After the step, only the correct chart can take `next`. */
   | { readonly kind: 'omitted'; readonly next: Pick<Effects, 'action' | 'says' | 'command'> }
 );
@@ -87,7 +87,7 @@ const twinOf = memoize((step: Step): Step | Mistake | undefined => {
   const before = twinOf(step.before) as Step;
   const { action } = step.taken;
   const twin = stepAfter(before, action) ?? equalVariant(before, step);
-  if (!hasBrokenChart(step.model)) return twin ?? { kind: 'excluded', step: step.depth, action };
+  if (!hasBrokenChart(step.model)) return twin ?? exclusionAfter(before, action);
   if (twin !== undefined) return differenceOf(step, twin) ?? twin;
   // A crash can interrupt a step at a point that the correct step doesn't have.
   const whole = action.kind === 'crash' ? action.during?.action : undefined;
@@ -100,6 +100,16 @@ const twinOf = memoize((step: Step): Step | Mistake | undefined => {
     }
   );
 });
+
+/** The mistake of an action that the correct protocol can't take after a step. */
+function exclusionAfter({ depth, model, state }: Step, action: Action): Mistake {
+  const mistake = { kind: 'excluded', step: depth + 1, action } as const;
+  if (action.kind !== 'deliver' || model.network.order !== 'fifo') return mistake;
+  const { from, process: to, message } = action;
+  const first = state.messages.find((one) => one.from === from && one.to === to);
+  const isOvertaken = first !== undefined && !isSameData(first, { ...message, from, to });
+  return isOvertaken ? { ...mistake, overtaken: first.type } : mistake;
+}
 
 /** A mutation with a broken chart has other faults only to show the bug. Otherwise, its faults are the bug. */
 function hasBrokenChart({ protocol, mutation = '' }: Model): boolean {
