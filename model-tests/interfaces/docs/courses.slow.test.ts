@@ -41,6 +41,7 @@ import { branchOf } from '../../../src/traces/simulation/run.ts';
 import { fitsLabel, runOfScript } from '../../../src/traces/simulation/script.ts';
 import type { Step } from '../../../src/traces/simulation/step.ts';
 import { ModelStepper } from '../../../src/traces/simulation/stepper.ts';
+import { toldRun } from '../../../src/traces/simulation/told-run.ts';
 
 /** A lesson, and the state in which the solution of one of its stages ends, or other steps from its start. */
 function solved(id: string, stage: number, own?: readonly string[]) {
@@ -366,6 +367,11 @@ it('calls banks blocked only if the crashed coordinator alone could tell them th
     drawn(id, 0).flatMap(({ name, badge }) => (name.startsWith('bank') ? badge?.text : []));
   expect(badgesIn('one-crash-blocks-all')).toEqual(["doesn't know", 'blocked']);
   expect(badgesIn('sent-but-not-logged')).not.toContain('blocked');
+});
+
+it("solves Raft's figure 8 with the run of its slide", () => {
+  const trace = solved('figure-8', 0).end.traceWith(undefined);
+  expect(toldRun(trace, 'leaderCompleteness')).toBeDefined();
 });
 
 it("shows that asking each other doesn't help blocked banks", () => {

@@ -31,7 +31,7 @@ export const overtaking = lesson<typeof roles>({
         'deliver request(clock=1) process2 → process1',
         'deliver acknowledgement(clock=2) process1 → process2',
         'deliver request(clock=1) process1 → process2',
-        'deliver acknowledgement(clock=* process2 → process1',
+        'deliver acknowledgement(clock=4) process2 → process1',
       ],
     },
   ],
