@@ -18,7 +18,7 @@ describe.skipIf(!hasBrowser)('the lab keeps the cause in view', () => {
     expect(await page.locator('.answer').textContent()).toBe('Yes.');
     await page.getByRole('button', { name: 'Show me' }).click();
     await page.keyboard.press('End');
-    await page.locator('.sentence', { hasText: /\. Committed entry a is overwritten\./ }).waitFor();
+    await page.locator('.sentence', { hasText: 'server3 gets entry b from server2' }).waitFor();
     await page.locator('.stage-picture:not([data-beat])').waitFor();
     expect(await page.locator('#tab-now').textContent()).toBe('Diagram');
     const { harm = '' } = raft.properties.leaderCompleteness!;

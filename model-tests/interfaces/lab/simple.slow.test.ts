@@ -133,6 +133,7 @@ describe.skipIf(!hasBrowser)('the lab at first', () => {
     );
     expect(recorded[0]).toContain('known weakness');
     expect(recorded[1]).toContain('All 64,077 states with 2 participants and 1 crash');
+    await page.getByText('What was checked').click();
     // The shortest run has participants that vote no. The spec's own situation says more.
     await page.getByRole('tab', { name: 'Steps' }).click();
     await page.keyboard.press('Tab');
