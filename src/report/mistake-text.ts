@@ -6,9 +6,8 @@ import { isObject } from '../protocol/records.ts';
 import { stateText } from '../engine/statechart/chart.ts';
 import { eventText, type Action, type EventData } from '../engine/system/action.ts';
 import type { Conduct, Mistake } from '../traces/simulation/mistake.ts';
-import { stateLabel } from '../traces/simulation/step.ts';
 import { lookTexts } from './reasons.ts';
-import { briefActionSentence } from './step-words.ts';
+import { briefActionSentence, stateLabel } from './step-words.ts';
 import { counted, onOneLine } from './text-layout.ts';
 import { changesInside, fittedValueText, unquoted, valueText } from './value-text.ts';
 

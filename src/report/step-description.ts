@@ -8,12 +8,7 @@ import { withPrimitives } from '../protocol/valid-look.ts';
 import { stateText } from '../engine/statechart/chart.ts';
 import { eventText } from '../engine/system/action.ts';
 import type { Change, TraceCycle } from '../engine/verdict/trace.ts';
-import {
-  stateLabel,
-  type Effects,
-  type StateLooks,
-  type TakenStep,
-} from '../traces/simulation/step.ts';
+import type { Effects, StateLooks, TakenStep } from '../traces/simulation/step.ts';
 import {
   actionText,
   codedActionSentence,
@@ -22,6 +17,7 @@ import {
   withCapital,
   withNames,
   readableLabel,
+  stateLabel,
 } from './step-words.ts';
 import { memoryChanges, reasonsOf, wordedText, wordedValue, type Reasons } from './reasons.ts';
 import { capitalized, glyphsFor, onOneLine, widthOf, type Glyphs } from './text-layout.ts';

@@ -1,3 +1,4 @@
+import { stateText } from '../engine/statechart/chart.ts';
 import { withTimeTexts, exactDurationText } from '../protocol/clock-time.ts';
 import { answerText } from '../engine/statechart/answer.ts';
 import {
@@ -398,4 +399,14 @@ export function ticksText(count: number, model: Model | undefined): string {
   return model === undefined || (count < countedTicksMax && !hasFineTicks(model))
     ? counted(count, 'tick')
     : exactDurationText(count * (model.time.tick ?? 1));
+}
+
+/**
+ * What pictures and their captions call the state of a process.
+ *
+ * @param value - XState's state value.
+ */
+export function stateLabel(looks: StateLooks | undefined, id: string, value: unknown): string {
+  if (value === null) return stateText(value);
+  return looks?.processes[id]?.state ?? looks?.stateNames?.[id] ?? stateText(value);
 }

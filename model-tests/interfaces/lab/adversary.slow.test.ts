@@ -19,7 +19,7 @@ describe.skipIf(!hasBrowser)('the adversary', () => {
     const front = await opened(catalog);
     const cards = front.locator('#adversary-title + ol a');
     const titles = await cards.locator('strong').allTextContents();
-    expect(titles).toHaveLength(8);
+    expect(titles).toHaveLength(9);
     for (const [at, title] of titles.entries()) {
       await cards.nth(at).click();
       await front.locator('#lesson h1', { hasText: title }).waitFor();

@@ -6,7 +6,6 @@ import { FaultlineError } from '../../base/errors.ts';
 import type { Partition } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
-import { stateText } from '../../engine/statechart/chart.ts';
 import { stateName } from '../../engine/statechart/state-names.ts';
 import type { PastStep, ProcessLook, RunSoFar, SharedResource } from '../../protocol/looks.ts';
 import {
@@ -438,16 +437,6 @@ export interface StateLooks {
   readonly outage?: string | undefined;
   /** The errors that looks threw, and what is wrong with the fields that are left out. */
   readonly problems?: readonly string[];
-}
-
-/**
- * What pictures and their captions call the state of a process.
- *
- * @param value - XState's state value.
- */
-export function stateLabel(looks: StateLooks | undefined, id: string, value: unknown): string {
-  if (value === null) return stateText(value);
-  return looks?.processes[id]?.state ?? looks?.stateNames?.[id] ?? stateText(value);
 }
 
 /** Evaluates the looks that a protocol declares. An error in a look must not hide the picture, so it becomes a problem. */

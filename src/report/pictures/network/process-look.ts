@@ -12,10 +12,10 @@ import type {
 } from '../../../protocol/looks.ts';
 import type { Envelope } from '../../../protocol/role.ts';
 import { fillOf, validLook, withPrimitives } from '../../../protocol/valid-look.ts';
-import { stateLabel, type StateLooks, type Step } from '../../../traces/simulation/step.ts';
+import type { StateLooks, Step } from '../../../traces/simulation/step.ts';
 import { onOneLine } from '../../text-layout.ts';
 import type { NameHues } from './colored-names.ts';
-import { envelopeOf, withNames } from '../../step-words.ts';
+import { envelopeOf, stateLabel, withNames } from '../../step-words.ts';
 
 /** What to draw of a state, as plain data without positions. Every text is on one line, and empty if there is none. */
 export interface Drawing {
