@@ -75,7 +75,8 @@ export function reasonsOf(explanation: TraceExplanation = {}): Reasons {
       stateLooks.length === 0
         ? []
         : lookChanges(step, stateLooks[step.depth - 1]!, stateLooks[step.depth]!),
-    lookStateOf: (process, step) => stateLooks[step]?.processes[process]?.state,
+    lookStateOf: (process, step) =>
+      stateLooks[step]?.processes[process]?.state ?? stateLooks[step]?.stateNames?.[process],
     sceneAt: (step) => explanation.told?.scenes.find(({ from }) => from === step)?.says,
     readsOnlyDataOf: (process) =>
       !reads.some(({ kind }) => kind === 'messages') &&

@@ -33,19 +33,19 @@ describe("figure 8 of Raft's paper", () => {
 
   it.each([true, false])('marks the early commit, as an illustration: %s', (isIllustration) => {
     const { rows } = spacetimePages(trace, { isIllustration })[0]!;
-    expect(rows.filter(({ isMistake }) => isMistake).map(({ step }) => step)).toEqual([16]);
+    expect(rows.filter(({ isMistake }) => isMistake).map(({ step }) => step)).toEqual([17]);
   });
 
   it('marks it in the terminal and in the page that plays it', async () => {
     const text = traceText(trace, { columns: 120, unicode: true, palette: plainPalette });
-    expect(text.match(/^ *\d+ !/gm)).toEqual([' 16 !']);
-    expect(text).toContain(`! mistake in step 16: ${correction}`);
+    expect(text.match(/^ *\d+ !/gm)).toEqual([' 17 !']);
+    expect(text).toContain(`! mistake in step 17: ${correction}`);
     expect(await traceFormats.html.write(trace, { spec: 'raft' })).toContain(correction);
   });
 
   it('draws the logs of all servers beside the mistake, on one page', () => {
     const pages = spacetimePages(trace, { isIllustration: true });
-    const { chips } = pages[0]!.happenings.find(({ step }) => step === 16)!;
+    const { chips } = pages[0]!.happenings.find(({ step }) => step === 17)!;
     expect(chips.map(({ text, entry }) => [text, entry?.note, entry?.isSettled])).toEqual([
       ['a', '1', true],
       ['b', '2', false],

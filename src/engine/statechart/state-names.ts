@@ -9,7 +9,7 @@ import { nodesBelow, nodesOf, stateText } from './chart.ts';
  *
  * @param value - XState's state value.
  */
-export function stateName(chart: AnyStateMachine, value: unknown): string {
+export function nameOfState(chart: AnyStateMachine, value: unknown): string {
   const path = stateText(value);
   return uniqueNames(chart).get(path) ?? path;
 }

@@ -6,7 +6,7 @@ import { FaultlineError } from '../../base/errors.ts';
 import type { Partition } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
-import { stateName } from '../../engine/statechart/state-names.ts';
+import { nameOfState } from '../../engine/statechart/state-names.ts';
 import type { PastStep, ProcessLook, RunSoFar, SharedResource } from '../../protocol/looks.ts';
 import {
   unusedDeclarations,
@@ -461,7 +461,7 @@ function looksOf(step: Step): StateLooks {
   });
   const stateNames = step.state.processes.flatMap(({ id, state }) => {
     const chart = step.model.processes.find((one) => one.id === id)?.chart;
-    return chart === undefined ? [] : [[id, stateName(chart, state)] as const];
+    return chart === undefined ? [] : [[id, nameOfState(chart, state)] as const];
   });
   return {
     processes: Object.fromEntries(processes),
