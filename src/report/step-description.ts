@@ -17,6 +17,7 @@ import {
   withCapital,
   withNames,
   readableLabel,
+  stateLabel,
 } from './step-words.ts';
 import { memoryChanges, reasonsOf, wordedText, wordedValue, type Reasons } from './reasons.ts';
 import { capitalized, glyphsFor, onOneLine, widthOf, type Glyphs } from './text-layout.ts';
@@ -419,9 +420,8 @@ function captionWording(names: DescribeOptions['names']): Wording {
     impliesCrash: true,
     state: (process, before, after) => {
       const look = names?.after.processes[process] ?? {};
-      const was =
-        before === null ? '' : (names?.before.processes[process]?.state ?? stateText(before));
-      const is = look.state ?? stateText(after);
+      const was = before === null ? '' : stateLabel(names?.before, process, before);
+      const is = stateLabel(names?.after, process, after);
       if (is === '' || is === was) return '';
       return `${process} ${predicateOf(is, look.state !== undefined)}${votesText(look)}`;
     },
@@ -472,6 +472,7 @@ function predicateOf(state: string, isPhrase: boolean): string {
 const predicates = new Map([
   ...['leader', 'follower', 'candidate'].map((noun) => [noun, `is now a ${noun}`] as const),
   ...['committed', 'aborted', 'finished', 'resigned'].map((verb) => [verb, `has ${verb}`] as const),
+  ['critical', 'enters the critical section'],
 ]);
 
 /** The last reply may be a refusal, so a new state comes with the votes that it rests on. */

@@ -6,6 +6,7 @@ import { FaultlineError } from '../../base/errors.ts';
 import type { Partition } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
+import { nameOfState } from '../../engine/statechart/state-names.ts';
 import type { PastStep, ProcessLook, RunSoFar, SharedResource } from '../../protocol/looks.ts';
 import {
   unusedDeclarations,
@@ -429,6 +430,8 @@ function* backwards(last: Step): Iterable<Step> {
 /** How the processes of a state look, by their ids, and what they share. */
 export interface StateLooks {
   readonly processes: Readonly<Record<string, ProcessLook>>;
+  /** The names of their states, for looks without a `state`. */
+  readonly stateNames?: Readonly<Record<string, string>>;
   readonly resource: SharedResource | undefined;
   /** Why the protocol can't make progress, if it can't. */
   readonly outage?: string | undefined;
@@ -456,8 +459,13 @@ function looksOf(step: Step): StateLooks {
     const lookOf = () => looks[process.role]?.(process, view, run) ?? {};
     return [process.id, tried(`The look of ${process.id}`, validLook, lookOf) ?? {}] as const;
   });
+  const stateNames = step.state.processes.flatMap(({ id, state }) => {
+    const chart = step.model.processes.find((one) => one.id === id)?.chart;
+    return chart === undefined ? [] : [[id, nameOfState(chart, state)] as const];
+  });
   return {
     processes: Object.fromEntries(processes),
+    stateNames: Object.fromEntries(stateNames),
     resource: resource && tried('The resource', validResource, () => resource(view, run)),
     outage: outage && tried('The outage', validOutage, () => outage(view)),
     problems,
