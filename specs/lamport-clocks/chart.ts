@@ -86,7 +86,7 @@ export const process = setup({
   initial: 'idle',
   on: {
     request: {
-      description: 'max(clock, stamp) + 1, enqueue',
+      description: 'max(clock, stamp) + 1, enqueue the request',
       actions: [
         withEvent('advanceClockPast'),
         withEvent('observeReceipt'),
