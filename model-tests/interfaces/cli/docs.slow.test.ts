@@ -200,9 +200,9 @@ describe('faultline docs', () => {
     const into = join(folder, 'explained');
     expect(await docsInto(into, [])).toMatchObject({ code: 0 });
     rmSync(readme);
-    expect(readFileSync(join(into, 'lamp.md'), 'utf8')).toContain(
-      '# A lamp | that breaks\n\nIt *shines*, see the rest.\n\nA run without faults. At its end, a lamp shines:\n\n![A trace: canShine](lamp/good-run.svg)\n\n## What it guarantees\n\nIt does not guarantee:',
-    );
+    const page = readFileSync(join(into, 'lamp.md'), 'utf8');
+    expect(page).toContain('# A lamp | that breaks\n\nIt *shines*, see the rest.\n\n[How does it');
+    expect(page).toMatch(/automaton-lamp\.svg[^]*lamp\/good-run\.svg[^]*It does not guarantee:/);
     const report = readFileSync(join(into, 'lamp/report.md'), 'utf8');
     expect(report).toContain('| always: no lamp breaks | violated, as expected, ');
   });
