@@ -25,7 +25,12 @@ interface IntroductionParts {
 /** The number of mutations that a reader can take in. */
 const bugsMax = 8;
 
-const howItWorks = 'How does it work?';
+const questions = {
+  working: 'How does it work?',
+  guarantees: 'What does it guarantee?',
+  failures: 'How does it fail?',
+  checks: 'What was checked?',
+} as const;
 
 /**
  * Generates the page that explains a protocol. It follows a student's questions: what the protocol is for, how it works, what
@@ -33,13 +38,18 @@ const howItWorks = 'How does it work?';
  */
 export function introductionPage(protocol: Protocol, parts: IntroductionParts): string {
   const { prose, study, figures, automata, failures } = parts;
-  const { purpose, account, details, failing } = proseByQuestion(prose);
+  const { purpose, answerTo, details, failing } = proseByQuestion(prose);
   const promises = promiseParts(protocol, study, failures);
   const answers = Object.entries({
-    [howItWorks]: joined(automata, account, figures?.goodRun(), details),
-    'What does it guarantee?': joined(promises.guarantees),
-    'How does it fail?': joined(promises.failures, failing, bugsSection(protocol, parts)),
-    'What was checked?': joined(promises.models, reportLink(parts)),
+    [questions.working]: joined(automata, answerTo(questions.working), figures?.goodRun(), details),
+    [questions.guarantees]: joined(answerTo(questions.guarantees), promises.guarantees),
+    [questions.failures]: joined(
+      promises.failures,
+      answerTo(questions.failures),
+      failing,
+      bugsSection(protocol, parts),
+    ),
+    [questions.checks]: joined(answerTo(questions.checks), promises.models, reportLink(parts)),
   }).filter(([, answer]) => answer !== '');
   const outline = answers.map(
     ([question]) => `[${question}](#${question.toLowerCase().slice(0, -1).replaceAll(' ', '-')})`,
@@ -62,15 +72,24 @@ function proseByQuestion(prose: string) {
   const [opening = '', ...sections] = splitAtSections(prose);
   // A figure keeps the sentence that introduces it.
   const [purpose = '', ...figured] = `\n\n${opening}`.split(/\n\n(?=(?:.+\n)*.+:\n\n!\[|!\[)/);
-  const account = sections.find((section) => section.startsWith(`## ${howItWorks}\n`));
-  const others = sections.filter((section) => section !== account);
+  const isAnswer = (section: string, question: string) =>
+    section.split('\n', 1)[0] === `## ${question}`;
+  const others = sections.filter(
+    (section) => !Object.values(questions).some((one) => isAnswer(section, one)),
+  );
   const firstFailing = others.findIndex(
     (section) => showsCounterexample(section) || section.startsWith('## What does it survive?'),
   );
   const working = firstFailing < 0 ? others : others.slice(0, firstFailing);
   return {
     purpose: purpose.trim(),
-    account: account?.slice(`## ${howItWorks}`.length).trim(),
+    /** The author's own sections with the title of a question, without that title. */
+    answerTo: (question: string) =>
+      joined(
+        ...sections
+          .filter((one) => isAnswer(one, question))
+          .map((one) => one.replace(/.*/, '').trim()),
+      ),
     details: joined(...figured, ...working.map(asSubsection)),
     failing: joined(...others.slice(working.length).map(asSubsection)),
   };

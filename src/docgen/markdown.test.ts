@@ -139,6 +139,12 @@ describe('proseOf', () => {
     expect(proseOf('# Title\n\n## Use\n')).toBeUndefined();
   });
 
+  it('keeps a first line that is no title, code, and the sections up to the last figure', () => {
+    const text = 'Call `list[0](x)`.\n\n```sh\n## no heading\n```\n\n## A bug\n\n';
+    const readme = `${text}<!-- generated: check lamps -->\n<!-- end -->\n\n## License`;
+    expect(proseOf(readme)).toBe(`${text}<!-- figure: check lamps -->`);
+  });
+
   it('keeps the text of links to files, and whole links to the web', () => {
     const readme = '# T\n[here](a.md), [there](https://b.example), ![a picture](c.png).';
     expect(proseOf(readme)).toBe('here, [there](https://b.example), .');

@@ -226,7 +226,7 @@ function limitOf(
 
 /**
  * Extracts the introduction of a README: the text after the title, up to the section with the first generated part.
- * Without generated parts, it ends at the first section. The table of faults belongs to it. So do generated automata, charts and counterexamples:
+ * Without generated parts, it ends at the first section after its figures. The table of faults belongs to it. So do generated automata, charts and counterexamples:
  * each is replaced by a mark with its command, where the page draws it again. The listing of a model is omitted.
  *
  * Links to files next to the README would break, so only their text is kept. A sentence that only links to such a file,
@@ -236,16 +236,24 @@ function limitOf(
  * @returns Undefined if nothing is left.
  */
 export function proseOf(readme: string, pictureAt?: (path: string) => string): string | undefined {
-  const [, ...lines] = readme
-    .replace(/^\s*(?=# )/, '')
+  const lines = readme
+    .replace(/^\s*(?:#(?!#).*|<h1\b.*|.+\n=+ *)$/my, '')
     .replace(/^<!-- generated: (?:about|survival) -->\n([^]*?)\n<!-- end -->$/gm, '$1')
     .replace(/^<!-- generated: model -->\n[^]*?^<!-- end -->\n+/m, '')
     .replace(pictureOfFile, '$1')
     .replace(drawn, '<!-- figure: $1 -->')
     .split('\n');
   const generated = lines.findIndex((line) => line.startsWith('<!-- generated:'));
-  const sections = [...lines.keys()].filter((index) => lines[index]?.startsWith('## '));
-  const end = generated < 0 ? sections[0] : sections.filter((index) => index < generated).at(-1);
+  const prose = lines
+    .join('\n')
+    .replace(codeBlocks, (block) => block.replaceAll(/^#/gm, ''))
+    .split('\n');
+  const sections = [...prose.keys()].filter((index) => prose[index]?.startsWith('## '));
+  const figure = lines.findLastIndex((line) => /^<!-- figure: (?!automata)/.test(line));
+  const end =
+    generated < 0
+      ? sections.find((index) => index > figure)
+      : sections.filter((index) => index < generated).at(-1);
   const text = lines
     .slice(0, end ?? (generated < 0 ? undefined : generated))
     .join('\n')
@@ -255,10 +263,15 @@ export function proseOf(readme: string, pictureAt?: (path: string) => string): s
       (_, alt: string, path: string, title: string) =>
         pictureAt === undefined ? '' : `${alt}(${pictureAt(path)}${title})`,
     )
-    .replace(/(?<!!)\[((?:!\[[^\]]*\]\([^)]*\)|[^[\]])*)\]\((?!https?:)[^)]*\)/g, '$1')
+    .replace(codeOrLink, (found, _ticks, linked?: string) => linked ?? found)
     .trim();
   return text === '' ? undefined : text;
 }
+
+const codeBlocks = /^(`{3,}|~{3,})[^]*?^\1/gm;
+
+/** A link to a file, with its text. Code matches as a whole, so that `list[0](x)` isn't taken for a link. */
+const codeOrLink = /(`+)[^]*?\1|(?<!!)\[((?:!\[[^\]]*\]\([^)]*\)|[^[\]])*)\]\((?!https?:)[^)]*\)/g;
 
 /** The saved picture of a chart in a file. A page can't draw it again: the protocol may have altered that chart. */
 const pictureOfFile = /^<!-- generated: draw \S+\.\w+ --chart \S+ -->\n(!\[.*\))\n<!-- end -->$/gm;

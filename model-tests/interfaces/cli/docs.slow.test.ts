@@ -78,6 +78,7 @@ describe('faultline docs', () => {
     expect(text).toContain('\n1. lamp1: event press.<br />lamp1 off → on; lamp1 presses: 0 → 1\n');
     const pictures = [...text.matchAll(/!\[[^\]]+\]\(([^)]+)\)/g)].map(([, path = '']) => path);
     expect(pictures).toEqual([
+      'lamp/automaton-lamp.svg',
       'lamp/good-run.svg',
       'lamp/chart-lamp.svg',
       'lamp/states.svg',
@@ -173,7 +174,7 @@ describe('faultline docs', () => {
     const { code, stdout } = await docs('--check');
     const stale = 'date: lamp.md, lamp/frail.whole.svg, lamp/weak.whole.svg (';
     expect([code, stdout]).toEqual([1, expect.stringContaining(stale)]);
-    expect((await docs()).stdout).toContain('2 files of 8 written, 1 removed, ');
+    expect((await docs()).stdout).toContain('2 files of 9 written, 1 removed, ');
     expect([existsSync(picture), existsSync(copy)]).toEqual([false, true]);
     writeFileSync(spec, lamp(3));
     expect(await docs()).toMatchObject({ code: 0 });

@@ -62,6 +62,7 @@ describe('a textbook run for a mutation', () => {
   const project = scratchProject({
     'alarm.js': alarm(steps),
     'bounded.js': alarm(steps, "(view) => view.process('counter').context.count < 1"),
+    'short.js': alarm(steps, 'undefined, eventsMax: 2'),
   });
 
   it('is a slide with the words of the mutation, and with a message that stays in flight', async () => {
@@ -80,6 +81,7 @@ describe('a textbook run for a mutation', () => {
   it.each([
     ['is no counterexample', 'alarm.js', 'harmless'],
     ['leaves the constraint', 'bounded.js', 'jumps'],
+    ['has more events than the protocol allows', 'short.js', 'jumps'],
   ])('decides nothing if it %s', async (_, file, mutation) => {
     const words = ['check', file, '--mutation', mutation];
     const [told, searched] = [

@@ -167,6 +167,32 @@ describe("The automaton of a user's chart", () => {
       ['b: go [not big and odd]'],
     ],
     [
+      'another state between two guards for one state',
+      [
+        { guard: 'never', target: 'b' },
+        { guard: 'big', target: 'c' },
+        { guard: 'odd', target: 'b' },
+        { target: 'd', description: 'small and even' },
+      ],
+      ['b: go [not big and odd]', 'c: go [big]', 'd: go [small and even]'],
+    ],
+    [
+      'a guard before a transient state',
+      { guard: 'odd', target: 'choice' },
+      ['b: go [odd and big]', 'c: go [odd and not big]'],
+    ],
+    [
+      'two functions without names',
+      [1, 2].map((count) => ({
+        guard: ({ context }: { context: { count: number } }) => {
+          if (context.count > count) return false;
+          return context.count === count;
+        },
+        target: count === 1 ? 'b' : 'c',
+      })),
+      ['b: go [guard1]', 'c: go [not guard1 and guard2]'],
+    ],
+    [
       'a transient state',
       [{ guard: 'odd', target: 'choice' }, 'd'],
       ['b: go [odd and big]', 'c: go [odd and not big]', 'd: go [not odd]'],
@@ -195,6 +221,7 @@ describe("The automaton of a user's chart", () => {
       },
       {
         guards: {
+          never: () => false,
           odd: ({ context }) => context.count % 2 === 1,
           big: ({ context }) => context.count > 1,
         },

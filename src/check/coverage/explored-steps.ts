@@ -309,8 +309,8 @@ function causeOf(action: Action | undefined): Pick<RoleStep, 'cause' | 'trigger'
   if (action.kind === 'answer')
     return { cause: 'local', trigger: `${action.actor} ${action.outcome}` };
   if (action.kind !== 'timeout') return undefined;
-  // A timer is called like its delay, which may be a number, and perhaps also like its state.
-  const name = /^[A-Z_a-z]\w*/.exec(action.timer)?.[0] ?? 'timeout';
+  // A timer is called like its delay, and perhaps also like its state.
+  const name = /^\w[\w.]*/.exec(action.timer)?.[0] ?? 'timeout';
   return { cause: 'local', trigger: /timeout$/i.test(name) ? name : `after ${name}` };
 }
 

@@ -1,6 +1,7 @@
 import { ledgerOf, onGrid } from '../../check/entries.ts';
 import type { CheckOutcome } from '../../check/result.ts';
 import { declaredOf, type Model } from '../../protocol/model.ts';
+import { eventsMaxOf } from '../../searches/modes.ts';
 import type { AsyncCheckOptions } from '../../searches/options.ts';
 import type { LedgerEntry } from '../../searches/ledger-entry.ts';
 import { endOf } from '../../traces/simulation/step.ts';
@@ -63,7 +64,9 @@ export async function searchUnlessTold(
   options: AsyncCheckOptions,
   search: (options: AsyncCheckOptions) => Promise<CheckOutcome>,
 ): Promise<CheckOutcome> {
-  const isUsual = searchOptions.every((name) => request.given.written[name] === undefined);
+  const isUsual =
+    searchOptions.every((name) => request.given.written[name] === undefined) &&
+    eventsMaxOf(model, options) === undefined;
   const property = model.protocol.mutations[model.mutation ?? '']?.violates;
   if (!isUsual || property === undefined || !showsTextbookRuns(request)) return search(options);
   const run = replayedViolation(model, property, request.found.spec);

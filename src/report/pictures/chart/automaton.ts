@@ -18,7 +18,7 @@ import type { LayoutEngine } from './graph.ts';
 import type { DrawnArrow } from './labels.ts';
 import { chartLayout, isDrawable } from './layout.ts';
 import { chartPicture } from './picture.ts';
-import { conditionOf, guardOfStay, rulesOf } from './step-guards.ts';
+import { conditionOf, guardOfStay, rulesOf, type DrawnStep } from './step-guards.ts';
 
 /** An automaton in the form of a flat chart. */
 export interface Automaton {
@@ -59,7 +59,7 @@ export function automatonOf(
   const paths = [
     ...new Set([...starts.map(({ to }) => to), ...moves.flatMap(({ from, to }) => [from, to])]),
   ];
-  const names = namesOf(paths, chart);
+  const names = namesOf(paths, chart, role);
   // The automaton is flat, so its paths have no dots. They keep their words, by which the layout recognizes failures.
   const idOf = (path: string) => `${path.replaceAll('.', ' ')} ${paths.indexOf(path)}`;
   const states = paths.map((path): OutlineState => ({
@@ -188,7 +188,7 @@ function reachable(steps: readonly RoleStep[]): readonly RoleStep[] {
 }
 
 /** Closes compound states until the picture is small. */
-function withFewerStates(steps: readonly RoleStep[], chart: ChartOutline): readonly RoleStep[] {
+function withFewerStates(steps: readonly RoleStep[], chart: ChartOutline): readonly DrawnStep[] {
   const containers = chart.states
     .filter(({ path, kind }) => path !== '' && (kind === 'compound' || kind === 'parallel'))
     .map(({ path }) => ({
@@ -199,7 +199,7 @@ function withFewerStates(steps: readonly RoleStep[], chart: ChartOutline): reado
     .sort((one, other) => one.interest - other.interest || other.depth - one.depth)
     .map(({ path }) => path);
   const countOf = (some: readonly RoleStep[]) => new Set(some.map(({ to }) => to)).size;
-  let drawn = steps;
+  let drawn: readonly DrawnStep[] = steps;
   for (const path of containers) {
     if (countOf(drawn) <= statesMax) break;
     const close = (state: string) =>
@@ -207,6 +207,7 @@ function withFewerStates(steps: readonly RoleStep[], chart: ChartOutline): reado
     const closed = drawn.map((step) => ({
       ...step,
       from: close(step.from),
+      isFromInside: step.isFromInside === true || close(step.from) !== step.from,
       to: close(step.to),
     }));
     // A state around most of the chart stays open.
@@ -238,7 +239,11 @@ function isInside(state: string, path: string): boolean {
  * The name of each state: its description, or else its key. The only drawn state inside a compound state has the name of
  * that state. If two states would share a name, both keep their paths.
  */
-function namesOf(states: readonly string[], chart: ChartOutline): ReadonlyMap<string, string> {
+function namesOf(
+  states: readonly string[],
+  chart: ChartOutline,
+  role: string,
+): ReadonlyMap<string, string> {
   const leaves = new Set(states.flatMap((state) => state.split(', ')));
   const nameOf = (leaf: string) => {
     const isAlone = (path: string) =>
@@ -246,7 +251,11 @@ function namesOf(states: readonly string[], chart: ChartOutline): ReadonlyMap<st
     const outermost = chart.states.find(
       ({ path }) => (path !== '' || leaf === '') && isInside(leaf, path) && isAlone(path),
     );
-    return leaf === down ? '(crashed)' : (outermost?.description ?? outermost?.key ?? leaf);
+    if (leaf === down) return '(crashed)';
+    const own = chart.states.find(({ path }) => path === leaf);
+    return (
+      own?.description || outermost?.description || (leaf === '' ? role : (outermost?.key ?? leaf))
+    );
   };
   // The states of parallel regions need their paths. A region that never moves is left out.
   const isConstant = (leaf: string) =>
@@ -270,14 +279,14 @@ interface Outcome {
   readonly trigger: string;
   /** The guard that all steps have passed, if the role has only one state. */
   readonly rule: string | null;
-  readonly steps: RoleStep[];
+  readonly steps: DrawnStep[];
 }
 
 /**
  * One arrow for all triggers that have the same states, guard and effects. A step that stays in its state has no guard, and
  * without an effect no arrow. The exception is a role with only one state, whose guards are all that there is to see.
  */
-function arrowsOf(steps: readonly RoleStep[], chart: ChartOutline): readonly DrawnArrow[] {
+function arrowsOf(steps: readonly DrawnStep[], chart: ChartOutline): readonly DrawnArrow[] {
   const outcomes = new Map<string, Outcome>();
   const hasOneState = steps.every(({ from, to }) => from === to || from === down);
   const placeOf = ({ transitions }: RoleStep) =>

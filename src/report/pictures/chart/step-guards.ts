@@ -1,6 +1,10 @@
 /** Words the condition of an arrow of an automaton, from the guards that its steps have passed and failed. */
 import type { RoleStep } from '../../../check/coverage/explored-steps.ts';
-import type { ChartOutline, OutlineArrow } from '../../../engine/statechart/chart-outline.ts';
+import {
+  inlineFunction,
+  type ChartOutline,
+  type OutlineArrow,
+} from '../../../engine/statechart/chart-outline.ts';
 
 /** A guard, and its result in a step. */
 interface Test {
@@ -12,6 +16,11 @@ interface Test {
   readonly transition: OutlineArrow;
 }
 
+/** A step whose first state may be a compound state that is drawn as one. */
+export interface DrawnStep extends RoleStep {
+  readonly isFromInside?: boolean;
+}
+
 /**
  * The condition under which an event leads to these steps, and not to their rivals. Every step meets it.
  *
@@ -19,39 +28,85 @@ interface Test {
  * @returns Null if no guard decides.
  */
 export function conditionOf(
-  steps: readonly RoleStep[],
-  rivals: readonly RoleStep[],
+  steps: readonly DrawnStep[],
+  rivals: readonly DrawnStep[],
   chart: ChartOutline,
 ): string | null {
   const own = steps.map((step) => testsIn(step, chart));
   const others = rivals.map((step) => testsIn(step, chart));
-  const common = own[0]!.filter((test) =>
-    own.every((tests) => resultOf(test, tests) === test.isTrue),
-  );
-  const main = mainTest(common, others);
-  // A search skips a step that changes nothing, so an alternative without a target and without effects leaves no rival.
-  const idle = common.filter(
-    ({ isTrue, transition }) =>
-      !isTrue && transition.targets.length + transition.effects.length === 0,
-  );
-  if (main !== undefined && rivals.length + idle.length === 0) {
-    const spare = spareTests(main, chart);
-    return spare && joined([main, ...spare], 'or');
+  const isOneState = [...steps, ...rivals].every(({ isFromInside }) => isFromInside !== true);
+  const setting = { rivals: others, chart, isOneState };
+  const { tests, decides } = conjunctionOf(own, setting);
+  const [only, ...more] = tests;
+  if (rivals.length === 0 && only?.isTrue === true && more.length === 0) {
+    const spare = spareTests(only, chart);
+    return spare && joined([only, ...spare], 'or');
   }
-  const chosen = new Set([...idle, ...(main === undefined ? [] : [main])]);
-  for (const tests of others) {
-    if ([...chosen].some((test) => excludes(test, tests))) continue;
-    const needed = common.findLast((test) => excludes(test, tests));
-    if (needed !== undefined) chosen.add(needed);
-  }
-  const decides =
-    main !== undefined || others.every((tests) => [...chosen].some((one) => excludes(one, tests)));
   // Several guards can lead to the same state.
-  const alternatives = own.flatMap((tests) => mainTest(tests, others) ?? []);
-  if ((chosen.size === 0 || !decides) && alternatives.length === own.length)
-    return joined(alternatives, 'or');
-  const tests = common.filter((test) => chosen.has(test));
-  return tests.length === 0 ? null : joined(tests, 'and');
+  const alternatives = own.map((one) => conjunctionOf([one], setting).tests);
+  if ((decides && tests.length > 0) || alternatives.some(({ length }) => length === 0))
+    return tests.length === 0 ? null : joined(tests, 'and');
+  const texts = alternatives.map((some) =>
+    some.length > 1 ? `(${joined(some, 'and')})` : wordsOf(some[0]!, false),
+  );
+  const distinct = [...new Set(texts)];
+  return distinct.length === 1 ? joined(alternatives[0]!, 'and') : distinct.join(' or ');
+}
+
+interface Setting {
+  /** The tests of each rival. */
+  readonly rivals: readonly (readonly Test[])[];
+  readonly chart: ChartOutline;
+  /** Whether all steps begin in the same state of the chart, so that they have tried the same guards first. */
+  readonly isOneState: boolean;
+}
+
+/** Few tests that all of some steps have in common, and whether these rule out every rival. */
+function conjunctionOf(
+  steps: readonly (readonly Test[])[],
+  { rivals, chart, isOneState }: Setting,
+) {
+  const common = steps[0]!.filter((test) =>
+    steps.every((tests) => resultOf(test, tests) === test.isTrue),
+  );
+  const main = mainTest(common, rivals);
+  // The description of a last alternative without a guard states its whole condition.
+  if (main?.transition.guard === null) return { tests: [main], decides: true };
+  const chosen = new Set(common.filter((test) => test === main || hidesRival(test, chart)));
+  const failed: Test[] = [];
+  let decides = true;
+  for (const rival of rivals) {
+    if ([...chosen, ...failed].some((test) => excludes(test, rival))) continue;
+    const isExtra = (test: Test) => test.isTrue && resultOf(test, rival) === undefined;
+    const needed =
+      common.findLast((test) => excludes(test, rival)) ?? [...chosen, ...common].find(isExtra);
+    const implied = isOneState ? impliedFailure(steps, rival) : undefined;
+    if (needed !== undefined) chosen.add(needed);
+    else if (implied !== undefined) failed.push(implied);
+    else decides = false;
+  }
+  return { tests: [...common.filter((test) => chosen.has(test)), ...failed], decides };
+}
+
+/** Whether the other result of a test makes the chart ignore the event. A search skips such a step, so it leaves no rival. */
+function hidesRival({ isTrue, transition }: Test, chart: ChartOutline): boolean {
+  const { kind, targets, effects } = transition;
+  if (!isTrue) return targets.length + effects.length === 0;
+  return kind !== 'always' && targets.length > 0 && alternativesOf(transition, chart).length === 1;
+}
+
+/**
+ * A step lists no failed guard of an `always`, of another region or of a child state. But if a rival has passed all guards of some
+ * steps and then one more, these steps have failed that one.
+ */
+function impliedFailure(
+  steps: readonly (readonly Test[])[],
+  rival: readonly Test[],
+): Test | undefined {
+  const all = steps.flat();
+  if (all.some((test) => test.isTrue && resultOf(test, rival) !== true)) return undefined;
+  const further = rival.find((test) => test.isTrue && resultOf(test, all) !== true);
+  return further && { ...further, isTrue: false };
 }
 
 /** What the descriptions of a step's transitions say that it does. Those that state a condition are left out. */
@@ -105,14 +160,24 @@ function isChoice(transition: OutlineArrow, chart: ChartOutline): boolean {
 /** Undefined for a transition without a condition. */
 function testOf(transition: OutlineArrow, isTrue: boolean, chart: ChartOutline): Test | undefined {
   const { guard, names, description, name } = transition;
-  const text = (isChoice(transition, chart) ? description : null) ?? names?.guard ?? guard;
+  const written = names?.guard ?? guard;
+  // Two functions without names are different guards.
+  const isUnnamed = written?.includes(inlineFunction) === true;
+  const place = alternativesOf(transition, chart).indexOf(transition) + 1;
+  const own = isUnnamed ? written.replaceAll(inlineFunction, `guard${place}`) : written;
+  const text = (isChoice(transition, chart) && description) || own;
   if (text === null) return undefined;
-  return { guard: names?.guard ?? guard ?? name, text, isTrue, transition };
+  return { guard: isUnnamed ? name : (written ?? name), text, isTrue, transition };
 }
 
-/** The guard of a step that stays in its state: the first one that it has passed. Null if it has passed none. */
+/** The guard of a step that stays in its state: the first one that it has passed, after those that would have ignored the event. */
 export function guardOfStay(step: RoleStep, chart: ChartOutline): string | null {
-  return testsIn(step, chart).find(({ isTrue }) => isTrue)?.text ?? null;
+  const tests = testsIn(step, chart);
+  const passed = tests.find(({ isTrue }) => isTrue);
+  const shown = tests.filter(
+    (test) => test === passed || (!test.isTrue && hidesRival(test, chart)),
+  );
+  return shown.length === 0 ? null : joined(shown, 'and');
 }
 
 /** The passed guard that says most: the last one that a rival hasn't passed, or without rivals the first one that leads to a state. */
@@ -141,11 +206,12 @@ function joined(tests: readonly Test[], word: 'and' | 'or'): string {
   const distinct = [
     ...new Map(tests.map((test) => [`${test.isTrue} ${test.text}`, test])).values(),
   ];
-  const texts = distinct.map(({ text, isTrue }) => {
-    const isName = /^[\w$.]+(?:\([^()]*\))?$/.test(text);
-    const isPhrase = /^[\w ]+$/.test(text) && !/\b(?:and|or|not)\b/.test(text);
-    const isSimple = isName || (isTrue && (isPhrase || distinct.length === 1));
-    return `${isTrue ? '' : 'not '}${isSimple ? text : `(${text})`}`;
-  });
-  return texts.join(` ${word} `);
+  return distinct.map((test) => wordsOf(test, distinct.length === 1)).join(` ${word} `);
+}
+
+function wordsOf({ text, isTrue }: Test, isAlone: boolean): string {
+  const isName = /^[\w$.]+(?:\([^()]*\))?$/.test(text);
+  const isPhrase = /^[\w ]+$/.test(text) && !/\b(?:and|or|not)\b/.test(text);
+  const isSimple = isName || (isTrue && (isPhrase || isAlone));
+  return `${isTrue ? '' : 'not '}${isSimple ? text : `(${text})`}`;
 }
