@@ -5,7 +5,8 @@ import { parseArgs } from 'node:util';
 import { benchModels, yardstick, type BenchModel } from './models.ts';
 import type { CheckerRun } from './other-checker.ts';
 import { listBudgets, type Budgets } from '../../src/protocol/budgets.ts';
-import { pageRows, writePage } from './page.ts';
+import { pageRows, writePage, writePoolTable } from './page.ts';
+import { poolRows, poolTable } from './pool.ts';
 import { hasSpin, spinVerifier } from './spin.ts';
 import { markdownTable, tableText, type Measured } from './table.ts';
 import { hasTChecker, runTChecker } from './tchecker.ts';
@@ -41,8 +42,20 @@ if (!withSpin) process.stderr.write('Without spin and gcc, no row is compared wi
 const chosen = benchModels.filter(({ name }) =>
   values.page ? pageRows.includes(name) : values.only.some((text) => name.includes(text)),
 );
+// These rows take a quarter of an hour, and have a table of their own.
+const chosenPools = poolRows.filter((name) =>
+  values.only.some((text) => text.startsWith('pool') && name.includes(text)),
+);
+if (chosenPools.length > 0) {
+  const text = poolTable(chosenPools);
+  if (values.page) writePoolTable(text);
+  process.stdout.write(`${text}\n`);
+  process.exit();
+}
 if (chosen.length === 0) {
-  const names = benchModels.map(({ name }) => `  ${name}\n`).join('');
+  const names = [...benchModels.map(({ name }) => name), ...poolRows]
+    .map((name) => `  ${name}\n`)
+    .join('');
   process.stderr.write(`--only selects no model. Give it a part of one of these names:\n${names}`);
   process.exit(2);
 }

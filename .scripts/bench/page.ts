@@ -66,9 +66,15 @@ const tables: Readonly<Record<string, PageTable>> = {
 /** The names of the models that the page shows. */
 export const pageRows: readonly string[] = Object.values(tables).flatMap(({ rows }) => rows);
 
-/** Replaces the tables of the page by those of one run. */
+const file = new URL('../../docs/benchmarks.md', import.meta.url);
+
+/** Replaces the table about cores. */
+export function writePoolTable(text: string): void {
+  writeFileSync(file, withSection(readFileSync(file, 'utf8'), 'pool', text));
+}
+
+/** Replaces the other tables of the page by those of one run. */
 export function writePage(measured: readonly Measured[]): void {
-  const file = new URL('../../docs/benchmarks.md', import.meta.url);
   const rowOf = (name: string) => measured.find(({ model }) => model === name)!;
   const page = Object.entries(tables).reduce(
     (text, [name, { columns, rows }]) =>

@@ -33,6 +33,7 @@ export const addressedModules = [
   'cli/lab/rebuild',
   'cli/load/own-xstate',
   'cli/load/partial-load',
+  'cli/pool/worker',
   'cli/project/check-worker',
   'cli/load/project/read-worker',
   'cli/project/typedoc-worker',

@@ -52,7 +52,7 @@ const heapTestMs = 25;
  */
 export function heapTest(available?: number, allowed = Infinity): () => boolean {
   if (!isNode) return () => false;
-  const residentMax = Math.min(fullShare * (available ?? availableMemory()), allowed);
+  const residentMax = residentMaxOf(available, allowed);
   let lastMs = -Infinity;
   return () => {
     // To ask the operating system takes as long as to expand a hundred states. Fake timers leave `uptime` alone.
@@ -66,6 +66,11 @@ export function heapTest(available?: number, allowed = Infinity): () => boolean 
       usedHeapShare() > fullHeapShare - collectedMin.heapShare
     );
   };
+}
+
+/** The most bytes that a process may take before its memory counts as low. Needs Node. */
+export function residentMaxOf(available = availableMemory(), allowed = Infinity): number {
+  return Math.min(fullShare * available, allowed);
 }
 
 /**

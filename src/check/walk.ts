@@ -13,7 +13,7 @@ import {
 import { isLiveness, type Property } from '../protocol/property.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import type { FaultCounts } from '../protocol/view.ts';
-import { isFault } from '../engine/system/action.ts';
+import { isFault, type Action } from '../engine/system/action.ts';
 import type { Pausable } from '../engine/explore/pausable.ts';
 import { shortenUntil } from '../searches/walks/shorten.ts';
 import { waitsIn } from '../engine/verdict/search-result.ts';
@@ -125,7 +125,9 @@ export function walkSync(protocol: Protocol, options: WalkOptions = {}): WalkRes
 export function runWalks(
   model: Model,
   options: AsyncWalkOptions,
-  abilities: Pick<Abilities, 'variables'> = {},
+  abilities: Pick<Abilities, 'variables'> & {
+    readonly onActions?: (taken: readonly Action[]) => void;
+  } = {},
 ): WalkResult | Promise<WalkResult> {
   function* stages(walked: Model): Waiting<WalkResult> {
     const search = () =>
@@ -138,6 +140,7 @@ export function runWalks(
     }
     const { outcome, variables } = searched;
     const { result, unfailing, waits } = outcome;
+    abilities.onActions?.(outcome.takenActions());
     const { assumed, doubts } = auditKnownSteps(outcome, variables);
     const audited = [
       ...doubts,
@@ -163,6 +166,7 @@ interface WalkOutcome extends Pick<
 > {
   readonly result: WalkResult;
   readonly isRandom: true;
+  readonly takenActions: () => readonly Action[];
 }
 
 function* takeWalks(model: Model, options: AsyncWalkOptions): Waiting<WalkOutcome> {
@@ -267,6 +271,7 @@ class WalkRun {
       properties: result.properties,
       ending: result.ending,
       isRandom: true,
+      takenActions: () => this.walk.takenActions().map((action) => system.action(action)),
       // Each step may have found a new state.
       distinctStates: result.steps + 1,
       knownSteps: [{ tables: system.stateSlots, isExplored: false, properties: names }],

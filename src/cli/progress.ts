@@ -24,7 +24,7 @@ export interface ProgressLine<Shown> {
 /**
  * A progress line: on a terminal it is redrawn in place; anything else gets a new line once a minute.
  *
- * @param textOf - Formats the progress after this many seconds as one line.
+ * @param textOf - Formats the progress after this many seconds. A terminal shows several lines below each other.
  */
 export function progressLine<Shown>(
   stream: Output,
@@ -33,20 +33,29 @@ export function progressLine<Shown>(
   const isTerminal = stream.isTTY === true;
   const started = performance.now();
   let drawn = started;
-  let isThere = false;
+  let rowCount = 0;
+  // The cursor stays in the last row.
+  const erasedRows = () => `\r${'\u001B[K\u001B[A'.repeat(Math.max(0, rowCount - 1))}`;
   return {
     update: (progress) => {
       const now = performance.now();
       if (now - drawn < (isTerminal ? redrawMs : logEveryMs)) return;
       drawn = now;
-      isThere = isTerminal;
-      const line = textOf(progress, (now - started) / 1000);
-      const cut = line.slice(0, (stream.columns ?? 80) - 1);
-      stream.write(isTerminal ? `\r${cut}\u001B[K` : `${line}\n`);
+      const lines = textOf(progress, (now - started) / 1000).split('\n');
+      if (!isTerminal) {
+        stream.write(`${lines.join(' | ')}\n`);
+        return;
+      }
+      // A row that has scrolled away can't be redrawn.
+      const rows = lines
+        .slice(0, Math.max(1, (stream.rows || 24) - 1))
+        .map((line) => `${line.slice(0, (stream.columns ?? 80) - 1)}\u001B[K`);
+      stream.write(erasedRows() + rows.join('\n'));
+      rowCount = rows.length;
     },
     erase: () => {
-      if (isThere) stream.write('\r\u001B[K');
-      isThere = false;
+      if (rowCount > 0) stream.write(`${erasedRows()}\u001B[K`);
+      rowCount = 0;
     },
   };
 }

@@ -6,6 +6,7 @@ import { terminalText, type TextOptions } from '../report/text-layout.ts';
 export type Output = Pick<NodeJS.WriteStream, 'write'> & {
   readonly isTTY?: boolean;
   readonly columns?: number;
+  readonly rows?: number;
 };
 
 /** The streams whose text has colors. */

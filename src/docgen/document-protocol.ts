@@ -2,6 +2,8 @@ import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { unescape } from 'node:querystring';
 import { FaultlineError } from '../base/errors.ts';
+import { startJob } from '../base/jobs.ts';
+import { withPauses } from '../check/given-options.ts';
 import { describeMachines } from '../check/machine/description.ts';
 import { modelOf } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
@@ -23,6 +25,7 @@ import { makeFigures } from './figures.ts';
 import { machineFiles, type MachinePage } from './machine-page.ts';
 import { proseOf } from './markdown.ts';
 import { planFiles, writeFiles, type PlannedFile } from './output.ts';
+import { answerTo, runTrial } from './page-checks.ts';
 import { pagesAbout } from './page.ts';
 import { automataFigures } from './automata.ts';
 import { withFigures, withoutAutomata, type FigureSearch } from './readme-figures.ts';
@@ -33,6 +36,7 @@ import {
   questionsOf,
   study,
   type Found,
+  type ProtocolTask,
   type Study,
   type StudyOptions,
 } from './study.ts';
@@ -57,6 +61,8 @@ export interface DocumentOptions extends Omit<StudyOptions, 'known' | 'recorded'
   readonly writes: boolean;
   /** Encloses each access to the output folder, which the command has to let past its guard. @internal */
   readonly onDisk?: <Result>(access: () => Result) => Result;
+  /** Nothing is written before this resolves, so that several protocols write in a fixed order. @internal */
+  readonly turn?: Promise<void>;
 }
 
 /** The result of documenting a protocol. */
@@ -81,7 +87,10 @@ export interface DocumentResult {
  * SpecError for an error in a chart or a property.
  */
 export function documentProtocol(
-  options: Omit<DocumentOptions, 'results' | 'written' | 'onDisk' | 'variables'>,
+  options: Omit<
+    DocumentOptions,
+    'results' | 'written' | 'onDisk' | 'variables' | 'turn' | 'pool' | 'lengths'
+  >,
 ): Promise<DocumentResult>;
 /** Also takes the internal options. An editor offers only those of the first signature. @internal */
 export function documentProtocol(options: DocumentOptions): Promise<DocumentResult>;
@@ -106,8 +115,18 @@ export async function documentProtocol(options: DocumentOptions): Promise<Docume
     };
   }
   requireDrawableCharts(protocol);
-  const found = await studyOrError(protocol, { ...options, known, recorded });
+  const lengths = new Map(
+    Object.entries(before?.checks ?? {}).map(([name, { distinctStates }]) => [
+      name,
+      distinctStates,
+    ]),
+  );
+  const found = await studyOrError(protocol, { ...options, known, recorded, lengths });
   if (found instanceof FaultlineError) return documentUnchecked(options, found, { key, before });
+  const task = { kind: 'pages', found, selection, written, prose } as const;
+  const here = () => drawPages(protocol, task, options);
+  const drawing = startJob(options.pool, { name: 'pages', task, here, length: Infinity });
+  await options.turn;
   const made = [...found.checks.keys()].filter((name) => !known.checks.has(name)).length;
   // Another machine or run may have more memory.
   const checks = [...found.checks].filter(([, { ending }]) => ending !== 'bytesMax');
@@ -125,10 +144,9 @@ export async function documentProtocol(options: DocumentOptions): Promise<Docume
   // Keep the record of the previous files until the new ones are written.
   const hasNews = made > 0 || trials.some(([name]) => !known.trials.has(name));
   if (writes && hasNews) keep(before?.pages);
-  const whole = { ...inOrder(protocol, found, selection), written };
   const gaps = gapsIn(found.checks, recorded, options);
   const counts = { checked: made, known: found.checks.size - made, gaps };
-  const files = whole.isPartial ? undefined : await unlessInterrupted(whole, prose, options);
+  const files = await drawing();
   if (files === undefined) return { files: [], ...counts, interrupted: true };
   const planned = onDisk(() =>
     (writes ? writeFiles : planFiles)(folder, files, before?.pages?.files),
@@ -153,12 +171,14 @@ function atOnce<Result>(access: () => Result): Result {
   return access();
 }
 
-/** The documentation. Undefined if the search for one of its figures was interrupted. */
-async function unlessInterrupted(
-  whole: Study,
-  prose: string | undefined,
-  { protocol, signal, pause, bytesMax, isShortOfMemory }: DocumentOptions,
+/** The documentation. Undefined if a check, or the search for one of its figures, was interrupted. */
+async function drawPages(
+  protocol: Protocol,
+  { found, selection, written, prose }: Extract<ProtocolTask, { kind: 'pages' }>,
+  { signal, pause, bytesMax, isShortOfMemory }: StudyOptions,
 ): Promise<ReadonlyMap<string, string> | undefined> {
+  const whole = { ...inOrder(protocol, found, selection), written };
+  if (whole.isPartial) return undefined;
   const search = { signal, pause, bytesMax, isShortOfMemory };
   try {
     return await documentation({ protocol, study: whole, prose, search });
@@ -166,6 +186,18 @@ async function unlessInterrupted(
     if (signal?.aborted === true) return undefined;
     throw error;
   }
+}
+
+/** Does a job of {@link documentProtocol} in a worker. Returns undefined after an interruption. @internal */
+export function performDocsTask(
+  protocol: Protocol,
+  task: ProtocolTask,
+  given: StudyOptions,
+): Promise<unknown> {
+  const options = withPauses({ ...given, recorded: task.recorded });
+  if (task.kind === 'pages') return drawPages(protocol, task, options);
+  if (task.kind === 'trial') return runTrial(protocol, task.question, options);
+  return answerTo(protocol, task, options);
 }
 
 /** Studies a protocol. Returns the error of a single machine whose chart can't be checked: it can still be drawn. */

@@ -10,6 +10,7 @@ export {
   type DocumentResult,
   documentation,
   type Documented,
+  performDocsTask,
 } from './document-protocol.ts';
 export type { CatchingSizes } from './catching-sizes.ts';
 export { contentKey, requireSameFile } from './cache.ts';

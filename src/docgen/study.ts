@@ -1,36 +1,25 @@
-import { FaultlineError } from '../base/errors.ts';
+import { startJob, startNow, stopWhen, type JobPool } from '../base/jobs.ts';
 import { modelOf, type Model, type ModelChoices } from '../protocol/model.ts';
 import type { Monitor, Protocol } from '../protocol/protocol.ts';
-import { showsWitness } from '../protocol/property-scopes.ts';
 import type { Role } from '../protocol/role.ts';
-import { formatCheck, type CheckJson } from '../report/formats/check-json.ts';
+import type { CheckJson } from '../report/formats/check-json.ts';
 import { outlineWithCode, type ChartOutline } from '../engine/statechart/chart-outline.ts';
-import { runSchedule } from '../check/schedule/schedule.ts';
-import { allAttempts } from '../check/schedule/zones.ts';
-import { explainCheck } from '../check/explain.ts';
-import { heapTest } from '../check/memory.ts';
 import { withPauses } from '../check/given-options.ts';
-import { runCheck, type Abilities } from '../check/plan.ts';
-import type { SearchRun } from '../engine/verdict/search-run.ts';
-import { withProbedClocks } from '../engine/system/time/clock-probe.ts';
-import { searchedRun } from '../traces/simulation/state-graph.ts';
-import { withQualified, type PageCheck } from './doubts.ts';
-import { contradicts, verdictsIn, type RecordedResults } from './recorded.ts';
-import { exploredStepsOf, type ExploredSteps } from '../check/coverage/explored-steps.ts';
+import type { Abilities } from '../check/plan.ts';
+import type { PageCheck } from './doubts.ts';
+import type { RecordedResults } from './recorded.ts';
+import type { ExploredSteps } from '../check/coverage/explored-steps.ts';
 import type { CoverageItem, CoverageKind } from '../searches/coverage.ts';
 import {
-  asking,
   bugsAgainst,
   includesDeclaredModel,
   isVerifiedBy,
   likeliestFirst,
-  mutatedSize,
   type CatchingSizes,
 } from './catching-sizes.ts';
 import { withStateComments, type CommentedChart } from '../check/machine/state-comments.ts';
-import { partKey } from '../searches/coverage.ts';
 import type { AsyncCheckOptions } from '../searches/options.ts';
-import type { CheckResult, Search } from '../check/result.ts';
+import { answerTo, runTrial, sampleStatesMax, type Answer, type CheckTask } from './page-checks.ts';
 
 /** A check that a page is based on. */
 export interface Question {
@@ -61,6 +50,20 @@ export interface Found {
   /** The recorded results that have replaced searches. @internal */
   readonly recorded?: RecordedResults | undefined;
 }
+
+/** A job for a worker: a check, the search for a mutation in a size, or the drawing of the pages. @internal */
+export type ProtocolTask = Pick<StudyOptions, 'recorded'> &
+  (
+    | CheckTask
+    | { readonly kind: 'trial'; readonly question: Question }
+    | {
+        readonly kind: 'pages';
+        readonly found: Found;
+        readonly selection: Selection | undefined;
+        readonly written: Study['written'];
+        readonly prose: string | undefined;
+      }
+  );
 
 /** How the search for a mutation in a size has ended. */
 export type TrialOutcome = 'caught' | 'not caught' | 'out of memory';
@@ -105,6 +108,10 @@ export interface StudyOptions extends Pick<
   /** The valid recorded results of a bundled protocol. The study doesn't search for them again. @internal */
   readonly recorded?: RecordedResults | undefined;
   readonly selection?: Selection | undefined;
+  /** Runs the checks side by side. Its workers call `performDocsTask`. @internal */
+  readonly pool?: JobPool<ProtocolTask> | undefined;
+  /** The numbers of states that the checks had before the protocol changed, by name. The longest start first. @internal */
+  readonly lengths?: ReadonlyMap<string, number> | undefined;
   /** Called before each check, and during it. */
   readonly onProgress?: (question: Question, distinct: number) => void;
 }
@@ -140,43 +147,97 @@ export function questionsOf(protocol: Protocol, selection: Selection = {}): read
  */
 export function study(
   protocol: Protocol,
-  options: Omit<StudyOptions, 'variables' | 'recorded'>,
+  options: Omit<StudyOptions, 'variables' | 'recorded' | 'pool' | 'lengths'>,
 ): Promise<Required<Found>>;
 /** Also takes the internal options. An editor offers only those of the first signature. @internal */
 export function study(protocol: Protocol, options: StudyOptions): Promise<Required<Found>>;
 export async function study(protocol: Protocol, given: StudyOptions): Promise<Required<Found>> {
-  const options = withPauses(given);
-  const { spec, known, selection, onProgress, signal, recorded } = options;
+  let isOver = false;
+  // After an error, the other jobs of a pool are not needed.
+  const options = {
+    ...withPauses(given),
+    signal: given.signal && stopWhen(() => isOver, given.signal),
+  };
+  try {
+    const { checks, steps } = await checkAll(protocol, options);
+    const trials = await tryMutations(protocol, [...checks.values()], options);
+    return { checks, steps, trials, recorded: options.recorded };
+  } finally {
+    isOver = true;
+  }
+}
+
+async function checkAll(protocol: Protocol, options: StudyOptions) {
+  const { known, selection } = options;
+  const questions = questionsOf(protocol, selection);
+  const started = questions.map((question, index) => {
+    const check = known?.checks.get(question.name);
+    if (check !== undefined)
+      return { question, cached: { check, steps: known?.steps.get(question.name) } };
+    const kind = isSampled(protocol, question, questions.slice(0, index), options)
+      ? 'sample'
+      : 'check';
+    return { question, pending: startCheck(protocol, { kind, question }, options) };
+  });
   const checks = new Map<string, PageCheck>();
   const steps = new Map<string, CountedSteps>();
-  for (const question of questionsOf(protocol, selection)) {
-    const { name, choices } = question;
-    const before = { check: known?.checks.get(name), steps: known?.steps.get(name) };
-    if (before.check !== undefined) {
-      checks.set(name, before.check);
-      if (before.steps !== undefined) steps.set(name, before.steps);
-      continue;
-    }
-    if (signal?.aborted === true) break;
-    onProgress?.(question, 0);
-    const { plain, further, run } =
-      (await sampleSize(protocol, question, [...checks.values()], options)) ??
-      (await answer(protocol, question, options));
-    if ((further ?? plain).ending === 'interrupted') break;
-    const check = jsonOfBoth(plain, further, spec);
-    checks.set(name, check);
-    if (choices.mutation === undefined)
-      steps.set(
-        name,
-        withoutLateParts(countedSteps(run ?? sampleInTicks(plain, options), plain), check),
-      );
+  for (const { question, cached, pending } of started) {
+    let answer: Answer | undefined = cached ?? (await pending());
+    if (answer !== undefined && !isEnough(answer, [...checks.values()]))
+      answer = await startCheck(protocol, { kind: 'check', question }, options)();
+    // After a signal, a later check may already have its result.
+    if (answer === undefined) continue;
+    checks.set(question.name, answer.check);
+    if (answer.steps !== undefined) steps.set(question.name, answer.steps);
   }
-  return {
-    checks,
-    steps,
-    trials: await tryMutations(protocol, [...checks.values()], options),
-    recorded,
-  };
+  return { checks, steps };
+}
+
+/** A size is the longer the more states it has. A mutation usually ends early, at its counterexample. */
+function startCheck(protocol: Protocol, task: CheckTask, options: StudyOptions) {
+  const { pool, signal, recorded, statesMax, lengths } = options;
+  const { name, choices } = task.question;
+  const states = lengths?.get(name) ?? recorded?.sizes[choices.size ?? '']?.distinct;
+  const guess = choices.mutation === undefined ? statesMax : 0;
+  const length =
+    task.kind === 'sample'
+      ? 0
+      : Math.min(states ?? guess, choices.mutation === undefined ? statesMax : Infinity);
+  const here = () => answerTo(protocol, task, options);
+  return startJob(pool, { name, task: { ...task, recorded }, here, length, stop: signal });
+}
+
+/**
+ * Whether to search only the first states of a size: it is recorded, and too large for the page. The record has its verdicts, but no
+ * traces, messages or coverage. The first size is never sampled, because the pictures show its counts. Nor is a size with an option
+ * or a fault that no earlier size has.
+ */
+function isSampled(
+  protocol: Protocol,
+  { choices: { size = '' } }: Question,
+  earlier: readonly Question[],
+  { recorded, statesMax }: StudyOptions,
+): boolean {
+  const isTooLarge = (recorded?.sizes[size]?.distinct ?? 0) > statesMax;
+  if (
+    !recorded?.verdicts?.[size] ||
+    !isTooLarge ||
+    earlier.length === 0 ||
+    statesMax <= sampleStatesMax
+  )
+    return false;
+  const tried = earlier.flatMap(({ choices }) => featuresOf(protocol, choices.size ?? ''));
+  return featuresOf(protocol, size).every((feature) => tried.includes(feature));
+}
+
+/** A sample won't do if it contradicts the record, or if no check so far has a trace that the record promises. */
+function isEnough({ sample }: Answer, earlier: readonly CheckJson[]): boolean {
+  if (sample === undefined) return true;
+  const shown = earlier.flatMap(({ properties }) => properties);
+  return (
+    !sample.isContradicted &&
+    sample.lacksTraces.every((name) => shown.some((one) => one.name === name && one.trace))
+  );
 }
 
 /** Searches for each mutation in the sizes that have verified its property, until one of them catches it. */
@@ -185,21 +246,31 @@ async function tryMutations(
   checks: readonly CheckJson[],
   options: StudyOptions,
 ) {
-  const trials = new Map<string, TrialOutcome>();
-  const { recorded, selection } = options;
+  const { recorded, selection, pool, known, signal } = options;
   const groups = [
     ...trialQuestions(protocol, checks, recorded).map(([, questions]) => questions),
     ...sampleQuestions(protocol, checks, recorded, selection),
   ];
-  for (const questions of groups) {
+  const tryGroup = async (questions: readonly Question[]) => {
+    const outcomes: (readonly [string, TrialOutcome])[] = [];
     for (const question of questions) {
+      const { name } = question;
+      const task = { kind: 'trial', question, recorded } as const;
+      const here = () => runTrial(protocol, question, options);
       const trial =
-        options.known?.trials?.get(question.name) ?? (await runTrial(protocol, question, options));
-      if (trial === undefined) return trials;
-      trials.set(question.name, trial);
-      if (trial === 'caught') break;
+        known?.trials?.get(name) ?? (await startJob(pool, { name, task, here, stop: signal })());
+      if (trial !== undefined) outcomes.push([name, trial]);
+      if (trial === undefined || trial === 'caught') break;
     }
-  }
+    return outcomes;
+  };
+  const started = groups.map((questions) => {
+    const work = () => tryGroup(questions);
+    return pool === undefined ? work : startNow(work);
+  });
+  const trials = new Map<string, TrialOutcome>();
+  for (const outcomes of started)
+    for (const [name, trial] of await outcomes()) trials.set(name, trial);
   return trials;
 }
 
@@ -256,32 +327,6 @@ function trialQuestion(mutation: string, size: string | null): Question {
   return { name, choices: { size: size ?? undefined, mutation } };
 }
 
-/** Searches for a mutation in one size. Undefined after an interruption. */
-async function runTrial(
-  protocol: Protocol,
-  question: Question,
-  options: StudyOptions,
-): Promise<TrialOutcome | undefined> {
-  if (options.signal?.aborted === true) return undefined;
-  const { mutation = '', size } = question.choices;
-  const model = mutatedSize(protocol, mutation, size);
-  if (model === undefined) return 'not caught';
-  // A bug can add states, even infinitely many, and each size may have to be tried.
-  const statesMax = Math.min(options.mutationStatesMax, 4 * options.statesMax);
-  try {
-    const { plain, further } = await checkForPage(model, statesMax, question, options);
-    const { ending, properties } = further ?? plain;
-    if (ending === 'interrupted') return undefined;
-    const result = properties.find(({ name }) => name === protocol.mutations[mutation]!.violates);
-    if (result?.verdict === 'violated') return 'caught';
-    return ending === 'bytesMax' ? 'out of memory' : 'not caught';
-  } catch (error) {
-    // The broken chart was written for the mutation's own parameters, and may fail with others.
-    if (error instanceof FaultlineError) return 'not caught';
-    throw error;
-  }
-}
-
 /** The size that has caught each mutation. A mutation whose trials aren't finished is left out. */
 function catchingSizes(
   protocol: Protocol,
@@ -298,178 +343,12 @@ function catchingSizes(
   return Object.fromEntries(sizes);
 }
 
-/**
- * Counts the steps of a check. This takes as long as the search, so a machine that was not explored completely has no
- * counts: they would say little about it.
- */
-function countedSteps(
-  run: SearchRun | undefined,
-  { ending, distinctStates }: CheckResult,
-): CountedSteps {
-  if (run !== undefined && (run.model.protocol.machine === undefined || ending === 'complete')) {
-    const { model: _model, ...counted } = exploredStepsOf(run);
-    return counted;
-  }
-  return { complete: false, distinctStates, layers: [], parts: [], messages: [], contents: {} };
-}
-
-/** Leaves out the parts that only zones have reached, so that no picture calls them "never taken". */
-function withoutLateParts(steps: CountedSteps, { zones, coverage }: PageCheck): CountedSteps {
-  if (zones === undefined) return steps;
-  const exercised = new Set(coverage?.items.filter((item) => item.exercised).map(partKey));
-  return {
-    ...steps,
-    parts: steps.parts.filter((part) => part.count > 0 || !exercised.has(partKey(part))),
-  };
-}
-
-/** The first states of a model that zones have decided, because pictures and tables need real data. */
-function sampleInTicks(
-  { model, zones }: CheckResult,
-  { statesMax }: StudyOptions,
-): SearchRun | undefined {
-  try {
-    return zones && searchedRun(withProbedClocks(model), Math.min(statesMax, tickSampleStatesMax));
-  } catch (error) {
-    // Ticks may not suit the model, for example because they don't divide a delay.
-    if (error instanceof FaultlineError) return undefined;
-    throw error;
-  }
-}
-
-/** Enough for the fields of most messages. */
-const tickSampleStatesMax = 4_000;
-/** The number of states in the sample of a recorded size. */
-const sampleStatesMax = 2_000;
-
-/**
- * Searches only the first states of a recorded size that is too large for the page. The record has its verdicts, but no
- * traces, messages or coverage. The first size is never sampled, because the pictures show its counts.
- *
- * @returns Undefined if the size needs the usual search: it has an option, a fault or a trace that no earlier size has.
- */
-async function sampleSize(
-  protocol: Protocol,
-  question: Question,
-  earlier: readonly CheckJson[],
-  options: StudyOptions,
-) {
-  const { recorded, statesMax } = options;
-  const { size = '' } = question.choices;
-  const verdicts = recorded?.verdicts?.[size];
-  const isTooLarge = (recorded?.sizes[size]?.distinct ?? 0) > statesMax;
-  if (!verdicts || !isTooLarge || earlier.length === 0 || statesMax <= sampleStatesMax)
-    return undefined;
-  const tried = earlier.flatMap((check) => featuresOf(protocol, check.size ?? ''));
-  if (featuresOf(protocol, size).some((feature) => !tried.includes(feature))) return undefined;
-  const model = modelOf(protocol, question.choices);
-  const sample = await checkForPage(model, sampleStatesMax, question, {
-    ...options,
-    search: undefined,
-  });
-  if (sample.plain.ending === 'interrupted') return sample;
-  const shown = [...earlier.flatMap(({ properties }) => properties), ...sample.plain.properties];
-  const lacksTrace = verdictsIn(verdicts).some(({ name, verdict }) => {
-    const hasTrace = showsWitness(protocol.properties[name]!.kind)
-      ? verdict.startsWith('holds')
-      : verdict === 'violated';
-    return hasTrace && !shown.some((one) => one.name === name && one.trace);
-  });
-  return lacksTrace || contradicts(sample.plain, verdicts) ? undefined : sample;
-}
-
 /** The parameters of a size. Of a number, only whether it is zero counts: a second crash rarely takes new transitions. */
 function featuresOf({ parameters, sizes }: Protocol, size: string): readonly string[] {
   return Object.entries(parameters).map(([name, parameter]) => {
     const value = sizes[size]?.[name] ?? parameter.default;
     return JSON.stringify([name, typeof value === 'number' ? value > 0 : value]);
   });
-}
-
-/** A mutation is checked only against the property that should catch it. */
-function answer(protocol: Protocol, question: Question, options: StudyOptions) {
-  const { choices } = question;
-  const declared = protocol.mutations[choices.mutation ?? ''];
-  const asked = declared === undefined ? protocol : asking(protocol, declared.violates);
-  const statesMax = declared === undefined ? options.statesMax : options.mutationStatesMax;
-  return checkForPage(modelOf(asked, choices), statesMax, question, options);
-}
-
-/** The work after which searches that take turns give up on a check for a page: about ten seconds. */
-const workMax = 10_000_000;
-
-/**
- * Runs the plan for the steps that a page counts. If that plain search doesn't finish, the plan runs again with all searches.
- * It explains neither result, because a page shows only some of them.
- *
- * @returns `further` only if those searches finish or find a first bug, and the plain search as `run`.
- */
-async function checkForPage(
-  model: Model,
-  statesMax: number,
-  question: Question,
-  options: StudyOptions,
-) {
-  const { onProgress, signal, isPauseDue, pause, isShortOfMemory = heapTest(), bytesMax } = options;
-  const keepGoing = model.mutation === undefined;
-  const limits: AsyncCheckOptions = {
-    signal,
-    isPauseDue,
-    pause,
-    isShortOfMemory,
-    bytesMax,
-    keepGoing,
-    agesFirst: true,
-    onProgress: ({ distinct }) => onProgress?.(question, distinct),
-  };
-  const variables = keepGoing ? options.variables : undefined;
-  const runs: (SearchRun | undefined)[] = [];
-  const checkWith = (own: AsyncCheckOptions, work: number | undefined) => {
-    const search: Search = async (searched) => {
-      const outcome = await runSchedule(
-        searched,
-        { ...limits, ...own },
-        { attempts: () => allAttempts, workMax: work },
-      );
-      runs.push(outcome.run);
-      return outcome;
-    };
-    return runCheck(model, limits, { search, variables });
-  };
-  const plain = await checkWith({ statesMax }, 0);
-  const [run] = runs;
-  const isLimited = plain.ending === 'statesMax' || plain.ending === 'bytesMax';
-  if (!isLimited || model.protocol.machine) return { plain, run };
-  // Within the same limit, other searches would at best confirm the record.
-  if (options.search !== 'auto' && isRecorded(plain, question, options)) return { plain, run };
-  const further = await (options.search === 'auto'
-    ? checkWith({ search: 'auto' }, workMax)
-    : checkWith({ statesMax }, undefined));
-  const isCut = further.ending === 'statesMax' || further.ending === 'bytesMax';
-  const isFirstBug = further.verdict === 'violated' && plain.verdict !== 'violated';
-  return isCut && !isFirstBug ? { plain, run } : { plain, further, run };
-}
-
-/** Whether a record has the verdicts that a check has left open. */
-function isRecorded(
-  check: CheckResult,
-  { choices }: Question,
-  { recorded }: StudyOptions,
-): boolean {
-  if (choices.mutation !== undefined)
-    return Object.hasOwn(recorded?.caughtIn ?? {}, choices.mutation);
-  const verdicts = recorded?.verdicts?.[choices.size ?? ''];
-  return verdicts !== undefined && !contradicts(check, verdicts);
-}
-
-/** The better result as plain data. Its duration differs between runs, and no page shows it. */
-function jsonOfBoth(plain: CheckResult, further: CheckResult | undefined, spec: string): PageCheck {
-  const explained = explainCheck(further ?? plain, { traces: 'files', coverage: 'all' });
-  const json = withQualified(formatCheck(explained, { spec, seconds: 0 }), explained);
-  if (further === undefined) return json;
-  // A search with symmetry has no coverage.
-  const coverage = (json.coverage?.items.length ?? 0) > 0 ? json.coverage : plain.coverage;
-  return { ...json, coverage, searches: json.searches ?? [] };
 }
 
 /** The checks of a study, in page order. */

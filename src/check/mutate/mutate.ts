@@ -1,4 +1,5 @@
 import type { Pausable } from '../../engine/explore/pausable.ts';
+import { startJob, stopWhen, type JobPool, type Pending, type Stop } from '../../base/jobs.ts';
 import { betweenSlices, type SliceOptions } from '../../searches/slices.ts';
 import type { PropertyResult, SearchResult, Verdict } from '../../engine/verdict/verdict.ts';
 import { FaultlineError, requireKeys, requireKind, type Keys } from '../../base/errors.ts';
@@ -8,6 +9,7 @@ import { isSameData } from '../../protocol/plain-data.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { isRecord } from '../../protocol/records.ts';
 import { withPauses } from '../given-options.ts';
+import { inSlices, received, type MutantQuestion, type MutantTask } from './mutant-jobs.ts';
 import { mutantsOf, type Mutant } from './mutants.ts';
 import {
   Original,
@@ -36,7 +38,16 @@ export async function mutate(
   options: MutateOptions = {},
 ): Promise<MutateResult> {
   requireKeys('What mutate is given', options, optionKeys);
-  const run = new MutateRun(protocol, withPauses(options));
+  return mutateWith(protocol, options, undefined);
+}
+
+/** {@link mutate} with a pool, whose workers judge some of the mutants. */
+export async function mutateWith(
+  protocol: Protocol,
+  options: MutateOptions,
+  pool: JobPool<MutantTask> | undefined,
+): Promise<MutateResult> {
+  const run = new MutateRun(protocol, withPauses(options), pool);
   const isFinished = (await run.checkAll()) && (await run.retry());
   return run.result(isFinished || options.signal?.aborted !== true);
 }
@@ -165,6 +176,7 @@ const outOfTime = 'the time was up';
 
 class MutateRun {
   readonly #options: MutateOptions;
+  readonly #pool: JobPool<MutantTask> | undefined;
   readonly #declared: Model;
   /** The same with a horizon, if it reads the clock. */
   #model: Model;
@@ -175,7 +187,8 @@ class MutateRun {
   #stepsReused = 0;
   #task: Omit<MutateProgress, 'caught' | 'states'>;
 
-  constructor(protocol: Protocol, options: MutateOptions) {
+  constructor(protocol: Protocol, options: MutateOptions, pool: JobPool<MutantTask> | undefined) {
+    this.#pool = pool;
     const sizes = Object.keys(protocol.sizes);
     const isChosen = Object.keys(options.parameters ?? {}).length > 0;
     const size = options.size ?? (isChosen ? undefined : sizes[0]);
@@ -199,7 +212,7 @@ class MutateRun {
 
   /** Checks the original and every mutant at the first size. Returns whether it got to the end. */
   async checkAll(): Promise<boolean> {
-    const original = await this.#perform(Original.check(this.#declared, this.#options));
+    const original = await this.#checkOriginal(this.#declared, this.#options.signal);
     if (original === undefined) return false;
     const { result, holding, copiesMax, comparedRuns } = original;
     this.#original = { result, holding, copiesMax, comparedRuns };
@@ -208,32 +221,64 @@ class MutateRun {
     try {
       if (result.ending !== 'complete') return false;
       requireProperty(this.#model, holding);
-      return (await this.#perform(this.#firstRound(original))) === true;
+      if (!(await this.#firstRound(original))) return false;
+      return this.#options.mutants !== undefined || (await this.#findFurtherCatches(original));
     } finally {
-      this.#release(original);
+      original.release();
     }
   }
 
-  *#firstRound(original: Original): Pausable<true, StatesFound> {
-    for (const entry of this.#counting('mutants', this.#entries)) {
-      const judged = yield* original.judge(entry.result);
+  async #firstRound(original: Original): Promise<boolean> {
+    const started = this.#entries.map((entry) => ({
+      entry,
+      judgment: this.#start(original, { mutant: entry.result }, this.#options.signal),
+    }));
+    let isFinished = true;
+    for (const { entry, judgment } of this.#counting('mutants', started)) {
+      const judged = await judgment();
+      // After a signal, a later mutant may already have its outcome.
+      isFinished &&= judged !== undefined;
+      if (judged === undefined) continue;
       note(entry, judged, entry.result, original.model);
       entry.open = judged.open;
-      yield;
     }
-    if (this.#options.mutants !== undefined) return true;
-    // A search ends at its first violation, which can hide that another property would catch the mutant, too.
+    return isFinished;
+  }
+
+  /**
+   * Checks the caught mutants against the properties that have caught none. A search ends at its first violation, which can
+   * hide that another property would catch the mutant, too. Returns whether it got to the end.
+   */
+  async #findFurtherCatches(original: Original): Promise<boolean> {
     const caught = this.#entries.filter(({ result }) => result.outcome.kind === 'caught');
+    const idleIn = ({ open }: Entry) => open.filter((name) => this.#catchesOf(name) === 0);
+    const started = new Map<
+      Entry,
+      { idle: readonly string[]; judgment: Pending<Judged | undefined> }
+    >();
+    // The later mutants start as if no earlier one gave a property its first catch. If one does, they start again.
+    const startAll = (entries: readonly Entry[]) => {
+      for (const entry of entries) {
+        const idle = idleIn(entry);
+        if (isSameData(idle, started.get(entry)?.idle)) continue;
+        started.delete(entry);
+        if (idle.length === 0) continue;
+        const stop = stopWhen(() => started.get(entry)?.idle !== idle, this.#options.signal);
+        const question = { mutant: entry.result, properties: idle, survives: passes };
+        started.set(entry, { idle, judgment: this.#start(original, question, stop) });
+      }
+    };
+    startAll(caught);
     for (const entry of this.#counting('properties', caught)) {
-      for (;;) {
-        const idle = entry.open.filter((name) => this.#catchesOf(name) === 0);
-        if (idle.length === 0) break;
-        const { outcome, violated, open } = yield* original.judge(entry.result, idle, passes);
+      while (started.has(entry)) {
+        const judged = await started.get(entry)!.judgment();
+        started.delete(entry);
+        if (judged === undefined) return false;
+        const { outcome, violated, open } = judged;
         for (const name of violated) entry.violated.add(name);
         if (!('error' in outcome)) entry.open = open;
-        if (outcome.kind !== 'caught') break;
+        if (outcome.kind === 'caught') startAll(caught.slice(caught.indexOf(entry)));
       }
-      yield;
     }
     return true;
   }
@@ -251,8 +296,7 @@ class MutateRun {
         const model = modelOf(this.#model.protocol, { ...this.#options, size });
         if (tried.some((parameters) => isSameData(parameters, model.parameters))) continue;
         tried.push(model.parameters);
-        const work = this.#retryAt(model, waiting, retry);
-        if ((await this.#perform(work, this.#options.isOutOfTime)) !== true) retry.why = outOfTime;
+        if (!(await this.#retryAt(model, waiting, retry))) retry.why = outOfTime;
       } catch (error) {
         if (!(error instanceof FaultlineError)) throw error;
         retry.why = `the protocol itself has an error there: [${error.code}] ${error.problem}`;
@@ -265,13 +309,17 @@ class MutateRun {
     return true;
   }
 
-  *#retryAt(
+  /** Returns whether it got to the end. */
+  async #retryAt(
     model: Model,
     waiting: readonly Entry[],
     retry: { size: string; tried: number; why: Retry['why'] },
-  ): Pausable<true, StatesFound> {
+  ): Promise<boolean> {
+    const { isOutOfTime = () => false, signal } = this.#options;
+    const stop = stopWhen(isOutOfTime, signal);
     this.#task = { task: 'original', size: model.size, done: 0, total: waiting.length };
-    const original = yield* Original.check(model, this.#options);
+    const original = await this.#checkOriginal(model, stop);
+    if (original === undefined) return false;
     try {
       if (original.result.ending !== 'complete') {
         retry.why = 'the search of the original protocol was cut off';
@@ -286,49 +334,83 @@ class MutateRun {
       // Those that already differ are the most likely to violate a property, and need no comparison.
       const differs = ({ result }: Entry) => Number(result.outcome.kind === 'unnoticed');
       const ordered = waiting.toSorted((one, other) => differs(other) - differs(one));
-      for (const entry of this.#counting('mutants', ordered)) {
+      const started = ordered.map((entry) => {
         const { role, says } = entry.result;
         const mutant = mutants.find((one) => one.role === role && one.says === says);
-        const kind = mutant && (yield* retryOne(original, entry, mutant));
-        if (kind === undefined) retry.why ??= 'the chart lacks the changed part';
-        else if (kind === 'cut off') retry.why = 'the search was cut off';
-        else retry.tried += 1;
-        yield;
+        return {
+          entry,
+          mutant,
+          judgment: mutant && this.#start(original, retryOf(entry, mutant), stop),
+        };
+      });
+      for (const { entry, mutant, judgment } of this.#counting('mutants', started)) {
+        if (mutant === undefined) {
+          retry.why ??= 'the chart lacks the changed part';
+          continue;
+        }
+        const judged = await judgment!();
+        if (judged === undefined) return false;
+        if (judged.outcome.kind === 'cut off') retry.why = 'the search was cut off';
+        else {
+          noteRetry(entry, judged, mutant, original.model);
+          retry.tried += 1;
+        }
       }
       return true;
     } finally {
-      this.#release(original);
+      original.release();
     }
   }
 
-  *#counting(task: MutateProgress['task'], entries: readonly Entry[]): Generator<Entry> {
-    for (const [done, entry] of entries.entries()) {
-      this.#task = { task, size: this.#task.size, done, total: entries.length };
-      yield entry;
+  *#counting<Item>(task: MutateProgress['task'], items: readonly Item[]): Generator<Item> {
+    for (const [done, item] of items.entries()) {
+      this.#task = { task, size: this.#task.size, done, total: items.length };
+      yield item;
     }
+  }
+
+  /** Workers check the original, too, because its steps can't be sent. */
+  async #checkOriginal(model: Model, stop: Stop | undefined): Promise<Original | undefined> {
+    if (stop?.aborted !== true) this.#pool?.prepare({ size: model.size });
+    const here = () => this.#perform(Original.check(model, this.#options), stop);
+    return startJob(this.#pool, { name: 'the protocol itself', here, stop })();
+  }
+
+  #start(
+    original: Original,
+    question: MutantQuestion,
+    stop: Stop | undefined,
+  ): Pending<Judged | undefined> {
+    const { mutant, properties, survives } = question;
+    const { name, says, allowed } = mutant;
+    const judgment = startJob(this.#pool, {
+      name,
+      task: { size: original.model.size, mutant: { name, says, allowed }, properties, survives },
+      here: () => this.#perform(original.judge(mutant, properties, survives), stop),
+      receive: (sent: Judged) => received(sent, original, mutant),
+      stop,
+    });
+    return async () => {
+      const judged = await judgment();
+      this.#stepsReused += judged?.stepsReused ?? 0;
+      return judged;
+    };
   }
 
   /** Does some work in slices. Returns undefined if it was stopped before its end. */
   async #perform<Result>(
     work: Pausable<Result, StatesFound>,
-    isOver?: () => boolean,
+    signal: Stop | undefined,
   ): Promise<Result | undefined> {
-    let states = 0;
-    let goesOn = this.#options.signal?.aborted !== true;
-    while (goesOn && isOver?.() !== true) {
-      const step = work.next();
-      if (step.done === true) return step.value;
-      states = step.value ?? states;
+    const onProgress = (states: number) => {
       const caught = this.#entries.filter(({ result }) => result.outcome.kind === 'caught').length;
-      goesOn = await betweenSlices({ ...this.#task, caught, states }, this.#options);
-    }
-    work.return(undefined as never);
-    return undefined;
-  }
-
-  #release(original: Original): void {
-    this.#stepsReused += original.stepsReused;
-    original.release();
+      this.#options.onProgress?.({ ...this.#task, caught, states });
+    };
+    const slices = { pause: this.#options.pause, onProgress, signal };
+    const result = await inSlices(work, slices);
+    // Work that needs no search has no slices, but much of it takes time, too.
+    if (result !== undefined) await betweenSlices(0, slices);
+    return result;
   }
 
   #catchesOf(property: string): number {
@@ -366,30 +448,20 @@ const weakestFirst: readonly MutantOutcome['kind'][] = [
   'cut off',
 ];
 
-/** Tries a mutant at a later size, and keeps the outcome that says more. Returns the kind of the new one. */
-function* retryOne(
-  original: Original,
-  entry: Entry,
-  mutant: Mutant,
-): Pausable<MutantOutcome['kind'], StatesFound> {
-  const {
-    outcome: { kind: before },
-    allowed,
-  } = entry.result;
-  const isCompared = before === 'unnoticed' || before === 'cut off';
-  const judged = yield* original.judge(
-    { ...mutant, allowed },
-    undefined,
-    isCompared ? passes : undefined,
-  );
-  const { kind } = judged.outcome;
-  if (kind === 'cut off') return kind;
-  const rank = weakestFirst.indexOf(kind);
-  if (rank < 0 || rank > weakestFirst.indexOf(before)) note(entry, judged, mutant, original.model);
+/** A mutant that is known to differ from the original needs no comparison at a later size. */
+function retryOf({ result: { outcome, allowed } }: Entry, mutant: Mutant): MutantQuestion {
+  const isCompared = outcome.kind === 'unnoticed' || outcome.kind === 'cut off';
+  return { mutant: { ...mutant, allowed }, survives: isCompared ? passes : undefined };
+}
+
+/** Keeps the outcome that says more: the earlier one, or that of a later size. */
+function noteRetry(entry: Entry, judged: Judged, mutant: Mutant, model: Model): void {
+  const rank = weakestFirst.indexOf(judged.outcome.kind);
+  if (rank < 0 || rank > weakestFirst.indexOf(entry.result.outcome.kind))
+    note(entry, judged, mutant, model);
   if (rank >= 0) {
-    entry.result = { ...entry.result, survived: [...entry.result.survived, original.model.size!] };
+    entry.result = { ...entry.result, survived: [...entry.result.survived, model.size!] };
   }
-  return kind;
 }
 
 function note(entry: Entry, { outcome, states, violated }: Judged, mutant: Mutant, model: Model) {

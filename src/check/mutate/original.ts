@@ -78,6 +78,8 @@ export interface Judged {
   readonly violated: readonly string[];
   /** The properties that the search has left undecided. */
   readonly open: readonly string[];
+  /** The number of local steps that the search has reused instead of computing them. */
+  readonly stepsReused: number;
 }
 
 /** A mutant can have infinitely many states. By default, its search ends at this multiple of the original's states or work. */
@@ -184,11 +186,6 @@ export class Original {
     }
   }
 
-  /** The number of local steps that mutants have reused instead of computing them. */
-  get stepsReused(): number {
-    return this.#steps.reused;
-  }
-
   /** Frees the steps that mutants share. */
   release(): void {
     this.#steps.release();
@@ -206,11 +203,13 @@ export class Original {
     properties = this.holding,
     survives?: MutantOutcome,
   ): Pausable<Judged, StatesFound> {
-    const unsearched = { states: 0, violated: [], open: [] };
+    const unsearched = { states: 0, violated: [], open: [], stepsReused: 0 };
     const isPassed = this.#isPassed(mutant);
     if (!isPassed && this.#knowsAllSteps && this.#needsPassing(mutant)) {
       return { ...unsearched, outcome: survives ?? { kind: 'unexercised' } };
     }
+    const forgetSteps = this.#steps.mark();
+    const { reused } = this.#steps;
     try {
       const model = {
         ...this.#declared,
@@ -220,6 +219,7 @@ export class Original {
         ),
       };
       const { outcome, isOutgrown } = yield* this.#search(model, mutant.name);
+      const stepsReused = this.#steps.reused - reused;
       const found = verdictsOf(outcome);
       const result = {
         ...found,
@@ -235,6 +235,7 @@ export class Original {
         states: result.distinctStates,
         violated: namesOf('violated'),
         open: namesOf('unknown'),
+        stepsReused,
       };
     } catch (error) {
       if (!(error instanceof FaultlineError)) throw error;
@@ -247,6 +248,8 @@ export class Original {
         ...unsearched,
         outcome: { kind: refusals.test(error.code) ? 'refused' : 'throws', error },
       };
+    } finally {
+      forgetSteps();
     }
   }
 

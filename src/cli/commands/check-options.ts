@@ -128,7 +128,7 @@ export const checkDeclaration = {
           "verify for every state that key order and shared objects don't affect a chart (by default, a large check verifies a sample)",
         ),
         workers: threadsOption(
-          'use up to n threads in a large breadth-first search, or "auto" for all cores (default: 1)',
+          'use up to n threads in a large breadth-first search, or "auto" for all cores (default: 1); for a folder, run up to n checks at once (default: all cores)',
         ),
         lowMemory: {
           ...switchOption(

@@ -6,6 +6,7 @@ import {
   helpOption,
   memoryOption,
   specNote,
+  workersOption,
 } from '../options/shared-options.ts';
 
 /** The options and the help of `faultline docs`. */
@@ -40,6 +41,7 @@ export const docsDeclaration = {
           'stop each check after n states (default: 200000, or 5000000 for a mutation)',
         ),
         memoryMax: memoryOption,
+        workers: workersOption,
       },
     },
   ],

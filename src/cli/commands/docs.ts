@@ -1,16 +1,16 @@
 import { isUtf8 } from 'node:buffer';
 import { readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-import type { PlannedFile, Question, Selection, StudyOptions } from 'faultline/docgen';
+import { resolve } from 'node:path';
+import type { PlannedFile } from 'faultline/docgen';
 import { FaultlineError } from '../../base/errors.ts';
-import { counted, fill, grouped, shellWord } from '../../report/text-layout.ts';
+import { counted, fill, shellWord } from '../../report/text-layout.ts';
 import { machineNotes } from '../options/events-file.ts';
 import { notesOn } from '../../docgen/output.ts';
 import { pathFrom } from '../../base/portable.ts';
 import { near, reportFailure } from '../failure.ts';
-import { memoryOptions, refuse, type CommandRun } from '../options/options.ts';
+import { memoryOptions, refuse, residentLimit, type CommandRun } from '../options/options.ts';
 import { exitCodes, type ExitCode } from '../exit.ts';
-import { progressLine, withProgress } from '../progress.ts';
+import { progressLine } from '../progress.ts';
 import { guarded, guardProcess, unguarded } from '../load/guard.ts';
 import type { FoundSpec } from '../load/specs.ts';
 import { withCharts } from '../project/chart-sections.ts';
@@ -22,10 +22,12 @@ import {
   pagesOfProject,
   type PlannedPage,
 } from '../project/machine-pages.ts';
-import { inTurns } from '../load/project/read-files.ts';
-import { textOptions, versionText, writeOut } from '../terminal.ts';
+import type { ProcessOptions } from '../pool/child-process.ts';
+import { runProcesses } from '../pool/process-jobs.ts';
+import { textOptions, writeOut } from '../terminal.ts';
 import { makeFolder, writeText } from '../trace-files.ts';
 import type { DocsInput } from './docs-options.ts';
+import { documentInOrder, withChecks, type Wanted } from './docs-protocols.ts';
 
 /**
  * Sizes are explored up to a limit, but a mutation must be found: figure 8 of the Raft paper takes 2,569,247 states and
@@ -51,8 +53,11 @@ async function document(given: DocsInput): Promise<ExitCode> {
   };
   const notes = await machineNotes(given.options.events);
   const line = progressLine<string>(process.stderr, (text) => text);
-  const sources = await docsSources(given.arguments, notes, (path) =>
-    line.update(`Loading ${path}`),
+  const sources = await docsSources(
+    given.arguments,
+    notes,
+    (path) => line.update(`Loading ${path}`),
+    given.options.workers,
   ).finally(line.erase);
   const { protocols, problems } = sources;
   requireOneEach(protocols);
@@ -69,7 +74,7 @@ async function document(given: DocsInput): Promise<ExitCode> {
       ? await writePages(sources, wanted, given)
       : problems.length > 0
         ? exitCodes.refused
-        : await fillSections(into, sources, wanted);
+        : await fillSections(into, sources, wanted, given);
   for (const problem of problems) writeOut(`${problem}\n`, process.stderr);
   if (into === undefined && code === exitCodes.violated) {
     writeOut(`\nTo update them:\n  ${again(given)}\n`, process.stderr);
@@ -86,33 +91,29 @@ async function writePages(
   const compares = !writes;
   if (writes) makeFolder(folder);
   const ofMachines = await machinePages(sources, wanted, given);
-  let isStale = ofMachines.some(({ state }) => state !== 'same');
-  let hasFailed = false;
-  for (const one of sources.protocols) {
-    const result = await documented(one, wanted).catch((error: unknown) => {
+  const seen = new Set<'stale' | 'failed' | 'interrupted'>();
+  if (ofMachines.some(({ state }) => state !== 'same')) seen.add('stale');
+  await documentInOrder(sources.protocols, wanted, given, async ({ spec }, documented) => {
+    const result = await documented().catch((error: unknown) => {
       if (sources.project === undefined) throw error;
       reportFailure(error);
-      hasFailed = true;
+      seen.add('failed');
     });
-    if (result === undefined) continue;
+    if (result === undefined) return;
     const { files, interrupted, gaps, ...counts } = result;
     if (interrupted) {
-      writeOut(
-        `Interrupted: ${counted(counts.checked, 'check')} of ${one.spec} cached for the next run.\n`,
-        process.stderr,
-      );
-      return exitCodes.interrupted;
+      const text = `Interrupted: ${counted(counts.checked, 'check')} of ${spec} cached for the next run.\n`;
+      if (counts.checked > 0 || !seen.has('interrupted')) writeOut(text, process.stderr);
+      seen.add('interrupted');
+      return;
     }
     const checks = `${counted(counts.checked, 'check')} run, ${counts.known} cached`;
-    printFilled([
-      summary(one.spec, checks, { files, folder, compares }),
-      ...notesOn(files),
-      ...gaps,
-    ]);
-    isStale ||= files.some(({ state }) => state !== 'same');
-  }
-  if (compares && isStale) return exitCodes.violated;
-  return hasFailed ? exitCodes.refused : exitCodes.holds;
+    printFilled([summary(spec, checks, { files, folder, compares }), ...notesOn(files), ...gaps]);
+    if (files.some(({ state }) => state !== 'same')) seen.add('stale');
+  });
+  if (seen.has('interrupted')) return exitCodes.interrupted;
+  if (compares && seen.has('stale')) return exitCodes.violated;
+  return seen.has('failed') ? exitCodes.refused : exitCodes.holds;
 }
 
 /** Writes the pages about machines and, for more than one, an index. */
@@ -157,14 +158,17 @@ async function machinePages(
 
 function withFindings(pages: readonly PlannedPage[], given: DocsInput) {
   const argv = argvFor(given, ['events', 'statesMax', 'memoryMax']);
-  return Promise.all(
-    inTurns(pages, async (page) => {
+  const jobs = pages.map((page) => ({
+    name: page.name,
+    task: async (options: ProcessOptions) => {
       if (page.spec === undefined)
         return { ...page, check: { problem: 'Its file does not export it.' } };
-      const { check, problem = '' } = await checkApart(page.spec, argv);
+      const { check, problem = '' } = await checkApart(page.spec, argv, options);
       return { ...page, check: check ?? { problem } };
-    }),
-  );
+    },
+  }));
+  const limits = { workersMax: given.options.workers, residentMax: residentLimit(given) };
+  return Promise.all(runProcesses(jobs, limits));
 }
 
 function printFilled(sentences: readonly string[]): void {
@@ -180,47 +184,12 @@ function requireOneEach(found: readonly FoundSpec[]): void {
   }
 }
 
-interface Wanted {
-  readonly folder: string;
-  readonly statesMax: number;
-  readonly mutationStatesMax: number;
-  readonly search?: 'auto';
-  readonly bytesMax: number;
-  readonly isShortOfMemory: () => boolean;
-  readonly selection: Selection;
-  readonly writes: boolean;
-}
-
-async function documented(found: FoundSpec, wanted: Wanted) {
-  const { protocol, spec, file, readme, results, variables } = found;
-  // Entry points of src do not import each other, so this uses the public name.
-  const { documentProtocol } = await import('faultline/docgen');
-  const { commentedCharts } = await import('../load/project/commented-charts.ts');
-  // A bundled spec runs from the build, which has no comments.
-  const source = results === undefined ? file : join(readme, '..', 'spec.ts');
-  const written = await commentedCharts(source);
-  const versions = [versionText().trim()];
-  return visibly(spec, (options) =>
-    documentProtocol({
-      ...wanted,
-      ...options,
-      protocol,
-      file,
-      readme,
-      results,
-      written,
-      versions,
-      variables,
-      onDisk: unguarded,
-    }),
-  );
-}
-
 /** Writes charts and tables into a hand-written file. They show no counterexample, so no mutation is checked. */
 async function fillSections(
   path: string,
   sources: DocsSources,
   { writes, selection: { sizes }, ...limits }: Wanted,
+  given: DocsInput,
 ): Promise<ExitCode> {
   const docgen = await import('faultline/docgen');
   const { protocols } = sources;
@@ -239,12 +208,13 @@ async function fillSections(
         path,
         'name only one spec, because all sections of a file must be about the same spec.',
       );
-    const [{ protocol, spec, variables }] = protocols as [FoundSpec];
+    const [spec] = protocols as [FoundSpec];
+    const { protocol } = spec;
     // A file without sections is refused before the checks.
     docgen.withSections(present, protocol, []);
     const selection = { sizes, mutations: [] };
-    const found = await visibly(spec, (options) =>
-      docgen.study(protocol, { ...limits, ...options, selection, variables }),
+    const found = await withChecks(given, limits, async (optionsFor) =>
+      docgen.study(protocol, { ...limits, ...(await optionsFor(spec)), selection }),
     );
     const whole = docgen.inOrder(protocol, found, selection);
     if (whole.isPartial) return exitCodes.interrupted;
@@ -271,26 +241,6 @@ function storedText(path: string): string {
   const bytes = unguarded(() => readFileSync(path));
   if (isUtf8(bytes)) return bytes.toString();
   throw new FaultlineError('FL604', `"${path}" is not in UTF-8.`, 'save it as UTF-8.');
-}
-
-/** Runs the checks of a spec with a line of progress, until the end or Ctrl-C. */
-function visibly<Result>(
-  spec: string,
-  checks: (options: Omit<StudyOptions, 'statesMax' | 'mutationStatesMax'>) => Promise<Result>,
-): Promise<Result> {
-  const line = progressLine<readonly [Question, number]>(
-    process.stderr,
-    ([{ name }, distinct]) => `${spec}: ${name}  ${grouped(distinct)} distinct`,
-  );
-  return withProgress(line, ({ signal, isPauseDue, pause, onProgress }) =>
-    checks({
-      spec,
-      onProgress: (question, distinct) => onProgress([question, distinct]),
-      signal,
-      isPauseDue,
-      pause,
-    }),
-  );
 }
 
 interface SearchOutcome {

@@ -10,6 +10,7 @@ import {
   memoryOption,
   modelSection,
   timeSection,
+  workersOption,
 } from '../options/shared-options.ts';
 
 /** The options and the help of `faultline mutate`. */
@@ -31,13 +32,14 @@ export const mutateDeclaration = {
       options: {
         mutant: namesOption('check only these mutants, and print each as an entry for `mutations`'),
         retrySeconds: countOption(
-          'how many seconds to spend rechecking surviving mutants at the next sizes (default: 10)',
+          'how many seconds to spend rechecking surviving mutants at the next sizes, summed over all workers (default: 10)',
           0,
         ),
         statesMax: countOption(
           "stop each search after n states (default for a mutant: 5 times the spec's state count, at least 10000)",
         ),
         memoryMax: memoryOption,
+        workers: workersOption,
       },
     },
     faultSection,

@@ -1,16 +1,19 @@
 import {
-  mutate,
+  mutateWith,
   unexpectedIn,
   type MutateProgress,
   type MutateResult,
 } from '../../check/mutate/mutate.ts';
+import type { MutantTask } from '../../check/mutate/mutant-jobs.ts';
 import { mutateJson } from '../../report/formats/mutate-json.ts';
 import { counted, jsonText, shellWord, wrap } from '../../report/text-layout.ts';
 import { mutateText } from '../../api/reports.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
 import { flagFor, memoryOptions, type CommandRun } from '../options/options.ts';
 import { exitCodes, type ExitCode } from '../exit.ts';
-import { progressLine, withProgress } from '../progress.ts';
+import { withPool } from '../pool/command-pool.ts';
+import type { Pool } from '../pool/pool.ts';
+import { addressOf } from '../pool/worker-messages.ts';
 import { textOptions } from '../terminal.ts';
 import { printText } from '../trace-files.ts';
 import type { MutateInput } from './mutate-options.ts';
@@ -26,16 +29,17 @@ export const mutateCommand: CommandRun<MutateInput> = async (typed) => {
   const layout = textOptions(given);
   const retrySeconds = given.options.retrySeconds ?? retrySecondsDefault;
   const { mutation: _, ...choices } = await modelChoices(open);
-  const options = {
-    ...choices,
-    mutants: given.options.mutant,
-    statesMax: given.options.statesMax,
-    ...memoryOptions(given),
-    isOutOfTime: retrySeconds === 0 ? undefined : timeLimit(retrySeconds),
-  };
+  const shared = { ...choices, statesMax: given.options.statesMax };
+  const options = { ...shared, mutants: given.options.mutant, ...memoryOptions(given) };
+  const service = { command: 'mutate', ...(await addressOf(found)), options: shared } as const;
   const started = performance.now();
-  const result = await withProgress(progressLine(process.stderr, progressText), (visible) =>
-    mutate(found.protocol, { ...options, ...visible }),
+  const result = await withPool(
+    { given, service, textOf: progressText },
+    (visible, pool: Pool<MutantTask> | undefined) => {
+      const workMs = () => pool?.workMs() ?? performance.now();
+      const isOutOfTime = retrySeconds === 0 ? undefined : timeLimit(retrySeconds, workMs);
+      return mutateWith(found.protocol, { ...options, ...visible, isOutOfTime }, pool);
+    },
   );
   const seconds = Math.round(performance.now() - started) / 1000;
   if (isJson) await printText(jsonText(mutateJson(result, { spec: found.spec, seconds })));
@@ -48,10 +52,10 @@ export const mutateCommand: CommandRun<MutateInput> = async (typed) => {
   return exitCodeFor(result);
 };
 
-/** Tells whether this many seconds have passed since it was first asked. */
-function timeLimit(seconds: number): () => boolean {
+/** Tells whether this many seconds of work have been done since it was first asked. So more workers try no more mutants. */
+function timeLimit(seconds: number, workMs: () => number): () => boolean {
   let end: number | undefined;
-  return () => performance.now() >= (end ??= performance.now() + 1000 * seconds);
+  return () => workMs() >= (end ??= workMs() + 1000 * seconds);
 }
 
 function firstUnnoticed({ mutants }: MutateResult) {

@@ -14,6 +14,7 @@ import {
   modelSections,
   precedenceNote,
   specNote,
+  workersOption,
 } from '../options/shared-options.ts';
 
 /** The options and the help of `faultline walk`. */
@@ -43,6 +44,7 @@ export const walkDeclaration = {
         ),
         keepGoing: switchOption('continue after a violation until all walks are done'),
         shorten: switchOption('do not shorten counterexamples', 'no-'),
+        workers: workersOption,
       },
     },
     {

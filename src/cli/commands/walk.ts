@@ -2,14 +2,17 @@ import { randomInt } from 'node:crypto';
 import type { WalkProgress } from '../../searches/walks/random-walk.ts';
 import { counted, grouped, jsonText } from '../../report/text-layout.ts';
 import { walkJson, walkText } from '../../api/reports.ts';
-import { runWalks, type AsyncWalkOptions, type WalkOptions } from '../../check/walk.ts';
+import type { JobPool } from '../../base/jobs.ts';
+import { walkInBatches } from '../../check/walk-batches.ts';
+import type { AsyncWalkOptions, WalkOptions } from '../../check/walk.ts';
 import { betweenSlices } from '../../searches/slices.ts';
 import { wrapBeforeLibraries } from '../../testing/programs/globals.ts';
 import { modelForRuns, needsLiveRuns, type Model } from '../../protocol/model.ts';
 import { Random } from '../../base/random.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
 import { exitCodeOf, flagFor, type CommandRun } from '../options/options.ts';
-import { progressLine, withProgress } from '../progress.ts';
+import { withPool } from '../pool/command-pool.ts';
+import { addressOf } from '../pool/worker-messages.ts';
 import { textOptions } from '../terminal.ts';
 import { inShell, makeFolder, printText, saveAndPrint } from '../trace-files.ts';
 import type { WalkInput } from './walk-options.ts';
@@ -30,10 +33,18 @@ export const walkCommand: CommandRun<WalkInput> = async (typed) => {
   const argv = given.written.seed === undefined ? [...given.argv, ...seed] : given.argv;
   makeFolder(folder);
   const started = performance.now();
-  const result = await withProgress(progressLine(process.stderr, progressText), async (visible) =>
-    needsLiveRuns(model)
-      ? walkLive(model, { ...plan, ...visible }, inShell(argv))
-      : runWalks(model, { ...plan, ...visible }, found),
+  const isLive = needsLiveRuns(model);
+  // Programs may share a server, and the values that are made up for a single machine depend on time.
+  const service =
+    isLive || protocol.machine !== undefined
+      ? undefined
+      : ({ command: 'walk', ...(await addressOf(found)), choices } as const);
+  const result = await withPool(
+    { given, service, textOf: progressText },
+    (visible, pool: JobPool<WalkOptions> | undefined) =>
+      isLive
+        ? walkLive(model, { ...plan, ...visible }, inShell(argv))
+        : walkInBatches(model, { ...plan, ...visible }, found, pool),
   );
   const seconds = Math.round(performance.now() - started) / 1000;
   const json = isJson ? () => walkJson(result, { seconds, spec }) : undefined;

@@ -1,4 +1,4 @@
-import { availableMemory, heapTest } from '../../check/memory.ts';
+import { availableMemory, heapTest, residentMaxOf } from '../../check/memory.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import { exitCodes, type ExitCode } from '../exit.ts';
 import type { CheckResult } from '../../check/result.ts';
@@ -138,7 +138,7 @@ export function exitCodeOf(result: Pick<CheckResult, 'ending' | 'verdict' | 'isT
 const shareOfStates = 0.6;
 
 /** The bytes that the states of a search may take: `--memory-max`, or a share of the available memory. */
-function memoryLimit(given: CommandInput<{ memoryMax: number }>): number {
+function memoryLimit(given: MemoryInput): number {
   const mebibytes =
     given.options.memoryMax ?? Math.floor((shareOfStates * availableMemory()) / 2 ** 20);
   return mebibytes * 2 ** 20;
@@ -148,8 +148,23 @@ function memoryLimit(given: CommandInput<{ memoryMax: number }>): number {
 const overhead = { share: 0.2, bytes: 250 * 2 ** 20 };
 
 /** The limits on memory of a search. It only estimates its own memory, so that of the process is watched, too. */
-export function memoryOptions(given: CommandInput<{ memoryMax: number }>) {
-  const bytesMax = memoryLimit(given);
-  const allowed = given.options.memoryMax && (1 + overhead.share) * bytesMax + overhead.bytes;
-  return { bytesMax, isShortOfMemory: heapTest(availableMemory(), allowed) };
+export function memoryOptions(given: MemoryInput) {
+  return {
+    bytesMax: memoryLimit(given),
+    isShortOfMemory: heapTest(availableMemory(), allowedBytes(given)),
+  };
+}
+
+/** The most bytes of a command's processes together. */
+export function residentLimit(given: MemoryInput): number {
+  return residentMaxOf(availableMemory(), allowedBytes(given));
+}
+
+function allowedBytes(given: MemoryInput): number | undefined {
+  return given.options.memoryMax && (1 + overhead.share) * memoryLimit(given) + overhead.bytes;
+}
+
+/** A command line that may have `--memory-max`. */
+interface MemoryInput {
+  readonly options: { readonly memoryMax?: number | undefined };
 }

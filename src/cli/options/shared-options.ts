@@ -13,6 +13,7 @@ import {
   requireText,
   switchOption,
   textOption,
+  threadsOption,
   wholeOption,
 } from './option-kinds.ts';
 import { refuse } from './options.ts';
@@ -35,6 +36,10 @@ export const themeOption = choiceOption(
 /** `--memory-max`. */
 export const memoryOption = memorySizeOption(
   "stop when the states take this much memory, such as 6GB; a bare number is in MiB (default: 60% of the computer's memory)",
+);
+/** `--workers`, for commands that run many independent searches. */
+export const workersOption = threadsOption(
+  'run up to n searches at once (default: one for each core)',
 );
 /** `--coverage`, for commands that record what they visit. */
 export const coverageOption = pathOption(

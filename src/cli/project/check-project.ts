@@ -18,19 +18,17 @@ import {
   findOtherOption,
   flagOf,
   refuseOption,
+  residentLimit,
   secondName,
   type CommandInput,
 } from '../options/options.ts';
 import { endingSignals, exitCodes, type ExitCode } from '../exit.ts';
 import { textOptions, writeOut } from '../terminal.ts';
 import { printText } from '../trace-files.ts';
-import {
-  interruptedText,
-  inTurns,
-  machinesOf,
-  readFiles,
-  runModule,
-} from '../load/project/read-files.ts';
+import { interruptedText, machinesOf, readFiles } from '../load/project/read-files.ts';
+import { runModule, type ProcessOptions } from '../pool/child-process.ts';
+import { runProcesses } from '../pool/process-jobs.ts';
+import { progressLine } from '../progress.ts';
 import { isFolderOrGlob, makesCharts, nothingIn, sourceFiles } from './source-files.ts';
 
 /** The check of one machine or protocol, or why there is none. */
@@ -55,7 +53,7 @@ const sharedOptions = [
   'restore',
   'search',
 ] as const;
-const ownOptions = ['json', 'color', 'ascii', 'verbose'] as const;
+const ownOptions = ['json', 'color', 'ascii', 'verbose', 'workers'] as const;
 
 /** `faultline check` for folders and globs: a line for each machine and protocol. */
 export async function checkProject(given: CheckInput): Promise<ExitCode> {
@@ -67,7 +65,15 @@ export async function checkProject(given: CheckInput): Promise<ExitCode> {
   const interruption = new AbortController();
   const { signal } = interruption;
   for (const name of endingSignals) process.on(name, () => interruption.abort());
-  const files = await readFiles([...new Set(paths)], undefined, signal);
+  const line = progressLine<readonly string[]>(process.stderr, (lines) => lines.join('\n'));
+  const limits = {
+    workersMax: given.options.workers,
+    residentMax: residentLimit(given),
+    onProgress: line.update,
+  };
+  const files = await readFiles([...new Set(paths)], undefined, { ...limits, signal }).finally(
+    line.erase,
+  );
   const machines = machinesOf(files);
   const children = new Set(machines.flatMap(({ actors }) => actors.map(({ machine }) => machine)));
   const protocols = new Map(
@@ -99,12 +105,17 @@ export async function checkProject(given: CheckInput): Promise<ExitCode> {
   const lines: Line[] = [];
   // People get the search that they get for a single file.
   const search = isJson || given.written.search !== undefined ? [] : ['--option:search', 'auto'];
-  const checks = inTurns(tasks, ({ spec, omitted }) => {
+  const jobs = tasks.map(({ spec, omitted }) => {
     const names = sharedOptions.filter((name) => name !== omitted);
-    return checkApart(spec, [...argvFor(given, names), ...search], signal);
+    const argv = [...argvFor(given, names), ...search];
+    return {
+      name: spec,
+      task: (options: ProcessOptions) => checkApart(spec, argv, { ...options, signal }),
+    };
   });
-  for (const pending of [...checks, ...left]) {
+  for (const pending of [...runProcesses(jobs, limits), ...left]) {
     lines.push(await pending);
+    line.erase();
     if (!isJson) writeOut(lineText(lines.at(-1)!, given));
   }
   const blocked = blockedAttempts();
@@ -132,18 +143,18 @@ export function argvFor<Values>(
 export async function checkApart(
   spec: string,
   argv: readonly string[],
-  signal?: AbortSignal,
+  options: ProcessOptions,
 ): Promise<Line> {
   const { code, stdout, stderr } = await runModule(
     'cli/project/check-worker',
     ['check', spec, '--option:json', ...argv],
-    { signal },
+    options,
   );
   const isDecided =
     code === exitCodes.holds || code === exitCodes.violated || code === exitCodes.unknown;
   if (isDecided && stdout.startsWith('{'))
     return { spec, code, check: JSON.parse(stdout) as CheckJson };
-  if (signal?.aborted === true && code !== exitCodes.refused) {
+  if (options.signal?.aborted === true && code !== exitCodes.refused) {
     const isWhole = code === exitCodes.interrupted && stdout.startsWith('{');
     const found = isWhole
       ? { check: JSON.parse(stdout) as CheckJson }

@@ -1,3 +1,3 @@
 // The process that checks one machine or protocol of a folder.
-import '../load/project/guarded-child.ts';
+import '../pool/guarded-child.ts';
 import '../main.ts';

@@ -34,6 +34,7 @@ export async function docsSources(
   names: readonly string[],
   notes: MachineNotes,
   onProgress: (path: string) => void,
+  workersMax: number | undefined,
 ): Promise<DocsSources> {
   const folders = names.filter((name) => isFolderOrGlob(name, bundledNames()));
   const protocols: FoundSpec[] = [];
@@ -47,7 +48,7 @@ export async function docsSources(
   const inFolders = new Set(listed.flatMap(({ paths }) => paths));
   const paths = new Set([...inFolders, ...single.map((name) => splitSpec(name).path)]);
   const files = await withTypes(
-    await readFiles([...paths], onProgress),
+    await readFiles([...paths], onProgress, { workersMax }),
     ({ path }) => !inFolders.has(path),
   );
   const problems: string[] = [];

@@ -42,6 +42,8 @@ export class SharedSteps {
   readonly #passed = new Map<string, Set<readonly ChartPart[]>>();
 
   readonly #stepsMax: number;
+  /** While {@link mark} is in effect: for each step that was kept since, a function that forgets it. */
+  #undo: (() => void)[] | undefined;
 
   /**
    * @param stepsMax - The maximum number of steps to keep for a process. A model with a bug can lead it through ever new states.
@@ -64,6 +66,20 @@ export class SharedSteps {
   /** The states and transitions of a role that any step so far has passed, by name. */
   partsPassed(role: string): ReadonlySet<string> {
     return new Set([...(this.#passed.get(role) ?? [])].flat().map(({ name }) => name));
+  }
+
+  /**
+   * Returns a function that forgets all steps and counts from now on. A search that reuses steps counts less work, and would
+   * otherwise depend on the searches before it.
+   */
+  mark(): () => void {
+    const { reused, computed, ignored } = this;
+    const undo = (this.#undo = [] as (() => void)[]);
+    return () => {
+      for (const forget of undo) forget();
+      this.#undo = undefined;
+      Object.assign(this, { reused, computed, ignored });
+    };
   }
 
   /** Frees the steps. */
@@ -99,8 +115,14 @@ export class SharedSteps {
         passed.add(step.visited);
         if (from !== undefined && key !== undefined && hasRoom) {
           frozenState(step.next);
-          getOrMake(known, from.form, () => new Map<unknown, KnownStep>()).set(key, { from, step });
+          const kept = getOrMake(known, from.form, () => new Map<unknown, KnownStep>());
+          kept.set(key, { from, step });
           count += 1;
+          this.#undo?.push(() => {
+            kept.delete(key);
+            if (kept.size === 0) known.delete(from.form);
+            count -= 1;
+          });
         }
         return step;
       };

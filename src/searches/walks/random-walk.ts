@@ -129,6 +129,11 @@ export class RandomWalk {
     return this.#taken.reduce((sum, times, action) => sum + (isWanted(action) ? times : 0), 0);
   }
 
+  /** The numbers of the actions that were taken. */
+  takenActions(): readonly number[] {
+    return this.#taken.flatMap((_, action) => action);
+  }
+
   /** The number of walks that have shown a fair behavior to the check with this index. */
   judgedFor(check: number): number {
     return this.#behaviors.find(({ index }) => index === check)?.judged ?? 0;

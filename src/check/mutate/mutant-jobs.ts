@@ -1,0 +1,135 @@
+/** The judgment of a mutant as a job for another process. Charts and properties can't be sent, so both sides make them anew. */
+import type { Pausable } from '../../engine/explore/pausable.ts';
+import type { Trace } from '../../engine/verdict/trace.ts';
+import { modelOf, type Model, type ModelChoices } from '../../protocol/model.ts';
+import type { Protocol } from '../../protocol/protocol.ts';
+import { betweenSlices, type SliceOptions } from '../../searches/slices.ts';
+import { mutantsOf, mutatedProcesses, type Mutant } from './mutants.ts';
+import {
+  Original,
+  type Judged,
+  type MutantOutcome,
+  type SearchLimits,
+  type StatesFound,
+} from './original.ts';
+
+/** What to find out about a mutant. The fields are the arguments of {@link Original.judge}. */
+export interface MutantQuestion {
+  readonly mutant: Mutant & { readonly allowed?: string | undefined };
+  readonly properties?: readonly string[] | undefined;
+  readonly survives?: MutantOutcome | undefined;
+}
+
+/** A question as plain data. Without a mutant, the task is only to check the original. */
+export interface MutantTask extends Omit<MutantQuestion, 'mutant'> {
+  readonly size: string | undefined;
+  readonly mutant?: {
+    readonly name: string;
+    readonly says: string;
+    readonly allowed: string | undefined;
+  };
+}
+
+/** Does some work in slices. Returns undefined if it was stopped before its end. */
+export async function inSlices<Result>(
+  work: Pausable<Result, StatesFound>,
+  options: SliceOptions<number>,
+): Promise<Result | undefined> {
+  let states = 0;
+  let goesOn = options.signal?.aborted !== true;
+  while (goesOn) {
+    const step = work.next();
+    if (step.done === true) return step.value;
+    states = step.value ?? states;
+    goesOn = await betweenSlices(states, options);
+  }
+  work.return(undefined as never);
+  return undefined;
+}
+
+/** The function with which a worker does its tasks. It keeps the original of the last size. */
+export function mutantJudge(
+  protocol: Protocol,
+  options: Omit<ModelChoices, 'mutation'> & SearchLimits,
+) {
+  let known:
+    { size: string | undefined; original: Original; mutants: readonly Mutant[] } | undefined;
+  let current: SliceOptions<number> = {};
+  const limits = { ...options, isPauseDue: () => current.isPauseDue?.() === true };
+  return async (task: MutantTask, slices: SliceOptions<number>): Promise<Judged | undefined> => {
+    const { size, properties, survives } = task;
+    current = slices;
+    if (known === undefined || known.size !== size) {
+      known?.original.release();
+      known = undefined;
+      const model = modelOf(protocol, { ...options, size });
+      const original = await inSlices(Original.check(model, limits), slices);
+      if (original === undefined) return undefined;
+      known = { size, original, mutants: mutantsOf(model) };
+    }
+    const { original, mutants } = known;
+    const mutant = mutants.find(
+      ({ name, says }) => name === task.mutant?.name && says === task.mutant.says,
+    );
+    // With less memory, the search of the original may have ended early.
+    if (mutant === undefined || original.result.ending !== 'complete') return undefined;
+    const work = original.judge({ ...mutant, allowed: task.mutant?.allowed }, properties, survives);
+    const judged = await inSlices(work, slices);
+    return judged && toSend(judged, original, mutant);
+  };
+}
+
+/** In place of its model, a sent trace has the data of that model, and which parts of the original it shares. */
+interface SentModel {
+  readonly data: Partial<Model>;
+  readonly properties: readonly string[];
+  readonly isMutated: boolean;
+}
+
+/** Undefined for an error, or for a model with other code than that of the original or the mutant. */
+function toSend(judged: Judged, original: Original, { role }: Mutant): Judged | undefined {
+  const own = original.model;
+  let isKnown = !('error' in judged.outcome);
+  const sent = withModels(judged, ({ protocol, processes, monitors, properties, ...data }) => {
+    const changed = processes.filter((one, index) => one !== own.processes[index]);
+    isKnown &&=
+      protocol === own.protocol &&
+      monitors === own.monitors &&
+      processes.length === own.processes.length &&
+      changed.every((one) => one.role === role) &&
+      Object.entries(properties).every(([name, one]) => one === own.properties[name]);
+    const model: SentModel = {
+      data,
+      properties: Object.keys(properties),
+      isMutated: changed.length > 0,
+    };
+    return model as unknown as Model;
+  });
+  return isKnown ? sent : undefined;
+}
+
+/** Gives the traces that a worker has sent their models. */
+export function received(judged: Judged, { model: own }: Original, mutant: Mutant): Judged {
+  return withModels(judged, (model) => {
+    const { data, properties, isMutated } = model as unknown as SentModel;
+    return {
+      ...(data as Model),
+      protocol: own.protocol,
+      processes: isMutated ? mutatedProcesses(own, mutant) : own.processes,
+      monitors: own.monitors,
+      properties: Object.fromEntries(properties.map((name) => [name, own.properties[name]!])),
+    };
+  });
+}
+
+function withModels(judged: Judged, change: (model: Model) => Model): Judged {
+  const { outcome } = judged;
+  const changed = (trace: Trace) => ({ ...trace, model: change(trace.model) });
+  if (outcome.kind === 'caught' && outcome.trace !== undefined) {
+    return { ...judged, outcome: { ...outcome, trace: changed(outcome.trace) } };
+  }
+  if (outcome.kind !== 'unnoticed') return judged;
+  const { original, mutant } = outcome.difference;
+  const difference = { original: changed(original), mutant: changed(mutant) };
+  return { ...judged, outcome: { ...outcome, difference } };
+}

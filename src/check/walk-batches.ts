@@ -1,0 +1,200 @@
+/**
+ * Divides many random walks into batches, which can run side by side. Each batch has a seed of its own and starts without knowledge
+ * of the others, so the result doesn't depend on where a batch runs.
+ */
+import { startJob, stopWhen, type JobPool, type Pending } from '../base/jobs.ts';
+import { Random } from '../base/random.ts';
+import type { Model } from '../protocol/model.ts';
+import type { WalkProgress } from '../searches/walks/random-walk.ts';
+import type { Abilities } from './plan.ts';
+import {
+  runWalks,
+  type AsyncWalkOptions,
+  type WalkedProperty,
+  type WalkOptions,
+  type WalkResult,
+} from './walk.ts';
+
+/** The first batch is what `walk` does by default, with the same seed. */
+const firstBatchWalks = 1000;
+/** A batch computes the steps of the charts anew, which takes as long as a few hundred walks. */
+const batchWalks = 2000;
+/** The number of batches that wait for a worker. */
+const aheadMax = 64;
+
+/** What a batch has done, as plain data. */
+export interface WalkSummary extends Pick<
+  WalkResult,
+  'walks' | 'steps' | 'faultSteps' | 'depth' | 'ending'
+> {
+  /** A text for each distinct action. */
+  readonly actions: readonly string[];
+  readonly properties: readonly (Pick<WalkedProperty, 'behaviors'> & { readonly rank: number })[];
+  readonly doubtKinds: readonly string[];
+}
+
+interface Batch {
+  readonly result: WalkResult;
+  readonly summary: WalkSummary;
+}
+
+type Variables = Pick<Abilities, 'variables'>;
+
+/**
+ * Takes the walks of all batches, until one finds an unexpected violation. A batch that finds something new runs again in this
+ * process, for its traces.
+ */
+export async function walkInBatches(
+  model: Model,
+  options: AsyncWalkOptions,
+  abilities: Variables,
+  pool?: JobPool<WalkOptions>,
+): Promise<WalkResult> {
+  if ((options.walks ?? firstBatchWalks) <= firstBatchWalks)
+    return runWalks(model, options, abilities);
+  const actions = new Set<string>();
+  let total: WalkResult | undefined;
+  let isOver = false;
+  const signal = stopWhen(() => isOver, options.signal);
+  const onProgress = (progress: WalkProgress) =>
+    options.onProgress?.({
+      walks: progress.walks + (total?.walks ?? 0),
+      steps: progress.steps + (total?.steps ?? 0),
+      actions: Math.max(progress.actions, actions.size),
+      depth: Math.max(progress.depth, total?.depth ?? 0),
+    });
+  const optionsOf = (plan: WalkOptions) => ({ ...options, ...plan, signal, onProgress });
+  const wholeOf = (plan: WalkOptions) =>
+    startJob(pool, {
+      name: `seed ${plan.seed}`,
+      length: 1,
+      here: () => walkBatch(model, optionsOf(plan), abilities),
+    });
+  const plans = batchPlans(options);
+  const first = wholeOf(plans.next().value!);
+  const started: { plan: WalkOptions; summary: Pending<WalkSummary | undefined> }[] = [];
+  const nextBatch = () => {
+    while (started.length < aheadMax) {
+      const plan = plans.next().value;
+      if (plan === undefined) break;
+      const here = () => summarizeWalks(model, optionsOf(plan), abilities);
+      const summary = startJob(pool, { name: `seed ${plan.seed}`, task: plan, here, stop: signal });
+      started.push({ plan, summary });
+    }
+    return started.shift();
+  };
+  try {
+    let batch = nextBatch();
+    // The pool starts no job after a signal, and the result needs at least the names of the properties.
+    const opening = (await first()) ?? (await walkBatch(model, optionsOf({}), abilities));
+    total = opening.result;
+    for (const action of opening.summary.actions) actions.add(action);
+    for (; batch !== undefined && total.ending === 'complete'; batch = nextBatch()) {
+      const summary = await batch.summary();
+      const isNew: boolean = summary !== undefined && hasNews(summary, total);
+      const whole: Batch | undefined = isNew ? await wholeOf(batch.plan)() : undefined;
+      // A batch with a violation must not count as one without.
+      const done: WalkSummary | undefined = isNew ? whole?.summary : summary;
+      if (done === undefined) return { ...total, ending: 'interrupted' };
+      for (const action of done.actions) actions.add(action);
+      total = { ...withBatch(total, done, whole?.result), actions: actions.size };
+    }
+    return total;
+  } finally {
+    isOver = true;
+  }
+}
+
+function* batchPlans(options: WalkOptions): Generator<WalkOptions, undefined> {
+  const { seed = 1, walks = firstBatchWalks, depth, faultWeight, guided, keepGoing } = options;
+  const common = { depth, faultWeight, guided, keepGoing };
+  const seeds = new Random(seed);
+  yield { ...common, seed, walks: firstBatchWalks };
+  for (let done = firstBatchWalks; done < walks; done += batchWalks) {
+    yield { ...common, seed: seeds.next(), walks: Math.min(batchWalks, walks - done) };
+  }
+}
+
+/** Takes the walks of a batch, without shortening what they find. */
+export async function summarizeWalks(
+  model: Model,
+  options: AsyncWalkOptions,
+  abilities: Variables,
+): Promise<WalkSummary> {
+  return (await walkBatch(model, { ...options, shorten: false }, abilities)).summary;
+}
+
+async function walkBatch(
+  model: Model,
+  options: AsyncWalkOptions,
+  { variables }: Variables,
+): Promise<Batch> {
+  let actions: readonly string[] = [];
+  const result = await runWalks(model, options, {
+    variables,
+    onActions: (taken) => (actions = taken.map((action) => JSON.stringify(action))),
+  });
+  const { walks, steps, faultSteps, depth, ending, audited = [] } = result;
+  const summary: WalkSummary = {
+    walks,
+    steps,
+    faultSteps,
+    depth,
+    ending,
+    actions,
+    properties: result.properties.map((one) => ({ rank: rankOf(one), behaviors: one.behaviors })),
+    doubtKinds: audited.map(({ kind }) => kind),
+  };
+  return { result, summary };
+}
+
+/** How much the result of a property says. A reason why it is undecided outweighs walks that have found nothing. */
+function rankOf({ verdict, why }: WalkedProperty): number {
+  if (verdict === 'unknown') return why === undefined ? 0 : 2;
+  return verdict === 'no violation found' ? 1 : 3;
+}
+
+function hasNews({ properties, doubtKinds, ending }: WalkSummary, total: WalkResult): boolean {
+  return (
+    ending === 'stopped' ||
+    properties.some(({ rank }, index) => rank > rankOf(total.properties[index]!)) ||
+    doubtKinds.some((kind) => !total.audited?.some((doubt) => doubt.kind === kind))
+  );
+}
+
+/** @param news - The whole result of the batch, if it has found something new. */
+function withBatch(
+  total: WalkResult,
+  batch: WalkSummary,
+  news: WalkResult | undefined,
+): WalkResult {
+  const properties = total.properties.map((known, index) => {
+    const { rank, behaviors } = batch.properties[index]!;
+    const best = rank > rankOf(known) ? news!.properties[index]! : known;
+    return {
+      ...best,
+      behaviors: behaviors === undefined ? undefined : behaviors + known.behaviors!,
+    };
+  });
+  const known = total.audited ?? [];
+  const doubts = (news?.audited ?? []).filter(({ kind }) =>
+    known.every((one) => one.kind !== kind),
+  );
+  const verdicts = [total.verdict, news?.verdict];
+  const isAtLimit = [total, news].some(
+    (one) => one?.verdict === 'unknown' && one.properties.some(({ why }) => why !== undefined),
+  );
+  const unviolated =
+    isAtLimit || !verdicts.includes('no violation found') ? 'unknown' : 'no violation found';
+  return {
+    ...total,
+    verdict: verdicts.includes('violated') ? 'violated' : unviolated,
+    properties,
+    walks: total.walks + batch.walks,
+    steps: total.steps + batch.steps,
+    faultSteps: total.faultSteps + batch.faultSteps,
+    depth: Math.max(total.depth, batch.depth),
+    ending: batch.ending,
+    ...(doubts.length > 0 && { audited: [...known, ...doubts] }),
+  };
+}

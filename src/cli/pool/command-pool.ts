@@ -1,0 +1,116 @@
+/** The pool of `mutate`, `docs` and `walk`. Its workers load a spec once, and take one job after another. */
+import { availableParallelism } from 'node:os';
+import { residentLimit, type CommandInput } from '../options/options.ts';
+import { isGuarded } from '../load/guard.ts';
+import { progressLine, withProgress, type Visible } from '../progress.ts';
+import { startModule } from './child-process.ts';
+import { Pool, type PoolWorker } from './pool.ts';
+import type { WorkerReply, WorkerRequest, WorkerSetup } from './worker-messages.ts';
+
+/** What a command gives to {@link withPool}. */
+export interface PoolRequest<Progress> {
+  readonly given: CommandInput<{ workers: number; memoryMax?: number }>;
+  /** What the workers are for. Undefined if they can't help. */
+  readonly service: WorkerSetup['service'] | undefined;
+  /** Formats the progress of this process after this many seconds. */
+  readonly textOf: (progress: Progress, seconds: number) => string;
+}
+
+/**
+ * Runs a function with a pool and with lines of progress, until it ends or a signal arrives.
+ *
+ * @param act - Gets no pool if there is only one worker.
+ */
+export function withPool<Progress, Task, Result>(
+  { given, service, textOf }: PoolRequest<Progress>,
+  act: (
+    visible: Visible<Progress>,
+    pool: Pool<Task> | undefined,
+    erase: () => void,
+  ) => Promise<Result>,
+): Promise<Result> {
+  const workersMax = given.options.workers ?? availableParallelism();
+  let pool: Pool<Task> | undefined;
+  let last: Progress | undefined;
+  const line = progressLine<Progress>(process.stderr, (progress, seconds) =>
+    [textOf(progress, seconds), ...(pool?.progressLines() ?? [])].join('\n'),
+  );
+  const update = (progress: Progress) => line.update((last = progress));
+  return withProgress({ ...line, update }, async (visible) => {
+    if (workersMax === 1 || service === undefined) return act(visible, undefined, line.erase);
+    const setup = { service, memoryMax: given.options.memoryMax, isGuarded: isGuarded() };
+    const exits: Promise<void>[] = [];
+    pool = new Pool<Task>({
+      workersMax,
+      residentMax: residentLimit(given),
+      signal: visible.signal,
+      startWorker: (onChange) => {
+        const worker = startWorker<Task>(setup, onChange);
+        exits.push(worker.exit);
+        return worker;
+      },
+      onTick: () => {
+        // This also shows that the process still reacts to signals, while it only waits for its workers.
+        void visible.pause();
+        if (last !== undefined) update(last);
+      },
+    });
+    try {
+      return await act(visible, pool, line.erase);
+    } finally {
+      pool.close();
+      await Promise.all(exits);
+    }
+  });
+}
+
+function startWorker<Task>(
+  setup: WorkerSetup,
+  onChange: () => void,
+): PoolWorker<Task> & { readonly exit: Promise<void> } {
+  const child = startModule('cli/pool/worker', [], {
+    streams: ['ignore', 'ignore', 'ignore'],
+    serialization: 'advanced',
+    onMemory: (bytes) => (worker.bytes = bytes),
+    // What this process is allowed to do has happened here, so it isn't reported as blocked.
+    onAttempt: setup.isGuarded ? undefined : () => undefined,
+  });
+  const send = (request: WorkerRequest) => child.connected && child.send(request, () => undefined);
+  let answer: ((reply: { readonly sent: unknown } | undefined) => void) | undefined;
+  const worker = {
+    state: 'starting' as PoolWorker<Task>['state'],
+    bytes: 0,
+    progress: '',
+    exit: new Promise<void>((resolve) =>
+      child.on('error', () => resolve()).on('exit', () => resolve()),
+    ),
+    run: (task: Task) =>
+      new Promise<{ readonly sent: unknown } | undefined>((resolve) => {
+        answer = resolve;
+        worker.progress = '';
+        try {
+          send({ kind: 'task', task });
+        } catch {
+          // The task has data that can't be sent.
+          resolve(undefined);
+        }
+      }),
+    cancel: () => void send({ kind: 'cancel' }),
+    end: () => void child.kill('SIGKILL'),
+  };
+  void worker.exit.then(() => {
+    worker.state = 'dead';
+    answer?.(undefined);
+    onChange();
+  });
+  child.on('message', (reply: WorkerReply) => {
+    if (reply.kind === 'progress') worker.progress = reply.text;
+    if (reply.kind === 'done') answer?.({ sent: reply.result });
+    if (reply.kind === 'failed') answer?.(undefined);
+    if (reply.kind !== 'ready' || worker.state === 'dead') return;
+    worker.state = 'ready';
+    onChange();
+  });
+  send({ kind: 'setup', setup });
+  return worker;
+}

@@ -1,0 +1,63 @@
+// A worker of `mutate`, `docs` or `walk`. It reports no error: the command repeats a failed task itself.
+import './guarded-child.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { deserialize, serialize } from 'node:v8';
+import { blockedAttempts } from '../load/guard.ts';
+import { chooseXState } from '../load/xstate-version.ts';
+import { tuneV8 } from '../v8-flags.ts';
+import type { Service } from './services.ts';
+import type { WorkerReply, WorkerRequest, WorkerSetup } from './worker-messages.ts';
+
+const progressEveryMs = 200;
+
+let setup: WorkerSetup;
+let service: Service;
+let current = new AbortController();
+
+tuneV8();
+process.channel?.ref();
+process.on('message', (request: WorkerRequest) => {
+  if (request.kind === 'setup') void setUp(request.setup);
+  else if (request.kind === 'task') void perform(request.task);
+  else current.abort();
+});
+
+async function setUp(given: WorkerSetup): Promise<void> {
+  setup = given;
+  await chooseXState();
+  const { startService } = await import('./services.ts');
+  service = await startService(setup).catch(resign);
+  reply({ kind: 'ready' });
+}
+
+async function perform(task: unknown): Promise<void> {
+  current = new AbortController();
+  let reportedMs = performance.now();
+  const onProgress = (text: () => string) => {
+    if (performance.now() - reportedMs < progressEveryMs) return;
+    reportedMs = performance.now();
+    reply({ kind: 'progress', text: text() });
+  };
+  const { signal } = current;
+  try {
+    const result = await service(task as never, { signal, onProgress });
+    // An object of a user's class would arrive without its class.
+    const isIntact = isDeepStrictEqual(deserialize(serialize(result)), result);
+    const isDone = isIntact && result !== undefined && !signal.aborted;
+    reply(isDone ? { kind: 'done', result } : { kind: 'failed' });
+  } catch {
+    reply({ kind: 'failed' });
+  }
+}
+
+function reply(message: WorkerReply): void {
+  // The guard may have made the spec behave differently than it does in the command's process.
+  if (!setup.isGuarded && blockedAttempts().length > 0) resign();
+  process.send?.(message);
+}
+
+/** Ends the process without running the exit handlers of the user's file. */
+function resign(): never {
+  process.kill(process.pid, 'SIGKILL');
+  throw new Error('The worker has been killed.');
+}
