@@ -5,7 +5,9 @@
 import { startJob, stopWhen, type JobPool, type Pending } from '../base/jobs.ts';
 import { Random } from '../base/random.ts';
 import type { Model } from '../protocol/model.ts';
+import { isSameData } from '../protocol/plain-data.ts';
 import type { WalkProgress } from '../searches/walks/random-walk.ts';
+import type { Doubt } from './doubts.ts';
 import type { Abilities } from './plan.ts';
 import {
   runWalks,
@@ -30,7 +32,7 @@ export interface WalkSummary extends Pick<
   /** A text for each distinct action. */
   readonly actions: readonly string[];
   readonly properties: readonly (Pick<WalkedProperty, 'behaviors'> & { readonly rank: number })[];
-  readonly doubtKinds: readonly string[];
+  readonly doubts: readonly Doubt[];
 }
 
 interface Batch {
@@ -91,13 +93,13 @@ export async function walkInBatches(
     for (const action of opening.summary.actions) actions.add(action);
     for (; batch !== undefined && total.ending === 'complete'; batch = nextBatch()) {
       const summary = await batch.summary();
-      const isNew: boolean = summary !== undefined && hasNews(summary, total);
+      if (summary === undefined) return { ...total, ending: 'interrupted' };
+      const isNew: boolean = hasNews(summary, total);
       const whole: Batch | undefined = isNew ? await wholeOf(batch.plan)() : undefined;
-      // A batch with a violation must not count as one without.
-      const done: WalkSummary | undefined = isNew ? whole?.summary : summary;
-      if (done === undefined) return { ...total, ending: 'interrupted' };
-      for (const action of done.actions) actions.add(action);
-      total = { ...withBatch(total, done, whole?.result), actions: actions.size };
+      if (isNew && (whole === undefined || whole.result.ending === 'interrupted'))
+        return withLostNews(total, summary);
+      for (const action of summary.actions) actions.add(action);
+      total = { ...withBatch(total, summary, whole?.result), actions: actions.size };
     }
     return total;
   } finally {
@@ -143,7 +145,7 @@ async function walkBatch(
     ending,
     actions,
     properties: result.properties.map((one) => ({ rank: rankOf(one), behaviors: one.behaviors })),
-    doubtKinds: audited.map(({ kind }) => kind),
+    doubts: audited,
   };
   return { result, summary };
 }
@@ -154,12 +156,47 @@ function rankOf({ verdict, why }: WalkedProperty): number {
   return verdict === 'no violation found' ? 1 : 3;
 }
 
-function hasNews({ properties, doubtKinds, ending }: WalkSummary, total: WalkResult): boolean {
+function hasNews({ properties, ending }: WalkSummary, total: WalkResult): boolean {
   return (
     ending === 'stopped' ||
-    properties.some(({ rank }, index) => rank > rankOf(total.properties[index]!)) ||
-    doubtKinds.some((kind) => !total.audited?.some((doubt) => doubt.kind === kind))
+    properties.some(({ rank }, index) => rank > rankOf(total.properties[index]!))
   );
+}
+
+/** The result if a signal has kept a batch from running again. What that batch has violated is undecided without its trace. */
+function withLostNews(total: WalkResult, batch: WalkSummary): WalkResult {
+  const isLost = (known: WalkedProperty, index: number) =>
+    known.verdict === 'no violation found' && batch.properties[index]!.rank > rankOf(known);
+  const why = 'a later walk may violate it, but was interrupted before it had a trace';
+  return {
+    ...total,
+    ...(total.verdict !== 'violated' && { verdict: 'unknown' }),
+    properties: total.properties.map((known, index) =>
+      isLost(known, index) ? { ...known, verdict: 'unknown', why } : known,
+    ),
+    ending: 'interrupted',
+  };
+}
+
+/** The doubts about something that has happened. The others are about something that hasn't. */
+const aboutEvents: readonly Doubt['kind'][] = [
+  'assumed',
+  'unseen variables',
+  'unsteady file',
+  'real date',
+  'between ticks',
+  'endless wait',
+  'equal objects',
+];
+
+/** What has happened in one batch has happened. What hasn't happened must be missing in every batch. */
+function mergedDoubts(known: readonly Doubt[], added: readonly Doubt[]): readonly Doubt[] {
+  const isOfEvent = ({ kind }: Doubt) => aboutEvents.includes(kind);
+  const kept = known.filter((one) => isOfEvent(one) || added.some(({ kind }) => kind === one.kind));
+  return [
+    ...kept,
+    ...added.filter((one) => isOfEvent(one) && !known.some((other) => isSameData(other, one))),
+  ];
 }
 
 /** @param news - The whole result of the batch, if it has found something new. */
@@ -176,10 +213,6 @@ function withBatch(
       behaviors: behaviors === undefined ? undefined : behaviors + known.behaviors!,
     };
   });
-  const known = total.audited ?? [];
-  const doubts = (news?.audited ?? []).filter(({ kind }) =>
-    known.every((one) => one.kind !== kind),
-  );
   const verdicts = [total.verdict, news?.verdict];
   const isAtLimit = [total, news].some(
     (one) => one?.verdict === 'unknown' && one.properties.some(({ why }) => why !== undefined),
@@ -195,6 +228,6 @@ function withBatch(
     faultSteps: total.faultSteps + batch.faultSteps,
     depth: Math.max(total.depth, batch.depth),
     ending: batch.ending,
-    ...(doubts.length > 0 && { audited: [...known, ...doubts] }),
+    audited: mergedDoubts(total.audited ?? [], batch.doubts),
   };
 }

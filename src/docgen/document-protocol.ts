@@ -101,7 +101,11 @@ export async function documentProtocol(options: DocumentOptions): Promise<Docume
   const { [protocol.id]: before } = onDisk(() => readKnown(folder));
   if (before !== undefined) requireSameFile(folder, { id: protocol.id, file }, before);
   const same = before?.key === key ? before : undefined;
-  const prose = protocol.machine === undefined ? proseIn(readme, folder) : undefined;
+  const readProse = () => (protocol.machine === undefined ? proseIn(readme, folder) : undefined);
+  // The README may show a picture that an earlier protocol is about to write.
+  const prose = await Promise.resolve()
+    .then(readProse)
+    .catch(() => Promise.resolve(options.turn).then(readProse));
   const { spec, written } = options;
   const pages = pagesKey([key, spec, prose ?? null, selection ?? null, written ?? null]);
   const unchanged = onDisk(() => unchangedFiles(folder, pages, same?.pages));

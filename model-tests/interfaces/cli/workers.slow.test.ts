@@ -24,7 +24,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
  * Counters that report to a judge. The command's own process is slow until a worker has finished a job, so the workers take part
  * however fast the machine is.
  */
-function writeSpec(name: string, { top = '', step = '', limit = 2 } = {}): string {
+function writeSpec(name: string, { top = '', step = '', limit = '2' } = {}): string {
   mkdirSync(join(folder, name, '..'), { recursive: true });
   writeFileSync(
     join(folder, name),
@@ -146,7 +146,7 @@ export default defineProtocol({
   });
 
   it('docs, with its files', async ({ expect }) => {
-    const specs = `${writeSpec('b.ts')} ${writeSpec('c.ts', { limit: 1 })}`;
+    const specs = `${writeSpec('b.ts')} ${writeSpec('c.ts', { limit: '1' })}`;
     const documented = async (workers: number) => {
       const { output, inWorkers } = await outcomeOf(`docs ${specs} --out pages${workers}`, workers);
       const stdout = output.stdout.replaceAll(`pages${workers}`, '');
@@ -164,7 +164,7 @@ export default defineProtocol({
   });
 
   it('check of a folder', async ({ expect }) => {
-    for (const limit of [2, 1]) writeSpec(`designs/limit${limit}.ts`, { limit });
+    for (const limit of ['2', '1']) writeSpec(`designs/limit${limit}.ts`, { limit });
     const { output } = await outcomeOf('check designs', 1);
     expect(output.stdout).toMatch(/limit1\.ts.*violated.*\n.*limit2\.ts.*holds/);
     for (const workers of [2, 5])
@@ -191,6 +191,17 @@ describe.concurrent('The command does the jobs of a worker', () => {
     expect(inWorkers).toBe(0);
     expect(readFileSync(join(folder, 'loads'), 'utf8')).not.toContain('worker');
   });
+});
+
+it('takes no result from a worker that has read other data than the command', async () => {
+  const top = "const limit = Number(readFileSync('limit', 'utf8'));";
+  writeFileSync(join(folder, 'limit'), '1');
+  const line = `docs ${writeSpec('e.ts', { top, limit: 'limit', step: "if (!isWorker) writeFileSync('limit', '2')" })} --out edited`;
+  const { output, inWorkers } = await outcomeOf(line, 3, 100);
+  expect([output.stdout, inWorkers]).toEqual([
+    expect.stringContaining('Violated: one, two, three'),
+    0,
+  ]);
 });
 
 describe.skipIf(process.platform !== 'linux')('A worker in an endless loop', () => {

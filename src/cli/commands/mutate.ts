@@ -52,7 +52,7 @@ export const mutateCommand: CommandRun<MutateInput> = async (typed) => {
   return exitCodeFor(result);
 };
 
-/** Tells whether this many seconds of work have been done since it was first asked. So more workers try no more mutants. */
+/** Tells whether this many seconds of work have been done since it was first asked. More workers get there sooner. */
 function timeLimit(seconds: number, workMs: () => number): () => boolean {
   let end: number | undefined;
   return () => workMs() >= (end ??= workMs() + 1000 * seconds);

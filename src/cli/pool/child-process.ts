@@ -1,5 +1,6 @@
 /** Runs modules of Faultline in other processes, which end with this one. Such a module imports `guarded-child.ts` first. */
 import { fork, type ChildProcess, type ForkOptions } from 'node:child_process';
+import { setMaxListeners } from 'node:events';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { modulePath, type AddressedModule } from '../../base/package-files.ts';
@@ -26,7 +27,7 @@ function killChildren(): void {
 export function startModule(
   module: AddressedModule,
   argv: readonly string[],
-  options: Pick<ForkOptions, 'timeout' | 'serialization'> &
+  options: Pick<ForkOptions, 'timeout' | 'serialization' | 'env'> &
     Listeners & { readonly streams: readonly ('pipe' | 'ignore')[] },
 ): ChildProcess {
   const { streams, onMemory, onAttempt = addAttempt, ...forking } = options;
@@ -96,6 +97,8 @@ export async function runModule(
   child.stdin?.on('error', () => undefined).end(input);
   const stop = () => child.kill('SIGKILL');
   kill?.addEventListener('abort', stop);
+  // Each running process adds a listener.
+  setMaxListeners(0, signal ?? process);
   const interrupt = () => endAtOnce(exitCodes.interrupted);
   if (signal === undefined) for (const name of endingSignals) process.on(name, interrupt);
   // A terminal sends Ctrl-C to the child, too, and a second signal would end it without results. So it gets a message.

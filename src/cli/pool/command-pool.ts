@@ -1,7 +1,9 @@
 /** The pool of `mutate`, `docs` and `walk`. Its workers load a spec once, and take one job after another. */
+import { rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { residentLimit, type CommandInput } from '../options/options.ts';
-import { isGuarded } from '../load/guard.ts';
+import { isGuarded, unguarded } from '../load/guard.ts';
+import { temporaryFolder } from '../load/temporary-folder.ts';
 import { progressLine, withProgress, type Visible } from '../progress.ts';
 import { startModule } from './child-process.ts';
 import { Pool, type PoolWorker } from './pool.ts';
@@ -38,7 +40,12 @@ export function withPool<Progress, Task, Result>(
   const update = (progress: Progress) => line.update((last = progress));
   return withProgress({ ...line, update }, async (visible) => {
     if (workersMax === 1 || service === undefined) return act(visible, undefined, line.erase);
-    const setup = { service, memoryMax: given.options.memoryMax, isGuarded: isGuarded() };
+    const setup = {
+      service,
+      memoryMax: given.options.memoryMax,
+      isGuarded: isGuarded(),
+      startedMs: performance.timeOrigin,
+    };
     const exits: Promise<void>[] = [];
     pool = new Pool<Task>({
       workersMax,
@@ -68,7 +75,9 @@ function startWorker<Task>(
   setup: WorkerSetup,
   onChange: () => void,
 ): PoolWorker<Task> & { readonly exit: Promise<void> } {
+  const { env, remove } = privateTemporaryFolder();
   const child = startModule('cli/pool/worker', [], {
+    env,
     streams: ['ignore', 'ignore', 'ignore'],
     serialization: 'advanced',
     onMemory: (bytes) => (worker.bytes = bytes),
@@ -99,6 +108,7 @@ function startWorker<Task>(
     end: () => void child.kill('SIGKILL'),
   };
   void worker.exit.then(() => {
+    remove();
     worker.state = 'dead';
     answer?.(undefined);
     onChange();
@@ -113,4 +123,16 @@ function startWorker<Task>(
   });
   send({ kind: 'setup', setup });
   return worker;
+}
+
+/** A worker is killed when it isn't needed any more, so it can't remove its temporary files. */
+function privateTemporaryFolder(): { env: NodeJS.ProcessEnv; remove: () => void } {
+  try {
+    const folder = unguarded(() => temporaryFolder('faultline-worker-'));
+    const remove = () => unguarded(() => rmSync(folder, { recursive: true, force: true }));
+    return { env: { ...process.env, TMPDIR: folder, TEMP: folder }, remove };
+  } catch {
+    // A bundled spec needs no such files.
+    return { env: process.env, remove: () => undefined };
+  }
 }

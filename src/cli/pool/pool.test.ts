@@ -52,7 +52,7 @@ function poolWith(options: Partial<PoolOptions<Task>>, bytes = 0) {
     pool.close();
     return results;
   };
-  return { workers, runAll };
+  return { pool, workers, runAll };
 }
 
 it('starts no worker for short jobs', async () => {
@@ -107,4 +107,12 @@ it('gives up the jobs of its workers after a signal', async () => {
     undefined,
     undefined,
   ]);
+});
+
+it('counts the time of a job only after that of the jobs before it', async () => {
+  const { pool, runAll } = poolWith({});
+  let workMs = 0;
+  setTimeout(() => (workMs = pool.workMs()), 2500);
+  await runAll([3000, 1000, 1000]);
+  expect([workMs, pool.workMs()]).toEqual([2500, 5000]);
 });

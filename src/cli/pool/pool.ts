@@ -59,6 +59,9 @@ interface Entry<Task> {
   job: Job<Task, unknown, never>;
   readonly resolve: (result: unknown) => void;
   readonly reject: (error: unknown) => void;
+  /** When it last began, and how long it has taken once it has a result. */
+  startedMs?: number | undefined;
+  ms?: number;
 }
 
 /** A worker, and what it does. */
@@ -82,7 +85,8 @@ export class Pool<Task> implements JobPool<Task> {
   #workersMax: number;
   #preparation: Task | undefined;
   #isClosed = false;
-  #countedMs = this.#startedMs;
+  /** The jobs that {@link workMs} hasn't counted yet, the oldest first. */
+  readonly #uncounted: Entry<Task>[] = [];
   #workMs = 0;
 
   constructor(options: PoolOptions<Task>) {
@@ -93,7 +97,13 @@ export class Pool<Task> implements JobPool<Task> {
 
   run<Result, Sent = Result>(job: Job<Task, Result, Sent>): Promise<Result | undefined> {
     return new Promise((resolve, reject) => {
-      this.#enqueue({ job, resolve: resolve as Entry<Task>['resolve'], reject });
+      const ending = (settle: (value: never) => void) => (value: unknown) => {
+        entry.ms ??= performance.now() - (entry.startedMs ?? performance.now());
+        settle(value as never);
+      };
+      const entry: Entry<Task> = { job, resolve: ending(resolve), reject: ending(reject) };
+      this.#uncounted.push(entry);
+      this.#enqueue(entry);
       // The caller may add longer jobs first.
       queueMicrotask(() => this.#dispatch());
     });
@@ -105,12 +115,11 @@ export class Pool<Task> implements JobPool<Task> {
     this.#dispatch();
   }
 
-  /** The time since the start, in which each job that runs beside another one counts again. */
+  /** How long one worker would have needed to get as far: the time of all jobs up to the oldest one without a result. */
   workMs(): number {
-    const nowMs = performance.now();
-    this.#workMs += (nowMs - this.#countedMs) * Math.max(1, this.#runningCount());
-    this.#countedMs = nowMs;
-    return this.#workMs;
+    while (this.#uncounted[0]?.ms !== undefined) this.#workMs += this.#uncounted.shift()!.ms!;
+    const startedMs = this.#uncounted[0]?.startedMs;
+    return this.#workMs + (startedMs === undefined ? 0 : performance.now() - startedMs);
   }
 
   /** A line for each job in a worker. */
@@ -129,6 +138,7 @@ export class Pool<Task> implements JobPool<Task> {
   }
 
   #enqueue(entry: Entry<Task>, isAgain = false): void {
+    entry.startedMs = undefined;
     const length = entry.job.length ?? 0;
     const at = isAgain ? 0 : this.#queue.findIndex(({ job }) => (job.length ?? 0) < length);
     this.#queue.splice(at < 0 ? this.#queue.length : at, 0, entry);
@@ -145,6 +155,8 @@ export class Pool<Task> implements JobPool<Task> {
 
   #tick(): void {
     this.#options.onTick?.();
+    // This also forgets the jobs that are done.
+    this.workMs();
     for (const lane of this.#lanes) {
       const { worker, doing } = lane;
       if (typeof doing !== 'object' || !this.#isStopped(doing)) continue;
@@ -172,7 +184,6 @@ export class Pool<Task> implements JobPool<Task> {
   }
 
   #retire(lane: Lane<Task>): void {
-    this.workMs();
     this.#lanes = this.#lanes.filter((other) => other !== lane);
     if (typeof lane.doing === 'object') this.#enqueue(lane.doing, true);
     lane.doing = undefined;
@@ -180,7 +191,6 @@ export class Pool<Task> implements JobPool<Task> {
   }
 
   #dispatch(): void {
-    this.workMs();
     this.#queue = this.#queue.filter((entry) => {
       const isStopped = this.#isStopped(entry);
       if (isStopped) entry.resolve(undefined);
@@ -231,12 +241,11 @@ export class Pool<Task> implements JobPool<Task> {
 
   async #runHere(entry: Entry<Task>): Promise<void> {
     this.#own = entry;
-    const startedMs = performance.now();
+    entry.startedMs = performance.now();
     await entry.job.here!().then(entry.resolve, entry.reject);
-    publish(entry, startedMs, false);
+    publish(entry, false);
     // The caller sees this result first, and may stop the next jobs.
     await setImmediate();
-    this.workMs();
     this.#own = undefined;
     this.#dispatch();
   }
@@ -252,27 +261,24 @@ export class Pool<Task> implements JobPool<Task> {
   async #runIn(lane: Lane<Task>, entry: Entry<Task>): Promise<void> {
     lane.doing = entry;
     const { job } = entry;
-    const startedMs = performance.now();
+    entry.startedMs = performance.now();
     const reply = await lane.worker.run(job.task!);
     // The worker was retired, and the job waits again.
     if (lane.doing !== entry) return;
-    this.workMs();
     lane.doing = undefined;
     if (reply !== undefined) {
-      publish(entry, startedMs, true);
       const { receive = (sent: unknown) => sent } = job;
       entry.resolve(Promise.resolve(reply.sent as never).then(receive));
+      publish(entry, true);
     } else if (job.here === undefined) entry.resolve(undefined);
-    else this.#enqueue({ ...entry, job: { ...job, task: undefined } }, true);
+    else {
+      entry.job = { ...job, task: undefined };
+      this.#enqueue(entry, true);
+    }
     this.#dispatch();
   }
 }
 
-function publish<Task>(
-  { job: { name, task } }: Entry<Task>,
-  startedMs: number,
-  isInWorker: boolean,
-): void {
-  const ms = performance.now() - startedMs;
+function publish<Task>({ job: { name, task }, ms = 0 }: Entry<Task>, isInWorker: boolean): void {
   finishedJobs.publish({ name, ms, canMove: task !== undefined, isInWorker } satisfies FinishedJob);
 }

@@ -10,6 +10,7 @@ import { wrapBeforeLibraries } from '../../testing/programs/globals.ts';
 import type { DocsTask } from '../commands/docs-protocols.ts';
 import { findSpec, type FoundSpec } from '../load/specs.ts';
 import { memoryOptions } from '../options/options.ts';
+import { watchNewerFiles } from './newer-files.ts';
 import { addressOf, type SpecAddress, type WorkerSetup } from './worker-messages.ts';
 
 /** Does a task. Returns undefined if it has no result that can be sent. */
@@ -21,8 +22,15 @@ interface TaskSlices {
 }
 
 /** Loads what all tasks of a command need. */
-export async function startService({ service, memoryMax }: WorkerSetup): Promise<Service> {
+export async function startService({
+  service,
+  memoryMax,
+  startedMs,
+}: WorkerSetup): Promise<Service> {
   const memory = memoryOptions({ options: { memoryMax } });
+  const hasReadNewerFile = watchNewerFiles(startedMs);
+  const load = (address: SpecAddress, watchesVariables: boolean) =>
+    loadSame(address, watchesVariables, hasReadNewerFile);
   switch (service.command) {
     case 'mutate': {
       const { protocol } = await load(service, false);
@@ -68,8 +76,14 @@ export async function startService({ service, memoryMax }: WorkerSetup): Promise
 }
 
 /** @param watchesVariables - Whether the tasks look for variables outside the charts, which loads a file a second time. */
-async function load({ spec, code }: SpecAddress, watchesVariables: boolean): Promise<FoundSpec> {
+async function loadSame(
+  { spec, code }: SpecAddress,
+  watchesVariables: boolean,
+  hasReadNewerFile: () => boolean,
+): Promise<FoundSpec> {
+  // What earlier tasks have read is no part of this spec.
+  hasReadNewerFile();
   const found = await findSpec(spec, {}, watchesVariables);
-  if ((await addressOf(found)).code === code) return found;
+  if ((await addressOf(found)).code === code && !hasReadNewerFile()) return found;
   throw new Error(`"${spec}" has changed since the command loaded it.`);
 }

@@ -23,6 +23,8 @@ export interface WorkerSetup {
   readonly memoryMax: number | undefined;
   /** Whether the command's own process blocks the side effects of the user's files. A worker always does. */
   readonly isGuarded: boolean;
+  /** When the command began, in milliseconds since 1970. */
+  readonly startedMs: number;
 }
 
 export type WorkerRequest =
