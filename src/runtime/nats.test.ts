@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { natsTransport, type Frame, type NatsConnection } from './index.ts';
 
 type Receiver = Parameters<NatsConnection['subscribe']>[1]['callback'];
@@ -59,6 +59,24 @@ describe('natsTransport', () => {
     expect(refused).toHaveLength(1);
     expect(reports).toEqual([expect.stringMatching(/FL707.*takes messages up to 200 bytes now/)]);
     await Promise.all([transport.stop(), other.stop()]);
+  });
+
+  it('leaves no rejected promise if the connection is closed while the server is silent', async () => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    let attempts = 0;
+    const connection = {
+      ...new Server().connect(),
+      flush: () => new Promise<void>(ignore),
+      reconnect: () => Promise.reject(new Error(`closed before attempt ${(attempts += 1)}`)),
+    };
+    const transport = natsTransport({ connection, subject: 'test' });
+    await transport.start('a', ignore, ignore);
+    await vi.advanceTimersByTimeAsync(1000);
+    await transport.stop();
+    await vi.runAllTimersAsync();
+    // Vitest fails the run for a rejection that nothing handles.
+    expect(attempts).toBe(1);
   });
 
   it('reports another protocol on both sides', async () => {

@@ -160,5 +160,6 @@ async function requireAnswer(connection: NatsConnection): Promise<void> {
   );
   const hasAnswered = await Promise.race([answer, silence]);
   clearTimeout(timer);
-  if (!hasAnswered) await connection.reconnect();
+  // The connection may have been closed meanwhile, which `closed` reports.
+  if (!hasAnswered) await connection.reconnect().catch(() => undefined);
 }
