@@ -14,7 +14,7 @@ examples=$(mktemp -d)
 trap 'rm -rf "$folder" "$examples"' EXIT
 
 # A larger package probably has something twice.
-readonly bytesMax=17200000
+readonly bytesMax=17300000
 
 fromGit() {
   local url

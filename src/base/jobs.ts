@@ -29,18 +29,18 @@ export interface JobPool<Task> {
 }
 
 /** A result that is asked for once. Without a pool, it is computed only then. */
-export type Pending<Result> = () => Promise<Result>;
+export type PendingResult<Result> = () => Promise<Result>;
 
 /** Starts a job if there is a pool. */
 export function startJob<Task, Result, Sent = Result>(
   pool: JobPool<Task> | undefined,
   job: Job<Task, Result, Sent> & Required<Pick<Job<Task, Result, Sent>, 'here'>>,
-): Pending<Result | undefined> {
+): PendingResult<Result | undefined> {
   return pool === undefined ? job.here : startNow(() => pool.run(job));
 }
 
 /** Starts some work. Its error is thrown when the result is asked for. */
-export function startNow<Result>(work: Pending<Result>): Pending<Result> {
+export function startNow<Result>(work: PendingResult<Result>): PendingResult<Result> {
   const result = work();
   // The caller may stop before it gets to this result.
   result.catch(() => undefined);

@@ -2,7 +2,7 @@
  * Divides many random walks into batches, which can run side by side. Each batch has a seed of its own and starts without knowledge
  * of the others, so the result doesn't depend on where a batch runs.
  */
-import { startJob, stopWhen, type JobPool, type Pending } from '../base/jobs.ts';
+import { startJob, stopWhen, type JobPool, type PendingResult } from '../base/jobs.ts';
 import { Random } from '../base/random.ts';
 import type { Model } from '../protocol/model.ts';
 import { isSameData } from '../protocol/plain-data.ts';
@@ -74,7 +74,7 @@ export async function walkInBatches(
     });
   const plans = batchPlans(options);
   const first = wholeOf(plans.next().value!);
-  const started: { plan: WalkOptions; summary: Pending<WalkSummary | undefined> }[] = [];
+  const started: { plan: WalkOptions; summary: PendingResult<WalkSummary | undefined> }[] = [];
   const nextBatch = () => {
     while (started.length < aheadMax) {
       const plan = plans.next().value;

@@ -28,7 +28,7 @@ export interface CheckTask {
 }
 
 /** The result of a {@link CheckTask}. */
-export interface Answer {
+export interface CheckAnswer {
   readonly check: PageCheck;
   /** Undefined for a mutation. */
   readonly steps: CountedSteps | undefined;
@@ -48,7 +48,7 @@ export async function answerTo(
   protocol: Protocol,
   { kind, question }: CheckTask,
   options: StudyOptions,
-): Promise<Answer | undefined> {
+): Promise<CheckAnswer | undefined> {
   if (options.signal?.aborted === true) return undefined;
   const { choices } = question;
   options.onProgress?.(question, 0);

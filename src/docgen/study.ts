@@ -19,7 +19,13 @@ import {
 } from './catching-sizes.ts';
 import { withStateComments, type CommentedChart } from '../check/machine/state-comments.ts';
 import type { AsyncCheckOptions } from '../searches/options.ts';
-import { answerTo, runTrial, sampleStatesMax, type Answer, type CheckTask } from './page-checks.ts';
+import {
+  answerTo,
+  runTrial,
+  sampleStatesMax,
+  type CheckAnswer,
+  type CheckTask,
+} from './page-checks.ts';
 
 /** A check that a page is based on. */
 export interface Question {
@@ -182,7 +188,7 @@ async function checkAll(protocol: Protocol, options: StudyOptions) {
   const checks = new Map<string, PageCheck>();
   const steps = new Map<string, CountedSteps>();
   for (const { question, cached, pending } of started) {
-    let answer: Answer | undefined = cached ?? (await pending());
+    let answer: CheckAnswer | undefined = cached ?? (await pending());
     if (answer !== undefined && !isEnough(answer, [...checks.values()]))
       answer = await startCheck(protocol, { kind: 'check', question }, options)();
     // After a signal, a later check may already have its result.
@@ -231,7 +237,7 @@ function isSampled(
 }
 
 /** A sample won't do if it contradicts the record, or if no check so far has a trace that the record promises. */
-function isEnough({ sample }: Answer, earlier: readonly CheckJson[]): boolean {
+function isEnough({ sample }: CheckAnswer, earlier: readonly CheckJson[]): boolean {
   if (sample === undefined) return true;
   const shown = earlier.flatMap(({ properties }) => properties);
   return (

@@ -106,7 +106,7 @@ function filesIn(name: string): Record<string, string> {
   );
 }
 
-describe.concurrent('The output is the same with one, two and five workers:', () => {
+describe('The output is the same with one, two and five workers:', () => {
   const rare = `import { defineProtocol, role } from 'faultline';
 import { assign, createMachine } from 'xstate';
 const climber = createMachine({
@@ -119,11 +119,11 @@ export default defineProtocol({
   properties: ({ invariant }) => ({ low: invariant('it stays low', (view) => view.process('climber').context.height < 19) }),
 });`;
 
-  it.for([
+  it.each([
     `mutate ${writeSpec('a.ts')} --size two --retry-seconds 3600 --json`,
     'mutate a.ts --size three --verbose',
     'walk a.ts --walks 40000 --seed 3 --json',
-  ])('%s', async (line, { expect }) => {
+  ])('%s', async (line) => {
     const { output } = await outcomeOf(line, 1);
     expect([output.errors, output.stdout.length > 500]).toEqual([null, true]);
     for (const workers of [2, 5]) {
@@ -133,7 +133,7 @@ export default defineProtocol({
     }
   });
 
-  it('a violation that only a later batch of walks finds', async ({ expect }) => {
+  it('a violation that only a later batch of walks finds', async () => {
     writeFileSync(join(folder, 'rare.ts'), rare);
     const line = 'walk rare.ts --walks 1000000 --guided none --seed 1 --json';
     const { output } = await outcomeOf(line, 1);
@@ -145,7 +145,7 @@ export default defineProtocol({
     for (const workers of [2, 5]) expect((await outcomeOf(line, workers)).output).toEqual(output);
   });
 
-  it('docs, with its files', async ({ expect }) => {
+  it('docs, with its files', async () => {
     const specs = `${writeSpec('b.ts')} ${writeSpec('c.ts', { limit: '1' })}`;
     const documented = async (workers: number) => {
       const { output, inWorkers } = await outcomeOf(`docs ${specs} --out pages${workers}`, workers);
@@ -163,7 +163,7 @@ export default defineProtocol({
     }
   });
 
-  it('check of a folder', async ({ expect }) => {
+  it('check of a folder', async () => {
     for (const limit of ['2', '1']) writeSpec(`designs/limit${limit}.ts`, { limit });
     const { output } = await outcomeOf('check designs', 1);
     expect(output.stdout).toMatch(/limit1\.ts.*violated.*\n.*limit2\.ts.*holds/);
@@ -172,15 +172,15 @@ export default defineProtocol({
   });
 });
 
-describe.concurrent('The command does the jobs of a worker', () => {
-  it.for([
+describe('The command does the jobs of a worker', () => {
+  it.each([
     ['that dies', { step: "if (isWorker) process.kill(process.pid, 'SIGKILL')" }],
     ['whose step throws', { step: "if (isWorker) throw new Error('only here')" }],
     [
       'whose guard blocks the file',
       { top: "writeFileSync('loads', isWorker ? 'worker' : 'command', { flag: 'a' });" },
     ],
-  ] as const)('%s', async ([name, parts], { expect }) => {
+  ] as const)('%s', async (name, parts) => {
     const line = `docs ${writeSpec(`${name.replaceAll(' ', '-')}.ts`, parts)} --mutation eager --out`;
     const out = name.replaceAll(' ', '_');
     await outcomeOf(`${line} ${out}1`, 1);

@@ -1,5 +1,10 @@
-import type { Pausable } from '../../engine/explore/pausable.ts';
-import { startJob, stopWhen, type JobPool, type Pending, type Stop } from '../../base/jobs.ts';
+import {
+  startJob,
+  stopWhen,
+  type JobPool,
+  type PendingResult,
+  type Stop,
+} from '../../base/jobs.ts';
 import { betweenSlices, type SliceOptions } from '../../searches/slices.ts';
 import type { PropertyResult, SearchResult, Verdict } from '../../engine/verdict/verdict.ts';
 import { FaultlineError, requireKeys, requireKind, type Keys } from '../../base/errors.ts';
@@ -11,13 +16,7 @@ import { isRecord } from '../../protocol/records.ts';
 import { withPauses } from '../given-options.ts';
 import { inSlices, received, type MutantQuestion, type MutantTask } from './mutant-jobs.ts';
 import { mutantsOf, type Mutant } from './mutants.ts';
-import {
-  Original,
-  type Judged,
-  type MutantOutcome,
-  type SearchLimits,
-  type StatesFound,
-} from './original.ts';
+import { Original, type Judged, type MutantOutcome, type SearchLimits } from './original.ts';
 import { withProbedHorizon } from '../../engine/system/time/clock-probe.ts';
 
 /**
@@ -254,7 +253,7 @@ class MutateRun {
     const idleIn = ({ open }: Entry) => open.filter((name) => this.#catchesOf(name) === 0);
     const started = new Map<
       Entry,
-      { idle: readonly string[]; judgment: Pending<Judged | undefined> }
+      { idle: readonly string[]; judgment: PendingResult<Judged | undefined> }
     >();
     // The later mutants start as if no earlier one gave a property its first catch. If one does, they start again.
     const startAll = (entries: readonly Entry[]) => {
@@ -372,7 +371,7 @@ class MutateRun {
   /** Workers check the original, too, because its steps can't be sent. */
   async #checkOriginal(model: Model, stop: Stop | undefined): Promise<Original | undefined> {
     if (stop?.aborted !== true) this.#pool?.prepare({ size: model.size });
-    const here = () => this.#perform(Original.check(model, this.#options), stop);
+    const here = () => inSlices(Original.check(model, this.#options), this.#slices(stop));
     return startJob(this.#pool, { name: 'the protocol itself', here, stop })();
   }
 
@@ -380,37 +379,31 @@ class MutateRun {
     original: Original,
     question: MutantQuestion,
     stop: Stop | undefined,
-  ): Pending<Judged | undefined> {
+  ): PendingResult<Judged | undefined> {
     const { mutant, properties, survives } = question;
     const { name, says, allowed } = mutant;
     const judgment = startJob(this.#pool, {
       name,
       task: { size: original.model.size, mutant: { name, says, allowed }, properties, survives },
-      here: () => this.#perform(original.judge(mutant, properties, survives), stop),
+      here: () => inSlices(original.judge(mutant, properties, survives), this.#slices(stop)),
       receive: (sent: Judged) => received(sent, original, mutant),
       stop,
     });
     return async () => {
+      // A mutant that needs no search has no slices, and one in a worker has none here.
+      await betweenSlices(0, this.#slices(stop));
       const judged = await judgment();
       this.#stepsReused += judged?.stepsReused ?? 0;
       return judged;
     };
   }
 
-  /** Does some work in slices. Returns undefined if it was stopped before its end. */
-  async #perform<Result>(
-    work: Pausable<Result, StatesFound>,
-    signal: Stop | undefined,
-  ): Promise<Result | undefined> {
+  #slices(signal: Stop | undefined): SliceOptions<number> {
     const onProgress = (states: number) => {
       const caught = this.#entries.filter(({ result }) => result.outcome.kind === 'caught').length;
       this.#options.onProgress?.({ ...this.#task, caught, states });
     };
-    const slices = { pause: this.#options.pause, onProgress, signal };
-    const result = await inSlices(work, slices);
-    // Work that needs no search has no slices, but much of it takes time, too.
-    if (result !== undefined) await betweenSlices(0, slices);
-    return result;
+    return { pause: this.#options.pause, onProgress, signal };
   }
 
   #catchesOf(property: string): number {

@@ -1,12 +1,12 @@
 /** Runs the checks for the pages of protocols, on all cores. */
 import { join } from 'node:path';
 import type { DocumentResult, Question, Selection, StudyOptions } from 'faultline/docgen';
-import { startNow, type JobPool, type Pending } from '../../base/jobs.ts';
+import { startNow, type JobPool, type PendingResult } from '../../base/jobs.ts';
 import { grouped } from '../../report/text-layout.ts';
 import { unguarded } from '../load/guard.ts';
 import type { FoundSpec } from '../load/specs.ts';
 import { withPool } from '../pool/command-pool.ts';
-import { addressOf, type SpecAddress } from '../pool/worker-messages.ts';
+import { specAddressOf, type SpecAddress } from '../pool/worker-messages.ts';
 import { versionText } from '../terminal.ts';
 import type { DocsInput } from './docs-options.ts';
 
@@ -55,7 +55,7 @@ export function withChecks<Result>(
     ({ onProgress, ...slices }, pool: JobPool<DocsTask> | undefined, erase) => {
       const optionsFor: VisibleOptions = async (found) => {
         const { spec, variables } = found;
-        const address = await addressOf(found);
+        const address = await specAddressOf(found);
         const wrapped = (task: ProtocolTask) => ({ address, limits, task });
         return {
           ...slices,
@@ -91,10 +91,10 @@ export function documentInOrder(
   protocols: readonly FoundSpec[],
   wanted: Wanted,
   given: DocsInput,
-  onResult: (found: FoundSpec, result: Pending<DocumentResult>) => Promise<void>,
+  onResult: (found: FoundSpec, result: PendingResult<DocumentResult>) => Promise<void>,
 ): Promise<void> {
   return withChecks(given, wanted, async (optionsFor, erase, hasPool) => {
-    const started: { result: Pending<DocumentResult>; allowWriting: () => void }[] = [];
+    const started: { result: PendingResult<DocumentResult>; allowWriting: () => void }[] = [];
     for (const [index, found] of protocols.entries()) {
       for (const next of protocols.slice(started.length, index + openMax)) {
         let allowWriting!: () => void;

@@ -13,7 +13,7 @@ import { flagFor, memoryOptions, type CommandRun } from '../options/options.ts';
 import { exitCodes, type ExitCode } from '../exit.ts';
 import { withPool } from '../pool/command-pool.ts';
 import type { Pool } from '../pool/pool.ts';
-import { addressOf } from '../pool/worker-messages.ts';
+import { specAddressOf } from '../pool/worker-messages.ts';
 import { textOptions } from '../terminal.ts';
 import { printText } from '../trace-files.ts';
 import type { MutateInput } from './mutate-options.ts';
@@ -31,7 +31,7 @@ export const mutateCommand: CommandRun<MutateInput> = async (typed) => {
   const { mutation: _, ...choices } = await modelChoices(open);
   const shared = { ...choices, statesMax: given.options.statesMax };
   const options = { ...shared, mutants: given.options.mutant, ...memoryOptions(given) };
-  const service = { command: 'mutate', ...(await addressOf(found)), options: shared } as const;
+  const service = { command: 'mutate', ...(await specAddressOf(found)), options: shared } as const;
   const started = performance.now();
   const result = await withPool(
     { given, service, textOf: progressText },

@@ -12,7 +12,7 @@ import { Random } from '../../base/random.ts';
 import { modelChoices, openSpec } from '../options/model-options.ts';
 import { exitCodeOf, flagFor, type CommandRun } from '../options/options.ts';
 import { withPool } from '../pool/command-pool.ts';
-import { addressOf } from '../pool/worker-messages.ts';
+import { specAddressOf } from '../pool/worker-messages.ts';
 import { textOptions } from '../terminal.ts';
 import { inShell, makeFolder, printText, saveAndPrint } from '../trace-files.ts';
 import type { WalkInput } from './walk-options.ts';
@@ -38,7 +38,7 @@ export const walkCommand: CommandRun<WalkInput> = async (typed) => {
   const service =
     isLive || protocol.machine !== undefined
       ? undefined
-      : ({ command: 'walk', ...(await addressOf(found)), choices } as const);
+      : ({ command: 'walk', ...(await specAddressOf(found)), choices } as const);
   const result = await withPool(
     { given, service, textOf: progressText },
     (visible, pool: JobPool<WalkOptions> | undefined) =>

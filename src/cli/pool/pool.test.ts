@@ -46,9 +46,8 @@ function poolWith(options: Partial<PoolOptions<Task>>, bytes = 0) {
         });
       }),
     );
-    let isDone = false;
-    void results.then(() => (isDone = true));
-    while (!isDone) await vi.advanceTimersByTimeAsync(50);
+    const isDone = results.then(() => true);
+    while (!(await Promise.race([isDone, vi.advanceTimersByTimeAsync(50).then(() => false)])));
     pool.close();
     return results;
   };

@@ -11,7 +11,7 @@ import type { DocsTask } from '../commands/docs-protocols.ts';
 import { findSpec, type FoundSpec } from '../load/specs.ts';
 import { memoryOptions } from '../options/options.ts';
 import { watchNewerFiles } from './newer-files.ts';
-import { addressOf, type SpecAddress, type WorkerSetup } from './worker-messages.ts';
+import { specAddressOf, type SpecAddress, type WorkerSetup } from './worker-messages.ts';
 
 /** Does a task. Returns undefined if it has no result that can be sent. */
 export type Service = (task: never, slices: TaskSlices) => Promise<unknown>;
@@ -84,6 +84,6 @@ async function loadSame(
   // What earlier tasks have read is no part of this spec.
   hasReadNewerFile();
   const found = await findSpec(spec, {}, watchesVariables);
-  if ((await addressOf(found)).code === code && !hasReadNewerFile()) return found;
+  if ((await specAddressOf(found)).code === code && !hasReadNewerFile()) return found;
   throw new Error(`"${spec}" has changed since the command loaded it.`);
 }

@@ -27,18 +27,20 @@ export interface WorkerSetup {
   readonly startedMs: number;
 }
 
+/** A message to a worker. The first one is its setup. */
 export type WorkerRequest =
   | { readonly kind: 'setup'; readonly setup: WorkerSetup }
   | { readonly kind: 'task'; readonly task: unknown }
   | { readonly kind: 'cancel' };
 
+/** A message from a worker. Each task ends with `done` or `failed`. */
 export type WorkerReply =
   | { readonly kind: 'ready' | 'failed' }
   | { readonly kind: 'progress'; readonly text: string }
   | { readonly kind: 'done'; readonly result: unknown };
 
 /** Tells a worker which spec to load. */
-export async function addressOf({ spec, file, results }: FoundSpec): Promise<SpecAddress> {
+export async function specAddressOf({ spec, file, results }: FoundSpec): Promise<SpecAddress> {
   if (results !== undefined) return { spec, code: undefined };
   const { bundledCode } = await import('../load/import-file.ts');
   return { spec, code: bundledCode(file) };
