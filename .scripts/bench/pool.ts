@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { FinishedJob } from '../../src/cli/pool/pool.ts';
+import type { FinishedJob } from '../../src/cli/load/processes/pool.ts';
 import { table } from '../../src/docgen/markdown.ts';
 
 const top = fileURLToPath(new URL('../..', import.meta.url));

@@ -20,7 +20,7 @@ export const roundScript = bundleOnce('../cli/round-thread.ts', 'node');
 export const signalScript = bundleOnce('../cli/signal-thread.ts', 'node');
 
 /** The script of the thread that ends a child process with its parent. */
-export const lifelineScript = bundleOnce('../cli/pool/lifeline-thread.ts', 'node');
+export const lifelineScript = bundleOnce('../cli/load/processes/lifeline-thread.ts', 'node');
 
 /** The script of a thread that imports the module whose URL is its last argument. */
 export const importScript = bundleOnce('../cli/cluster/import-thread.ts', 'node');

@@ -48,7 +48,7 @@ export function progressLine<Shown>(
       }
       // A row that has scrolled away can't be redrawn.
       const rows = lines
-        .slice(0, Math.max(1, (stream.rows || 24) - 1))
+        .slice(0, Math.max(1, (stream.rows ?? 24) - 1))
         .map((line) => `${line.slice(0, (stream.columns ?? 80) - 1)}\u001B[K`);
       stream.write(erasedRows() + rows.join('\n'));
       rowCount = rows.length;

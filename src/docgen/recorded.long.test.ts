@@ -77,7 +77,7 @@ it.each<[RecordedVerdicts | undefined, RegExp]>([
   [{ holds: 'fine' }, inOne],
   [undefined, inOne],
 ])('claims no more than is recorded: %j', async (verdicts, model) => {
-  const [core = ''] = (await sectionWith(verdicts))!.split('| All is fine. | none |');
+  const [core = ''] = (await sectionWith(verdicts)).split('| All is fine. | none |');
   expect(core).toMatch(model);
 });
 

@@ -13,7 +13,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { FinishedJob } from '../../../src/cli/pool/pool.ts';
+import type { FinishedJob } from '../../../src/cli/load/processes/pool.ts';
 import { repositoryRoot } from '../../support/read-tree.ts';
 import { program, run } from './support/faultline.ts';
 

@@ -22,8 +22,8 @@ import {
   pagesOfProject,
   type PlannedPage,
 } from '../project/machine-pages.ts';
-import type { ProcessOptions } from '../pool/child-process.ts';
-import { runProcesses } from '../pool/process-jobs.ts';
+import type { ProcessOptions } from '../load/processes/child-process.ts';
+import { runProcesses } from '../load/processes/process-jobs.ts';
 import { textOptions, writeOut } from '../terminal.ts';
 import { makeFolder, writeText } from '../trace-files.ts';
 import type { DocsInput } from './docs-options.ts';

@@ -12,7 +12,7 @@ import { modelChoices, openSpec } from '../options/model-options.ts';
 import { flagFor, memoryOptions, type CommandRun } from '../options/options.ts';
 import { exitCodes, type ExitCode } from '../exit.ts';
 import { withPool } from '../pool/command-pool.ts';
-import type { Pool } from '../pool/pool.ts';
+import type { Pool } from '../load/processes/pool.ts';
 import { specAddressOf } from '../pool/worker-messages.ts';
 import { textOptions } from '../terminal.ts';
 import { printText } from '../trace-files.ts';

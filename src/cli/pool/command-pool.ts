@@ -5,8 +5,8 @@ import { residentLimit, type CommandInput } from '../options/options.ts';
 import { isGuarded, unguarded } from '../load/guard.ts';
 import { temporaryFolder } from '../load/temporary-folder.ts';
 import { progressLine, withProgress, type Visible } from '../progress.ts';
-import { startModule } from './child-process.ts';
-import { Pool, type PoolWorker } from './pool.ts';
+import { startModule } from '../load/processes/child-process.ts';
+import { Pool, type PoolWorker } from '../load/processes/pool.ts';
 import type { WorkerReply, WorkerRequest, WorkerSetup } from './worker-messages.ts';
 
 /** What a command gives to {@link withPool}. */

@@ -1,5 +1,5 @@
 // A worker of `mutate`, `docs` or `walk`. It reports no error: the command repeats a failed task itself.
-import './guarded-child.ts';
+import '../load/processes/guarded-child.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { deserialize, serialize } from 'node:v8';
 import { blockedAttempts } from '../load/guard.ts';

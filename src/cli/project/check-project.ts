@@ -26,8 +26,8 @@ import { endingSignals, exitCodes, type ExitCode } from '../exit.ts';
 import { textOptions, writeOut } from '../terminal.ts';
 import { printText } from '../trace-files.ts';
 import { interruptedText, machinesOf, readFiles } from '../load/project/read-files.ts';
-import { runModule, type ProcessOptions } from '../pool/child-process.ts';
-import { runProcesses } from '../pool/process-jobs.ts';
+import { runModule, type ProcessOptions } from '../load/processes/child-process.ts';
+import { runProcesses } from '../load/processes/process-jobs.ts';
 import { progressLine } from '../progress.ts';
 import { isFolderOrGlob, makesCharts, nothingIn, sourceFiles } from './source-files.ts';
 

@@ -1,3 +1,3 @@
 // The process that checks one machine or protocol of a folder.
-import '../pool/guarded-child.ts';
+import '../load/processes/guarded-child.ts';
 import '../main.ts';

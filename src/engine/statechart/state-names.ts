@@ -23,7 +23,7 @@ const uniqueNames = memoize((chart: AnyStateMachine): ReadonlyMap<string, string
       const inside = nodesBelow(node).filter(isResting);
       return inside.length === 1 && inside[0] === leaf;
     });
-    return leaf.description || outermost?.description || (outermost ?? leaf).key;
+    return [leaf.description, outermost?.description].find(Boolean) ?? (outermost ?? leaf).key;
   });
   const isUnique = (name: string) => names.indexOf(name) === names.lastIndexOf(name);
   return new Map(

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
-import { runModule, type ProcessOptions } from '../../pool/child-process.ts';
-import { runProcesses, type ProcessLimits } from '../../pool/process-jobs.ts';
+import { runModule, type ProcessOptions } from '../processes/child-process.ts';
+import { runProcesses, type ProcessLimits } from '../processes/process-jobs.ts';
 import { requireXStateOf } from '../xstate-version.ts';
 import type { FileContents, FoundMachine } from './file-contents.ts';
 

@@ -1,5 +1,5 @@
 // The process that loads one file of a project, and tells its parent what is in it. A file can end its process, or never finish loading.
-import '../../pool/guarded-child.ts';
+import '../processes/guarded-child.ts';
 import { readFileSync } from 'node:fs';
 import { basename, extname, relative, resolve } from 'node:path';
 import { ownFolder } from '../../../base/package-files.ts';

@@ -1,5 +1,5 @@
 // The process that asks the TypeScript compiler of a project for the types of its machines.
-import '../../pool/guarded-child.ts';
+import '../processes/guarded-child.ts';
 import { createRequire } from 'node:module';
 import { dirname, resolve } from 'node:path';
 import { json } from 'node:stream/consumers';

@@ -253,9 +253,8 @@ function namesOf(
     );
     if (leaf === down) return '(crashed)';
     const own = chart.states.find(({ path }) => path === leaf);
-    return (
-      own?.description || outermost?.description || (leaf === '' ? role : (outermost?.key ?? leaf))
-    );
+    const description = [own?.description, outermost?.description].find(Boolean);
+    return description ?? (leaf === '' ? role : (outermost?.key ?? leaf));
   };
   // The states of parallel regions need their paths. A region that never moves is left out.
   const isConstant = (leaf: string) =>

@@ -165,7 +165,7 @@ function testOf(transition: OutlineArrow, isTrue: boolean, chart: ChartOutline):
   const isUnnamed = written?.includes(inlineFunction) === true;
   const place = alternativesOf(transition, chart).indexOf(transition) + 1;
   const own = isUnnamed ? written.replaceAll(inlineFunction, `guard${place}`) : written;
-  const text = (isChoice(transition, chart) && description) || own;
+  const text = isChoice(transition, chart) && description ? description : own;
   if (text === null) return undefined;
   return { guard: isUnnamed ? name : (written ?? name), text, isTrue, transition };
 }

@@ -1,7 +1,7 @@
 /** Jobs that each get a fresh process, because they load files that know nothing of Faultline. */
 import { availableParallelism } from 'node:os';
-import { residentMaxOf } from '../../check/memory.ts';
-import { memoryText } from '../../report/text-layout.ts';
+import { residentMaxOf } from '../../../check/memory.ts';
+import { memoryText } from '../../../report/text-layout.ts';
 import type { ProcessOptions } from './child-process.ts';
 import { Pool, type PoolWorker } from './pool.ts';
 

@@ -3,9 +3,9 @@ import { fork, type ChildProcess, type ForkOptions } from 'node:child_process';
 import { setMaxListeners } from 'node:events';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import { modulePath, type AddressedModule } from '../../base/package-files.ts';
-import { endAtOnce, endingSignals, exitCodes } from '../exit.ts';
-import { addAttempt, unguarded, type BlockedAttempt } from '../load/guard.ts';
+import { modulePath, type AddressedModule } from '../../../base/package-files.ts';
+import { endAtOnce, endingSignals, exitCodes } from '../../exit.ts';
+import { addAttempt, unguarded, type BlockedAttempt } from '../guard.ts';
 import { reportsFd } from './reports-fd.ts';
 
 /** What a parent learns about a running process. */

@@ -6,7 +6,7 @@
  */
 import { channel } from 'node:diagnostics_channel';
 import { setImmediate } from 'node:timers/promises';
-import type { Job, JobPool, Stop } from '../../base/jobs.ts';
+import type { Job, JobPool, Stop } from '../../../base/jobs.ts';
 
 /** Another process that takes one task at a time. */
 export interface PoolWorker<Task> {

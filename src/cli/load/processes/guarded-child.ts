@@ -2,8 +2,8 @@
 import { writeSync } from 'node:fs';
 import { setInterval } from 'node:timers';
 import { Worker } from 'node:worker_threads';
-import { lifelineScript } from '../../base/embedded-scripts.ts';
-import { guardProcess, reportAttempts } from '../load/guard.ts';
+import { lifelineScript } from '../../../base/embedded-scripts.ts';
+import { guardProcess, reportAttempts } from '../guard.ts';
 import { reportsFd } from './reports-fd.ts';
 
 new Worker(lifelineScript(), { eval: true, execArgv: [], env: {} }).unref();
