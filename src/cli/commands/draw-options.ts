@@ -20,7 +20,7 @@ export const drawDeclaration = {
   name: 'draw',
   argument: '<spec>',
   takesParameters: true,
-  says: 'Draws the statechart or the automaton of a role, or the message flow.',
+  says: 'Draws a statechart, an automaton, or the message flow.',
   sections: [
     {
       title: 'Picture',
