@@ -189,10 +189,17 @@ const aboutEvents: readonly Doubt['kind'][] = [
   'equal objects',
 ];
 
+/** What a doubt is about, without the lists that differ between batches. */
+function subjectOf(doubt: Doubt): string {
+  return JSON.stringify(Object.values(doubt).filter((value) => typeof value === 'string'));
+}
+
 /** What has happened in one batch has happened. What hasn't happened must be missing in every batch. */
 function mergedDoubts(known: readonly Doubt[], added: readonly Doubt[]): readonly Doubt[] {
   const isOfEvent = ({ kind }: Doubt) => aboutEvents.includes(kind);
-  const kept = known.filter((one) => isOfEvent(one) || added.some(({ kind }) => kind === one.kind));
+  const kept = known.filter(
+    (one) => isOfEvent(one) || added.some((other) => subjectOf(other) === subjectOf(one)),
+  );
   return [
     ...kept,
     ...added.filter((one) => isOfEvent(one) && !known.some((other) => isSameData(other, one))),

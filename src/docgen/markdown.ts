@@ -249,7 +249,7 @@ export function proseOf(readme: string, pictureAt?: (path: string) => string): s
     .replace(codeBlocks, (block) => block.replaceAll(/^#/gm, ''))
     .split('\n');
   const sections = [...prose.keys()].filter((index) => prose[index]?.startsWith('## '));
-  const figure = lines.findLastIndex((line) => /^<!-- figure: (?!automata)/.test(line));
+  const figure = lines.findLastIndex((line) => line.startsWith('<!-- figure: '));
   const end =
     generated < 0
       ? sections.find((index) => index > figure)

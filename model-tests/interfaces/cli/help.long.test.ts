@@ -38,7 +38,7 @@ Explore
   graph <spec>     Writes the graph of all states and transitions.
 
 Document
-  draw <spec>      Draws the statechart of a role, or the message flow.
+  draw <spec>      Draws a statechart, an automaton, or the message flow.
   docs <spec…>     Writes a page for each machine and protocol, and an index.
 
 Compare with real systems

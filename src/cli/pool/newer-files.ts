@@ -24,13 +24,15 @@ export function watchNewerFiles(sinceMs: number): () => boolean {
   fs.promises.readFile = watching(fs.promises.readFile);
   syncBuiltinESMExports();
   return () => {
-    // The temporary folder is the worker's own.
-    const others = [...paths].filter((path) => !String(path).includes(tmpdir()));
+    // The temporary folder is the worker's own, and the files of /proc and /sys are always new.
+    const others = [...paths].filter(
+      (path) => !String(path).includes(tmpdir()) && !/^\/(?:proc|sys)\//.test(String(path)),
+    );
     paths.clear();
     return others.some((path) => {
       const stats = statSync(path, { throwIfNoEntry: false });
-      // The files of /proc are always new, and have no size.
-      return stats !== undefined && stats.size > 0 && stats.mtimeMs > sinceMs;
+      // Unlike `mtime`, this also changes if an older file is moved here.
+      return stats !== undefined && stats.ctimeMs > sinceMs;
     });
   };
 }

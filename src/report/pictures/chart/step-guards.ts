@@ -163,7 +163,10 @@ function testOf(transition: OutlineArrow, isTrue: boolean, chart: ChartOutline):
   const written = names?.guard ?? guard;
   // Two functions without names are different guards.
   const isUnnamed = written?.includes(inlineFunction) === true;
-  const place = alternativesOf(transition, chart).indexOf(transition) + 1;
+  const unnamed = chart.arrows.filter((one) =>
+    (one.names?.guard ?? one.guard)?.includes(inlineFunction),
+  );
+  const place = unnamed.indexOf(transition) + 1;
   const own = isUnnamed ? written.replaceAll(inlineFunction, `guard${place}`) : written;
   const text = isChoice(transition, chart) && description ? description : own;
   if (text === null) return undefined;
