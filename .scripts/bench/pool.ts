@@ -77,7 +77,7 @@ function timed(words: readonly string[], workers: number): Timed {
       .at(-1)!
       .split(' ')
       .map(Number);
-    const lines = existsSync(jobsFile) ? readFileSync(jobsFile, 'utf8').trim().split('\n') : [];
+    const lines = readFileSync(jobsFile, 'utf8').split('\n').filter(Boolean);
     return {
       elapsed,
       cpu: user + system,

@@ -191,7 +191,7 @@ const aboutEvents: readonly Doubt['kind'][] = [
 
 /** What a doubt is about, without the lists that differ between batches. */
 function subjectOf(doubt: Doubt): string {
-  return JSON.stringify(Object.values(doubt).filter((value) => typeof value === 'string'));
+  return JSON.stringify(Object.values(doubt).filter((value) => !Array.isArray(value)));
 }
 
 /** What has happened in one batch has happened. What hasn't happened must be missing in every batch. */

@@ -14,9 +14,11 @@ it('The reference generates a page and its pictures from a program', async () =>
   const console = { log: (path: unknown, length: unknown) => void files.set(path, length) };
   await runBlock(text, { console });
   const folder = 'two-phase-commit-abstract/';
-  expect([...files.keys()].slice(0, 6)).toEqual([
+  expect([...files.keys()].slice(0, 8)).toEqual([
     'two-phase-commit-abstract.md',
     `${folder}report.md`,
+    `${folder}automaton-transactionManager.svg`,
+    `${folder}automaton-resourceManager.svg`,
     ...['good-run', 'chart-transactionManager', 'chart-resourceManager', 'messages'].map(
       (name) => `${folder}${name}.svg`,
     ),
