@@ -114,8 +114,8 @@ describe('faultline docs', () => {
     writeFileSync(spec, lamp(3));
     const { code, stdout, stderr } = await docs('--check');
     expect(code).toBe(1);
-    expect(stdout).toContain(
-      'out of date: lamp.md, lamp/chart-lamp.svg, lamp/states.svg, lamp/one.whole.svg',
+    expect(unbroken(stdout)).toContain(
+      'out of date: lamp.md, lamp/automaton-lamp.svg, lamp/chart-lamp.svg, lamp/states.svg, lamp/one.whole.svg',
     );
     expect(stderr).toContain(`npx faultline docs ${spec} --out ${out}`);
     expect(readFileSync(page, 'utf8')).toBe(before);
