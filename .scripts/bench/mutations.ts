@@ -27,7 +27,8 @@ const cases = everySpec
   .filter(({ name }) => name.includes(values.only));
 
 for (const seed of values.seed.map(Number)) {
-  let [foundCount, rareCount] = [0, 0];
+  let foundCount = 0;
+  let rareCount = 0;
   for (const { name, protocol, mutation } of cases) {
     const before = process.cpuUsage();
     const violation = await findViolation(protocol, { mutation, seed });

@@ -124,9 +124,11 @@ async function measure(store: Measured, { clients, keys }: (typeof loads)[number
     return latenciesMs.sort((one, other) => one - other);
   };
   await writeWhile(() => count < warmUpWrites);
-  const [before, startMs] = [await store.used(), performance.now()];
+  const before = await store.used();
+  const startMs = performance.now();
   const latenciesMs = await writeWhile(() => performance.now() - startMs < measuredMs);
-  const [seconds, after] = [(performance.now() - startMs) / 1000, await store.used()];
+  const seconds = (performance.now() - startMs) / 1000;
+  const after = await store.used();
   await store.stop();
   const writes = latenciesMs.length;
   const latency = (share: number) => (latenciesMs[Math.floor(share * writes)] ?? NaN).toFixed(1);

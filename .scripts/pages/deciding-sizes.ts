@@ -62,7 +62,8 @@ function outcomesOf(protocol: Protocol, name: string) {
     if (verdict === undefined || result === undefined) return [];
     const doubts = doubtsOn(name, recorded);
     const steps = result.properties?.[name]?.steps;
-    const [catches, isCore] = [catching.includes(size), core.includes(size)];
+    const catches = catching.includes(size);
+    const isCore = core.includes(size);
     return { size, verdict, steps, doubts, catches, isCore, states: result.distinct };
   });
 }

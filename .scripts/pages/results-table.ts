@@ -80,7 +80,8 @@ function holdsText({ id, properties, promises = [] }: Protocol, first: string): 
   );
   const namesWith = (...verdicts: readonly string[]) =>
     guarantees.filter(({ verdict }) => verdicts.includes(verdict)).map(({ name }) => name);
-  const [holding, violated] = [namesWith('holds', 'holds in bounds'), namesWith('violated')];
+  const holding = namesWith('holds', 'holds in bounds');
+  const violated = namesWith('violated');
   if (!holding.includes(first)) throw new Error(`Size full of ${id} doesn't verify "${first}".`);
   const others = [...new Set([...promises.flatMap((one) => one.properties), ...holding])].filter(
     (name) => name !== first && holding.includes(name),

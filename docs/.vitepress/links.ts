@@ -80,7 +80,8 @@ function runInReport(link: string, { path = '' }: PageEnvironment): string | und
 /** The contents of all cells in columns named *in the lab*, with or without an address. */
 function addressColumns(tokens: readonly BlockToken[]): ReadonlySet<BlockToken> {
   const found = new Set<BlockToken>();
-  let [column, wanted] = [0, -1];
+  let column = 0;
+  let wanted = -1;
   for (const [index, token] of tokens.entries()) {
     const before = tokens[index - 1]?.type ?? '';
     if (token.type === 'table_open') wanted = -1;
@@ -100,12 +101,14 @@ function linkTitle(
   linked: (title: readonly BlockToken[], address: string) => BlockToken[],
   dropped: ReadonlySet<BlockToken>,
 ): void {
-  const [token, cell] = [tokens[index] as BlockToken, tokens[index - 3]];
+  const token = tokens[index] as BlockToken;
+  const cell = tokens[index - 3];
   const children = token.children ?? [];
   const at = children.findIndex(
     ({ type, content }) => type === 'code_inline' && isAddress(content),
   );
-  const [address, before] = [children[at], children[at - 1]];
+  const address = children[at];
+  const before = children[at - 1];
   if (address === undefined) return;
   if (dropped.has(token) && cell?.children) {
     cell.children = linked(cell.children, address.content);

@@ -1,6 +1,7 @@
 // The four figures of "Why is it hard?": space-time diagrams of two processes. They show ideas; the runs are in the lab.
 
-const [top, bottom] = [56, 136];
+const top = 56;
+const bottom = 136;
 
 const sketches = new Map<string, { readonly says: string; readonly parts: readonly string[] }>([
   [

@@ -66,7 +66,8 @@ describe('A clone', () => {
   });
 
   it('finds a renamed spec only by its new name', async () => {
-    const [from, to] = [join(clone, 'specs/ping-pong'), join(clone, 'specs/table-tennis')];
+    const from = join(clone, 'specs/ping-pong');
+    const to = join(clone, 'specs/table-tennis');
     fs.renameSync(from, to);
     onTestFinished(() => fs.renameSync(to, from));
     expect((await faultline('check table-tennis --size tiny')).code).toBe(0);

@@ -137,7 +137,8 @@ it('starts a new term although a candidate retries many times within its electio
 it('needs a few messages for each write, however many there were', async () => {
   const parameters = { clients: 4 };
   const network = memoryNetwork();
-  let [messages, writes] = [0, 0];
+  let messages = 0;
+  let writes = 0;
   network.passes = () => (messages += 1) > 0;
   const startOne = (process: string, onEvent?: RunOptions['onEvent']) =>
     start({

@@ -215,7 +215,8 @@ async function bundleSpec(
 function insertProbes(file: string, text: string, names: string[]): string {
   const source = ts.createSourceFile(file, text, ts.ScriptTarget.Latest, true);
   const print = (node: ts.Node): string => {
-    let [code, at] = ['', node.pos];
+    let code = '';
+    let at = node.pos;
     node.forEachChild((child) => {
       const isBody = ts.isFunctionLike(node) && 'body' in node && node.body === child;
       code +=

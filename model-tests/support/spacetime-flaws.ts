@@ -147,7 +147,8 @@ function strayArrows({ arrows, rows, lanes, body }: Spacetime, trace: Trace): re
       .map((index) => `step ${index + 1}`),
     ...arrows
       .filter(({ way, sentIn, endsIn, end, isCopy, sender }) => {
-        const [first, last] = [way[0], way.at(-1)];
+        const first = way[0];
+        const last = way.at(-1);
         const starts = first?.y === (sentIn === 0 ? body.top : rows[sentIn - 1]?.y);
         const leaves = isCopy || first?.x === lanes[sender]?.x;
         const falls = way.every(({ y }, index) => y >= (way[index - 1]?.y ?? 0));

@@ -32,7 +32,8 @@ export function isSameValue(one: unknown, other: unknown): boolean {
   if (kind !== kindOf(other)) return false;
   if (kind === 'Date') return Number(one) === Number(other);
   if (isCollection(one) && isCollection(other)) {
-    const [items, others] = [[...one], [...other]];
+    const items = [...one];
+    const others = [...other];
     return includesAll(items, others) && includesAll(others, items);
   }
   const keys =

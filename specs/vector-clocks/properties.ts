@@ -188,7 +188,8 @@ function ofAnyTwo(
 }
 
 function isConcurrent(logs: Logs, first: EventName, second: EventName): boolean {
-  const [one, other] = [clockOf(logs, first), clockOf(logs, second)];
+  const one = clockOf(logs, first);
+  const other = clockOf(logs, second);
   return (
     !happenedBefore(logs, first, second) &&
     !happenedBefore(logs, second, first) &&

@@ -255,7 +255,8 @@ export const zookeeper = defineProtocol({
     zxidOrder: stepInvariant(
       'each change of nodes or sessions gets the next zxid, and a new leader starts with a greater one',
       (before, after) => {
-        const [last, zxid] = [zxidOf(before), zxidOf(after)];
+        const last = zxidOf(before);
+        const zxid = zxidOf(after);
         if (entriesOf(before) !== entriesOf(after)) return zxid === last + 1;
         return zxid === last || (zxid > last && zxid % firstOf(1) === 0);
       },

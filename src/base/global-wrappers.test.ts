@@ -7,7 +7,8 @@ const stopAt = (time: number) => controlDate({ isOn: () => true, now: () => time
 describe('controlDate', () => {
   it('lets overlapping runs end in the order in which they began', () => {
     const before = Date;
-    const [endFirst, endSecond] = [stopAt(1), stopAt(2)];
+    const endFirst = stopAt(1);
+    const endSecond = stopAt(2);
     endFirst();
     const printed = format('%s', new Date());
     endSecond();

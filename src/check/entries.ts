@@ -35,7 +35,8 @@ export function entriesOf(outcome: CheckOutcome, first: SearchName): Ledger {
       const isShortest = report ? !report.maybeLonger.includes(property) : traces === 'shortest';
       return { kind: 'run', property, by, trace, isShortest };
     }
-    const [within, notes] = [result.scope ?? scopeOf(outcome, result), notesOf(result)];
+    const within = result.scope ?? scopeOf(outcome, result);
+    const notes = notesOf(result);
     if (verdict !== 'unknown') {
       const chosen = outcome.bound?.isChosen === true ? limitsOnRuns(within) : [];
       return { kind: 'no run', property, by, within, chosen, notes };

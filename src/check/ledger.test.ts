@@ -96,11 +96,9 @@ describe('The verdict on a property', () => {
   });
 
   it('rests on a shortest trace, unless that one goes tick by tick', () => {
-    const [shortest, found, ticking] = [
-      run(traceOf(5)),
-      run(traceOf(4), false),
-      run(traceOf(51, 'tick')),
-    ];
+    const shortest = run(traceOf(5));
+    const found = run(traceOf(4), false);
+    const ticking = run(traceOf(51, 'tick'));
     expect(judge([found, shortest], 'p', false).entry).toBe(shortest);
     expect(judge([ticking, found], 'p', false).entry).toBe(found);
   });

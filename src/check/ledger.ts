@@ -228,7 +228,8 @@ function includes(outer: Scope, inner: Scope): boolean {
   if (listBudgets(outer.budgets).some((one) => one.max < budgetFor(inner.budgets, one)))
     return false;
   if (outer.grid === undefined || inner.grid === undefined) return outer.grid === undefined;
-  const [own, other] = [outer.grid, inner.grid];
+  const own = outer.grid;
+  const other = inner.grid;
   if ((own.sampledAfterMs ?? Infinity) < (other.sampledAfterMs ?? 0)) return false;
   return (
     other.tickMs % own.tickMs === 0 && (own.untilMs ?? Infinity) >= (other.untilMs ?? Infinity)
@@ -241,7 +242,8 @@ function best<Item>(
   rankOf: (item: Item) => readonly number[],
 ): Item | undefined {
   const compare = (one: Item, other: Item) => {
-    const [ranks, others] = [rankOf(one), rankOf(other)];
+    const ranks = rankOf(one);
+    const others = rankOf(other);
     const at = ranks.findIndex((rank, index) => rank !== others[index]);
     return at < 0 ? 0 : ranks[at]! - others[at]!;
   };

@@ -17,7 +17,9 @@ export interface UnexplainedParts {
 }
 
 /** The limits of each search with other parameters, and of all together. They keep the delay below about half a second. */
-const [statesMax, localStepsMax, totalStepsMax] = [20_000, 1500, 6000];
+const statesMax = 20_000;
+const localStepsMax = 1500;
+const totalStepsMax = 6000;
 
 /**
  * Leaves out the unexercised parts that a short search exercises with another value of one parameter.

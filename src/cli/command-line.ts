@@ -234,7 +234,8 @@ function inputOf(
     const key = parameters.includes(typed) ? undefined : owners.get(name);
     if (key === undefined) others.set(findParameter(parameters, typed) ?? typed, value);
     else {
-      const [before, use] = [uses.get(key) ?? [], { name, value }];
+      const before = uses.get(key) ?? [];
+      const use = { name, value };
       // The name of a switch wins over its alias.
       uses.set(key, name === key ? [use, ...before] : [...before, use]);
     }

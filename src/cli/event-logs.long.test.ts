@@ -87,7 +87,8 @@ it('refuses other text, and what it cannot decompress', async () => {
 
 describe('A log that is one JSON array', () => {
   const events = ['a', '],"\\{é'].map((timer) => ({ process: 's', kind: 'timer', timer }));
-  const [compact, pretty] = [JSON.stringify(events), JSON.stringify(events, null, 2)];
+  const compact = JSON.stringify(events);
+  const pretty = JSON.stringify(events, null, 2);
   const first = JSON.stringify(events[0]);
 
   async function placesIn(content: string | Buffer, name = 'a.json') {

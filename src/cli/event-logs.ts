@@ -155,7 +155,8 @@ function inOrder(files: readonly DatedFile[]): readonly string[] {
 
 /** The oldest first: by date, then by number, of which the highest is the oldest. The file without either is the newest. */
 function compareNames(one: string, other: string): number {
-  const [left, right] = [rotationOf(one), rotationOf(other)];
+  const left = rotationOf(one);
+  const right = rotationOf(other);
   if (left.date !== right.date) return left.date < right.date ? -1 : 1;
   if (left.number !== right.number) return right.number - left.number;
   return one < other ? -1 : 1;

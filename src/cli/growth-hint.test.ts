@@ -33,7 +33,8 @@ it('names a counter that grew a while before the messages', () => {
 
 it('names the parts with the most values once, and counts them only then', () => {
   const told: unknown[] = [];
-  let [isLong, countings] = [false, 0];
+  let isLong = false;
+  let countings = 0;
   const hint = largestHint(
     (largest) => told.push(largest),
     () => isLong,

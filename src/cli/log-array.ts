@@ -21,7 +21,8 @@ export async function* arrayElements(
   chunks: AsyncIterable<string>,
 ): AsyncGenerator<EventText> {
   const cursor: Cursor = { line: 1, depth: 0, isInString: false, isEscaped: false };
-  let [count, isClosed] = [0, false];
+  let count = 0;
+  let isClosed = false;
   /** The element that is being read, with its text from earlier chunks. */
   let open: { json: string; readonly place: string } | undefined;
   for await (const chunk of chunks) {

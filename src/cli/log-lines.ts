@@ -60,7 +60,8 @@ function nextEvent(
 
 /** The position after the brace that closes an object. Undefined if there is none. */
 function objectEnd(line: string, start: number): number | undefined {
-  let [depth, isInString] = [0, false];
+  let depth = 0;
+  let isInString = false;
   for (let at = start; at < line.length; at += 1) {
     const character = line[at];
     if (character === '\\') at += 1;

@@ -114,7 +114,8 @@ export function includesDeclaredModel(model: Model, mutation: string): boolean {
 /** Whether a model has at least the numbers and the faults of another one, and the same switches. It may add options. */
 export function includesModel(model: Model, other: Model): boolean {
   const hasParameters = Object.entries(model.protocol.parameters).every(([name, parameter]) => {
-    const [value, needed] = [model.parameters[name], other.parameters[name]];
+    const value = model.parameters[name];
+    const needed = other.parameters[name];
     if (parameter.kind === 'integer') return Number(value) >= Number(needed);
     return value === needed || (needed === parameter.default && needed !== true);
   });

@@ -13,7 +13,8 @@ it('has a file for each chart, even if an actor has the name of a size', async (
       initial: start,
       states: { [start]: {} },
     });
-  const [first, second] = [worker('a'), worker('b')];
+  const first = worker('a');
+  const second = worker('b');
   const protocol = defineProtocol({
     id: 'work',
     title: 'Work',

@@ -108,7 +108,8 @@ export async function makeFigures(
             .join('\n\n')
         : undefined,
     states: () => {
-      const [check, explored] = [study.sizes[0], study.steps[0]];
+      const check = study.sizes[0];
+      const explored = study.steps[0];
       if (check === undefined || explored === undefined) return undefined;
       if (check.zones !== undefined && explored.layers.length === 0) return undefined;
       const graph = stateGraphFigure(check, explored);
@@ -220,7 +221,8 @@ async function chartFigures(
   engine: LayoutEngine,
 ): Promise<ReadonlyMap<string, readonly DrawnPage[]>> {
   const found = new Map<string, readonly DrawnPage[]>();
-  const [roles, monitors] = [rolesOf(study), monitorsOf(study)];
+  const roles = rolesOf(study);
+  const monitors = monitorsOf(study);
   const taken = new Set([...roles, ...monitors].map(({ picture }) => picture));
   for (const { name, picture: file, part, within } of roles) {
     const steps = mergedSteps(within.steps);

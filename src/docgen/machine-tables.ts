@@ -255,7 +255,8 @@ function handlersText(type: string, machine: MachineDescription): string {
       used.filter((arrow) => isBlocking(arrow, machine) === blocks).map(({ source }) => source),
     ),
   ];
-  const [handling, blocking] = [sourcesWith(false), sourcesWith(true)];
+  const handling = sourcesWith(false);
+  const blocking = sourcesWith(true);
   const where = handling.includes('') ? 'any state' : codes(handling) || 'no state';
   return blocking.length === 0 ? where : `${where}, but blocked in ${codes(blocking)}`;
 }

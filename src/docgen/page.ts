@@ -163,7 +163,8 @@ function turnsText(check: CheckJson): readonly string[] {
 
 /** What zones have proved about a size, or why they have proved nothing. */
 function proofTexts(check: CheckJson): readonly string[] {
-  const [size, zoned] = [code(check.size ?? 'defaults'), { ...check, model: check }];
+  const size = code(check.size ?? 'defaults');
+  const zoned = { ...check, model: check };
   const proved = provedText(zoned);
   if (proved !== undefined) return [`The size ${size} ${plain(`holds${proved}`)}.`];
   return zoneTexts(zoned).map((text) => `In ${size}: ${plain(text)}`);

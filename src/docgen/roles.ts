@@ -119,7 +119,8 @@ function countsText(name: string, { steps }: Charted<Role>['within']): string {
   const counts = steps.map(
     ({ model }) => model.processes.filter(({ role }) => role === name).length,
   );
-  const [least, most] = [Math.min(...counts), Math.max(...counts)];
+  const least = Math.min(...counts);
+  const most = Math.max(...counts);
   return least === most ? String(least) : `${least} to ${most}`;
 }
 

@@ -77,7 +77,8 @@ export function hasProtocolSections(page: string): boolean {
  * @internal
  */
 export function withSection(page: string, name: string, content: string): string {
-  const [begin, end] = [`<!-- generated: ${name} -->`, '<!-- end -->'];
+  const begin = `<!-- generated: ${name} -->`;
+  const end = '<!-- end -->';
   const [before, rest = '', ...more] = page.split(`${begin}\n`);
   const at = rest.indexOf(end);
   // The end of a later section is not that of this one.

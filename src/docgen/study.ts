@@ -371,7 +371,8 @@ export function inOrder(
   const asked = new Set(questions.map(({ name }) => name));
   const notAsked = (kind: 'size' | 'mutation', names: object) =>
     Object.keys(names).filter((name) => !asked.has(`${kind} ${name}`));
-  const [sizes, mutations] = [checks(false), checks(true)];
+  const sizes = checks(false);
+  const mutations = checks(true);
   const caughtIn = catchingSizes(protocol, [...sizes, ...mutations], trials, recorded);
   const isCaught = ({ name }: Question) => trials?.get(name) === 'caught';
   const samples = sampleQuestions(protocol, sizes, recorded, selection);

@@ -232,7 +232,8 @@ function isPossible(protocol: Protocol, settings: Settings): boolean {
 /** The run that shows a violation, with its headline. One that never ends begins with a situation of the spec if it can. */
 function runOf(settings: Settings, found: NonNullable<ReturnType<typeof worstFound>>): Headline {
   const { searched, property, trace, isEndless } = found;
-  const [{ model }, { name }] = [searched, property];
+  const { model } = searched;
+  const { name } = property;
   const timing = { tick: trace.time?.tick, readsClock: trace.start.now !== undefined };
   const start = begin(new ModelStepper(withRunTiming(model, timing)), trace.initial);
   const script = { steps: trace.steps.map(({ action }) => action), cycleStart: trace.cycleStart };

@@ -29,7 +29,8 @@ const progressEveryMs = 100;
 /** Hints explore fewer states than checks, because the reader is waiting. */
 const hintStatesMax = 50_000;
 /** After this many milliseconds, a hint does without a shortest solution, and the search for one ends. */
-const [firstAdviceMs, adviceMs] = [2000, 20_000];
+const firstAdviceMs = 2000;
+const adviceMs = 20_000;
 // XState builds charts recursively, so the line of the user's file is deep in the stack.
 Object.assign(Error, { stackTraceLimit: 50 });
 

@@ -44,7 +44,8 @@ export function withRoomFor<Declared extends Ranged>(
   values: Readonly<Record<string, unknown>>,
 ): Declared {
   const raised = (protocol.freePlay?.bounds ?? []).flatMap((name) => {
-    const [parameter, max] = [protocol.parameters[name], Number(values[name])];
+    const parameter = protocol.parameters[name];
+    const max = Number(values[name]);
     const isRaised = parameter?.kind === 'integer' && max > parameter.max && max <= boundMax;
     return isRaised ? [[name, { ...parameter, max }] as const] : [];
   });

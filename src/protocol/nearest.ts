@@ -18,7 +18,8 @@ export function nearest(name: string, known: readonly string[]): string | undefi
  * `committed`. This is stricter than {@link nearest}, which already knows that there is a mistake.
  */
 export function isSlip(word: string, meant: string): boolean {
-  const [one, other] = [plain(word), plain(meant)];
+  const one = plain(word);
+  const other = plain(meant);
   const hasOtherEnd = one !== other && one.slice(0, -1) === other.slice(0, -1);
   if (hasOtherEnd || one.slice(2) === other || other.slice(2) === one) return false;
   const sorted = (text: string) => [...text].sort().join('');

@@ -54,7 +54,8 @@ describe('A temporal property', () => {
   });
 
   it('is distinguished from a state property', () => {
-    const [whenever, later] = [() => true, () => false];
+    const whenever = () => true;
+    const later = () => false;
     const answers = leadsTo('it answers', { whenever, eventually: later });
     expect(answers).toMatchObject({ kind: 'leadsTo', whenever, holds: later });
     expect(isLiveness(answers)).toBe(true);

@@ -280,11 +280,9 @@ describe('the property functions', () => {
     const { ends } = deadlockFree('no process is stuck');
     const state = (...processes: readonly { alive: boolean; done: boolean }[]) =>
       ({ processes }) as unknown as View;
-    const [up, done, down] = [
-      { alive: true, done: false },
-      { alive: true, done: true },
-      { alive: false, done: false },
-    ];
+    const up = { alive: true, done: false };
+    const done = { alive: true, done: true };
+    const down = { alive: false, done: false };
     expect(ends(state(done, done))).toBe(true);
     expect(ends(state(done, down))).toBe(true);
     expect(ends(state(done, up))).toBe(false);

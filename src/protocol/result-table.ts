@@ -11,7 +11,8 @@ const valuesPerWeight = 4;
 /** Results that weigh more are forgotten before the next search. */
 const keptWeightMax = 2_000_000;
 /** `invoke` is called twice for the first results, and then for one use in `againEvery`. */
-const [againFirst, againEvery] = [10_000, 16];
+const againFirst = 10_000;
+const againEvery = 16;
 
 /** What a call does in one state. */
 export interface CallOutcome<Answer> {

@@ -323,7 +323,8 @@ export function validateDeclaration(protocol: Declared): void {
 }
 
 function validateFreePlay({ freePlay = {}, parameters }: Declared): void {
-  const [owner, example] = ['"freePlay.bounds"', "freePlay: { bounds: ['attempts'] }"];
+  const owner = '"freePlay.bounds"';
+  const example = "freePlay: { bounds: ['attempts'] }";
   requireKind('"freePlay"', freePlay, example);
   requireKeys('"freePlay"', freePlay, { bounds: true, recovery: true, sequel: true });
   const { bounds = [], recovery = () => ({}), sequel = () => undefined } = freePlay;

@@ -222,7 +222,8 @@ export function standingAt<Value>(
   at: unknown,
   run: () => Value,
 ): { readonly value: Value; readonly used: ReadonlySet<string> } {
-  const [outer, before] = [stoppedNow, standing];
+  const outer = stoppedNow;
+  const before = standing;
   const used = new Set<string>();
   stoppedNow = used;
   if (typeof at === 'number') standing = { ...standing, random: at };

@@ -14,7 +14,8 @@ import { valueText } from './value-text.ts';
 /** A step is routine if a trace has this many like it. In a short bug of order, each id matters. */
 const repeatsMin = 10;
 /** A fold has more than two rounds, or at least this many rows. The last steps of a trace are always shown. */
-const [rowsMin, lastStepsShown] = [10, 2];
+const rowsMin = 10;
+const lastStepsShown = 2;
 
 /**
  * Finds the rounds that differ only in their ids and counts, such as the hundred writes before a snapshot.
@@ -56,7 +57,8 @@ function stepShape({ action, changes }: TraceStep): string {
     if ('message' in change) return `${change.kind} ${change.message.type} ${change.message.to}`;
     if (change.kind === 'process' && change.field === 'ticks') return '';
     if (!isOfContext(change)) return JSON.stringify(change.after);
-    const [before, after] = [amountOf(change.before), amountOf(change.after)];
+    const before = amountOf(change.before);
+    const after = amountOf(change.after);
     return after === undefined ? '' : `${change.field} ${Math.sign(after - (before ?? 0))}`;
   });
   return [actionType(action), ...new Set(shapes.filter(Boolean))].join();

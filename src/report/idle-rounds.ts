@@ -167,7 +167,8 @@ function foldText(steps: readonly TakenStep[]): string {
     ? counted(waits.length, 'tick')
     : exactDurationText(waits.reduce((sum, wait) => sum + (stretchMs(wait) ?? tick), 0));
   if (actors.length === 0) return ticks;
-  const [before, { now, processes }] = [steps[0]!.before.state, steps.at(-1)!.state];
+  const before = steps[0]!.before.state;
+  const { now, processes } = steps.at(-1)!.state;
   const time = now === undefined ? ` for ${ticks}` : ` until ${valueText(now)}`;
   const moved = processes
     .filter(({ state }, index) => !isSameData(state, before.processes[index]!.state))

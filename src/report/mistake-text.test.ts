@@ -12,7 +12,9 @@ import { mistakeText } from './mistake-text.ts';
 
 const tell = (type: string, fields = {}) => send('bank', { type, ...fields });
 const order = { sum: 5, items: [{ id: 1 }, { id: 2 }] };
-const [count, reserve, charge] = [assign({ paid: 1 }), tell('reserve'), tell('charge', order)];
+const count = assign({ paid: 1 });
+const reserve = tell('reserve');
+const charge = tell('charge', order);
 
 /** The correct shop, apart from the given parts. */
 function shop({

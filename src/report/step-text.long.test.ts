@@ -133,7 +133,8 @@ describe('A trace with a cycle', () => {
 
   it('is a loop in a Mermaid diagram', () => {
     const lines = mermaidSequence(trace, property).split('\n');
-    const [loop, end] = [lines.indexOf('  loop forever'), lines.indexOf('  end')];
+    const loop = lines.indexOf('  loop forever');
+    const end = lines.indexOf('  end');
     expect(lines.slice(loop + 1, end).map((line) => /: (\d)/.exec(line)?.[1])).toEqual(['2', '3']);
   });
 });

@@ -242,13 +242,15 @@ export function changesInside(
   before: unknown,
   after: unknown,
 ): readonly InsideChange[] | undefined {
-  const [was, is] = [partsOf(before), partsOf(after)];
+  const was = partsOf(before);
+  const is = partsOf(after);
   if (was === undefined || is === undefined) return undefined;
   if (Array.isArray(before) !== Array.isArray(after)) return undefined;
   const moved = Array.isArray(before) ? insertedAndRemoved(before, after as unknown[]) : undefined;
   if (moved !== undefined) return moved;
   return [...new Set([...was.keys(), ...is.keys()])].flatMap((path): readonly InsideChange[] => {
-    const [old, now] = [was.get(path), is.get(path)];
+    const old = was.get(path);
+    const now = is.get(path);
     if (!was.has(path)) return [{ sign: '+', path, before: undefined, after: now }];
     if (!is.has(path)) return [{ sign: '−', path, before: old, after: undefined }];
     const within = changesInside(old, now);
@@ -270,18 +272,22 @@ function insertedAndRemoved(
   after: readonly unknown[],
 ): readonly InsideChange[] | undefined {
   const textsOf = (list: readonly unknown[]) => list.map((item) => JSON.stringify(item));
-  const [was, is] = [textsOf(before), textsOf(after)];
+  const was = textsOf(before);
+  const is = textsOf(after);
   const shorter = Math.min(was.length, is.length);
-  let [start, end] = [0, 0];
+  let start = 0;
+  let end = 0;
   while (start < shorter && was[start] === is[start]) start += 1;
   while (start + end < shorter && was.at(-1 - end) === is.at(-1 - end)) end += 1;
-  const [old, now] = [was.slice(start, was.length - end), is.slice(start, is.length - end)];
+  const old = was.slice(start, was.length - end);
+  const now = is.slice(start, is.length - end);
   if (Math.min(old.length, now.length) > alignedMax) return undefined;
   // The length of a longest common subsequence of the rests from two indices on.
   const common = Array.from({ length: old.length + 1 }, () => new Int32Array(now.length + 1));
   for (let i = old.length - 1; i >= 0; i -= 1) {
     for (let j = now.length - 1; j >= 0; j -= 1) {
-      const [row, below] = [common[i]!, common[i + 1]!];
+      const row = common[i]!;
+      const below = common[i + 1]!;
       row[j] = old[i] === now[j] ? below[j + 1]! + 1 : Math.max(below[j]!, row[j + 1]!);
     }
   }

@@ -54,7 +54,8 @@ describe('fileStorage', () => {
 
   // Windows has no permissions for groups, and a link to a file needs a privilege there.
   it.skipIf(isWindows)('keeps the mode, and follows a link to a missing file', async () => {
-    const [link, target] = [join(folder, 'dangling'), join(folder, 'on-volume')];
+    const link = join(folder, 'dangling');
+    const target = join(folder, 'on-volume');
     await symlink('on-volume', link);
     await write(link, [1]);
     await chmod(target, 0o660);

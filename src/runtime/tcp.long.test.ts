@@ -82,7 +82,8 @@ describe('tcpTransport', () => {
 
   it('waits for a process that has not started', async () => {
     const addresses = await freeAddresses();
-    const [a, b] = [tcpTransport({ addresses }), tcpTransport({ addresses })];
+    const a = tcpTransport({ addresses });
+    const b = tcpTransport({ addresses });
     started.push(a, b);
     await a.start('a', ignore, ignore);
     a.send(frame('early'));
@@ -148,7 +149,8 @@ describe('tcpTransport', () => {
     ['size', {}, { frameBytesMax: 200 }, 'it takes messages up to 200 bytes'],
   ])('reports another %s', async (_, options, { protocol, ...other }: Other, why) => {
     const addresses = await freeAddresses();
-    const [a, b] = [tcpTransport({ addresses, ...options }), tcpTransport({ addresses, ...other })];
+    const a = tcpTransport({ addresses, ...options });
+    const b = tcpTransport({ addresses, ...other });
     started.push(a, b);
     const reports: string[] = [];
     const refused: Frame[] = [];

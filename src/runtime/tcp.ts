@@ -168,7 +168,9 @@ class TcpTransport implements Transport {
     socket.write(`${first}\n`);
     const seal = new Seal(secret, first);
     const answer = (one: ListenerReply) => socket.write(`${JSON.stringify(one)}\n`);
-    let [bytes, lineBytes, count] = [0, 0, 0];
+    let bytes = 0;
+    let lineBytes = 0;
+    let count = 0;
     socket.on('data', (chunk: Buffer) => {
       bytes += chunk.length;
       const end = chunk.lastIndexOf(10);

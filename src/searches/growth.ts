@@ -230,7 +230,8 @@ export function setsWithEqualItems(stateSlots: StateSlots): readonly Growth[] {
   for (const { name, slot } of chartsIn(stateSlots)) {
     const contexts = [...contextsIn(stateSlots, slot, lastContextsMax)];
     for (const [key, value] of contexts.flatMap((one) => Object.entries(one))) {
-      const [what, most] = [`${key} of ${name}`, sizeWithEqualItems(value)];
+      const what = `${key} of ${name}`;
+      const most = sizeWithEqualItems(value);
       if (most <= (found.get(what)?.most ?? 0)) continue;
       found.set(what, { what, most, bound: boundFor(stateSlots), hasEqualItems: true });
     }

@@ -26,7 +26,8 @@ export interface ValueCount {
  * The size of a sample, and the number of piled messages that halves it. The sample is large enough to tell the largest
  * parts, and takes a fraction of a second.
  */
-const [sampleSize, piledItemsMax] = [20_000, 500_000];
+const sampleSize = 20_000;
+const piledItemsMax = 500_000;
 
 /** The two parts of the state with the most values, from a sample. Parts with a single value are left out. */
 export function largestParts(stateSlots: StateSlots): readonly ValueCount[] {
@@ -52,7 +53,8 @@ export function valueCounts(stateSlots: StateSlots, samplesMax = Infinity): read
   const count = (of: string, numbers: readonly number[], read: (number: number) => Texts) => {
     const stride = Math.max(1, numbers.length / samplesMax);
     for (const [part, values] of distinctTexts(numbers, stride, read)) {
-      const [kind, name] = [part.slice(0, part.indexOf(' ')), part.slice(part.indexOf(' ') + 1)];
+      const kind = part.slice(0, part.indexOf(' '));
+      const name = part.slice(part.indexOf(' ') + 1);
       if (values <= (counts.get(`${of} ${part}`)?.values ?? 0)) continue;
       const found = { kind: kind as ValueCount['kind'], name, of, values };
       counts.set(`${of} ${part}`, stride > 1 ? { ...found, isSampled: true } : found);

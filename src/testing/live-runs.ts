@@ -15,7 +15,8 @@ const shrinkingShare = 0.2;
 /** After this share, only drawing is left. */
 const workShare = 0.85;
 /** How long the runs take in a test without a timeout, and at most. */
-const [searchDefaultMs, searchMaxMs] = [5000, 60_000];
+const searchDefaultMs = 5000;
+const searchMaxMs = 60_000;
 
 /**
  * Runs a model with programs or connections, with the seeds and choices of fast-check.

@@ -25,7 +25,8 @@ export interface SessionSketch {
 export type Heartbeats = 'implicit' | 'explicit';
 
 /** In ticks of one second. */
-export const [sessionTicks, delayMax] = [3, 1];
+export const sessionTicks = 3;
+export const delayMax = 1;
 
 const tick = 1000;
 

@@ -22,7 +22,8 @@ import { checkWithoutZones } from '../../support/without-zones.ts';
 const seed = Number(process.env.AGING_SEED ?? 1);
 const numRuns = Number(process.env.AGING_RUNS ?? 40);
 const statesMax = 60_000;
-const [tick, horizon] = [1000, 14];
+const tick = 1000;
+const horizon = 14;
 
 /** The ways to store a time. The charts compute in milliseconds. */
 const formats = {

@@ -60,7 +60,8 @@ describe('The search for fair behaviors', () => {
         const { properties, constrainedStates, model } = checkSync(protocol, { keepGoing: true });
         const violated = naivelyViolatedKinds(protocol, claim);
         for (const one of properties) {
-          const [{ name, trace }, verdict] = [one, verdictInTicks(one)];
+          const { name, trace } = one;
+          const verdict = verdictInTicks(one);
           const holds = constrainedStates > 0 ? 'holds in bounds' : 'holds';
           const isViolated = violated[name as (typeof kinds)[number]];
           // If every behavior leaves the constraint, some may be known to satisfy the property before that.

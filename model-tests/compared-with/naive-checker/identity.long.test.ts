@@ -68,7 +68,8 @@ function modelOf({ start, rules, bad }: Drawn<typeof sketches>) {
   };
   const on = rules.map(({ guard, effect, field, source }, at) => {
     const update = (given: Given): Partial<Context> => {
-      const [item, { list }] = [itemOf(source, given), given.context];
+      const item = itemOf(source, given);
+      const { list } = given.context;
       if (effect === 'set') return { [field]: item };
       return {
         list: effect === 'push' ? [...list, item].slice(-2) : list.filter((one) => one !== item),

@@ -7,7 +7,8 @@ describe('The search', () => {
     fc.assert(
       fc.property(chartSketch, (sketch) => {
         const chart = chartOf(sketch);
-        const [found, live] = [seenByChecker(chart, 4), seenLive(chart, 4)];
+        const found = seenByChecker(chart, 4);
+        const live = seenLive(chart, 4);
         expect([...found].sort()).toEqual([...live].sort());
       }),
       { numRuns: Number(process.env.RUNS ?? 50) },

@@ -105,7 +105,8 @@ function lassoOf({ start, steps, cycle }: Trace): WalkerLasso {
 function isTrue(formula: TemporalFormula, { p, q }: Walker, { states, cycleStart }: WalkerLasso) {
   const passed = cycleStart === states.length - 1 ? states : states.slice(0, -1);
   const letters = passed.map((state) => {
-    const [isP, isQ] = [p[state] === true, q[state] === true];
+    const isP = p[state] === true;
+    const isQ = q[state] === true;
     return Number(isP) + 2 * Number(isQ) + 4 * Number(isP);
   });
   return isTrueOf(formula, { letters, loopStart: cycleStart });

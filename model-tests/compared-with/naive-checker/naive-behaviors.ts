@@ -39,7 +39,8 @@ export function naivelyViolatedKinds(protocol: Protocol, { p, q, fairness }: Cla
     const isTrue = new Map(all.map((place) => [place, test(place.view)]));
     return (place: Place) => isTrue.get(place) === false;
   };
-  const [notP, notQ] = [without(p), without(q)];
+  const notP = without(p);
+  const notQ = without(q);
   const { time } = modelOf(protocol);
   const goesOn = time.timeouts === 'timed' && fairness.some(({ of }) => of.kind === 'tick');
   const lasts = (places: Places, meets: Test = () => true) =>

@@ -13,7 +13,8 @@ type Event = { readonly type: 'take' | 'release'; readonly by: number };
  */
 function philosophers(count: number, takesRightFirst: readonly number[]) {
   const forksOf = (by: number): readonly [number, number] => {
-    const [left, right] = [by, (by + 1) % count];
+    const left = by;
+    const right = (by + 1) % count;
     return takesRightFirst.includes(by) ? [right, left] : [left, right];
   };
   const table = setup({

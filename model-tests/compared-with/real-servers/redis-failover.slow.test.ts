@@ -113,7 +113,8 @@ describe('A failover of Redis', () => {
   });
 
   it('can go back further than the one before', () => {
-    const [incr, get] = [command('INCR', 'n'), command('GET', 'n')];
+    const incr = command('INCR', 'n');
+    const get = command('GET', 'n');
     const goesBack = reachable('back', (view) => heardIn(view) === '1 2 3 2 1');
     const verdicts = [1, 2].map(
       (failovers) =>

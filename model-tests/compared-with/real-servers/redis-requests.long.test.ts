@@ -37,10 +37,8 @@ const seconds = fc.constantFrom(5000, 7000);
 
 /** Most commands get a key of their own type, because an error ends the run. */
 function argumentFor(command: string, name: string): fc.Arbitrary<string | number> {
-  const [texts, lists] = [
-    ['a', 'b'],
-    ['jobs', 'taken'],
-  ];
+  const texts = ['a', 'b'];
+  const lists = ['jobs', 'taken'];
   const isAboutAny = ['DEL', 'EXISTS', 'EXPIRE', 'PEXPIRE', 'PERSIST', 'WATCH'].includes(command);
   const own = /^B?[LR]/.test(command)
     ? lists
@@ -194,7 +192,8 @@ it('The role of Redis answers random requests like Redis', async ({ skip }) => {
 
 it('The role of Redis loses writes like a replica that is promoted', async ({ skip }) => {
   skip(!isInstalled('redis-server'), 'redis-server is not installed');
-  const [primary, replica] = [await RedisService.start(lua), await RedisService.start(lua)];
+  const primary = await RedisService.start(lua);
+  const replica = await RedisService.start(lua);
   // A real connection loses its watches, and the role fails the transaction instead.
   const unwatched = request.filter(
     ({ type, args }) => type !== 'timeout' && !/^watch/i.test(String(args)),

@@ -114,7 +114,8 @@ export class RedisService implements RealService {
 
   /** Waits until this replica has all writes of its primary. Then it stops replicating, and accepts writes itself. */
   async leave(primary: RedisService): Promise<void> {
-    const [own, other] = [this.#connection('test'), primary.#connection('test')];
+    const own = this.#connection('test');
+    const other = primary.#connection('test');
     const marker = String(await other.incr('replicated'));
     while ((await own.get('replicated').catch(() => null)) !== marker);
     await own.call('REPLICAOF', 'NO', 'ONE');

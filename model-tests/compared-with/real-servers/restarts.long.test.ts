@@ -37,7 +37,8 @@ it('A real Redis lets a key age while it is down', async ({ skip, onTestFinished
 
 it('A real Redis ends a watch with its connection', async ({ skip, onTestFinished }) => {
   skip(!isInstalled('redis-server'), 'redis-server is not installed');
-  const [real, model] = [await RedisService.start(), withRestarts(redis())];
+  const real = await RedisService.start();
+  const model = withRestarts(redis());
   onTestFinished(() => real.stop());
   const expectAlike = async (request: EventData) =>
     expect(await askRedis(real, request)).toEqual(model.request('client', request));

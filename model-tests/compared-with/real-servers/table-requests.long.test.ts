@@ -46,7 +46,8 @@ function statementsFor(row: fc.Arbitrary<string | number>, mayQuote: boolean) {
     partial({ due: testOf(values.due.map(String)) }),
   );
   const where = fc.oneof(condition, fc.array(condition, { maxLength: 2 }));
-  const [call, is] = [fc.nat(3), fc.constant];
+  const call = fc.nat(3);
+  const is = fc.constant;
 
   return fc.oneof(
     partial({ type: is('read'), row, call }, 'type', 'row'),

@@ -182,7 +182,8 @@ export class ZooKeeperSessions {
         return { type: session.connection === undefined ? 'sessionExpired' : 'connected' };
       case 'setWatch': {
         const since = long(this.#zxids[request.zxid] ?? 2n ** 62n);
-        const [one, none] = [Buffer.concat([int(1), this.#path(request.path)]), int(0)];
+        const one = Buffer.concat([int(1), this.#path(request.path)]);
+        const none = int(0);
         const { existed = !session.existWatches.has(znodeText(request.path)) } = request;
         this.#noteWatch(session, request.path, existed);
         // The lists of watches for data, for missing nodes and for children.
@@ -271,7 +272,8 @@ export class ZooKeeperSessions {
 
   /** Reads a stat: the transaction that set the data, and the fields that the option `versions` shows. */
   #stat(body: Reader): { readonly zxid: number; readonly shown: api.NodeStat } {
-    const [czxid, mzxid] = [this.#zxids.indexOf(body.long()), this.#zxids.indexOf(body.long())];
+    const czxid = this.#zxids.indexOf(body.long());
+    const mzxid = this.#zxids.indexOf(body.long());
     const [, , version, , , owner] = [
       body.long(),
       body.long(),

@@ -93,7 +93,8 @@ describe.skipIf(!hasSpin)('A formula without parentheses', () => {
     expect(theirs).toHaveLength(read.length);
     const tried = fc.sample(lassos, { seed: 5, numRuns: 300 });
     for (const [at, text] of read.entries()) {
-      const [ours, other] = [temporal(parseLtl(text)), temporal(theirs[at]!)];
+      const ours = temporal(parseLtl(text));
+      const other = temporal(theirs[at]!);
       const differ = tried.filter((lasso) => isTrueOf(ours, lasso) !== isTrueOf(other, lasso));
       expect([text, differ]).toEqual([text, []]);
     }

@@ -45,7 +45,8 @@ export const logRows: Rows = {
       const log = pathOf('endless.ndjson');
       const plan = ['--seconds', '2000000000', '--chaos', 'crash 1', '--seed', '1', '--log', log];
       const child = spawn(process.execPath, [program[1], 'run', lampSpec('up', staysUp), ...plan]);
-      const [output, closed] = [text(child.stdout), once(child, 'close')];
+      const output = text(child.stdout);
+      const closed = once(child, 'close');
       const hasRun = () => existsSync(log) && readFileSync(log, 'utf8').split('press').length > 3;
       await vi.waitUntil(() => hasRun() || child.exitCode !== null, { timeout: 120_000 });
       child.kill('SIGINT');

@@ -408,7 +408,8 @@ describe('faultline docs for a single machine', () => {
 });
 
 describe('faultline docs --into', () => {
-  const [file, readme] = [join(folder, 'small-lamp.ts'), join(folder, 'NOTES.md')];
+  const file = join(folder, 'small-lamp.ts');
+  const readme = join(folder, 'NOTES.md');
   const marked = (name: string) => `<!-- generated: ${name} -->\nold\n<!-- end -->\n`;
   const into = (...more: readonly string[]) =>
     faultline(['docs', file, '--size', 'one', '--into', readme, ...more]);

@@ -160,7 +160,8 @@ describe.runIf(hasScript)('faultline simulate on a terminal', () => {
   async function typed(texts: readonly string[]): Promise<readonly [code: unknown, shown: string]> {
     const command = [...program, ...pingPong].map((word) => `'${word}'`).join(' ');
     const child = spawn('script', ['-qec', `stty cols 80; ${command}`, '/dev/null'], { cwd: top });
-    let [shown, asked] = ['', 0];
+    let shown = '';
+    let asked = 0;
     child.stdout.setEncoding('utf8').on('data', (text: string) => {
       shown += text;
       for (; asked < shown.split('\u001B[0J> ').length - 1; asked += 1) {

@@ -84,10 +84,8 @@ describe('a textbook run for a mutation', () => {
     ['has more events than the protocol allows', 'short.js', 'jumps'],
   ])('decides nothing if it %s', async (_, file, mutation) => {
     const words = ['check', file, '--mutation', mutation];
-    const [told, searched] = [
-      await project.run(...words),
-      await project.run(...words, '--verbose'),
-    ];
+    const told = await project.run(...words);
+    const searched = await project.run(...words, '--verbose');
     expect(told.code).toBe(searched.code);
     expect(told.stdout).not.toContain('The counter jumps.');
   });

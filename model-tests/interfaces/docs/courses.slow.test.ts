@@ -147,7 +147,8 @@ describe('a run that only seems to solve a task', () => {
     `deliver requestVote(term=${term}* ${candidate} → server3`,
     `deliver vote(term=${term}* server3 → ${candidate}`,
   ];
-  const [play, sends] = ['stimulus play at pinger', 'stimulus send at process1'];
+  const play = 'stimulus play at pinger';
+  const sends = 'stimulus send at process1';
   it.each([
     ['two-candidates', 0, ['timeout electionTimeout at server1', ...elects('server1', 2)]],
     [

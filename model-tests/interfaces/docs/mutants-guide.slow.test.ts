@@ -152,7 +152,8 @@ describe('The guide to mutants', () => {
 describe('faultline mutate', () => {
   it('catches a survivor with a further property', async () => {
     const line = 'mutate --mutant warehouse:on.order.0:true';
-    const [before, after] = [await runOn(first, line), await runOn(better, line)];
+    const before = await runOn(first, line);
+    const after = await runOn(better, line);
     expect([before.code, after.code]).toEqual([1, 0]);
     expect(after.stdout).toContain('caught by shippedOnce in 4 steps');
   });

@@ -33,7 +33,8 @@ describe.skipIf(!hasBrowser)('the lab keeps the cause in view', () => {
       const conclusion = await box('#adversary .reached');
       expect(conclusion.y + conclusion.height).toBeLessThan((await box('#adversary .help')).y);
       expect((await box('#tab-panel')).height).toBeGreaterThan(140);
-      const [hint, logs] = [await box('.scenery .swap'), await box('#network .log >> nth=0')];
+      const hint = await box('.scenery .swap');
+      const logs = await box('#network .log >> nth=0');
       expect(hint.x + hint.width).toBeLessThan(logs.x);
     }
     await clean(page);

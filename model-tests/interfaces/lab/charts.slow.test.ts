@@ -24,10 +24,8 @@ async function tellsOfBoxes(page: Page): Promise<void> {
 
 /** Whether a part of a picture is visible without scrolling. */
 async function isSeen(page: Page, part: ReturnType<Page['locator']>): Promise<boolean> {
-  const [inner, outer] = [
-    await part.boundingBox(),
-    await page.locator('[data-chart=coordinator] .picture').boundingBox(),
-  ];
+  const inner = await part.boundingBox();
+  const outer = await page.locator('[data-chart=coordinator] .picture').boundingBox();
   if (inner === null || outer === null) return false;
   const isWithin = (from: number, size: number, start: number, room: number) =>
     from >= start && from + size <= start + room;

@@ -3,7 +3,8 @@ import { hasBrowser } from '../../support/browser.ts';
 import { filesIn, opened, transferred, zipped, useLab } from '../../support/lab-browser.ts';
 
 /** The number of steps in the link, and the total after more steps are taken. */
-const [before, all] = [180, 190];
+const before = 180;
+const all = 190;
 const link = `#microservices/tiny?t=0${'.0'.repeat(before)}`;
 
 /**

@@ -85,10 +85,8 @@ describe.skipIf(!hasBrowser)('tasks and questions in a browser', () => {
     async (width) => {
       const page = await opened('#two-phase-commit?n=two-phase-commit-blocks.0');
       await page.setViewportSize({ width, height: 800 });
-      const [notice, hint] = [
-        page.locator('.hopeless'),
-        page.getByRole('button', { name: 'Hint' }),
-      ];
+      const notice = page.locator('.hopeless');
+      const hint = page.getByRole('button', { name: 'Hint' });
       await page.locator('.action').first().click();
       await clickMove(page, 'deliver prepare coordinator → participant1');
       await page.locator('.action', { hasText: 'bank A votes no' }).click();

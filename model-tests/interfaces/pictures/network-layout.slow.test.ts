@@ -129,7 +129,8 @@ function covers(part: Part, other: Part): boolean {
     return false;
   const [disc, box] = part.kind === 'disc' ? [part, other] : [other, part];
   if (disc.kind !== 'disc') return true;
-  const [x, y] = [disc.x + disc.width / 2, disc.y + disc.height / 2];
+  const x = disc.x + disc.width / 2;
+  const y = disc.y + disc.height / 2;
   const gap = (at: number, from: number, length: number) =>
     Math.max(from - at, 0, at - from - length);
   return Math.hypot(gap(x, box.x, box.width), gap(y, box.y, box.height)) < disc.width / 2;
@@ -187,10 +188,12 @@ function textPart(
   origin: Point,
   groups: readonly SvgElement[],
 ): Part {
-  const [text, size] = [children[0] as string, Number(attributes['font-size'])];
+  const text = children[0] as string;
+  const size = Number(attributes['font-size']);
   const width = spanOf(text, { size, bold: kinds.includes('b'), isMono: kinds.includes('m') });
   const left = kinds.includes('mid') ? width / 2 : kinds.includes('end') ? width : 0;
-  const [x, y] = [origin.x + Number(attributes.x) - left, origin.y + Number(attributes.y)];
+  const x = origin.x + Number(attributes.x) - left;
+  const y = origin.y + Number(attributes.y);
   return {
     kind: 'text',
     name: `"${text}"`,

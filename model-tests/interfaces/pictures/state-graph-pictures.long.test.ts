@@ -44,7 +44,8 @@ function flawsOf({
       x < 0 || y < 0 || x + box.width > width || y + box.height > height ? ['outside'] : [],
     ),
     ...edges.flatMap(({ way, from, to }) => {
-      const [first, last] = [way[0], way.at(-1)];
+      const first = way[0];
+      const last = way.at(-1);
       const isRight = first && last && touches(nodes[from], first) && touches(nodes[to], last);
       return isRight === true ? [] : ['stray edge'];
     }),

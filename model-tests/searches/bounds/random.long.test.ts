@@ -64,7 +64,8 @@ function textOf(system: System, slots: Int32Array): string {
 
 /** A search that keeps the count in its state. Undefined if it gets too large. */
 function searchNaively(model: Model, max: number) {
-  const [system, sink] = [new System(model), new Successors()];
+  const system = new System(model);
+  const sink = new Successors();
   const counted = ['stimulus', model.time.timeouts === 'timed' ? 'tick' : 'timeout'];
   const holds = model.protocol.constraint ?? (() => true);
   const isInside = testPathEnd(
@@ -76,11 +77,9 @@ function searchNaively(model: Model, max: number) {
   const tests = safetyOf(model).map(
     ([name, one]) => [name, testPathEnd(system, name, one, judges)] as const,
   );
-  const [pairs, states, shown] = [
-    new Set<string>(),
-    new Map<string, Int32Array>(),
-    new Set<string>(),
-  ];
+  const pairs = new Set<string>();
+  const states = new Map<string, Int32Array>();
+  const shown = new Set<string>();
   const queue = initialStates(system).map((slots) => ({ path: [slots], events: 0 }));
   for (const { path, events } of queue) {
     const slots = path.at(-1)!;
@@ -136,7 +135,8 @@ describe('The search of the cheapest states', { timeout: 900_000 }, () => {
   );
 
   it('has the verdicts of the plain search on finite models, and a stopped search has no others', () => {
-    let [comparedCount, earlyCount] = [0, 0];
+    let comparedCount = 0;
+    let earlyCount = 0;
     for (const [at, protocol] of randomProtocols(7, 2 * count).entries()) {
       const options = { keepGoing: true, search: 'breadth-first' } as const;
       const plain = checkSync(protocol, { ...options, statesMax: 500 });

@@ -24,7 +24,9 @@ export class MemoryBroker {
   /** @param notesMax - After this many notes, the process is dead: nothing that it sends arrives. */
   connect(shard: number, notesMax = Infinity): ShardLink {
     this.#links += 1;
-    let [notesRead, framesRead, sent] = [0, 0, 0];
+    let notesRead = 0;
+    let framesRead = 0;
+    let sent = 0;
     const isDead = () => sent >= notesMax;
     return {
       shard,

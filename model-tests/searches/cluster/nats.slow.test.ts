@@ -160,7 +160,8 @@ describe.runIf(isInstalled('nats-server'))('Processes that share a check over NA
   });
 
   it.runIf(isInstalled('openssl'))('use TLS and the account of the job', async () => {
-    const [key, certificate] = [join(folder.path, 'key.pem'), join(folder.path, 'cert.pem')];
+    const key = join(folder.path, 'key.pem');
+    const certificate = join(folder.path, 'cert.pem');
     execFileSync(
       'openssl',
       [

@@ -106,7 +106,8 @@ describe('The covering search', { timeout: 3_000_000 }, () => {
         verdictsOf(plain.result, names),
       );
       const coverage = coveringCoverage(exact.run, plain.result.properties);
-      const [own, all] = [exercisedIn(coverage), exercisedIn(plain.result.coverage)];
+      const own = exercisedIn(coverage);
+      const all = exercisedIn(plain.result.coverage);
       expect(missingIn(all, own), `protocol ${at}`).toEqual([]);
       expect(coverage.complete ? missingIn(own, all) : [], `protocol ${at}`).toEqual([]);
 

@@ -64,7 +64,8 @@ describe('A state that is made from its number', () => {
 
   it('has its shared objects, its order of keys and entries, and its Dates', () => {
     const dataAt = (count: number) => {
-      const [item, isOdd] = [{ id: 1 }, count % 2 === 1];
+      const item = { id: 1 };
+      const isOdd = count % 2 === 1;
       const keys = isOdd ? ['a', 'b'] : ['b', 'a'];
       const record = Object.fromEntries(keys.map((key) => [key, 0]));
       return {

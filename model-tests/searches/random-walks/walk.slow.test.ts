@@ -54,7 +54,8 @@ describe('Random walks through two-phase commit', () => {
 
 describe('Random walks through random protocols', () => {
   it('find only genuine violations, with traces that XState can replay', async () => {
-    let [found, shortened] = [0, 0];
+    let found = 0;
+    let shortened = 0;
     await fc.assert(
       fc.asyncProperty(protocolSketch, fc.nat(), async (sketch, seed) => {
         const protocol = protocolFromSketch(sketch);
@@ -68,7 +69,8 @@ describe('Random walks through random protocols', () => {
           expect(verdict).toBe(whole?.verdict);
           if (trace === undefined) continue;
           found += 1;
-          const [steps, all] = [trace.steps.length, whole?.trace?.steps.length ?? 0];
+          const steps = trace.steps.length;
+          const all = whole?.trace?.steps.length ?? 0;
           expect(steps).toBeLessThanOrEqual(all);
           if (steps < all) shortened += 1;
         }

@@ -43,7 +43,8 @@ export function agreedIn(result: CheckResult) {
     endStates,
     isBounded: constrainedStates > 0,
     properties: properties.map((one) => {
-      const [{ name, why, trace, cutOff }, verdict] = [one, verdictInTicks(one)];
+      const { name, why, trace, cutOff } = one;
+      const verdict = verdictInTicks(one);
       // Both take a shortest path to a state in which nothing more happens, but may choose different cycles.
       const hasCycle = trace !== undefined && (trace.cycle?.start ?? Infinity) < trace.steps.length;
       const steps = hasCycle ? 'cycle' : trace?.steps.length;

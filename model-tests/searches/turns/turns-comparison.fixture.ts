@@ -36,7 +36,8 @@ export function expectSameVerdicts(auto: CheckResult, plain: CheckResult): void 
     overall.replace(' in bounds', ''),
     ...properties.map((one) => {
       // Short turns leave no work for finer grids.
-      const [{ name, kind, trace }, verdict] = [one, verdictInTicks(one)];
+      const { name, kind, trace } = one;
+      const verdict = verdictInTicks(one);
       // With declared obsolete messages, the plain search also delivers them before a deadlock.
       const isExact = ['invariant', 'stepInvariant', 'reachable', 'refines'].includes(kind);
       const length = isExact && !maybeLonger.includes(name) ? trace?.steps.length : undefined;

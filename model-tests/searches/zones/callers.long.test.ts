@@ -76,7 +76,8 @@ describe('`docs`', () => {
 });
 
 it('The lab says that it only samples times, and names the command', async () => {
-  const [protocol, settings] = [stamping(isInWindow), settingsFor('x', undefined)];
+  const protocol = stamping(isInWindow);
+  const settings = settingsFor('x', undefined);
   const checked = await checkModel(protocol, settings, usualSearch, {});
   expect(verdictText(checked)).toBe('holds in bounds, at sampled times');
   expect(unviolatedText(checked)).toContain('npx faultline check');

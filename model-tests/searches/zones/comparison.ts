@@ -90,7 +90,8 @@ export function findMissingState(run: ZoneRun, states: readonly PlainState[]): s
 
 /** A point of a zone that isn't a plain state, if there is one. The protocol must be bounded. */
 export function findExtraState(run: ZoneRun, states: readonly PlainState[]): string | undefined {
-  const [partsIn, known] = [shapeReader(run), new Set(states.map(stateText))];
+  const partsIn = shapeReader(run);
+  const known = new Set(states.map(stateText));
   for (const node of run.store.nodes) {
     for (const point of pointsOf(node, anchorsOf(node.shape))) {
       const valueOf = (number: number) =>
@@ -214,7 +215,8 @@ function* pointsOf(
   node: ZoneNode,
   fixed: readonly Range[],
 ): Generator<readonly Range[], void, void> {
-  const [{ zone }, { variables }] = [node, node.shape];
+  const { zone } = node;
+  const { variables } = node.shape;
   const next = variables.findIndex((_, index) => fixed.every(({ at }) => at !== index));
   if (next < 0) return yield fixed;
   const least = Math.max(...fixed.map(({ at, low }) => low - zone[at * variables.length + next]!));

@@ -58,7 +58,8 @@ export function drawLivenessProtocol(feature: ZoneFeature, seed: number): Protoc
   const drifts = feature === 'drift' || (feature === 'sessions' && seed % 10 === 0);
   const notes = () => ({ fairness: drawFairness(pick) });
   const test = () => drawPredicate(sketch, pick);
-  const [one, other] = [test(), test()];
+  const one = test();
+  const other = test();
   const formula = pick('[] <> one -> [] <> other', '[] (one -> one U other)');
   return defineProtocol({
     id: 'random',
@@ -141,7 +142,9 @@ function drawFairness(pick: Picker): readonly Fairness[] {
 }
 
 function drawPredicate({ kind, tests, time }: ZoneSketch, pick: Picker): (view: View) => boolean {
-  const [id, state, wanted] = [pick('p', 'p', 'q'), pick('s0', 's1', 's2'), pick(true, false)];
+  const id = pick('p', 'p', 'q');
+  const state = pick('s0', 's1', 's2');
+  const wanted = pick(true, false);
   // A test of the time could pass only between two long ticks.
   if (pick(true, true, false) || (time.tick ?? 1) > 1)
     return (view) => view.process(id).matches(state) === wanted;

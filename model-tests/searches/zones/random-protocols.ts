@@ -12,7 +12,8 @@ import { comparisons, knowsId, rememberId, type Memory } from './user-helpers.ts
 export const comparedMs = 4;
 
 /** The ids of a bounded protocol. Zones would keep a number with a limit of up to 16 as an ordinary number. */
-const [idMin, idMax] = [17, 20];
+const idMin = 17;
+const idMax = 20;
 
 const crash = { max: 1, roles: ['p'], restart: true };
 const partition = { max: 1, roles: ['p', 'q'] };
@@ -139,7 +140,8 @@ const stopwatch = createMachine({
 /** Builds a protocol. A bounded one stops its time or its counters, so that exact zones come to an end. */
 export function zoneProtocol(sketch: ZoneSketch, extent: 'bounded' | 'unbounded'): Protocol {
   const { kind, peer, tests } = sketch;
-  const [isTimed, isBounded] = [kind === 'time', extent === 'bounded'];
+  const isTimed = kind === 'time';
+  const isBounded = extent === 'bounded';
   const peers = {
     chart: () => zoneRole(sketch, 'q', isBounded),
     table: () => table({ row: { told: 0 } }),
@@ -201,7 +203,8 @@ export function zoneProtocol(sketch: ZoneSketch, extent: 'bounded' | 'unbounded'
 
 /** Builds one process. Its delays, and the constants that it uses with times, are whole ticks. */
 export function zoneRole(sketch: ZoneSketch, id: 'p' | 'q', isBounded: boolean) {
-  const [{ kind, peer, creditsMax }, { states, delays, startsUnset }] = [sketch, sketch[id]];
+  const { kind, peer, creditsMax } = sketch;
+  const { states, delays, startsUnset } = sketch[id];
   const { tick = 1 } = sketch.time;
   const other = id === 'p' ? 'q' : 'p';
   const first = () => (kind === 'time' ? Date.now() : isBounded ? idMin : 0);
@@ -276,7 +279,8 @@ function read({ context, event }: Given, step: Step, source: Term['source'], plu
 }
 
 function isEnabled(given: Given, step: Step): boolean {
-  const [{ memory, kept }, { guard, kind }] = [given.context, step];
+  const { memory, kept } = given.context;
+  const { guard, kind } = step;
   if (guard === undefined) return true;
   const one = read(given, step, guard.one);
   const isKnown = kind === 'counter' && knowsId(memory, one);
@@ -293,7 +297,8 @@ function messageTo({ peer, other: to }: Step, told: number) {
 }
 
 const act = enqueueActions(({ context, event, enqueue }, step: Step) => {
-  const [given, { stores, sends, remembers }] = [{ context, event } as Given, step];
+  const given = { context, event } as Given;
+  const { stores, sends, remembers } = step;
   const credits = given.context.credits + step.creditsGained - (sends ? 1 : 0);
   if (sends && credits >= 0)
     enqueue.emit(messageTo(step, read(given, step, sends.source, sends.plus)));

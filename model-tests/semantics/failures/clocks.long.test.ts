@@ -368,7 +368,8 @@ describe('A lease in a message', () => {
         transport: network.transport(),
         onEvent: (event) => log.push(event),
       });
-    const [rival, own] = [await start('rival'), await start('holder')];
+    const rival = await start('rival');
+    const own = await start('holder');
     await vi.waitFor(
       async () => {
         await rival.send({ type: 'look' });

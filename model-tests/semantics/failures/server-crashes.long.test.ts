@@ -528,7 +528,8 @@ describe('Among programs,', () => {
   });
 
   it('Redis shows no overdue key', async () => {
-    const [set, get] = [command('SET', 'a', 1, 'PX', 2000), command('GET', 'a')];
+    const set = command('SET', 'a', 1, 'PX', 2000);
+    const get = command('GET', 'a');
     const client = twoRequests(set, get, ({ value }) => value !== null, 3000);
     const protocol = withClient(redis(), client, crash, timed);
     await expect(runs(protocol)).resolves.toBeUndefined();

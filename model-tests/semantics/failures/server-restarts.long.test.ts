@@ -31,7 +31,8 @@ import { restartOf, twoLives, twoRequests, withClient } from './restarting-clien
 const command = (...args: (string | number)[]) => ({ type: 'command', args });
 const put = (call: number) => unguarded(call, [{ kind: 'put', key: ['a'], value: 1 }]);
 const zooKeeper = () => ensemble({ clients: ['client'] });
-const [inSession, path] = [{ session: 1 }, { directory: '', name: 'a', sequence: null }];
+const inSession = { session: 1 };
+const path = { directory: '', name: 'a', sequence: null };
 const create = { type: 'create', ...inSession, directory: '', name: 'a' };
 const is = (type: string) => (event: EventData) => event.type === type;
 const timed = { timeouts: 'timed', tick: 1000, delayMax: 1 } as const;
@@ -345,7 +346,8 @@ describe('Among programs,', () => {
 
   it('a key ages while Redis is down', async () => {
     const isGone = ({ value }: EventData) => value === 0;
-    const [set, renew] = [command('SET', 'a', 1, 'PX', 5000), command('PEXPIRE', 'a', 5000)];
+    const set = command('SET', 'a', 1, 'PX', 5000);
+    const renew = command('PEXPIRE', 'a', 5000);
     const once = twoRequests(set, renew, isGone, 1000);
     const reading = {
       ...once.states.reading,

@@ -107,7 +107,8 @@ describe('A property that compares with a constant', () => {
   });
 
   it('sees the order of each constant', async () => {
-    const [rising, falling] = [new Set([1, 2]), new Set([2, 1])];
+    const rising = new Set([1, 2]);
+    const falling = new Set([2, 1]);
     const config = { context: { order: rising }, on: { turn: set(() => ({ order: falling })) } };
     const isTurned = (view: View) => [...(own(view).order as Set<number>)][0] === 2;
     expect(await stepsToBug(never(isTurned, config, { stimuli: ['turn'] }))).toBe(1);

@@ -270,7 +270,8 @@ describe('The order of a Set or a Map', () => {
       roles: () => ({ server: role(server, { stimuli: [...asks, { type: 'grant' }] }) }),
       properties: ({ stepInvariant }) => ({
         inTurn: stepInvariant('the first is served', (before, after) => {
-          const [old, now] = [before.process('server').context, after.process('server').context];
+          const old = before.process('server').context;
+          const now = after.process('server').context;
           return old.holder === now.holder || now.holder === [...old.waiting][0];
         }),
       }),

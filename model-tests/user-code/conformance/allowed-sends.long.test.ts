@@ -53,7 +53,9 @@ function judges(protocol: Protocol, choices: ModelChoices, right: Cases, wrong: 
 }
 
 describe('A log of Raft', () => {
-  const [s1, s2, s3] = ['server1', 'server2', 'server3'];
+  const s1 = 'server1';
+  const s2 = 'server2';
+  const s3 = 'server3';
   const ask = (term: number, lastLogIndex = 0) => ({
     type: 'requestVote',
     term,
@@ -73,7 +75,8 @@ describe('A log of Raft', () => {
   const timeout = (id: string) => fires(id, 'electionTimeout');
   const wins = (term: number, length = 0) =>
     [timeout(s1), tells(s1, s2, ask(term, length)), tells(s2, s1, vote(term, true))].flat();
-  const [a, b] = ['a', { set: 'x', to: [1] }];
+  const a = 'a';
+  const b = { set: 'x', to: [1] };
   const asked = [
     wins(1),
     ...[a, b].map((command) => gets(s1, { type: 'clientRequest', command })),
@@ -319,7 +322,11 @@ describe('A log of Raft', () => {
 });
 
 describe('A log of Paxos', () => {
-  const [p1, p2, a1, a2, a3] = ['proposer1', 'proposer2', 'acceptor1', 'acceptor2', 'acceptor3'];
+  const p1 = 'proposer1';
+  const p2 = 'proposer2';
+  const a1 = 'acceptor1';
+  const a2 = 'acceptor2';
+  const a3 = 'acceptor3';
   const prepare = (ballot: number) => ({ type: 'prepare', ballot });
   const promise = (ballot: number, accepted: object | null = null) => ({
     type: 'promise',
@@ -457,7 +464,9 @@ describe('A log of Paxos', () => {
 describe.each(['nothing', 'abort', 'commit'])(
   'A log of two-phase commit that presumes %s',
   (presumes) => {
-    const [c, p1, p2] = ['coordinator', 'participant1', 'participant2'];
+    const c = 'coordinator';
+    const p1 = 'participant1';
+    const p2 = 'participant2';
     const says = (from: string, to: string, type: string) => tells(from, to, { type });
     const tries = (from: string, to: string, type: string) => sends(from, to, { type });
     const begun = gets(c, { type: 'begin' });

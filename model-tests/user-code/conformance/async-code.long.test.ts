@@ -177,7 +177,8 @@ describe('A class with real timers', () => {
     const before = listGlobals();
     // Other files may have left hooks of their own in this process.
     const hooks = Object.getPrototypeOf(createHook({})) as AsyncHook;
-    const [enable, disable] = [vi.spyOn(hooks, 'enable'), vi.spyOn(hooks, 'disable')];
+    const enable = vi.spyOn(hooks, 'enable');
+    const disable = vi.spyOn(hooks, 'disable');
     onTestFinished(() => [enable, disable].forEach((spy) => spy.mockRestore()));
     await expect(testBuyer(() => sleep(1))).rejects.toThrow('a timer of 1 ms');
     expect(listGlobals()).toEqual(before);

@@ -273,7 +273,8 @@ describe('Continuations', () => {
   });
   const withTarget = (transition: string, target: string) => () =>
     adapt(() => {
-      let [state, printedCount] = ['draft', 0];
+      let state = 'draft';
+      let printedCount = 0;
       return {
         receive: ({ type }: { type: string }) => {
           const next = `${state} ${type}` === transition ? target : targets[state]?.[type];

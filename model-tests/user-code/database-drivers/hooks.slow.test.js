@@ -363,7 +363,8 @@ test('a request whose body is streamed is named', async (t) => {
 });
 
 test('stopwatches follow the clock of the tasks', async () => {
-  const [{ hrtime }, { now }] = [process, performance];
+  const { hrtime } = process;
+  const { now } = performance;
   await expectNoRace(({ run, call }) =>
     run('ada', async () => {
       const begun = [performance.now(), process.hrtime(), process.hrtime.bigint()];

@@ -182,7 +182,8 @@ async function testServer([name, server]: [string, (typeof servers)[keyof typeof
 }
 
 /** The tests that need no server. */
-const [timeoutsFile, hooksFile] = ['timeouts.slow.test.js', 'hooks.slow.test.js'];
+const timeoutsFile = 'timeouts.slow.test.js';
+const hooksFile = 'hooks.slow.test.js';
 
 async function testHooks(): Promise<void> {
   if (isWanted(timeoutsFile)) await runFile(process.execPath, timeoutsFile, timeoutsFile);

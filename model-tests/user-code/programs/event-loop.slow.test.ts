@@ -26,7 +26,8 @@ type Wait = (host: ProgramHost) => Promise<unknown>;
 /** A node sells its last seat after a wait. Unless it reserves the seat first, two orders can both get it. */
 const selling = (wait: Wait, reserves = false) =>
   twoNodes((host) => {
-    let [isTaken, soldCount] = [false, 0];
+    let isTaken = false;
+    let soldCount = 0;
     const order = async () => {
       if (isTaken) return;
       isTaken = reserves;

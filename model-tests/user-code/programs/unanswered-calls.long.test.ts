@@ -48,7 +48,8 @@ describe('Programs whose calls get no answer', () => {
   /** The server ignores a third of the calls, and executes another third without an answer. */
   function flaky(service: Service, forgets: (count: number) => boolean) {
     const server = program(() => {
-      let [state, count] = [service.object.initial, 0];
+      let state = service.object.initial;
+      let count = 0;
       const receive = (call: Call) => {
         const fate = Math.floor(3 * Math.random());
         if (fate === 0) return null;

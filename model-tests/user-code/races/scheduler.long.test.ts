@@ -221,7 +221,8 @@ describe('A wrapped client', () => {
     passes(async ({ run, wrap }) => {
       const events = new EventEmitter();
       const db = wrap(Object.assign(events, { ping: async () => 0 }));
-      const [one, other] = [() => 1, () => 2];
+      const one = () => 1;
+      const other = () => 2;
       await run('ada', () => db.on('a', one).on('b', other).off('a', one).ping());
       db.off('b', other);
       expect(events.eventNames()).toEqual([]);

@@ -2,7 +2,8 @@
 import { choice, defineProtocol, integer, reply, role, send } from 'faultline';
 import { assign, createMachine, enqueueActions } from 'xstate';
 
-const [pollMs, leaseMs] = [100, 45_000];
+const pollMs = 100;
+const leaseMs = 45_000;
 
 const audit = (nameOf) =>
   enqueueActions(({ enqueue }) => enqueue.raise({ type: 'audit' }, { delay: 1000, id: nameOf() }));

@@ -80,7 +80,8 @@ function loopsOf(
 
 /** Without a majority of the acceptors, no further value is chosen. */
 export function outage(view: View): string | undefined {
-  const [voters, askers] = [view.all('acceptor'), view.all('proposer')];
+  const voters = view.all('acceptor');
+  const askers = view.all('proposer');
   return missingMajority(view, { purpose: 'ballot', voters, noun: 'acceptors', askers });
 }
 

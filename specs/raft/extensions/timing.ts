@@ -17,7 +17,8 @@ import type { FullServer } from './state.ts';
  * Source: Ongaro & Ousterhout 2014, §5.2 and §5.6.
  */
 function withTimeouts(chart: FullChart): FullChart {
-  const [electionMin, gap] = [400, 200];
+  const electionMin = 400;
+  const gap = 200;
   return chart.provide({
     delays: {
       heartbeat: 200,

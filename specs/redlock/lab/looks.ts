@@ -52,7 +52,8 @@ function failureOf(id: ProcessId, { last }: RunSoFar<View>): string | undefined 
 
 /** Without a majority of the servers, every further attempt fails. */
 export function outage(view: View): string | undefined {
-  const [voters, askers] = [view.all('node'), view.all('client')];
+  const voters = view.all('node');
+  const askers = view.all('client');
   return missingMajority(view, { purpose: 'attempt', voters, noun: 'servers', askers });
 }
 

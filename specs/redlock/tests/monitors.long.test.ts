@@ -5,10 +5,8 @@ import { lockMonitors } from '../spec.ts';
 
 const got = (from: string, more = {}) => ({ type: 'acquired', from, ...more });
 const gave = (from: string, more = {}) => ({ type: 'released', from, ...more });
-const [early, late] = [
-  { at: 0, until: 10 },
-  { at: 10, until: 20 },
-];
+const early = { at: 0, until: 10 };
+const late = { at: 10, until: 20 };
 
 describe('lockMonitors', () => {
   it.each([

@@ -53,7 +53,8 @@ export function withParts(
 
 /** The parts without the values that later parts replace. */
 function withoutHidden(parts: readonly Part[]) {
-  const [keys, clients] = [new Set<string>(), new Set<string>()];
+  const keys = new Set<string>();
+  const clients = new Set<string>();
   const unseen = <Value>(record: Readonly<Record<string, Value>>, seen: Set<string>) =>
     Object.fromEntries(
       Object.entries(record).filter(([name]) => !seen.has(name) && seen.add(name)),

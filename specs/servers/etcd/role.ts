@@ -390,11 +390,9 @@ function withLeaseTerms(chart: typeof server, options: LeaseOptions): typeof ser
       to,
       ...(call !== undefined && { call }),
     }));
-  const [start, stop, end] = [
-    withEvent('startTimer'),
-    withEvent('stopTimer'),
-    withEvent('endLease'),
-  ];
+  const start = withEvent('startTimer');
+  const stop = withEvent('stopTimer');
+  const end = withEvent('endLease');
   type Ending = Step<EventObject & Lease & { readonly keptBy?: ProcessId }>;
   // The library learns of the expiry from the reply to its next keep-alive.
   const notifyKeeper = emit(({ event }: Ending) => ({ type: 'leaseExpired', to: event.keptBy }));

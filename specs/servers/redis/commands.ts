@@ -270,7 +270,8 @@ function slice(keys: Keyspace, key: string, start: string, stop: string): readon
 }
 
 function removeItems(keys: Keyspace, key: string, given: string, value: string): number {
-  const [list, count] = [keys.list(key), Number(given)];
+  const list = keys.list(key);
+  const count = Number(given);
   const equal = [...list.keys()].filter((index) => list[index] === value);
   const removed = count > 0 ? equal.slice(0, count) : equal.slice(count);
   if (removed.length > 0)

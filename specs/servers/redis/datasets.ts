@@ -65,7 +65,8 @@ export function changeDatasets(
   changes: Partial<RedisContext>,
   restarted: readonly string[] = [],
 ): void {
-  const [was, is] = [expiriesIn(context), expiriesIn({ ...context, ...changes })];
+  const was = expiriesIn(context);
+  const is = expiriesIn({ ...context, ...changes });
   enqueue.assign(changes);
   for (const timer of was.keys()) if (!is.has(timer)) enqueue.cancel(timer);
   for (const timer of restarted) {

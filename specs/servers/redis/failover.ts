@@ -98,7 +98,8 @@ export function replicationStimuli(
 }
 
 function lostWrites(primary: RedisDataset, replica: RedisDataset): Omit<RedisFailover, 'type'> {
-  const [own, copied] = [textsOf(primary), textsOf(replica)];
+  const own = textsOf(primary);
+  const copied = textsOf(replica);
   const keys = [...own.keys.keys(), ...copied.keys.keys()]
     .filter((key) => own.keys.get(key) !== copied.keys.get(key))
     .map((key) => [key, own.keys.has(key) ? 'write' : 'deletion'] as const);

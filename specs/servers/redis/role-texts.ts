@@ -62,7 +62,8 @@ function lockText(holder: Token | null): string {
 function keyTexts(before: Keys, after: Keys): readonly string[] {
   const textsIn = (data: Keys = {}) =>
     new Map(Object.entries(data).map(([key, { value }]) => [key, contentText(value)]));
-  const [was, is] = [textsIn(before), textsIn(after)];
+  const was = textsIn(before);
+  const is = textsIn(after);
   return [
     ...[...was.keys()].filter((key) => !is.has(key)).map((key) => `${key} deleted`),
     ...[...is].filter(([key, text]) => was.get(key) !== text).map((pair) => pair.join('=')),
@@ -70,7 +71,8 @@ function keyTexts(before: Keys, after: Keys): readonly string[] {
 }
 
 function replicaTexts(before: readonly RedisDataset[] = [], after: readonly RedisDataset[] = []) {
-  const [[was], [is]] = [before, after];
+  const [was] = before;
+  const [is] = after;
   // After a failover, the next replica is another one.
   if (was === undefined || is === undefined || before.length !== after.length) return [];
   const lock = lockText(was.key) === lockText(is.key) ? [] : [lockText(is.key)];

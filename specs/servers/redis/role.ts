@@ -197,7 +197,8 @@ function requestsFor(scripts: Readonly<Record<string, RedisScript>>) {
     ['string', 'number'].includes(typeof one),
   );
   const token = record({ client: scalar, attempt: optional(scalar) });
-  const [px, call] = [optional(shape.whole(1)), optional(shape.any)];
+  const px = optional(shape.whole(1));
+  const call = optional(shape.any);
   const ex = (seconds: unknown) =>
     `write px: ${1000 * Number(seconds)} in its place, in milliseconds.`;
   const evaluation = record({ call, keys: optional(redisWords), args: optional(redisWords) });

@@ -260,11 +260,9 @@ function statementsFor(columns: readonly string[] | undefined) {
   const readable = columns && ['id', ...columns];
   const condition = byColumn(readable, shape.either(cell, test));
   const where = optional(shape.either(condition, shape.list(condition)));
-  const [call, flag, fields] = [
-    optional(shape.any),
-    optional(shape.flag),
-    byColumn(columns, shape.any),
-  ];
+  const call = optional(shape.any);
+  const flag = optional(shape.flag);
+  const fields = byColumn(columns, shape.any);
   const targeted = (inner: Shape) =>
     shape.refined(inner, (given: Partial<DeleteRow>) =>
       (given.row ?? given.where) === undefined

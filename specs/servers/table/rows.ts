@@ -155,7 +155,9 @@ function resultsOf(
         sample,
         typeof sample === 'number' ? unquoted(operand) : operand,
       );
-      const [eq, lt, gt] = [order === 0, order < 0, order > 0];
+      const eq = order === 0;
+      const lt = order < 0;
+      const gt = order > 0;
       return cell !== null && { eq, ne: !eq, lt, lte: !gt, gt, gte: !lt }[name];
     });
   });

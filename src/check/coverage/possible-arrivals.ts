@@ -9,7 +9,9 @@ import { FaultlineError } from '../../base/errors.ts';
 import type { ArrivalWhileUp } from './obsolete-condition.ts';
 
 /** The limits for one process, and the memory for all. Reaching them takes a few seconds. */
-const [localsMax, pairsMax, bytesMax] = [10_000, 200_000, 2 ** 25];
+const localsMax = 10_000;
+const pairsMax = 200_000;
+const bytesMax = 2 ** 25;
 
 /** What is known about one process so far. */
 interface Receiver {
@@ -64,7 +66,8 @@ function addLocals(
 ): void {
   const { index, live, tried } = receiver;
   const { messages } = stateSlots.messageTable;
-  const [ownMoves, effects] = [new ProcessMoves(steps), new ObsoleteMessages(stateSlots)];
+  const ownMoves = new ProcessMoves(steps);
+  const effects = new ObsoleteMessages(stateSlots);
   // The map grows during the loop.
   for (const [local, count] of tried) {
     if (isTooLarge(receiver)) return;

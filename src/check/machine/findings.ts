@@ -260,7 +260,8 @@ function resetRegions({ explored, machine }: FindingContext): readonly MachineFi
     const name = stateName(region);
     const moved = explored.moves.find(({ event, before, after }) => {
       const isInside = (leaf: string) => leaf.startsWith(`${name}.`);
-      const [from, to] = [before.filter(isInside), after.filter(isInside)];
+      const from = before.filter(isInside);
+      const to = after.filter(isInside);
       return event === type && from.length > 0 && to.length > 0 && from.join() !== to.join();
     });
     if (moved === undefined) return [];

@@ -214,7 +214,8 @@ function probe(
       ]),
       ...Object.fromEntries(
         keys.flatMap((key) => {
-          const [done, error] = [found('output', key), found('error', key)];
+          const done = found('output', key);
+          const error = found('error', key);
           if (done === undefined && error === undefined) return [];
           return [[key, { ...(done && { done }), ...(error && { error }) }]];
         }),

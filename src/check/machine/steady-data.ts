@@ -18,7 +18,8 @@ export function steadyValue(one: unknown, other: unknown, name = 'value'): unkno
   }
   if (!isObject(one) || !isObject(other)) return one;
   if (isCollection(one)) {
-    const [parts, others] = [membersOf(one), membersOf(other)];
+    const parts = membersOf(one);
+    const others = membersOf(other);
     const result = parts.map((part, index) => steadyValue(part, others[index], 'id'));
     if (result.every((part, index) => Object.is(part, parts[index]))) return one;
     return collectionWith(one, () => result.shift());
@@ -34,7 +35,8 @@ type Fields = Readonly<Record<string, unknown>>;
 function withSteadyKeys(one: Fields, other: Fields): Fields {
   const newIn = (record: Fields, known: Fields) =>
     Object.keys(record).filter((key) => !Object.hasOwn(known, key));
-  const [own, others] = [newIn(one, other), newIn(other, one)];
+  const own = newIn(one, other);
+  const others = newIn(other, one);
   const isPlain = Object.getPrototypeOf(one) === Object.prototype;
   if (!isPlain || own.length === 0 || own.length !== others.length) return one;
   const keys = new Map(

@@ -75,11 +75,10 @@ export function* firstDifference(
   { copiesMax, runs }: ComparedBounds = {},
 ): Pausable<Difference | 'same' | 'cut off'> {
   const texts = new Map<string, number>();
-  const [original, mutant] = [
-    new Side(originalSystem, texts, copiesMax),
-    new Side(mutantSystem, texts, copiesMax),
-  ];
-  const [starts, mutantStarts] = [initialStates(originalSystem), initialStates(mutantSystem)];
+  const original = new Side(originalSystem, texts, copiesMax);
+  const mutant = new Side(mutantSystem, texts, copiesMax);
+  const starts = initialStates(originalSystem);
+  const mutantStarts = initialStates(mutantSystem);
   const isCounted = (step: JointStep) =>
     runs !== undefined && countsToward(runs.counts, (step.original ?? step.mutant)!.action.kind);
   const { goal, isCutOff } = yield* searchGraph<StatePair>({
@@ -151,7 +150,8 @@ function* reachableLooks(
 
 /** Pairs each step of one system with the same step of the other, if it has one. */
 function jointSteps(original: Side, mutant: Side, pair: StatePair): readonly JointStep[] {
-  const [own, other] = [original.stepsFrom(pair.original), mutant.stepsFrom(pair.mutant)];
+  const own = original.stepsFrom(pair.original);
+  const other = mutant.stepsFrom(pair.mutant);
   const unpaired = new Set([...other].flatMap(([id, step]) => (own.has(id) ? [] : [step])));
   const steps = [...own].map(([id, step]): JointStep => {
     const twin =

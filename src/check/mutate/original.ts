@@ -258,10 +258,12 @@ export class Original {
     model: Model,
     name: string,
   ): Pausable<{ outcome: CheckOutcome; isOutgrown: boolean }, StatesFound> {
-    const [limits, workMax] = [this.#limits, this.#workMax];
+    const limits = this.#limits;
+    const workMax = this.#workMax;
     const { bound } = this.result;
     const meters = new WeakMap<StateSlots, DataMeter>();
-    let [current, hasOutgrown] = [undefined as StateSlots | undefined, false];
+    let current = undefined as StateSlots | undefined;
+    let hasOutgrown = false;
     const isOutgrown = (tables: StateSlots) => {
       const meter = getOrMake(meters, (current = tables), () => new DataMeter(this.#largest));
       const isOver = meter.measure(tables).excess > excessPerState * limits.statesMax;

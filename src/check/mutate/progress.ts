@@ -50,7 +50,8 @@ export function* progressOf(
   { texts, statesMax, copiesMax, within }: ProgressOptions,
 ): Pausable<ChartProgress | undefined> {
   const side = new Side(system, texts, copiesMax);
-  const [steps, measured] = [new Set<string>(), new Set<string>()];
+  const steps = new Set<string>();
+  const measured = new Set<string>();
   const milestones = new Map<string, Milestone>();
   const { stateSlots } = system;
   const measure = (slots: Int32Array) => {

@@ -106,7 +106,8 @@ function hasLookedForBugs({ variant: { ledger }, standing: { ownWork = 0 } }: Ac
 
 /** Whether the bound on runs is as high as it will get. A test's timeout has no say, because a lower bound could hide a bug. */
 function hasFinalBound({ variant, standing }: Account): boolean {
-  const [{ ledger, open }, { completed, ownWork: work = 0 }] = [variant, standing];
+  const { ledger, open } = variant;
+  const { completed, ownWork: work = 0 } = standing;
   const hasOther = ledger.passingScopes !== undefined;
   if (completed === undefined) return work >= raisingWork[hasOther ? 'ample' : 'short'];
   if (ledger.fact('hasOnlyLivelocks') === true && work >= raisingWork.passing) return true;
@@ -159,7 +160,8 @@ export const climbAttempt: Attempt = {
   proves: 'nothing',
   decides: () => true,
   dueOn: (ledger, own) => {
-    const [{ model, options }, last] = [ledger, own.at(-1)?.variant];
+    const { model, options } = ledger;
+    const last = own.at(-1)?.variant;
     const readsClock = ledger.readsClock;
     if (isOver(ledger) || (last && hasClocks(last.model) >= readsClock)) return [];
     const mayClimb = readsClock ? options.eventsMax === undefined : mayShare(ledger.ticks);
@@ -232,7 +234,8 @@ function isReporting(ledger: CheckLedger): boolean {
 
 /** Whether the best result to expect ends at budgets, a bound on runs or a horizon that Faultline has chosen. */
 function hasChosenLimit(ledger: CheckLedger): boolean {
-  const [{ eventsMax, depthMax, mutant }, aged] = [ledger.options, ledger.last('aging')];
+  const { eventsMax, depthMax, mutant } = ledger.options;
+  const aged = ledger.last('aging');
   if ((eventsMax ?? depthMax ?? mutant ?? ledger.settings.hasChosenBudgets) !== undefined)
     return false;
   if (passesInBudgets(ledger)) return true;
@@ -290,7 +293,8 @@ export const walksAttempt: Attempt = {
 export const longWalksAttempt: Attempt = {
   ...walksAttempt,
   dueOn: (ledger, own) => {
-    const [{ model, reached, options }, ticks] = [ledger, ledger.ticks];
+    const { model, reached, options } = ledger;
+    const ticks = ledger.ticks;
     if (own.length > 0 || !outlastsHorizon(ledger) || options.mutant !== undefined) return [];
     if (!ticks.first || !mayShare(ticks) || ledger.hasLeader || ledger.isFinal) return [];
     const horizon = Math.min(Math.ceil(horizonFor(model, reached.longestWait!.ticks)), horizonMax);

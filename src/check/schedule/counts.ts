@@ -58,7 +58,8 @@ export function outcomeOf(ledger: CheckLedger): CheckOutcome {
   const found = judged(ledger, counted);
   const { entries, properties, verdict, grounds } = found;
   const own = outcomeOn(ledger, counted, found);
-  const [{ hasGivenUp, ...main }, ending] = [own, endingOf(ledger, own, found)];
+  const { hasGivenUp, ...main } = own;
+  const ending = endingOf(ledger, own, found);
   const isTimeUp = ending === 'interrupted' && ledger.options.signal?.aborted !== true;
   const hasClimbed = ofKind(entries, 'fact').some(({ fact }) => fact.kind === 'climbed');
   const isBeyond = hasClimbed && verdict !== 'violated' && ledger.options.eventsMax === undefined;
@@ -152,11 +153,13 @@ function restsOnBudgets(ledger: CheckLedger, { grounds, verdict }: Judged): bool
 /** The variant whose counts the check reports: the first one that agrees with the verdict. */
 function countedVariant(ledger: CheckLedger, found: Judged): Variant {
   if (restsOnBudgets(ledger, found)) return ledger.last('budgets')!;
-  const [best, zones] = [bestInTicks(ledger, found), ledger.last('zones')];
+  const best = bestInTicks(ledger, found);
+  const zones = ledger.last('zones');
   if (zones === undefined || mainOf(zones) === undefined) return best!;
   if (best === undefined) return zones;
   if (ledger.hasAllStates || ledger.options.ignored === 'error') return best;
-  const [{ verdict, grounds, entries }, aged] = [found, ledger.last('aging')];
+  const { verdict, grounds, entries } = found;
+  const aged = ledger.last('aging');
   const violated = [best, zones].find(({ isViolated }) => isViolated);
   if (verdict === 'violated' && violated) return violated;
   // The check reports the counts in ticks even after a proof by zones, if the search in ticks has visited all states.
@@ -169,7 +172,8 @@ function countedVariant(ledger: CheckLedger, found: Judged): Variant {
 }
 
 function bestInTicks(ledger: CheckLedger, { verdict, grounds }: Judged): Variant | undefined {
-  const [ticks, aged] = [ledger.ticks, ledger.last('aging')];
+  const ticks = ledger.ticks;
+  const aged = ledger.last('aging');
   const decided = (one?: Variant) => (one?.isDecided ? one : undefined);
   const lastOf = (direction: Parameters<typeof rungsOf>[1]) =>
     rungsOf(ledger, direction).findLast(decided);
@@ -228,7 +232,8 @@ function withDeadlocksOf(covered: CheckOutcome, other: CheckOutcome): CheckOutco
 
 /** The outcome of all searches of a variant together. */
 function outcomeOn(ledger: CheckLedger, variant: Variant, { grounds }: Judged): CheckOutcome {
-  const [main, accounts] = [mainOf(variant)!, variant.accounts];
+  const main = mainOf(variant)!;
+  const accounts = variant.accounts;
   if (variant.timing === 'zones') return main;
   if (variant.timing === 'budgets') return withChosenBound(ledger, [], main);
   // A single search keeps its limit as its ending, even if it has found a cycle afterward.
@@ -357,7 +362,8 @@ function doubtsOf(ledger: CheckLedger, counted: Variant, main: CheckOutcome, fou
         (one) => one.name === entry.property && one.trace && one.verdict === 'violated',
       ),
   )?.from!.variant.model.time.tick;
-  const [wrong, { tick: tickMs = 1 }] = [wrongProofsIn(entries), ledger.model.time];
+  const wrong = wrongProofsIn(entries);
+  const { tick: tickMs = 1 } = ledger.model.time;
   const isOpen = verdict === 'unknown' && counted.timing !== 'budgets';
   const undecided = isOpen && undecidedDoubt(ledger, main, ofLimits.length > 0);
   return [
@@ -463,7 +469,8 @@ function agingOf(ledger: CheckLedger, counted: Variant, found: Judged): { aging?
 
 /** Why aging hasn't decided a model for all time, as a clause. */
 function whyNotAged(ledger: CheckLedger, aged: Variant): string | undefined {
-  const [growth, { limit }] = [ledger.fact('growth'), aged];
+  const growth = ledger.fact('growth');
+  const { limit } = aged;
   const open = ofKind(aged.scopes, 'undecided').find(({ within }) => within.copies);
   if (aged.why !== undefined) return aged.why;
   if (limit !== undefined && !aged.isOver)

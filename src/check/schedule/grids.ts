@@ -92,7 +92,8 @@ function workMax({ hasZones, options }: CheckLedger, direction: Direction): numb
 
 /** Whether the search of a rung is still within its budget of work. */
 export function hasWorkLeft(rung: Variant): boolean {
-  const [{ ledger }, direction] = [rung, rung.timing as Direction];
+  const { ledger } = rung;
+  const direction = rung.timing as Direction;
   const hinting = ledger.variants.find(({ tellsHalfTicks }) => tellsHalfTicks);
   if (hinting === undefined || rung !== rungsOf(ledger, 'finer grid')[0])
     return costOf(ledger, direction) < workMax(ledger, direction);
@@ -114,7 +115,8 @@ function mayGoOn(ledger: CheckLedger, direction: Direction): boolean {
 }
 
 function finerModel(ledger: CheckLedger, names: readonly string[]): Model | undefined {
-  const [aged, ticks] = [ledger.last('aging'), ledger.ticks];
+  const aged = ledger.last('aging');
+  const ticks = ledger.ticks;
   const coarsest =
     [aged, ticks].find((one) => one?.isDecided) ?? [aged ?? ticks].find((one) => one.isOver);
   if (coarsest === undefined || ledger.model.time.horizon !== undefined) return undefined;
@@ -138,7 +140,8 @@ function readsTicks({ model, knownSteps }: SearchOutcome): boolean {
 }
 
 function longerModel(ledger: CheckLedger, names: readonly string[]): Model | undefined {
-  const [aged, ticks] = [ledger.last('aging'), ledger.ticks];
+  const aged = ledger.last('aging');
+  const ticks = ledger.ticks;
   const last = rungsOf(ledger, 'longer grid').at(-1) ?? (ticks.isDecided ? ticks : aged);
   if (aged === undefined || !needsMoreTime(ledger, last)) return undefined;
   const horizon = 2 * (last!.model.time.horizon ?? ticks.model.time.horizon!);
@@ -149,7 +152,8 @@ function longerModel(ledger: CheckLedger, names: readonly string[]): Model | und
 function olderModel(ledger: CheckLedger, names: readonly string[]): Model | undefined {
   const last = rungsOf(ledger, 'older grid').at(-1) ?? ledger.last('aging');
   if (!needsMoreTime(ledger, last)) return undefined;
-  const [ages, { tick = 1, horizon }] = [last!.model.clocks!.ages!, ledger.ticks.model.time];
+  const ages = last!.model.clocks!.ages!;
+  const { tick = 1, horizon } = ledger.ticks.model.time;
   const exactAgeMs = 2 * Math.max(ages.exactAgeMs, horizon! * tick);
   if (exactAgeMs > horizonMax * tick) return undefined;
   return { ...askingOnly(ledger.model, names), clocks: { ages: { ...ages, exactAgeMs } } };

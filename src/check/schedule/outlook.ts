@@ -253,7 +253,8 @@ function isVast(ledger: CheckLedger): boolean {
 }
 
 function budgetOfAging(variant: Variant): number {
-  const [{ ledger, running }, growth] = [variant, growthIn(variant)];
+  const { ledger, running } = variant;
+  const growth = growthIn(variant);
   const { agesFirst, search, eventsMax } = ledger.options;
   if (growth && (!growth.isOfMessages || running.length === 1)) return 0;
   if (agesFirst && (search === 'breadth-first' || eventsMax !== undefined)) return Infinity;
@@ -261,7 +262,8 @@ function budgetOfAging(variant: Variant): number {
 }
 
 function budgetOfHorizon(variant: Variant): number {
-  const [{ ledger }, growth] = [variant, growthIn(variant)];
+  const { ledger } = variant;
+  const growth = growthIn(variant);
   const { checkpoint, workers, statesMax } = ledger.options;
   // These options only matter if the search up to the horizon goes on.
   if (ledger.last('aging')?.isDecided === true)

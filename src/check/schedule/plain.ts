@@ -71,7 +71,8 @@ const patienceBytes = 2 ** 29;
 
 /** Whether the search up to the default horizon has to wait, because aging has just begun or gives the result. */
 function waitsForAging(ledger: CheckLedger): boolean {
-  const [{ agesFirst, eventsMax, timeUsed }, aged] = [ledger.options, ledger.last('aging')];
+  const { agesFirst, eventsMax, timeUsed } = ledger.options;
+  const aged = ledger.last('aging');
   if (!ledger.readsClock || aged?.why !== undefined) return false;
   if (aged?.first === undefined) return !ledger.isFinal;
   if (eventsMax !== undefined || (agesFirst === true && ledger.isAged)) return true;
@@ -112,7 +113,8 @@ function mayStopBeforeError(own: Account, error: FaultlineError): boolean {
 
 /** {@link goesOnForCounts} for a model with clocks, once other searches have decided it. */
 function goesOnWithClocks(own: Account): boolean {
-  const [{ variant, work }, { ledger, isTicks }] = [own, own.variant];
+  const { variant, work } = own;
+  const { ledger, isTicks } = own.variant;
   const { agesFirst, endsAtProof } = ledger.options;
   if (agesFirst) return !isTicks && needsShorterTrace(own);
   const isEndless = ledger.fact('hasCounters') === true || ledger.reached.waitsLong;
@@ -133,7 +135,8 @@ function mayBeFinite({ variant }: Account): boolean {
 
 /** Whether the climb still follows a rising value that may stop, either at a constant of the code or soon. */
 export function mayHaveCeiling(ledger: CheckLedger): boolean {
-  const [risen, isRising] = [ledger.fact('risen'), ledger.fact('isRising') === true];
+  const risen = ledger.fact('risen');
+  const isRising = ledger.fact('isRising') === true;
   if (!isRising && ledger.fact('followsGrowth') !== true) return false;
   // A number that rises in large steps may end beyond its limit.
   if (Math.abs(risen?.most ?? Infinity) <= 2 * (ledger.fact('ceiling') ?? 0)) return true;
@@ -155,8 +158,10 @@ function needsShorterTrace(own: Account): boolean {
 }
 
 function mayEndAsAsked(own: Account): boolean {
-  const [{ variant, work, progress }, factor] = [own, growthToViolation(own)];
-  const [{ ledger }, growth] = [variant, growthIn(variant)];
+  const { variant, work, progress } = own;
+  const factor = growthToViolation(own);
+  const { ledger } = variant;
+  const growth = growthIn(variant);
   const isTooLarge =
     factor === undefined ? seemsTooLarge(own) : (growth ?? own.standing.hasRepeats);
   if (isLate(own, giveUpShare) || (isTooLarge && progress.bytes > patienceBytes)) return false;

@@ -56,7 +56,8 @@ export function addTraces(account: Account, search: SlicedSearch): void {
 export function addOutcome(account: Account, found: SearchOutcome): void {
   const { variant, attempt, name } = account;
   const outcome = outcomeInRealTime(variant.model, found);
-  const [open, scopes] = [variant.open, variant.scopes];
+  const open = variant.open;
+  const scopes = variant.scopes;
   const isAlone = variant.accounts.length === 1;
   const counts = (entry: LedgerEntry) => {
     if (entry.kind === 'no run')

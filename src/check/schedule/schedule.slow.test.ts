@@ -135,7 +135,8 @@ describe('Inferred obsolete messages', () => {
 
 describe('Searches that take turns', () => {
   it('give the result of the plain search for a small model', () => {
-    const [auto, plain] = [checkSync(workers(3, 4), { search: 'auto' }), checkSync(workers(3, 4))];
+    const auto = checkSync(workers(3, 4), { search: 'auto' });
+    const plain = checkSync(workers(3, 4));
     const { model: _model, properties: _properties, ...counts } = plain;
     expect(auto).toMatchObject(counts);
     expect(auto.searches).toBeUndefined();

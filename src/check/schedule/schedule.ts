@@ -132,7 +132,8 @@ export class Scheduler {
 
   *#loadTable(): Waiting<void> {
     if (this.#isLoaded) return;
-    const [[first], rows] = [this.#table, yield* wait(this.ledger.settings.attempts())];
+    const [first] = this.#table;
+    const rows = yield* wait(this.ledger.settings.attempts());
     this.#table = rows.map((row) => (row === plainAttempt ? first! : row));
     this.#isLoaded = true;
     this.ledger.attempts = rows;
@@ -251,7 +252,8 @@ export class Scheduler {
   }
 
   *#takeTurn(account: Account): Waiting<void> {
-    const [{ ledger }, { work: workBefore }] = [this, account];
+    const { ledger } = this;
+    const { work: workBefore } = account;
     const search = this.#searchOf(account);
     if (search === undefined) return;
     const { isOutgrown, scale = 1 } = ledger.settings;
@@ -287,7 +289,8 @@ export class Scheduler {
   }
 
   #noteStanding(account: Account, search: SlicedSearch): void {
-    const [{ tables }, { model, reached }] = [search, this.ledger];
+    const { tables } = search;
+    const { model, reached } = this.ledger;
     account.standing = search.standing();
     account.progress = search.progress();
     // A search that has wrongly dropped a message as obsolete has tried deliveries that may be impossible.
@@ -296,7 +299,8 @@ export class Scheduler {
   }
 
   #charge(account: Account, work: number): void {
-    const [running, credits] = [this.#running, this.#credits];
+    const running = this.#running;
+    const credits = this.#credits;
     const total = running.reduce((sum, { claim }) => sum + claim!.share, 0);
     if (total === 0 || account.state !== 'running') return;
     for (const one of running) {
@@ -307,7 +311,8 @@ export class Scheduler {
 
   /** Tells the caller the progress, lets other tasks run, and notes whether the caller stops the check. */
   *#pause(account: Account, search: SlicedSearch): Waiting<void> {
-    const [{ ledger }, { name, variant }] = [this, account];
+    const { ledger } = this;
+    const { name, variant } = account;
     const { pause, isShortOfMemory, isOutOfTime, reportsWholeSlices } = ledger.options;
     const onProgress =
       reportsWholeSlices && search.isInSlice ? undefined : ledger.options.onProgress;
@@ -336,7 +341,8 @@ export class Scheduler {
     const deepest = (onGrowth ?? onLargest) && deepestOf(variant.running);
     const run = deepest && this.#searches.get(deepest)?.run;
     if (run === undefined) return;
-    const [{ stateSlots }, { store, ending }] = [run.system, run.search];
+    const { stateSlots } = run.system;
+    const { store, ending } = run.search;
     if ((ending ?? this.ledger.fact('growth')) === undefined)
       onLargest?.(() => largestParts(stateSlots));
     if (store.count < this.#growthAt) return;
@@ -381,7 +387,8 @@ export class Scheduler {
   }
 
   #fail(account: Account, error: unknown): void {
-    const [{ ledger }, { variant }] = [this, account];
+    const { ledger } = this;
+    const { variant } = account;
     this.#leave(account, 'left');
     const variants = variantsAfter(account, error);
     for (const one of variants ?? []) this.#addVariant(one);

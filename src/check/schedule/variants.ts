@@ -81,7 +81,8 @@ function clocksFor(
  * times with a threshold that aging hasn't tested.
  */
 export function agedVariant(ledger: CheckLedger): Variant | undefined {
-  const [{ model }, aged] = [ledger, ledger.last('aging')];
+  const { model } = ledger;
+  const aged = ledger.last('aging');
   if (!ledger.readsClock) return undefined;
   if (aged === undefined) return furtherVariant(ledger, 'aging', firstAgedModel(model));
   if ((aged.why ?? ledger.stop) !== undefined || ledger.hasLeader || ledger.isFinal) return aged;
@@ -109,7 +110,8 @@ function variantsAfterErrorInTicks(
 ): readonly Variant[] | undefined {
   const { variant } = account;
   const { model, timing, ledger } = variant;
-  const [asked, ticks] = [horizonAskedBy(error), ledger.ticks];
+  const asked = horizonAskedBy(error);
+  const ticks = ledger.ticks;
   const longer = (horizon = 0) =>
     horizon > (ticks.model.time.horizon ?? 0) ? [withHorizon(ledger, horizon, ticks)] : [];
   // The moments between two ticks may need a clock, a delay or a number of initial states that a grid doesn't have.

@@ -42,7 +42,8 @@ const zoneAttempt: Attempt = {
   start: ({ model, ledger }) => {
     if (scriptsOfFunctions() === undefined) return 'it needs the inspector of Node';
     const { statesMax, bytesMax } = ledger.options;
-    const [isHeldBack, learns] = [hasOwnBound(ledger), ledger.readsClock];
+    const isHeldBack = hasOwnBound(ledger);
+    const learns = ledger.readsClock;
     const isAlone = () => ledger.oddDelay !== undefined;
     return new ZoneSearch(model, {
       statesMax,

@@ -153,7 +153,9 @@ const remindEveryMs = 60_000;
 
 /** Tells the user now and then what the job waits for. */
 function remind(link: ClusterLink, say: (text: string) => void): NodeJS.Timeout {
-  let [before, said, saidMs] = ['', '', 0];
+  let before = '';
+  let said = '';
+  let saidMs = 0;
   const look = async () => {
     const vacant = await link.vacantShards();
     const text = waitingText(vacant, link.shardCount);

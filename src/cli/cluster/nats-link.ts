@@ -39,7 +39,8 @@ export interface ClusterLink extends ShardLink {
 }
 
 /** The codes of errors of JetStream. */
-const [streamNotFound, wrongLastSequence] = [10_059, 10_071];
+const streamNotFound = 10_059;
+const wrongLastSequence = 10_071;
 /** The number of unconfirmed messages at which the search waits. */
 const unsentMax = 64;
 /** The number of messages to read ahead. */

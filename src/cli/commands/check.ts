@@ -113,7 +113,9 @@ async function setUpSearch({ given, found, protocol, output }: CheckRequest): Pr
 async function checkAndSave(request: CheckRequest, { chosen, options, cluster }: SearchSetup) {
   const { found, protocol, output } = request;
   const elapsedSeconds = startTimer();
-  let [seconds, isPrinted, saving] = [0, true, Promise.resolve()];
+  let seconds = 0;
+  let isPrinted = true;
+  let saving = Promise.resolve();
   const search: Search = async (model) => {
     if (cluster === undefined)
       return searchUnlessTold(request, model, options, (own) => searchVisibly(model, own, chosen));

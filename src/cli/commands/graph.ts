@@ -91,7 +91,8 @@ async function graphDrawing(
   protocol: Protocol,
   format: string,
 ): Promise<GraphDrawing> {
-  const [view, file] = [given.options.view, given.options.trace];
+  const view = given.options.view;
+  const file = given.options.trace;
   const only = view !== undefined ? '--view' : '--trace';
   if (format !== 'svg' && (view ?? file) !== undefined) {
     throw new FaultlineError(

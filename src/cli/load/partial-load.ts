@@ -26,7 +26,8 @@ export function withEachStatementTried(code: string): string {
     // It then loads completely or not at all, and Node.js reports any error.
     return code;
   }
-  let [tried, at] = ['', 0];
+  let tried = '';
+  let at = 0;
   for (const statement of program.body) {
     tried += code.slice(at, statement.start);
     tried += triedStatement(statement, code.slice(statement.start, statement.end));

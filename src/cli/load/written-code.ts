@@ -50,7 +50,8 @@ export function writtenPlacesIn({ code, sourceMap }: Bundle, folder: string): Fi
     if (nearest === undefined) return undefined;
     payload ??= JSON.parse(sourceMap) as SourceMapPayload;
     map ??= new SourceMap(payload);
-    const [line, start] = [nearest.length - 1, nearest.at(-1)!];
+    const line = nearest.length - 1;
+    const start = nearest.at(-1)!;
     const found = map.findEntry(line, start.length) as Partial<SourceMapping>;
     // The call that keeps the name of a function has the same place as the function.
     const isHere = /^(?:\/\*.*\*\/ )?(?:__name\d*\()?$/.test(start.slice(found.generatedColumn));

@@ -95,7 +95,8 @@ function originOf({ file, access, name, spec }: ProjectMachine, folder: string) 
 
 /** Names for the page of a machine, from the shortest to the most exact. */
 function namesById({ title, name, file }: FoundMachine): readonly string[] {
-  const [own, around] = [basename(file, extname(file)), basename(dirname(file))];
+  const own = basename(file, extname(file));
+  const around = basename(dirname(file));
   const choices = [[title], [title, name], [own, title], [around, title], [around, own, title]];
   return choices.map(
     (words) =>

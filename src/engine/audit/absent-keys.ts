@@ -90,9 +90,11 @@ interface KeysBeside {
 
 /** Looks for the last key of a path in some values. Undefined as soon as one of them has it. */
 export function keysBeside(values: Iterable<unknown>, path: KeyPath): KeysBeside | undefined {
-  const [place, name] = [path.slice(0, -1), path.at(-1)!];
+  const place = path.slice(0, -1);
+  const name = path.at(-1)!;
   const known = new Set<string>();
-  let [fewest, areOfMap] = [Infinity, false];
+  let fewest = Infinity;
+  let areOfMap = false;
   for (const value of values) {
     for (const record of recordsAt(value, place)) {
       const isEntry = record instanceof Map && name !== 'length';

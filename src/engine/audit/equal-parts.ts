@@ -6,7 +6,8 @@ import { isConstant, noteOf } from '../../protocol/values/notes.ts';
 import type { FoundContext } from './found-values.ts';
 
 /** The number of runs of each property that are repeated, and the number of forms of each merged state. */
-const [runsMax, formsMax] = [100, 3];
+const runsMax = 100;
+const formsMax = 3;
 
 /**
  * Finds the properties that compare two equal objects of one context by identity. For a property these are one object, but

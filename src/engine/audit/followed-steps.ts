@@ -56,7 +56,8 @@ function follow(model: Model, index: number, table: ChartTable): readonly Retake
   ).map((input) => ({ from: undefined, trigger: { kind: 'start', input }, to: first }));
   for (const { from, trigger, to } of waiting) {
     const called = call(from, trigger);
-    const [{ result }, next] = [called, called.step?.next];
+    const { result } = called;
+    const next = called.step?.next;
     const then: RetakenStep[] = [];
     to.push({
       owner,

@@ -117,7 +117,8 @@ export class PropertyKeys {
     const found = new Map<string | null, AbsentName>();
     for (const wanted of this.#wanted.values()) {
       const { path, of, known } = wanted;
-      const [place, name] = [path.slice(0, -1), path.at(-1)!];
+      const place = path.slice(0, -1);
+      const name = path.at(-1)!;
       if (found.has(name)) continue;
       const isRequired = wanted.isRequired || this.#isUnknownField(wanted);
       const meant = isRequired ? closestName(name, [...known]) : this.#meant(name, [...known]);

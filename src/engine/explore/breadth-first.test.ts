@@ -81,7 +81,8 @@ function outcome(search: BreadthFirst) {
 const jugs = {
   starts: [0],
   next: (state: number): readonly number[] => {
-    const [big, small] = [Math.floor(state / 6), state % 6];
+    const big = Math.floor(state / 6);
+    const small = state % 6;
     const toBig = Math.min(small, 5 - big);
     const toSmall = Math.min(big, 3 - small);
     return [
@@ -505,7 +506,8 @@ describe('RecentStates', () => {
   });
 
   it('forgets a state when another has the same low hash bits', () => {
-    const [state, twin] = [3, 3 + 2 ** 16];
+    const state = 3;
+    const twin = 3 + 2 ** 16;
     expect(filtered(recentStates(), [state, twin, twin, state]).states).toEqual([
       state,
       twin,

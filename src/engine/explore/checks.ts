@@ -132,11 +132,13 @@ export class Checker {
     };
     for (let index = 0; index < store.count; index += 1) {
       if (pausesAfter(index)) yield;
-      const [words, offset] = [store.segmentOf(index), store.offsetOf(index)];
+      const words = store.segmentOf(index);
+      const offset = store.offsetOf(index);
       this.find('state', words, offset).forEach(note);
       const parent = store.parentOf(index);
       if (parent < 0) continue;
-      const [before, start] = [store.segmentOf(parent), store.offsetOf(parent)];
+      const before = store.segmentOf(parent);
+      const start = store.offsetOf(parent);
       this.find('step', before, start, words, offset).forEach(note);
     }
   }

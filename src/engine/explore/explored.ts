@@ -31,7 +31,8 @@ export function* expandedAgain(
   const slots = new Int32Array(store.layout.slotCount);
   const steps = new Successors(system.memory);
   for (const state of states) {
-    const [words, offset] = [store.segmentOf(state), store.offsetOf(state)];
+    const words = store.segmentOf(state);
+    const offset = store.offsetOf(state);
     steps.clear();
     system.expand(words, offset, steps);
     system.represent?.(steps, 0);

@@ -12,7 +12,8 @@ describe('A map of pairs', () => {
   it('behaves like a Map', () => {
     fc.assert(
       fc.property(fc.array(pair, { maxLength: 60 }), fc.array(pair), (present, others) => {
-        const [table, map] = [new PairMap(), new Map<string, number>()];
+        const table = new PairMap();
+        const map = new Map<string, number>();
         for (const { first, second, to } of present) {
           table.set(first, second, to);
           map.set(`${first} ${second}`, to);

@@ -118,7 +118,8 @@ export class SearchRounds {
       try {
         const isDeadlocked = this.#expander.expand(state);
         if (this.#expander.isOutgrown) return false;
-        const [words, offset] = [store.segmentOf(state), store.offsetOf(state)];
+        const words = store.segmentOf(state);
+        const offset = store.offsetOf(state);
         if (isDeadlocked) {
           this.#stuck += 1;
           if (this.#checks.find('deadlock', words, offset).length > 0) return false;

@@ -147,7 +147,8 @@ describe('The table', () => {
     const batches = fc.array(fc.array(fc.nat({ max: 300 }), { maxLength: 120 }));
     fc.assert(
       fc.property(batches, fc.constantFrom(...Object.values(hashes)), (all, hash) => {
-        const [whole, single] = [storeOf(4, hash), storeOf(4, hash)];
+        const whole = storeOf(4, hash);
+        const single = storeOf(4, hash);
         for (const batch of all) {
           whole.addAll(batch);
           for (const state of batch) single.isNew(state);

@@ -415,7 +415,9 @@ function repack(from: Int32Array, old: StateLayout, to: Int32Array, layout: Stat
   for (let done = wordCount; done < end; done *= 2)
     to.copyWithin(done, 0, Math.min(done, end - done));
   for (let slot = 0; slot < old.slotCount; slot += 1) {
-    const [oldShift, mask, shift] = [old.shiftOf[slot]!, old.maskOf[slot]!, layout.shiftOf[slot]!];
+    const oldShift = old.shiftOf[slot]!;
+    const mask = old.maskOf[slot]!;
+    const shift = layout.shiftOf[slot]!;
     for (
       let at = layout.wordOf[slot]!, source = old.wordOf[slot]!;
       at < end;

@@ -111,7 +111,8 @@ export class StoredChecks extends Checker {
     if (this.open.step.length === 0) return;
     const results = this.#steps?.address ?? 0;
     if (results !== 0 && store.areQuiet(state, sink, first, results)) return;
-    const [before, start] = [store.segmentOf(state), store.offsetOf(state)];
+    const before = store.segmentOf(state);
+    const start = store.offsetOf(state);
     const after = { sink, first, wordCount: store.layout.wordCount };
     this.findSteps(before, start, after, (found, offset) => {
       this.testCount += 1;

@@ -137,7 +137,8 @@ const regularExpression = /\/(?![/*])(?:\\.|\[(?:\\.|[^\]\\\n])*\]|[^/\\[\n])+\/
 /** Splits source code, and leaves out comments. A template and a regular expression count as strings. */
 function tokensOf(source: string): readonly Token[] {
   const tokens: Token[] = [];
-  let [isFirst, isSpaced] = [false, false];
+  let isFirst = false;
+  let isSpaced = false;
   for (let at = 0; at < source.length;) {
     pieces.lastIndex = regularExpression.lastIndex = at;
     // After a value, a slash divides.

@@ -386,6 +386,7 @@ export function dottedName(node: SyntaxNode): string | undefined {
   if (value.type === 'ThisExpression') return 'this';
   if (value.type === 'Identifier') return value.name;
   if (value.type !== 'MemberExpression') return undefined;
-  const [object, key] = [dottedName(value.object), keyOf(value)];
+  const object = dottedName(value.object);
+  const key = keyOf(value);
   return object === undefined || key === undefined ? undefined : `${object}.${key}`;
 }

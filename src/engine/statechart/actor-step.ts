@@ -495,7 +495,8 @@ function numbersOf(
     return form;
   };
   const visible = (nodes: readonly AnyStateNode[]) => {
-    const [entered, ascending] = [positionsOf(nodes), sortedPositionsOf(nodes)];
+    const entered = positionsOf(nodes);
+    const ascending = sortedPositionsOf(nodes);
     const isUsual = areSameItems(entered, ascending);
     return isUsual || omitsEntryOrder({ chart: nodes[0]!.machine, policy }) ? ascending : entered;
   };

@@ -405,7 +405,8 @@ function requireSame(place: Place, first: LocalStep, second: LocalStep): void {
   const isSame = text(first) === text(second) && first.taken === second.taken;
   if (isSame && first.next.form === second.next.form) return;
   const logicOf = ({ next }: LocalStep) => next.actors?.actors.map((actor) => actor.logic) ?? [];
-  const [known, again] = [logicOf(first), logicOf(second)];
+  const known = logicOf(first);
+  const again = logicOf(second);
   if (known.length === again.length && known.some((logic, index) => logic !== again[index])) {
     throw new FaultlineError(
       'FL208',

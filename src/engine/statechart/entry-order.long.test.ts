@@ -89,7 +89,8 @@ const transition: fc.Arbitrary<RandomTransition> = fc.record({
 
 describe('ignoresEntryOrder', () => {
   it('is true only for charts that react in the same way, whatever the order', () => {
-    let [ignoring, sensitive] = [0, 0];
+    let ignoring = 0;
+    let sensitive = 0;
     fc.assert(
       fc.property(
         fc.array(transition, { maxLength: 5 }),

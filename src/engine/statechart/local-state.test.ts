@@ -31,7 +31,8 @@ describe('a local state', () => {
       type: 'parallel',
       states: { left: racer('left'), right: racer('right') },
     });
-    const [leftFirst, rightFirst] = [after(chart, 'left', 'right'), after(chart, 'right', 'left')];
+    const leftFirst = after(chart, 'left', 'right');
+    const rightFirst = after(chart, 'right', 'left');
     expect(rightFirst.key).toBe(leftFirst.key);
     expect(rightFirst.form).not.toBe(leftFirst.form);
     const orderAfter = (...events: string[]): unknown =>
@@ -211,7 +212,8 @@ describe('a local state', () => {
       on: { more: { actions: more } },
     });
     // Each call uses a new stepper.
-    const [one, two] = [after(chart, 'more'), after(chart, 'more', 'more')];
+    const one = after(chart, 'more');
+    const two = after(chart, 'more', 'more');
     expect(two.key).not.toBe(one.key);
     expect(after(chart, 'more').key).toBe(one.key);
   });

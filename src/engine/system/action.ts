@@ -117,7 +117,8 @@ export function actionType(action: Action): string {
 /** A text that is the same for actions that differ only in their ids: see {@link eventShape}. */
 export function actionShape(action: Action): string {
   const data = 'message' in action ? action.message : 'event' in action ? action.event : action;
-  const [process, from] = ['process' in action && action.process, 'from' in action && action.from];
+  const process = 'process' in action && action.process;
+  const from = 'from' in action && action.from;
   return `${action.kind} ${process} ${from} ${eventShape(data)}`;
 }
 

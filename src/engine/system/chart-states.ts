@@ -25,7 +25,8 @@ const recentCount = 16;
 const objectBytes = 600;
 
 /** What the second integer of a pair in the lookup table says about the first. */
-const [isForm, isKey] = [0, 1];
+const isForm = 0;
+const isKey = 1;
 
 /** A snapshot without its context. */
 export type ChartPlaces = Pick<LocalState['snapshot'], 'value' | 'status' | 'matches' | 'hasTag'>;

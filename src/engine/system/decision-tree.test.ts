@@ -42,7 +42,8 @@ describe('A decision tree', () => {
             sumIsSmall([Int32Array.from(before), Int32Array.from(after)], () => undefined);
           const test = (before: readonly number[], after: readonly number[]) =>
             tree.test(packed(layout, before), 0, packed(layout, after), 0);
-          const [before, after] = [packed(layout, a), packed(layout, b)];
+          const before = packed(layout, a);
+          const after = packed(layout, b);
           for (let time = 0; time < many; time += 1) tree.test(before, 0, after, 0);
           for (const [from, to] of [...steps, ...steps]) {
             expect(test(from, to)).toBe(direct(from, to));

@@ -261,7 +261,8 @@ export class DecisionTree implements Questions {
     const groups = new Map<string, { side: 0 | 1; questions: number[] }>();
     const numberOfParts = new Map<ValueParts | undefined, number>([[undefined, 0]]);
     for (const asked of this.#asked) {
-      const [side, question] = [(asked & 1) as 0 | 1, asked >> 1];
+      const side = (asked & 1) as 0 | 1;
+      const question = asked >> 1;
       const parts = this.#parts[question];
       if (!numberOfParts.has(parts)) numberOfParts.set(parts, numberOfParts.size);
       const name = `${side} ${this.#slotOf[question]} ${numberOfParts.get(parts)}`;
@@ -347,7 +348,10 @@ export class DecisionTree implements Questions {
     states: readonly Int32Array[],
     passed: Set<number>,
   ): number | undefined {
-    let [first, node, last, answer] = [root, root, -1, 0];
+    let first = root;
+    let node = root;
+    let last = -1;
+    let answer = 0;
     const link = (target: number): number => {
       if (last < 0) first = target;
       else this.#setTarget(last, answer, target);
@@ -358,7 +362,8 @@ export class DecisionTree implements Questions {
       node = this.#target(node, given);
     };
     const followQuestion = (): void => {
-      const [question, side] = [this.#nodeQuestion[node]!, this.#nodeSide[node]!];
+      const question = this.#nodeQuestion[node]!;
+      const side = this.#nodeSide[node]!;
       passed.add(2 * question + side);
       follow(this.#answer(question, states[side]![this.#slotOf[question]!]!));
     };

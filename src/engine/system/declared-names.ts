@@ -73,7 +73,8 @@ export function timerTest(
   const known = knownTimers.get(model) ?? new Set<string>();
   if (!known.has(name)) {
     const use = 'A property asks for the timer';
-    const [namesIn, isMeant] = [timerNamesIn, isTimerCalled];
+    const namesIn = timerNamesIn;
+    const isMeant = isTimerCalled;
     requireKnownName(model, { name, use, code: 'FL301', namesIn, isMeant });
     knownTimers.set(model, known.add(name));
   }
@@ -144,7 +145,8 @@ export function requireRoleNames(model: Model, contextOf: (index: number) => obj
     });
     require(failures, `"failures" of "${role}" names the stimulus or timer`, {
       namesIn: (chart, name) => {
-        const [events, timers] = [eventsIn(chart, name), timerNamesIn(chart)];
+        const events = eventsIn(chart, name);
+        const timers = timerNamesIn(chart);
         const known = [...events.known, ...timers.known];
         return { known, mayGrow: events.mayGrow || timers.mayGrow };
       },

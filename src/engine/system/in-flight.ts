@@ -121,7 +121,8 @@ export function messageSlots(stateSlots: StateSlots): readonly MessageSlot[] {
   // Items of the same message are already sorted by due time, and sorting is stable.
   const messageAt = (item: number) => messageTable.message(messageTable.messageOf(item));
   const inOrder = (one: number, other: number): number => {
-    const [left, right] = [messageAt(one), messageAt(other)];
+    const left = messageAt(one);
+    const right = messageAt(other);
     return (
       left.from - right.from ||
       compareTexts(left.key, right.key) ||

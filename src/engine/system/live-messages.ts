@@ -26,7 +26,8 @@ export class LiveMessages {
 
   /** Notes that one state can follow another. */
   addStep(from: number, to: number): void {
-    const [before, after] = [this.#state(from), this.#state(to)];
+    const before = this.#state(from);
+    const after = this.#state(to);
     if (before === after || after.earlier.has(before)) return;
     after.earlier.add(before);
     spread(before, after.live);

@@ -100,7 +100,8 @@ describe('Inboxes', () => {
 
   it('merge copies of different ages only in a set', () => {
     const messageTable = new MessageTable([], 3);
-    const [late, soon] = [messageTable.itemOf(5), messageTable.tickLater(messageTable.itemOf(5))];
+    const late = messageTable.itemOf(5);
+    const soon = messageTable.tickLater(messageTable.itemOf(5));
     const kept = new Inboxes(false, messageTable);
     expect(kept.items(filled(kept, [late, soon]))).toEqual([soon, late]);
     const set = new Inboxes(true, messageTable);

@@ -43,11 +43,13 @@ export function piledUp(
   reader: string,
 ): readonly number[] {
   const { model, messageTable, queries } = stateSlots;
-  const [first, last] = [path[0]!, path.at(-1)!];
+  const first = path[0]!;
+  const last = path.at(-1)!;
   if (model.network.order !== 'unordered' || whyMessagesHinder(model) !== undefined) return [];
   if (controlKey(stateSlots, first) !== controlKey(stateSlots, last)) return [];
   const bags = path.map((slots) => copiesByMessage(stateSlots, slots));
-  const [before, after] = [bags[0]!, bags.at(-1)!];
+  const before = bags[0]!;
+  const after = bags.at(-1)!;
   if ([...before].some(([message, copies]) => copies > (after.get(message) ?? 0))) return [];
   const grown = [...after.keys()].filter((message) => after.get(message) !== before.get(message));
   const read = typesReadBy(queries.filter(({ name }) => name === reader));

@@ -392,7 +392,8 @@ interface Stage {
 }
 
 function stagesOf(step: LocalStep, before: Context, process: ProcessDeclaration): readonly Stage[] {
-  const [{ emissions, next }, { durable }] = [step, process];
+  const { emissions, next } = step;
+  const { durable } = process;
   const textOf = (context: Context) =>
     context === emptyDisk && durable.length > 0
       ? ''

@@ -153,7 +153,8 @@ describe('ProcessTable', () => {
     it('drifts', () => {
       const table = tableOf({ timeouts: 'timed' });
       const start = table.start(0).next;
-      const [fast, slow] = [table.timers.ticked(start, 2), table.timers.ticked(start, 0)];
+      const fast = table.timers.ticked(start, 2);
+      const slow = table.timers.ticked(start, 0);
       expect([remaining(table, fast), remaining(table, slow)]).toEqual([[3], [5]]);
     });
 

@@ -96,7 +96,8 @@ describe('SlotTables', () => {
 
   it('keeps runs and heads as tables grow, and has none for new values', () => {
     const tables = new SlotTables();
-    const [first, second] = [tables.addSlot(false), tables.addSlot(true)];
+    const first = tables.addSlot(false);
+    const second = tables.addSlot(true);
     const at = (slot: number, value: number) => (tables.slotBase[slot] as number) + value;
     tables.runs[at(first, 3)] = 30;
     tables.runs[at(second, 3)] = 31;
@@ -115,7 +116,8 @@ describe('SlotTables', () => {
 
   it("keeps a state's hash when slots grow or are added", () => {
     const tables = new SlotTables();
-    const [first, second] = [tables.addSlot(false), tables.addSlot(true)];
+    const first = tables.addSlot(false);
+    const second = tables.addSlot(true);
     const before = [0, 5, 31].map((value) => tables.hashOf(Int32Array.of(value, value)));
     requireUpTo(tables, first, 1_000);
     requireUpTo(tables, second, 90);
@@ -314,7 +316,8 @@ describe('Interner', () => {
   it('behaves the same with two keys per Map as with one Map', () => {
     fc.assert(
       fc.property(fc.array(fc.nat({ max: 30 })), (keys) => {
-        const [few, many] = [new Interner<number, number>(2), new Interner<number, number>()];
+        const few = new Interner<number, number>(2);
+        const many = new Interner<number, number>();
         const numbers = (interner: Interner<number, number>) =>
           keys.map((key) => interner.intern(key, () => -key));
         expect(numbers(few)).toEqual(numbers(many));

@@ -286,7 +286,8 @@ export class SlotTables {
     this.operatorBase = this.memory.allocate(2 * this.#operators.length + 16);
     this.directory = this.memory.allocate(2 * total + pageSize);
     for (const [operator, { slot }] of this.#operators.entries()) {
-      const [from, known] = [old.base[operator]!, this.#pageCounts[operator]!];
+      const from = old.base[operator]!;
+      const known = this.#pageCounts[operator]!;
       if (known === 0) continue;
       this.operatorBase[operator] = base;
       this.directory.set(old.directory.subarray(from, from + known), base);

@@ -53,7 +53,11 @@ interface TabledChart {
  * The layout of a state's entry in `#ofState`: the number of its list of stimuli plus one, how many of them were tried,
  * and the last step of each of its two linked lists.
  */
-const [offersAt, triedAt, lastOfferedAt, lastOtherAt, stateLength] = [0, 1, 2, 3, 4];
+const offersAt = 0;
+const triedAt = 1;
+const lastOfferedAt = 2;
+const lastOtherAt = 3;
+const stateLength = 4;
 
 const noStimuli: readonly Stimulus[] = [];
 

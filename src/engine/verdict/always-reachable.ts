@@ -115,7 +115,8 @@ class BeyondBounds {
   }
 
   *outcomeOf(state: number): Pausable<GoalOutcome, Bytes> {
-    const [graph, leads] = [this.#graph, this.#leads];
+    const graph = this.#graph;
+    const leads = this.#leads;
     if (state % 512 === 0) yield graph.bytes;
     const isKnown = leads[state] === 1 || this.#targetsOf(state).some((next) => leads[next] === 1);
     const outcome = isKnown

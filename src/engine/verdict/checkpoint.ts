@@ -112,7 +112,8 @@ export function requireSameModel(
   ) {
     throw new OutdatedSearch('another version of Faultline saved it');
   }
-  const [before, now] = [saved[changed], present[changed]];
+  const before = saved[changed];
+  const now = present[changed];
   const lengthMax = 40;
   const areShort = (before ?? '').length <= lengthMax && (now ?? '').length <= lengthMax;
   const difference = areShort

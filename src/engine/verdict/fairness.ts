@@ -464,7 +464,8 @@ function notAssumed(
   const byLabel = (ids: readonly number[]) =>
     new Map(ids.map((id) => [fullLabelOf(system.timelessAction(id)), id]));
   const [first = new Map<string, number>(), ...others] = enabled.map(byLabel);
-  const [isTaken, isChanging] = [byLabel(taken), byLabel(changing)];
+  const isTaken = byLabel(taken);
+  const isChanging = byLabel(changing);
   const isAssumed = (id: number) =>
     fairness.some((one) => isAssumedFair(system.action(id), system.roleOf(id), one));
   const always = [...first]

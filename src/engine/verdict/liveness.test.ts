@@ -55,7 +55,8 @@ describe('A liveness check', () => {
   });
 
   it('counts the memory of transitions and derived data', () => {
-    const [fair, none] = [walk([weak(going)]), { ...walk([]), properties: {} }];
+    const fair = walk([weak(going)]);
+    const none = { ...walk([]), properties: {} };
     // The property takes 1 byte per state for its truth, and the graph 8. Its list of transitions has room for 16, with
     // 8 bytes each, and can grow next, which needs 2.5 times its memory. The list of cycles is empty and takes 4 bytes.
     expect(checkSync(fair).bytes - checkSync(none).bytes).toBe(4 * (1 + 8) + 2.5 * 8 * 16 + 4);

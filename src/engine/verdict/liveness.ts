@@ -404,7 +404,8 @@ export function fairnessReasons(
   property: CompiledLiveness,
   lasso: SlotLasso,
 ): readonly string[] | undefined {
-  const [last, first] = [lasso.path.at(-1), lasso.path[lasso.cycleStart]];
+  const last = lasso.path.at(-1);
+  const first = lasso.path[lasso.cycleStart];
   if (last === undefined || first === undefined || !sameSlots(last, first)) return undefined;
   const judged = judgeLasso(system, property, lasso);
   return judged.kind === 'violated' ? judged.because : undefined;

@@ -378,7 +378,8 @@ function testEndBySearch(
       return (path) => check.finds(packedState(system, endOf(path)), 0);
     case 'step':
       return (path) => {
-        const [before, after] = [path.at(-2), endOf(path)];
+        const before = path.at(-2);
+        const after = endOf(path);
         if (before === undefined || sameSlots(before, after)) return false;
         return check.finds(packedState(system, before), 0, packedState(system, after), 0);
       };

@@ -22,7 +22,8 @@ export const isCostlyToRetrace = memoize(({ model, initial, steps, recording }: 
   if (isShort || !isReal || !model.processes.some((one) => one.chooseStimuli)) return false;
   const reference = new Reference(model);
   try {
-    let [state, count] = [reference.start(initial), 0];
+    let state = reference.start(initial);
+    let count = 0;
     for (const { action } of steps) {
       const next = reference.apply(state, action);
       for (const [at, { declaration, state: own, wake }] of next.processes.entries()) {

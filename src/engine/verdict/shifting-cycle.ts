@@ -66,7 +66,8 @@ export function judgeShifting(
   let here = path.at(-1)!;
   for (let count = 0; count < furtherRounds * taken.length; count += 1) {
     const at = count % taken.length;
-    const [step, later] = [taken[at]!, stepsFrom(system, here, sink)];
+    const step = taken[at]!;
+    const later = stepsFrom(system, here, sink);
     for (const { id, action } of enabled[at]!)
       lasting.set(
         id,

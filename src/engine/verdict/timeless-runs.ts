@@ -223,7 +223,8 @@ export class TimelessRuns {
     textOf: (slots: Int32Array) => string,
     keyOf: (slots: Int32Array) => string = slotKey,
   ): readonly SlotLasso[] {
-    const [path, actions] = [[...before.path], [...before.actions]];
+    const path = [...before.path];
+    const actions = [...before.actions];
     const text = textOf(path.at(-1)!);
     const roundStarts = new Map<string, number>();
     while (actions.length < before.actions.length + repeatedStepsMax) {

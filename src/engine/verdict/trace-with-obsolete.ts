@@ -149,7 +149,8 @@ class Path {
 
   /** Unlike an obsolete message, a surplus copy may have an effect. Its delivery would leave the trace. */
   #hasEffect(id: number, after: Int32Array): boolean {
-    const [system, here] = [this.#system, this.states.at(-1)!];
+    const system = this.#system;
+    const here = this.states.at(-1)!;
     const process = system.processOf(id)!;
     const localIn = (slots: Int32Array) => system.stateSlots.pair(process, slots[process]!).local;
     return localIn(here) !== localIn(after) || system.stepIn(id, here)!.emissions.length > 0;

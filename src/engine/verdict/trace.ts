@@ -418,7 +418,8 @@ export function* verifyInSlices(trace: Trace): Pausable<void> {
 function requireClosedCycle(trace: Trace): void {
   const { model, steps, cycle } = trace;
   if (cycle === undefined) return;
-  const [first, last] = [stateAfter(trace, cycle.start), stateAfter(trace, steps.length)!];
+  const first = stateAfter(trace, cycle.start);
+  const last = stateAfter(trace, steps.length)!;
   const messages = withoutEach(last.messages, piledUpIn(trace));
   const keyOf = cycle.shift ? outlineKey : model.clocks === undefined ? recordKey : timelessKey;
   if (first === undefined || keyOf(first, model) !== keyOf({ ...last, messages }, model))

@@ -68,7 +68,8 @@ function effectText(outcome: NumberedStep | FaultlineError, before: LocalState):
 
 function changedParts(before: LocalState, after: LocalState): readonly string[] {
   type Parts = { readonly value: unknown; readonly context: Readonly<Record<string, unknown>> };
-  const [one, other] = [before.snapshot as Parts, after.snapshot as Parts];
+  const one = before.snapshot as Parts;
+  const other = after.snapshot as Parts;
   const keys = Object.keys({ ...one.context, ...other.context });
   return [
     ...(isSameData(one.value, other.value) ? [] : ['the state']),

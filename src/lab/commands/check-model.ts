@@ -216,10 +216,8 @@ function withWatch({ model }: OpenModel, headline: Headline): ShownAnswer {
   if (link === undefined) return { ...headline, model };
   const take = () => {
     const { settings, session, problems } = openLink(model.protocol, { ...link, selected: 0 });
-    const [play, known] = [
-      withSequel(playOf(settings, session)),
-      open.value && verdictFor(open.value),
-    ];
+    const play = withSequel(playOf(settings, session));
+    const known = open.value && verdictFor(open.value);
     verdict.value = known && { ...known, model: play.model };
     showPlay(
       play,

@@ -118,7 +118,8 @@ export function hintHere({ model, session }: OpenProtocol) {
 
 /** Searches for the nearest violation from the selected state: that of the current task, if there is one. */
 export function askForHint(): void {
-  const [shown, place] = [open.value, currentPlace.value];
+  const shown = open.value;
+  const place = currentPlace.value;
   if (shown === undefined) return;
   const { model, session } = shown;
   const stage = place?.lesson.stages[place.stage];

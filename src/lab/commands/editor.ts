@@ -161,7 +161,8 @@ let played = '';
 
 /** Plays the counterexample beside the text, unless the last saved version of the protocol has no such steps. */
 function playInPicture(): void {
-  const [shown, result] = [open.value, draftResult.value];
+  const shown = open.value;
+  const result = draftResult.value;
   const trace = result.kind === 'bad' ? result.trace : undefined;
   const labels = trace?.steps.map(({ label }) => label).join('\n') ?? played;
   if (shown?.entry.isWatched !== true || trace === undefined || labels === played) return;
@@ -184,7 +185,8 @@ function canFollow({ session }: Pick<OpenProtocol, 'session'>, trace: TraceFile)
 }
 
 function checkText(limits?: DraftLimits): void {
-  const [editor, entry] = [codeEditor.value, open.value?.entry];
+  const editor = codeEditor.value;
+  const entry = open.value?.entry;
   if (editor === undefined || entry === undefined) return;
   stopCheck();
   draftResult.value = { kind: 'checking' };

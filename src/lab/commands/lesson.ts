@@ -87,7 +87,8 @@ export interface StoryNow {
 
 /** The story that the lesson tells; undefined if it tells none, or if the reader has taken other steps. */
 export const storyNow = computed<StoryNow | undefined>(() => {
-  const [place, stage] = [lessonPlace.value, stageNow.value];
+  const place = lessonPlace.value;
+  const stage = stageNow.value;
   if (place === undefined || stage?.kind !== 'tell') return undefined;
   const progress = storyProgress(place.lesson, place.stage, actionsHere.value);
   if (progress === undefined) return undefined;
@@ -143,7 +144,8 @@ const leftovers = memoizeLast(leftoverMessages);
 
 /** The messages that don't matter to a lesson, by their indices in the state; undefined without a lesson. */
 export function omittedInLesson(step: Step): ReadonlySet<number> | undefined {
-  const [place, stage] = [lessonPlace.value, stageNow.value];
+  const place = lessonPlace.value;
+  const stage = stageNow.value;
   const { messages } = step.state;
   if (place === undefined || stage === undefined) return undefined;
   if (stage.kind === 'tell' && storyNow.value !== undefined) {
@@ -162,7 +164,8 @@ export const listedChoices = computed<readonly number[]>(() => {
   if (!isGuided.value && !isSimple.value) return order;
   const enabled = movesHere.value;
   const { stepper, slots } = selectedNode(shown.session);
-  const [place, stage] = [lessonPlace.value, stageNow.value];
+  const place = lessonPlace.value;
+  const stage = stageNow.value;
   const left = place && leftovers(place, stepper);
   const hasFailures = !isGuided.value || !hidden.value.has('failures');
   const listed = order.filter((choice) => {
@@ -230,7 +233,8 @@ function tellNext(): void {
 /** Returns to the previous sentence of the story. */
 export function goBackInStory(): void {
   isStoryPlaying.value = false;
-  const [place, stage] = [lessonPlace.value, stageNow.value];
+  const place = lessonPlace.value;
+  const stage = stageNow.value;
   const now = storyNow.value;
   if (place === undefined || stage?.kind !== 'tell' || now === undefined) return;
   const start = stageStart(place.lesson, place.stage).steps.length;
@@ -303,7 +307,8 @@ export function nextStage({ lesson, stage }: LessonPlace): void {
     beginStage(lesson, stage + 1);
     return;
   }
-  const [shown, place] = [open.value, { lesson, stage: stage + 1 }];
+  const shown = open.value;
+  const place = { lesson, stage: stage + 1 };
   if (next && shown && !isAtStartOfStage(shown, { spec: shown.entry.name, ...place })) {
     beginStage(lesson, stage + 1);
     replacedAt.value = lessonPlace.value;
@@ -318,7 +323,8 @@ export function nextStage({ lesson, stage }: LessonPlace): void {
 /** Starts a stage again, and plays the steps of its stored solution. */
 export function playSolution({ lesson, stage }: LessonPlace): void {
   openStage(lesson, stage);
-  const [shown, own] = [open.value, lesson.stages[stage]];
+  const shown = open.value;
+  const own = lesson.stages[stage];
   if (shown === undefined || own === undefined) return;
   showPlay({ ...shown, session: follow(shown.session, { steps: stepsOfStage(own) }).session });
   playSteps(selectedNode(shown.session).depth);
@@ -334,7 +340,8 @@ export function playStory(): void {
 
 effect(() => {
   if (!isStoryPlaying.value || playing.value !== 'no' || !isInView.value) return undefined;
-  const [place, now] = [lessonPlace.value, storyNow.value];
+  const place = lessonPlace.value;
+  const now = storyNow.value;
   if (place === undefined || now === undefined) {
     isStoryPlaying.value = false;
     return undefined;
@@ -379,7 +386,8 @@ export const stageAnswer = computed(() => {
 
 /** The demonstration that the chosen answer is wrong; undefined if it is right or there is no demonstration. */
 export const refutation = computed(() => {
-  const [stage, text] = [stageNow.value, stageAnswer.value?.text];
+  const stage = stageNow.value;
+  const text = stageAnswer.value?.text;
   if (stage?.kind !== 'ask' || text === undefined) return undefined;
   return stage.refutations?.[stage.choices.indexOf(text)];
 });

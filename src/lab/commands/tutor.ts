@@ -43,9 +43,11 @@ const wantedHelp = computed(() => {
 
 /** What is known about the learner's state. A result also covers the states on its way, and those after a hopeless one. */
 const adviceHere = computed<Advice | undefined>(() => {
-  const [last, step] = [advised.value, here.value];
+  const last = advised.value;
+  const step = here.value;
   if (last === undefined || step === undefined || last.task !== taskNow.value) return undefined;
-  const [path, searched] = [step.path, last.step.path];
+  const path = step.path;
+  const searched = last.step.path;
   const passes = (depth = Infinity) => depth <= step.depth && path[depth] === searched[depth];
   if (step === last.step || passes(last.lostAt)) return last;
   const { way } = last;
@@ -59,7 +61,9 @@ const adviceHere = computed<Advice | undefined>(() => {
 
 /** The rest of the author's solution; undefined if the learner has left it. */
 const authorsRest = computed(() => {
-  const [shown, task, step] = [open.value, taskNow.value, here.value];
+  const shown = open.value;
+  const task = taskNow.value;
+  const step = here.value;
   if (shown === undefined || task === undefined || step === undefined) return undefined;
   const isSameModel = isModelOfStage(shown.settings, { spec: shown.entry.name, ...task });
   return isSameModel ? restOfSolution(task, step) : undefined;
@@ -77,7 +81,9 @@ const stepToSearch = computed(() => {
 
 // Searches after each move, in a worker that the next move ends.
 effect(() => {
-  const [task, step, shown] = [taskNow.value, stepToSearch.value, open.peek()];
+  const task = taskNow.value;
+  const step = stepToSearch.value;
+  const shown = open.peek();
   if (!task || !step || !shown || adviceHere.peek() !== undefined) return undefined;
   let end = () => clearTimeout(timer);
   const search = () => {
@@ -103,7 +109,8 @@ export const hopelessMove = computed(() => {
  * back to, which is undefined for the start of the task. Undefined without a request.
  */
 export const moveHint = computed(() => {
-  const [advice, step] = [adviceHere.value, here.value];
+  const advice = adviceHere.value;
+  const step = here.value;
   if (wantedHelp.value === undefined || step === undefined) return undefined;
   if (advice === undefined) return { kind: 'searching' } as const;
   const { from, actions: [next] = [] } = advice.way ?? {};
@@ -122,7 +129,8 @@ export function hintAtMove(): void {
 
 /** Returns to the last state from which a solution is known. */
 export function takeBack(): void {
-  const [task, start] = [taskNow.value, startOfWay()];
+  const task = taskNow.value;
+  const start = startOfWay();
   stopPlaying();
   if (start !== undefined) goToNode(start.id);
   else if (task !== undefined) beginStage(task.lesson, task.stage);
@@ -130,8 +138,11 @@ export function takeBack(): void {
 
 /** Plays a solution from the learner's state or, if none is known, from the last state that has one. */
 export function showSolution(): void {
-  const [task, way, start] = [taskNow.value, adviceHere.value?.way, startOfWay()];
-  const [step, rest] = [here.value, authorsRest.value];
+  const task = taskNow.value;
+  const way = adviceHere.value?.way;
+  const start = startOfWay();
+  const step = here.value;
+  const rest = authorsRest.value;
   if (way !== undefined && start !== undefined) playFrom(start, way.actions);
   else if (step !== undefined && rest !== undefined) playFrom(step, rest);
   else if (adviceHere.value === undefined) ask('solution');
@@ -144,7 +155,8 @@ effect(() => {
 });
 
 function ask(help: 'move' | 'solution'): void {
-  const [task, step] = [taskNow.value, here.value];
+  const task = taskNow.value;
+  const step = here.value;
   stopPlaying();
   asked.value = task && step && { task, step, help };
 }

@@ -141,7 +141,8 @@ export function mutationChanges({ protocol, parameters, processes }: Model): rea
 }
 
 function lineChanges(chart: Chart, broken: Chart): readonly string[] {
-  const [before, after] = [linesOf(chart), linesOf(broken)];
+  const before = linesOf(chart);
+  const after = linesOf(broken);
   const gone = before.filter((line) => !after.includes(line));
   const come = after.filter((line) => !before.includes(line));
   return [...gone.map((line) => `− ${line}`), ...come.map((line) => `+ ${line}`)];

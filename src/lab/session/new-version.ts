@@ -118,7 +118,8 @@ function triggerOf(action: Action): string | undefined {
 function withOldCycle(session: Run, before: Run, tip: number): Run {
   const cycle = before.cycles.get(tip);
   const branch = branchOf(session);
-  const [start, end] = [branch[cycle?.start ?? -1], branch.at(-1)];
+  const start = branch[cycle?.start ?? -1];
+  const end = branch.at(-1);
   if (cycle === undefined || start === undefined || end === undefined) return session;
   return isSameState(start, end) ? withCycle(session, cycle) : session;
 }

@@ -94,7 +94,8 @@ describe('worstFound', () => {
   it('prefers a finite counterexample, and then an unexpected violation', () => {
     const found = (...properties: CheckedProperty[]) =>
       worstFound([searched({}, { properties })])?.property.name;
-    const [known, endless] = [violated('known', 'violated'), violated('endless', 'holds', 1)];
+    const known = violated('known', 'violated');
+    const endless = violated('endless', 'holds', 1);
     expect(found(violated('weak', 'violated', 1), endless)).toBe('endless');
     expect(found(endless, known)).toBe('known');
     expect(found(known, endless, violated('finite', 'holds'))).toBe('finite');

@@ -210,7 +210,8 @@ function searchText(searched: Searched): string {
     properties.flatMap((one) =>
       one.verdict === verdict && !showsWitness(one.kind) ? one.name : [],
     );
-  const [violated, open] = [namesOf('violated'), ending === 'complete' ? namesOf('unknown') : []];
+  const violated = namesOf('violated');
+  const open = ending === 'complete' ? namesOf('unknown') : [];
   const { model } = searched;
   const harms = new Set(
     violated.map(

@@ -268,7 +268,8 @@ export function commandFor(
     return max === undefined ? [] : [[faultKinds[kind].counter, String(max)] as const];
   });
   const others = linkedSettings.flatMap(({ name, isSwitch }) => {
-    const [flag, value] = [name.replace(/[A-Z]/g, '-$&').toLowerCase(), budgets[name]];
+    const flag = name.replace(/[A-Z]/g, '-$&').toLowerCase();
+    const value = budgets[name];
     if (value === undefined) return [];
     return isSwitch ? `--${value > 0 ? '' : 'no-'}${flag}` : `--${flag}=${value}`;
   });

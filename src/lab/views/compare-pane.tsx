@@ -85,7 +85,8 @@ function Cell({ step, side, chosen }: CellProps) {
 function Differences({ shown, now }: { readonly shown: OpenProtocol; readonly now: Comparing }) {
   const { session } = shown;
   const { left, right, leftStep, rightStep } = now;
-  const [one, other] = [stepsTo(session, left)[leftStep], stepsTo(session, right)[rightStep]];
+  const one = stepsTo(session, left)[leftStep];
+  const other = stepsTo(session, right)[rightStep];
   if (one === undefined || other === undefined) return null;
   const differences = differencesOf(one.state, other.state);
   if (differences.length === 0) {

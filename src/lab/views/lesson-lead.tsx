@@ -100,7 +100,8 @@ function Progress({ place: { lesson, stage } }: PlaceProps) {
   const bars = lesson.stages.map((one) => (isAllTold ? storyParts(one).length + 1 : 1));
   const barsBefore = (end: number) => bars.slice(0, end).reduce((sum, one) => sum + one, 0);
   const told = isAllTold ? (storyNow.value?.told ?? 0) : 0;
-  const [now, count] = [barsBefore(stage) + told + 1, barsBefore(bars.length)];
+  const now = barsBefore(stage) + told + 1;
+  const count = barsBefore(bars.length);
   if (count === 1 && now === 1) return null;
   return (
     <>
@@ -116,7 +117,9 @@ function Progress({ place: { lesson, stage } }: PlaceProps) {
 
 /** The main button, once there is a way on. */
 function WayOn({ place }: PlaceProps) {
-  const [stage, story, [next]] = [stageNow.value, storyNow.value, nextLessons.value];
+  const stage = stageNow.value;
+  const story = storyNow.value;
+  const [next] = nextLessons.value;
   if (stage === undefined) {
     return (
       <a class="btn main way-on" href={next === undefined ? catalogLink : inSameView(next.link)}>
@@ -174,7 +177,8 @@ export function ContinueButton({ place }: PlaceProps) {
 
 /** The items that a lesson adds to the menu. */
 export function LessonTools({ place: { lesson, stage } }: PlaceProps) {
-  const [site, course] = [sitePath(), placeInCourse(lesson.id)?.course];
+  const site = sitePath();
+  const course = placeInCourse(lesson.id)?.course;
   return (
     <>
       {stage > 0 && (

@@ -122,7 +122,8 @@ function LessonEnd({ lesson }: { readonly lesson: Lesson }) {
 
 /** The choices. Once there is an answer, the right one is green, and a wrong one that was chosen is red. */
 function Question({ stage }: { readonly stage: Extract<Stage, { kind: 'ask' | 'foresee' }> }) {
-  const [given, right] = [stageAnswer.value?.text, rightAnswer(stage)];
+  const given = stageAnswer.value?.text;
+  const right = rightAnswer(stage);
   const isAsked = stage.kind === 'ask';
   return (
     <div class={given === undefined ? 'help' : undefined}>

@@ -98,7 +98,9 @@ const answerLines = { tell: 0, do: 4, ask: 1, foresee: 2, sets: 2 };
 
 /** The whole lesson, for printing only. A slide is a page in the format 16:9. */
 export function LessonSheet() {
-  const [lesson, shown, kind] = [lessonPlace.value?.lesson, open.value, handout.value];
+  const lesson = lessonPlace.value?.lesson;
+  const shown = open.value;
+  const kind = handout.value;
   // The pictures take a while, so they are drawn only for printing.
   const isDrawn = isPrepared.value || isPrinted.value;
   if (lesson === undefined || shown === undefined) return null;
@@ -170,7 +172,8 @@ function pictureOfStage(shown: OpenSpec, place: LessonPlace, stage: Stage): stri
  * @param path - The state, and the rest of the stage.
  */
 function drawingOf(place: LessonPlace, path: readonly Step[], picks?: number) {
-  const [{ lesson }, step] = [place, path[0] as Step];
+  const { lesson } = place;
+  const step = path[0] as Step;
   const stage = lesson.stages[place.stage];
   return (room: DrawingArea) => {
     if (lesson.diagram !== undefined) {
@@ -242,7 +245,8 @@ function report(error: unknown): void {
 /** The slides of a lesson, as SVG documents: its title, each sentence, task or question, each answer and each ending. */
 function slidesOf(shown: OpenSpec, lesson: Lesson): readonly string[] {
   const slides = lesson.stages.flatMap((stage, index) => {
-    const [place, heading] = [{ lesson, stage: index }, lesson.title];
+    const place = { lesson, stage: index };
+    const heading = lesson.title;
     const path = pathOf(shown, place, stage);
     const slide = (text: Omit<SlideText, 'heading'>, steps: number, picks?: number) =>
       slideOf({ ...text, heading }, drawingOf(place, path.slice(steps), picks));

@@ -17,13 +17,15 @@ import { setsAt } from './sets-picture.tsx';
 
 /** Whether the story is told, the task solved or the question answered. */
 export const isStageOver = computed(() => {
-  const [place, stage] = [lessonPlace.value, stageNow.value];
+  const place = lessonPlace.value;
+  const stage = stageNow.value;
   if (place !== undefined && stage?.kind === 'sets') return stage.goal(...setsAt(place));
   return storyNow.value?.isOver ?? (isReached.value || stageAnswer.value !== undefined);
 });
 
 const isAnswerWrong = computed(() => {
-  const [stage, answer] = [stageNow.value, stageAnswer.value];
+  const stage = stageNow.value;
+  const answer = stageAnswer.value;
   return stage !== undefined && answer !== undefined && !isRightAnswer(stage, answer.text);
 });
 

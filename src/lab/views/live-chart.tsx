@@ -91,7 +91,8 @@ function pictureNow(
   const { id, outline, taken, visited, ways } = chart;
   // The root is always active, so marking it adds nothing.
   const inside = (paths: ReadonlySet<string>) => new Set([...paths].filter((path) => path !== ''));
-  const [active, lost] = [inside(chart.active), inside(chart.lost)];
+  const active = inside(chart.active);
+  const lost = inside(chart.lost);
   const offending = new Set([...active].filter((path) => offends && canRest(outline, path)));
   const classes = { lost, visited: inside(visited), can: ways, offends: offending };
   const picture = chartPicture(layout, { active, taken, never, classes });

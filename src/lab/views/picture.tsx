@@ -112,7 +112,8 @@ export function SavePicture({ name, draw }: SavePictureProps) {
  * @param margin - The space to keep above and below, relative to the height of the picture.
  */
 export function scrollTo(holder: Element, part: Element, margin = 0): void {
-  const [own, around] = [part.getBoundingClientRect(), holder.getBoundingClientRect()];
+  const own = part.getBoundingClientRect();
+  const around = holder.getBoundingClientRect();
   holder.scrollLeft += own.left + own.width / 2 - around.left - around.width / 2;
   const room = margin * around.height;
   if (own.top - room < around.top || own.bottom + room > around.bottom) {

@@ -21,7 +21,8 @@ import { FittedPicture, drawnNumberAt } from './picture.tsx';
 
 /** The main picture of a lesson about clocks. The learner picks an event, and sees its past and its future. */
 export function ClockDiagram({ shown }: { readonly shown: OpenProtocol }) {
-  const [place, stage] = [lessonPlace.value, stageNow.value];
+  const place = lessonPlace.value;
+  const stage = stageNow.value;
   const part = storyParts(stage)[(storyNow.value?.told ?? 0) - 1];
   // Each stage, each part of a story and each refutation starts with its own pick. That of a refutation is its last event.
   const at = refutation.value ?? part ?? stage;

@@ -80,7 +80,9 @@ export function PlayButton() {
 const markedMax = 80;
 
 /** The width of an icon, the least space between two names, and how far a name may go beyond the rail, in pixels. */
-const [iconWidth, nameGap, overhang] = [22, 14, 8];
+const iconWidth = 22;
+const nameGap = 14;
+const overhang = 8;
 
 const ruler = document.createElement('canvas').getContext('2d') as CanvasRenderingContext2D;
 
@@ -141,7 +143,8 @@ function nameShifts(
   const shifts = new Map<TimelineMark, number>();
   const halfOf = (mark: TimelineMark) => nameWidth(mark) / 2;
   for (const mark of byImportance(marks)) {
-    const [half, at] = [halfOf(mark), placeOf(mark)];
+    const half = halfOf(mark);
+    const at = placeOf(mark);
     const middle = [at, at - half / 2, at + half / 2, at - half + 8, at + half - 8]
       .map((x) => Math.max(half - overhang, Math.min(x, width + overhang - half)))
       .find((x) =>

@@ -105,7 +105,8 @@ let constantCount = 0;
 
 /** A text that says which constants an observation contains, and where. Empty if there are none. */
 export function constantsText(event: object): string {
-  let [text, place] = ['', 0];
+  let text = '';
+  let place = 0;
   const visit = (value: unknown): void => {
     if (!isObject(value)) return;
     place += 1;

@@ -156,7 +156,8 @@ export class Sharing {
   }
 
   #integerAt(index: number): number {
-    const [tuples, form] = [this.#tuples, this.#form];
+    const tuples = this.#tuples;
+    const form = this.#form;
     if (form === undefined || index >= tuples.lengthOf(form)) return -1;
     return tuples.simpleValue(tuples.partOf(form, index)) as number;
   }

@@ -80,8 +80,10 @@ function portrait(value: unknown, met: unknown[] = [constant, constant.shared]):
 
 describe('A table of values', () => {
   const table = new ValueTable();
-  const [portraits, forms] = [new Map<number, string>(), new Map<string, number>()];
-  const [texts, keys] = [new Map<number, string>(), new Map<string, number>()];
+  const portraits = new Map<number, string>();
+  const forms = new Map<string, number>();
+  const texts = new Map<number, string>();
+  const keys = new Map<string, number>();
   const same = <Key, Value>(known: Map<Key, Value>, key: Key, value: Value) => {
     expect(known.get(key) ?? value).toBe(value);
     known.set(key, value);
@@ -148,7 +150,8 @@ describe('A table of values', () => {
   });
 
   it('tells an object from an equal one once two computations have shown that it lives outside', () => {
-    const [none, old] = [[] as unknown[], [1]];
+    const none = [] as unknown[];
+    const old = [1];
     table.numberOf(old, source);
     const step = () => [{ list: none, old, made: [2] }];
     const before = table.formOf(step(), source);

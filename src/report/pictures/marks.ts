@@ -122,7 +122,8 @@ function markOf(
   thingsAt: (step: Step) => readonly DrawnThing[],
 ): Unplaced | undefined {
   const { action } = step.taken;
-  const [earlier, later] = [thingsAt(step.before), thingsAt(step)];
+  const earlier = thingsAt(step.before);
+  const later = thingsAt(step);
   const harm = later.find((thing, index) => thing.harm !== '' && earlier[index]?.harm === '')?.harm;
   if (harm !== undefined) return { ...violationMark, text: harm };
   const usual = actionMarks[action.kind];

@@ -23,7 +23,9 @@ import {
   type SvgElement,
 } from './svg.ts';
 
-const [width, height, margin] = [1280, 720, 28];
+const width = 1280;
+const height = 720;
+const margin = 28;
 
 /** The sizes of the text to try. The last one can still be read from the back of a room. */
 const fontSizes = [28, 26, 24, 22, 20, 19, 18];
@@ -104,7 +106,8 @@ function gridElements(
   setting: Setting,
 ): readonly SvgElement[] | undefined {
   const { size } = setting;
-  const [face, nameFace] = [{ size }, { size, bold: true }];
+  const face = { size };
+  const nameFace = { size, bold: true };
   const left = margin + largest(names.map((name) => textWidth(name, nameFace))) + 10;
   const { cardWidth, gutters } = columnWidths(scenes, width - margin - left);
   const room = cardWidth - 2 * padding;

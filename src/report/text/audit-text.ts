@@ -85,7 +85,8 @@ function unofferedText({ role, hasOffered, missing, extent }: Doubt<'unoffered s
 }
 
 /** How many constant values are named, and how long each may be. */
-const [constantsMax, constantWidth] = [4, 40];
+const constantsMax = 4;
+const constantWidth = 40;
 
 function constantText({ property, constants, extent = 'all' }: Doubt<'constant data'>): string {
   const owners = new Map<string, string[]>();

@@ -43,7 +43,8 @@ export interface SummaryOptions extends CheckTextOptions {
 }
 
 /** A counterexample of up to `fittedStepsMax` steps is shortened until everything fits into `screenLines`. */
-const [screenLines, fittedStepsMax] = [40, 10];
+const screenLines = 40;
+const fittedStepsMax = 10;
 const foldedStepsMax = 25;
 
 /**
@@ -116,7 +117,8 @@ export function checkSummary(result: ExplainedCheck, options: SummaryOptions): s
 
 /** A summary with as much detail as the length of its counterexample allows. */
 function shortenedText(lines: Lines, worst: Explained<PropertyResult>, linesAfter: number): string {
-  const [trace, explanation] = [worst.trace!, worst.explanation];
+  const trace = worst.trace!;
+  const explanation = worst.explanation;
   if (explanation?.told) return picturedText(lines, worst);
   if (trace.steps.length <= fittedStepsMax) return fitted(lines, linesAfter);
   if (isMostlyFolded(trace, explanation)) return lines({ stepRowsMax: 2 }).join('\n');

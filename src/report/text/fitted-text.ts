@@ -22,7 +22,9 @@ export interface PropertyFocus {
  */
 export function focusOn(reads: readonly DataRead[], end: StateRecord): PropertyFocus {
   const ofKind = (kind: DataRead['kind']) => reads.filter((read) => read.kind === kind);
-  const [keys, types, states] = [ofKind('context'), ofKind('messages'), ofKind('state')];
+  const keys = ofKind('context');
+  const types = ofKind('messages');
+  const states = ofKind('state');
   const fields = new Set(keys.flatMap((read) => fieldTexts(valueRead(read, end), read.name)));
   // The same word under another name is likely the same value. The same number isn't.
   const wordsIn = (field: string) => field.slice(field.indexOf('=')).match(/[a-z_][\w-]*/gi) ?? [];

@@ -114,7 +114,8 @@ export function machineSummary({ findings, reached }: MachineFindings, states: n
   const count = (severity: MachineFinding['severity']) =>
     findings.filter((finding) => finding.severity === severity).length;
   const has = (...kinds: MachineFindingKind[]) => findings.some(({ kind }) => kinds.includes(kind));
-  const [errors, warnings] = [count('error'), count('warning')];
+  const errors = count('error');
+  const warnings = count('warning');
   const problems = [
     ...(errors > 0 ? [counted(errors, 'error')] : []),
     ...(warnings > 0 ? [counted(warnings, 'warning')] : []),

@@ -153,7 +153,8 @@ function ofChosenLimit(result: ExplainedCheck, scope: Scope): Advice | undefined
   if (zones?.why !== undefined && hindrance?.kind === 'name')
     return [zones.why, 'For a proof, use the same name each time'];
   if (bound?.isChosen === true) {
-    const [what, higher] = [growth[0]?.what ?? 'the state', bound.max + 1];
+    const what = growth[0]?.what ?? 'the state';
+    const higher = bound.max + 1;
     const option =
       bound.counts === 'steps' ? `--depth-max ${higher + 1}` : `--events-max ${higher}`;
     return [keepsGrowingText(what), `To check longer runs, pass ${option}`];

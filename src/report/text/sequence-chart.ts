@@ -550,7 +550,8 @@ function arrowRows(
   const way = Math.sign(arrow.to - arrow.from);
   const end = arrow.to - way * (arrow.reaches ? 1 : shortfall);
   const row = laneRow(chart, state);
-  const [left, right] = [Math.min(arrow.from, end), Math.max(arrow.from, end)];
+  const left = Math.min(arrow.from, end);
+  const right = Math.max(arrow.from, end);
   row.put(left, arrow.line.repeat(right - left + 1), tint);
   for (const { at } of lanes) if (at > left && at < right) row.put(at, glyphs.crossing, tint);
   row.put(arrow.from, way > 0 ? glyphs.leavesRight : glyphs.leavesLeft, 'dim');
@@ -565,7 +566,8 @@ function arrowRows(
       ? []
       : rowsAbove(chart, state, middle, { ...whole, isTelling: short.isTelling });
   if (above.length > 0) return [...above, row];
-  const [before, after] = [left - chart.numberWidth - 3, chart.columns - right - 4];
+  const before = left - chart.numberWidth - 3;
+  const after = chart.columns - right - 4;
   const name = text.split(fitted ? '(' : /[ (]/)[0]!;
   if (short.text.startsWith(name) || Math.max(before, after) <= room) {
     row.put(centered(middle, ` ${short.text} `), ` ${short.text} `, tint);

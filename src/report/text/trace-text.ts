@@ -248,7 +248,9 @@ function inFlightTexts(messages: readonly Envelope[], arrow: string): readonly s
 }
 
 /** In a brief text, the lines for the values that a property read, and the columns for each value without and with quotes. */
-const [briefReadLinesMax, briefValueWidth, briefQuotedWidth] = [6, 240, 80];
+const briefReadLinesMax = 6;
+const briefValueWidth = 240;
+const briefQuotedWidth = 80;
 
 /** The data that the property read at the end, as one sentence for a picture. Empty if it read only the states of charts. */
 export function readSentence(

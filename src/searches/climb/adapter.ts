@@ -61,7 +61,8 @@ export class ClimbSearch implements SlicedSearch {
   }
 
   *#follow(reached: Reached): Pausable<never> {
-    const [climb, { open, waits, isReporting, isLate }] = [this.#climb, this.#orders];
+    const climb = this.#climb;
+    const { open, waits, isReporting, isLate } = this.#orders;
     const { findings, system } = climb.runs;
     for (;;) {
       const { work } = climb;

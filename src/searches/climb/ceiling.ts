@@ -52,7 +52,8 @@ export class CeilingSearch {
   get isFollowing(): boolean {
     const { ladder, work = 0 } = this.#leader ?? {};
     if (ladder === undefined || ladder !== this.growing || ladder.isStuck) return false;
-    const [{ rungs, workMax }, height] = [this.#goal, ladder.rungs.length];
+    const { rungs, workMax } = this.#goal;
+    const height = ladder.rungs.length;
     const isCheap = height < rungs && work / height < workMax / rungs && this.#hasRoom;
     return ladder.failures > 0 || work < followed.workMin || isCheap;
   }

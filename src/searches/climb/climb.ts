@@ -104,7 +104,8 @@ export class Climb {
   }
 
   #commonTasks(): readonly Task[] {
-    const [isDue, ceiling] = [() => this.#hasWork, this.#ceiling];
+    const isDue = () => this.#hasWork;
+    const ceiling = this.#ceiling;
     return [
       { share: 1, isDue, once: () => this.#explore(this.#climber.regions.start) },
       { share: 3, isDue, once: () => this.#raiseCheapest(false) },
@@ -127,7 +128,8 @@ export class Climb {
   }
 
   #tasksForBugs(): readonly Task[] {
-    const [isDue, { system }] = [() => this.#hasWork, this.runs];
+    const isDue = () => this.#hasWork;
+    const { system } = this.runs;
     const traps = Object.entries(system.stateSlots.model.properties).flatMap(([name, property]) =>
       hasTrait(property, 'needsGoalSearch')
         ? { name, search: goalSearchOf(system, name, property) }
@@ -287,7 +289,8 @@ export class Climb {
   }
 
   get #ladders(): readonly MeasureLadder[] {
-    const [{ all }, { field }] = [this.#climber.ladders, this.#options];
+    const { all } = this.#climber.ladders;
+    const { field } = this.#options;
     return field === undefined ? all : all.filter(({ measure }) => measure.field === field);
   }
 
@@ -452,7 +455,8 @@ export class Climb {
       run?.isOutside === false && run.length < top.length + 4 * durationTicksMax;
       yield
     ) {
-      const [steps, waited] = [runs.stepsFrom(run), run.ticks - start];
+      const steps = runs.stepsFrom(run);
+      const waited = run.ticks - start;
       if (run.ticks >= 2 * top.ticks + 2 || waited >= durationTicksMax) {
         const again = steps.find(({ id }) => runs.hashesOf(id).shape === shape);
         const raised = again && runs.extend(run, again);

@@ -51,7 +51,8 @@ export class Climber {
   *walk(start: LinkedRun, tactic: Tactic, options: WalkOptions): Pausable<number> {
     const { runs, regions } = this;
     const { goesOn, region = regions.start, maySpend = !start.handicap?.isHeld } = options;
-    let [work, before] = [0, runs.work];
+    let work = 0;
+    let before = runs.work;
     for (let run: LinkedRun | undefined = start; ;) {
       const steps = this.tactics.stepsFor(run, tactic);
       if (!run.isOutside) regions.note(run, steps);
@@ -87,7 +88,8 @@ export class Climber {
    * A try for a copy ends where the ladder's value is `-Infinity`.
    */
   *raise(ladder: Ladder, kind: 'measure' | 'copy' | 'wait' = 'measure'): Pausable<number> {
-    const [{ random, runs }, isWait] = [this, kind === 'wait'];
+    const { random, runs } = this;
+    const isWait = kind === 'wait';
     const { rungs, failures, best } = ladder;
     const height = rungs.length;
     const back = Math.floor(2 ** (random.fraction() * Math.min(failures / 2, 8))) - 1;

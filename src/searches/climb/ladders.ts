@@ -57,7 +57,8 @@ export class Ladder {
 
   /** Adds a run if it sets a record. */
   offer(run: LinkedRun, runs: CheckedRuns): void {
-    const [value, top] = [this.valueOf(run), this.rungs.at(-1)];
+    const value = this.valueOf(run);
+    const top = this.rungs.at(-1);
     if (top === undefined || value > top.value) {
       this.rungs.push({ value, run });
       this.failures = 0;
@@ -101,7 +102,8 @@ export class Ladders {
   /** Offers a run to the ladders of the measures that its last step has changed. */
   note(run: LinkedRun): void {
     const { measures } = this.#runs;
-    const [before, after] = [run.before!.slots, run.slots];
+    const before = run.before!.slots;
+    const after = run.slots;
     for (let slot = 0; slot < after.length; slot += 1) {
       if (after[slot] === (before[slot] ?? 0)) continue;
       this.#compare(run, measures.dataIn(before, slot), measures.dataIn(after, slot));

@@ -37,7 +37,8 @@ export interface Measurement {
 /** In a model with clocks, a number from here on is a time, in seconds or milliseconds. */
 const timeMin = 1e9;
 /** Beyond so many keys of a record, or so many levels, values share their measures. Otherwise, each id would get its own measure. */
-const [keysMax, levelsMax] = [16, 8];
+const keysMax = 16;
+const levelsMax = 8;
 
 /** A path in the data of one slot. */
 interface Place {

@@ -35,7 +35,8 @@ export function* probe(
   end: LinkedRun,
   items = 0,
 ): Pausable<number> {
-  const [{ runs }, start] = [climber, released(end)];
+  const { runs } = climber;
+  const start = released(end);
   let work = 0;
   const others = otherStimuli(climber, start).map((step) => runs.extend(start, step));
   for (const run of [...others, start])
@@ -79,7 +80,8 @@ export function* searchQuietly(
   const statesMax = () => (runs.mayStretch ? least : Math.max(least, climber.patience));
   const [states, open]: [QuietState[], LinkedRun[]] = [[], [released(start)]];
   const seen = new Set([slotKey(start.slots)]);
-  let [work, before] = [0, runs.work];
+  let work = 0;
+  let before = runs.work;
   // Depth first, so that the search gets through a long wait.
   for (let run = open.pop(); run !== undefined && states.length < statesMax(); run = open.pop()) {
     const steps = runs.focusedSteps(run, states.length === 0 ? undefined : 'none');

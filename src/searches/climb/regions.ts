@@ -174,7 +174,8 @@ export class Regions {
   #effectsOf({ slots, ticks }: LinkedRun, step: SystemStep, slot: number): number {
     const { system, measures } = this.#runs;
     const { visited, emissions, next } = system.stepIn(step.id, slots)!;
-    const [before, after] = [measures.dataIn(slots, slot), measures.dataIn(step.slots, slot)];
+    const before = measures.dataIn(slots, slot);
+    const after = measures.dataIn(step.slots, slot);
     let hash = visited.length === 0 ? this.#runs.hashesOf(step.id).type : 0;
     for (const { name } of visited) hash = combinedHash(hash, hashText(name));
     const shapes = emissions.map(

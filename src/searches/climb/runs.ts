@@ -207,7 +207,8 @@ export class CheckedRuns {
 
   /** The steps that a run can take, with those that change nothing. None after an error. */
   stepsFrom(run: LinkedRun): readonly SystemStep[] {
-    const [system, stepper] = [this.system, this.#stepper];
+    const system = this.system;
+    const stepper = this.#stepper;
     this.stepCount += 1;
     // One round can be drawn out until the state is huge. A huge state in the first rounds says nothing about the wait.
     const size = this.sizeOf(run);
@@ -219,7 +220,8 @@ export class CheckedRuns {
       tested ? { ...run, before: run, action: tested.id, slots: tested.slots } : run;
     const report = (check: number) => this.report(this.#names[check]!, end());
     try {
-      const [listed, steps] = [stepper.stepsFrom(run.slots), [] as SystemStep[]];
+      const listed = stepper.stepsFrom(run.slots);
+      const steps = [] as SystemStep[];
       this.#successorCount += listed.length;
       for (let item = 0; item < listed.length; item += 1) {
         tested = listed[item]!;
@@ -282,7 +284,8 @@ export class CheckedRuns {
   }
 
   #ticksOf(id: number): number {
-    const [action, { tick = 1 }] = [this.system.action(id), this.#model.time];
+    const action = this.system.action(id);
+    const { tick = 1 } = this.#model.time;
     return action.kind === 'tick' ? (stretchMs(action) ?? tick) / tick : 0;
   }
 

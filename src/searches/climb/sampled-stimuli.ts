@@ -49,7 +49,8 @@ export class SampledStimuli {
    * few such counts.
    */
   #nextSample(lengths: Map<string, Set<number>>): StimulusSample {
-    const [{ focus }, fraction] = [this, this.#random.fraction()];
+    const { focus } = this;
+    const fraction = this.#random.fraction();
     const isMany = ([type, { length }]: [string, readonly NamedStimulus[]]) =>
       getOrMake(lengths, type, () => new Set<number>()).add(length).size > unsampledMax &&
       length > unsampledMax;

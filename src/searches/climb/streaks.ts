@@ -52,13 +52,15 @@ export class Streaks {
 
   /** Extends the streak that has grown most for its work, or looks for further stimuli. */
   *extendOne(): Pausable<void> {
-    const [climber, { runs }] = [this.#climber, this.#climber];
+    const climber = this.#climber;
+    const { runs } = this.#climber;
     const streak = cheapestOf(
       this.#open,
       ({ work, run }) => (work * (run.handicap ? 2 : 1)) / (1 + runs.dataSizeOf(run)),
     );
     if (streak === undefined || 20 * this.#lookWork < streak.work) return this.#lookForStimuli();
-    const [size, goal] = [runs.dataSizeOf(streak.run), Math.max(firstCount, 1.5 * streak.count)];
+    const size = runs.dataSizeOf(streak.run);
+    const goal = Math.max(firstCount, 1.5 * streak.count);
     yield* this.#repeat(streak, goal);
     const last = streak.run;
     streak.isOver = streak.count < goal || runs.dataSizeOf(last) <= size;
@@ -100,7 +102,8 @@ export class Streaks {
   #lookForStimuli(): void {
     const { runs, regions, random } = this.#climber;
     const drawn = regions.start.draw(random, ({ length }) => length < this.#climber.patience);
-    const [run, before] = [drawn && justAfterFault(released(drawn)), runs.work];
+    const run = drawn && justAfterFault(released(drawn));
+    const before = runs.work;
     const known = this.#all
       .filter(({ start, pace }) => pace === 'tidy' && start.handicap?.name === run?.handicap?.name)
       .map(({ tactic }) => tactic.stimulus!);
@@ -117,7 +120,8 @@ export class Streaks {
   #newStreak(start: LinkedRun, stimulus: number, pace: Streak['pace']): Streak {
     const { tactics, runs } = this.#climber;
     const usual = tactics.random(0, [runs.hashesOf(stimulus).shape]);
-    const [isTidy, isPatient] = [pace !== 'rushed', pace === 'patient'];
+    const isTidy = pace !== 'rushed';
+    const isPatient = pace === 'patient';
     const tactic: Tactic = { ...usual, isTidy, isPatient, isFocused: true, stimulus };
     return { tactic, pace, start, run: start, count: 0, work: 0, searchWork: 0, isOver: false };
   }

@@ -36,7 +36,8 @@ const inFlightPerProcess = 4;
  * A run gets through a wait of fewer than `stretchTicksMin` ticks one by one. In each tick of a longer wait, it may skip
  * the rest.
  */
-const [stretchTicksMin, stretchChance] = [8, 0.3];
+const stretchTicksMin = 8;
+const stretchChance = 0.3;
 /** The lower limit of `stepsPerTick`. After skipping a day, runs must still be long enough for a minute of polls. */
 const stepsPerTickMin = 0.05;
 
@@ -81,7 +82,8 @@ export class Tactics {
 
   /** Repeats the steps since a run was last in a state of the same kind, or some of them. That keeps up a streak of bad timing. */
   repeating(end: LinkedRun, stepsMax: number): Tactic {
-    const [runs, random] = [this.#runs, this.#random];
+    const runs = this.#runs;
+    const random = this.#random;
     const kind = runs.kindOf(end);
     const shapes: number[] = [];
     for (let run = end; run.before !== undefined && shapes.length < stepsMax; run = run.before) {
@@ -221,7 +223,8 @@ export class Tactics {
     tactic: Tactic,
     wait?: GoalWait,
   ): SystemStep {
-    const [runs, random] = [this.#runs, this.#random];
+    const runs = this.#runs;
+    const random = this.#random;
     const among = (isWanted: (step: SystemStep) => boolean) =>
       this.#draw(steps.filter(isWanted), tactic);
     const crowd = inFlightPerProcess * runs.system.stateSlots.processes.length;

@@ -83,7 +83,9 @@ export class ShardFrames {
     if (outgoing.length > 0 && this.#isNew) {
       const { shard, run } = this.#link;
       const words = outgoing.words.slice(0, outgoing.length);
-      const [round, level, number] = [this.#round, this.#level, this.#sent[to]!];
+      const round = this.#round;
+      const level = this.#level;
+      const number = this.#sent[to]!;
       this.#link.send(to, { shard, run, round, level, number, position, words });
       this.#sent[to]! += 1;
     }

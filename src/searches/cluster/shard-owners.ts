@@ -114,7 +114,8 @@ function ownerBy(chosen: readonly number[], shardCount: number): OwnerOf {
 
 function costOf(ownerOf: OwnerOf, steps: readonly SampleStep[], shardCount: number): number {
   const sizes = new Array<number>(shardCount).fill(0);
-  let [taken, left] = [0, 0];
+  let taken = 0;
+  let left = 0;
   for (const { from, to } of steps) {
     const owner = ownerOf(from);
     sizes[owner]! += 1;

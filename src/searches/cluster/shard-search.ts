@@ -272,7 +272,8 @@ export class ShardSearch {
       return { ...this.#describe(state), last: [...last] };
     };
     checks.test(describe, () => {
-      const [before, start] = [this.#store.segmentOf(state), this.#store.offsetOf(state)];
+      const before = this.#store.segmentOf(state);
+      const start = this.#store.offsetOf(state);
       checks.checker.findSteps(before, start, after, (found) => {
         for (const check of found) checks.add({ ...describe(), check });
       });

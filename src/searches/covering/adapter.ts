@@ -48,7 +48,8 @@ interface Findings {
 }
 
 /** The exact run is alone for this much work, and for as long as it has fewer bags of messages per control than this. */
-const [headStartWork, bagsPerControlMin] = [100_000, 1.2];
+const headStartWork = 100_000;
+const bagsPerControlMin = 1.2;
 /** Once the run that keeps messages has started, it gets this many times the work of the exact run. */
 const keepingShare = 5;
 /**
@@ -207,7 +208,8 @@ export class CoveringSearches implements SlicedSearch {
   }
 
   progress(): CheckProgress {
-    const [exact, keeping] = [this.#exact.progress(), this.#keeping?.progress()];
+    const exact = this.#exact.progress();
+    const keeping = this.#keeping?.progress();
     return { ...(this.#proof?.progress() ?? exact), bytes: exact.bytes + (keeping?.bytes ?? 0) };
   }
 

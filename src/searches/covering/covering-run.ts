@@ -46,7 +46,8 @@ export interface CoveringOptions {
  */
 const roundGrowth = 4;
 /** A slice ends after this many states, or sooner after this many local steps or `comparisonsPerSlice` comparisons. */
-const [statesPerSlice, localStepsPerSlice] = [200, 300];
+const statesPerSlice = 200;
+const localStepsPerSlice = 300;
 
 /** The tables of a run, with its compiled properties. */
 interface Tables {
@@ -269,7 +270,8 @@ export class CoveringRun {
   #checkStep(state: CoveringState): void {
     const { system, checker } = this.#tables;
     const pack = ({ slots }: Control) => packedState(system, slots);
-    const [before, after] = [pack(state.parent!.step.to), pack(state.step.to)];
+    const before = pack(state.parent!.step.to);
+    const after = pack(state.step.to);
     this.#note(checker.find('step', before, 0, after, 0), state);
   }
 

@@ -212,7 +212,8 @@ export class CoveringSearch {
 
   #stateAfter(parent: CoveringState | undefined, step: ControlStep): CoveringState {
     const change = this.#task.keepsMessages ? { taken: noMessage, sent: step.sent } : step;
-    const [before, after] = [parent?.step.to.slots, step.to.slots];
+    const before = parent?.step.to.slots;
+    const after = step.to.slots;
     const receivers = this.#receivers;
     // A message that was in flight before stays there unless its receiver has changed.
     const stays = (message: number, isNew: boolean) =>

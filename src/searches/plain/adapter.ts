@@ -15,7 +15,8 @@ import { PlainRun, type PlainRunOptions } from './plain-run.ts';
 
 /** A slice has about this much work. Its number of states adapts to that. */
 const sliceWork = 30_000;
-const [firstSliceStates, sliceStatesMax] = [20, 1000];
+const firstSliceStates = 20;
+const sliceStatesMax = 1000;
 /** With a time limit, slices are shorter: a state with many events can take a tenth of a second. */
 const timedSliceStates = 5;
 /** A search that gives up looks for cycles among its states only if it has done this much work. */

@@ -82,7 +82,8 @@ export class CheapestSearch implements SlicedSearch {
   }
 
   advance(): boolean {
-    const [completed, work] = [this.#completed, this.#roundedWork];
+    const completed = this.#completed;
+    const work = this.#roundedWork;
     const { done, value } = this.#rest.next();
     this.#isInRun = value === 'in slice';
     this.isAtMilestone = this.#completed !== completed || this.#roundedWork !== work;

@@ -16,7 +16,8 @@ const successorsMin = 2048;
 /** The maximum number of arrivals for which a thread takes room at once. */
 const arrivalsPerBlock = 256;
 /** A thread that waits a minute for its turn assumes that another one has ended. */
-const [turnWaitMs, turnWaitsMax] = [100, 600];
+const turnWaitMs = 100;
+const turnWaitsMax = 600;
 
 /**
  * Creates a worker. Each thread of a search has one.
@@ -88,7 +89,8 @@ class Thread implements RoundWorker {
     const { memory } = this.#own!;
     const { chunks, counters, arrivals, log, leftLog, notesPerChunk } = this.#buffers!;
     const { kernel } = memory;
-    const [states, others] = [memory.addressOf(arrivals), memory.addressOf(leftLog)];
+    const states = memory.addressOf(arrivals);
+    const others = memory.addressOf(leftLog);
     for (;;) {
       const chunk = Atomics.add(counters.numbered, 0, 1);
       if (chunk >= this.#chunkCount) return;

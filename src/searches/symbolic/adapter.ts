@@ -105,7 +105,8 @@ export class SymbolicSearch implements SlicedSearch {
 }
 
 /** The limits of the explicit search in `withEarlyCycles`. They keep it below about half a second. */
-const [statesMax, localStepsMax] = [10_000, 1500];
+const statesMax = 10_000;
+const localStepsMax = 1500;
 
 /** Adds the violations of liveness among the first states to a search that was cut short. Diagrams find none before they have all states. */
 function withEarlyCycles(found: SearchResult, aids: SearchAids): SearchResult {

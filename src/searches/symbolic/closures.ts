@@ -53,7 +53,8 @@ export class Closures {
     if (known >= 0) return known;
     const draft = this.#drafts[level]!;
     const { edges } = diagrams;
-    const [start, end] = [diagrams.start(within), diagrams.end(within)];
+    const start = diagrams.start(within);
+    const end = diagrams.end(within);
     for (let at = start; at < end; at += 2) {
       const most = edges[at + 1]!;
       const found = diagrams.child(target, edges[at]!);
@@ -110,7 +111,8 @@ export class Closures {
       const steps: (readonly [to: number, rest: Relation])[] = [];
       root.forEach(value, (to, rest) => steps.push([to, rest]));
       for (const [to, rest] of steps) {
-        const [most, before] = [diagrams.child(within, to), draft.child(to)];
+        const most = diagrams.child(within, to);
+        const before = draft.child(to);
         if (most === before) continue;
         const next = this.#relations.successors(draft.child(value), rest);
         const found = diagrams.union(before, diagrams.intersection(next, most));

@@ -22,7 +22,8 @@ describe('Diagrams', () => {
     const diagrams = new Diagrams({ bytesMax: Infinity, cachedMax: 2 });
     fc.assert(
       fc.property(tuples, tuples, (left, right) => {
-        const [one, other] = [setOf(diagrams, left), setOf(diagrams, right)];
+        const one = setOf(diagrams, left);
+        const other = setOf(diagrams, right);
         diagrams.collect([one, other]);
         const isRight = (tuple: readonly number[]) => right.map(String).includes(String(tuple));
         const onlyLeft = left.filter((tuple) => !isRight(tuple));

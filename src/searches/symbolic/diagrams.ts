@@ -20,7 +20,11 @@ export interface DiagramLimits {
 }
 
 /** The first cache keys. `newKeys` gives out the others. */
-const [unionKey, minusKey, intersectionKey, valuesKey, firstFreeKey] = [1, 2, 3, 4, 5];
+const unionKey = 1;
+const minusKey = 2;
+const intersectionKey = 3;
+const valuesKey = 4;
+const firstFreeKey = 5;
 
 /** Greater than every value. */
 const noValue = 0x3fff_ffff;
@@ -266,7 +270,8 @@ export class Diagrams {
     this.#edgesEnd = 0;
     this.#freeNodes = [];
     for (let node = 2; node < this.#nodesEnd; node += 1) {
-      const [start, end] = [this.start(node), this.end(node)];
+      const start = this.start(node);
+      const end = this.end(node);
       this.#nodes[4 * node] = this.#edgesEnd;
       if (isUsed[node] === 0) this.#freeNodes.push(node);
       else for (let at = start; at < end; at += 1) this.edges[this.#edgesEnd++] = edges[at]!;

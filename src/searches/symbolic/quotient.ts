@@ -136,7 +136,8 @@ export class Quotient {
     const { diagrams, relations } = this.#universe;
     const lifted = (node: number, level: number, relation: Relation, wanted: number): number => {
       // `wanted` is twice the part, plus 1 if the step has changed a level above.
-      const [below, hasChanged] = [wanted >> 1, wanted & 1];
+      const below = wanted >> 1;
+      const hasChanged = wanted & 1;
       if (below === none || (relation === relations.identity && hasChanged === 0)) return none;
       if (relation === relations.identity && below === unit) return node;
       const key = getOrMake(this.#liftKeys, relation, () => diagrams.newKeys());
@@ -165,12 +166,16 @@ export class Quotient {
   ): readonly [before: number[], after: number[]] {
     const { diagrams, relations } = this.#universe;
     const [before, after]: [number[], number[]] = [[], []];
-    let [node, relation, hasChanged, wanted] = [set, steps ?? relations.identity, 0, tuple];
+    let node = set;
+    let relation = steps ?? relations.identity;
+    let hasChanged = 0;
+    let wanted = tuple;
     for (let level = 0; node !== unit; level += 1) {
       const classes = this.#classesAt(level);
       const [pair, below] = classes ? [wanted[0], wanted.slice(1)] : [undefined, wanted];
       for (let at = diagrams.start(node); before.length === level; at += 2) {
-        const [value, child] = [diagrams.edges[at]!, diagrams.edges[at + 1]!];
+        const value = diagrams.edges[at]!;
+        const child = diagrams.edges[at + 1]!;
         if (classes && classes.pairs[pair!]![0] !== classes.classOf(value)) continue;
         relation.forEach(value, (to, rest) => {
           if (before.length > level || classes?.pairOf(value, to) !== pair) return;

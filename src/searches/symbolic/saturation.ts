@@ -117,7 +117,8 @@ export class Saturation {
 
   /** Makes about this many lookups. Returns the saturated set, or -1 if there is more to do. */
   advance(lookups: number): number {
-    const [diagrams, learner] = [this.#diagrams, this.#learner];
+    const diagrams = this.#diagrams;
+    const learner = this.#learner;
     const limit = lookups + diagrams.lookups + learningCost * learner.learnedCount;
     while (this.#level >= 0) {
       if (diagrams.lookups + learningCost * learner.learnedCount >= limit) return -1;

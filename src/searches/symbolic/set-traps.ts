@@ -51,7 +51,8 @@ function* findBeyondBounds(question: SetTrapQuestion, lost: number): Pausable<Tr
   // Coverage is read from the tables of the search, so this has a system of its own.
   const system = new System(encoding.slots.model);
   const search = goalSearchOf(system, name, property);
-  let [left, pathCount] = [lost, 0];
+  let left = lost;
+  let pathCount = 0;
   const spent = () => search.expanded + pathCost * pathCount;
   function* follow(states: number): Pausable<{ trace: Trace; outcome: GoalOutcome }> {
     space.keep(left);

@@ -220,7 +220,8 @@ export class StateSpace {
     const { diagrams, relations, encoding } = this.universe;
     const withRole = (role: string) =>
       this.moves.filter(({ action }) => encoding.system.roleOf(action) === role);
-    let [idle, seen] = [none, set];
+    let idle = none;
+    let seen = set;
     for (let fresh = set; fresh !== none; this.#learner.learnAll(fresh)) {
       const active = [...withRole('progress'), ...encoding.failingMoves(this.moves)];
       const more = yield* this.#disabling(fresh, active);

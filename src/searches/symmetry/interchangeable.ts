@@ -125,7 +125,8 @@ export class Interchangeability {
     for (const trigger of table.offersIn(local)) {
       const image = this.#triggerImage(process, trigger, exchange);
       if (offered.has(image) || !mayTake(table, local, trigger) || isOffered(image)) continue;
-      const [own, missing] = [table.actionOn(trigger), there.actionOn(image)];
+      const own = table.actionOn(trigger);
+      const missing = there.actionOn(image);
       throw notInterchangeable(
         own.kind === 'stimulus'
           ? `${table.declaration.id} and ${there.declaration.id} have different stimuli`
@@ -234,7 +235,8 @@ export class Interchangeability {
     const table = this.#stateSlots.monitors[monitor]!;
     const slot = this.#stateSlots.monitorSlot(monitor);
     const there = renamed(event, exchange.permutation.names) as EventData;
-    const [image, observation] = [exchange.value(slot, state), table.observation(there)];
+    const image = exchange.value(slot, state);
+    const observation = table.observation(there);
     const after = table.hear(image, observation);
     // A monitor stays in a violation that it passes through, and notes that it has left a hot state.
     const staying = table.hearAll(state, [table.observation(event)]);

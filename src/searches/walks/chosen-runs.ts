@@ -171,7 +171,8 @@ export class ChosenRuns {
   #first(order: number, actions: readonly number[]): number | undefined {
     const isOdd = order % 2 === 1;
     let first: number | undefined;
-    let [least, leastOfKind] = [Infinity, Infinity];
+    let least = Infinity;
+    let leastOfKind = Infinity;
     for (const [item, action] of actions.entries()) {
       const { label, kind, weight } =
         action === -1 ? { label: item, kind: 0, weight: 1 } : this.#about(action);

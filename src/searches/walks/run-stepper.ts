@@ -49,7 +49,8 @@ export class RunStepper {
   /** Expands a state, and lists its steps by item. A step that changes nothing has the very array `slots`. */
   stepsFrom(slots: Int32Array): readonly SystemStep[] {
     this.expand(slots);
-    const [system, { actions, words, count }] = [this.#system, this.successors];
+    const system = this.#system;
+    const { actions, words, count } = this.successors;
     const steps: SystemStep[] = [];
     for (let item = 0; item < count; item += 1) {
       const id = actions[item]!;
@@ -61,7 +62,8 @@ export class RunStepper {
 
   /** The enabled steps that the last expansion has left out, because they change nothing. */
   idleSteps(): readonly SystemStep[] {
-    const [system, slots] = [this.#system, this.#slots];
+    const system = this.#system;
+    const slots = this.#slots;
     if (this.successors.generated === this.successors.count) return [];
     const ids = system.stutterNumbers(slotsNow(system, slots));
     return ids.map((id) => ({ id, action: system.action(id), slots }));
@@ -69,7 +71,9 @@ export class RunStepper {
 
   /** Checks a step, if it changes the state, and then the state after the step. */
   check(item: number, report: (check: number) => void): void {
-    const [checker, before, { words }] = [this.#checker, this.#words, this.successors];
+    const checker = this.#checker;
+    const before = this.#words;
+    const { words } = this.successors;
     const offset = item * this.#system.layout.wordCount;
     if (checker.open.step.length > 0 && before.some((word, at) => word !== words[offset + at]))
       this.#close(checker.find('step', before, 0, words, offset), report);

@@ -219,7 +219,8 @@ function* withoutRepeats(whole: Path, attempt: Attempt, work: Work): Pausable<Pa
   for (const type of new Set(stimuli.map(({ action }) => actionType(action)))) {
     const lastOf = new Map<unknown, string>();
     const rest = best.actions.filter(({ action }) => {
-      const [process, own] = ['process' in action && action.process, actionType(action)];
+      const process = 'process' in action && action.process;
+      const own = actionType(action);
       const isRepeat = own === type && lastOf.get(process) === own;
       if (action.kind === 'stimulus') lastOf.set(process, own);
       return !isRepeat;

@@ -82,7 +82,8 @@ export class StepEnumerator {
    * @throws FaultlineError `FL2xx` if a chart throws an error in one of the steps.
    */
   listFrom(before: Int32Array): readonly RunStep[] {
-    const [system, stepper] = [this.system, this.#stepper];
+    const system = this.system;
+    const stepper = this.#stepper;
     const found: RunStep[] = [];
     for (const { action, id, slots } of [...stepper.stepsFrom(before), ...stepper.idleSteps()]) {
       const slot = 'process' in action ? this.#slots.get(action.process)! : -1;

@@ -134,7 +134,9 @@ function byWeights(dice: Dice, weights = usualWeights): Strategy {
 
 /** Stimuli come at once, calls are slow, and timers and faults are rare. So requests overlap inside the processes. */
 function underLoad(dice: Dice): Strategy {
-  const [deliver, answer, stimulus] = [1000, dice.spread(50, 1000), dice.spread(100, 10_000)];
+  const deliver = 1000;
+  const answer = dice.spread(50, 1000);
+  const stimulus = dice.spread(100, 10_000);
   return byWeights(dice, { ...usualWeights, deliver, answer, stimulus, restart: 100, heal: 50 });
 }
 
@@ -367,10 +369,8 @@ class Dice {
 
   /** Delivers one of some messages, or finishes one of some calls. */
   movePromptly(offers: Offers, isWanted: (offer: StepOffer) => boolean): ChosenMove | undefined {
-    const [messages, calls] = [
-      offers.list('deliver').filter(isWanted),
-      offers.list('answer').filter(isWanted),
-    ];
+    const messages = offers.list('deliver').filter(isWanted);
+    const calls = offers.list('answer').filter(isWanted);
     const isCall = calls.length > 0 && this.chance(calls.length / (calls.length + messages.length));
     return isCall ? this.move('answer', calls) : this.move('deliver', messages);
   }

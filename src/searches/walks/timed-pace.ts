@@ -62,11 +62,13 @@ export class TimedPace {
 
   /** The weights of the enabled actions. Undefined if the usual weights apply, as in every fourth long walk until its usual depth. */
   weigh(actions: Int32Array): readonly number[] | undefined {
-    const [system, wait] = [this.#system, this.#wait];
+    const system = this.#system;
+    const wait = this.#wait;
     const isLong = wait >= longWaitTicks && this.#walks % 4 !== 0;
     if (wait === 0 || (!isLong && this.#steps + 1 < this.#depth)) return undefined;
     const isBusy = actions.some((id) => system.action(id).kind === 'deliver');
-    const [range, seed] = [{ from: 1, to: 1 / (4 * wait) }, combinedHash(this.#seed, this.#walks)];
+    const range = { from: 1, to: 1 / (4 * wait) };
+    const seed = combinedHash(this.#seed, this.#walks);
     return Array.from(actions, (id) => {
       const action = system.action(id);
       const isDue = action.kind === 'tick' ? !isBusy : comesBeforeTick(action);

@@ -98,7 +98,8 @@ export class ZoneSearch implements SlicedSearch {
   }
 
   advance(): boolean {
-    const [run, { statesMax = Infinity, bytesMax = Infinity, learns }] = [this.#run, this.#orders];
+    const run = this.#run;
+    const { statesMax = Infinity, bytesMax = Infinity, learns } = this.#orders;
     if (this.#unsuited !== undefined && !learns) return false;
     const hasMore = run.advance(workOf.slice);
     if (run.isInSlice) return true;
@@ -155,7 +156,8 @@ export class ZoneSearch implements SlicedSearch {
   }
 
   outcome(ending?: SearchOutcome['ending']): SearchOutcome {
-    const [run, model] = [this.#run, this.#model];
+    const run = this.#run;
+    const model = this.#model;
     const hindrance = this.#unsuited === undefined ? hindranceOf(run) : undefined;
     const { proof } = run;
     const ledger = this.#entries();

@@ -99,7 +99,8 @@ export class Decider {
   /** Whether `plus - minus <= most`. True if both answers are possible: a later call takes the other branch. */
   decide(plus: ZoneVariable, minus: ZoneVariable, most: number): boolean {
     if (isGuessed({ plus, minus })) return this.#guess({ plus, minus, most });
-    const [i, j] = [this.variables.indexOf(plus), this.variables.indexOf(minus)];
+    const i = this.variables.indexOf(plus);
+    const j = this.variables.indexOf(minus);
     if (i < 0 || j < 0) this.refusal ??= new Unsupported('code keeps data outside its state');
     if (this.path.length > decisionsMax)
       this.refusal ??= new Unsupported(`a call makes over ${decisionsMax} comparisons`, undefined, [
@@ -190,8 +191,10 @@ export class Cases<Value> {
         tree.minus,
       ]);
     if (isGuessed(tree)) return this.#collectGuesses(tree, zone, split);
-    const [i, j] = [variables.indexOf(tree.plus), variables.indexOf(tree.minus)];
-    const [yes, no] = [constrained(zone, i, j, tree.most), constrained(zone, j, i, -tree.most - 1)];
+    const i = variables.indexOf(tree.plus);
+    const j = variables.indexOf(tree.minus);
+    const yes = constrained(zone, i, j, tree.most);
+    const no = constrained(zone, j, i, -tree.most - 1);
     if (yes && tree.yes === undefined) this.#learnIn(yes, variables, guesses);
     if (yes) this.#collect(tree.yes!, yes, split);
     if (no && tree.no === undefined) this.#learnIn(no, variables, guesses);

@@ -92,7 +92,8 @@ function fitStage(
   const valueOf = (symbol: number) =>
     terms.evaluate(symbol, (one) => valueAt(variables.indexOf(one)));
   for (const [at, most] of zone.entries()) {
-    const [i, j] = [Math.floor(at / variables.length), at % variables.length];
+    const i = Math.floor(at / variables.length);
+    const j = at % variables.length;
     if (variables[j]!.kind === 'time') putOff(readings[j]!.moment, valueAt(i) - valueAt(j) - most);
   }
   for (const { plus, minus, most, isTrue } of guesses) {

@@ -179,7 +179,8 @@ export class SymbolicSteps implements SymbolRules {
 
   /** A new timer. A delay such as `until - Date.now()` is either 0 or positive from then on. */
   #started(timer: Timer): Timer {
-    const [{ terms, isTimed }, { delay }] = [this, timer];
+    const { terms, isTimed } = this;
+    const { delay } = timer;
     if (isTimed && !Number.isInteger(delay)) terms.giveUp('waits for a fraction of a millisecond');
     if (!isSymbol(delay)) {
       if (isTimed) this.commonTick = greatestCommonDivisor(this.commonTick, delay);
@@ -231,7 +232,8 @@ export class SymbolicSteps implements SymbolRules {
   }
 
   isNext(process: ReferenceProcess, id: string, failures: readonly string[]): boolean {
-    const [{ terms, waits }, { ticks, order, state, declaration }] = [this, process];
+    const { terms, waits } = this;
+    const { ticks, order, state, declaration } = process;
     const clock = waits.clockOf(declaration.id).symbol;
     if (failures.includes(id)) return isSymbol(ticks[id]) && terms.isAtMost(ticks[id]!, clock);
     const delayOf = (timer: string) => state.timers.find((one) => one.id === timer)!.delay;

@@ -82,7 +82,8 @@ export class Piles {
   #merged(older: OpenMessage, newer: OpenMessage): OpenMessage {
     const { terms } = this.#steps;
     const valueOf = ({ plus, offset }: Term) => terms.add(plus.symbol, offset);
-    const [one, other] = [boundsOf(older), boundsOf(newer)];
+    const one = boundsOf(older);
+    const other = boundsOf(newer);
     const pick = (key: keyof typeof one) =>
       one[key].map((own, at) =>
         terms.isAtMost(valueOf(own), valueOf(other[key][at]!)) === (key === 'low')

@@ -200,7 +200,8 @@ export class RealRuns {
     const latest = timeLeftAt(point, deadlines) === 0 ? 0 : movesOf(nowIndex)[1];
     // How much later it must be for each clock to be where the stage needs it.
     const needs = clocks.slice(1).flatMap((clock) => {
-      const [n, ahead] = [point.length, point[clock]! - point[nowIndex]!];
+      const n = point.length;
+      const ahead = point[clock]! - point[nowIndex]!;
       return [
         Math.ceil(movesOf(clock)[0] / 2),
         -zone[nowIndex * n + clock]! - ahead,

@@ -119,7 +119,8 @@ export class Replays {
 
   /** The initial states in which a run may begin. */
   #startsOf(system: System, { start, steps }: PointRun): readonly Int32Array[] {
-    const [{ model }, { drifting }] = [system.stateSlots, this.#steps.waits];
+    const { model } = system.stateSlots;
+    const { drifting } = this.#steps.waits;
     const all = initialStates(system);
     const aheadOf = (id: string) =>
       (start[nowIndex + 1 + drifting.indexOf(id)]! - start[nowIndex]!) / (model.time.tick ?? 1);

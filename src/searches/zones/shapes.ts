@@ -118,7 +118,8 @@ export function stateOfParts({ world, processes, messages }: ShapeParts): Refere
 export class PileUp extends Endless {}
 
 /** The most copies of one message, and the most variables, in a state. Beyond these, the state probably keeps growing. */
-const [copiesMax, variablesMax] = [8, 64];
+const copiesMax = 8;
+const variablesMax = 64;
 
 /** Interns the shapes and their parts for one choice of counters. */
 export class ShapeTable {
@@ -235,7 +236,8 @@ export class ShapeTable {
 
   #intern<Made extends Omit<ShapePart, 'id' | 'terms'>>(key: string | number, make: () => Made) {
     return getOrMake(this.#partsByKey, key, () => {
-      const [made, id] = [make(), this.#parts.length];
+      const made = make();
+      const id = this.#parts.length;
       if (id === listedIdsMax) throw new Endless('the processes have too many states');
       return (this.#parts[id] = withTerms({ ...made, id }, this.#termsOf(made.variables)));
     }) as Made & Pick<ShapePart, 'id' | 'terms'>;
@@ -247,7 +249,8 @@ export class ShapeTable {
 
   /** The faults and the monitors of a state. */
   world(state: ReferenceState): ShapeParts['world'] {
-    const [{ model, waits }, { used, partition, phases }] = [this.#steps, state];
+    const { model, waits } = this.#steps;
+    const { used, partition, phases } = state;
     const monitors = state.monitors.map((one, at) => this.#holes.local(model.monitors[at]!, one));
     const key = [
       Object.entries(used).sort(),
@@ -272,7 +275,8 @@ export class ShapeTable {
     const { terms, waits, model } = this.#steps;
     const disk = wake && this.#holes.disk(declaration, wake.recovered);
     const local = disk ? undefined : this.#holes.local(declaration, process.state);
-    const [own, state] = [disk ?? local!, local?.data ?? process.state];
+    const own = disk ?? local!;
+    const state = local?.data ?? process.state;
     // The order in which timers were started only matters if they have the same delay.
     const delayOf = (timer: string) => state.timers.find(({ id }) => id === timer)!.delay;
     const order = process.order.toSorted((one, other) => delayOf(one) - delayOf(other));
@@ -308,7 +312,8 @@ export class ShapeTable {
 
   /** A message that a step has sent. */
   message(data: ReferenceMessage): OpenMessage {
-    const [holed, { terms, isTimed }] = [this.#holes.message(data), this.#steps];
+    const holed = this.#holes.message(data);
+    const { terms, isTimed } = this.#steps;
     const due = isTimed && data.due !== Infinity ? [this.#deadline(terms.now, data.due)] : [];
     return withTerms({ holed, data, isPile: false }, [...holed.terms, ...due]);
   }
@@ -322,7 +327,8 @@ export class ShapeTable {
   }
 
   #newCopy(key: number, { holed, data: { isReceived }, isPile }: OpenMessage, index: number) {
-    const [{ data, variables }, { length }] = [holed.copy(index), holed.terms];
+    const { data, variables } = holed.copy(index);
+    const { length } = holed.terms;
     const { from, to, message, due } = data;
     const bounds = (isPile ? [1, 2] : []).flatMap((side) =>
       holed.copy(index + side * copiesMax).variables.slice(0, length),

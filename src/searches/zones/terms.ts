@@ -217,7 +217,8 @@ export class Terms {
 
   #combine(one: number, other: number, sign: 1 | -1): Term {
     const { zero } = this;
-    const [left, right] = [this.termOf(one), this.termOf(other)];
+    const left = this.termOf(one);
+    const right = this.termOf(other);
     let { plus, minus } = left;
     let added = sign > 0 ? right.plus : right.minus;
     let taken = sign > 0 ? right.minus : right.plus;

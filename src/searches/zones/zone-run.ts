@@ -297,7 +297,8 @@ export class ZoneRun {
       );
     let node: ZoneNode = this.store.root;
     for (let count = 0; count < stepsMax; count += 1) {
-      let [next, best] = [node, Infinity];
+      let next = node;
+      let best = Infinity;
       const { edges, errors } = this.graph.expand(node.shape, node.zone);
       if (this.#isStale) return;
       for (const { error } of errors) this.#meetOnRun(error!);

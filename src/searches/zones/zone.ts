@@ -191,7 +191,8 @@ export function rangeIn(
   values: readonly (number | undefined)[],
 ): readonly [low: number, high: number] {
   const n = dimensionOf(zone);
-  let [low, high] = [-Infinity, Infinity];
+  let low = -Infinity;
+  let high = Infinity;
   for (const [at, value] of values.entries()) {
     if (at === index || value === undefined) continue;
     low = Math.max(low, value - zone[at * n + index]!);

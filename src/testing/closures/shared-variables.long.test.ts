@@ -66,10 +66,8 @@ describe('what only a helper does, late in a search', () => {
   async function checkAsCommand(makeHelper: Parameters<typeof counterWith>[0]) {
     onTestFinished(() => noticeAllWrites(false));
     const copy = counterWith(makeHelper);
-    const [protocol, code] = [
-      copy(),
-      `const all = [${String(counterWith)}, ${String(makeHelper)}];`,
-    ];
+    const protocol = copy();
+    const code = `const all = [${String(counterWith)}, ${String(makeHelper)}];`;
     const freshCopy = () => Promise.resolve(copy());
     const state = new SharedVariables({ path: 'counter.ts', protocol, freshCopy, code });
     await state.requireNone();

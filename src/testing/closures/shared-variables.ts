@@ -83,7 +83,8 @@ export class SharedVariables implements VariableAudit {
     this.#file = file;
     if (file === undefined) return;
     const { protocol, scope, code = '' } = file;
-    const [globals, variables] = [globalValues(), readModuleVariables(scope)];
+    const globals = globalValues();
+    const variables = readModuleVariables(scope);
     const model = defaultModel(protocol);
     this.#loaded = { globals, variables, model, outer: this.#outerState(model) };
     // A chart's own code doesn't show that a helper swallows the error of a write. A single machine may write.

@@ -70,7 +70,8 @@ export function repeatSteps(
     if (first < 0) return [];
     const part = run.slice(first);
     for (const arrow of part) repeated.add(arrow);
-    const [begin, end] = [part[0]!, arrows[part.at(-1)!]!.to];
+    const begin = part[0]!;
+    const end = arrows[part.at(-1)!]!.to;
     return [...wayTo(arrows, cycles, end, (arrow) => arrow === begin)!, ...part.slice(1)];
   };
   return paths.map((path) => {

@@ -86,7 +86,8 @@ export class DrivenProcess {
 
   #apply(step: ExpectedStep): Promise<void> | undefined {
     const { cause, label, emitted, started, state } = step;
-    const [implementation, handlers] = [this.#implementation, this.handlers];
+    const implementation = this.#implementation;
+    const handlers = this.handlers;
     switch (cause.kind) {
       // As from a disk or a socket, the data belongs to the implementation, which may change it.
       case 'start': {

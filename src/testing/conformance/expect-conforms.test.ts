@@ -218,7 +218,10 @@ describe('An implementation with a mistake that the model has no step for', () =
     expectConforms<typeof keeper>(keeping, {
       role: 'keeper',
       implementation: () => {
-        let [highest, isClosed, isTold, sent] = [0, false, false, 0];
+        let highest = 0;
+        let isClosed = false;
+        let isTold = false;
+        let sent = 0;
         return {
           start: () => void ([highest, isClosed, isTold, sent] = [0, false, false, 0]),
           receive: (event) => {

@@ -68,7 +68,10 @@ const protocol = defineProtocol({
 type Bug = 'keeps its timer' | 'starts no timer' | 'saves only once' | 'toggles';
 
 function plainLamp(bug?: Bug): Implementation<typeof lamp> {
-  let [count, saved, isLit, hasTimer] = [0, 0, false, false];
+  let count = 0;
+  let saved = 0;
+  let isLit = false;
+  let hasTimer = false;
   return {
     start: ({ recovered }) => {
       if (recovered === undefined) saved = 0;

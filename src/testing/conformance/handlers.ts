@@ -127,7 +127,8 @@ export class Handlers {
     const open = this.#questions.filter(({ asked }) => asked === message.from);
     let isBehind = false;
     for (const question of open) {
-      const [won, isLoser] = [this.races.won, this.races.watch()];
+      const won = this.races.won;
+      const isLoser = this.races.watch();
       const { asked, isOverdue = false, resolve } = question;
       this.#questions = this.#questions.filter((one) => one !== question);
       resolve(message);

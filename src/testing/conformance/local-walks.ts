@@ -32,7 +32,8 @@ type WalkStart = Pick<WalkFailure, 'model' | 'initial' | 'declaration'>;
 /** The share of walks in the default size, where long histories are cheapest. */
 const defaultSizeShare = 0.5;
 /** How many writes of each kind get a crash of their own, and how many actions follow the restart. */
-const [crashesPerWrite, actionsAfterCrash] = [3, 30];
+const crashesPerWrite = 3;
+const actionsAfterCrash = 30;
 /** The maximum number of actions in all attempts to shrink a walk. */
 const shrinkingActionsMax = 40_000;
 /** After so many actions, the values that the charts have numbered are forgotten, to limit memory. */

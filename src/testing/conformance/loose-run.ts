@@ -285,7 +285,8 @@ export class LooseRun {
 }
 
 /** Data that only the constraint bounds can double in every step. So a walk takes no step to more values than this, or to a timer that Node can't run. */
-const [valuesMax, delayMaxMs] = [2000, 2 ** 31 - 1];
+const valuesMax = 2000;
+const delayMaxMs = 2 ** 31 - 1;
 
 const hasOutgrown = memoize(({ next, emissions }: LocalStep): boolean => {
   let left = valuesMax;

@@ -62,7 +62,8 @@ function findLoss(run: LiveRun, steps: readonly LiveStep[]): BrokenAssumption | 
   const { live, snapshots } = run;
   if (live.model.network.order === 'connections') return undefined;
   const at = steps.findIndex(({ kind, offer }, index) => {
-    const [before, after] = [snapshots[index]!, snapshots[index + 1]!];
+    const before = snapshots[index]!;
+    const after = snapshots[index + 1]!;
     const isDropping = kind === 'partition' && after.inFlight.length < before.inFlight.length;
     return (
       (kind === 'drop' && offer.inCrash === undefined) || isDropping || after.cutOff.length > 0

@@ -13,11 +13,13 @@ import type { LiveOffer } from './offers.ts';
 /** Without `calmMs`, goals get this many times the longest timer. */
 const timerFactor = 10;
 /** They also get this time, or else this many steps. */
-const [calmMinMs, calmStepsMin] = [30_000, 20_000];
+const calmMinMs = 30_000;
+const calmStepsMin = 20_000;
 /** Without `calmMs`, a calm end with more steps is given up. */
 const calmStepsMax = 100_000;
 /** Goals are met for good if they stay met for this many times the longest timer, or for this many steps. */
-const [watchFactor, watchSteps] = [3, 50];
+const watchFactor = 3;
+const watchSteps = 50;
 /** Each run multiplies both by a random patience up to this. Most draw a low one, which keeps them fast. */
 const patienceMax = 100;
 /** Processes that take this many steps without waiting will probably never stop. Their messages then begin to take time. */
@@ -25,7 +27,8 @@ const burstStepsMax = 2000;
 /** Such processes get at least this many steps, and no more than that if time can't pass. */
 const livelockSteps = 10_000;
 /** Without a timer, time passes in this many slices for fair stimuli, and for states that depend on the clock. */
-const [stimulusSlices, clockSlices] = [1000, 30];
+const stimulusSlices = 1000;
+const clockSlices = 30;
 
 const promptKinds: readonly OfferKind[] = ['heal', 'resume', 'restart', 'answer', 'deliver'];
 

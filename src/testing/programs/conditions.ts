@@ -11,7 +11,8 @@ import { failsAlike, listCauses } from './shrink.ts';
 /** A date is ahead by at most so many powers of ten, in milliseconds. That is about a day. */
 const offsetDigitsMax = 8;
 /** How many runs and steps look for the same failure with clocks that agree. */
-const [agreeingRunsMax, agreeingStepsMax] = [200, 20_000];
+const agreeingRunsMax = 200;
+const agreeingStepsMax = 20_000;
 
 /**
  * The conditions of a random run. Half of all runs aren't interleaved, so that their steps take the protocol further.
@@ -48,7 +49,8 @@ export async function findAgreeingRun(
   if (simpler.options.dateOffsetsMs === undefined) return simpler;
   const random = new Random(failed.options.seed);
   const fraction = () => random.fraction();
-  let [count, steps] = [0, 0];
+  let count = 0;
+  let steps = 0;
   for (; count < agreeingRunsMax && steps < agreeingStepsMax && (await mayGoOn()); count += 1) {
     const changed = { seed: random.next(), dateOffsetsMs: undefined };
     const run = await rerun(simpler, changed, (own) => driveRandomly(own, { ...rules, fraction }));

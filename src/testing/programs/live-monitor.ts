@@ -125,7 +125,8 @@ export class LiveMonitor {
     const next = { ...heard, snapshot: withContext(snapshot, { history }) };
     // A new call needn't take effect, so only an answer can refute a history.
     if (!('answer' in report) || history === known || before.whyUnknown !== undefined) return next;
-    let [work, lookAt] = [0, workPerLook];
+    let work = 0;
+    let lookAt = workPerLook;
     const order = searchOrder(history, rules.table, (done) => {
       work = done;
       if (work < lookAt) return work <= budget.workMax;

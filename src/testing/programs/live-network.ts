@@ -193,7 +193,8 @@ export class LiveNetwork {
 
   #makeMessage(sender: LiveProcess, receiver: LiveProcess, packet: Packet): LiveMessage {
     const { type } = packet;
-    const [from, to] = [sender.id, receiver.id];
+    const from = sender.id;
+    const to = receiver.id;
     const queue = this.#hasQueues ? queueIndex(this.#model, { type, from, to }) : undefined;
     return {
       process: to,
@@ -306,7 +307,8 @@ export class LiveNetwork {
 
   /** Closes one end of a connection, and discards what is on its way there. */
   #close(own: LiveProcess, peer: LiveProcess): void {
-    const [outgoing, incoming] = [this.#channelBetween(own, peer), this.#channelBetween(peer, own)];
+    const outgoing = this.#channelBetween(own, peer);
+    const incoming = this.#channelBetween(peer, own);
     const end = this.#ends?.get(outgoing);
     if (end === undefined) return;
     this.#ends!.delete(outgoing);

@@ -48,9 +48,11 @@ export interface LiveWalkOptions {
 }
 
 /** The first runs are all repeated, and then one in so many. */
-const [repeatFirst, repeatEvery] = [5, 25];
+const repeatFirst = 5;
+const repeatEvery = 25;
 /** How many runs and steps look for a failure in a stricter model. */
-const [probeRunsMax, probeStepsMax] = [1000, 100_000];
+const probeRunsMax = 1000;
+const probeStepsMax = 100_000;
 /** How often Node's event loop gets a turn. Synchronous programs would never give it one. */
 const turnEveryMs = 20;
 
@@ -344,7 +346,8 @@ export class LiveWalk {
     const random = new Random(seed);
     const rules = { ...this.#rules, fraction: () => random.fraction() };
     return live.supervise(async () => {
-      let [count, steps] = [0, 0];
+      let count = 0;
+      let steps = 0;
       for (; count < probeRunsMax && steps < probeStepsMax && (await this.#mayGoOn()); count += 1) {
         const run = await runCalmly(
           live,

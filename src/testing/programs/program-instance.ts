@@ -49,7 +49,8 @@ export interface LoggedStep {
 }
 
 /** With more reads of the clock or more effects, a step is an endless loop. */
-const [clockReadsMax, effectsMax] = [1_000_000, 100_000];
+const clockReadsMax = 1_000_000;
+const effectsMax = 100_000;
 
 const handlerKeys: Keys<ProgramHandlers> = {
   receive: true,

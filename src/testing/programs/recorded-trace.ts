@@ -24,7 +24,8 @@ import { thrownText } from './repeat.ts';
 import { listCauses } from './shrink.ts';
 
 /** A calm end is shown up to its last change of a state, within these limits. The rest is one step in which time passes. */
-const [calmStepsMin, calmStepsMax] = [8, 40];
+const calmStepsMin = 8;
+const calmStepsMax = 40;
 /** The number of observations that are listed for that last step. It can have thousands. */
 const calmObservationsMax = 20;
 

@@ -33,7 +33,8 @@ export async function requireRepeatable(programs: readonly ProgramInstance[]): P
 }
 
 function findDifference(first: InstanceOutput, second: InstanceOutput): string | undefined {
-  const [was, is] = [listFacts(first), listFacts(second)];
+  const was = listFacts(first);
+  const is = listFacts(second);
   const at = was.findIndex(
     (fact, index) => !isDeepStrictEqual(fact, is[index]) && factText(fact) !== factText(is[index]),
   );

@@ -195,7 +195,8 @@ function stateDifferences(
   actual: unknown,
   place: string,
 ): readonly ItfDifference[] {
-  const [given, text] = [stateText(plainValue(says)), stateText(actual)];
+  const given = stateText(plainValue(says));
+  const text = stateText(actual);
   const parts = text.split(', ');
   const agrees = given
     .split(', ')

@@ -513,8 +513,10 @@ function recordOf(vars: readonly string[], state: ItfState, index: number): Stat
     const given = state[name] as ItfValue | undefined;
     return given === undefined ? undefined : plainValue(given);
   };
-  const [due, monitors] = [valueOf(names.due), valueOf(names.monitors)];
-  const [now, partition] = [valueOf(names.now), valueOf(names.partition)];
+  const due = valueOf(names.due);
+  const monitors = valueOf(names.monitors);
+  const now = valueOf(names.now);
+  const partition = valueOf(names.partition);
   const record: Readonly<Partial<Record<keyof StateRecord, unknown>>> = {
     processes: ids.map((id) => ({ id, ...(valueOf(id) as object) })),
     messages: valueOf(names.messages),

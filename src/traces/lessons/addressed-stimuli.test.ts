@@ -35,7 +35,8 @@ const stimuli = [
 const bank = defineProtocol({ id: 'bank', roles: () => ({ ann: role(payer, { stimuli }) }) });
 const stepper = new ModelStepper(modelOf(bank, {}));
 
-const [payBob, payCy] = ['stimulus pay(to=bob) at ann', 'stimulus pay(to=cy) at ann'];
+const payBob = 'stimulus pay(to=bob) at ann';
+const payCy = 'stimulus pay(to=cy) at ann';
 const pay = 'stimulus pay at ann';
 const after = (...steps: string[]) => selectedNode(runOfScript(stepper, { steps }));
 

@@ -102,10 +102,8 @@ describe('the progress of a story', () => {
   const progressAt = (...labels: readonly string[]) => storyProgress(lesson, 0, labels);
 
   it('is the number of parts that have begun, and the steps up to the next sentence', () => {
-    const [first, whole] = [
-      [press, press, press],
-      [press, press, press, hit],
-    ];
+    const first = [press, press, press];
+    const whole = [press, press, press, hit];
     expect(progressAt(press)).toEqual({ parts: 0, current: [press], next: first });
     expect(progressAt(press, press)).toEqual({ parts: 1, current: first, next: first });
     expect(progressAt(...first)).toEqual({ parts: 1, current: first, next: whole });
@@ -124,7 +122,8 @@ describe('the progress of a story', () => {
 });
 
 describe('a headline', () => {
-  const [long, short] = ['This sentence says what the reader has to know first.', 'Press it.'];
+  const long = 'This sentence says what the reader has to know first.';
+  const short = 'Press it.';
 
   it('is the end of a task and the beginning of a story', () => {
     const text = `${long} Look. ${short} ${long}`;

@@ -311,7 +311,8 @@ export function splitHeadline(
   const sentences = text.split(/(?<=[.!?]) |(?<=[.!?]") (?=[A-Z])/);
   const split = (count: number) => {
     const at = kind === 'tell' ? count : -count;
-    const [head, tail] = [sentences.slice(0, at).join(' '), sentences.slice(at).join(' ')];
+    const head = sentences.slice(0, at).join(' ');
+    const tail = sentences.slice(at).join(' ');
     return kind === 'tell' ? { headline: head, rest: tail } : { headline: tail, rest: head };
   };
   const splits = sentences.map((_, index) => split(index + 1));

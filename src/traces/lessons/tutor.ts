@@ -177,7 +177,8 @@ class TaskSearch {
     const parting = made.findIndex(({ action }, at) => !fitsAction(this.#solution[at], action!));
     const movesOf = (node: Node) =>
       this.#moves(node).flatMap((next) => {
-        const [move, from] = [next.action as Action, node.passed as number];
+        const move = next.action as Action;
+        const from = node.passed as number;
         const isOpen = (at: number) => (parting < 0 ? at === from : at >= from);
         const at = this.#solution.findIndex((own, index) => isOpen(index) && fitsAction(own, move));
         return at < 0 ? [] : { ...next, passed: at + 1 };

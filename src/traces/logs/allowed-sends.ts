@@ -56,7 +56,8 @@ export function sendByRules(
   const rest = withoutUnsent(answered, id, (one) => addressOf(one) === addressOf(logged));
   const understood = typeof verdict === 'object' ? verdict : logged;
   const { ignored, assumed } = explanation.uncheckedFields;
-  const [given, known] = [contentOf(logged), contentOf(understood)];
+  const given = contentOf(logged);
+  const known = contentOf(understood);
   const uncheckedFields = {
     ignored: [...new Set([...ignored, ...extraFields(given, known, logged.type)])],
     assumed: [...new Set([...assumed, ...extraFields(known, given, logged.type)])],

@@ -174,7 +174,8 @@ export class LocalStateHashes {
  * Source: bryc, cyrb53, 2018, public domain.
  */
 function hashOf(text: string): string {
-  let [high, low] = [0xdead_beef, 0x41c6_ce57];
+  let high = 0xdead_beef;
+  let low = 0x41c6_ce57;
   for (let at = 0; at < text.length; at += 1) {
     const code = text.charCodeAt(at);
     high = Math.imul(high ^ code, 2_654_435_761);

@@ -300,10 +300,8 @@ export class EventExplainer {
     const index = state.processes.indexOf(process);
     const isUnchanged = process.state === this.first.state.processes[index]?.state;
     if (!isUnchanged || choice === inputs[index]) return undefined;
-    const [first, { step }] = [
-      this.#startOf(state, process, inputs[index] ?? 0).step,
-      this.#startOf(state, process, choice),
-    ];
+    const first = this.#startOf(state, process, inputs[index] ?? 0).step;
+    const { step } = this.#startOf(state, process, choice);
     const [sent, sentNow] = [first, step].map((one) => JSON.stringify(emissionsOf(one)));
     // The log has what it emits at its start, so that decides.
     if (started.has(id) && sent !== sentNow) return undefined;

@@ -333,11 +333,9 @@ export class LogFollower {
     missed: readonly LoggedEvent[],
   ): readonly Action[] | Unexplained {
     const { process: id } = start;
-    const [explanations, recent, record] = [
-      this.#explanations,
-      this.#recent,
-      this.#records.get(id),
-    ];
+    const explanations = this.#explanations;
+    const recent = this.#recent;
+    const record = this.#records.get(id);
     this.#explanations = this.#explanations.map((one) => {
       const running = one.beforeCrash.get(id);
       if (running === undefined) return one;

@@ -28,7 +28,8 @@ export interface Reads {
  * @returns undefined if the property is not an invariant or a step invariant, or if it throws an error.
  */
 export function readsOf(property: Property, after: View, before?: View): Reads | undefined {
-  const [there, here] = [new Map<string, unknown>(), new Map<string, unknown>()];
+  const there = new Map<string, unknown>();
+  const here = new Map<string, unknown>();
   const watched = (view: View, reads: Map<string, unknown>) =>
     new Recorder(({ path, value }) => {
       if (!isShown(value) || ['id', 'role', 'length'].includes(path.at(-1)!)) return;

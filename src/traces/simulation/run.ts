@@ -229,9 +229,11 @@ export interface BranchComparison {
 /** Compares two branches: their common steps, then the rest side by side. Equal steps are matched in order. */
 export function comparisonOf(session: Run, left: number, right: number): BranchComparison {
   const { depth: parting } = partingOf(session, left, right);
-  const [way, other] = [stepsTo(session, left), stepsTo(session, right)];
+  const way = stepsTo(session, left);
+  const other = stepsTo(session, right);
   const after = [way.slice(parting + 1), other.slice(parting + 1)] as const;
-  const [own, others] = [compared(after[0], after[1]), compared(after[1], after[0])];
+  const own = compared(after[0], after[1]);
+  const others = compared(after[1], after[0]);
   const count = Math.max(own.length, others.length);
   return {
     shared: way.slice(0, parting + 1),

@@ -289,7 +289,8 @@ export class ModelStepper {
     if (isLiveness(property)) return 'not judged';
     const shows = (this.#tests.get(name) as PathEndTest)(path);
     if (showsWitness(property.kind)) return shows;
-    const [before, here] = [path.at(-2), path.at(-1) as Int32Array];
+    const before = path.at(-2);
+    const here = path.at(-1) as Int32Array;
     const isStill = before === undefined || sameSlots(before, here);
     return hasTrait(property, 'readsStep') && isStill ? 'no step' : !shows;
   }

@@ -48,7 +48,8 @@ export function run(words: readonly string[], options: RunOptions = {}): Promise
   });
   // A program that ends before it has read all input closes the pipe.
   child.stdin?.on('error', () => undefined).end(input);
-  let [stdout, stderr] = ['', ''];
+  let stdout = '';
+  let stderr = '';
   child.stdout?.setEncoding('utf8').on('data', (text: string) => (stdout += text));
   child.stderr?.setEncoding('utf8').on('data', (text: string) => {
     stderr += text;

@@ -6,7 +6,10 @@
 import { boolean, defineProtocol, integer, reply, role, send } from 'faultline';
 import { assign, createMachine } from 'xstate';
 
-const [leaseMs, retryMs, hangMs, restartMs] = [15_000, 2000, 60_000, 10_000];
+const leaseMs = 15_000;
+const retryMs = 2000;
+const hangMs = 60_000;
+const restartMs = 10_000;
 
 const answer = (type) => reply(({ context }) => ({ ...context, type }));
 const store = assign({

@@ -68,7 +68,8 @@ export const leadsWithoutLease = lesson<typeof roles>({
 
 /** A candidate gets the lease, and its replica leads as soon as another one has joined it. */
 function stepsOfLease(number: number, other: string): readonly string[] {
-  const [candidate, replica] = [`candidate${number}`, `replica${number}`];
+  const candidate = `candidate${number}`;
+  const replica = `replica${number}`;
   return [
     `stimulus stand at ${candidate}`,
     `deliver acquire ${candidate} → store`,

@@ -58,7 +58,8 @@ export const whoHasSeenWhat = lesson<typeof roles>({
       goal: ({ view }) =>
         haveMet(view) && lacksItem(view, 'process1') && lacksItem(view, 'process2'),
       formerGoal: ({ view }) => {
-        const [one, other] = [view.process('process1'), view.process('process2')];
+        const one = view.process('process1');
+        const other = view.process('process2');
         return haveMet(view) && hasNewsFor(one, other) && hasNewsFor(other, one);
       },
       hints: [

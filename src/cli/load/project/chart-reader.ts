@@ -404,7 +404,8 @@ function innermost(body: SyntaxNode): SyntaxNode {
 }
 
 function withoutComments(source: string, node: SyntaxNode): string {
-  let [text, from] = ['', node.from];
+  let text = '';
+  let from = node.from;
   node.cursor().iterate((part) => {
     if (!part.name.endsWith('Comment')) return;
     text += source.slice(from, part.from);

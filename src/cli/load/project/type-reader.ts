@@ -182,7 +182,8 @@ export class TypeReader {
 
   /** The type of a field as the author wrote it, unless a type argument or a mapped type has changed it. */
   #fieldText(field: TypeScript.Symbol): string | undefined {
-    const [ts, checker] = [this.#ts, this.#checker];
+    const ts = this.#ts;
+    const checker = this.#checker;
     const type = checker.getTypeOfSymbol(field);
     const [node, other] = field.declarations ?? [];
     const written = node && other === undefined ? this.#annotation(node) : undefined;
@@ -252,7 +253,8 @@ export class TypeReader {
   /** @param actors - A union of `{ src, logic }`. */
   #actorValues(actors: Type | undefined): MachineTypes['actors'] {
     const values = membersOf(actors).flatMap((actor) => {
-      const [name, logic] = [this.#field(actor, 'src'), this.#field(actor, 'logic')];
+      const name = this.#field(actor, 'src');
+      const logic = this.#field(actor, 'logic');
       if (name?.isStringLiteral() !== true || logic === undefined) return [];
       const [start] = this.#field(logic, 'getInitialSnapshot')?.getCallSignatures() ?? [];
       const output = membersOf(start?.getReturnType())

@@ -269,7 +269,8 @@ export class KernelMemory {
     const gaps = this.#gaps;
     const after = gaps.findIndex((gap) => gap.start >= end);
     const at = after < 0 ? gaps.length : after;
-    const [before, next] = [gaps[at - 1], gaps[at]];
+    const before = gaps[at - 1];
+    const next = gaps[at];
     // An array lies in one block.
     const gap = before?.end === start && start % blockBytes !== 0 ? before : { start, end };
     gap.end = end;

@@ -189,7 +189,8 @@ class Choices {
     const pairs: Choice[] = [];
     for (const a of left) {
       for (const b of right) {
-        const [requires, forbids] = [a.requires | b.requires, a.forbids | b.forbids];
+        const requires = a.requires | b.requires;
+        const forbids = a.forbids | b.forbids;
         if ((requires & forbids) !== 0) continue;
         pairs.push({
           requires,
@@ -341,7 +342,8 @@ const sizeMax = 4096;
 function expandedSize(formula: TemporalFormula): number {
   if (formula.kind === 'constant' || formula.kind === 'atom') return 1;
   if ('operand' in formula) return expandedSize(formula.operand);
-  const [left, right] = [expandedSize(formula.left), expandedSize(formula.right)];
+  const left = expandedSize(formula.left);
+  const right = expandedSize(formula.right);
   if (formula.kind === 'equivalent') return 2 * (left + right);
   return formula.kind === 'weakUntil' ? left + 2 * right : left + right;
 }

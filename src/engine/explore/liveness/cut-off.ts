@@ -126,7 +126,9 @@ export function* statesLeadingTo(
 }
 
 /** The bits of a state's mark. */
-const [mayWait, reachesGoal, leavesBounds] = [1, 2, 4];
+const mayWait = 1;
+const reachesGoal = 2;
+const leavesBounds = 4;
 
 const statesPerPart = 512;
 
@@ -182,7 +184,9 @@ class Predecessors {
   /** Adds a state that was read, with its steps. */
   addState({ members, ends, targets }: StepReader, at: number): void {
     const marks = this.#marks;
-    const [state, first, end] = [members[at]!, ends[at - 1] ?? 0, ends[at]!];
+    const state = members[at]!;
+    const first = ends[at - 1] ?? 0;
+    const end = ends[at]!;
     let mark = 0;
     for (let step = first; step < end; step += 1) {
       const target = targets[step]!;

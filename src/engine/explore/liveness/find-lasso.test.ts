@@ -47,7 +47,8 @@ function fairness({
   return { of, served: of, isStrong: [first, second].map((one) => strong.includes(one)) };
 }
 
-const [first, second] = [0, 1];
+const first = 0;
+const second = 1;
 
 describe('findLasso', () => {
   it('returns immediately if nothing is fair', () => {
@@ -224,7 +225,10 @@ describe('A compacted lasso', () => {
   });
 });
 
-const [none, p, q, both] = [0, 1, 2, 3];
+const none = 0;
+const p = 1;
+const q = 2;
+const both = 3;
 
 describe('An automaton that reads the true propositions of each state', () => {
   it.each([

@@ -26,7 +26,8 @@ export function findTrap(found: Explored, { isWanted, isUsable, isFree }: TrapQu
   /** Whether a state of the batch is known to lead to a wanted step. Reports the other states that it may go to. */
   const isLeading = (at: number, onTarget?: (target: number) => void): boolean => {
     for (let step = at === 0 ? 0 : reader.ends[at - 1]!; step < reader.ends[at]!; step += 1) {
-      const [action, target] = [reader.actions[step]!, reader.targets[step]!];
+      const action = reader.actions[step]!;
+      const target = reader.targets[step]!;
       if (isWanted(action)) return true;
       if (!isUsable(action)) continue;
       if (target < 0 || leads[target] === 1) return true;

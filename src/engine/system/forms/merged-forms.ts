@@ -42,7 +42,8 @@ export class MergedForms {
 
   /** How much has been compared. Merging is established, not assumed, if nothing is left to compare. */
   get comparison(): Comparison {
-    let [made, needed] = [this.#made, this.#needed];
+    let made = this.#made;
+    let needed = this.#needed;
     for (const { comparison } of this.#stateSlots.queries) {
       made += comparison.made;
       needed += comparison.needed;

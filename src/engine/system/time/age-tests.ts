@@ -63,7 +63,9 @@ interface Tested extends RepeatableCall {
   readonly split: SplitData;
 }
 
-const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
+const minuteMs = 60_000;
+const hourMs = 3_600_000;
+const dayMs = 86_400_000;
 
 /** Each open gap is made longer by one tick and by ten years. */
 const farMs = 3650 * dayMs;
@@ -521,7 +523,8 @@ function partialMoves(sorted: readonly number[], gaps: readonly OpenGap[]): read
 
 /** The least positive integer that passes a test, if all higher ones pass, too. Small results take few calls. */
 function leastUpTo(max: number, passes: (count: number) => boolean): number {
-  let [low, high] = [0, max];
+  let low = 0;
+  let high = max;
   while (high - low > 1) {
     const next = Math.min(2 * low + 1, Math.floor((low + high) / 2));
     if (passes(next)) high = next;

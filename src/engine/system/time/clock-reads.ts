@@ -199,7 +199,8 @@ export class ClockReads {
 export function endOfWait(wayAt: (ticks: number) => unknown, first: number): number | undefined {
   const future = 2 ** futureBits;
   const last = wayAt(future);
-  let [early, late] = [first, future];
+  let early = first;
+  let late = future;
   if (last === undefined || wayAt(early) === last || wayAt(future / 2) !== last) return undefined;
   while (late - early > 1) {
     const middle = Math.floor((early + late) / 2);

@@ -15,7 +15,8 @@ import { isOverBudget } from '../../../protocol/budgets.ts';
 export const missingClocks = 'view.now';
 
 /** The limits of a default horizon, in ticks. */
-const [horizonMin, searchedHorizonMax] = [8, 100];
+const horizonMin = 8;
+const searchedHorizonMax = 100;
 
 /** Thrown if a model needs clocks, or a longer default horizon. */
 export class HorizonNeeded extends FaultlineError {

@@ -13,7 +13,8 @@ const probing = { runs: 8, stepsPerTick: 20, moreSteps: 7 };
 
 /** Whether a timer runs for so many ticks in one of a few random runs. */
 export function runsLongTimer(model: Model, ticks: number): boolean {
-  const [system, random] = [new System({ ...model, properties: {} }), new Random(1)];
+  const system = new System({ ...model, properties: {} });
+  const random = new Random(1);
   try {
     for (let run = 0; run < probing.runs; run += 1) {
       let slots = initialStates(system)[0];

@@ -97,7 +97,8 @@ export class TimerTable {
         : from.silence.orphans;
     const silence = { ...silenceAfter(from.silence, change), orphans };
     if (clock.remaining.length === 0) return this.#process.with(local, { silence });
-    const [before, after] = [this.#failuresAt(local), this.#failuresIn({ state, silence })];
+    const before = this.#failuresAt(local);
+    const after = this.#failuresIn({ state, silence });
     const remaining = clock.remaining.map((left, at) =>
       before[at] === after[at] ? left : ticksOf(state.timers[at]!, this.#model.time),
     );

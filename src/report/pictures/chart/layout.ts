@@ -146,7 +146,9 @@ export async function chooseLayout(
   return layoutCost(row, widthMax) <= layoutCost(column, widthMax) ? row : column;
 }
 
-const [rowWidthMax, rowHeightMax, mazeStatesMin] = [1350, 700, 10];
+const rowWidthMax = 1350;
+const rowHeightMax = 700;
+const mazeStatesMin = 10;
 
 /** How hard a layout is to read, in units of the picture. One that is too wide costs more than any that fits. */
 export function layoutCost(layout: ChartLayout, widthMax: number): number {
@@ -429,7 +431,8 @@ function excessText(outline: ChartOutline): string | undefined {
   const levels = new Map<string | null, number>();
   for (const { path, parent } of outline.states) levels.set(path, (levels.get(parent) ?? -1) + 1);
   const limit = (name: keyof typeof limits) => `and the limit is ${grouped(limits[name])}`;
-  const [depth, count] = [largest(levels.values()), outline.states.length - 1];
+  const depth = largest(levels.values());
+  const count = outline.states.length - 1;
   if (depth > limits.levels) return `its states are nested ${depth} deep, ${limit('levels')}`;
   if (count > limits.states) return `it has ${grouped(count)} states, ${limit('states')}`;
   const rows = rowsPassed(outline);

@@ -69,9 +69,11 @@ class FlowFinder {
     );
     for (const arrow of [...arrows, ...starts]) {
       for (const target of arrow.targets) {
-        const [sources, targets] = [this.#lineOf(arrow.source), this.#lineOf(target)];
+        const sources = this.#lineOf(arrow.source);
+        const targets = this.#lineOf(target);
         const depth = sources.findIndex((path, at) => path !== targets[at]);
-        const [from, to] = [sources[depth], targets[depth]];
+        const from = sources[depth];
+        const to = targets[depth];
         if (from === undefined || to === undefined) continue;
         const link = { arrow, target, from, to, rank: rankOf(arrow) };
         getOrMake(this.#links, from, () => []).push(link);

@@ -64,7 +64,8 @@ const pictureWidthMax = (880 * faces.plain.size) / 11;
 const pictureHeightMax = 1800;
 
 /** A chart with more states never shows actions, and one with many more is never drawn whole if it has compound states. */
-const [smallStatesMax, nestedStatesMax] = [10, 30];
+const smallStatesMax = 10;
+const nestedStatesMax = 30;
 
 function isClear(layout: ChartLayout, crossingsMax: number): boolean {
   const fits = layout.width <= pictureWidthMax && layout.height <= pictureHeightMax;

@@ -155,7 +155,8 @@ function legendOf({ width, height, states, arrows }: ChartLayout, { main }: Char
     ['[guard]', 'guard', 0, runs.some(({ face }) => face === 'guard'), []],
     ['/ action', 'effect', 0, runs.some(({ text }) => text.startsWith('/ ')), []],
   ] as const;
-  let [x, y] = [20, height + 24];
+  let x = 20;
+  let y = height + 24;
   const content = entries.flatMap(([text, kind, indent, isUsed, sign]) => {
     if (!isUsed) return [];
     const face = { ...faces[kind], size: 13 };
@@ -184,7 +185,8 @@ function rankOf({ name }: Pick<PlacedArrow, 'name'>, marks: ChartMarks): number 
 
 const captionHeight = 16;
 
-const [onHue, hue] = [palette['on-hue'][0], palette['hue-1'][0]];
+const onHue = palette['on-hue'][0];
+const hue = palette['hue-1'][0];
 
 const rules: StyleRules = {
   '.box, .inner': 'fill: var(--surface); stroke: var(--muted); stroke-width: 1.5',
@@ -242,7 +244,8 @@ function stateBox(state: PlacedState, marks: ChartMarks, links: SubchartLinks): 
   };
   const classes = Object.entries(flags).flatMap(([name, is]) => (is ? name : []));
   const rx = flags.final ? Math.min(box.height / 2, 30) : flags.container ? frameRadius : 10;
-  const [x1, x2] = [box.x + 1, box.x + box.width - 1];
+  const x1 = box.x + 1;
+  const x2 = box.x + box.width - 1;
   const inner = { class: 'inner', ...withMargin(box, -rimWidth), rx: rx - rimWidth };
   const children = isHistory(state)
     ? history(state)

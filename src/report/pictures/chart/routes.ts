@@ -238,7 +238,8 @@ function crossingCost(
   let cost = 0;
   const add = (lines: readonly Box[], crossing: number, canMerge: boolean) => {
     for (const segment of segments) {
-      const [axis, near] = [axisOf(segment), withMargin(segment, step - 3)];
+      const axis = axisOf(segment);
+      const near = withMargin(segment, step - 3);
       for (const line of lines) {
         if (!overlaps(near, line)) continue;
         if (axisOf(line) !== axis) cost += overlaps(segment, line) ? crossing : 0;

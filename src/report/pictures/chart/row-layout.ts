@@ -64,7 +64,8 @@ export function rowPlacement(
 }
 
 /** Larger charts hardly ever fit, and trying takes longer than ELK. */
-const [statesMax, linesMax] = [24, 28];
+const statesMax = 24;
+const linesMax = 28;
 
 /** The extra room between columns, for each attempt. */
 const slacks = [0, 30, 90, 180];
@@ -160,13 +161,15 @@ function tangleOf(cells: Cells, { links }: Chart): number {
   });
   let cost = 0;
   for (const { from, to } of links) {
-    const [one, other] = [cells.get(from), cells.get(to)];
+    const one = cells.get(from);
+    const other = cells.get(to);
     if (one === undefined || other === undefined) continue;
     const [upper, lower] = one.y < other.y ? [one, other] : [other, one];
     const end = nearest(lower, nearest(upper, lower));
     const start = nearest(upper, end);
     const corner = { x: start.x, y: end.y };
-    const [down, sideways] = [boxBetween(start, corner), boxBetween(corner, end)];
+    const down = boxBetween(start, corner);
+    const sideways = boxBetween(corner, end);
     const hit = leaves
       .filter((cell) => overlaps(down, cell) || overlaps(sideways, cell))
       .filter((cell) => !overlaps(one, cell) && !overlaps(other, cell));
@@ -192,7 +195,8 @@ function gridOf(chart: Chart, cells: Cells, slack: number): Grid {
   const boxes = new Map<Node, Box>();
   const anchors = new Map<Node, Point>();
   for (const node of chart.nodes.toReversed()) {
-    const [x, y] = [spansX(node), spansY(node)];
+    const x = spansX(node);
+    const y = spansY(node);
     const parent = chart.nodes.find(({ path }) => path === node.parent);
     // The regions of a state are equally wide.
     const regions = parent?.kind === 'parallel' && isContainer(node) ? parent.children : [node];
@@ -231,7 +235,9 @@ function spansOf({ root, nodes, links }: Chart, cells: Cells, axis: Axis, slack:
     return { start, middle, end: Math.max(start + 2 * half(node), ...ends) };
   };
   const gapBetween = (one: Node, other: Node) => {
-    const [a, b, side] = [cells.get(one)!, cells.get(other)!, otherAxis[axis]];
+    const a = cells.get(one)!;
+    const b = cells.get(other)!;
+    const side = otherAxis[axis];
     if (a[side] >= endAlong(b, side) || b[side] >= endAlong(a, side)) return 20 + slack;
     const joins = (from: Node, to: Node) => holds(one, from) && holds(other, to);
     const between = links.filter(({ from, to }) => joins(from, to) || joins(to, from));
@@ -319,10 +325,8 @@ function belowHeader(box: Box, header: number): Box {
 }
 
 function bordersOf(box: Box): readonly Box[] {
-  const [level, upright] = [
-    { ...box, height: 0 },
-    { ...box, width: 0 },
-  ];
+  const level = { ...box, height: 0 };
+  const upright = { ...box, width: 0 };
   return [
     level,
     upright,
@@ -367,7 +371,8 @@ function squeezed(
     const place = (at: number) => at + cuts.findLast(({ from }) => from <= at)!.shift;
     return { place, size: Math.ceil(place(end) + margin) };
   };
-  const [toX, toY] = [scaleOf('x', margin), scaleOf('y', bare?.words.height ?? margin)];
+  const toX = scaleOf('x', margin);
+  const toY = scaleOf('y', bare?.words.height ?? margin);
   const moved = ({ x, y }: Point) => ({ x: toX.place(x), y: toY.place(y) });
   const fitted = (box: Box) =>
     boxBetween(moved(box), moved({ x: endAlong(box, 'x'), y: endAlong(box, 'y') }));

@@ -76,7 +76,8 @@ function borders(partition: Partition, things: readonly Obstacle[], plate: Dimen
       if (!separates(partition, one.id, other.id) && !separates(partition, other.id, one.id)) {
         return [];
       }
-      const [a, b] = [centerOf(one), centerOf(other)];
+      const a = centerOf(one);
+      const b = centerOf(other);
       const rest = things.filter((third) => third !== one && third !== other).map(centerOf);
       // The points that are nearer to `a` than to `c`.
       const limits = rest.map((c) => {
@@ -100,7 +101,8 @@ function clipped(
   { width, height }: Dimensions,
   limits: readonly (readonly [number, number, number])[],
 ): Segment | undefined {
-  let [from, to] = [-Infinity, Infinity];
+  let from = -Infinity;
+  let to = Infinity;
   const edges = [
     [1, 0, width],
     [-1, 0, 0],
@@ -108,7 +110,8 @@ function clipped(
     [0, -1, 0],
   ] as const;
   for (const [a, b, c] of [...edges, ...limits]) {
-    const [rise, room] = [a * along.x + b * along.y, c - a * start.x - b * start.y];
+    const rise = a * along.x + b * along.y;
+    const room = c - a * start.x - b * start.y;
     if (rise > 1e-9) to = Math.min(to, room / rise);
     else if (rise < -1e-9) from = Math.max(from, room / rise);
     else if (room < 0) return undefined;
@@ -192,7 +195,8 @@ export function splitOf(
 
 /** The plate. A crack from top to bottom breaks it into halves, of which the right one has sunk. */
 export function plateElement(cracks: readonly Crack[], plate: Dimensions): SvgElement {
-  const [width, height] = [Math.floor(plate.width) - 0.5, Math.floor(plate.height) - 0.5];
+  const width = Math.floor(plate.width) - 0.5;
+  const height = Math.floor(plate.height) - 0.5;
   const points = splitOf(cracks, plate)?.points;
   if (points === undefined) {
     const box = { x: 0.5, y: 0.5, width: width - 0.5, height: height - 0.5 };
@@ -213,7 +217,8 @@ export function crackElement({ points, oneWay }: Crack, widthMax = 8): SvgElemen
   if (oneWay) return element('path', { class: 'wall one-way', d });
   const side = (sign: number) =>
     points.map((point, at) => {
-      const [from, to] = [points[at - 1] ?? point, points[at + 1] ?? point];
+      const from = points[at - 1] ?? point;
+      const to = points[at + 1] ?? point;
       const half = 0.4 + (Math.sin((Math.PI * at) / (points.length - 1)) * widthMax) / 2;
       const ahead = { x: point.x + to.x - from.x, y: point.y + to.y - from.y };
       return toward(point, ahead, 0, sign * Math.max(half, points.length < 3 ? 2 : 0));

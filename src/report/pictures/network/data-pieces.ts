@@ -50,9 +50,11 @@ type Cell = DrawnCells['items'][number];
 /** A cell: solid if it is settled, else dashed. What it has overwritten is struck out on a slip of its own. */
 export function cellElement(cell: Cell, box: Box, size: number): SvgElement {
   const { hue, isSettled } = cell;
-  const [face, small] = [{ size, bold: true }, typefaces.small];
+  const face = { size, bold: true };
+  const small = typefaces.small;
   const slip = Math.min(slipWidth(cell), box.width / 2);
-  const [left, room] = [box.x + slip, box.width - slip];
+  const left = box.x + slip;
+  const room = box.width - slip;
   const fits = spanOf(cell.text, face) + spanOf(cell.note, small) + 6 <= room;
   const note = fits ? cell.note : '';
   const text = cutTo(cell.text, room - 3, face);
@@ -150,7 +152,8 @@ export function cellsPiece(
 /** An arrow to the cell that a cell watches: straight to a neighbor, else above the cells in between. */
 function watchElement(from: Box, to: Box, gap: number): SvgElement {
   const way = Math.sign(to.x - from.x);
-  const [start, end] = [from.x + from.width / 2, to.x + to.width / 2];
+  const start = from.x + from.width / 2;
+  const end = to.x + to.width / 2;
   const d =
     Math.abs(end - start) <= from.width + gap + 1
       ? `M${start + way * (from.width / 2 + 3)} ${from.height / 2}h${way * (gap - 6)}m${-5 * way} -4l${5 * way} 4l${-5 * way} 4`

@@ -57,10 +57,8 @@ export function linkElements(
     thing.owned.flatMap(({ owner, hue, isSettled, ...cell }) => {
       const to = byId.get(owner);
       if (to === undefined) return [];
-      const [from, end] = [
-        { x: cell.x, y: cell.y + 3 },
-        edgeOf(to, { ...centerOf(to), y: cell.y }),
-      ];
+      const from = { x: cell.x, y: cell.y + 3 };
+      const end = edgeOf(to, { ...centerOf(to), y: cell.y });
       const y = (from.y + end.y) / 2;
       surface.lines?.push([from, end]);
       const d = `M${pathPoint(from)}C${[{ ...from, y }, { ...end, y }, end].map(pathPoint).join(' ')}`;
@@ -68,7 +66,8 @@ export function linkElements(
     }),
   );
   const drawn = links.flatMap((link) => {
-    const [from, to] = [byId.get(link.from), byId.get(link.to)];
+    const from = byId.get(link.from);
+    const to = byId.get(link.to);
     if (from === undefined || to === undefined || from === to) return [];
     return linkElement(link, lineBetween(from, to, things, surface.kind), surface);
   });
@@ -86,7 +85,8 @@ export function lineBetween(
   things: readonly PlacedProcess[],
   kind: ProcessLayout['kind'],
 ): readonly Point[] {
-  const [a, b] = [centerOf(from), centerOf(to)];
+  const a = centerOf(from);
+  const b = centerOf(to);
   const isSingle = (one: PlacedProcess) =>
     things.filter(({ role }) => role === one.role).length < 2;
   const straight = [edgeOf(from, b), edgeOf(to, a)];
@@ -104,9 +104,11 @@ export function lineBetween(
 
 /** A line from one row or column to the next. It has a step in its middle, unless the two things face each other. */
 function stepped(from: PlacedProcess, to: PlacedProcess, kind: ProcessLayout['kind']): Point[] {
-  const [a, b] = [centerOf(from), centerOf(to)];
+  const a = centerOf(from);
+  const b = centerOf(to);
   if (kind === 'rows') {
-    const [start, end] = [edgeOf(from, { x: a.x, y: b.y }), edgeOf(to, { x: b.x, y: a.y })];
+    const start = edgeOf(from, { x: a.x, y: b.y });
+    const end = edgeOf(to, { x: b.x, y: a.y });
     const x = Math.max(to.x + 24, Math.min(to.x + to.width - 24, a.x));
     const y = (start.y + end.y) / 2;
     return Math.abs(x - a.x) < from.width / 2 - 16
@@ -116,7 +118,8 @@ function stepped(from: PlacedProcess, to: PlacedProcess, kind: ProcessLayout['ki
         ]
       : [start, { ...start, y }, { x, y }, { ...end, x }];
   }
-  const [start, end] = [edgeOf(from, { x: b.x, y: a.y }), edgeOf(to, { x: a.x, y: b.y })];
+  const start = edgeOf(from, { x: b.x, y: a.y });
+  const end = edgeOf(to, { x: a.x, y: b.y });
   const y = Math.max(to.y + 22, Math.min(to.y + to.height - 22, a.y));
   const x = (start.x + end.x) / 2;
   return Math.abs(y - a.y) < from.height / 2 - 14

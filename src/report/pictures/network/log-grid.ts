@@ -24,7 +24,8 @@ interface GridRoom extends Dimensions {
   readonly partition: Partition | undefined;
 }
 
-const [top, crackHeight] = [50, 14];
+const top = 50;
+const crackHeight = 14;
 
 /**
  * The logs of peers, aligned by entry, with a title and a legend. A partition cracks the grid. Of long logs, it shows the
@@ -44,7 +45,8 @@ export function logGrid(peers: readonly DrawnThing[], room: GridRoom): Piece {
   const left = names + 30;
   const most = Math.max(1, Math.floor((width - left) / Math.max(36, Math.min(90, widest + 22))));
   const count = Math.min(most, Math.max(longest, Math.min(6, Math.floor((width - left) / 48))));
-  const [first, column] = [Math.max(0, longest - count), Math.floor((width - left + 4) / count)];
+  const first = Math.max(0, longest - count);
+  const column = Math.floor((width - left + 4) / count);
   const places = Array.from({ length: count }, (_, at) => left + at * column);
   const cell = { y: 0, width: column - 5, height: pitch - 5 };
   const size = pitch < 40 || widest > 24 ? 15 : 18;

@@ -73,14 +73,16 @@ export function wayOf(
   }
   const a = centerOf(sender);
   if (partition !== undefined && separates(partition, from, to)) {
-    const [start, hit] = [edgeOf(sender, b, 6), crackBetween(cracks, a, b) ?? between(a, b, 0.5)];
+    const start = edgeOf(sender, b, 6);
+    const hit = crackBetween(cracks, a, b) ?? between(a, b, 0.5);
     const end = toward(hit, a, 12);
     return { start, bend: between(start, end, 0.5), end, isBlocked: true };
   }
   const others = processes.filter((one) => one !== sender && one !== receiver);
   const ways = [0, 60, -60, 120, -120, 170, -170, 230, -230].map((aside) => {
     const bend = toward(a, b, apart(a, b) / 2, aside);
-    const [start, end] = [edgeOf(sender, bend, 6), edgeOf(receiver, bend, isDown ? 10 : 6)];
+    const start = edgeOf(sender, bend, 6);
+    const end = edgeOf(receiver, bend, isDown ? 10 : 6);
     return { start, bend: aside === 0 ? between(start, end, 0.5) : bend, end, isBlocked: isDown };
   });
   const samples = (way: Way) => Array.from({ length: 11 }, (_, at) => pointOn(way, at / 10));

@@ -120,7 +120,8 @@ function descriptionOf(picture: InFlightPicture): string {
 
 function orbitElement(orbit: Box): SvgElement {
   const { x, y } = centerOf(orbit);
-  const [rx, ry] = [orbit.width / 2, orbit.height / 2];
+  const rx = orbit.width / 2;
+  const ry = orbit.height / 2;
   return element('ellipse', { class: 'orbit', cx: x, cy: y, rx, ry });
 }
 
@@ -319,7 +320,8 @@ function tagBeside(
   // On a full plate, the caption of the step says it.
   if (tag === undefined || place === undefined) return element('g');
   if (!isMoving) return pieceAt(tag, place);
-  const [own, target] = [centerOf(place), centerOf(around(boxes))];
+  const own = centerOf(place);
+  const target = centerOf(around(boxes));
   const start = toward(own, target, -18);
   const style = offsetText('', { x: start.x - own.x, y: start.y - own.y });
   return element('g', { class: 'traveler moves', style }, [pieceAt(tag, place)]);

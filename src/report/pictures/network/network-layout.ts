@@ -177,7 +177,8 @@ function fitIn(member: Member, slot: Slot): Fit {
   const figures = member.map((thing) => figureOf(thing, slot));
   const size = around(figures.map(({ shape }) => shape));
   const reaches = figures.map((figure) => {
-    const [reach, more] = [reachOf(figure), size.height - figure.shape.height];
+    const reach = reachOf(figure);
+    const more = size.height - figure.shape.height;
     return { ...reach, y: reach.y - more / 2, height: reach.height + more };
   });
   const own = { slot: { ...slot, size }, reach: around(reaches) };
@@ -321,7 +322,8 @@ function onRing(plan: Plan): Placing {
     const points = members.map((member, index) => {
       // The first two are on the left, so that the usual partition runs from top to bottom.
       const angle = Math.PI * (1 + (2 * index - 1) / members.length);
-      const [cos, sin] = [Math.cos(angle), -Math.sin(angle)];
+      const cos = Math.cos(angle);
+      const sin = -Math.sin(angle);
       const x = Math.abs(cos) < 1e-9 ? 0 : Math.sign(cos) * Math.abs(cos) ** roundness;
       const y = roundness === 1 ? sin : (2 * Math.asin(sin)) / Math.PI;
       const widthMax = isCompact ? (hasDiscs ? 104 : 140) : 170;

@@ -178,7 +178,8 @@ function tiesAndHarms(
   const harms = harmed.map((thing) => {
     const { harm, boxes } = thing;
     const tags = tagPieces(harm, 'harm', 'cross');
-    const [tag, box] = [tags.at(-1) as Piece, around(boxes)];
+    const tag = tags.at(-1) as Piece;
+    const box = around(boxes);
     // On a full plate, the harm matters more than what it covers.
     const beside = takeBeside(surface, boxes, tags);
     const place = beside?.place ?? keptOn(surface, { ...box, ...tag });
@@ -234,7 +235,8 @@ const problemsMax = 8;
 export const gridPadding = 16;
 
 function gridPiece(things: Drawing['things'], box: Dimensions, partition?: Partition): Piece {
-  const [width, height] = [box.width - 2 * gridPadding, box.height - 1.5 * gridPadding];
+  const width = box.width - 2 * gridPadding;
+  const height = box.height - 1.5 * gridPadding;
   return logGrid(peersWithLogs(things), { width, height, partition });
 }
 
@@ -266,7 +268,8 @@ function crackBoxes({ points }: Crack): readonly Box[] {
   return points.slice(1).flatMap((to, index) => {
     const from = points[index] as Point;
     return [0, 0.25, 0.5, 0.75].map((part) => {
-      const [x, y] = [from.x + (to.x - from.x) * part, from.y + (to.y - from.y) * part];
+      const x = from.x + (to.x - from.x) * part;
+      const y = from.y + (to.y - from.y) * part;
       return { x: x - 5, y: y - 5, width: 10, height: 10 };
     });
   });

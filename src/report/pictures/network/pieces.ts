@@ -118,7 +118,8 @@ export function labelPiece(text: string, widthMax: number): Piece {
 /** A badge: a pill in a hue. */
 export function badgePiece(whole: string, hue: Hue, widthMax: number): Piece {
   const text = cutTo(whole, widthMax - 18, typefaces.strong);
-  const [width, height] = [spanOf(text, typefaces.strong) + 18, 21];
+  const width = spanOf(text, typefaces.strong) + 18;
+  const height = 21;
   const content = [
     element('rect', { class: `f${hue}`, width, height, rx: height / 2 }),
     textAt(text, { x: width / 2, y: height / 2 }, typefaces.strong, 'mid on'),
@@ -133,7 +134,8 @@ export function badgePiece(whole: string, hue: Hue, widthMax: number): Piece {
  */
 export function tagPiece(whole: string, widthMax: number, kind = '', icon?: IconName): Piece {
   const indent = icon === undefined ? 10 : 28;
-  const [face, room] = [typefaces.strong, widthMax - indent - 10];
+  const face = typefaces.strong;
+  const room = widthMax - indent - 10;
   const all = linesIn(whole, room, face);
   const lines = all.length > 3 ? [cutTo(whole, room, face)] : all;
   const width = indent + Math.max(0, ...lines.map((line) => spanOf(line, face))) + 10;

@@ -209,7 +209,8 @@ function hasSign({ isUp, icon }: DrawnThing): boolean {
 
 /** The radius of a disc, and its name: the whole one if it fits, or else one like `S1`. */
 function discName({ name }: DrawnThing, { isCompact, widthMax }: Slot) {
-  const [usual, largest] = [isCompact ? 31 : 38, Math.min(isCompact ? 36 : 44, widthMax / 2)];
+  const usual = isCompact ? 31 : 38;
+  const largest = Math.min(isCompact ? 36 : 44, widthMax / 2);
   const size = [18, 15].find((one) => spanOf(name, { size: one, bold: true }) <= 2 * usual - 18);
   const radius = Math.max(usual, Math.ceil(spanOf(name, typefaces.strong) / 2) + 9);
   if (size !== undefined) return { text: name, size, radius: usual };
@@ -327,7 +328,8 @@ function boxBody(thing: DrawnThing, { widthMax: slotWidth, isCompact, size }: Sl
   const values = [...valuesIn(width - 2 * padding), ...insetsOf(thing, width - 2 * padding)];
   const head = 20 + 17 * lines.length;
   const inner = values.reduce((sum, one) => sum + one.height + 3, values.length ? head + 2 : head);
-  const [whole, lower] = [least.top + inner + least.bottom, isCompact ? 8 : 0];
+  const whole = least.top + inner + least.bottom;
+  const lower = isCompact ? 8 : 0;
   const height =
     2 * Math.ceil(Math.max(least.height - lower, size?.height ?? 0, whole - lower) / 2);
   const box = boxAround(origin, { width, height });
@@ -403,7 +405,8 @@ function outlineElements(thing: DrawnThing, box: Box): readonly SvgElement[] {
   const seam = (d: string) =>
     element('path', { class: thing.isUp ? `seam s${thing.hue}` : 'seam s0 dashed', d });
   if (thing.shape === 'drum') {
-    const [rim, arc] = [`M${x} ${y + 12}`, `a${width / 2} 12 0 0`];
+    const rim = `M${x} ${y + 12}`;
+    const arc = `a${width / 2} 12 0 0`;
     const d = `${rim}${arc} 1 ${width} 0v${height - 24}${arc} 1 ${-width} 0z`;
     return [element('path', { class: kind, d }), seam(`${rim}${arc} 0 ${width} 0`)];
   }

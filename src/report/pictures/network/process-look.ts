@@ -372,7 +372,8 @@ function phraseOf(sentence: string, sender: string, receiver: string): string | 
 
 /** Whether a message goes back to the sender of the request that caused it. What answers a reply, or goes to several, is a new request. */
 function isReply(last: Step, envelope: Envelope): boolean {
-  let [wanted, answers] = [envelope, 0];
+  let wanted = envelope;
+  let answers = 0;
   const textOf = (one: Envelope) => `${one.from} ${one.to} ${eventText({ ...one })}`;
   for (let step: Step | undefined = last; step?.taken !== undefined; step = step.before) {
     const { action, changes } = step.taken;

@@ -19,7 +19,8 @@ export function setsDrawing(
   sets: readonly NamedSet[],
   width: number,
 ): Picture {
-  const [share, isCompact] = [width / members.length, width < 520];
+  const share = width / members.length;
+  const isCompact = width < 520;
   const size = { width, height: isCompact ? 170 : 230 };
   const things = members.map((id, index) => {
     const own = sets.flatMap((set, at) => (set.members.includes(id) ? at : []));

@@ -386,7 +386,8 @@ export function partitionStrips(
   partition: Partition,
 ): readonly PartitionStrip[] {
   const areApart = (one: number, other: number) => {
-    const [a, b] = [lanes[one]?.[0] ?? '', lanes[other]?.[0] ?? ''];
+    const a = lanes[one]?.[0] ?? '';
+    const b = lanes[other]?.[0] ?? '';
     return separates(partition, a, b) || separates(partition, b, a);
   };
   return lanes.flatMap(([, right], to): readonly PartitionStrip[] => {

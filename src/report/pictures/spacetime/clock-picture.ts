@@ -151,7 +151,8 @@ function regions(run: ClockRun, frame: Frame): readonly SvgElement[] {
     { length: Math.ceil((width + height) / 10) },
     (_, index) => `M${index * 10} 0l${-height} ${height}`,
   );
-  const [past, future] = [edgesOf(run, picked, frame, -1), edgesOf(run, picked, frame, 1)];
+  const past = edgesOf(run, picked, frame, -1);
+  const future = edgesOf(run, picked, frame, 1);
   return [
     element('path', { class: 'hatch', d: stripes.join('') }),
     element('path', { class: 'cone past', d: conePath(past, picked, frame, -1) }),
@@ -261,7 +262,8 @@ function regionNames(
 function laneElement(name: string, lane: number, frame: Frame): SvgElement {
   const { point, start, length, isUpright } = frame;
   const across = frame.across(lane);
-  const [from, to] = [point(start, across), point(length - (isUpright ? 30 : 20), across)];
+  const from = point(start, across);
+  const to = point(length - (isUpright ? 30 : 20), across);
   const [width, height] = isUpright
     ? [Math.min(headWidth(name), frame.gap - 4), 38]
     : [headWidth(name), 42];
@@ -344,10 +346,8 @@ function labelOf(
   { isUpright, point, clockSize: size }: Frame,
   isSolid: boolean,
 ): readonly SvgElement[] {
-  const [width, height] = [
-    clockLabel(clock).length * size * 0.61 + (isUpright ? 8 : 22),
-    size + (isUpright ? 11 : 16),
-  ];
+  const width = clockLabel(clock).length * size * 0.61 + (isUpright ? 8 : 22);
+  const height = size + (isUpright ? 11 : 16);
   const clearance = isUpright ? (isSolid ? 19 : 12) : isSolid ? 30 : 13;
   const center = point(0, side * (clearance + (isUpright ? width : height) / 2));
   const numbers = clock.flatMap((number, index) => [

@@ -159,7 +159,8 @@ function laneElements(
   const yOf = (index: number) => rows[(states[index]?.step.depth ?? Infinity) - 1]?.y;
   const x = lanes.get(id);
   return valueRanges(kinds, (one, other) => one === other).map(({ from, to, value }) => {
-    const [y1, y2] = [yOf(from) ?? 0, yOf(to + 1) ?? height];
+    const y1 = yOf(from) ?? 0;
+    const y2 = yOf(to + 1) ?? height;
     return element('line', { class: `lane ${value}`, x1: x, x2: x, y1, y2 });
   });
 }
@@ -167,7 +168,8 @@ function laneElements(
 /** The steps that repeat forever are in a frame. */
 function cycleElements({ plan, rows, width }: CompactDiagram): readonly SvgElement[] {
   const repeated = rows.filter(({ isInCycle }) => isInCycle);
-  const [first, last] = [repeated[0], repeated.at(-1)];
+  const first = repeated[0];
+  const last = repeated.at(-1);
   if (first === undefined || last === undefined) return [];
   const isEmpty = plan.trace.cycle?.start === plan.steps.length;
   const box = { x: 0.5, y: first.top + 2, width: width - 1, height: last.bottom - first.top };
@@ -262,7 +264,8 @@ function labelElement(
   }
   const face = { size: fontSize, isMono: isCode };
   const scale = isCode ? 1 : widening;
-  const [toLeft, toRight] = [x - 10 - numbersWidth, right - x - 10];
+  const toLeft = x - 10 - numbersWidth;
+  const toRight = right - x - 10;
   const sent = messagesIn(changes, 'sent').map(({ to }) => to);
   const peer = 'from' in action ? action.from : sent[0];
   const prefersLeft = peer !== undefined && (lanes.get(peer) as number) >= x;

@@ -57,7 +57,8 @@ export function foldToPage(
 
 /** `folded: timeout, 3 × requestVote, vote; server1 is then candidate`. */
 function foldOf(steps: readonly TakenStep[]): Fold {
-  const [{ before, depth: from, model }, last] = [steps[0]!, steps.at(-1)!];
+  const { before, depth: from, model } = steps[0]!;
+  const last = steps.at(-1)!;
   const { tick = 1 } = model.time;
   const actions = steps.map(({ taken }) => taken.action);
   const waits = actions.filter(({ kind }) => kind === 'tick');

@@ -227,7 +227,8 @@ export function placeLegend<Entry extends { readonly says: string }>(
     widthMax: width - 2 * pictureMargin - signWidth,
     linesMax: 1,
   } as const;
-  let [left, middle] = [pictureMargin, y];
+  let left = pictureMargin;
+  let middle = y;
   return entries.map(({ says, ...entry }) => {
     const needed = signWidth + textWidth(says, { size: fontSize });
     if (left > pictureMargin && left + needed > width - pictureMargin) {
@@ -297,7 +298,8 @@ export function cycleBands(
     return { kind, ...box, label, back };
   };
   const x = pictureMargin + 4;
-  const [firstY, lastY] = [repeated[0]?.y ?? top, repeated.at(-1)?.y ?? top];
+  const firstY = repeated[0]?.y ?? top;
+  const lastY = repeated.at(-1)?.y ?? top;
   // A cycle without steps has a single row, so the line leads from below it to above it.
   const [from, to] = firstY === lastY ? [lastY + 5, firstY - 5] : [lastY, firstY];
   const back = [

@@ -364,7 +364,8 @@ function isFiring(action: Action, process: string, timer: string): boolean {
 
 /** Whether a running timer was restarted, which only timed models show. */
 function isRestarted(before: ProcessRecord, { ticks }: ProcessRecord, timer: string): boolean {
-  const [was, is] = [before.ticks?.[timer], ticks?.[timer]];
+  const was = before.ticks?.[timer];
+  const is = ticks?.[timer];
   return was !== undefined && is !== undefined && is > was;
 }
 

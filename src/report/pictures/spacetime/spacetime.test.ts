@@ -92,7 +92,8 @@ describe('a message that is never received', () => {
     );
 
   it('is a line to the end, or a short line in a long trace', () => {
-    const [soon, late] = [after(12), after(13)];
+    const soon = after(12);
+    const late = after(13);
     expect(soon.arrows.map(({ label, way }) => [label?.lines[0], way.at(-1)?.y])).toEqual([
       ['m', soon.rows.at(-1)?.y],
     ]);

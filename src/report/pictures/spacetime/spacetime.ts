@@ -242,7 +242,8 @@ function lanesOf({ plan, lanes }: Grid, heights: readonly number[]): readonly La
 
 /** The horizontal extent of the lanes with everything on them. */
 function sidesOf({ lanes, happenings, arrows }: Body, hasLabels = true) {
-  let [left, right] = [Infinity, -Infinity];
+  let left = Infinity;
+  let right = -Infinity;
   const reach = (one: Pick<Box, 'x' | 'width'> | undefined) => {
     if (one === undefined) return;
     left = Math.min(left, one.x);

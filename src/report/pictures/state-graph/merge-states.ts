@@ -65,7 +65,8 @@ export function mergeStates({ states, edges }: StateGraph, view: GraphView): Unp
   const leads = new Set(edges.map(({ from }) => from));
   const together = new Map<string, { from: number; to: number; actions: Set<string> }>();
   for (const edge of edges) {
-    const [from, to] = [nodeOf[edge.from] as number, nodeOf[edge.to] as number];
+    const from = nodeOf[edge.from] as number;
+    const to = nodeOf[edge.to] as number;
     const key = `${from} ${to}`;
     const known = together.get(key) ?? { from, to, actions: new Set() };
     known.actions.add(onOneLine(edge.label));

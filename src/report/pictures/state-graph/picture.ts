@@ -214,7 +214,8 @@ function nodesOf(
     y += height + rowGap;
   }
   return nodes.map((node, index) => {
-    const [width, height] = [widths[index] as number, heights[index] as number];
+    const width = widths[index] as number;
+    const height = heights[index] as number;
     const depth = depths[index] as number;
     return {
       ...node,
@@ -264,19 +265,23 @@ const labelSize = 11;
 
 /** Routes an edge: straight if it leads down, otherwise as a curve. */
 function wayOf({ from, to }: UnplacedEdge, nodes: readonly GraphPictureNode[]): readonly Point[] {
-  const [start, end] = [nodes[from] as GraphPictureNode, nodes[to] as GraphPictureNode];
+  const start = nodes[from] as GraphPictureNode;
+  const end = nodes[to] as GraphPictureNode;
   if (from === to) return loopOf(start);
   const down = end.depth - start.depth;
   if (down > 0) return [under(start), over(end)];
   if (down === 0) {
-    const [a, b] = [under(start), under(end)];
+    const a = under(start);
+    const b = under(end);
     const y = Math.max(a.y, b.y) + bow;
     return [a, { x: a.x, y }, { x: b.x, y }, b];
   }
   // To the right of the downward edge between the same nodes.
   const aside = bow - down * 10;
-  const [a, b] = [over(start, 0.5), under(end, 0.5)];
-  const [high, low] = [(2 * a.y + b.y) / 3, (a.y + 2 * b.y) / 3];
+  const a = over(start, 0.5);
+  const b = under(end, 0.5);
+  const high = (2 * a.y + b.y) / 3;
+  const low = (a.y + 2 * b.y) / 3;
   return [a, { x: a.x + aside, y: high }, { x: b.x + aside, y: low }, b];
 }
 
@@ -315,7 +320,8 @@ function pointOn(way: readonly Point[], part: number): Point {
 }
 
 function loopOf({ x, y, width, height }: Box): readonly Point[] {
-  const [right, middle] = [x + width, y + height / 2];
+  const right = x + width;
+  const middle = y + height / 2;
   return [
     { x: right, y: middle - 6 },
     { x: right + bow, y: middle - 14 },

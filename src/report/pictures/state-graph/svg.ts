@@ -162,7 +162,8 @@ function edgeElement(
   number: number | undefined,
 ): SvgElement {
   const [start, ...others] = way as [Point, ...Point[]];
-  const [tip, before] = [way.at(-1) as Point, way.at(-2) as Point];
+  const tip = way.at(-1) as Point;
+  const before = way.at(-2) as Point;
   const isBack = way.length > 2;
   const kinds = ['edge', ...(isBack ? ['back'] : []), ...(onPath === 'no' ? [] : [onPath])];
   const curve = others.map(({ x, y }) => `${numberText(x)} ${numberText(y)}`).join(' ');

@@ -139,7 +139,8 @@ const parsingNumber = ifOpen(({ given: [text, radix = 10], operators, refuse }) 
 const scanning =
   (scan: (text: string, wanted: string) => boolean | readonly string[]): Rule =>
   ({ self, given, operators, refuse }) => {
-    const [text, [wanted, ...rest]] = [self as string, given];
+    const text = self as string;
+    const [wanted, ...rest] = given;
     if (
       typeof wanted !== 'string' ||
       rest.length > 0 ||

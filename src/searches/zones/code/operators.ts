@@ -190,7 +190,8 @@ export class Operators {
       return this.terms.isEqual(times[0]!, times[1]!);
     const isWord = (text: string) => /[^\d.e+-]/.test(text);
     if (isWord(one) !== isWord(other)) return false;
-    const [mine, theirs] = [this.piecesOf(one), this.piecesOf(other)];
+    const mine = this.piecesOf(one);
+    const theirs = this.piecesOf(other);
     const differing = mine.flatMap((piece, at) =>
       piece === theirs[at] ? [] : [[piece, theirs[at] ?? '']],
     );

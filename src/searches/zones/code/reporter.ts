@@ -162,7 +162,8 @@ export class Reporter {
   /** `new` in rewritten code. */
   construct(type: Code, given: readonly unknown[], site: CodeSite): unknown {
     this.#terms.site = site;
-    const [known, items] = [type as unknown, (given[0] ?? []) as Iterable<unknown[]>];
+    const known = type as unknown;
+    const items = (given[0] ?? []) as Iterable<unknown[]>;
     if (known === Set)
       return [...items].reduce(
         (set, item) => set.add(knownKey(this.operators, set, item)),
@@ -194,7 +195,8 @@ export class Reporter {
     if (isNative(type) || /\bstatic\s+#/.test(text)) this.operators.unknownSyntax();
     const copy = this.#copyOf(type);
     const { operators } = this;
-    const [prototype, copied] = [type.prototype as object, copy.prototype as object];
+    const prototype = type.prototype as object;
+    const copied = copy.prototype as object;
     const isFaithful =
       operators.isSame(this.parentOf(type), this.parentOf(copy)) &&
       operators.isSame(this.parentOf(prototype), this.parentOf(copied)) &&
@@ -333,7 +335,8 @@ function hasScopeOf(type: Code, method: object): boolean {
   const names = rewrite(parseFunction(method)!).names;
   const shared = names.filter((name) => rewrite(parseFunction(type)!).names.includes(name));
   if (shared.length === 0) return true;
-  const [own, ofClass] = [variablesAround(method, shared), variablesAround(type, shared)];
+  const own = variablesAround(method, shared);
+  const ofClass = variablesAround(type, shared);
   return (
     own.length === ofClass.length &&
     own.every(({ value }, at) => Object.is(value, ofClass[at]!.value))

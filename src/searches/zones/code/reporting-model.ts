@@ -137,7 +137,8 @@ class ChartCopier {
   };
 
   readonly #state: Copy = (state) => {
-    const [actions, transitions] = [oneOrMany(this.#action), oneOrMany(this.#transition)];
+    const actions = oneOrMany(this.#action);
+    const transitions = oneOrMany(this.#transition);
     return copyFields(state, {
       context: this.#data,
       output: this.#data,

@@ -40,7 +40,8 @@ export interface Rewritten {
 
 /** Rewrites a function or a class. */
 export const rewrite = memoize((parsed: ParsedFunction): Rewritten => {
-  const [writer, { root }] = [new Rewriter(parsed), parsed];
+  const writer = new Rewriter(parsed);
+  const { root } = parsed;
   // The node of a method begins with its parameters.
   const isMethod = root.type === 'FunctionExpression' && parsed.textOf(root).startsWith('(');
   const start = isMethod ? `${root.async ? 'async ' : ''}function${root.generator ? '*' : ''}` : '';
@@ -115,7 +116,8 @@ class Rewriter {
       return enclosed(node.prefix ? update : `${update}, ${operators}.beforeIncrement`);
     },
     AssignmentExpression: (node) => {
-      const [[first, again], right] = [this.#place(node.left), this.#value(node.right)];
+      const [first, again] = this.#place(node.left);
+      const right = this.#value(node.right);
       const operator = node.operator.slice(0, -1);
       if (operator === '') return enclosed(`${first} = ${right}`);
       if (!['&&', '||', '??'].includes(operator))
@@ -145,7 +147,8 @@ class Rewriter {
 
   /** A node as it was written, with its parts rewritten. */
   #copy(node: SyntaxNode): string {
-    let [text, start] = ['', node.start];
+    let text = '';
+    let start = node.start;
     for (const child of childNodes(node)) {
       text += this.#parsed.textOf({ start, end: child.start }) + this.#part(node, child);
       start = child.end;
@@ -186,7 +189,8 @@ class Rewriter {
 
   /** The key of a field or a method in a record or a class. */
   #ownKey(node: NodeOf<'Property'>): string {
-    const [{ key, value, computed }, parsed] = [node, this.#parsed];
+    const { key, value, computed } = node;
+    const parsed = this.#parsed;
     if (!computed) return parsed.textOf(key);
     const isOfRoot =
       parsed.root.type === 'ClassExpression' && parsed.parentOf(node) === parsed.root.body;

@@ -134,7 +134,8 @@ function replaces(
   flow: ValueFlow,
 ): boolean {
   return one.variables.some((variable) => {
-    const [before, after] = [from.cell.variables.indexOf(variable), to.variables.indexOf(variable)];
+    const before = from.cell.variables.indexOf(variable);
+    const after = to.variables.indexOf(variable);
     if (before < 0 || (one.isStrong && flow.isSteady(from, before))) return false;
     return update.sources[after] !== before || update.offsets[after] !== 0;
   });
@@ -144,10 +145,8 @@ function componentsIn(arcs: readonly VertexArc[]): VertexArc[][] {
   if (arcs.length === 0) return [];
   const numbers = new Map<Vertex, number>();
   const numberOf = (vertex: Vertex) => getOrMake(numbers, vertex, () => numbers.size);
-  const [sources, targets] = [
-    arcs.map(({ from }) => numberOf(from)),
-    arcs.map(({ to }) => numberOf(to)),
-  ];
+  const sources = arcs.map(({ from }) => numberOf(from));
+  const targets = arcs.map(({ to }) => numberOf(to));
   const { components } = numberedComponents(numbers.size, sources, targets);
   const inner = arcs.filter((_, at) => components[sources[at]!] === components[targets[at]!]);
   return [...groupedBy(inner, ({ from }) => components[numberOf(from)]).values()];
@@ -155,7 +154,8 @@ function componentsIn(arcs: readonly VertexArc[]): VertexArc[][] {
 
 /** A graph as sparse rows, and the component of each of its nodes. */
 function numberedComponents(count: number, from: readonly number[], to: readonly number[]) {
-  const [offsets, targets] = [new Int32Array(count + 1), new Int32Array(to.length)];
+  const offsets = new Int32Array(count + 1);
+  const targets = new Int32Array(to.length);
   for (const node of from) offsets[node + 1]! += 1;
   for (let node = 0; node < count; node += 1) offsets[node + 1]! += offsets[node]!;
   const free = offsets.slice();
@@ -182,7 +182,8 @@ class ValueFlow {
     }
     for (const arc of arcs) {
       const { sources, offsets } = arc.link.update;
-      const [before, after] = [this.#placeOf(arc.from, 0), this.#placeOf(arc.to, 0)];
+      const before = this.#placeOf(arc.from, 0);
+      const after = this.#placeOf(arc.to, 0);
       for (let at = 0; at < sources.length; at += 1) {
         from.push(before + sources[at]!);
         to.push(after + at);
@@ -191,7 +192,9 @@ class ValueFlow {
     }
     const { components, offsets, targets } = numberedComponents(count, from, to);
     // The bits are 1 for a rise and 2 for a fall. A value from elsewhere may be either.
-    const [changes, sizes, open] = [new Uint8Array(count), new Int32Array(count), [...inPiles]];
+    const changes = new Uint8Array(count);
+    const sizes = new Int32Array(count);
+    const open = [...inPiles];
     for (const place of inPiles) changes[components[place]!] = 3;
     for (const component of components) sizes[component]! += 1;
     for (let at = 0; at < to.length; at += 1) {

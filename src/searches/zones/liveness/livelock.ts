@@ -74,11 +74,9 @@ export class Livelocks {
   /** Takes one walk. The first ones are the plainest. */
   *attempt(index: number): Pausable<PointRun | undefined> {
     const habits = this.#habits(index);
-    const [lastTaken, counts, visits] = [
-      new Map<string, number>(),
-      new Map<VertexArc, number>(),
-      new Map<string, Visit[]>(),
-    ];
+    const lastTaken = new Map<string, number>();
+    const counts = new Map<VertexArc, number>();
+    const visits = new Map<string, Visit[]>();
     const costOf = ({ vertex, last }: Visit) => {
       const { arc, ms } = last!;
       const type = typeOf(arc.link);
@@ -246,7 +244,8 @@ export class Livelocks {
   }
 
   #after(visit: Visit, ms: number, arc: VertexArc): Visit | undefined {
-    const [later, { edge, from }] = [this.#later(visit, ms), arc.link];
+    const later = this.#later(visit, ms);
+    const { edge, from } = arc.link;
     if (
       !fitsGuesses(
         this.#cells.zones.steps.terms,
@@ -343,7 +342,8 @@ export class Livelocks {
           link: { kind, edge, from },
         },
       } = last!;
-      const [{ shape }, waited] = [from.node, kind === 'wait' ? point : this.#later(visit, ms)];
+      const { shape } = from.node;
+      const waited = kind === 'wait' ? point : this.#later(visit, ms);
       return [
         ...(ms > 0 || kind === 'wait' ? [{ shape, before: visit.point, after: waited }] : []),
         ...(edge ? [{ shape, before: waited, after: point, edge }] : []),
@@ -391,7 +391,8 @@ function spanIn(
   direction: readonly number[],
 ): readonly [number, number] {
   const n = point.length;
-  let [low, high] = [-Infinity, Infinity];
+  let low = -Infinity;
+  let high = Infinity;
   for (let i = 0; i < n; i += 1) {
     for (let j = 0; j < n; j += 1) {
       const room = zone[i * n + j]! - point[i]! + point[j]!;

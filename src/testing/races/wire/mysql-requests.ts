@@ -51,7 +51,8 @@ export function isCommands(bytes: Buffer): boolean {
 
 /** Whether the bytes are a login that turns on zlib or zstd. */
 export function asksForCompression(bytes: Buffer): boolean {
-  const [zlib, zstd] = [1 << 5, 1 << 26];
+  const zlib = 1 << 5;
+  const zstd = 1 << 26;
   return isLogin(bytes) && (bytes.readUInt32LE(4) & (zlib | zstd)) !== 0;
 }
 
@@ -59,7 +60,8 @@ export function asksForCompression(bytes: Buffer): boolean {
 export function isCompressed(bytes: Buffer): boolean {
   if (bytes.length < 7 || bytes[3] !== 0 || isCommands(bytes)) return false;
   // The original length is 0 if compression wasn't worth it.
-  const [length, originalLength] = [bytes.readUIntLE(0, 3), bytes.readUIntLE(4, 3)];
+  const length = bytes.readUIntLE(0, 3);
+  const originalLength = bytes.readUIntLE(4, 3);
   const payload = bytes.subarray(7, 7 + length);
   if (length < 5) return false;
   if (payload.length === 0) return originalLength === 0 || originalLength > length;

@@ -234,7 +234,8 @@ class MysqlSession implements Session {
     return (packet) => {
       if (left !== undefined) return (left -= 1) === 0;
       if (isErrorPacket(packet)) return true;
-      const [columnCount, parameterCount] = [packet.readUInt16LE(9), packet.readUInt16LE(11)];
+      const columnCount = packet.readUInt16LE(9);
+      const parameterCount = packet.readUInt16LE(11);
       this.#statements.set(packet.readUInt32LE(5), { text, parameterCount });
       this.#clock.notePrepared(String(packet.readUInt32LE(5)), text);
       const packets = (count: number) => count + (count > 0 && this.#hasEof ? 1 : 0);

@@ -178,7 +178,9 @@ function mayFill(
 /** Whether code may read the time in a column, also as a part of whole rows. */
 function usesValue(words: readonly SqlWord[], column: string): boolean {
   return locateWords(words).some(({ clause, outerClause }, at) => {
-    const [before, word, after] = [codeAt(words, at - 1), codeAt(words, at), codeAt(words, at + 1)];
+    const before = codeAt(words, at - 1);
+    const word = codeAt(words, at);
+    const after = codeAt(words, at + 1);
     if (word === '*')
       return /^(?:select|distinct|all|returning|[.,])$/.test(before) || after === 'from';
     if (/^(?:table|stdout|(?:row_)?to_jsonb?|(?:jsonb?|array)_agg)$/.test(word)) return true;

@@ -170,7 +170,8 @@ export interface ResultColumn {
 export function describedColumns(description: Buffer): readonly ResultColumn[] {
   let at = 7;
   return Array.from({ length: description.readUInt16BE(5) }, () => {
-    const [start, end] = [at, description.indexOf(0, at)];
+    const start = at;
+    const end = description.indexOf(0, at);
     at = end + 19;
     return {
       name: description.toString('utf8', start, end),

@@ -49,12 +49,15 @@ export function shiftClockCalls(
   if (isUnclear || /\b(?:rollup|cube|grouping(?:\s+sets)?)\s*\(/i.test(text)) return undefined;
   const places = locateWords(words);
   const endAt = places.findIndex(({ verb }) => /^(?:commit|end|rollback|abort)$/.test(verb));
-  let [shifted, copiedTo] = ['', 0];
+  let shifted = '';
+  let copiedTo = 0;
   for (const at of calls) {
     const { first, last } = delimitCall(words, at);
-    const [place, word] = [places[at], words[at]];
+    const place = places[at];
+    const word = words[at];
     if (place === undefined || word === undefined) return undefined;
-    const [start, end] = [words[first]?.start, words[last]?.end ?? text.length];
+    const start = words[first]?.start;
+    const end = words[last]?.end ?? text.length;
     const mayBeNewTransaction = endAt >= 0 && endAt < at && offsets.atBegin !== offsets.now;
     if (mayBeNewTransaction || !startsExpression(words, first, place)) return undefined;
     const value = shiftCall(word.text, text.slice(start, end), offsets);
@@ -89,7 +92,8 @@ export function locateWords(words: readonly SqlWord[]): readonly Place[] {
   const outer: Place[] = [];
   let place: Place = { verb: '', clause: '', outerClause: '' };
   return words.map((_, at) => {
-    const [before, word] = [codeAt(words, at - 1), codeAt(words, at)];
+    const before = codeAt(words, at - 1);
+    const word = codeAt(words, at);
     if (before === ';') place = { verb: word, clause: '', outerClause: '' };
     if (word === '(' || word === '[') {
       outer.push(place);

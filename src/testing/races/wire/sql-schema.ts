@@ -31,7 +31,8 @@ export function reachDefinitions<Definition extends SqlDefinition>(
   statement: readonly SqlWord[],
   schema: readonly Definition[],
 ): { readonly definitions: readonly Definition[]; readonly names: ReadonlySet<string> } {
-  const [names, verbs] = [new Set<string>(), new Set([''])];
+  const names = new Set<string>();
+  const verbs = new Set(['']);
   const reached = new Set<Definition>();
   for (let words = statement; words.length > 0;) {
     for (const [at, { kind, text }] of words.entries()) {
