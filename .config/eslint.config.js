@@ -3,6 +3,7 @@ import { builtinModules } from 'node:module';
 import { dirname, join } from 'node:path';
 import { defineConfig, globalIgnores } from 'eslint/config';
 import tseslint from 'typescript-eslint';
+import { noParallelDeclaration } from './one-variable.js';
 
 const code = ['{src,specs,model-tests,.config,.ci,.scripts}/**/*.{ts,tsx}'];
 const tests = ['**/*.{test,test-d,fixture}.ts', 'model-tests/**/*.ts'];
@@ -252,6 +253,11 @@ export default defineConfig(
     files: ['**/*.{js,ts,tsx}'],
     plugins: { entry: { rules: { 'no-deprecated-import': noDeprecatedImport } } },
     rules: { 'entry/no-deprecated-import': 'error' },
+  },
+  {
+    files: ['**/*.{js,ts,tsx}'],
+    plugins: { declarations: { rules: { 'no-parallel': noParallelDeclaration } } },
+    rules: { 'one-var': ['error', 'never'], 'declarations/no-parallel': 'error' },
   },
   { files: ['docs/**/*.ts'], languageOptions: { parser: tseslint.parser } },
   {

@@ -57,7 +57,8 @@ function outcomesOf(protocol: Protocol, name: string) {
   const catching = sizesCatching(protocol, name, caughtIn).sizes;
   const core = coreOf(protocol).sizes;
   return [...new Set([...core, ...Object.keys(protocol.sizes)])].flatMap((size) => {
-    const [recorded = {}, result] = [verdicts[size], sizes[size]];
+    const recorded = verdicts[size] ?? {};
+    const result = sizes[size];
     const verdict = verdictsIn(recorded).find((one) => one.name === name)?.verdict;
     if (verdict === undefined || result === undefined) return [];
     const doubts = doubtsOn(name, recorded);

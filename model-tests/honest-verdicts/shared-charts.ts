@@ -109,7 +109,8 @@ export const sharedCharts: Readonly<Record<string, () => SharedCharts>> = {
   },
 
   'keeps constants in its context': () => {
-    const [none, empty]: readonly (readonly number[])[] = [[], []];
+    const none: readonly number[] = [];
+    const empty: readonly number[] = [];
     const keep = (list: unknown) => assign({ ...countUp, list: () => list });
     const chart = counter(
       { go: { guard: isLow, actions: 'keep' } },

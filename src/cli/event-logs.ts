@@ -97,7 +97,9 @@ interface OnCut {
 export async function overviewOf(files: readonly string[]): Promise<LogOverview> {
   const kinds = new Set<LoggedEvent['kind']>();
   const processes = new Set<string>();
-  const [cutLines, cutFiles, emptyFiles]: [string[], string[], string[]] = [[], [], []];
+  const cutLines: string[] = [];
+  const cutFiles: string[] = [];
+  const emptyFiles: string[] = [];
   let series: { readonly files: readonly DatedFile[]; readonly of: ReadonlySet<string> }[] = [];
   for (const file of files) {
     const of = new Set<string>();

@@ -39,7 +39,8 @@ export function countingFolds(
   );
   const end = (roundStart ?? steps.length) - lastStepsShown;
   const folds: Fold[] = [];
-  for (let [first, at] = [0, 0]; at <= end; at += 1) {
+  let first = 0;
+  for (let at = 0; at <= end; at += 1) {
     const alike = places.get(keys[at]) ?? [];
     const isQuiet = !isRow[at] && at !== cycle?.start && roleOf(steps[at]!.action) !== 'fault';
     if (at < end && (isQuiet || (alike.length >= repeatsMin && alike[0] !== at))) continue;

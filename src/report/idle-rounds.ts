@@ -46,7 +46,8 @@ export function foldsOf(trace: Trace, reasons: Reasons): readonly Fold[] {
 /** The rows of equal ticks in which clocks drift. */
 function driftFolds({ steps, model, cycle }: Trace): readonly Fold[] {
   const folds: Fold[] = [];
-  for (let [first, end] = [0, 1]; end < steps.length; end += 1) {
+  let first = 0;
+  for (let end = 1; end < steps.length; end += 1) {
     const { action, label } = steps[first]!;
     if (steps[end]!.label === label && end !== cycle?.start) continue;
     if (action.kind === 'tick' && action.drift !== undefined && end - first >= foldedMin) {

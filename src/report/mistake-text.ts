@@ -208,7 +208,8 @@ function timerPhrases({ process: actual }: Conduct, { process: correct }: Conduc
   const durationOf = (ticks: number) => exactDurationText(ticks * (model.time.tick ?? 1));
   return correct.timers.flatMap((name) => {
     if (!actual.timers.includes(name)) return `have the timer ${name} running`;
-    const [is = 0, should = 0] = [actual.ticks?.[name], correct.ticks?.[name]];
+    const is = actual.ticks?.[name] ?? 0;
+    const should = correct.ticks?.[name] ?? 0;
     return is === should
       ? []
       : `have ${durationOf(should)} left on the timer ${name}, not ${durationOf(is)}`;

@@ -294,7 +294,9 @@ function insertedAndRemoved(
   const inPlace = was.filter((text, at) => text === is[at]).length;
   if (inPlace >= start + end + common[0]![0]!) return undefined;
   const changes: InsideChange[] = [];
-  for (let [i, j] = [0, 0]; i < old.length || j < now.length;) {
+  let i = 0;
+  let j = 0;
+  while (i < old.length || j < now.length) {
     if (i < old.length && j < now.length && old[i] === now[j]) [i, j] = [i + 1, j + 1];
     else if (i < old.length && common[i + 1]![j] === common[i]![j]) {
       changes.push({

@@ -29,7 +29,9 @@ class Server {
 
 async function started(server: Server, process: string, protocol = 'one') {
   const transport = natsTransport({ connection: server.connect(), subject: 'test' });
-  const [received, refused, reports]: [Frame[], Frame[], string[]] = [[], [], []];
+  const received: Frame[] = [];
+  const refused: Frame[] = [];
+  const reports: string[] = [];
   await transport.start(process, (frame) => received.push(frame), ignore, {
     protocol,
     report: ({ message }) => reports.push(message),

@@ -234,7 +234,8 @@ describe('runProcess', () => {
       const totalsAt = [0, 5, 11, 18];
       expect([...found.values()]).toEqual(
         ends.flatMap((_, index) => {
-          const [before = 0, after] = [totalsAt[index - 1], totalsAt[index]];
+          const before = totalsAt[index - 1] ?? 0;
+          const after = totalsAt[index];
           return [before, before, after];
         }),
       );

@@ -25,10 +25,8 @@ const numRuns = Number(process.env.SESSION_SKETCHES ?? 24);
 /** After this wait, the last heartbeat has arrived, and the session has expired. */
 const longWait = { kind: 'wait', ticks: sessionTicks + delayMax + 1 } as const;
 const open = { kind: 'open' } as const;
-const [touchFirst, probeFirst] = [
-  { kind: 'touch', life: 0 },
-  { kind: 'probe', life: 0 },
-] as const;
+const touchFirst = { kind: 'touch', life: 0 } as const;
+const probeFirst = { kind: 'probe', life: 0 } as const;
 
 const operation: fc.Arbitrary<Operation> = fc.oneof(
   fc.constantFrom(open, longWait, touchFirst),

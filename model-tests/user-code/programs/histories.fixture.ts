@@ -113,7 +113,8 @@ export function simulate({ object, calls }: Service, workload: Workload) {
   const histories: History<Call>[] = [];
   const open = new Map<string, { readonly own: TimedCall; result?: { answer: unknown } }>();
   const late: Call[] = [];
-  let [history, state]: [History<Call>, never] = [{}, object.initial];
+  let history: History<Call> = {};
+  let state: never = object.initial;
   const apply = (call: Call) => {
     const result = object.invoke(state, call);
     if (random.fraction() >= forgotten) state = result.state;

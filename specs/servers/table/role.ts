@@ -222,7 +222,8 @@ function rowsAfter(rows: RowsById, { type }: RowChange, changed: SelectedRows['r
 
 function changeAnswer(statement: RowChange, rows: SelectedRows['rows']): Reply<RowId> {
   const isReturned = statement.type === 'update' && statement.returning === true;
-  const [type, call] = ['changed', callIn(statement)] as const;
+  const type = 'changed';
+  const call = callIn(statement);
   if (!('row' in statement))
     return { type, ...call, count: rows.length, ...(isReturned && { rows }) };
   const { row } = statement;

@@ -9,7 +9,8 @@ const oneOf = (...members: readonly (ValueType | string | boolean | null)[]): Va
   ),
 });
 const record = (fields: Record<string, ValueType>): ValueType => ({ kind: 'record', fields });
-const [text, number] = [{ kind: 'string' }, { kind: 'number' }] as const;
+const text = { kind: 'string' } as const;
+const number = { kind: 'number' } as const;
 
 test.each<[string, ValueType, unknown[], unknown[]]>([
   ['each literal replaces a text', oneOf('left', 'right'), ['x'], ['left', 'right']],

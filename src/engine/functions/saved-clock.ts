@@ -85,10 +85,8 @@ const functionsUsedBy = memoize((code: object): readonly object[] => {
     free.length === 0 ? [] : variablesAround(code, [...new Set(free.map(({ name }) => name))]);
   return free.flatMap((variable) => {
     // Of `tools.clock.read`, only the last member is used, and its owner if that member is a method.
-    let [owner, value] = [undefined, around.find(({ name }) => name === variable.name)?.value] as [
-      unknown,
-      unknown,
-    ];
+    let owner: unknown;
+    let value: unknown = around.find(({ name }) => name === variable.name)?.value;
     let use = parsed!.parentOf(variable);
     for (let inner: object = variable; use?.type === 'MemberExpression' && use.object === inner;) {
       const key = keyOf(use);

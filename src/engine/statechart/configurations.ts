@@ -67,7 +67,8 @@ export function placeTexts(snapshot: AnyMachineSnapshot): PlaceTexts {
   const own = textsOf(active);
   const ids = Object.keys(history);
   if (ids.length === 0 && snapshot.status === 'active') return own;
-  let [entered, sorted]: [string, string] = [snapshot.status, snapshot.status];
+  let entered: string = snapshot.status;
+  let sorted: string = snapshot.status;
   for (const id of ids.sort()) {
     const left = textsOf(history[id] ?? []);
     entered += JSON.stringify(id) + left.entered;

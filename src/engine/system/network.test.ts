@@ -162,7 +162,8 @@ describe('Channel', () => {
     fc.assert(
       fc.property(commands, (steps) => {
         const channel = new Channel(new MessageTable([]));
-        let [queue, list]: [number, readonly number[]] = [0, []];
+        let queue = 0;
+        let list: readonly number[] = [];
         for (const step of steps) {
           if (step === 'pop' && list.length === 0) continue;
           queue = step === 'pop' ? channel.pop(queue) : channel.push(queue, step);

@@ -44,7 +44,8 @@ function after(stepper: ModelStepper, ...labels: readonly string[]): Run {
 const labelsOf = (session: Run) => branchOf(session).flatMap(({ taken }) => taken?.label ?? []);
 
 describe('swapped', () => {
-  const [left, right] = ['stimulus step at left', 'stimulus step at right'] as const;
+  const left = 'stimulus step at left';
+  const right = 'stimulus step at right';
   const arrives = 'deliver hello left → right';
 
   it('swaps two independent steps in a branch that ends in the same state', () => {

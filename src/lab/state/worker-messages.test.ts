@@ -48,7 +48,8 @@ describe('searchOptions', () => {
 
 describe('verdict', () => {
   it('mentions expected violations, which do not change the verdict', () => {
-    const [good, bad] = [{ verdict: 'holds' }, { verdict: 'violated' }] as const;
+    const good = { verdict: 'holds' } as const;
+    const bad = { verdict: 'violated' } as const;
     expect(verdictText({ verdict: 'holds', properties: [good] })).toBe('holds');
     expect(verdictText({ verdict: 'holds', properties: [good, bad] })).toBe(
       'holds, except for expected violations',

@@ -138,7 +138,8 @@ function runOf(order: Network['order'], chosen: readonly Choice[]) {
   let flight: Numbered[] = [];
   for (const { kind, which, sends } of chosen) {
     const event = arrivals.length;
-    let [process, arrived]: [string, number | undefined] = [ids[which % 3] as string, undefined];
+    let process: string = ids[which % 3] as string;
+    let arrived: number | undefined;
     let action: SampleStep['action'] = { kind: 'crash', process };
     if (kind === 'stimulus') action = stimulus('go', process);
     else if (kind !== 'crash') {

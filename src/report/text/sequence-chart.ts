@@ -602,7 +602,8 @@ function everywhereRows(
   { text, tint }: ChartText,
 ): readonly Row[] {
   const { lanes, glyphs } = chart;
-  const [left = 0, right = 0] = [lanes[0]?.at, lanes.at(-1)?.at];
+  const left = lanes[0]?.at ?? 0;
+  const right = lanes.at(-1)?.at ?? 0;
   const middle = Math.round((left + right) / 2);
   const row = laneRow(chart, state);
   row.put(left, glyphs.everywhere.repeat(right - left + 1), tint);

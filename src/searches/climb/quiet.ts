@@ -78,7 +78,8 @@ export function* searchQuietly(
   const least = statesMin + statesPerItem * Math.min(items, statesMin) + 2 * backlog;
   const { system } = runs;
   const statesMax = () => (runs.mayStretch ? least : Math.max(least, climber.patience));
-  const [states, open]: [QuietState[], LinkedRun[]] = [[], [released(start)]];
+  const states: QuietState[] = [];
+  const open: LinkedRun[] = [released(start)];
   const seen = new Set([slotKey(start.slots)]);
   let work = 0;
   let before = runs.work;

@@ -70,7 +70,8 @@ export class Region {
   draw(random: Random, isWanted: (run: LinkedRun) => boolean = () => true): LinkedRun | undefined {
     const { count, earlyBias } = this.#sampling;
     let rarest: Cell | undefined;
-    for (let [tries, found] = [0, 0]; tries < 32 && found < count; tries += 1) {
+    let found = 0;
+    for (let tries = 0; tries < 32 && found < count; tries += 1) {
       const cell = this.#cells[Math.floor(random.fraction() ** earlyBias * this.#cells.length)];
       if (cell === undefined || !isWanted(cell.run)) continue;
       found += 1;

@@ -165,7 +165,8 @@ export class Quotient {
     tuple: readonly number[],
   ): readonly [before: number[], after: number[]] {
     const { diagrams, relations } = this.#universe;
-    const [before, after]: [number[], number[]] = [[], []];
+    const before: number[] = [];
+    const after: number[] = [];
     let node = set;
     let relation = steps ?? relations.identity;
     let hasChanged = 0;

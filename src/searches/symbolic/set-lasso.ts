@@ -50,7 +50,9 @@ function* componentAfter(
 ): Pausable<number> {
   const { space } = product;
   const { diagrams } = space.universe;
-  for (let [left, pair] = [leading, first]; ;) {
+  let left = leading;
+  let pair = first;
+  for (;;) {
     const after = space.keep(yield* product.reachable(left, rule.moves, pair));
     const component = space.keep(yield* product.reaching(after, rule.moves, pair));
     // Each pair leads to a fair cycle, so a component that nothing follows is one.

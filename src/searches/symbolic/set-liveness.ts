@@ -176,7 +176,8 @@ export class SetLiveness {
     const space = this.#space;
     const { diagrams } = space.universe;
     let seen = start;
-    for (let [layer, count] = [start, 1]; layer !== none; count += 1) {
+    let layer = start;
+    for (let count = 1; layer !== none; count += 1) {
       if (diagrams.intersection(layer, space.border) !== none) return count;
       layer = diagrams.minus(space.steps.successors(layer), seen);
       seen = diagrams.union(seen, layer);

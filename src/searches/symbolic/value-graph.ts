@@ -31,7 +31,8 @@ export class ValueGraph {
   /** For each value, the fewest moves that the variable has to own to get it. */
   distancesFrom(starts: readonly number[]): readonly number[] {
     const distances: number[] = [];
-    for (let [layer, distance] = [[...starts], 0]; layer.length > 0; distance += 1) {
+    let layer = [...starts];
+    for (let distance = 0; layer.length > 0; distance += 1) {
       const next: number[] = [];
       for (const value of layer) {
         if (distances[value] !== undefined) continue;

@@ -332,7 +332,8 @@ class Representatives implements CanonicalForm {
 
   /** The exchanges that lead from a state to another one of the same class. */
   #exchangesBetween(from: Int32Array, to: Int32Array): readonly Exchange[] {
-    const [there, back]: [Exchange[], Exchange[]] = [[], []];
+    const there: Exchange[] = [];
+    const back: Exchange[] = [];
     this.arrange(from, there);
     this.arrange(to, back);
     // An exchange undoes itself.

@@ -72,7 +72,8 @@ export class WalkSearch implements SlicedSearch {
     // A long walk has new local states at each tick.
     const bytesMax = seriesMax.bytes * (system.stateSlots.isTimed ? 4 : 1);
     const data = new DataWork(system);
-    for (let [hasMore, count] = [true, 0]; hasMore; count += 1) {
+    let hasMore = true;
+    for (let count = 0; hasMore; count += 1) {
       hasMore = walked.advance(walk, 1);
       if (count % 16 === 0) data.charge();
       const work = workOfTables(system) + data.work;

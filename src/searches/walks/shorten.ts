@@ -413,7 +413,8 @@ function goingFrom(system: System, start: Int32Array, work: Work): Go {
     );
   };
   return function* (wanted, isEnough) {
-    const [actions, path]: [Wanted[], Int32Array[]] = [[], [start]];
+    const actions: Wanted[] = [];
+    const path: Int32Array[] = [start];
     for (const [index, one] of wanted.entries()) {
       if (pausesAfter(index)) yield 'in slice';
       if (isEnough?.(path) === true) return { actions, path };

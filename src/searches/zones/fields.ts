@@ -188,7 +188,8 @@ export class Fields {
    */
   requireRecentTimes(): void {
     const earliest = new Map([['', startTime]]);
-    for (let [round, hasChanged] = [0, true]; hasChanged; round += 1) {
+    let hasChanged = true;
+    for (let round = 0; hasChanged; round += 1) {
       hasChanged = false;
       for (const [name, { sources }] of this.#fields) {
         const time = Math.min(

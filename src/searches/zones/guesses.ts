@@ -60,7 +60,8 @@ export function withFittingWaits<Stage extends GuessingStage>(
   }
   const waitAt = (at: number) => moments[at]!.time - (moments[at - 1]?.time ?? startTime);
   const order = [...stages.keys()];
-  for (let [sweep, hasChanged] = [0, true]; hasChanged; sweep += 1) {
+  let hasChanged = true;
+  for (let sweep = 0; hasChanged; sweep += 1) {
     if (sweep === sweepsMax || waitAt(0) > 0) return undefined;
     hasChanged = false;
     const putOff = (moment: Moment, ms: number) => {

@@ -161,7 +161,8 @@ export class Holes {
   /** Makes a function that copies data with holes, and lists them. The `copy` of a message gets no further holes. */
   #puncher(owner: string, kind: 'context' | 'message' | 'copy') {
     const isContext = kind === 'context';
-    const [variables, terms]: [ZoneVariable[], Term[]] = [[], []];
+    const variables: ZoneVariable[] = [];
+    const terms: Term[] = [];
     const copies = new Map<object, unknown>();
     const hole = (value: number, field: string) => {
       const term = this.#storedTerm(value, field);

@@ -165,7 +165,9 @@ export class RealRuns {
       this.startPoint.map((time, at) => (at > nowIndex && pace !== 'steady' ? Infinity : time)),
     );
     const steps: PointStep[] = [];
-    for (let [stage, point] = [first, start]; ;) {
+    let stage = first;
+    let point = start;
+    for (;;) {
       const { shape } = stage.node;
       const later = stage === first ? point : this.#waitInto(stage, point, pace);
       if (later === undefined) return undefined;

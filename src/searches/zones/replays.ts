@@ -149,7 +149,8 @@ export class Replays {
     },
   ): Pausable<SlotLasso | undefined> {
     const { stateSlots } = system;
-    const [path, actions]: [Int32Array[], Action[]] = [[start], []];
+    const path: Int32Array[] = [start];
+    const actions: Action[] = [];
     const isInside = insideTest(system);
     const takes = (action: Action) => {
       if (!isInside(path.at(-1)!)) {

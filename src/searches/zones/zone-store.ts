@@ -70,7 +70,8 @@ export class StoredNode implements ZoneNode {
   }
 
   get merged(): readonly ZoneNode[] {
-    const [store, nodes]: [ZoneStore, ZoneNode[]] = [this.#store, []];
+    const store: ZoneStore = this.#store;
+    const nodes: ZoneNode[] = [];
     for (
       let old = store.read(this.index, Column.merged);
       old !== 0;

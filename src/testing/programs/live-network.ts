@@ -225,7 +225,8 @@ export class LiveNetwork {
       const isStarting = receiver.output.context === undefined;
       if (isStarting && (kind === 'message' || kind === 'request')) return false;
       if (queue !== undefined) {
-        const [before = 0, own] = [seen[channel], kind === 'notice' ? -1 : 1 << queue];
+        const before = seen[channel] ?? 0;
+        const own = kind === 'notice' ? -1 : 1 << queue;
         seen[channel] = before | own;
         if ((before & own) !== 0) return false;
       }

@@ -7,7 +7,9 @@ it('computes once per step, and again if the value before it differs', () => {
     asked.push(step.by);
     return before + step.by;
   });
-  const [one, two, three] = [{ by: 1 }, { by: 2 }, { by: 3 }] as const;
+  const one = { by: 1 } as const;
+  const two = { by: 2 } as const;
+  const three = { by: 3 } as const;
   const sumOf = (steps: readonly { readonly by: number }[], start = 0) =>
     steps.reduce((sum, step) => after(step, sum), start);
   expect([sumOf([one, two]), sumOf([one, two, three])]).toEqual([3, 6]);

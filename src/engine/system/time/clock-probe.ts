@@ -78,7 +78,8 @@ function probe(model: Model): void {
   const { stateSlots } = system;
   const seen = new Set<string>();
   const isNew = (key: string) => seen.size < seen.add(key).size;
-  const [urgent, others]: [Int32Array[], Int32Array[]] = [[], []];
+  const urgent: Int32Array[] = [];
+  const others: Int32Array[] = [];
   const add = (slots: Int32Array) => {
     const news = stateSlots.processes.map((table, slot) => ({
       isValueNew: isNew(`${slot} ${slots[slot]}`),

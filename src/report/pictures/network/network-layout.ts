@@ -279,7 +279,8 @@ function inColumns(plan: Plan, bands: readonly Band[]): Placing {
     const x = margin + (across.starts[column] ?? 0) - reach.x;
     const ys = own.map((one, at) => margin + (starts[at] ?? 0) - one.reach.y);
     // Notes come and go, so the shapes are centered, as far as there is room.
-    const [free = 0, off] = [starts[0], (height - (ys[0] ?? 0) - (ys.at(-1) ?? 0)) / 2];
+    const free = starts[0] ?? 0;
+    const off = (height - (ys[0] ?? 0) - (ys.at(-1) ?? 0)) / 2;
     const shift = Math.max(-free, Math.min(free, off));
     for (const [at, index] of band.entries()) {
       seats[index] = { ...(own[at] as Fit).slot, x, y: (ys[at] ?? 0) + shift };
@@ -291,7 +292,8 @@ function inColumns(plan: Plan, bands: readonly Band[]): Placing {
 /** The second band on a ring, and the first to its left or, on a phone, above it. */
 function besideRing(plan: Plan, bands: readonly Band[]): Placing {
   const { members, width, height, isCompact } = plan;
-  const [others, band = []] = [bands.slice(0, -1), bands.at(-1)];
+  const others = bands.slice(0, -1);
+  const band = bands.at(-1) ?? [];
   for (const share of [0.2, 0.25, 0.3, 0.35, 0.4, 0.45, 0.5, 0.55]) {
     const [x, y] = isCompact ? [0, share * height] : [share * width, 0];
     const rest = isCompact

@@ -225,7 +225,8 @@ export function takeNearest(surface: Surface, wanted: Box): Box | undefined {
  * @param pieces - The same text, in ever more lines.
  */
 export function takeBeside(surface: Surface, boxes: readonly Box[], pieces: readonly Piece[]) {
-  const [box, shape = box] = [around(boxes), boxes[0]];
+  const box = around(boxes);
+  const shape = boxes[0] ?? box;
   // At a corner, it could belong to a neighbor. So it slides along the sides.
   const placesOf = (piece: Piece) =>
     [6, 18, 34].flatMap((gap) => {

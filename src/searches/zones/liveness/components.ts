@@ -173,7 +173,10 @@ class ValueFlow {
   readonly #monotonic: ReadonlySet<number>;
 
   constructor(arcs: readonly VertexArc[]) {
-    const [from, to, added, inPiles]: [number[], number[], number[], number[]] = [[], [], [], []];
+    const from: number[] = [];
+    const to: number[] = [];
+    const added: number[] = [];
+    const inPiles: number[] = [];
     let count = 0;
     for (const vertex of new Set(arcs.map((arc) => arc.from))) {
       this.#firstPlaces.set(vertex, count);
