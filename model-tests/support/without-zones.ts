@@ -1,8 +1,8 @@
 import { modelToCheck } from '../../src/check/check-run.ts';
 import { runCheck } from '../../src/check/plan.ts';
 import { runSchedule } from '../../src/check/schedule/schedule.ts';
-import { portableAttempts } from '../../src/check/schedule/attempts.ts';
-import type { Attempt } from '../../src/check/schedule/accounts.ts';
+import { portablePolicies } from '../../src/check/schedule/portable-policies.ts';
+import type { SearchPolicy } from '../../src/check/schedule/search-policy.ts';
 import type { Protocol } from '../../src/protocol/protocol.ts';
 import type { AsyncCheckOptions } from '../../src/searches/options.ts';
 import type { CheckResult } from '../../src/check/result.ts';
@@ -11,10 +11,10 @@ import type { CheckResult } from '../../src/check/result.ts';
 export function checkWithoutZones(
   protocol: Protocol,
   options: AsyncCheckOptions = {},
-  omitted: readonly Attempt['name'][] = [],
+  omitted: readonly SearchPolicy['name'][] = [],
 ): CheckResult {
-  const attempts = () => portableAttempts.filter(({ name }) => !omitted.includes(name));
+  const policies = () => portablePolicies.filter(({ name }) => !omitted.includes(name));
   return runCheck(modelToCheck(protocol, options), options, {
-    search: (model, given) => runSchedule(model, given, { attempts }),
+    search: (model, given) => runSchedule(model, given, { policies }),
   }) as CheckResult;
 }

@@ -5,16 +5,13 @@ import type { Protocol } from '../protocol/protocol.ts';
 import { CheckRun, modelToCheck } from './check-run.ts';
 import { readOptions, withPauses } from './given-options.ts';
 import { runCheck } from './plan.ts';
-import type { Attempt } from './schedule/accounts.ts';
-import { plainAttempt } from './schedule/plain.ts';
+import { symbolicAlonePolicy } from './schedule/policies/symbolic.ts';
 import { runSchedule } from './schedule/schedule.ts';
-import { allAttempts } from './schedule/zones.ts';
+import { allPolicies } from './schedule/all-policies.ts';
 import { ignoredModes, modesIn, searchModes } from '../searches/modes.ts';
-import { SymbolicSearch } from '../searches/symbolic/adapter.ts';
 import { perform, wait, type Waiting } from './waiting.ts';
 import type { CheckOutcome, Search, CheckResult } from './result.ts';
 import type { AsyncCheckOptions, CheckOptions, InternalCheckOption } from '../searches/options.ts';
-import { withAids } from './aids.ts';
 
 export { CheckRun };
 
@@ -73,17 +70,10 @@ export const searchAtOnce: Search = (model, options) => {
   return searchAsChosen(model, { ...options, pause: undefined, profile: undefined });
 };
 
-const symbolicAlone: Attempt = {
-  ...plainAttempt,
-  name: 'symbolic',
-  isNamed: true,
-  start: ({ model, options }) => new SymbolicSearch(model, withAids(options)),
-};
-
 function* chosenSearch(model: Model, options: AsyncCheckOptions): Waiting<CheckOutcome> {
   const modes = modesIn(options);
-  const first = options.symbolic === true ? symbolicAlone : undefined;
-  const found = yield* wait(runSchedule(model, options, { attempts: () => allAttempts, first }));
+  const first = options.symbolic === true ? symbolicAlonePolicy : undefined;
+  const found = yield* wait(runSchedule(model, options, { policies: () => allPolicies, first }));
   const unusedOptions = ignoredModes(modes).map(({ mode }) => searchModes[mode].option!);
   const outcome = unusedOptions.length === 0 ? found : { ...found, unusedOptions };
   if (options.profile !== true || outcome.run === undefined) return outcome;

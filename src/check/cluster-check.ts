@@ -2,8 +2,8 @@
 import { modelOf, type Model } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { finishedSearch } from '../searches/sliced-search.ts';
-import { portableAttempts } from './schedule/attempts.ts';
-import { plainAttempt } from './schedule/plain.ts';
+import { portablePolicies } from './schedule/portable-policies.ts';
+import { plainPolicy } from './schedule/policies/plain.ts';
 import { runSchedule } from './schedule/schedule.ts';
 import { entriesOf } from './entries.ts';
 import { withPauses } from './given-options.ts';
@@ -45,8 +45,8 @@ export async function searchTogether(model: Model, options: ClusterOptions): Pro
     model,
     { ...options, onProgress: undefined, pause: undefined },
     {
-      attempts: () => portableAttempts,
-      first: { ...plainAttempt, isNamed: true, start: () => finishedSearch(outcome) },
+      policies: () => portablePolicies,
+      first: { ...plainPolicy, runsAlone: true, start: () => finishedSearch(outcome) },
       horizon: probed.time.horizon,
     },
   );

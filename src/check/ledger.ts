@@ -56,8 +56,8 @@ export function judge(ledger: Ledger, property: string, isGoal: boolean): Judgme
       !undecided.some(({ within }) => includes(within, one.within)),
   );
   const widest = best(passing, rankOfScope);
-  const standing = undismissed(own).filter((one) => isRelevant(ledger, one, widest));
-  if (standing.length > 0) return { verdict: 'unknown', entry: best(standing, rankOfSuspicion) };
+  const remaining = undismissed(own).filter((one) => isRelevant(ledger, one, widest));
+  if (remaining.length > 0) return { verdict: 'unknown', entry: best(remaining, rankOfSuspicion) };
   const isStopped = ofKind(ledger, 'stopped').length > 0;
   return widest === undefined || isStopped || isGoal
     ? { verdict: 'unknown', entry: best(undecided, rankOfSuspicion) }
@@ -102,7 +102,7 @@ export function confirmationsOf(ledger: Ledger): readonly FoundRun[] {
 }
 
 /** The violations on a grid that no search has dismissed, whether or not they are certain. */
-export function standingViolationsIn(ledger: Ledger): readonly Suspicion[] {
+export function undismissedViolationsIn(ledger: Ledger): readonly Suspicion[] {
   return ofKind(ledger, 'suspicion').filter(
     (one) => one.violation && undismissed(claimsOn(ledger, one.property)).includes(one),
   );

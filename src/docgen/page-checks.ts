@@ -5,7 +5,7 @@ import type { Protocol } from '../protocol/protocol.ts';
 import { showsWitness } from '../protocol/property-scopes.ts';
 import { formatCheck } from '../report/formats/check-json.ts';
 import { runSchedule } from '../check/schedule/schedule.ts';
-import { allAttempts } from '../check/schedule/zones.ts';
+import { allPolicies } from '../check/schedule/all-policies.ts';
 import { explainCheck } from '../check/explain.ts';
 import { heapTest } from '../check/memory.ts';
 import { runCheck } from '../check/plan.ts';
@@ -185,7 +185,7 @@ async function checkForPage(
       const outcome = await runSchedule(
         searched,
         { ...limits, ...own },
-        { attempts: () => allAttempts, workMax: work },
+        { policies: () => allPolicies, workMax: work },
       );
       runs.push(outcome.run);
       return outcome;

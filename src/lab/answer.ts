@@ -285,8 +285,9 @@ async function checkWith(
 ): Promise<ExplainedCheck> {
   const options = { ...asked, bytesMax, agesFirst: true };
   // Few models need more than the plain search.
-  const attempts = async () => (await import('../check/schedule/attempts.ts')).portableAttempts;
-  const search: Search = (model) => runSchedule(model, options, { attempts, workMax: work });
+  const policies = async () =>
+    (await import('../check/schedule/portable-policies.ts')).portablePolicies;
+  const search: Search = (model) => runSchedule(model, options, { policies, workMax: work });
   const shown = { traces: 'files', coverage: 'unexercised' } as const;
   try {
     return (await runPlan(modelToCheck(protocol, options), options, { search }, shown)).explained;

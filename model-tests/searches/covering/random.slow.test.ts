@@ -7,7 +7,7 @@ import {
   type Protocol,
 } from '#faultline';
 import { describe, expect, it } from 'vitest';
-import { only } from '../../../src/check/schedule/line-up.fixture.ts';
+import { only } from '../../../src/check/schedule/some-policies.fixture.ts';
 import { runSchedule } from '../../../src/check/schedule/schedule.ts';
 import { isCoverable } from '../../../src/engine/system/pile-up.ts';
 import { CheckRun } from '../../../src/check/check-run.ts';

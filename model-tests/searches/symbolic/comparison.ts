@@ -5,8 +5,8 @@ import type { SymbolicTuning } from '../../../src/searches/symbolic/symbolic-run
 import { isLiveness } from '../../../src/protocol/property.ts';
 import { runCheck } from '../../../src/check/plan.ts';
 import { modelToCheck } from '../../../src/check/check-run.ts';
-import { portableAttempts } from '../../../src/check/schedule/attempts.ts';
-import { plainAttempt } from '../../../src/check/schedule/plain.ts';
+import { portablePolicies } from '../../../src/check/schedule/portable-policies.ts';
+import { symbolicAlonePolicy } from '../../../src/check/schedule/policies/symbolic.ts';
 import { runSchedule } from '../../../src/check/schedule/schedule.ts';
 import { SymbolicSearch } from '../../../src/searches/symbolic/adapter.ts';
 import { verdictInTicks } from '../../support/established.ts';
@@ -22,11 +22,9 @@ export async function withDiagrams(
 ): Promise<CheckResult> {
   const search: Search = (model) =>
     runSchedule(model, options, {
-      attempts: () => portableAttempts,
+      policies: () => portablePolicies,
       first: {
-        ...plainAttempt,
-        isNamed: true,
-        name: 'symbolic',
+        ...symbolicAlonePolicy,
         start: ({ model: timed }) =>
           new SymbolicSearch(timed, withAids(options), { explicitStatesMax: 0, ...tuning }),
       },

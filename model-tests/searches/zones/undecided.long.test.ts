@@ -4,7 +4,7 @@ import { modelToCheck } from '../../../src/check/check-run.ts';
 import { doubtsAbout } from '../../../src/check/doubts.ts';
 import { runCheck } from '../../../src/check/plan.ts';
 import { runSchedule } from '../../../src/check/schedule/schedule.ts';
-import { allAttempts } from '../../../src/check/schedule/zones.ts';
+import { allPolicies } from '../../../src/check/schedule/all-policies.ts';
 import { doubtText } from '../../../src/report/text/doubts.ts';
 import { stamping } from './small-protocols.ts';
 
@@ -15,7 +15,7 @@ const asCommand = { search: 'auto', agesFirst: true } as const;
 /** Checks with a small part of the usual work. */
 function checkBriefly(protocol: Protocol, own: CheckOptions): CheckResult {
   const options = { ...asCommand, ...own };
-  const settings = { attempts: () => allAttempts, scale: 0.02 };
+  const settings = { policies: () => allPolicies, scale: 0.02 };
   return runCheck(modelToCheck(protocol, options), options, {
     search: (model, given) => runSchedule(model, given, settings),
   }) as CheckResult;

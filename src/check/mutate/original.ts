@@ -4,8 +4,8 @@
  */
 import { verdictsOf } from '../conclude.ts';
 import { drifts } from '../entries.ts';
-import type { CheckLedger } from '../schedule/accounts.ts';
-import { allAttempts } from '../schedule/zones.ts';
+import type { CheckLedger } from '../schedule/check-ledger.ts';
+import { allPolicies } from '../schedule/all-policies.ts';
 import { heapTest } from '../memory.ts';
 import { Scheduler, type SchedulerSettings } from '../schedule/schedule.ts';
 import type { Pausable } from '../../engine/explore/pausable.ts';
@@ -151,7 +151,7 @@ export class Original {
       0,
       ...knownSteps.map(({ tables }) => new DataMeter().measure(tables).largest),
     );
-    const zones = ledger.fact('isProved') ? ledger.last('zones')!.outcomes[0] : undefined;
+    const zones = ledger.knows('all runs covered') ? ledger.last('zones')!.outcomes[0] : undefined;
     const ofZones = zones?.isExplored === true ? zones.measureCoverage().items : [];
     this.#knowsAllSteps =
       zones?.isExplored === true ||
@@ -431,7 +431,7 @@ function* search(
   model: Model,
   { statesMax, bytesMax, isPauseDue, isShortOfMemory = heapTest() }: SearchLimits,
   own: AsyncCheckOptions,
-  settings: Omit<SchedulerSettings, 'attempts'>,
+  settings: Omit<SchedulerSettings, 'policies'>,
 ): Pausable<{ ledger: CheckLedger; outcome: CheckOutcome }, StatesFound> {
   let states = 0;
   const options: AsyncCheckOptions = {
@@ -442,7 +442,7 @@ function* search(
     onProgress: ({ distinct }) => (states = distinct),
     ...own,
   };
-  const schedule = new Scheduler(model, options, { ...settings, attempts: () => allAttempts });
+  const schedule = new Scheduler(model, options, { ...settings, policies: () => allPolicies });
   const work = schedule.run();
   for (let step = work.next(); ; step = work.next(step.value)) {
     if (step.done === true) return { ledger: schedule.ledger, outcome: step.value };

@@ -15,29 +15,27 @@ import { exercisedTransitions } from '../../searches/reached.ts';
 import {
   askingOnly,
   noProgress,
-  type CompletedBudgets,
   type SlicedSearch,
-  type Standing,
+  type SearchStatus,
 } from '../../searches/sliced-search.ts';
 import { budgetMin, judge, ofKind } from '../ledger.ts';
 import type { CheckOutcome } from '../result.ts';
-import type { Attempt, CheckLedger } from './accounts.ts';
-import { dueRungs } from './grids.ts';
-import { needsBound } from './outlook.ts';
 import { Scheduler } from './schedule.ts';
 import { SourceChoice } from './source-choice.ts';
+import type { CompletedBudgets, ModelFact } from '../../searches/model-facts.ts';
+import type { CheckLedger } from './check-ledger.ts';
+import { needsBound } from './infinite-models.ts';
+import { gridsPolicy } from './policies/grids.ts';
+import type { SearchPolicy } from './search-policy.ts';
+import { workLimits } from './work-limits.ts';
 
-/** A set of sources is given up if its check with a budget of 1 takes more work than this. */
-const trialWorkMax = 3_000_000;
 /**
  * A bug may need more work of one process than all processes together can be given. In a timed model, no other search
- * would find it between two ticks, so a check with a much higher budget visits the short runs before a pass.
+ * would find it between two ticks, so a check with this many times the budget visits the short runs before a pass.
  */
-const shortRuns = { budgetFactor: 4, workMax: 2_000_000 };
+const shortRunsFactor = 4;
 /** The work that a check needs apart from its searches, such as for its tables and its result. */
 const setupWork = 30_000;
-/** A turn ends after this much work, so that the last budget doesn't depend on the turns of other searches. */
-const milestoneWork = 50_000;
 /** The next higher budget is expected to take at least this many times the work of the last one. */
 const growthFactorMin = 1.5;
 
@@ -87,13 +85,14 @@ export class BudgetedChecks implements SlicedSearch {
   }
 
   get #roundedWork(): number {
-    return milestoneWork * Math.floor(this.work / milestoneWork);
+    const { milestone } = workLimits.budgets;
+    return milestone * Math.floor(this.work / milestone);
   }
 
   *#chooseSources(): Pausable<void> {
     const ledger = this.#ledger;
     const choice = new SourceChoice(ledger.model);
-    choice.addRun((ledger.fact('growth') ?? ledger.fact('growingList'))!.sources());
+    choice.addRun((ledger.fact('growth') ?? ledger.fact('growing list'))!.growth.sources());
     for (let sources = choice.next(); sources !== undefined; sources = choice.next()) {
       const ending = yield* this.#raiseBudget(sources);
       if (ending.kind === 'checked' || this.#completed?.isPassing === true) return;
@@ -111,7 +110,11 @@ export class BudgetedChecks implements SlicedSearch {
     let needsShortRuns = this.#ledger.model.time.timeouts === 'timed';
     for (let max = 1; ; max = nextBudget(max, this.#leastBudget(sources))) {
       const workBefore = this.work;
-      const ending = yield* this.#check(sources, max, max === 1 ? trialWorkMax : Infinity);
+      const ending = yield* this.#check(
+        sources,
+        max,
+        max === 1 ? workLimits.budgets.trial : Infinity,
+      );
       if (ending.kind !== 'checked') return ending;
       const { outcome } = ending;
       const least = this.#leastBudget(sources);
@@ -130,6 +133,7 @@ export class BudgetedChecks implements SlicedSearch {
       }
       const nextWork = work * Math.max(growthFactorMin, work / (lastWork ?? work));
       this.#completed = {
+        kind: 'completed budgets',
         outcome,
         scopes,
         isPassing,
@@ -145,7 +149,7 @@ export class BudgetedChecks implements SlicedSearch {
   *#isRefutedInShortRuns(sources: readonly GrowthSource[], max: number): Pausable<boolean> {
     const { model, options } = this.#ledger;
     this.#shortRunsStart = this.work;
-    yield* this.#check(sources, shortRuns.budgetFactor * max, shortRuns.workMax);
+    yield* this.#check(sources, shortRunsFactor * max, workLimits.budgets.shortRuns);
     this.#shortRunsWork += this.work - this.#shortRunsStart;
     this.#shortRunsStart = undefined;
     const runs = ofKind(this.#findings, 'run');
@@ -190,7 +194,7 @@ export class BudgetedChecks implements SlicedSearch {
   }
 
   #schedulerFor(sources: readonly GrowthSource[], max: number): Scheduler {
-    const { model, options, attempts, unproved, steps } = this.#ledger;
+    const { model, options, table, unproved, steps } = this.#ledger;
     const { statesMax, bytesMax, keepGoing, compareAll, ignored, isPauseDue } = options;
     const found = ofKind(this.#findings, 'run').map(({ property }) => property);
     const open = unproved.filter((name) => !found.includes(name));
@@ -199,8 +203,9 @@ export class BudgetedChecks implements SlicedSearch {
       ...sources.map(({ role, name }) => ({ role, name, max })),
     ]);
     // The check itself tries random runs and other bounds. Further grids would only delay the choice of the sources.
-    const isUsed = ({ name, dueOn }: Attempt) =>
-      !['budgets', 'cheapest', 'walks'].includes(name) && (max > 1 || dueOn !== dueRungs);
+    const isUsed = (policy: SearchPolicy) =>
+      !['budgets', 'cheapest', 'walks'].includes(policy.name) &&
+      (max > 1 || policy !== gridsPolicy);
     // Zones have decided the last budget, so ticks would only delay them. But zones would look beyond a constraint.
     const byZones = this.#completed?.scopes.every(({ by }) => by === 'zones') === true;
     const prefersZones = byZones && open.length > 0 && model.protocol.constraint === undefined;
@@ -213,7 +218,7 @@ export class BudgetedChecks implements SlicedSearch {
         isBrief: true,
         onProgress: (progress) => (this.#progress = { ...progress, budget: max }),
       },
-      { attempts: () => attempts.filter(isUsed), hasChosenBudgets: true, steps, prefersZones },
+      { policies: () => table.given!.filter(isUsed), hasChosenBudgets: true, steps, prefersZones },
     );
   }
 
@@ -232,14 +237,16 @@ export class BudgetedChecks implements SlicedSearch {
     return this.#progress;
   }
 
-  standing(): Standing {
-    const budgeted = this.#completed;
+  status(): SearchStatus {
     return {
       states: this.#progress.distinct,
       hasVerdicts: true,
-      budgeted,
       ownWork: (this.#shortRunsStart ?? this.#roundedWork) - this.#shortRunsWork,
     };
+  }
+
+  facts(): readonly ModelFact[] {
+    return this.#completed === undefined ? [] : [this.#completed];
   }
 
   outcome(): SearchOutcome | undefined {
@@ -264,8 +271,8 @@ function nextBudget(max: number, least: number): number {
 /** What keeps growing in spite of the budgets, unless a search may still prove the model. */
 function growthOf(ledger: CheckLedger): ConfirmedGrowth | undefined {
   if (ledger.hasLeader || ledger.isFinal) return undefined;
-  const isEndless = needsBound(ledger.last('aging') ?? ledger.ticks);
-  return isEndless ? ledger.fact('growth') : ledger.fact('growingList');
+  const isEndless = needsBound(ledger.last('aging') ?? ledger.primary);
+  return ledger.fact(isEndless ? 'growth' : 'growing list')?.growth;
 }
 
 /** A run is a shortest one only within its budgets. */

@@ -10,8 +10,8 @@ import { expectHolds } from '../../testing/expect-holds.ts';
 import { runSchedule } from './schedule.ts';
 import { runCheck } from '../plan.ts';
 import { check, checkSync } from '../check.ts';
-import { portableAttempts } from './attempts.ts';
-import { only } from './line-up.fixture.ts';
+import { portablePolicies } from './portable-policies.ts';
+import { only } from './some-policies.fixture.ts';
 import type { SearchName } from '../../searches/outcome.ts';
 import type { AsyncCheckOptions, CheckOptions } from '../../searches/options.ts';
 import type { CheckResult } from '../result.ts';
@@ -289,7 +289,7 @@ function checkInTurns(
   const options = { ...given, search: 'auto' } as const;
   const settings = {
     scale,
-    ...(names ? only(names) : { attempts: () => portableAttempts }),
+    ...(names ? only(names) : { policies: () => portablePolicies }),
   };
   return runCheck(model, options, { search: () => runSchedule(model, options, settings) });
 }

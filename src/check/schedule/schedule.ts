@@ -1,45 +1,57 @@
 /**
  * The loop of every check: it lets the searches take turns until the verdicts are final. It only gives out work and
- * memory. When a search is due, and which share it gets, is in its row of `attempts.ts`.
+ * memory, and knows no search by its name. When a search is due, which share it gets and when it ends is in the
+ * search's file in `policies/`.
  */
-import { growthUntil } from '../../searches/growth.ts';
-import { largestParts } from '../../searches/value-counts.ts';
+import { FaultlineError } from '../../base/errors.ts';
 import { SharedSteps } from '../../engine/system/shared-steps.ts';
+import { withBudgets } from '../../engine/system/sources.ts';
 import type { StateSlots } from '../../engine/system/state-slots.ts';
 import { fixHorizon } from '../../engine/system/time/horizon.ts';
-import type { CheckProgress } from '../../engine/verdict/verdict.ts';
-import { FaultlineError } from '../../base/errors.ts';
 import { hasClocks, type Model } from '../../protocol/model.ts';
 import { eventsMaxOf } from '../../searches/modes.ts';
-import { isCutShort, type SearchOutcome } from '../../searches/outcome.ts';
-import { noProgress, type SlicedSearch } from '../../searches/sliced-search.ts';
-import { workOf } from '../../searches/work.ts';
-import { perform, wait, type Waiting } from '../waiting.ts';
-import { CheckLedger, mayProve, type Account, type Attempt, type Variant } from './accounts.ts';
-import { outcomeOf } from './counts.ts';
-import { isSettled } from './outlook.ts';
-import { plainAttempt } from './plain.ts';
-import { addOutcome, addTraces, addWaits, freeStates, needsCounts } from './posting.ts';
-import { deepestOf } from './race.ts';
-import { firstVariant, variantsAfter } from './variants.ts';
 import type { AsyncCheckOptions } from '../../searches/options.ts';
+import { isCutShort, type SearchOutcome } from '../../searches/outcome.ts';
+import type { SlicedSearch } from '../../searches/sliced-search.ts';
+import { workOf } from '../../searches/work.ts';
 import type { CheckOutcome } from '../result.ts';
-import { aids } from '../aids.ts';
-import { withBudgets } from '../../engine/system/sources.ts';
+import { perform, wait, type Waiting } from '../waiting.ts';
+import { CheckLedger } from './check-ledger.ts';
+import { outcomeOf } from './check-outcome.ts';
+import { firstVariant, variantsAfter } from './create-variants.ts';
+import { isSettled } from './giving-up.ts';
+import { bytesOf, ProgressReporter } from './progress-reporter.ts';
+import {
+  addOutcome,
+  addTraces,
+  addWaits,
+  freeStates,
+  isLastSourceOfCounts,
+  needsCounts,
+} from './record-findings.ts';
+import {
+  isBackgroundSampling,
+  mayProve,
+  ScheduledSearch,
+  type SearchPolicy,
+  type Share,
+} from './search-policy.ts';
+import type { Variant } from './variant.ts';
+import { workLimits } from './work-limits.ts';
 
-/** The abilities of a caller, and the limits that only Faultline itself sets. */
+/** The searches that a caller can run, and the limits that only Faultline itself sets. */
 export interface SchedulerSettings {
-  /** Loads the table of attempts. It is called unless the first turn decides the check. */
-  readonly attempts: () => readonly Attempt[] | Promise<readonly Attempt[]>;
-  /** Takes the place of the plain search, such as the search that `symbolic` names. */
-  readonly first?: Attempt | undefined;
-  /** For a mutant of a model that zones have proved: zones start at once, and look beyond any bound on runs. */
+  /** Loads the table of searches. It is called unless the first turn decides the check. */
+  readonly policies: () => readonly SearchPolicy[] | Promise<readonly SearchPolicy[]>;
+  /** The search with which the check begins instead of the plain search, such as the one that `symbolic` asks for. */
+  readonly first?: SearchPolicy | undefined;
+  /** Set if zones have proved a similar model, such as a mutant's original. Zones then start at once, and ignore any bound on runs. */
   readonly prefersZones?: boolean | undefined;
-  /** Whether another check has chosen the budgets of the model. That check looks beyond them, and needs no counts. */
+  /** Whether an outer check has chosen the budgets of this model. That check looks beyond them, and needs no counts. */
   readonly hasChosenBudgets?: boolean | undefined;
   /** The default horizon to begin with, if the model is known to read the clock. */
   readonly horizon?: number | undefined;
-  /** Ends the check as `statesMax` does, after this much work. A search that was asked for and can finish is exempt. */
+  /** Ends the check as `statesMax` does, after this much work. A plain search that is wanted and can finish is exempt. */
   readonly workMax?: number | undefined;
   /**
    * Whether a search's tables have grown too large. It is called before each slice, and true ends the search as
@@ -48,14 +60,14 @@ export interface SchedulerSettings {
   readonly isOutgrown?: ((tables: StateSlots) => boolean) | undefined;
   /** The local steps that the caller shares between several checks. */
   readonly steps?: SharedSteps | undefined;
-  /** For tests: shortens all turns by this factor, so that small models need several searches, too. */
+  /** For tests: multiplies every limit on work by this factor, so that small models need several searches, too. */
   readonly scale?: number | undefined;
 }
 
 /**
- * Lets the attempts take turns until the verdicts are final, or until a limit or the caller stops them.
+ * Lets the searches take turns until the verdicts are final, or until a limit or the caller stops them.
  *
- * @returns A promise only if it has had to wait, for `options.pause` or for the table.
+ * @returns A promise only if it has had to wait, for `options.pause` or for `settings.policies`.
  * @throws SpecError for an error in a chart or a property.
  */
 export function runSchedule(
@@ -66,36 +78,29 @@ export function runSchedule(
   return perform(new Scheduler(model, options, settings).run());
 }
 
-/** The work of a turn. Shorter ones would lose time to the processor's caches. */
-const usualTurnWork = 100_000;
-/** Several searches may use this share of the memory together. The rest is for a table that doubles. */
-const sharedBytesShare = 0.7;
-/** The number of states at which `onGrowth` is first called. */
-const growthAfter = 10_000;
+/** Several searches may use this fraction of the memory together. The rest is for a hash table that doubles. */
+const sharedBytesFraction = 0.7;
 
-/** Runs the attempts of one check. Turns are counted in work, so the result doesn't depend on the load of the machine. */
+/** Runs the searches of one check. Turns are counted in work, so the result doesn't depend on the load of the machine. */
 export class Scheduler {
   readonly ledger: CheckLedger;
-  #table: readonly Attempt[];
-  #isLoaded = false;
-  /** The running attempts that have had a turn. */
-  readonly #searches = new Map<Account, SlicedSearch>();
-  /** For each attempt, the work that its share has earned minus the work that it has done. */
-  readonly #credits = new Map<Account, number>();
-  #growthAt = growthAfter;
-  #shown: CheckProgress | undefined;
+  /** The running searches that have had a turn, each with the object that does its work. */
+  readonly #started = new Map<ScheduledSearch, SlicedSearch>();
+  /** For each running search, the work that its share has earned minus the work that it has done. */
+  readonly #credits = new Map<ScheduledSearch, number>();
+  readonly #reporter: ProgressReporter;
 
   constructor(model: Model, given: AsyncCheckOptions, settings: SchedulerSettings) {
     const eventsMax = eventsMaxOf(model, given);
     const options = eventsMax === undefined ? given : { ...given, eventsMax, agesFirst: true };
     this.ledger = new CheckLedger(withBudgets(model, options.budgets), options, settings);
     this.ledger.variants.push(firstVariant(this.ledger));
-    this.#table = [settings.first ?? plainAttempt];
+    this.#reporter = new ProgressReporter(this.ledger, this.#started);
   }
 
-  /** Whether the last pause was one that depends on the clock: see `SlicedSearch.isInSlice`. */
+  /** Whether a search has paused in the middle of a slice. An outer schedule must not end its turn there. */
   get isInSlice(): boolean {
-    return [...this.#searches.values()].some((search) => search.isInSlice === true);
+    return [...this.#started.values()].some((sliced) => sliced.isInSlice === true);
   }
 
   /** Runs the check, with a pause after each slice. */
@@ -104,87 +109,71 @@ export class Scheduler {
     try {
       for (;;) {
         this.#noteInterrupt();
-        const hasBegun = ledger.accounts.length > 0 || ledger.readsClock;
-        if (hasBegun && !ledger.isFinal) yield* this.#loadTable();
-        this.#askTable();
-        const running = this.#running;
-        if (running.length === 0) break;
-        // Attempts end one by one, because the entries of one attempt may give work to another.
-        const isIdle = ledger.stop !== undefined || !running.some(({ claim }) => claim?.isAwaited);
-        const leaving = running.findLast(({ claim }) => !claim) ?? (isIdle && running.at(-1)!);
-        const account = leaving || this.#chooseNext();
+        const hasBegun = ledger.searches.length > 0 || ledger.readsClock;
+        if (hasBegun && !ledger.isFinal) yield* ledger.table.load();
+        this.#askPolicies();
+        if (this.#running.length === 0) break;
+        // Searches end one by one, because what one reports at its end may give work to another.
+        const ending = this.#nextToEnd();
+        const search = ending ?? this.#nextToWork();
         try {
-          if (leaving) this.#end(account);
-          else if (account.state === 'running') yield* this.#takeTurn(account);
+          if (ending !== undefined) this.#stop(search);
+          else if (search.state === 'running') yield* this.#takeTurn(search);
         } catch (error) {
-          yield* this.#loadTable();
-          this.#fail(account, error);
+          yield* ledger.table.load();
+          this.#fail(search, error);
         }
       }
       // The code that explains the result must not raise the horizon any more.
-      fixHorizon(ledger.ticks.model);
+      fixHorizon(ledger.primary.model);
       return outcomeOf(ledger);
     } finally {
-      for (const search of this.#searches.values()) search.run?.close();
+      for (const sliced of this.#started.values()) sliced.run?.close();
       if (ledger.steps !== ledger.settings.steps) ledger.steps?.release();
     }
   }
 
-  *#loadTable(): Waiting<void> {
-    if (this.#isLoaded) return;
-    const [first] = this.#table;
-    const rows = yield* wait(this.ledger.settings.attempts());
-    this.#table = rows.map((row) => (row === plainAttempt ? first! : row));
-    this.#isLoaded = true;
-    this.ledger.attempts = rows;
+  /** The running searches, in the order of the table. */
+  get #running(): readonly ScheduledSearch[] {
+    const { searches, table } = this.ledger;
+    const running = searches.filter(({ state }) => state === 'running');
+    return table.rows.flatMap((row) => running.filter(({ policy }) => policy === row));
   }
 
-  /** The running accounts, in the order of the table of attempts. */
-  get #running(): readonly Account[] {
-    const running = this.ledger.accounts.filter(({ state }) => state === 'running');
-    return this.#table.flatMap((row) => running.filter(({ attempt }) => attempt === row));
-  }
-
-  /** Opens the attempts that are due, and notes what each running one claims. */
-  #askTable(): void {
+  /** Adds the searches that are due, and updates the share of each running search. */
+  #askPolicies(): void {
     const { ledger } = this;
-    const ask = (account: Account) => {
-      const mayRun = ['zones', 'budgets'].includes(account.variant.timing);
-      const isBlocked = ledger.oddDelay !== undefined && !mayRun;
-      account.claim = isBlocked ? undefined : account.attempt.claim(account);
-    };
-    if (!this.#running.some(mayProve))
-      for (const account of ledger.accounts.filter(({ state }) => state === 'postponed'))
-        if (isSettled(account.variant)) account.state = 'left';
-        else Object.assign(account, { state: 'running', work: 0, standing: { states: 0 } });
-    this.#running.forEach(ask);
-    const { length } = ledger.accounts;
-    for (const attempt of this.#table) {
-      const own = ledger.accounts.filter((one) => one.attempt === attempt);
-      for (const variant of attempt.dueOn(ledger, own))
-        if (own.every((one) => one.variant !== variant)) ask(this.#open(attempt, variant));
+    if (!this.#running.some(mayProve)) this.#restartPostponed();
+    this.#updateShares();
+    const countBefore = ledger.searches.length;
+    for (const policy of ledger.table.rows) {
+      const earlier = ledger.searches.filter((search) => search.policy === policy);
+      for (const variant of policy.dueOn(ledger, earlier))
+        if (earlier.every((search) => search.variant !== variant)) this.#add(policy, variant);
     }
-    if (ledger.accounts.length > length) this.#running.forEach(ask);
+    // A new search changes the chances of the others.
+    if (ledger.searches.length > countBefore) this.#updateShares();
   }
 
-  #open(attempt: Attempt, variant: Variant): Account {
+  #restartPostponed(): void {
+    for (const search of this.ledger.searches.filter(({ state }) => state === 'postponed')) {
+      if (isSettled(search.variant)) search.state = 'abandoned';
+      else search.restart();
+    }
+  }
+
+  #updateShares(): void {
+    for (const search of this.#running) search.share = shareOf(search);
+  }
+
+  #add(policy: SearchPolicy, variant: Variant): void {
     this.#addVariant(variant);
-    const isBounded = attempt.name === 'plain' && variant.options.eventsMax !== undefined;
-    const account: Account = {
-      attempt,
-      name: isBounded ? 'cheapest' : attempt.name,
-      variant,
-      state: 'running',
-      work: 0,
-      standing: { states: 0 },
-      progress: noProgress,
-      entries: [],
-    };
-    this.ledger.accounts.push(account);
-    // A search that is alone posts no traces. The new one must not look for them again.
-    const first = this.#searches.get(variant.first!);
+    const search = new ScheduledSearch(policy, variant);
+    this.ledger.searches.push(search);
+    // While the first search of the variant ran alone, it kept its traces. The new search must not look for them again.
+    const first = this.#started.get(variant.first!);
     if (first !== undefined) addTraces(variant.first!, first);
-    return account;
+    search.share = shareOf(search);
   }
 
   #addVariant(variant: Variant): void {
@@ -193,140 +182,150 @@ export class Scheduler {
     if (variant.replaces !== undefined) this.#discard(variant.replaces);
   }
 
-  /** Ends the attempts on a variant that was replaced or can't be searched, and removes their scopes from the ledger. */
+  /** Ends the searches of a variant that was replaced or can't be searched, and removes their scopes from the ledger. */
   #discard(variant: Variant): void {
-    for (const account of variant.accounts) {
-      this.#leave(account, 'left');
-      account.entries = account.entries.filter(({ kind }) =>
+    for (const search of variant.searches) {
+      this.#release(search, 'abandoned');
+      search.entries = search.entries.filter(({ kind }) =>
         ['run', 'fact', 'stopped'].includes(kind),
       );
-      account.outcome = account.limit = undefined;
+      search.outcome = undefined;
+      search.limit = undefined;
     }
   }
 
-  /** The search of an attempt, which starts in its first turn. Undefined if it doesn't suit the model. */
-  #searchOf(account: Account): SlicedSearch | undefined {
-    const { attempt, variant } = account;
-    if (this.#searches.has(account)) return this.#searches.get(account);
-    // Sharing local steps between searches costs time, and a step that reads the clock is never shared.
-    const isFirst = account === this.ledger.accounts[0] || variant.timing !== 'declared';
-    const { processes } = variant.model;
-    if (!(isFirst && variant.isAsked) && processes.length > 1 && !hasClocks(variant.model))
-      this.ledger.steps ??= new SharedSteps(processes);
-    const started = attempt.start(variant);
-    if (typeof started !== 'string') return this.#searches.set(account, started).get(account);
-    account.standing = { states: 0, unsuited: started };
-    return void this.#leave(account, 'finished');
+  /** The search to end now: one whose policy ends it, or any search once the check is stopped or waits for none. */
+  #nextToEnd(): ScheduledSearch | undefined {
+    const running = this.#running;
+    const ended = running.findLast(({ share }) => share === undefined);
+    if (ended !== undefined) return ended;
+    const isOver = this.ledger.stop !== undefined || !running.some(({ share }) => share?.isAwaited);
+    return isOver ? running.at(-1) : undefined;
   }
 
-  /** Chooses the attempt that will be the first to have earned the work of its next turn. */
-  #chooseNext(): Account {
+  /** The search that will be the first to have earned the work of its next turn, as in weighted fair queuing. */
+  #nextToWork(): ScheduledSearch {
     this.#freeMemory();
-    const delayOf = (one: Account) =>
-      (turnWorkOf(one) - (this.#credits.get(one) ?? 0)) / (one.claim!.share || Number.EPSILON);
-    return this.#running.reduce((best, one) => (delayOf(one) < delayOf(best) ? one : best));
+    const delayOf = (search: ScheduledSearch) => {
+      const lacking = turnWorkOf(search) - (this.#credits.get(search) ?? 0);
+      return lacking / Math.max(search.share!.weight, Number.EPSILON);
+    };
+    return this.#running.reduce((best, search) =>
+      delayOf(search) < delayOf(best) ? search : best,
+    );
   }
 
-  get #bytes(): number {
-    return [...this.#searches.values()].reduce((sum, one) => sum + one.progress().bytes, 0);
-  }
-
-  /** Postpones the least promising searches, until the others fit into the memory. */
-  #freeMemory(kept?: Account): void {
-    const bytesMax = sharedBytesShare * (this.ledger.options.bytesMax ?? Infinity);
-    const byShare = [...this.#searches.keys()]
+  /**
+   * Evicts the provers with the lowest shares, until the others fit into the memory.
+   *
+   * @param finishing - A search that has found all its states. It goes before the search with the highest share.
+   */
+  #freeMemory(finishing?: ScheduledSearch): void {
+    const bytesMax = sharedBytesFraction * (this.ledger.options.bytesMax ?? Infinity);
+    const byShare = [...this.#started.keys()]
       .filter(mayProve)
-      .sort((one, other) => one.claim!.share - other.claim!.share);
+      .sort((one, other) => one.share!.weight - other.share!.weight);
     const favorite = byShare.at(-1);
-    // A plain search that was asked for keeps its memory, even if `kept`, which has found all its states, needs more.
-    const stays = !kept || (favorite?.name === 'plain' && favorite.variant.isAsked);
-    for (const account of byShare) {
-      if (account === kept || (stays && account === favorite) || this.#bytes <= bytesMax) continue;
-      const search = this.#searches.get(account)!;
-      if (account.variant.timing === 'zones') this.#finish(account, search.giveUp!(), 'left');
-      else if (account.name === 'budgets') this.#finish(account, search.outcome(), 'left');
-      // The check needs some counts, even if it ends before this search starts again.
-      else if (account.name !== 'plain') this.#leave(account, 'postponed');
-      else this.#finish(account, search.outcome('bytesMax'), 'postponed');
+    const keepsFavorite = finishing === undefined || favorite?.policy.keepsMemory?.(favorite);
+    const spared = keepsFavorite === true ? [finishing, favorite] : [finishing];
+    for (const search of byShare) {
+      if (spared.includes(search) || bytesOf(this.#started) <= bytesMax) continue;
+      const eviction = search.policy.evict?.(search, this.#started.get(search)!);
+      if (eviction === undefined) this.#release(search, 'postponed');
+      else this.#conclude(search, eviction.outcome, eviction.state);
     }
   }
 
-  *#takeTurn(account: Account): Waiting<void> {
+  /** Starts a search, unless it has started already. Undefined if it doesn't suit the model. */
+  #start(search: ScheduledSearch): SlicedSearch | undefined {
+    const { policy, variant } = search;
+    if (this.#started.has(search)) return this.#started.get(search);
+    // Sharing local steps between searches costs time, and a step that reads the clock is never shared.
+    const isFirst = search === this.ledger.searches[0] || variant.timing !== 'declared';
+    const { processes } = variant.model;
+    if (!(isFirst && variant.wantsPlainResult) && processes.length > 1 && !hasClocks(variant.model))
+      this.ledger.steps ??= new SharedSteps(processes);
+    const sliced = policy.start(variant);
+    if (typeof sliced === 'string') {
+      search.status = { states: 0, unsuited: sliced };
+      this.#release(search, 'finished');
+      return undefined;
+    }
+    this.#started.set(search, sliced);
+    return sliced;
+  }
+
+  *#takeTurn(search: ScheduledSearch): Waiting<void> {
     const { ledger } = this;
-    const { work: workBefore } = account;
-    const search = this.#searchOf(account);
-    if (search === undefined) return;
+    const workBefore = search.work;
+    const sliced = this.#start(search);
+    if (sliced === undefined) return;
     const { isOutgrown, scale = 1 } = ledger.settings;
-    const count = () =>
-      search.work +
-      search.localSteps * workOf.computedStep -
-      (ledger.steps?.reused ?? 0) * (workOf.computedStep - workOf.reusedStep);
-    const counted = count();
-    const isAlone = account.variant.accounts.length === 1;
+    const countedBefore = this.#countedWork(sliced);
     try {
       for (let isOver = false; !isOver;) {
-        const isCut = search.tables !== undefined && isOutgrown?.(search.tables) === true;
-        const hasMore = !isCut && search.advance();
-        account.work = workBefore + Math.max(0, count() - counted) / scale;
-        if (!hasMore)
-          return this.#finish(account, search.outcome(isCut ? 'statesMax' : undefined), 'finished');
+        const isCut = sliced.tables !== undefined && isOutgrown?.(sliced.tables) === true;
+        const hasMore = !isCut && sliced.advance();
+        search.work = workBefore + Math.max(0, this.#countedWork(sliced) - countedBefore) / scale;
+        if (!hasMore) {
+          this.#conclude(search, sliced.outcome(isCut ? 'statesMax' : undefined), 'finished');
+          return;
+        }
         // A search that has found all its states keeps the turn, because its remaining work is bounded by its work so
         // far.
-        const isFinishing = search.run?.search.ending !== undefined;
-        if (isFinishing) this.#freeMemory(account);
-        yield* this.#pause(account, search);
+        const isFinishing = sliced.run?.search.ending !== undefined;
+        if (isFinishing) this.#freeMemory(search);
+        yield* this.#pause(search, sliced);
         const isDue =
-          account.work >= workBefore + turnWorkOf(account) ||
-          search.isAtMilestone === true ||
-          (isAlone && search.run?.isEndless() === true && !account.standing.hasRepeats);
-        isOver = ledger.stop !== undefined || (isDue && !isFinishing && search.isInSlice !== true);
+          search.work >= workBefore + turnWorkOf(search) ||
+          sliced.isAtMilestone === true ||
+          search.policy.endsTurn?.(search, sliced) === true;
+        isOver = ledger.stop !== undefined || (isDue && !isFinishing && sliced.isInSlice !== true);
       }
-      this.#noteStanding(account, search);
-      addTraces(account, search);
+      this.#noteReport(search, sliced);
+      addTraces(search, sliced);
     } finally {
-      this.#charge(account, account.work - workBefore);
+      this.#charge(search, search.work - workBefore);
     }
   }
 
-  #noteStanding(account: Account, search: SlicedSearch): void {
-    const { tables } = search;
+  /** A counter whose rise during a turn is the work of that turn. A local step that another search has computed is cheaper. */
+  #countedWork({ work, localSteps }: SlicedSearch): number {
+    const reusedCount = this.ledger.steps?.reused ?? 0;
+    const saved = reusedCount * (workOf.computedStep - workOf.reusedStep);
+    return work + localSteps * workOf.computedStep - saved;
+  }
+
+  /** Copies to the ledger how far a search has come, and what it has found out about the model. */
+  #noteReport(search: ScheduledSearch, sliced: SlicedSearch): void {
     const { model, reached } = this.ledger;
-    account.standing = search.standing();
-    account.progress = search.progress();
+    const { tables } = sliced;
+    search.status = sliced.status();
+    search.facts = sliced.facts?.() ?? [];
+    search.progress = sliced.progress();
     // A search that has wrongly dropped a message as obsolete has tried deliveries that may be impossible.
     const isSure = tables !== undefined && tables.obsolete?.wrong === undefined;
     if (isSure && tables.model.time.tick === model.time.tick) reached.addSteps(tables);
   }
 
-  #charge(account: Account, work: number): void {
+  /** Takes the work of a turn from the credit of its search, and divides it among all running searches by their shares. */
+  #charge(search: ScheduledSearch, work: number): void {
     const running = this.#running;
-    const credits = this.#credits;
-    const total = running.reduce((sum, { claim }) => sum + claim!.share, 0);
-    if (total === 0 || account.state !== 'running') return;
+    const totalWeight = running.reduce((sum, { share }) => sum + share!.weight, 0);
+    if (totalWeight === 0 || search.state !== 'running') return;
     for (const one of running) {
-      const earned = (work * one.claim!.share) / total - (one === account ? work : 0);
-      credits.set(one, (credits.get(one) ?? 0) + earned);
+      const earned = (work * one.share!.weight) / totalWeight - (one === search ? work : 0);
+      this.#credits.set(one, (this.#credits.get(one) ?? 0) + earned);
     }
   }
 
   /** Tells the caller the progress, lets other tasks run, and notes whether the caller stops the check. */
-  *#pause(account: Account, search: SlicedSearch): Waiting<void> {
+  *#pause(search: ScheduledSearch, sliced: SlicedSearch): Waiting<void> {
     const { ledger } = this;
-    const { name, variant } = account;
-    const { pause, isShortOfMemory, isOutOfTime, reportsWholeSlices } = ledger.options;
-    const onProgress =
-      reportsWholeSlices && search.isInSlice ? undefined : ledger.options.onProgress;
+    const { pause, isShortOfMemory, isOutOfTime } = ledger.options;
     if (isShortOfMemory?.() === true) ledger.stop ??= 'bytesMax';
     else if (isOutOfTime?.() === true) ledger.stop ??= 'statesMax';
-    if (onProgress !== undefined && !(isSideline(account) && this.#shown)) {
-      const growing = (ledger.fact('growth') ?? ledger.fact('budgeted')) && {
-        remaining: undefined,
-      };
-      const own = { search: name, timing: variant.timing };
-      this.#shown = { ...own, ...search.progress(), ...growing, bytes: this.#bytes };
-    }
-    onProgress?.(this.#shown!);
-    if (variant === ledger.ticks) this.#offerHints(variant);
+    this.#reporter.report(search, sliced);
     yield* wait(pause?.());
     this.#noteInterrupt();
   }
@@ -336,79 +335,72 @@ export class Scheduler {
     if (signal?.aborted === true || isTimeUp?.() === true) this.ledger.stop ??= 'interrupted';
   }
 
-  #offerHints(variant: Variant): void {
-    const { onGrowth, onLargest } = this.ledger.options;
-    const deepest = (onGrowth ?? onLargest) && deepestOf(variant.running);
-    const run = deepest && this.#searches.get(deepest)?.run;
-    if (run === undefined) return;
-    const { stateSlots } = run.system;
-    const { store, ending } = run.search;
-    if ((ending ?? this.ledger.fact('growth')) === undefined)
-      onLargest?.(() => largestParts(stateSlots));
-    if (store.count < this.#growthAt) return;
-    this.#growthAt = 1.5 * store.count;
-    onGrowth?.(() => growthUntil('running', stateSlots, aids.probeGrowth));
-  }
-
-  /** Ends an attempt before its search has finished, and posts what the search has found so far. */
-  #end(account: Account): void {
+  /** Stops a search that hasn't finished, and records what it has found so far if the result may need that. */
+  #stop(search: ScheduledSearch): void {
     const { ledger } = this;
-    const isCounted = needsCounts(account);
-    const lacksCounts = isCounted && ledger.accounts.every(({ outcome }) => outcome === undefined);
-    const isLast = !this.#running.some((one) => one !== account && one.name === 'plain');
-    const search = lacksCounts && isLast ? this.#searchOf(account) : this.#searches.get(account);
-    const ending = ledger.isFinal || account.variant.isOver ? 'stopped' : ledger.stop;
-    if (search === undefined || !(isCounted || account.standing.hasVerdicts === true))
-      this.#leave(account, 'left');
-    else if (ending !== undefined) this.#finish(account, search.outcome(ending), 'left');
-    else this.#finish(account, search.giveUp ? search.giveUp() : search.outcome('stopped'), 'left');
-    if (account.claim?.isAwaited === true) account.limit ??= ledger.stop;
+    const isCounted = needsCounts(search);
+    const mustStart = isCounted && isLastSourceOfCounts(search);
+    const sliced = mustStart ? this.#start(search) : this.#started.get(search);
+    const ending = ledger.isFinal || search.variant.isOver ? 'stopped' : ledger.stop;
+    if (sliced === undefined || !(isCounted || search.status.hasVerdicts === true))
+      this.#release(search, 'abandoned');
+    else if (ending === undefined && sliced.giveUp !== undefined)
+      this.#conclude(search, sliced.giveUp(), 'abandoned');
+    else this.#conclude(search, sliced.outcome(ending ?? 'stopped'), 'abandoned');
+    if (search.share?.isAwaited === true) search.limit ??= ledger.stop;
   }
 
-  #finish(account: Account, outcome: SearchOutcome | undefined, state: Account['state']): void {
-    const search = this.#searches.get(account)!;
-    addTraces(account, search);
-    if (state === 'finished') this.#noteStanding(account, search);
-    const limit = account.standing.limit ?? outcome?.ending;
-    if (state === 'finished' && limit !== undefined && isCutShort(limit)) account.limit = limit;
-    if (outcome !== undefined) addOutcome(account, outcome);
-    account.entries = [...account.entries, ...(search.lastEntries?.() ?? [])];
-    this.#leave(account, state);
-    freeStates(account.variant);
+  /** Records the last traces and the outcome of a search, and releases it. */
+  #conclude(
+    search: ScheduledSearch,
+    outcome: SearchOutcome | undefined,
+    state: ScheduledSearch['state'],
+  ): void {
+    const sliced = this.#started.get(search)!;
+    addTraces(search, sliced);
+    if (state === 'finished') this.#noteReport(search, sliced);
+    const limit = search.status.limit ?? outcome?.ending;
+    if (state === 'finished' && limit !== undefined && isCutShort(limit)) search.limit = limit;
+    if (outcome !== undefined) addOutcome(search, outcome);
+    search.entries = [...search.entries, ...(sliced.lastEntries?.() ?? [])];
+    this.#release(search, state);
+    freeStates(search.variant);
   }
 
-  #leave(account: Account, state: Account['state']): void {
-    const search = this.#searches.get(account);
-    if (search?.tables !== undefined) addWaits(account, search.tables);
-    search?.run?.close();
-    this.#searches.delete(account);
-    this.#credits.delete(account);
-    account.state = state;
+  /** Takes a search out of the turns, and lets go of its threads and its states. */
+  #release(search: ScheduledSearch, state: ScheduledSearch['state']): void {
+    const sliced = this.#started.get(search);
+    if (sliced?.tables !== undefined) addWaits(search, sliced.tables);
+    sliced?.run?.close();
+    this.#started.delete(search);
+    this.#credits.delete(search);
+    search.state = state;
   }
 
-  #fail(account: Account, error: unknown): void {
+  /** Handles an error that a search has thrown. It either asks for another variant, ends only that search, or ends the check. */
+  #fail(search: ScheduledSearch, error: unknown): void {
     const { ledger } = this;
-    const { variant } = account;
-    this.#leave(account, 'left');
-    const variants = variantsAfter(account, error);
-    for (const one of variants ?? []) this.#addVariant(one);
-    if (variant.why !== undefined) this.#discard(variant);
+    const { variant } = search;
+    this.#release(search, 'abandoned');
+    const variants = variantsAfter(search, error);
+    for (const next of variants ?? []) this.#addVariant(next);
+    if (variant.whyUnsearchable !== undefined) this.#discard(variant);
     if (variants !== undefined) return;
-    if (!(error instanceof FaultlineError) || account === ledger.ticks.first) throw error;
+    if (!(error instanceof FaultlineError) || search === ledger.primary.first) throw error;
     // These errors only show that a search doesn't suit the model, such as symmetry for processes that aren't alike.
-    if (['FL403', 'FL404'].includes(error.code)) account.refusal = error.problem;
+    if (['FL403', 'FL404'].includes(error.code)) search.refusal = error.problem;
     else ledger.error ??= error;
   }
 }
 
-/**
- * Whether an attempt takes random runs that the check doesn't wait for. Random runs need no warm caches, so they get
- * short turns. They show no progress.
- */
-function isSideline({ attempt, claim }: Account): boolean {
-  return attempt.proves === 'nothing' && claim?.isAwaited !== true;
+/** The share that the policy of a running search gives it now. Undefined if the search ends. */
+function shareOf(search: ScheduledSearch): Share | undefined {
+  const { policy, variant } = search;
+  const lacksTick = variant.ledger.oddDelay !== undefined && policy.needsNoTick !== true;
+  return lacksTick || policy.ends(search) ? undefined : policy.share(search);
 }
 
-function turnWorkOf(account: Account): number {
-  return isSideline(account) ? workOf.slice : usualTurnWork;
+/** The work of a search's next turn. Random runs in the background need no warm caches, so their turns are short. */
+function turnWorkOf(search: ScheduledSearch): number {
+  return isBackgroundSampling(search) ? workOf.slice : workLimits.turn;
 }

@@ -15,7 +15,13 @@ import { showsWitness } from '../../protocol/property-scopes.ts';
 import type { SearchOutcome } from '../outcome.ts';
 import { shortenRounds } from '../walks/shorten.ts';
 import type { Reached } from '../reached.ts';
-import { noProgress, type EarlyTrace, type SlicedSearch, type Standing } from '../sliced-search.ts';
+import {
+  noProgress,
+  type EarlyTrace,
+  type SlicedSearch,
+  type SearchStatus,
+} from '../sliced-search.ts';
+import type { ModelFact } from '../model-facts.ts';
 import { workOf } from '../work.ts';
 import type { Ledger, LedgerEntry } from '../ledger-entry.ts';
 import { isLiveness } from '../../protocol/property.ts';
@@ -95,16 +101,35 @@ export class ClimbSearch implements SlicedSearch {
     return { ...noProgress, generated: stepCount, bytes: system.bytes };
   }
 
-  standing(): Standing {
-    const { runs, growth, risen, reach, isRising, isFlat, isDone } = this.#climb;
-    const { followsGrowth, hasOnlyLivelocks } = this.#climb;
+  status(): SearchStatus {
     return {
-      states: runs.stepCount,
+      states: this.#climb.runs.stepCount,
       hasFinding: dueFindings(this.#climb).length > 0,
       hasVerdicts: true,
-      followedWaits: this.#followed.size,
-      ...{ growth, risen, reach, isRising, isFlat, isDone, followsGrowth, hasOnlyLivelocks },
     };
+  }
+
+  facts(): readonly ModelFact[] {
+    const climb = this.#climb;
+    const { growth, risen } = climb;
+    const facts: ModelFact[] = [
+      {
+        kind: 'trend',
+        highest: climb.reach,
+        isRising: climb.isRising,
+        isFlat: climb.isFlat,
+        seeksCeiling: climb.followsGrowth,
+        isFinal: climb.isDone,
+      },
+      {
+        kind: 'followed waits',
+        count: this.#followed.size,
+        areAllLivelocks: climb.hasOnlyLivelocks,
+      },
+    ];
+    if (growth !== undefined) facts.push({ kind: 'growth', growth });
+    if (risen !== undefined) facts.push({ kind: 'likely growth', growth: risen });
+    return facts;
   }
 
   newTraces(): readonly EarlyTrace[] {

@@ -15,7 +15,13 @@ import { isCoverable, whyMessagesHinder } from '../../engine/system/pile-up.ts';
 import type { CheckProgress, PropertyResult } from '../../engine/verdict/verdict.ts';
 import type { Model } from '../../protocol/model.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
-import { askingOnly, type SlicedSearch, type EarlyTrace, type Standing } from '../sliced-search.ts';
+import {
+  askingOnly,
+  type SlicedSearch,
+  type EarlyTrace,
+  type SearchStatus,
+} from '../sliced-search.ts';
+import type { ModelFact } from '../model-facts.ts';
 import { workOf, workOfTables } from '../work.ts';
 import { knownStepsOf, type EarlyEnding, type SearchOutcome } from '../outcome.ts';
 import { shortenTrace } from '../walks/shorten.ts';
@@ -103,15 +109,18 @@ export class CoveringSearches implements SlicedSearch {
     return this.#exact.controls.system.stateSlots;
   }
 
-  standing(): Standing {
-    const { refusal, unsuited, hasRepeats } = this.#exact;
+  status(): SearchStatus {
+    const { refusal, unsuited } = this.#exact;
     const reasons = [...unsuited].map(([name, reason]) => `the property "${name}" ${reason}`);
     return {
       states: this.progress().distinct,
-      hasRepeats,
       limit: this.#proof === undefined ? this.#limit : undefined,
       unsuited: refusal ?? (reasons.length === 0 ? undefined : reasons.join(', and ')),
     };
+  }
+
+  facts(): readonly ModelFact[] {
+    return this.#exact.hasRepeats ? [{ kind: 'unbounded messages' }] : [];
   }
 
   get #limit(): EarlyEnding | undefined {

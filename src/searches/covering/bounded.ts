@@ -29,7 +29,7 @@ import {
   noProgress,
   type SlicedSearch,
   type EarlyTrace,
-  type Standing,
+  type SearchStatus,
 } from '../sliced-search.ts';
 import { workOfCovering } from './adapter.ts';
 import { ExplicitSearch } from '../plain/adapter.ts';
@@ -256,7 +256,7 @@ export class BoundedSearch implements SlicedSearch {
     return this.#search?.progress() ?? noProgress;
   }
 
-  standing(): Standing {
+  status(): SearchStatus {
     return {
       states: this.progress().distinct,
       hasVerdicts: this.#results.size > 0,

@@ -8,7 +8,8 @@ import type { StateSlots } from '../../engine/system/state-slots.ts';
 import type { CheckProgress } from '../../engine/verdict/verdict.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { SearchOutcome } from '../outcome.ts';
-import type { SlicedSearch, EarlyTrace, Standing } from '../sliced-search.ts';
+import type { SlicedSearch, EarlyTrace, SearchStatus } from '../sliced-search.ts';
+import type { ModelFact } from '../model-facts.ts';
 import { ownWorkOf, workOfSearch } from '../work.ts';
 import type { AidedOptions } from '../options.ts';
 import { PlainRun, type PlainRunOptions } from './plain-run.ts';
@@ -21,6 +22,9 @@ const sliceStatesMax = 1000;
 const timedSliceStates = 5;
 /** A search that gives up looks for cycles among its states only if it has done this much work. */
 const cyclesWorkMin = 15_000_000;
+
+/** The states are tested for signs of growth whenever the work has risen by this factor. */
+const growthTestFactor = 1.5;
 
 /** The breadth-first search, with or without reductions. */
 export class ExplicitSearch implements SlicedSearch {
@@ -41,7 +45,7 @@ export class ExplicitSearch implements SlicedSearch {
   #data: DataWork;
   #slice = firstSliceStates;
   #isCutByStates = false;
-  /** The work at which `standing` next looks for growth. Infinite once it has found some. */
+  /** The work at which `facts` next looks for growth. Infinite once it has found some. */
   #growthAt = 0;
 
   constructor(model: Model, options: AidedOptions & PlainRunOptions) {
@@ -93,24 +97,28 @@ export class ExplicitSearch implements SlicedSearch {
     return this.run.progress();
   }
 
-  standing(): Standing {
+  status(): SearchStatus {
+    const { store, ending } = this.#seen.search;
+    return { states: store.count, hasVerdicts: ending !== undefined };
+  }
+
+  facts(): readonly ModelFact[] {
+    const { tables } = this;
     const seen = this.#seen;
-    const { levelStarts, store, ending } = seen.search;
+    const { levelStarts, store } = seen.search;
     for (; seen.levels < levelStarts.length; seen.levels += 1)
       this.#statesBefore[seen.levels] = levelStarts[seen.levels]!;
     if (this.work >= this.#growthAt)
-      this.#growthAt = mayGrow(this.tables) ? Infinity : 1.5 * this.work;
-    return {
-      states: store.count,
-      ...(this.#growthAt === Infinity && { mayGrow: true }),
-      statesBefore: this.#statesBefore,
-      // Each state has a parent and an entry in the hash table.
-      stateBytes: this.tables.obsolete === undefined ? 4 * (store.layout.wordCount + 2) : 0,
-      hasMessages: !this.tables.messageTable.isEmpty,
-      hasVerdicts: ending !== undefined,
-      hasRepeats: this.run.isEndless(this.#isCutByStates),
-      isRedundant: this.#options.inference !== undefined && this.tables.obsolete === undefined,
-    };
+      this.#growthAt = mayGrow(tables) ? Infinity : growthTestFactor * this.work;
+    // Beside its own words, each state needs one word for its parent and one in the hash table.
+    const stateBytes = tables.obsolete === undefined ? 4 * (store.layout.wordCount + 2) : 0;
+    const facts: ModelFact[] = [{ kind: 'levels', statesBefore: this.#statesBefore, stateBytes }];
+    if (this.#growthAt === Infinity) facts.push({ kind: 'possible growth' });
+    if (tables.messageTable.isEmpty) facts.push({ kind: 'no messages' });
+    if (this.run.isEndless(this.#isCutByStates)) facts.push({ kind: 'unbounded messages' });
+    if (this.#options.inference !== undefined && tables.obsolete === undefined)
+      facts.push({ kind: 'no obsolete messages' });
+    return facts;
   }
 
   newTraces(): readonly EarlyTrace[] {

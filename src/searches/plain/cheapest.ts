@@ -20,7 +20,8 @@ import type { Model } from '../../protocol/model.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
 import { isCutShort, type SearchOutcome } from '../outcome.ts';
 import { shortenInSlices } from '../walks/shorten.ts';
-import type { CompletedBound, EarlyTrace, SlicedSearch, Standing } from '../sliced-search.ts';
+import type { EarlyTrace, SlicedSearch, SearchStatus } from '../sliced-search.ts';
+import type { CompletedBound, ModelFact } from '../model-facts.ts';
 import { ExplicitSearch } from './adapter.ts';
 import { Reached } from '../reached.ts';
 import { ownWorkOf, workOf } from '../work.ts';
@@ -195,6 +196,7 @@ export class CheapestSearch implements SlicedSearch {
     );
     this.work += unreached.length * goalStatesMax * workOf.computedStep;
     this.#completed = {
+      kind: 'completed bound',
       bound,
       outcome: this.#withFindings(outcome),
       reached: new Set(this.#within.transitions),
@@ -244,15 +246,18 @@ export class CheapestSearch implements SlicedSearch {
     return this.#search.progress();
   }
 
-  standing(): Standing {
+  status(): SearchStatus {
     return {
       states: this.#search.run.search.store.count,
-      completed: this.#completed,
       hasFinding: this.#isShortening,
       hasVerdicts: this.#isShortening || this.#completed !== undefined,
       isPromising: this.#search.run.search.ending !== undefined && this.#outcome === undefined,
       ownWork: this.#roundedWork,
     };
+  }
+
+  facts(): readonly ModelFact[] {
+    return this.#completed === undefined ? [] : [this.#completed];
   }
 
   giveUp(): SearchOutcome | undefined {

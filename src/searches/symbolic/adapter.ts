@@ -14,7 +14,13 @@ import type { CheckProgress, SearchResult } from '../../engine/verdict/verdict.t
 import type { Model } from '../../protocol/model.ts';
 import { isLiveness } from '../../protocol/property.ts';
 import { isCutShort, knownStepsOf, once, unknownCoverage, type SearchOutcome } from '../outcome.ts';
-import { askingOnly, type SlicedSearch, type EarlyTrace, type Standing } from '../sliced-search.ts';
+import {
+  askingOnly,
+  type SlicedSearch,
+  type EarlyTrace,
+  type SearchStatus,
+} from '../sliced-search.ts';
+import type { ModelFact } from '../model-facts.ts';
 import { workOf } from '../work.ts';
 import type { AidedOptions, SearchAids } from '../options.ts';
 import { PlainRun } from '../plain/plain-run.ts';
@@ -72,9 +78,12 @@ export class SymbolicSearch implements SlicedSearch {
     return (this.#progress ??= this.#run.progress());
   }
 
-  standing(): Standing {
-    const states = this.progress().distinct;
-    return { states, statesMin: states, hasVerdicts: this.#run.space !== undefined };
+  status(): SearchStatus {
+    return { states: this.progress().distinct, hasVerdicts: this.#run.space !== undefined };
+  }
+
+  facts(): readonly ModelFact[] {
+    return [{ kind: 'states at least', count: this.progress().distinct }];
   }
 
   outcome(ending?: SearchOutcome['ending']): SearchOutcome {

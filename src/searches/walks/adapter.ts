@@ -17,7 +17,7 @@ import {
   noProgress,
   type SlicedSearch,
   type EarlyTrace,
-  type Standing,
+  type SearchStatus,
 } from '../sliced-search.ts';
 import type { Reached } from '../reached.ts';
 import { ownWorkOf, workOf, workOfTables } from '../work.ts';
@@ -104,7 +104,7 @@ export class WalkSearch implements SlicedSearch {
     return { ...noProgress, generated: this.#stepCount, bytes: this.#bytes };
   }
 
-  standing(): Standing {
+  status(): SearchStatus {
     return { states: this.#stepCount, hasFinding: this.#isShortening, ownWork: ownWorkOf(this) };
   }
 

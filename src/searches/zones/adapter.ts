@@ -34,7 +34,13 @@ import {
   type SearchOutcome,
   type Hindrance,
 } from '../outcome.ts';
-import { noProgress, type EarlyTrace, type SlicedSearch, type Standing } from '../sliced-search.ts';
+import {
+  noProgress,
+  type EarlyTrace,
+  type SlicedSearch,
+  type SearchStatus,
+} from '../sliced-search.ts';
+import type { ModelFact } from '../model-facts.ts';
 import { workOf } from '../work.ts';
 import { needsFixedName } from './code/reporting-model.ts';
 import type { Ledger, LedgerEntry } from '../ledger-entry.ts';
@@ -55,7 +61,7 @@ interface ZoneOrders {
   readonly resultsFrom: (ledger: Ledger) => readonly PropertyResult[];
 }
 
-/** From this number of zones on, `hasManyZones` is set. */
+/** From this number of zones on, the search reports the fact `many zones`. */
 const manyZones = 10_000;
 /** The limit on the memory of zones. They are objects, and Node's heap is smaller than the computer's memory. */
 const heapBytesMax = 2 ** 29;
@@ -120,29 +126,36 @@ export class ZoneSearch implements SlicedSearch {
     };
   }
 
-  standing(): Standing {
+  status(): SearchStatus {
     const { store, steps, graph, work, proof } = this.#run;
-    const { counter: constants, time: thresholdsMs } = steps.terms.decider.thresholds;
+    const constants = steps.terms.decider.thresholds.counter;
+    const followsHint =
+      this.#suspects.length > 0 &&
+      constants.size < suspicion.constantsMax &&
+      graph.shapes.count < suspicion.shapesMax &&
+      work < suspicion.workMax;
     return {
       states: (proof?.store ?? store).count,
       hasVerdicts: true,
-      isPromising:
-        store.isConverging ||
-        (this.#suspects.length > 0 &&
-          constants.size < suspicion.constantsMax &&
-          graph.shapes.count < suspicion.shapesMax &&
-          work < suspicion.workMax),
-      isBlocked: (this.#unsuited ?? this.#run.obstacle) !== undefined,
-      growingList: growingListOf(this.#run),
-      isHeldBack: this.#unsuited === hasBound,
-      isProved: proof !== undefined,
-      hasManyZones: store.count >= manyZones && this.#run.obstacle === undefined,
-      hasCounters: steps.fields.counterNames.length > 0,
-      ceiling: steps.fields.counterNames.length === 0 ? Infinity : Math.max(0, ...constants),
-      thresholdsMs,
+      isPromising: store.isConverging || followsHint,
       limit: this.#orders.isAlone() ? this.#limit : undefined,
-      withdrawnAt: this.#limit,
     };
+  }
+
+  facts(): readonly ModelFact[] {
+    const { store, steps, proof, obstacle } = this.#run;
+    const { counter: constants, time: durationsMs } = steps.terms.decider.thresholds;
+    const hasCounters = steps.fields.counterNames.length > 0;
+    const counterMax = hasCounters ? Math.max(0, ...constants) : Infinity;
+    const growth = growingListOf(this.#run);
+    const facts: ModelFact[] = [{ kind: 'comparisons', hasCounters, counterMax, durationsMs }];
+    if (proof !== undefined) facts.push({ kind: 'all runs covered' });
+    if (growth !== undefined) facts.push({ kind: 'growing list', growth });
+    if ((this.#unsuited ?? obstacle) !== undefined)
+      facts.push({ kind: 'no proof by zones', isBoundTheCause: this.#unsuited === hasBound });
+    if (store.count >= manyZones && obstacle === undefined) facts.push({ kind: 'many zones' });
+    if (this.#limit !== undefined) facts.push({ kind: 'too many zones', limit: this.#limit });
+    return facts;
   }
 
   newTraces(): readonly EarlyTrace[] {

@@ -1,5 +1,5 @@
 /**
- * Builds the outcome of a check whose attempts have ended. The verdicts come from the ledger alone. This file chooses
+ * Builds the outcome of a check whose searches have ended. The verdicts come from the ledger alone. This file chooses
  * the search whose counts the outcome reports, and fills in the fields that describe single searches. Programs rely on
  * these fields, but no property's verdict does.
  */
@@ -30,12 +30,15 @@ import {
   type SearchName,
   type SearchReport,
 } from '../../searches/outcome.ts';
-import type { Account, CheckLedger, Variant } from './accounts.ts';
-import { rungsOf } from './grids.ts';
-import { alone, choosesBound, isSpent } from './outlook.ts';
 import type { FoundRun, Ledger, NoRun } from '../../searches/ledger-entry.ts';
 import type { CheckOutcome } from '../result.ts';
 import { exercisedTransitions } from '../../searches/reached.ts';
+import type { CheckLedger } from './check-ledger.ts';
+import { exceedsCallersWork } from './giving-up.ts';
+import { mayChooseBound } from './infinite-models.ts';
+import type { ScheduledSearch } from './search-policy.ts';
+import type { GridDirection, Variant } from './variant.ts';
+import { workLimits } from './work-limits.ts';
 
 /** What the ledger says about a check. */
 interface Judged {
@@ -43,8 +46,11 @@ interface Judged {
   readonly properties: readonly PropertyResult[];
   /** The worst verdict of the properties. */
   readonly verdict: Verdict;
-  /** The runs and scopes that the verdicts rest on, each with its account. */
-  readonly grounds: readonly { readonly entry: FoundRun | NoRun; readonly from?: Account }[];
+  /** The runs and scopes that the verdicts rest on, each with its search. */
+  readonly grounds: readonly {
+    readonly entry: FoundRun | NoRun;
+    readonly from?: ScheduledSearch;
+  }[];
 }
 
 /**
@@ -76,7 +82,7 @@ export function outcomeOf(ledger: CheckLedger): CheckOutcome {
     traces: grounds.some(({ entry }) => isMaybeLonger(entry)) ? 'as found' : 'shortest',
     doubts: doubtsOf(ledger, counted, own, found),
     ...searchesOf(ledger, counted, found),
-    ...(isBeyond && ledger.stop === undefined && { climbed: ledger.fact('reach')! }),
+    ...(isBeyond && ledger.stop === undefined && { climbed: ledger.fact('trend')!.highest }),
     // A check with chosen budgets has its own zones and aging.
     ...(counted.timing !== 'budgets' && {
       ...zonesOf(ledger, counted, found),
@@ -86,15 +92,15 @@ export function outcomeOf(ledger: CheckLedger): CheckOutcome {
 }
 
 function requireResult(ledger: CheckLedger): void {
-  const { error, oddDelay, stop, ticks, violations } = ledger;
-  const hasStopped = violations.length > 0 && ticks.first?.state === 'finished' && ticks.isViolated;
+  const { error, oddDelay, stop, primary, violations } = ledger;
+  const hasStopped =
+    violations.length > 0 && primary.first?.state === 'finished' && primary.isViolated;
   if (error !== undefined && !hasStopped) throw error;
   const zones = ledger.last('zones')?.first;
   // If a delay doesn't fit the tick, the climb can't look beyond any budgets, so these don't pass.
   const hasRun = violations.length > 0;
   if (!oddDelay || (zones?.outcome && (hasRun || ledger.isFinal || (stop ?? zones.limit)))) return;
-  const why =
-    zones?.outcome?.zones!.why ?? zones?.standing.unsuited ?? 'some properties need ticks';
+  const why = zones?.outcome?.zones!.why ?? zones?.status.unsuited ?? 'some properties need ticks';
   const problem = `${oddDelay.problem} A proof needs no tick, but ${why}.`;
   const extended = new FaultlineError(oddDelay.code, problem, oddDelay.fix);
   throw oddDelay instanceof SpecError ? new SpecError(extended, oddDelay.trace) : extended;
@@ -106,8 +112,8 @@ function requireResult(ledger: CheckLedger): void {
  * @param preferred - The variant whose entries win a tie.
  */
 function judged(ledger: CheckLedger, preferred?: Variant): Judged {
-  const { model, accounts, stop, options } = ledger;
-  const first = preferred?.accounts.flatMap((one) => one.entries) ?? [];
+  const { model, searches, stop, options } = ledger;
+  const first = preferred?.searches.flatMap((one) => one.entries) ?? [];
   const all = [...new Set([...first, ...ledger.entries])];
   // If the check has ended early, the search that might have dismissed a violation on a grid hasn't run.
   const isEarly = stop !== undefined || (!options.keepGoing && ledger.violations.length > 0);
@@ -122,7 +128,7 @@ function judged(ledger: CheckLedger, preferred?: Variant): Judged {
     const isSame = (one: Ledger[number]) =>
       one === entry ||
       (one.kind === 'suspicion' && entry.kind === 'run' && one.violation?.trace === entry.trace);
-    const from = accounts.find((one) => one.entries.some(isSame));
+    const from = searches.find((one) => one.entries.some(isSame));
     return { entry, ...(from && { from }) };
   });
   const verdict = verdictOnProperties({ model, properties, isExplored: true, isBounded });
@@ -136,14 +142,14 @@ function isMaybeLonger(entry: FoundRun | NoRun): boolean {
 /** Whether ticks miss some moments, and zones haven't covered them. */
 function hasOnlyGrids(ledger: CheckLedger): boolean {
   const hasGrid = ledger.readsClock || missesMoments(ledger.model);
-  return hasGrid && ledger.fact('isProved') !== true;
+  return hasGrid && !ledger.knows('all runs covered');
 }
 
 /** Whether the checks with chosen budgets have all the scopes of the result, apart from proofs. */
 function restsOnBudgets(ledger: CheckLedger, { grounds, verdict }: Judged): boolean {
   const budgets = ledger.last('budgets');
   if (budgets?.outcomes[0] === undefined || ledger.isFinal || verdict === 'violated') return false;
-  if (verdict === 'unknown' && ledger.accounts.some(({ outcome }) => outcome?.bound)) return false;
+  if (verdict === 'unknown' && ledger.searches.some(({ outcome }) => outcome?.bound)) return false;
   return grounds.every(
     ({ entry, from }) =>
       entry.kind === 'run' || isFullScope(entry.within) || from?.variant === budgets,
@@ -172,16 +178,15 @@ function countedVariant(ledger: CheckLedger, found: Judged): Variant {
 }
 
 function bestInTicks(ledger: CheckLedger, { verdict, grounds }: Judged): Variant | undefined {
-  const ticks = ledger.ticks;
+  const { primary } = ledger;
   const aged = ledger.last('aging');
   const decided = (one?: Variant) => (one?.isDecided ? one : undefined);
-  const lastOf = (direction: Parameters<typeof rungsOf>[1]) =>
-    rungsOf(ledger, direction).findLast(decided);
+  const lastOf = (direction: GridDirection) => ledger.gridsOf(direction).findLast(decided);
   const hasHorizon = grounds.some(({ from }) => from?.variant.model.time.horizon !== undefined);
   const inTicks = [
     aged && aged.isOver && !decided(aged) && !hasHorizon ? aged : undefined,
-    aged === undefined ? ticks : ledger.options.agesFirst === true ? undefined : decided(ticks),
-    ...[decided(aged), lastOf('longer grid'), ticks, aged],
+    aged === undefined ? primary : ledger.options.agesFirst === true ? undefined : decided(primary),
+    ...[decided(aged), lastOf('longer grid'), primary, aged],
     ...[lastOf('older grid'), lastOf('finer grid')],
   ].filter((one): one is Variant => one !== undefined && mainOf(one) !== undefined);
   // A violation that a finer grid has dismissed is no reason to report other counts, unless it has stopped the search.
@@ -194,23 +199,23 @@ function bestInTicks(ledger: CheckLedger, { verdict, grounds }: Judged): Variant
 
 /** The outcome of the search that has come furthest on a variant. */
 function mainOf(variant: Variant): CheckOutcome | undefined {
-  const ended = variant.accounts.filter(({ outcome }) => outcome !== undefined);
+  const ended = variant.searches.filter(({ outcome }) => outcome !== undefined);
   const covered = variant.outcomes.find(({ covering }) => covering);
   const others = ended.filter(({ outcome }) => outcome !== covered);
-  const exact = others.filter(({ attempt }) => attempt.proves === 'all states');
+  const exact = others.filter(({ policy }) => policy.proves === 'all states');
   const finished = exact.filter(({ state, limit }) => state === 'finished' && limit === undefined);
   const properties = Object.values(variant.model.properties);
   const whole =
     finished.find((one) => one === variant.first) ??
     finished.findLast(
-      ({ outcome, attempt }) => outcome!.isExplored && properties.every(attempt.decides),
+      ({ outcome, policy }) => outcome!.isExplored && properties.every(policy.decides),
     );
   if (whole !== undefined) return whole.outcome;
   const explored = [...exact, ...((covered ?? variant.isOver) ? others : [])].find(
     ({ outcome }) => outcome!.isExplored,
   )?.outcome;
   if (covered && explored) return withDeadlocksOf(covered, explored);
-  const explicit = exact.filter(({ attempt }) => attempt.stateCost !== undefined);
+  const explicit = exact.filter(({ policy }) => policy.stateCost !== undefined);
   const cut = explicit.findLast(({ limit }) => limit === variant.ledger.stop) ?? explicit[0];
   return covered ?? explored ?? (finished[0] ?? cut ?? ended[0])?.outcome;
 }
@@ -233,12 +238,13 @@ function withDeadlocksOf(covered: CheckOutcome, other: CheckOutcome): CheckOutco
 /** The outcome of all searches of a variant together. */
 function outcomeOn(ledger: CheckLedger, variant: Variant, { grounds }: Judged): CheckOutcome {
   const main = mainOf(variant)!;
-  const accounts = variant.accounts;
+  const searches = variant.searches;
   if (variant.timing === 'zones') return main;
   if (variant.timing === 'budgets') return withChosenBound(ledger, [], main);
   // A single search keeps its limit as its ending, even if it has found a cycle afterward.
-  const hasOwnEnding = ({ state }: Account) => state === 'finished' || isCutShort(main.ending);
-  if (accounts.length === 1 && accounts.every(hasOwnEnding)) return main;
+  const hasOwnEnding = ({ state }: ScheduledSearch) =>
+    state === 'finished' || isCutShort(main.ending);
+  if (searches.length === 1 && searches.every(hasOwnEnding)) return main;
   const limit = ledger.stop ?? variant.limit;
   const isSettled = variant.isOver || ledger.isFinal;
   const ending = isSettled ? settledEnding(variant, main) : (limit ?? 'statesMax');
@@ -250,22 +256,22 @@ function outcomeOn(ledger: CheckLedger, variant: Variant, { grounds }: Judged): 
     return steps?.find(({ isExplored }) => isExplored) ?? main.knownSteps[0];
   });
   const tables = new Set([...main.knownSteps, ...byTables.keys()].filter((one) => !!one));
-  const explicit = accounts.find(({ attempt, outcome }) => attempt.stateCost && outcome)?.outcome;
+  const explicit = searches.find(({ policy, outcome }) => policy.stateCost && outcome)?.outcome;
   const outcome = {
     ...main,
     ending,
-    ...(!isSettled && !limit && !isSpent(variant) && { hasGivenUp: true as const }),
+    ...(!isSettled && !limit && !exceedsCallersWork(variant) && { hasGivenUp: true as const }),
     ...(main.covering && isCutShort(ending) && explicit && { growth: explicit.growth }),
     knownSteps: [...tables].map((one) => ({ ...one, properties: byTables.get(one) ?? [] })),
   };
-  const hasBound = main.bound?.isChosen ?? (isCutShort(ending) && choosesBound(variant));
-  return hasBound ? withChosenBound(ledger, accounts, outcome) : outcome;
+  const hasBound = main.bound?.isChosen ?? (isCutShort(ending) && mayChooseBound(variant));
+  return hasBound ? withChosenBound(ledger, searches, outcome) : outcome;
 }
 
 /** The ending of a variant whose verdicts are final. */
 function settledEnding(variant: Variant, main: CheckOutcome): CheckOutcome['ending'] {
-  const { accounts, ledger, isViolated, isOver } = variant;
-  const isFinished = accounts.some((one) => one.outcome === main && one.state === 'finished');
+  const { searches, ledger, isViolated, isOver } = variant;
+  const isFinished = searches.some((one) => one.outcome === main && one.state === 'finished');
   if (isFinished && !isCutShort(main.ending) && !main.covering) return main.ending;
   return isOver && (ledger.options.keepGoing === true || !isViolated) ? 'complete' : 'stopped';
 }
@@ -276,15 +282,19 @@ function confirmedGrowth(
   { budgets }: CheckOutcome['model'],
   bound: CheckOutcome['bound'],
 ): readonly Growth[] {
-  const growth = ledger.fact('growth') ?? (budgets && ledger.fact('growingList'));
+  const growth = ledger.fact('growth')?.growth ?? (budgets && ledger.fact('growing list')?.growth);
   const events = bound && bound.counts !== 'steps' && bound.max > 0 ? { events: bound.max } : {};
   const limit = budgets === ledger.model.budgets ? events : { budgets: budgets! };
   return growth ? [growthOf(growth, limit)] : [];
 }
 
 /** Adds what keeps growing, the bound that was completed, and the transitions that were only taken beyond that bound or the budgets. */
-function withChosenBound(ledger: CheckLedger, accounts: readonly Account[], outcome: CheckOutcome) {
-  const { completed } = accounts.find(({ standing }) => standing.completed)?.standing ?? {};
+function withChosenBound(
+  ledger: CheckLedger,
+  searches: readonly ScheduledSearch[],
+  outcome: CheckOutcome,
+) {
+  const completed = searches.find((one) => one.knows('completed bound'))?.fact('completed bound');
   const { transitions } = ledger.reached;
   // The bound of a timed model has only served to look for bugs.
   const bound =
@@ -322,7 +332,7 @@ function exercisedIn(counted: Variant, main: CheckOutcome, { grounds }: Judged) 
       entry.kind === 'run' &&
       from?.outcome !== undefined &&
       from.variant !== counted &&
-      (from.name === 'zones' || from.variant.isRung) &&
+      (from.name === 'zones' || from.variant.isFurtherGrid) &&
       !main.properties.some(({ name, trace }) => name === entry.property && trace),
   );
   const { knownSteps, measureCoverage } = main.isExplored && finder ? finder.from!.outcome! : main;
@@ -384,12 +394,13 @@ function undecidedDoubt(ledger: CheckLedger, main: CheckOutcome, isShort: boolea
   const zones = ledger.last('zones')?.first;
   const { zones: { why } = {}, hindrance } = zones?.outcome ?? {};
   const isCut = ledger.variants.some(({ limit, isOver }) => limit && !isOver);
-  if (why === undefined || ledger.stop || isCut || zones!.standing.isHeldBack) return undefined;
+  const isHeldBack = zones?.fact('no proof by zones')?.isBoundTheCause === true;
+  if (why === undefined || ledger.stop || isCut || isHeldBack) return undefined;
   // A higher bound is no help if ticks have too many states already.
-  const hasGivenUp = (one: Variant | undefined) => one && !one.why && !one.isOver;
+  const hasGivenUp = (one: Variant | undefined) => one && !one.whyUnsearchable && !one.isOver;
   const aged = ledger.last('aging');
   const isTooLarge =
-    ledger.reached.hasRealDurations || (aged && [aged, ledger.ticks].some(hasGivenUp));
+    ledger.reached.hasRealDurations || (aged && [aged, ledger.primary].some(hasGivenUp));
   const doubt: Doubt = { kind: 'undecided', why, hindrance };
   return isTooLarge && (main.hasGivenUp ?? isShort) ? doubt : undefined;
 }
@@ -397,26 +408,26 @@ function undecidedDoubt(ledger: CheckLedger, main: CheckOutcome, isShort: boolea
 /** What each search has done, if several have taken turns or a random run has decided a property. */
 function searchesOf(ledger: CheckLedger, counted: Variant, { grounds }: Judged) {
   const isApart = counted.timing === 'zones' || counted.timing === 'budgets';
-  const own = isApart ? ledger.accounts : counted.accounts;
+  const own = isApart ? ledger.searches : counted.searches;
   const [first] = own;
-  const isBrief = first!.standing.hasRepeats === true && first!.work < alone.usual.work;
+  const isBrief = first!.knows('unbounded messages') && first!.work < workLimits.plain.alone;
   const isFinished = first!.state === 'finished' && first!.limit === undefined;
-  const standsAlone = own.length === 1 || (isFinished && (counted.isAsked || isBrief));
+  const standsAlone = own.length === 1 || (isFinished && (counted.wantsPlainResult || isBrief));
   const isHelped = grounds.some(
-    ({ from }) => from?.attempt.proves === 'nothing' || from?.name === 'budgets',
+    ({ from }) => from?.policy.proves === 'nothing' || from?.name === 'budgets',
   );
   if (standsAlone && !isApart && !isHelped) return {};
-  const climbs = ledger.accounts.filter(
+  const climbs = ledger.searches.filter(
     ({ entries, name }) => name === 'climb' && entries.length > 0,
   );
   const tried = [...own, ...climbs, ...grounds.flatMap(({ from }) => from ?? [])];
-  const searches = searchNames.flatMap((name): SearchReport | [] => {
-    const accounts = tried.filter((one) => one.name === name);
+  const reports = searchNames.flatMap((name): SearchReport | [] => {
+    const named = tried.filter((one) => one.name === name);
     const states = Math.max(
       statesInBudgets(ledger, name),
-      ...accounts.map(({ standing }) => standing.states),
+      ...named.map(({ status }) => status.states),
     );
-    const { refusal, standing: { unsuited } = {} } = accounts.at(-1) ?? {};
+    const { refusal, status: { unsuited } = {} } = named.at(-1) ?? {};
     const entries = grounds.map(({ entry }) => entry).filter(({ by }) => by === name);
     if (states === 0 && entries.length === 0 && (refusal ?? unsuited) === undefined) return [];
     return {
@@ -428,7 +439,7 @@ function searchesOf(ledger: CheckLedger, counted: Variant, { grounds }: Judged) 
       maybeLonger: entries.filter(isMaybeLonger).map(({ property }) => property),
     };
   });
-  return { searches };
+  return { searches: reports };
 }
 
 /** The states that a search has found within the highest budgets that the check has chosen. */
@@ -461,7 +472,7 @@ function agingOf(ledger: CheckLedger, counted: Variant, found: Judged): { aging?
     return { aging: { ...counts, verdict } };
   const why = whyNotAged(ledger, aged);
   if (why === undefined && verdict === 'violated') return {};
-  const longest = rungsOf(ledger, 'longer grid').findLast((one) => one.isDecided);
+  const longest = ledger.gridsOf('longer grid').findLast((one) => one.isDecided);
   const horizon = (longest ?? counted).model.time.horizon!;
   const reason = why ?? 'the search for all time has too many states';
   return { aging: { ...counts, verdict: 'unknown', why: reason, horizon } };
@@ -469,10 +480,10 @@ function agingOf(ledger: CheckLedger, counted: Variant, found: Judged): { aging?
 
 /** Why aging hasn't decided a model for all time, as a clause. */
 function whyNotAged(ledger: CheckLedger, aged: Variant): string | undefined {
-  const growth = ledger.fact('growth');
+  const growth = ledger.fact('growth')?.growth;
   const { limit } = aged;
   const open = ofKind(aged.scopes, 'undecided').find(({ within }) => within.copies);
-  if (aged.why !== undefined) return aged.why;
+  if (aged.whyUnsearchable !== undefined) return aged.whyUnsearchable;
   if (limit !== undefined && !aged.isOver)
     return `the search for all time ${limit === 'interrupted' ? 'was interrupted' : 'was stopped by a limit'}`;
   if (open !== undefined) return `a bound on copies can't decide ${open.property} for all time`;

@@ -10,9 +10,11 @@ import { withRealTimes } from '../../searches/aging/real-time.ts';
 import { SpecError } from '../../engine/verdict/trace.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import type { Model } from '../../protocol/model.ts';
-import { Variant, type Account, type CheckLedger, type Timing } from './accounts.ts';
 import type { AsyncCheckOptions } from '../../searches/options.ts';
-import { agesForThresholds, firstAgedModel, whyNotAging } from '../../searches/aging/adapter.ts';
+import { whyNotAging } from '../../searches/aging/adapter.ts';
+import type { CheckLedger } from './check-ledger.ts';
+import type { ScheduledSearch } from './search-policy.ts';
+import { Variant, type Timing } from './variant.ts';
 
 /** The variant with which a check begins. A saved search continues with its own horizon. */
 export function firstVariant(ledger: CheckLedger): Variant {
@@ -73,21 +75,7 @@ function clocksFor(
   if (timing === 'aging') return { ages, onBetweenTicks };
   if (ages !== undefined) return { ages, skipsWaits: ledger.options.eventsMax === undefined };
   // Aging has probed every step already, if it has come to its end.
-  return timing === 'longer grid' && !ledger.isAged ? { onBetweenTicks } : undefined;
-}
-
-/**
- * The variant in which the clock stands still and stored times age. It is replaced if zones have seen the code compare
- * times with a threshold that aging hasn't tested.
- */
-export function agedVariant(ledger: CheckLedger): Variant | undefined {
-  const { model } = ledger;
-  const aged = ledger.last('aging');
-  if (!ledger.readsClock) return undefined;
-  if (aged === undefined) return furtherVariant(ledger, 'aging', firstAgedModel(model));
-  if ((aged.why ?? ledger.stop) !== undefined || ledger.hasLeader || ledger.isFinal) return aged;
-  const ages = agesForThresholds(aged.model.clocks!.ages!, ledger.fact('thresholdsMs') ?? []);
-  return ages ? furtherVariant(ledger, 'aging', { ...model, clocks: { ages } }, aged) : aged;
+  return timing === 'longer grid' && !ledger.isDecidedByAging ? { onBetweenTicks } : undefined;
 }
 
 /**
@@ -95,25 +83,28 @@ export function agedVariant(ledger: CheckLedger): Variant | undefined {
  *
  * @returns The variants to go on with. Undefined for any other error.
  */
-export function variantsAfter(account: Account, error: unknown): readonly Variant[] | undefined {
-  const { variant } = account;
+export function variantsAfter(
+  search: ScheduledSearch,
+  error: unknown,
+): readonly Variant[] | undefined {
+  const { variant } = search;
   if (variant.timing === 'budgets') return isOddDelay(error) ? [] : undefined;
   if (error instanceof AgesTooCoarse) return withFinerAges(variant, error);
   if (error instanceof CannotAge) return giveUp(variant, error.message);
   const isInTicks = error instanceof FaultlineError && variant.timing !== 'zones';
-  return isInTicks ? variantsAfterErrorInTicks(account, error) : undefined;
+  return isInTicks ? variantsAfterErrorInTicks(search, error) : undefined;
 }
 
 function variantsAfterErrorInTicks(
-  account: Account,
+  search: ScheduledSearch,
   error: FaultlineError,
 ): readonly Variant[] | undefined {
-  const { variant } = account;
+  const { variant } = search;
   const { model, timing, ledger } = variant;
   const asked = horizonAskedBy(error);
-  const ticks = ledger.ticks;
+  const { primary } = ledger;
   const longer = (horizon = 0) =>
-    horizon > (ticks.model.time.horizon ?? 0) ? [withHorizon(ledger, horizon, ticks)] : [];
+    horizon > (primary.model.time.horizon ?? 0) ? [withHorizon(ledger, horizon, primary)] : [];
   // The moments between two ticks may need a clock, a delay or a number of initial states that a grid doesn't have.
   const isUnfit = asked !== undefined || isOddDelay(error) || error.code === 'FL109';
   const why = `the search for all time has met an error (${error.problem.replace(/\.$/, '')})`;
@@ -123,12 +114,12 @@ function variantsAfterErrorInTicks(
     const tickCount = steps.filter(({ action }) => action.kind === 'tick').length;
     return [...giveUp(variant, why), ...longer(tickCount + 1)];
   }
-  if (variant.isRung) {
+  if (variant.isFurtherGrid) {
     if (isUnfit) return giveUp(variant, why);
     if (model.clocks?.ages === undefined) return undefined;
     const trace = error instanceof SpecError ? withRealTimes(error.trace) : undefined;
     if (trace !== undefined) throw new SpecError(error, trace);
-    if (error instanceof SpecError) account.entries = [{ kind: 'stopped', by: 'work' }];
+    if (error instanceof SpecError) search.entries = [{ kind: 'stopped', by: 'work' }];
     return giveUp(variant, why);
   }
   const isTimed = model.time.timeouts === 'timed';
@@ -143,7 +134,7 @@ function variantsAfterErrorInTicks(
 function leaveToZones(ledger: CheckLedger, error: FaultlineError): readonly Variant[] {
   ledger.oddDelay = error;
   const zones = ledger.last('zones')?.first;
-  if (zones !== undefined) zones.limit ??= zones.standing.withdrawnAt;
+  if (zones !== undefined) zones.limit ??= zones.fact('too many zones')?.limit;
   return [];
 }
 
@@ -155,7 +146,7 @@ function withFinerAges(variant: Variant, { ages }: AgesTooCoarse): readonly Vari
 }
 
 function giveUp(variant: Variant, why: string): readonly Variant[] {
-  variant.why = why;
+  variant.whyUnsearchable = why;
   return [];
 }
 

@@ -1,5 +1,5 @@
 /**
- * Writes what a search has found into its account, as entries of the ledger. A search knows only its own ticks and
+ * Turns what a search has found into entries of the ledger. A search knows only its own ticks and
  * horizon, so its claims are limited to that grid here.
  */
 import { judges } from '../../engine/refinement.ts';
@@ -21,21 +21,22 @@ import {
   type SearchOutcome,
 } from '../../searches/outcome.ts';
 import type { SlicedSearch } from '../../searches/sliced-search.ts';
-import { mayProve, type Account, type Variant } from './accounts.ts';
-import { deepestOf } from './race.ts';
 import type { Ledger, LedgerEntry } from '../../searches/ledger-entry.ts';
 import { outcomeInRealTime } from '../../searches/aging/adapter.ts';
 import { withoutBudgets } from '../../protocol/budgets.ts';
+import { deepestOf } from './estimates.ts';
+import { mayProve, type ScheduledSearch } from './search-policy.ts';
+import type { Variant } from './variant.ts';
 
 /**
- * Posts the traces that a running search has found so far. A plain search that runs alone keeps its traces until it
+ * Records the traces that a running search has found so far. A plain search that runs alone keeps its traces until it
  * ends.
  */
-export function addTraces(account: Account, search: SlicedSearch): void {
-  const { model, accounts } = account.variant;
-  const { name: by } = account;
-  if (by === 'budgets' || (accounts.length === 1 && by === 'plain')) return;
-  for (const { name, trace: found, isShortest } of search.newTraces?.() ?? []) {
+export function addTraces(search: ScheduledSearch, sliced: SlicedSearch): void {
+  const { model, searches } = search.variant;
+  const { name: by } = search;
+  if (by === 'budgets' || (searches.length === 1 && by === 'plain')) return;
+  for (const { name, trace: found, isShortest } of sliced.newTraces?.() ?? []) {
     // The trace gets the model of the variant, since its search may have had fewer properties. It keeps its own time,
     // clocks and drift, which is counted in its own ticks.
     const { time, clocks, faults, ticksPerError } = found.model;
@@ -48,18 +49,18 @@ export function addTraces(account: Account, search: SlicedSearch): void {
     const result = { name, trace: { ...found, model: own } } as PropertyResult;
     const { trace } = clocks?.ages ? inRealTime(new System(model), result, judges) : result;
     const run = { kind: 'run', property: name, by, trace, isShortest } as const;
-    account.entries = [...account.entries, ...limited(account, run)];
+    search.entries = [...search.entries, ...restated(search, run)];
   }
 }
 
-/** Posts all that a search has decided by its end. A property stays open if another search may still decide it. */
-export function addOutcome(account: Account, found: SearchOutcome): void {
-  const { variant, attempt, name } = account;
+/** Records all that a search has decided by its end. A property stays open if another search may still decide it. */
+export function addOutcome(search: ScheduledSearch, found: SearchOutcome): void {
+  const { variant, policy, name } = search;
   const outcome = outcomeInRealTime(variant.model, found);
   const open = variant.open;
   const scopes = variant.scopes;
-  const isAlone = variant.accounts.length === 1;
-  const counts = (entry: LedgerEntry) => {
+  const isAlone = variant.searches.length === 1;
+  const isKept = (entry: LedgerEntry) => {
     if (entry.kind === 'no run')
       // What one search couldn't decide doesn't pass within the bound of another.
       return (
@@ -70,29 +71,31 @@ export function addOutcome(account: Account, found: SearchOutcome): void {
     const property = variant.model.properties[entry.property]!;
     // Diagrams follow fewer states beyond the constraint than an explicit search does.
     const isTooMany =
-      attempt.stores === 'sets' && hasTrait(property, 'needsGoalSearch') && !entry.notes?.cutOff;
+      policy.stores === 'sets of states' &&
+      hasTrait(property, 'needsGoalSearch') &&
+      !entry.notes?.cutOff;
     const isDue = outcome.ending === 'complete' && open.includes(entry.property);
-    return isDue && attempt.decides(property) && !isTooMany;
+    return isDue && policy.decides(property) && !isTooMany;
   };
   const entries =
     outcome.ledger ??
     entriesOf(outcome, name as SearchName)
-      .filter(counts)
-      .flatMap((entry) => limited(account, entry, outcome));
-  account.outcome = outcome;
+      .filter(isKept)
+      .flatMap((entry) => restated(search, entry, outcome));
+  search.outcome = outcome;
   // Of two traces that are equally good, the one that belongs to the counts is shown.
-  account.entries = [...entries, ...startedWaitsIn(variant, outcome), ...account.entries];
+  search.entries = [...entries, ...startedWaitsIn(variant, outcome), ...search.entries];
 }
 
 /** Restates a search's entry for the model of the check. Empty if the entry says nothing about that model. */
-function limited(
-  { variant, attempt }: Account,
+function restated(
+  { variant, policy }: ScheduledSearch,
   found: LedgerEntry,
   outcome?: SearchOutcome,
 ): Ledger {
   const { model, timing, options, ledger } = variant;
   let entry = found;
-  if (entry.kind === 'run' && attempt.dropsObsolete === true) {
+  if (entry.kind === 'run' && policy.dropsObsolete === true) {
     const isOfDeadlock = hasTrait(model.properties[entry.property], 'readsDeadlocks');
     entry = { ...entry, isShortest: entry.isShortest && !isOfDeadlock };
   }
@@ -154,12 +157,12 @@ function startedWaitsIn({ timing, model }: Variant, outcome: SearchOutcome): Led
   ];
 }
 
-/** Posts the longest wait in the tables of a search, before these are freed. */
-export function addWaits(account: Account, tables: StateSlots): void {
-  const { model } = account.variant.ledger;
+/** Records the longest wait in the tables of a search, before these are freed. */
+export function addWaits(search: ScheduledSearch, tables: StateSlots): void {
+  const { model } = search.variant.ledger;
   if (tables.model.time.tick !== model.time.tick) return;
   const facts = waitFromStart(longestWaitIn(tables), model.time.tick ?? 1);
-  account.entries = [...account.entries, ...facts];
+  search.entries = [...search.entries, ...facts];
 }
 
 /** The fact about a wait that begins at time 0. A horizon has to leave one tick after the wait. */
@@ -173,18 +176,29 @@ function waitFromStart(wait: Wait | undefined, tickMs: number): Ledger {
  * Whether the result may need the counts of a search that hasn't finished. Of several such searches, the deepest has
  * the best counts.
  */
-export function needsCounts(account: Account): boolean {
-  const { variant, attempt } = account;
+export function needsCounts(search: ScheduledSearch): boolean {
+  const { variant, policy } = search;
   const { ledger } = variant;
-  const isProved = ledger.isFinal && ledger.fact('isProved') === true;
-  if (attempt.stateCost === undefined || isProved || ledger.oddDelay) return false;
-  const [plain, ...others] = variant.accounts;
+  const isProved = ledger.isFinal && ledger.knows('all runs covered');
+  if (policy.stateCost === undefined || isProved || ledger.oddDelay) return false;
+  const [plain, ...others] = variant.searches;
   if (others.length === 0) return true;
   // The covering search has counts, but only a search of single states can tell what grows.
   if (variant.isExplored && !others.some(({ outcome }) => outcome?.covering)) return false;
-  if (variant.isAsked && plain!.state === 'running') return account === plain;
-  const hasCounts = others.some((one) => one.outcome && one.attempt.stateCost !== undefined);
-  return !hasCounts && account === deepestOf(variant.running);
+  if (variant.wantsPlainResult && plain!.state === 'running') return search === plain;
+  const hasCounts = others.some((one) => one.outcome && one.policy.stateCost !== undefined);
+  return !hasCounts && search === deepestOf(variant.running);
+}
+
+/**
+ * Whether a check that ends now would have no counts at all without this search. The search then has to start, even if
+ * it only visits the initial states.
+ */
+export function isLastSourceOfCounts(search: ScheduledSearch): boolean {
+  const { searches } = search.variant.ledger;
+  const isOtherPlain = (one: ScheduledSearch) =>
+    one !== search && one.state === 'running' && one.name === 'plain';
+  return searches.every(({ outcome }) => outcome === undefined) && !searches.some(isOtherPlain);
 }
 
 /**
@@ -192,9 +206,9 @@ export function needsCounts(account: Account): boolean {
  * `statesMax` keeps its states, since memory wasn't short.
  */
 export function freeStates(variant: Variant): void {
-  if (!variant.accounts.some(mayProve) || variant.ledger.isFinal || variant.isOver) return;
-  for (const account of variant.accounts) {
-    const { outcome } = account;
+  if (!variant.searches.some(mayProve) || variant.ledger.isFinal || variant.isOver) return;
+  for (const search of variant.searches) {
+    const { outcome } = search;
     if (outcome?.run === undefined || outcome.ending === 'statesMax') continue;
     // Until it is computed, the coverage keeps all states in memory.
     const needsCoverage = !isCutShort(outcome.ending) || variant.options.ignored === 'error';
@@ -202,6 +216,6 @@ export function freeStates(variant: Variant): void {
     measureCoverage();
     const isFull = outcome.ending === 'bytesMax' && !outcome.isExplored;
     const knownSteps = isFull ? [] : outcome.knownSteps;
-    account.outcome = { ...outcome, knownSteps, measureCoverage, run: undefined };
+    search.outcome = { ...outcome, knownSteps, measureCoverage, run: undefined };
   }
 }

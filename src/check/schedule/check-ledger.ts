@@ -1,0 +1,192 @@
+/** The state of a running check. Each policy reads it to decide whether its search is due, and which share it gets. */
+import type { FaultlineError } from '../../base/errors.ts';
+import type { SharedSteps } from '../../engine/system/shared-steps.ts';
+import { endsSearch, type Scope } from '../../engine/verdict/verdict.ts';
+import type { Model } from '../../protocol/model.ts';
+import type { FoundRun, Ledger } from '../../searches/ledger-entry.ts';
+import type { FactOf, ModelFact } from '../../searches/model-facts.ts';
+import type { AsyncCheckOptions } from '../../searches/options.ts';
+import type { EarlyEnding } from '../../searches/outcome.ts';
+import { Reached } from '../../searches/reached.ts';
+import { missesMoments } from '../entries.ts';
+import { isWhole, ofKind, resultsFrom, wrongProofsIn } from '../ledger.ts';
+import { PolicyTable } from './policy-table.ts';
+import type { SchedulerSettings } from './schedule.ts';
+import { entriesOfSearches, shares, type ScheduledSearch } from './search-policy.ts';
+import type { GridDirection, Timing, Variant } from './variant.ts';
+import { workLimits } from './work-limits.ts';
+
+/** All that a running check knows: its variants, its searches, their entries and facts, and what follows from these. */
+export class CheckLedger {
+  readonly model: Model;
+  readonly options: AsyncCheckOptions;
+  readonly settings: SchedulerSettings;
+  readonly table: PolicyTable;
+  readonly variants: Variant[] = [];
+  /** Every search that has been due, in the order in which they became due. */
+  readonly searches: ScheduledSearch[] = [];
+  /** The transitions and the longest wait that any search has reached. */
+  readonly reached: Reached;
+  /** The local steps that the searches share, so that each is computed once. Undefined while no search needs that. */
+  steps: SharedSteps | undefined;
+  /** The limit or the interrupt by which the caller has stopped the whole check. */
+  stop: EarlyEnding | undefined;
+  /**
+   * An error in the spec that another search than the first has met. It is thrown at the end, unless the first search
+   * stops at a violation before it reaches the error.
+   */
+  error: FaultlineError | undefined;
+  /** The error about a delay that isn't a multiple of the tick. From then on, only the searches that need no tick run. */
+  oddDelay: FaultlineError | undefined;
+
+  constructor(model: Model, options: AsyncCheckOptions, settings: SchedulerSettings) {
+    this.model = model;
+    this.options = options;
+    this.settings = settings;
+    this.table = new PolicyTable(settings);
+    this.reached = new Reached(model);
+    this.steps = settings.steps;
+  }
+
+  /** Whether the table of searches includes zones. The lab's table doesn't, because zones need Node. */
+  get hasZones(): boolean {
+    return this.table.rows.some(({ name }) => name === 'zones');
+  }
+
+  /** The newest variant that has one of these timings. */
+  last(...timings: readonly Timing[]): Variant | undefined {
+    return this.variants.findLast(({ timing }) => timings.includes(timing));
+  }
+
+  /** The variant that the options describe. If the code reads the clock, it has a default horizon. */
+  get primary(): Variant {
+    return this.last('declared', 'horizon')!;
+  }
+
+  /** The further grids of one direction so far, without those that were replaced. */
+  gridsOf(direction: GridDirection): readonly Variant[] {
+    const { variants } = this;
+    const isReplaced = (variant: Variant) => variants.some(({ replaces }) => replaces === variant);
+    return variants.filter((variant) => variant.timing === direction && !isReplaced(variant));
+  }
+
+  /** Whether the code has read the clock in a model without a declared horizon, so that Faultline has chosen one. */
+  get readsClock(): boolean {
+    return this.primary.timing === 'horizon';
+  }
+
+  /** The fact of one kind about the model, from the newest search that has found out such a fact. */
+  fact<Kind extends ModelFact['kind']>(kind: Kind): FactOf<Kind> | undefined {
+    return this.searches.findLast((search) => search.knows(kind))?.fact(kind);
+  }
+
+  /** Whether any search has found out a fact of one kind. */
+  knows(kind: ModelFact['kind']): boolean {
+    return this.searches.some((search) => search.knows(kind));
+  }
+
+  /** The work done on all variants with a timing. Without a timing, the work of the whole check. */
+  work(timing?: Timing): number {
+    const some = this.searches.filter(({ variant }) => !timing || variant.timing === timing);
+    return some.reduce((sum, { work }) => sum + work, 0);
+  }
+
+  /** Whether a running search has the share `lead`, and so gets nearly all the work. */
+  get hasLeader(): boolean {
+    return this.searches.some(({ state, share }) => state === 'running' && share === shares.lead);
+  }
+
+  /** Whether every open property holds within the budgets that the check has chosen. */
+  get passesInBudgets(): boolean {
+    return this.fact('completed budgets')?.isPassing === true;
+  }
+
+  /** The entries that decide the verdicts: those of the searches, and one for each variant that a limit has cut short. */
+  get entries(): Ledger {
+    const entries = entriesOfSearches(this.searches);
+    const scopes = ofKind(entries, 'no run');
+    const hasChosenLimit = scopes.some(({ chosen = [] }) => chosen.length > 0);
+    const restsOnBudgets =
+      this.stop === undefined && this.passesInBudgets && scopes.some(({ budget }) => budget);
+    const stops = this.variants.flatMap((variant): Ledger => {
+      const { timing, limit } = variant;
+      if (limit === undefined || variant.isOver) return [];
+      // A search without budgets has no end, so it may well reach a limit before the climb has ended.
+      if (restsOnBudgets && (variant.isPrimary || timing === 'aging')) return [];
+      // This variant is the whole check, so the ending of the result shows the limit.
+      if (timing === 'declared' && !hasChosenLimit) return [];
+      // This variant only runs for its counts.
+      if (timing === 'horizon' && this.isDecidedByAging) return [];
+      return [{ kind: 'stopped', by: limit }];
+    });
+    return [...entries, ...stops];
+  }
+
+  /** The properties that have neither a counterexample or witness, nor a proof. */
+  get unproved(): readonly string[] {
+    const entries = entriesOfSearches(this.searches);
+    const distrusted = wrongProofsIn(entries).map(({ by }) => by);
+    const proofs = ofKind(entries, 'no run').filter(
+      (entry) => isWhole(entry) && !distrusted.includes(entry.by),
+    );
+    const closed = new Set([...ofKind(entries, 'run'), ...proofs].map(({ property }) => property));
+    return Object.keys(this.model.properties).filter((name) => !closed.has(name));
+  }
+
+  /** The scopes within which the unproved properties hold in bounds. Undefined unless all of these properties do. */
+  get passingScopes(): readonly Scope[] | undefined {
+    if (!this.searches.some(({ outcome }) => outcome?.isExplored)) return undefined;
+    const { unproved } = this;
+    const results = resultsFrom(this.entries, this.model).filter(({ name }) =>
+      unproved.includes(name),
+    );
+    const passes =
+      results.length > 0 && results.every(({ verdict }) => verdict === 'holds in bounds');
+    return passes ? results.map(({ scope }) => scope!) : undefined;
+  }
+
+  /** The counterexamples at which a check stops, unless `keepGoing` is set. */
+  get violations(): readonly FoundRun[] {
+    const runs = ofKind(entriesOfSearches(this.searches), 'run');
+    return runs.filter(({ property }) => endsSearch(this.model, property));
+  }
+
+  /** Whether no search can change a verdict that the caller waits for. */
+  get isFinal(): boolean {
+    const isRefuted = this.violations.length > 0;
+    if (this.error !== undefined || (isRefuted && this.options.keepGoing !== true)) return true;
+    if (this.unproved.length > 0) return false;
+    // All properties are decided, but a chart may still have an error until some search has covered all runs. Only a
+    // search in ticks finds ignored messages.
+    if (this.hasAllRuns && this.options.ignored !== 'error') return true;
+    const isInfinite = this.knows('growth') || this.primary.first?.knows('unbounded messages');
+    return isRefuted && isInfinite === true && this.work() > workLimits.errorsAfterViolation;
+  }
+
+  /** Whether a search has covered all runs, at every moment. */
+  get hasAllRuns(): boolean {
+    return this.knows('all runs covered') || (this.hasAllStates && !missesMoments(this.model));
+  }
+
+  /** Whether a search has visited every state of a model that reads no clock. */
+  get hasAllStates(): boolean {
+    const { primary } = this;
+    const hasAll = primary.outcomes.some(({ isExplored, isBounded }) => isExplored && !isBounded);
+    return hasAll && !this.readsClock && !primary.hasCopyBound && primary.isOver;
+  }
+
+  /**
+   * Whether aging has decided the model. A pass with a bound on the copies of a message doesn't count, because a search
+   * up to a horizon can go beyond that bound.
+   */
+  get isDecidedByAging(): boolean {
+    const aged = this.last('aging');
+    return aged?.isDecided === true && (!aged.hasCopyBound || aged.isViolated);
+  }
+
+  /** Whether the default horizon can't pass, because some wait of the model is longer. */
+  get outlastsHorizon(): boolean {
+    const waitTicks = this.reached.longestWait?.ticks ?? 0;
+    return this.readsClock && waitTicks >= this.primary.model.time.horizon!;
+  }
+}

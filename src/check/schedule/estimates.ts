@@ -1,0 +1,165 @@
+/**
+ * Estimates whether a search will finish, and which prover of a variant is ahead. The estimates use counts and never the
+ * clock, so a busy computer makes the same choices.
+ */
+import { isCoverable } from '../../engine/system/pile-up.ts';
+import type { ScheduledSearch } from './search-policy.ts';
+import type { Variant } from './variant.ts';
+import { workLimits } from './work-limits.ts';
+
+/** With more states, the plain search takes minutes and gigabytes. */
+const plainStatesMax = 50_000_000;
+/**
+ * The symbolic search is ahead if it finds this many times the states of the plain search for the same work. The factor
+ * is high, because its last states cost most.
+ */
+const symbolicLeadFactor = 8;
+/** If the symbolic search leads by this factor, its trial is extended. */
+const symbolicTrialFactor = 2;
+/** In a finite model, covering stays ahead only while it has had less than this fraction of its variant's work. */
+const coveringFraction = 0.25;
+/** Two searches count as equally large if one has this fraction of the other's states up to the same depth. */
+const sameSizeFraction = 0.9;
+/** A search counts as likely to finish if it is expected to need less than this many times its work so far. */
+const hopefulFactor = 10;
+/** The memory to assume if the caller has set no limit: 32 GiB. */
+const defaultBytesMax = 2 ** 35;
+
+/** Whether a search is the likeliest to decide the open properties of a variant whose data doesn't grow. */
+export function isAhead(search: ScheduledSearch): boolean {
+  const { variant, policy } = search;
+  const { running } = variant;
+  const symbolic = running.find((one) => one.policy.stores === 'sets of states');
+  // The symbolic search has all states, and only has to decide the properties.
+  if (symbolic?.status.hasVerdicts === true) return search === symbolic;
+  // Only a search that doesn't store each copy of a message can finish.
+  if (favorsCovering(variant)) return policy.stores === 'any number of copies';
+  const deepest = deepestOf(running.filter(decidesAllOpen));
+  // The states of a reduced search stand for an unknown number of others, so it stays ahead beside the symbolic search.
+  if (symbolic !== undefined && leadsBy(symbolicLeadFactor, symbolic))
+    return search === symbolic || (search === deepest && deepest !== variant.first);
+  return search === (deepest ?? symbolic ?? search);
+}
+
+function decidesAllOpen({ variant, policy }: ScheduledSearch): boolean {
+  return !variant.hasOpen((property) => !policy.decides(property));
+}
+
+/** Whether a new prover is still in its trial, in which it gets nearly all the work to show how fast it is. */
+export function isOnTrial(search: ScheduledSearch): boolean {
+  const { policy, work, variant } = search;
+  if (search === variant.first || policy.proves !== 'all states') return false;
+  const isExtended = policy.stores === 'sets of states' && leadsBy(symbolicTrialFactor, search);
+  if (work >= (isExtended ? symbolicLeadFactor : 1) * workLimits.provers.trial) return false;
+  // A search that stores each copy of a message can't finish, so it needs no trial.
+  if (hasUnboundedMessages(variant)) return policy.stores === 'any number of copies';
+  return decidesAllOpen(search);
+}
+
+/** Whether a search has more states than the first search of its variant, and `factor` times as many for the same work. */
+function leadsBy(factor: number, { status, work, variant: { first } }: ScheduledSearch): boolean {
+  return status.states > first!.status.states * Math.max(1, (factor * work) / first!.work);
+}
+
+/**
+ * Whether the covering or the bounded search should get most of the work. One of their states costs as much as thirty
+ * of the plain search, so they wait until the plain search can't finish.
+ */
+function favorsCovering(variant: Variant): boolean {
+  const covering = variant.running.find(({ policy }) => policy.stores === 'any number of copies');
+  if (covering === undefined) return false;
+  if (hasUnboundedMessages(variant)) return true;
+  // In a finite model, the covering search may have as many states as the other searches.
+  return (
+    covering.knows('unbounded messages') &&
+    !variant.hasOpen((property) => !isCoverable(property)) &&
+    statesMinOf(variant) > plainStatesMax &&
+    covering.work < Math.max(workLimits.long, coveringFraction * variant.work)
+  );
+}
+
+/** A proved lower bound on the number of states of a variant. */
+function statesMinOf({ searches }: Variant): number {
+  return Math.max(...searches.map((search) => search.fact('states at least')?.count ?? 0));
+}
+
+/** Whether ever more messages that are not obsolete can be in flight, so that no search can store every state. */
+export function hasUnboundedMessages({ model, searches, ledger }: Variant): boolean {
+  if (model.network.order !== 'unordered') return false;
+  // Messages with a timestamp all differ, so no search sees a loop that adds copies. Only the climb notices them.
+  if (model.clocks?.ages !== undefined && ledger.fact('growth')?.growth.isOfMessages === true)
+    return true;
+  // A search without obsolete messages may be finite although the plain one is not.
+  const reduced = searches.find(({ policy }) => policy.stateCost && policy.dropsObsolete);
+  const smallest = reduced && !reduced.knows('no obsolete messages') ? reduced : searches[0]!;
+  const covering = searches.filter(({ policy }) => policy.stores === 'any number of copies');
+  return [smallest, ...covering].some((search) => search.knows('unbounded messages'));
+}
+
+/** Of some searches, the breadth-first search that gets deepest for the same work. */
+export function deepestOf(searches: readonly ScheduledSearch[]): ScheduledSearch | undefined {
+  const [first, ...others] = searches.filter(({ policy }) => policy.stateCost !== undefined);
+  return others.reduce((best, other) => {
+    const [bestStates, states] = statesAtSameDepth(best!, other);
+    return states * other.policy.stateCost! < bestStates * best!.policy.stateCost! ? other : best;
+  }, first);
+}
+
+/**
+ * Whether a search is bound to reach a limit that has ended another search, because both have about as many states up
+ * to the same depth.
+ */
+export function willReachLimit(search: ScheduledSearch): boolean {
+  return search.variant.searches.some((other) => {
+    const [states, otherStates] = statesAtSameDepth(search, other);
+    return other.limit !== undefined && otherStates > 0 && states > sameSizeFraction * otherStates;
+  });
+}
+
+/** The states of two searches up to the greatest depth that both have reached. 0 if one of them isn't breadth-first. */
+function statesAtSameDepth(one: ScheduledSearch, other: ScheduledSearch): [number, number] {
+  const levels = levelsOf(one);
+  const otherLevels = levelsOf(other);
+  const depth = Math.min(levels.length, otherLevels.length) - 1;
+  return [levels[depth] ?? 0, otherLevels[depth] ?? 0];
+}
+
+/** For each depth that a breadth-first search has reached, the number of states before that depth. Empty for other searches. */
+export function levelsOf(search: ScheduledSearch): readonly number[] {
+  return search.fact('levels')?.statesBefore ?? [];
+}
+
+/** The work that a breadth-first search will have done at its end, if the trend of its levels holds. */
+export function workAtEnd({ progress: { distinct, remaining }, work }: ScheduledSearch): number {
+  return work * (1 + (remaining?.max ?? Infinity) / distinct);
+}
+
+/** Whether a search is breadth-first, and has done at least half of the work that it is expected to need. */
+export function isHalfDone(search: ScheduledSearch): boolean {
+  if (search.policy.stateCost === undefined) return false;
+  return search.status.hasVerdicts === true || workAtEnd(search) < 2 * search.work;
+}
+
+/**
+ * Whether the prover that is ahead on a variant will probably finish. A breadth-first search is judged by the trend of
+ * its levels, and any other search by its verdicts and the work so far.
+ */
+export function isEndInSight(variant: Variant): boolean {
+  const ahead = variant.running.filter((one) => one.policy.proves !== 'nothing' && isAhead(one));
+  return ahead.some((search) =>
+    search.policy.stateCost === undefined
+      ? search.status.hasVerdicts === true || variant.work < workLimits.provers.hopeful
+      : workAtEnd(search) < hopefulFactor * Math.max(search.work, workLimits.long),
+  );
+}
+
+/** False if the states of a plain search are proved to be infinitely many, or too many for the memory. */
+export function canVisitAll(search: ScheduledSearch): boolean {
+  const bytes = (search.fact('levels')?.stateBytes ?? 0) * statesMinOf(search.variant);
+  return !search.knows('unbounded messages') && bytes <= bytesMaxOf(search.variant);
+}
+
+/** The memory that the searches of a variant may use. */
+export function bytesMaxOf({ options }: Variant): number {
+  return options.bytesMax ?? defaultBytesMax;
+}

@@ -1,0 +1,81 @@
+/** The rules that several policies share about a model in which something keeps growing, such as a counter or a queue. */
+import type { ConfirmedGrowth } from '../../searches/growth.ts';
+import type { CheckLedger } from './check-ledger.ts';
+import { isHalfDone } from './estimates.ts';
+import type { Variant } from './variant.ts';
+import { workLimits } from './work-limits.ts';
+
+/** The value that keeps growing in a variant, if the climb has confirmed one. */
+export function growthIn({ ledger, timing, first }: Variant): ConfirmedGrowth | undefined {
+  const isFarFromEnd =
+    first !== undefined &&
+    first.work >= workLimits.clocks.horizonBeforeGrowth &&
+    !isHalfDone(first);
+  // A horizon ends most growth, so the search up to a horizon may well finish.
+  if (timing === 'horizon' && !isFarFromEnd) return undefined;
+  return ledger.fact('growth')?.growth;
+}
+
+/** Whether something keeps growing in a variant, and Faultline may limit its runs by budgets or by a bound. */
+export function mayChooseBound(variant: Variant): boolean {
+  const { options, timing, ledger } = variant;
+  if (growthIn(variant) === undefined || variant.isFurtherGrid || !variant.allowsHelpers)
+    return false;
+  // A mutant gets the bound of its original.
+  if (options.mutant !== undefined) return false;
+  if (timing !== 'horizon') return true;
+  // A bound with aging covers all time, so the default horizon needs no bound while aging runs or has one.
+  const aged = ledger.last('aging');
+  return (
+    aged === undefined || (aged.running.length === 0 && !aged.outcomes.some((one) => one.bound))
+  );
+}
+
+/** Whether budgets or a bound are the best result to expect from a variant, because no search is likely to prove it. */
+export function needsBound(variant: Variant): boolean {
+  if (!mayChooseBound(variant)) return false;
+  // If only messages grow, a search that needn't store all their copies may still finish.
+  const mayFinish = variant.running.some(
+    (search) =>
+      search.policy.stores === 'any number of copies' ||
+      (search.policy.stateCost &&
+        search.policy.dropsObsolete &&
+        !search.knows('unbounded messages')),
+  );
+  const isEarly = variant.work < workLimits.provers.beforeBound;
+  return !(growthIn(variant)!.isOfMessages && mayFinish && isEarly);
+}
+
+/** Whether the result of a variant will rest on budgets or on a bound that Faultline has chosen, unless it is unknown. */
+export function endsAtBound(variant: Variant): boolean {
+  return needsBound(variant) && !isCutByStates(variant);
+}
+
+/**
+ * Whether the user's limit on states has ended a search, so that no bound that Faultline chooses may pass. A caller that
+ * sets `workMax`, such as `mutate`, has chosen that limit itself.
+ */
+export function isCutByStates({ searches, ledger }: Variant): boolean {
+  return searches.some(({ limit }) => limit === 'statesMax') && !ledger.settings.workMax;
+}
+
+/** Whether the check is still looking for budgets that pass, or raises them. */
+export function triesBudgets({ searches }: CheckLedger): boolean {
+  return searches.some(
+    ({ name, state, share }) => name === 'budgets' && state === 'running' && share?.isAwaited,
+  );
+}
+
+/** Whether the climb still follows a rising value that may have a maximum, so that the model may be finite after all. */
+export function mayHaveCeiling(ledger: CheckLedger): boolean {
+  const trend = ledger.fact('trend');
+  if (trend === undefined || !(trend.isRising || trend.seeksCeiling)) return false;
+  const highest = Math.abs(ledger.fact('likely growth')?.growth.most ?? Infinity);
+  const counterMax = ledger.fact('comparisons')?.counterMax ?? 0;
+  // A constant of the code may stop the value. A number that rises in large steps may end at up to twice that constant.
+  if (highest <= 2 * counterMax) return true;
+  // A number can also be bounded by another one, such as `done` by `left`. That only matters for exact counts.
+  const wantsCounts =
+    ledger.primary.wantsPlainResult && !ledger.readsClock && !ledger.options.endsAtProof;
+  return wantsCounts && (trend.isRising || ledger.work('endless') < workLimits.climb.forCeiling);
+}

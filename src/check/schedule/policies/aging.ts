@@ -1,0 +1,47 @@
+/**
+ * The policy of aging: the plain search on a variant in which the clock stands still and stored times move into the
+ * past. If that search finishes, it has covered all time on its grid. See ADR 26.
+ */
+import { agesForThresholds, firstAgedModel } from '../../../searches/aging/adapter.ts';
+import type { CheckLedger } from '../check-ledger.ts';
+import { furtherVariant } from '../create-variants.ts';
+import { hasHadItsWork, hasTooManyTicks, mayGiveUpEarly } from '../giving-up.ts';
+import { growthIn } from '../infinite-models.ts';
+import type { SearchPolicy } from '../search-policy.ts';
+import type { Variant } from '../variant.ts';
+import { workLimits } from '../work-limits.ts';
+import { plainPolicy } from './plain.ts';
+
+/** Aging is due as soon as the code reads the clock. It is a plain search, so it has that search's share, and ends like it. */
+export const agingPolicy: SearchPolicy = {
+  ...plainPolicy,
+  dueOn: (ledger) => (ledger.readsClock ? [agedVariant(ledger)] : []),
+  givesUpOn: (variant) => hasHadItsWork(variant, workMaxOfAging),
+};
+
+/** The variant to age now. It is replaced if zones have seen the code compare times with a duration that aging hasn't tested. */
+function agedVariant(ledger: CheckLedger): Variant {
+  const { model } = ledger;
+  const aged = ledger.last('aging');
+  if (aged === undefined) return furtherVariant(ledger, 'aging', firstAgedModel(model));
+  if ((aged.whyUnsearchable ?? ledger.stop) !== undefined || ledger.isFinal) return aged;
+  // Zones may still find more durations, or prove the model.
+  if (ledger.hasLeader) return aged;
+  const durationsMs = ledger.fact('comparisons')?.durationsMs ?? [];
+  const ages = agesForThresholds(aged.model.clocks!.ages!, durationsMs);
+  return ages ? furtherVariant(ledger, 'aging', { ...model, clocks: { ages } }, aged) : aged;
+}
+
+/** The work after which the searches with aging give up. */
+function workMaxOfAging(variant: Variant): number {
+  const { ledger, running } = variant;
+  const { agesFirst, search, eventsMax } = ledger.options;
+  const growth = growthIn(variant);
+  // Something keeps growing, and no running search can finish in spite of that.
+  if (growth && (!growth.isOfMessages || running.length === 1)) return 0;
+  // The user of the command has asked for all states, or for all within a bound.
+  if (agesFirst && (search === 'breadth-first' || eventsMax !== undefined)) return Infinity;
+  // The ages of a long wait are far too many.
+  if (hasTooManyTicks(ledger) && mayGiveUpEarly(variant)) return workLimits.clocks.unlikely;
+  return workLimits.clocks.likely;
+}

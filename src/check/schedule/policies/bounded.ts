@@ -1,0 +1,45 @@
+/**
+ * The policy of the bounded search, which limits the copies of each message. If messages pile up, it decides the
+ * properties that covering can't: deadlocks, liveness and traps.
+ */
+import { isCoverable } from '../../../engine/system/pile-up.ts';
+import type { Property } from '../../../protocol/property.ts';
+import { whyNotCovering } from '../../../searches/covering/adapter.ts';
+import { BoundedSearch } from '../../../searches/covering/bounded.ts';
+import { askingOnly } from '../../../searches/sliced-search.ts';
+import { hasUnboundedMessages } from '../estimates.ts';
+import { helperPolicy, optionsWithInference } from '../provers.ts';
+import type { Variant } from '../variant.ts';
+import { workLimits } from '../work-limits.ts';
+
+/** The bounded search starts after covering, or once covering has taken long. */
+export const boundedPolicy = helperPolicy({
+  name: 'bounded',
+  stores: 'any number of copies',
+  proves: 'within a bound',
+  decides: isBeyondCovering,
+  allowsAging: true,
+  dropsObsolete: true,
+  isDue: (variant) =>
+    hasUnboundedMessages(variant) &&
+    !waitsForCovering(variant) &&
+    variant.hasOpen(isBeyondCovering) &&
+    whyNotCovering(variant.model, variant.options) === undefined,
+  start: (variant) => {
+    const { model, ledger } = variant;
+    const names = variant.open.filter((name) => isBeyondCovering(model.properties[name]!));
+    const covered = variant.outcomes.find(({ covering }) => covering);
+    const options = { ...optionsWithInference(variant), covered };
+    return new BoundedSearch(askingOnly(model, names), options, ledger.settings.scale);
+  },
+});
+
+function isBeyondCovering(property: Property): boolean {
+  return !isCoverable(property);
+}
+
+/** Whether covering is still at work on a safety property. A violation of that property would end the check. */
+function waitsForCovering(variant: Variant): boolean {
+  const isCovering = variant.running.some(({ policy }) => policy.stores === 'any number of copies');
+  return isCovering && variant.work < workLimits.long && variant.hasOpen(isCoverable);
+}

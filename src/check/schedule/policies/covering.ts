@@ -1,0 +1,31 @@
+/** The policy of the covering search, which proves safety for any number of copies of each message. See ADR 30. */
+import { isCoverable } from '../../../engine/system/pile-up.ts';
+import { CoveringSearches, whyNotCovering } from '../../../searches/covering/adapter.ts';
+import { resultsFrom } from '../../ledger.ts';
+import { hasUnboundedMessages } from '../estimates.ts';
+import { hasMessages, helperPolicy } from '../provers.ts';
+
+/** Covering joins a plain search that needs help in any model with messages. */
+export const coveringPolicy = helperPolicy({
+  name: 'covering',
+  stores: 'any number of copies',
+  proves: 'all states',
+  decides: isCoverable,
+  allowsAging: true,
+  isDue: hasMessages,
+  // If no loop adds messages, covering has as many states as the search that has reached the limit.
+  isFutile: (search) =>
+    search.variant.limit === 'statesMax' &&
+    !hasUnboundedMessages(search.variant) &&
+    !search.knows('unbounded messages'),
+  start: (variant) => {
+    const { model, options, ledger } = variant;
+    const refusal = whyNotCovering(model, options);
+    if (refusal !== undefined) return refusal;
+    const findings = {
+      open: () => variant.open,
+      results: () => resultsFrom(ledger.entries, model),
+    };
+    return new CoveringSearches(model, options, findings, ledger.settings.scale);
+  },
+});

@@ -1,0 +1,176 @@
+/**
+ * The policy of further grids. A grid is the set of moments at which steps can happen. If ticks may miss a run, and
+ * zones can't prove that there is none, the plain search runs again with shorter ticks and with longer times, in turn,
+ * while that is cheap. Each such grid either shows a counterexample or widens the scope of a pass.
+ */
+import { withShorterTick } from '../../../engine/system/time/tick-length.ts';
+import { countsSteps } from '../../../engine/verdict/obsolete-reduction.ts';
+import { endsSearch } from '../../../engine/verdict/verdict.ts';
+import { horizonMax } from '../../../protocol/faults.ts';
+import type { Model } from '../../../protocol/model.ts';
+import { isLiveness } from '../../../protocol/property.ts';
+import type { SearchOutcome } from '../../../searches/outcome.ts';
+import { askingOnly } from '../../../searches/sliced-search.ts';
+import { workOf } from '../../../searches/work.ts';
+import { missesMoments } from '../../entries.ts';
+import { ofKind, undismissedViolationsIn } from '../../ledger.ts';
+import type { CheckLedger } from '../check-ledger.ts';
+import { furtherVariant } from '../create-variants.ts';
+import { isSettled } from '../giving-up.ts';
+import { mayProve, type SearchPolicy } from '../search-policy.ts';
+import type { GridDirection, Variant } from '../variant.ts';
+import { workLimits } from '../work-limits.ts';
+import { plainPolicy } from './plain.ts';
+
+/**
+ * For each direction in which a grid can improve, the function that makes the model of the next grid. The direction
+ * with the least work so far goes first, and this order breaks a tie.
+ */
+const nextModels = {
+  'longer grid': withLongerHorizon,
+  'finer grid': withFinerTick,
+  'older grid': withOlderAges,
+} satisfies Record<GridDirection, unknown>;
+
+const directions = Object.keys(nextModels) as GridDirection[];
+
+/** The lab, each mutant and a test with a short timeout get this fraction of the work for finer and older grids. */
+const briefFraction = 0.2;
+/** If the code tells half ticks apart, the first finer grid also gets this many times the work that whole ticks took. */
+const hintedFactor = 8;
+
+/** One grid is searched at a time, once all other provers have ended. It has the share of a plain search, but no caller wants its counts. */
+export const gridsPolicy: SearchPolicy = {
+  ...plainPolicy,
+  dueOn: (ledger) => {
+    const last = ledger.last(...directions);
+    // An error has replaced the last grid by a more exact one, which hasn't started.
+    if (last !== undefined && last.first === undefined) return [last];
+    if (ledger.searches.some(mayProve) || ledger.isFinal || ledger.oddDelay) return [];
+    // Each check with budgets has tried its own grids.
+    if (ledger.passesInBudgets) return [];
+    // No pass rests on a grid.
+    if (ledger.passingScopes?.every(({ grid }) => grid === undefined)) return [];
+    const next = nextGrid(ledger);
+    return next === undefined ? [] : [next];
+  },
+  ends: (search) => isSettled(search.variant) || plainPolicy.ends(search),
+  givesUpOn: (grid) => !hasWorkLeft(grid),
+};
+
+/** The next grid of the direction that has had the least work and can still improve the result, if any. */
+function nextGrid(ledger: CheckLedger): Variant | undefined {
+  const names = ledger.unproved;
+  // With the declared tick, a violation that a finer grid has dismissed would only come back.
+  const suspected = ofKind(ledger.entries, 'suspicion').filter(({ violation }) => violation);
+  const unsuspected = names.filter((name) => !suspected.some(({ property }) => property === name));
+  const due = directions
+    .filter((direction) => hasRoomForNext(ledger, direction))
+    .sort((one, other) => costOf(ledger, one) - costOf(ledger, other));
+  for (const direction of due) {
+    const asked = direction === 'finer grid' ? names : unsuspected;
+    // Even if all properties are decided, a chart may have an error at a moment that wasn't tried.
+    const isNeedless = asked.length === 0 && names.length > 0;
+    const model = isNeedless ? undefined : nextModels[direction](ledger, asked);
+    if (model !== undefined) return furtherVariant(ledger, direction, model);
+  }
+  return undefined;
+}
+
+/**
+ * The work of all grids of a direction, or of only one grid. It includes the search for cycles that each state needs in
+ * the end.
+ */
+function costOf({ searches }: CheckLedger, direction: GridDirection, only?: Variant): number {
+  return searches
+    .filter(({ variant }) => (only ? variant === only : variant.timing === direction))
+    .reduce((sum, { work, status, variant: { model } }) => {
+      const passes = 1 + Object.values(model.properties).filter(isLiveness).length;
+      return sum + work + passes * workOf.livenessState * status.states;
+    }, 0);
+}
+
+function workMaxOf({ hasZones, options }: CheckLedger, direction: GridDirection): number {
+  const isBrief = !hasZones || options.mutant !== undefined || options.isBrief === true;
+  const fraction = isBrief && direction !== 'longer grid' ? briefFraction : 1;
+  return workLimits.grids[direction] * fraction;
+}
+
+/** Whether the search of a grid is still within its limit on work. */
+function hasWorkLeft(grid: Variant): boolean {
+  const { ledger } = grid;
+  const { hintedMin, hintedMax } = workLimits.grids;
+  const direction = grid.timing as GridDirection;
+  const hinting = ledger.variants.find(({ tellsHalfTicks }) => tellsHalfTicks);
+  if (hinting === undefined || grid !== ledger.gridsOf('finer grid')[0])
+    return costOf(ledger, direction) < workMaxOf(ledger, direction);
+  // The finer grid has at least twice the states, so it can't finish if the search in whole ticks was long.
+  const extraWork = 2 * hinting.work > hintedMax ? 0 : hintedFactor * hinting.work;
+  return grid.work < Math.min(hintedMax, hintedMin + extraWork);
+}
+
+/** Whether the last grid of a direction is decided, and the work that is left suffices for one that takes twice as long. */
+function hasRoomForNext(ledger: CheckLedger, direction: GridDirection): boolean {
+  const last = ledger.gridsOf(direction).at(-1);
+  if (last === undefined) return true;
+  const cost = costOf(ledger, direction) + 2 * costOf(ledger, direction, last);
+  return cost < workMaxOf(ledger, direction) && last.isDecided;
+}
+
+/** The model with the next shorter tick, and with the properties for which the moments between ticks matter. */
+function withFinerTick(ledger: CheckLedger, names: readonly string[]): Model | undefined {
+  const { primary } = ledger;
+  const aged = ledger.last('aging');
+  const coarsest =
+    [aged, primary].find((one) => one?.isDecided) ?? [aged ?? primary].find((one) => one.isOver);
+  if (coarsest === undefined || ledger.model.time.horizon !== undefined) return undefined;
+  if (coarsest.outcomes.some(readsTicks)) return undefined;
+  const { model } = ledger.gridsOf('finer grid').at(-1) ?? coarsest;
+  const asked = names.filter((name) => {
+    const property = ledger.model.properties[name]!;
+    return missesMoments(model, [property]) && !countsSteps(property);
+  });
+  const isNeeded = names.length === 0 ? missesMoments(model, []) : asked.length > 0;
+  const finer = isNeeded ? withShorterTick(model) : undefined;
+  return finer && { ...finer, properties: askingOnly(ledger.model, asked).properties };
+}
+
+/** Whether a property counts ticks, so that it would mean something else with shorter ones. */
+function readsTicks({ model, knownSteps }: SearchOutcome): boolean {
+  return knownSteps.some(
+    ({ tables }) =>
+      tables.isTimerRead || (tables.areFaultsRead && model.faults.drift !== undefined),
+  );
+}
+
+/** The model with twice the last horizon. */
+function withLongerHorizon(ledger: CheckLedger, names: readonly string[]): Model | undefined {
+  const { primary } = ledger;
+  const aged = ledger.last('aging');
+  const last = ledger.gridsOf('longer grid').at(-1) ?? (primary.isDecided ? primary : aged);
+  if (aged === undefined || !needsMoreTime(ledger, last)) return undefined;
+  const horizon = 2 * (last!.model.time.horizon ?? primary.model.time.horizon!);
+  const model = askingOnly(ledger.model, names);
+  return horizon > horizonMax ? undefined : { ...model, time: { ...model.time, horizon } };
+}
+
+/** The model in which aging keeps twice the last ages exact. That reaches far beyond any horizon, because the date is no part of a state. */
+function withOlderAges(ledger: CheckLedger, names: readonly string[]): Model | undefined {
+  const last = ledger.gridsOf('older grid').at(-1) ?? ledger.last('aging');
+  if (!needsMoreTime(ledger, last)) return undefined;
+  const ages = last!.model.clocks!.ages!;
+  const { tick = 1, horizon } = ledger.primary.model.time;
+  const exactAgeMs = 2 * Math.max(ages.exactAgeMs, horizon! * tick);
+  if (exactAgeMs > horizonMax * tick) return undefined;
+  return { ...askingOnly(ledger.model, names), clocks: { ages: { ...ages, exactAgeMs } } };
+}
+
+/** Whether later times could change the result of a variant that has come to its end. */
+function needsMoreTime(ledger: CheckLedger, variant: Variant | undefined): boolean {
+  // A bound on events or on the depth keeps the runs from reaching any later time.
+  if (variant?.isDecided !== true || !variant.hasUncutRuns) return false;
+  // Only a finer grid can dismiss a violation.
+  const suspected = undismissedViolationsIn(ledger.entries);
+  const isViolated = suspected.some(({ property }) => endsSearch(ledger.model, property));
+  return !isViolated || ledger.options.keepGoing === true;
+}

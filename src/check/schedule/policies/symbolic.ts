@@ -1,0 +1,67 @@
+/** The policy of the symbolic search, which stores sets of states as decision diagrams. See ADR 22. */
+import type { EarlyTrace } from '../../../searches/sliced-search.ts';
+import { SymbolicSearch } from '../../../searches/symbolic/adapter.ts';
+import { withAids } from '../../aids.ts';
+import { ofKind } from '../../ledger.ts';
+import { hasUnboundedMessages } from '../estimates.ts';
+import { exceedsCallersWork } from '../giving-up.ts';
+import { helperPolicy } from '../provers.ts';
+import {
+  entriesOfSearches,
+  shares,
+  type ScheduledSearch,
+  type SearchPolicy,
+} from '../search-policy.ts';
+import type { Variant } from '../variant.ts';
+import { plainPolicy } from './plain.ts';
+
+const asHelper = helperPolicy({
+  name: 'symbolic',
+  stores: 'sets of states',
+  proves: 'all states',
+  decides: () => true,
+  allowsAging: false,
+  // Diagrams gain from independent processes, and decide nothing before they have all states.
+  isDue: (variant) =>
+    variant.model.processes.length > 1 &&
+    variant.options.statesMax === undefined &&
+    !variant.first!.knows('unbounded messages'),
+  isFutile: ({ variant }) => hasUnboundedMessages(variant),
+  start: (variant) => {
+    const { model, options } = variant;
+    // The slices must not depend on the clock, so no pause is ever due. But the presence of the function tells the
+    // search to end at once after an interruption.
+    const isPauseDue = options.isPauseDue && (() => false);
+    const aided = withAids({ ...options, isPauseDue });
+    return new SymbolicSearch(model, aided, { explicitStatesMax: 0 }, () => shortestIn(variant));
+  },
+});
+
+/** The symbolic search joins a plain search that needs help. Once no verdict needs it, it may go on to count the states. */
+export const symbolicPolicy: SearchPolicy = {
+  ...asHelper,
+  share: (search) => (asHelper.ends(search) ? shares.background : asHelper.share(search)),
+  ends: (search) => asHelper.ends(search) && !isCountUseful(search),
+};
+
+/** The symbolic search in place of the plain search, as the option `symbolic` asks. No other search joins it. */
+export const symbolicAlonePolicy: SearchPolicy = {
+  ...plainPolicy,
+  name: 'symbolic',
+  nameOn: undefined,
+  runsAlone: true,
+  start: ({ model, options }) => new SymbolicSearch(model, withAids(options)),
+};
+
+/** Whether the caller waits for the plain search. The symbolic count then shows whether all its states fit into memory. */
+function isCountUseful({ variant }: ScheduledSearch): boolean {
+  const isPlainAwaited = variant.first!.state === 'running' && variant.wantsPlainResult;
+  return isPlainAwaited && !hasUnboundedMessages(variant) && !exceedsCallersWork(variant);
+}
+
+/** The shortest traces that the searches of a variant have found. The symbolic search needn't look for these again. */
+function shortestIn({ searches }: Variant): readonly EarlyTrace[] {
+  return ofKind(entriesOfSearches(searches), 'run').flatMap(({ property, trace, isShortest }) =>
+    trace && isShortest ? { name: property, trace, isShortest } : [],
+  );
+}

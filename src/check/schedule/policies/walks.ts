@@ -1,0 +1,70 @@
+/** The policy of random walks. They prove nothing, but many bugs in the order of events lie just beyond a low bound. */
+import { showsWitness } from '../../../protocol/property-scopes.ts';
+import { WalkSearch } from '../../../searches/walks/adapter.ts';
+import { leastBound } from '../../ledger.ts';
+import type { CheckLedger } from '../check-ledger.ts';
+import { isEndInSight } from '../estimates.ts';
+import { isClosed } from '../giving-up.ts';
+import { endsAtBound, needsBound, triesBudgets } from '../infinite-models.ts';
+import { favorsPlain, wantsAnyCounterexample } from '../needs-help.ts';
+import { variantsNeedingHelp } from '../provers.ts';
+import { mayProve, shares, type SearchPolicy } from '../search-policy.ts';
+import type { Variant } from '../variant.ts';
+import { workLimits } from '../work-limits.ts';
+
+/** The weight of walks while no prover has its end in sight, so that a bug is the only result to hope for. */
+const weightWithoutHope = 0.25;
+/** If limits have ended all provers, walks go on until they have had this fraction of the work. */
+const lastFraction = 0.1;
+/** A bound counts as low until it is this many times the lowest bound that passes. */
+const lowBoundFactor = 2;
+
+/** Walks join a plain search that needs help, once the check has taken some time or no proof is expected. */
+export const walksPolicy: SearchPolicy = {
+  name: 'walks',
+  proves: 'nothing',
+  decides: () => true,
+  dueOn: (ledger) =>
+    variantsNeedingHelp(ledger).filter(
+      (variant) =>
+        variant.isPrimary &&
+        (variant.running.length === 0 || needsBound(variant) || wantsAnyCounterexample(ledger)),
+    ),
+  start: (variant) => {
+    const { ledger } = variant;
+    // At first, walks leave the witnesses to the searches that find shorter ones.
+    const isWalked = (name: string) =>
+      ledger.work() >= workLimits.long || !showsWitness(ledger.model.properties[name]!.kind);
+    const open = () => variant.open.filter(isWalked);
+    return new WalkSearch(variant.model, open, ledger.reached);
+  },
+  share: ({ variant, status }) => {
+    // The walks are shortening a counterexample.
+    if (status.hasFinding === true) return shares.full;
+    // A pass within a limit waits until walks have looked beyond it.
+    if (endsAtBound(variant))
+      return (status.ownWork ?? 0) < workBeyondBound(variant.ledger) ? shares.full : shares.paused;
+    if (areLastResort(variant)) return shares.full;
+    // A prover will probably finish.
+    if (favorsPlain(variant) || isEndInSight(variant)) return shares.background;
+    return { weight: weightWithoutHope, isAwaited: false };
+  },
+  ends: ({ variant, status, work }) => {
+    if (isClosed(variant)) return true;
+    if (status.hasFinding === true || endsAtBound(variant)) return false;
+    return areLastResort(variant) && work >= lastFraction * variant.work;
+  },
+};
+
+/** Whether every prover of a variant has ended without a decision, usually at one of the caller's limits. */
+function areLastResort(variant: Variant): boolean {
+  return !variant.searches.some(mayProve);
+}
+
+/** The work that walks get in a model whose result rests on budgets or on a bound. */
+function workBeyondBound(ledger: CheckLedger): number {
+  const bound = ledger.fact('completed bound')?.bound;
+  const hasBudgets = triesBudgets(ledger) || ledger.passesInBudgets;
+  const isLow = bound === undefined || bound.max < lowBoundFactor * leastBound(bound.counts);
+  return workLimits.walks[isLow && !hasBudgets ? 'beyondLowBound' : 'beyondHighBound'];
+}

@@ -1,0 +1,71 @@
+/** Tells the caller of a check how far it has come, and offers hints about what makes the model large. */
+import type { CheckProgress } from '../../engine/verdict/verdict.ts';
+import { growthUntil } from '../../searches/growth.ts';
+import type { SlicedSearch } from '../../searches/sliced-search.ts';
+import { largestParts } from '../../searches/value-counts.ts';
+import { aids } from '../aids.ts';
+import type { CheckLedger } from './check-ledger.ts';
+import { deepestOf } from './estimates.ts';
+import { isBackgroundSampling, type ScheduledSearch } from './search-policy.ts';
+
+/** `onGrowth` is first called at this number of states, and again whenever the states have grown by the factor. */
+const growthHints = { firstStates: 10_000, factor: 1.5 };
+
+/** Calls `onProgress`, `onLargest` and `onGrowth` of a check's options. */
+export class ProgressReporter {
+  readonly #ledger: CheckLedger;
+  readonly #started: ReadonlyMap<ScheduledSearch, SlicedSearch>;
+  #nextHintStates = growthHints.firstStates;
+  #shown: CheckProgress | undefined;
+
+  /** @param started - The searches that have states in memory. The schedule keeps this map up to date. */
+  constructor(ledger: CheckLedger, started: ReadonlyMap<ScheduledSearch, SlicedSearch>) {
+    this.#ledger = ledger;
+    this.#started = started;
+  }
+
+  /** Reports the slice that a search has just done. */
+  report(search: ScheduledSearch, sliced: SlicedSearch): void {
+    const { options, primary } = this.#ledger;
+    const isSkipped = options.reportsWholeSlices === true && sliced.isInSlice === true;
+    if (options.onProgress !== undefined && !isSkipped) {
+      // Random runs in the background repeat the last progress, so that the display doesn't jump between searches.
+      if (this.#shown === undefined || !isBackgroundSampling(search))
+        this.#shown = this.#progressOf(search, sliced);
+      options.onProgress(this.#shown);
+    }
+    if (search.variant === primary) this.#offerHints();
+  }
+
+  #progressOf({ name, variant }: ScheduledSearch, sliced: SlicedSearch): CheckProgress {
+    const isInfinite = this.#ledger.knows('growth') || this.#ledger.knows('completed budgets');
+    const source = { search: name, timing: variant.timing };
+    return {
+      ...source,
+      ...sliced.progress(),
+      ...(isInfinite && { remaining: undefined }),
+      bytes: bytesOf(this.#started),
+    };
+  }
+
+  #offerHints(): void {
+    const ledger = this.#ledger;
+    const { onGrowth, onLargest } = ledger.options;
+    if (onGrowth === undefined && onLargest === undefined) return;
+    const deepest = deepestOf(ledger.primary.running);
+    const run = deepest && this.#started.get(deepest)?.run;
+    if (run === undefined) return;
+    const { stateSlots } = run.system;
+    const { store, ending } = run.search;
+    if (ending === undefined && !ledger.knows('growth'))
+      onLargest?.(() => largestParts(stateSlots));
+    if (store.count < this.#nextHintStates) return;
+    this.#nextHintStates = growthHints.factor * store.count;
+    onGrowth?.(() => growthUntil('running', stateSlots, aids.probeGrowth));
+  }
+}
+
+/** The memory that some searches use together. */
+export function bytesOf(started: ReadonlyMap<ScheduledSearch, SlicedSearch>): number {
+  return [...started.values()].reduce((sum, sliced) => sum + sliced.progress().bytes, 0);
+}

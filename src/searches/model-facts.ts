@@ -1,0 +1,112 @@
+/**
+ * What a running search can find out about a model, apart from its verdicts. The schedule keeps these facts in the
+ * ledger, and chooses the searches by them. So one search can profit from another without knowing it.
+ */
+import type { RunBound } from '../engine/verdict/run-bound.ts';
+import type { ConfirmedGrowth } from './growth.ts';
+import type { EarlyEnding, SearchOutcome } from './outcome.ts';
+
+/** One thing that a search knows about the model. A search reports each kind at most once. */
+export type ModelFact = SizeFact | MessageFact | GrowthFact | CoverageFact | ZoneFact;
+
+/** The facts of one kind. */
+export type FactOf<Kind extends ModelFact['kind']> = Extract<ModelFact, { kind: Kind }>;
+
+type SizeFact =
+  | {
+      readonly kind: 'levels';
+      /** For each depth of a breadth-first search, the number of states before that depth. */
+      readonly statesBefore: readonly number[];
+      /** The fewest bytes that it takes to store a state. 0 if the search leaves out some states. */
+      readonly stateBytes: number;
+    }
+  /** The model is proved to have at least `count` reachable states. */
+  | { readonly kind: 'states at least'; readonly count: number };
+
+type MessageFact =
+  /** No step so far has sent a message. */
+  | { readonly kind: 'no messages' }
+  /** Some loop adds messages and can be repeated forever, so no search can store every state. */
+  | { readonly kind: 'unbounded messages' }
+  /** No message is ever obsolete, so a search that drops obsolete messages only repeats the plain search. */
+  | { readonly kind: 'no obsolete messages' };
+
+type GrowthFact =
+  /** The states so far have a number, a list or an inbox that has begun to rise. */
+  | { readonly kind: 'possible growth' }
+  /** Random runs have raised a value so often that it probably keeps growing. */
+  | { readonly kind: 'likely growth'; readonly growth: ConfirmedGrowth }
+  /** Random runs have raised a value so high that the check treats the model as infinite. */
+  | { readonly kind: 'growth'; readonly growth: ConfirmedGrowth }
+  /** A list has become too long for a proof by zones. It may still have a maximum length. */
+  | { readonly kind: 'growing list'; readonly growth: ConfirmedGrowth }
+  | Trend
+  | {
+      readonly kind: 'followed waits';
+      /** The number of liveness results whose runs, cut off by a bound before the goal, have been continued at random. */
+      readonly count: number;
+      /** Whether every property of the model looks like a livelock in random runs, so that none can pass. */
+      readonly areAllLivelocks: boolean;
+    };
+
+/** How the numbers and the lengths of lists develop in long random runs. */
+interface Trend {
+  readonly kind: 'trend';
+  /** Each value that has become high, with its highest number so far. */
+  readonly highest: readonly Pick<ConfirmedGrowth, 'what' | 'most'>[];
+  /** Whether a value is high and still rising, so that it will soon be known whether it keeps growing. */
+  readonly isRising: boolean;
+  /** Whether the first random runs are over, and no value has risen far. */
+  readonly isFlat: boolean;
+  /** Whether random runs are still raising a value that seems to keep growing, to see if it has a maximum. */
+  readonly seeksCeiling: boolean;
+  /** Whether the random runs have had all the work that was planned for them. */
+  readonly isFinal: boolean;
+}
+
+type CoverageFact =
+  /** A search has covered all runs, at every moment and with any counters. */
+  { readonly kind: 'all runs covered' } | CompletedBound | CompletedBudgets;
+
+/** The highest bound on the length of runs within which a search has decided the properties. */
+export interface CompletedBound {
+  readonly kind: 'completed bound';
+  readonly bound: RunBound;
+  readonly outcome: SearchOutcome;
+  /** The transitions that the runs within the bound take, by their names in `Reached.transitions`. */
+  readonly reached: ReadonlySet<string>;
+  /** The factor by which the states have grown since the previous completed bound. */
+  readonly factor: number;
+  /** The work that it took to complete this bound, as `ownWorkOf` counts it. */
+  readonly work: number;
+}
+
+/** The highest budgets that the check has chosen, and within which it has covered all runs. */
+export interface CompletedBudgets {
+  readonly kind: 'completed budgets';
+  /** Whether the budgets are high enough to pass, and every property is decided within them. */
+  readonly isPassing: boolean;
+  /** The transitions that the runs within the budgets take, by their names in `Reached.transitions`. */
+  readonly reached: () => ReadonlySet<string>;
+  /** An estimate of the total work once the next higher budget is completed, too. */
+  readonly nextWork: number;
+}
+
+type ZoneFact =
+  | Comparisons
+  /** Zones can't prove anything in this model. `isBoundTheCause` is true if only a user's bound prevents a proof. */
+  | { readonly kind: 'no proof by zones'; readonly isBoundTheCause: boolean }
+  /** The model has thousands of zones. In ticks, it then has millions of states. */
+  | { readonly kind: 'many zones' }
+  /** The zones of the model exceed one of the caller's limits. */
+  | { readonly kind: 'too many zones'; readonly limit: EarlyEnding };
+
+/** The constants with which the code of the charts compares its times and counters. */
+interface Comparisons {
+  readonly kind: 'comparisons';
+  readonly hasCounters: boolean;
+  /** The highest constant with which the code compares a counter. Infinity if no counter was found. */
+  readonly counterMax: number;
+  /** The durations with which the code compares times, such as the length of a lease. */
+  readonly durationsMs: ReadonlySet<number>;
+}
