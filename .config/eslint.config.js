@@ -178,7 +178,7 @@ const pureHelpers = [
   ],
   ...['milestoneProperty', 'milestoneText', 'mutationEntry', 'mutationName', 'SpecError'],
   ...['areOverlapping', 'changesBetween', 'distinctParts', 'endOf', 'startInputs', 'stepsOf'],
-  ...['traceFileOf', 'trafficKey', 'piledUpIn', 'whyMessagesHinder', 'withoutWords'],
+  ...['traceFileOf', 'trafficKey', 'copiesAddedPerRound', 'whyMessagesHinder', 'withoutWords'],
   ...['actionType', 'roleOf', 'hasLongerRuns', 'isCutShort', 'hasChosenBudgets', 'isZoneProperty'],
 ];
 

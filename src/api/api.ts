@@ -95,9 +95,9 @@ export type { SearchName, SearchReport } from '../searches/outcome.ts';
 export type { Checkpoint, CheckSnapshot } from '../engine/verdict/checkpoint.ts';
 export { searchWorkers } from '../searches/plain/parallel-rounds.ts';
 export type { Workers } from '../engine/explore/workers.ts';
-export type { IdleMessages, IdleType, StateProfile } from '../check/coverage/profile.ts';
+export type { IdleMessages, IdleType, StateProfile } from '../check/coverage/state-profile.ts';
 export type { ValueCount } from '../searches/value-counts.ts';
-export type { CoverageItem, CoverageKind, SpecCoverage } from '../searches/coverage.ts';
+export type { CoverageItem, CoverageKind, SpecCoverage } from '../searches/exercised-parts.ts';
 export type {
   MachineFinding,
   MachineFindingKind,
@@ -125,7 +125,7 @@ export {
   type WalkedProperty,
   type WalkOptions,
   type WalkResult,
-} from '../check/walk.ts';
+} from '../check/run-walks.ts';
 export {
   mutate,
   type MutantResult,
@@ -133,7 +133,7 @@ export {
   type MutateProgress,
   type MutateResult,
 } from '../check/mutate/mutate.ts';
-export type { MutantOutcome } from '../check/mutate/original.ts';
+export type { MutantOutcome } from '../check/mutate/judge-mutants.ts';
 export { mutationEntry } from '../check/mutate/mutation-entry.ts';
 export { modelOf, type ModelChoices } from '../protocol/model.ts';
 export { Simulation } from '../traces/simulation/simulation.ts';

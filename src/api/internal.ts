@@ -26,7 +26,7 @@ export {
 } from '../engine/reference/reference-steps.ts';
 export { labelOf, type Action, type EventData } from '../engine/system/action.ts';
 export { isLiveness } from '../protocol/property.ts';
-export type { Frame, Note, ShardLink } from '../searches/cluster/shard-notes.ts';
+export type { Frame, Note, ShardLink } from '../searches/cluster/shard-log.ts';
 export { checkTogether } from '../check/cluster-check.ts';
 export type { ClusterOptions } from '../searches/cluster/adapter.ts';
 export { doubtsAbout } from '../check/doubts.ts';

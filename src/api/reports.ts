@@ -3,7 +3,7 @@ import { wordMermaid } from '../report/formats/mermaid.ts';
 import { wordShiviz } from '../report/formats/shiviz.ts';
 import { explainCheck, explainWalks } from '../check/explain.ts';
 import { explainLevels, type FaultLevels } from '../check/fault-levels.ts';
-import type { WalkResult } from '../check/walk.ts';
+import type { WalkResult } from '../check/run-walks.ts';
 import type { MutateResult } from '../check/mutate/mutate.ts';
 import type { Trace } from '../engine/verdict/trace.ts';
 import {

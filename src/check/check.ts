@@ -87,7 +87,7 @@ function* chosenSearch(model: Model, options: AsyncCheckOptions): Waiting<CheckO
   const unusedOptions = ignoredModes(modes).map(({ mode }) => searchModes[mode].option!);
   const outcome = unusedOptions.length === 0 ? found : { ...found, unusedOptions };
   if (options.profile !== true || outcome.run === undefined) return outcome;
-  const { stateProfile } = yield* wait(import('./coverage/profile.ts'));
+  const { stateProfile } = yield* wait(import('./coverage/state-profile.ts'));
   const isComplete = outcome.isExplored && !outcome.run.search.depthCut && !outcome.bound;
   return { ...outcome, profile: stateProfile(outcome.run.system, isComplete) };
 }

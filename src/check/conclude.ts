@@ -2,7 +2,7 @@
  * Decides the verdict of a whole check. `ledger.ts` judges each property, and this file combines those verdicts with
  * the way in which the search has ended and with the findings of the audit.
  */
-import type { SpecCoverage } from '../searches/coverage.ts';
+import type { SpecCoverage } from '../searches/exercised-parts.ts';
 import {
   worstViolation,
   type PropertyResult,

@@ -13,7 +13,7 @@ import { allFaultKinds, budgetOf } from '../protocol/faults.ts';
 import { notAskedIn, type Model } from '../protocol/model.ts';
 import { hasTrait, showsWitness } from '../protocol/property-scopes.ts';
 import { hasLongerRuns, type Hindrance, type SearchDoubt } from '../searches/outcome.ts';
-import type { WalkResult } from './walk.ts';
+import type { WalkResult } from './run-walks.ts';
 import type { CheckResult } from './result.ts';
 import type { WorkSource } from '../protocol/budgets.ts';
 

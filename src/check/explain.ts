@@ -8,7 +8,7 @@ import {
   partsOnTrace,
   type CoverageItem,
   type SpecCoverage,
-} from '../searches/coverage.ts';
+} from '../searches/exercised-parts.ts';
 import { worstViolation, type PropertyResult } from '../engine/verdict/verdict.ts';
 import { isUntried } from './machine/findings.ts';
 import { showsWitness } from '../protocol/property-scopes.ts';
@@ -21,7 +21,7 @@ import { doubtsAbout, doubtsAboutViolation, doubtsAboutWalks, type Doubt } from 
 import { missesMoments } from './entries.ts';
 import { hasLongerRuns } from '../searches/outcome.ts';
 import { withoutTurnedOff, type UnexplainedParts } from './turned-off.ts';
-import type { WalkedProperty, WalkResult } from './walk.ts';
+import type { WalkedProperty, WalkResult } from './run-walks.ts';
 import { passesByChosenBudgets, type CheckResult } from './result.ts';
 
 /** What a caller will show of a result. Each part takes time to compute, and some as long as the search. */

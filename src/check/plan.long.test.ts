@@ -17,7 +17,7 @@ import { runSchedule } from './schedule/schedule.ts';
 import { check, checkSync, searchAtOnce } from './check.ts';
 import { checkFaultLevels } from './fault-levels.ts';
 import { runCheck, runPlan, type Abilities, type FinishedPlan } from './plan.ts';
-import { walkSync } from './walk.ts';
+import { walkSync } from './run-walks.ts';
 
 const layout = { columns: 80, unicode: true, palette: plainPalette, seconds: 0 };
 const about = { spec: 'counter', seconds: 0 };

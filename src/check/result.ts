@@ -8,8 +8,8 @@ import { countedEventsOf } from '../engine/verdict/run-bound.ts';
 import { listBudgets } from '../protocol/budgets.ts';
 import type { Model } from '../protocol/model.ts';
 import type { SearchResult, Verdict } from '../engine/verdict/verdict.ts';
-import type { SpecCoverage } from '../searches/coverage.ts';
-import type { StateProfile } from './coverage/profile.ts';
+import type { SpecCoverage } from '../searches/exercised-parts.ts';
+import type { StateProfile } from './coverage/state-profile.ts';
 import type { ValueCount } from '../searches/value-counts.ts';
 
 /** The result of a check. */

@@ -1,6 +1,6 @@
 /**
- * Divides many random walks into batches, which can run side by side. Each batch has a seed of its own and starts without knowledge
- * of the others, so the result doesn't depend on where a batch runs.
+ * Divides many random walks into batches, which can run side by side. Each batch has a seed of its own and starts
+ * without knowledge of the others, so the result doesn't depend on where a batch runs.
  */
 import { startJob, stopWhen, type JobPool, type PendingResult } from '../base/jobs.ts';
 import { Random } from '../base/random.ts';
@@ -15,21 +15,27 @@ import {
   type WalkedProperty,
   type WalkOptions,
   type WalkResult,
-} from './walk.ts';
+} from './run-walks.ts';
 
-/** The first batch is what `walk` does by default, with the same seed. */
+/**
+ * The number of walks in the first batch. It equals the default of `walk`, so that batch takes the same walks as
+ * `walk`.
+ */
 const firstBatchWalks = 1000;
-/** A batch computes the steps of the charts anew, which takes as long as a few hundred walks. */
+/**
+ * The number of walks in each later batch. Fewer would be wasteful: each batch computes the steps of the charts anew,
+ * which takes as long as a few hundred walks.
+ */
 const batchWalks = 2000;
-/** The number of batches that wait for a worker. */
+/** At most this many batches are queued for the workers at a time. */
 const aheadMax = 64;
 
-/** What a batch has done, as plain data. */
+/** The counts and verdicts of one batch of walks, without traces, as plain data that a worker can send. */
 export interface WalkSummary extends Pick<
   WalkResult,
   'walks' | 'steps' | 'faultSteps' | 'depth' | 'ending'
 > {
-  /** A text for each distinct action. */
+  /** The distinct actions that the batch has taken, as JSON, so that they can be counted across batches. */
   readonly actions: readonly string[];
   readonly properties: readonly (Pick<WalkedProperty, 'behaviors'> & { readonly rank: number })[];
   readonly doubts: readonly Doubt[];
@@ -43,8 +49,8 @@ interface Batch {
 type Variables = Pick<Abilities, 'variables'>;
 
 /**
- * Takes the walks of all batches, until one finds an unexpected violation. A batch that finds something new runs again in this
- * process, for its traces.
+ * Takes the walks of all batches, until one finds an unexpected violation. A batch that finds something new runs again
+ * in this process, for its traces.
  */
 export async function walkInBatches(
   model: Model,
@@ -117,7 +123,10 @@ function* batchPlans(options: WalkOptions): Generator<WalkOptions, undefined> {
   }
 }
 
-/** Takes the walks of a batch, without shortening what they find. */
+/**
+ * Takes the walks of one batch, and returns their summary. Counterexamples aren't shortened, because the summary has no
+ * traces.
+ */
 export async function summarizeWalks(
   model: Model,
   options: AsyncWalkOptions,
@@ -134,7 +143,9 @@ async function walkBatch(
   let actions: readonly string[] = [];
   const result = await runWalks(model, options, {
     variables,
-    onActions: (taken) => (actions = taken.map((action) => JSON.stringify(action))),
+    onActions: (taken) => {
+      actions = taken.map((action) => JSON.stringify(action));
+    },
   });
   const { walks, steps, faultSteps, depth, ending, audited = [] } = result;
   const summary: WalkSummary = {
@@ -150,7 +161,10 @@ async function walkBatch(
   return { result, summary };
 }
 
-/** How much the result of a property says. A reason why it is undecided outweighs walks that have found nothing. */
+/**
+ * Ranks the results of a property, so that batches can be merged: 0 for unknown, 1 for no violation found, 2 for
+ * unknown with a reason, and 3 for a counterexample or witness.
+ */
 function rankOf({ verdict, why }: WalkedProperty): number {
   if (verdict === 'unknown') return why === undefined ? 0 : 2;
   return verdict === 'no violation found' ? 1 : 3;
@@ -163,7 +177,10 @@ function hasNews({ properties, ending }: WalkSummary, total: WalkResult): boolea
   );
 }
 
-/** The result if a signal has kept a batch from running again. What that batch has violated is undecided without its trace. */
+/**
+ * The result if an interrupt came before a batch with a finding could be repeated for its traces. The properties that
+ * the batch may have violated become `unknown`.
+ */
 function withLostNews(total: WalkResult, batch: WalkSummary): WalkResult {
   const isLost = (known: WalkedProperty, index: number) =>
     known.verdict === 'no violation found' && batch.properties[index]!.rank > rankOf(known);
@@ -178,7 +195,10 @@ function withLostNews(total: WalkResult, batch: WalkSummary): WalkResult {
   };
 }
 
-/** The doubts about something that has happened. The others are about something that hasn't. */
+/**
+ * The kinds of doubts that report something that a walk has seen. All other kinds report something that no walk has
+ * seen.
+ */
 const aboutEvents: readonly Doubt['kind'][] = [
   'assumed',
   'unseen variables',
@@ -189,12 +209,15 @@ const aboutEvents: readonly Doubt['kind'][] = [
   'equal objects',
 ];
 
-/** What a doubt is about, without the lists that differ between batches. */
+/** A key for what a doubt is about. It omits the doubt's lists, which differ between batches. */
 function subjectOf(doubt: Doubt): string {
   return JSON.stringify(Object.values(doubt).filter((value) => !Array.isArray(value)));
 }
 
-/** What has happened in one batch has happened. What hasn't happened must be missing in every batch. */
+/**
+ * Merges the doubts of two batches. A doubt about something seen stays if either batch has it. A doubt about something
+ * never seen stays only if both have it.
+ */
 function mergedDoubts(known: readonly Doubt[], added: readonly Doubt[]): readonly Doubt[] {
   const isOfEvent = ({ kind }: Doubt) => aboutEvents.includes(kind);
   const kept = known.filter(
@@ -206,7 +229,10 @@ function mergedDoubts(known: readonly Doubt[], added: readonly Doubt[]): readonl
   ];
 }
 
-/** @param news - The whole result of the batch, if it has found something new. */
+/**
+ * Adds the summary of a batch to the total result. `news` is the batch's full result, needed if it has found something
+ * new.
+ */
 function withBatch(
   total: WalkResult,
   batch: WalkSummary,

@@ -10,7 +10,7 @@ import { replayTrace, traceFromJson } from '../traces/files/replay.ts';
 import { traceToJson } from '../traces/files/trace-file.ts';
 import { abstractTrace } from './refinement.ts';
 import { shortenTrace } from '../searches/walks/shorten.ts';
-import { walkSync } from '../check/walk.ts';
+import { walkSync } from '../check/run-walks.ts';
 import type { CheckResult } from '../check/result.ts';
 
 const dial = setup({

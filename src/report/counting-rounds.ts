@@ -11,17 +11,24 @@ import type { Fold } from './idle-rounds.ts';
 import { counted, onOneLine } from './text-layout.ts';
 import { valueText } from './value-text.ts';
 
-/** A step is routine if a trace has this many like it. In a short bug of order, each id matters. */
+/**
+ * A step counts as routine, and may be hidden, if the trace has at least this many similar steps. With fewer, the bug
+ * is probably one of ordering, in which each id matters.
+ */
 const repeatsMin = 10;
-/** A fold has more than two rounds, or at least this many rows. The last steps of a trace are always shown. */
+/**
+ * A stretch of routine steps is folded into one line if it has this many rows, or more than `roundsShownMax` rounds.
+ */
 const rowsMin = 10;
+const roundsShownMax = 2;
+/** The last steps of a trace lead to the violation, so this many are never folded. */
 const lastStepsShown = 2;
 
 /**
  * Finds the rounds that differ only in their ids and counts, such as the hundred writes before a snapshot.
  *
  * @param roundStart - The number of steps before the round of a livelock, which is never folded.
- * @param idle - The folds without effect. Their steps don't count.
+ * @param idle - The folds already made for rounds without effect. Their steps are ignored here.
  */
 export function countingFolds(
   trace: Trace,
@@ -29,11 +36,11 @@ export function countingFolds(
   idle: readonly Fold[],
 ): readonly Fold[] {
   const { steps, cycle } = trace;
-  // A cycle shows each of its kinds of steps again.
+  // A step in the cycle never counts as similar to one before it, so the cycle shows each kind of step again.
   const keys = steps.map((step, at) => `${at >= (cycle?.start ?? 0)} ${stepShape(step)}`);
   const isRow = steps.map(({ action }) => action.kind !== 'tick');
   for (const { from, until } of idle) isRow.fill(false, from - 1, until);
-  const places = groupedBy(
+  const indicesByKey = groupedBy(
     [...keys.keys()].filter((at) => isRow[at]),
     (at) => keys[at],
   );
@@ -41,18 +48,22 @@ export function countingFolds(
   const folds: Fold[] = [];
   let first = 0;
   for (let at = 0; at <= end; at += 1) {
-    const alike = places.get(keys[at]) ?? [];
-    const isQuiet = !isRow[at] && at !== cycle?.start && roleOf(steps[at]!.action) !== 'fault';
-    if (at < end && (isQuiet || (alike.length >= repeatsMin && alike[0] !== at))) continue;
+    const alike = indicesByKey.get(keys[at]) ?? [];
+    const isSkippable = !isRow[at] && at !== cycle?.start && roleOf(steps[at]!.action) !== 'fault';
+    const isRoutine = alike.length >= repeatsMin && alike[0] !== at;
+    if (at < end && (isSkippable || isRoutine)) continue;
     const rows = keys.slice(first, at).filter((_, index) => isRow[first + index]);
-    if (rows.length >= Math.min(rowsMin, 1 + 2 * new Set(rows).size))
+    const rowsPerRound = new Set(rows).size;
+    if (rows.length >= Math.min(rowsMin, 1 + roundsShownMax * rowsPerRound))
       folds.push({ from: first + 1, until: at, text: foldText(trace, first, at) });
     first = at + 1;
   }
   return folds;
 }
 
-/** The same for steps that change the same fields in the same direction, and send the same types of messages. */
+/**
+ * A key that is equal for steps that change the same fields in the same direction, and send the same types of messages.
+ */
 function stepShape({ action, changes }: TraceStep): string {
   const shapes = changes.map((change) => {
     if ('message' in change) return `${change.kind} ${change.message.type} ${change.message.to}`;
@@ -71,16 +82,16 @@ function isOfContext(
   return change.kind === 'process' && change.field.startsWith('context.');
 }
 
-/** A number, or the number of items. */
+/** The value itself for a number, the number of items for an array or object, and otherwise undefined. */
 function amountOf(value: unknown): number | undefined {
   if (typeof value === 'number') return value;
   return isObject(value) ? Object.keys(value).length : undefined;
 }
 
-/** A longer value is given by its number of items. */
+/** In the text of a fold, an array or object that needs more characters than this is shown as "99 items". */
 const valueWidthMax = 60;
 
-/** `294 steps repeat, until client has sent=99; store has log=99 items`. */
+/** The line that replaces the folded steps: `294 steps repeat, until client has sent=99; store has log=99 items`. */
 function foldText({ start, steps }: Trace, first: number, end: number): string {
   const changes = changesBetween(steps[first - 1]?.state ?? start, steps[end - 1]!.state);
   const owners = [...groupedBy(changes.filter(isOfContext), ({ process }) => process)].map(

@@ -1,6 +1,6 @@
 /**
- * Finds the values that keep growing, such as a counter, a log or a pile of messages. They are the usual reason why a
- * search doesn't end, so a result names them and suggests a bound.
+ * Finds the values that keep growing, such as a counter, a log or the number of messages in flight. They are the usual
+ * reason why a search doesn't end, so a result names them and suggests a bound.
  */
 import type { Ending } from '../engine/explore/breadth-first.ts';
 import type { Scope } from '../engine/verdict/verdict.ts';
@@ -10,7 +10,7 @@ import { isCollection, isPlain, membersOf } from '../protocol/values/object-kind
 import type { Model, ProcessDeclaration } from '../protocol/model.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
 import { contextsIn, partsIn, type FoundContext } from '../engine/audit/found-values.ts';
-import { typesReadBy, whyMessagesHinder } from '../engine/system/pile-up.ts';
+import { typesReadBy, whyMessagesHinder } from '../engine/system/unbounded-messages.ts';
 import { getOrMake, memoize } from '../base/maps.ts';
 import { longestWaitIn } from '../engine/verdict/time.ts';
 import { sinceStart } from '../protocol/clock-time.ts';
@@ -22,13 +22,13 @@ import { sourceNameOf } from '../engine/system/sources.ts';
 
 /** A value in the states that kept growing during a search. */
 export interface Growth {
-  /** `receipt of queue`, or `messages to worker`. */
+  /** The name of the value for a report, such as `receipt of queue` or `messages to worker`. */
   readonly what: string;
   /** The largest value: a number, or the length of a list or record. */
   readonly most: number;
-  /** The field of `defineProtocol` that would limit it, such as `eventsMax: 4`. */
+  /** A suggested field of `defineProtocol` that would limit the growth, such as `eventsMax: 4`. */
   readonly bound: string;
-  /** A stimulus without a limit that sends these messages: `want of client`. */
+  /** If the growing value counts messages: a stimulus without a limit that sends them, such as `want of client`. */
   readonly stimulus?: string;
   /** Present for messages that need no bound, because the covering search handles any number of them. */
   readonly isCoverable?: true;
@@ -38,23 +38,26 @@ export interface Growth {
 
 /** A part of the state that random runs have raised again and again. */
 export interface ConfirmedGrowth {
-  /** `request of form`, or `messages to worker`. */
+  /** The name of the value for a report, such as `request of form` or `messages to worker`. */
   readonly what: string;
-  /** Its value at the end of the run that has raised it most. */
+  /** The highest value that any of the runs has reached. */
   readonly most: number;
   /** True if only the number of messages in flight is known to grow. */
   readonly isOfMessages: boolean;
-  /** The stimuli and timers of that run, the likeliest cause first. The list may repeat them. */
+  /**
+   * The stimuli and timers in the run that reached the highest value, the likeliest cause first. The list may have
+   * duplicates.
+   */
   readonly sources: () => readonly GrowthSource[];
 }
 
 /** A stimulus or a timer that may drive some growth. */
 export interface GrowthSource extends WorkSource {
-  /** Present for a timer. */
+  /** The delay of the timer. Absent for a stimulus. */
   readonly delayMs?: number;
 }
 
-/** The source of an action of a process. Undefined unless the action is a stimulus or a timeout. */
+/** The stimulus or timer that causes an action of a process. Undefined for other kinds of actions. */
 export function sourceOf(
   action: Action,
   { role, chart }: ProcessDeclaration,
@@ -82,7 +85,10 @@ export interface GrowthProbe {
   advance(work: number): void;
 }
 
-/** Starts a probe: for one field, such as `log of server`, or for all; and within a bound on timeouts and stimuli, or without. */
+/**
+ * Starts random runs that look for growth. `field` restricts them to one value, such as `log of server`, and
+ * `eventsMax` bounds their timeouts and stimuli.
+ */
 export type StartGrowthProbe = (
   model: Model,
   options: { readonly field?: string; readonly eventsMax?: number },
@@ -91,16 +97,22 @@ export type StartGrowthProbe = (
 /** A value that has reached a new maximum this many times may grow forever. */
 const recordsMin = 6;
 /**
- * The work for the climbs that confirm one report of growth: at a limit, during a search, and after Ctrl-C. Nothing can
- * interrupt these climbs, and a later report continues them.
+ * The work that may be spent to confirm growth for one report: when a limit has ended the search, while it is running,
+ * and after Ctrl-C. This work can't be interrupted, and a later report continues it.
  */
 const hintWork = { limit: 800_000, running: 200_000, interrupted: 80_000 };
-/** A value has a ceiling if it doesn't rise after this much work. */
+/** A value is taken to have a ceiling if random runs aren't still raising it after this much work. */
 const ceilingWork = 100_000;
-/** The lowest bound on timeouts and stimuli that Faultline passes by itself. Ten of eleven real bugs that we tried fit into it. */
+/**
+ * The lowest bound on timeouts and stimuli with which a check passes if it chose the bound itself. Ten of eleven real
+ * bugs that we tried fit into it.
+ */
 export const eventsMin = 4;
 
-/** The bound to suggest for a search that an option has named. It leaves room for the longest wait, and for the events that lead to it. */
+/**
+ * The `eventsMax` to suggest if the user has chosen the search with an option. It leaves room for the longest wait, and
+ * for the events that lead to it.
+ */
 function boundFor(stateSlots: StateSlots): string {
   return `eventsMax: ${eventsMin + Math.ceil(longestWaitIn(stateSlots)?.ticks ?? 0)}`;
 }
@@ -112,8 +124,8 @@ function boundFor(stateSlots: StateSlots): string {
  *
  * Cost: one look at each distinct local state, inbox and channel content, and a `Climb` for each suspect value.
  *
- * @returns Sets with equal items first, then the largest, with one entry for all processes of a role. Empty when the search was
- * complete, or stopped because it had found enough.
+ * @returns Sets with equal items first, then the largest, with one entry for all processes of a role. Empty when the
+ * search was complete, or stopped because it had found enough.
  */
 export function growthUntil(
   ending: Ending | 'interrupted' | 'running',
@@ -187,7 +199,10 @@ function risingIn(
     .sort(([, one], [, other]) => other.most - one.most);
 }
 
-/** Continues the climb for a value, as far as the budget allows. If no time is left, it is enough that the value has risen far. */
+/**
+ * Continues the climb for a value, as far as the budget allows. If no time is left, it is enough that the value has
+ * risen far.
+ */
 function isConfirmed(
   { model }: StateSlots,
   field: string,
@@ -221,10 +236,16 @@ function sizeOf(value: unknown): number {
   return typeof value === 'number' ? value : itemsIn(value);
 }
 
-/** Equal items pile up as a search goes deeper, so the last contexts of each process are enough. */
+/**
+ * To find Sets with equal items, only this many of each process's latest contexts are read: such items accumulate as a
+ * search goes deeper.
+ */
 const lastContextsMax = 500;
 
-/** The keys of contexts with a Set that holds equal items. Messages can't contain Sets. */
+/**
+ * Finds the context keys that hold a Set with equal items, which grows although its content seems the same. Messages
+ * can't contain Sets.
+ */
 export function setsWithEqualItems(stateSlots: StateSlots): readonly Growth[] {
   const found = new Map<string, Growth>();
   for (const { name, slot } of chartsIn(stateSlots)) {
@@ -300,8 +321,8 @@ function* sizesIn(stateSlots: StateSlots): Generator<SizedPart> {
   const { model, tables, processes, channels, inboxes } = stateSlots;
   for (const { name, slot } of chartsIn(stateSlots)) {
     // In a network with the order `set`, an inbox grows only as far as there are different messages.
-    const mayPileUp = slot < processes.length && model.network.order !== 'set';
-    for (const inbox of mayPileUp ? partsIn(stateSlots, slot, 'inboxes') : [])
+    const mayAddCopies = slot < processes.length && model.network.order !== 'set';
+    for (const inbox of mayAddCopies ? partsIn(stateSlots, slot, 'inboxes') : [])
       yield { what: `messages to ${name}`, size: inboxes.items(inbox).length };
     for (const context of contextsIn(stateSlots, slot)) yield* sizesOf(name, context);
   }

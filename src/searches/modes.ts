@@ -25,20 +25,25 @@ type SearchFlag = 'search' | Exclude<SearchMode, 'auto' | 'plain'>;
 
 /** What a mode does, and how it combines with others. */
 export interface SearchModeRow {
-  /** The name of its option on the command line, and the value that it needs. */
+  /** The mode's option on the command line, and the value that the option must have, if any. */
   readonly flag: readonly [name: SearchFlag, value?: string];
-  /** How to ask for it in code. Undefined if only the command has it. */
+  /** How to ask for the mode in code, such as `search: 'auto'`. Undefined if it exists only on the command line. */
   readonly option: string | undefined;
   /** What the mode does, as a phrase that can follow "can't" in an error. */
   readonly does: string;
   readonly decidesLiveness: boolean;
-  /** The modes that this one can't be combined with. `as` names this mode in the error. Each pair is in one row only. */
+  /**
+   * The modes that this one can't be combined with. `as` names this mode in the error. Each pair is in one row only.
+   */
   readonly excludes?: { readonly as: string; readonly modes: readonly (SearchMode | 'machine')[] };
   /** The modes that have no effect together with this one. */
   readonly ignores: readonly SearchMode[];
 }
 
-/** All modes. Errors, the choice of the searches that take turns, and the table in the manual come from here. */
+/**
+ * The table of all search modes. The errors about incompatible options, the choice of searches, and the table in the
+ * manual are derived from it.
+ */
 export const searchModes: Readonly<Record<SearchMode, SearchModeRow>> = {
   auto: {
     flag: ['search', 'auto'],
@@ -161,7 +166,8 @@ export const searchModes: Readonly<Record<SearchMode, SearchModeRow>> = {
 };
 
 /**
- * The bound on timeouts and stimuli that the options or the protocol set. The option `depthMax` replaces that of the protocol.
+ * The bound on timeouts and stimuli that the options or the protocol set. The option `depthMax` replaces that of the
+ * protocol.
  *
  * @throws FaultlineError `FL108` for an invalid number, `FL403` for an option that excludes the bound.
  */
@@ -239,7 +245,10 @@ export function ignoredModes(
   });
 }
 
-/** Whether searches take turns. A single machine has nothing that the other searches could reduce. */
+/**
+ * Whether a check alternates between several searches. It doesn't for a single machine, which has nothing that the
+ * other searches could reduce.
+ */
 export function takesTurns(
   modes: readonly SearchMode[],
   { machine }: Pick<Protocol, 'machine'>,

@@ -1,5 +1,5 @@
 /** What every search hands back when it ends. The check builds its result from these outcomes. */
-import type { SpecCoverage } from './coverage.ts';
+import type { SpecCoverage } from './exercised-parts.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
 import type { SearchResult } from '../engine/verdict/verdict.ts';
 import type { Ledger } from './ledger-entry.ts';
@@ -15,7 +15,10 @@ export interface SearchOutcome extends SearchResult {
   /** The two parts of the state with the most values, if the search was cut short. */
   readonly largest?: readonly ValueCount[];
   readonly hindrance?: Hindrance;
-  /** The tables for the audit. There are several if searches have taken turns, and none if the model doesn't start. */
+  /**
+   * The tables of computed steps, which the audits of the spec read. There is one entry per search that has taken
+   * turns, and none if the model doesn't start.
+   */
   readonly knownSteps: readonly KnownSteps[];
   /** Finds out which parts of the spec were exercised. The first call can take as long as the search. */
   readonly measureCoverage: () => SpecCoverage;
@@ -26,23 +29,23 @@ export interface SearchOutcome extends SearchResult {
   readonly ledger?: Ledger;
 }
 
-/** What one kind of search has left out. The result shows it as a doubt. */
+/** A warning about something that a particular search couldn't cover. The result of the check shows it as a doubt. */
 export type SearchDoubt =
-  /** Only a run with more behaviors than the protocol has met the premise of a property. */
+  /** The premise of a property was only true in an over-approximation, in which delivered messages stay in flight. */
   | { readonly kind: 'unseen premise'; readonly premise: string }
   /** The value `what` keeps growing within the bound that was set. */
   | { readonly kind: 'endless bound'; readonly counts: RunBound['counts']; readonly what: string }
   | { readonly kind: 'untested deadlocks' };
 
-/** What a user can change so that zones decide a model. */
+/** What keeps the zone search from deciding a model, among the things that a user can change. */
 export type Hindrance =
   | { readonly kind: 'expression' | 'name' | 'budgets' }
   | { readonly kind: 'collection'; readonly name: string; readonly size: number }
   | { readonly kind: 'processes'; readonly role: string; readonly count: number };
 
-/** A search that stores all states one by one, as far as other searches and the schedule look into it. */
+/** The view that other searches and the schedule have of a search that stores every state individually. */
 export interface StoredRun extends SearchRun {
-  /** Whether messages are proved to pile up in its states, so that the search can never visit all states. */
+  /** Whether the messages in flight are proved to be unbounded, so that the search can never visit all states. */
   isEndless(): boolean;
 }
 
@@ -73,15 +76,15 @@ export const searchNames = [
 /** What one of the searches that took turns has done. */
 export interface SearchReport {
   readonly name: SearchName;
-  /** The number of states that it found. For random walks, the number of steps. */
+  /** The number of states that the search found. For random walks, the number of steps. */
   readonly states: number;
   /** The properties whose verdicts are from this search. */
   readonly decided: readonly string[];
   /** The decided properties whose trace may not be a shortest one. */
   readonly maybeLonger: readonly string[];
-  /** Why it doesn't suit the model, if that has turned out: for example, symmetric processes that aren't alike. */
+  /** Why the search turned out not to suit the model, for example because symmetric processes aren't alike. */
   readonly refusal?: string;
-  /** For the covering search: why it wasn't used, or not for some properties. */
+  /** For the covering search: why it wasn't used at all, or not for some properties. */
   readonly unsuited?: string;
 }
 
@@ -102,7 +105,7 @@ export function isCutShort(ending: SearchResult['ending']): ending is EarlyEndin
   return ending !== 'complete' && ending !== 'stopped';
 }
 
-/** The known steps of a single search. */
+/** The value of `SearchOutcome.knownSteps` for an outcome that comes from one search with one set of tables. */
 export function knownStepsOf(found: SearchResult, tables: StateSlots): readonly KnownSteps[] {
   const properties = found.properties.map(({ name }) => name);
   return [{ tables, isExplored: found.isExplored, properties }];
@@ -124,7 +127,10 @@ export function once<Value>(compute: () => Value): () => Value {
   };
 }
 
-/** Whether budgets, a bound on runs, a depth or a default horizon have left out runs, in which anything that the search hasn't seen may happen. */
+/**
+ * Whether a search has left out longer runs because of budgets, a bound, a depth or a default horizon. Anything that
+ * the search hasn't seen may still happen in those runs.
+ */
 export function hasLongerRuns({
   bound,
   aging,

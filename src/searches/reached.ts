@@ -10,7 +10,10 @@ import { longestWaitIn } from '../engine/verdict/time.ts';
 import type { Model } from '../protocol/model.ts';
 import type { SearchOutcome } from './outcome.ts';
 
-/** A zone costs about as much as a hundred states, so zones gain from a wait of this many ticks. */
+/**
+ * From a wait of this many ticks on, the zone search pays off, because one zone costs about as much as a hundred
+ * states.
+ */
 const realTicksMin = 100;
 
 /** The transitions and the waits that searches and random runs have reached. */
@@ -35,15 +38,18 @@ export class Reached {
     return (this.longestWait?.ticks ?? 0) >= realTicksMin;
   }
 
-  /** Whether a wait of very many ticks multiplies the states. A long timeout doesn't if a reply always cancels it soon. */
+  /**
+   * Whether a wait of very many ticks multiplies the states. A long timeout doesn't if a reply always cancels it soon.
+   */
   get waitsLong(): boolean {
     if (!this.hasRealDurations) return false;
     if (!isOfTimer(this.longestWait!)) return true;
-    return (this.#runsLongTimer ??= runsLongTimer(this.#model, realTicksMin));
+    this.#runsLongTimer ??= runsLongTimer(this.#model, realTicksMin);
+    return this.#runsLongTimer;
   }
 
   /**
-   * Adds the transitions and the waits of the known steps.
+   * Adds the transitions and the waits of the steps that a search has computed in its tables.
    *
    * @param isTaken - Selects the kinds of steps. By default, all.
    */

@@ -1,4 +1,4 @@
-/** What the caller of a long search can do between its slices. */
+/** Options to observe, pause and stop a long search. The search works in short slices, and uses these between them. */
 export interface SliceOptions<Progress> {
   /** Called regularly with the progress. */
   readonly onProgress?: ((progress: Progress) => void) | undefined;
@@ -10,7 +10,7 @@ export interface SliceOptions<Progress> {
   readonly pause?: (() => Promise<void>) | undefined;
 }
 
-/** Tells the progress and lets other tasks run. Returns whether the search goes on. */
+/** Reports the progress of a search and lets other tasks run. Returns false if the caller has aborted the search. */
 export async function betweenSlices<Progress>(
   progress: Progress,
   { onProgress, signal, pause }: SliceOptions<Progress>,

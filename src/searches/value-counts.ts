@@ -9,7 +9,7 @@ import { partsIn } from '../engine/audit/found-values.ts';
 export interface ValueCount {
   /** A key of a context, the active states of a chart, or the messages of one type that are in flight to a process. */
   readonly kind: 'key' | 'state' | 'messages';
-  /** The key, or the type of the messages. Empty for states. */
+  /** The context key, or the type of the messages. Empty if `kind` is `state`. */
   readonly name: string;
   /** The role or the monitor. For messages, the role of the receiver. */
   readonly of: string;
@@ -23,17 +23,18 @@ export interface ValueCount {
 }
 
 /**
- * The size of a sample, and the number of piled messages that halves it. The sample is large enough to tell the largest
- * parts, and takes a fraction of a second.
+ * The number of local states and inboxes that `largestParts` samples. That is enough to tell the largest parts, and
+ * takes a fraction of a second.
  */
 const sampleSize = 20_000;
-const piledItemsMax = 500_000;
+/** The sample is halved if unusually long inboxes hold this many messages in total. */
+const excessItemsMax = 500_000;
 
 /** The two parts of the state with the most values, from a sample. Parts with a single value are left out. */
 export function largestParts(stateSlots: StateSlots): readonly ValueCount[] {
   // Reading an inbox takes time in proportion to its length, so long inboxes get a smaller sample.
-  const pileFactor = 1 + stateSlots.inboxes.sizes.piledItems / piledItemsMax;
-  const samplesMax = Math.ceil(sampleSize / stateSlots.processes.length / pileFactor);
+  const lengthFactor = 1 + stateSlots.inboxes.sizes.excessItems / excessItemsMax;
+  const samplesMax = Math.ceil(sampleSize / stateSlots.processes.length / lengthFactor);
   return valueCounts(stateSlots, samplesMax)
     .filter(({ values }) => values > 1)
     .slice(0, 2);
@@ -82,7 +83,9 @@ export function valueCounts(stateSlots: StateSlots, samplesMax = Infinity): read
   return [...counts.values()].sort((one, other) => other.values - one.values);
 }
 
-/** The value of each part as text. A part is named by its kind, a space, and its name. */
+/**
+ * The value of each part of a state as text, keyed by the part's kind and name, such as `key term` or `messages vote`.
+ */
 type Texts = ReadonlyMap<string, string>;
 
 /** The number of different texts of each part. If the part is sometimes absent, that counts as one more. */

@@ -20,26 +20,29 @@ export const workOf = {
    * microsecond to many milliseconds.
    */
   slice: 5000,
-  /** One call of a property, per process of the model. */
+  /** The work of evaluating a property once, per process of the model. */
   propertyRun: 60,
   directPropertyRun: 2,
-  piledItem: 0.2,
+  excessItem: 0.2,
   queueFault: 3,
   agedSuccessor: 1.5,
   agedData: 70,
   agedImage: 4,
   repeatedCall: 70,
   timedLocalState: 100,
-  /** A slice that counts nothing must not keep the turn forever. */
+  /** The least work charged for a slice, so that a search whose slices count nothing doesn't keep its turn forever. */
   emptySlice: 100,
 } as const;
 
-/** The work of a search as if no other search had computed local steps for it. That is the same for every caller. */
+/**
+ * The work of a search including its local steps, as if no other search had computed them for it. So it is the same for
+ * every caller.
+ */
 export function ownWorkOf({ work = 0, localSteps = 0 } = {}): number {
   return work + localSteps * workOf.computedStep;
 }
 
-/** The work of an explicit search since its last start, without its local steps and without symmetry. */
+/** The work of a breadth-first search since its last start, not counting its local steps and symmetry. */
 export function workOfSearch({ system, search }: Pick<SearchRun, 'system' | 'search'>): number {
   const ofAging = system.stateSlots.aging === undefined ? 0 : workOf.agedSuccessor;
   return search.generated * (workOf.successor + ofAging) + workOfTables(system);
@@ -57,7 +60,7 @@ export function workOfTables({ stateSlots, computed }: SearchRun['system']): num
     probes === undefined ? 0 : processes.reduce((sum, { localCount }) => sum + localCount, 0);
   return (
     computed * workOf.tableEntry +
-    inboxes.sizes.piledItems * workOf.piledItem +
+    inboxes.sizes.excessItems * workOf.excessItem +
     inboxes.sizes.queueFaults * workOf.queueFault +
     (obsolete?.followedCount ?? 0) * workOf.verifiedDelivery +
     ofProperties * processes.length +

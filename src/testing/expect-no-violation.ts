@@ -18,7 +18,7 @@ import { traceText } from '../api/reports.ts';
 import { backUpJson, firstFreeName, makeFolders, replaceFile } from '../report/write-files.ts';
 import { isEarlierTrace, traceToJson } from '../traces/files/trace-file.ts';
 import type { Trace } from '../engine/verdict/trace.ts';
-import { requireLimits, type WalkResult } from '../check/walk.ts';
+import { requireLimits, type WalkResult } from '../check/run-walks.ts';
 import { testCoverage } from './coverage-file.ts';
 import { testFolder } from './share-text.ts';
 import { isDebugged } from './programs/watchdog.ts';

@@ -1,4 +1,4 @@
-import type { WalkResult } from '../check/walk.ts';
+import type { WalkResult } from '../check/run-walks.ts';
 import { LiveWalk } from './programs/live-walk.ts';
 import { isDebugged } from './programs/watchdog.ts';
 import type { Model } from '../protocol/model.ts';

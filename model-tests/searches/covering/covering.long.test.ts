@@ -18,7 +18,7 @@ import { BoundedSearch } from '../../../src/searches/covering/bounded.ts';
 import { CoveringRun } from '../../../src/searches/covering/covering-run.ts';
 import { comparisonsPerSlice } from '../../../src/searches/covering/covering-search.ts';
 import { newInference } from '../../../src/engine/system/live-messages.ts';
-import { piledUpIn } from '../../../src/engine/verdict/trace.ts';
+import { copiesAddedPerRound } from '../../../src/engine/verdict/trace.ts';
 import { modelOf } from '../../../src/protocol/model.ts';
 import { propertiesFor } from '../../../src/protocol/property.ts';
 import { plainPalette } from '../../../src/report/text-layout.ts';
@@ -441,7 +441,7 @@ describe('Liveness, deadlocks and traps with resends', () => {
     });
     const result = checked(protocol);
     expect(result.verdict).toBe('violated');
-    expect(piledUpIn(result.properties[0]!.trace!)).toEqual([
+    expect(copiesAddedPerRound(result.properties[0]!.trace!)).toEqual([
       { type: 'request', from: 'client', to: 'server' },
     ]);
     expect(textOf(result)).toContain(
@@ -454,7 +454,10 @@ describe('Liveness, deadlocks and traps with resends', () => {
     const server = createMachine({ on: { request: { actions: sending('refuse', 'client') } } });
     const protocol = protocolOf({ client, server }, { properties: () => ({ done }) });
     const result = checked(protocol);
-    expect([result.verdict, piledUpIn(result.properties[0]!.trace!)]).toEqual(['violated', []]);
+    expect([result.verdict, copiesAddedPerRound(result.properties[0]!.trace!)]).toEqual([
+      'violated',
+      [],
+    ]);
     expectReplayed(protocol, result);
   });
 

@@ -9,11 +9,11 @@ import {
 import { describe, expect, it } from 'vitest';
 import { only } from '../../../src/check/schedule/line-up.fixture.ts';
 import { runSchedule } from '../../../src/check/schedule/schedule.ts';
-import { isCoverable } from '../../../src/engine/system/pile-up.ts';
+import { isCoverable } from '../../../src/engine/system/unbounded-messages.ts';
 import { CheckRun } from '../../../src/check/check-run.ts';
 import { runCheck } from '../../../src/check/plan.ts';
-import { partKey } from '../../../src/searches/coverage.ts';
-import { coveringCoverage } from '../../../src/searches/covering/coverage.ts';
+import { partKey } from '../../../src/searches/exercised-parts.ts';
+import { coveringCoverage } from '../../../src/searches/covering/measure-coverage.ts';
 import { CoveringRun, type CoveringOptions } from '../../../src/searches/covering/covering-run.ts';
 import { stateRecord } from '../../../src/engine/system/state-record.ts';
 import type { System } from '../../../src/engine/system/system.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { offerKinds } from '../../../src/searches/walks/strategies.ts';
+import { offerKinds } from '../../../src/searches/walks/live-strategies.ts';
 import { Reference } from '../../../src/engine/reference/reference.ts';
 import { labelOf, type Action } from '../../../src/engine/system/action.ts';
 import type { StateRecord } from '../../../src/engine/system/state-record.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { assign, createMachine, enqueueActions, type AnyEventObject } from 'xstate';
 import { checkSync } from '../../../src/check/check.ts';
-import { walkSync } from '../../../src/check/walk.ts';
+import { walkSync } from '../../../src/check/run-walks.ts';
 import { LiveWalk } from '../../../src/testing/programs/live-walk.ts';
 import { linearizable } from '../../../src/protocol/linearizable.ts';
 import { modelForRuns } from '../../../src/protocol/model.ts';

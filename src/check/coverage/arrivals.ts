@@ -6,14 +6,16 @@ import type { Arrival } from './obsolete-condition.ts';
 import { partsIn } from '../../engine/audit/found-values.ts';
 
 /**
- * Finds out where the messages in flight to a process have an effect, and where they have none, then or later.
+ * Finds, for each message in flight to a process, the local states of that process in which delivering the message has
+ * an effect, either at once or later.
  *
- * A message that is in flight can stay there, so it is followed through all later states of its receiver that the search
- * has found.
+ * A message that is in flight can stay there, so it is followed through all later states of its receiver that the
+ * search has found.
  *
  * @returns The arrivals by type of message.
  *
- * Cost: one pass over the moves of the process, and one local step for each arrival. The search has computed most of them.
+ * Cost: one pass over the moves of the process, and one local step for each arrival. The search has computed most of
+ * them.
  */
 export function arrivalsAt(system: System, slot: number): ReadonlyMap<string, readonly Arrival[]> {
   const { stateSlots } = system;
@@ -53,7 +55,10 @@ interface OpenArrival extends Arrival {
   readonly later: OpenArrival[];
 }
 
-/** A message also matters where it can wait until it has an effect. */
+/**
+ * Sets `matters` on every arrival from which the message can stay in flight until the receiver is in a state where it
+ * has an effect.
+ */
 function markEarlier(arrivals: readonly OpenArrival[]): void {
   const earlier = new Map<OpenArrival, OpenArrival[]>();
   for (const arrival of arrivals) {
@@ -70,8 +75,8 @@ function markEarlier(arrivals: readonly OpenArrival[]): void {
 }
 
 /**
- * Maps each local state to one with the same state of the chart, if possible one in which all messages can arrive. So changes
- * from outside, such as ticks and partitions, needn't be followed.
+ * Maps each local state of a process to a representative with the same chart state, preferably one that is neither
+ * paused nor partitioned. The caller then needn't follow changes from outside, such as ticks and partitions.
  */
 function representatives(stateSlots: StateSlots, slot: number): ReadonlyMap<number, number> {
   const process = stateSlots.processes[slot]!;
@@ -86,7 +91,7 @@ function representatives(stateSlots: StateSlots, slot: number): ReadonlyMap<numb
   return new Map(locals.map((local) => [local, chosen.get(keyOf(local))!]));
 }
 
-/** For each local state, those that its known moves lead to. */
+/** For each local state of a process, the other local states that the moves computed so far lead to. */
 function changesOf(
   { stateSlots, moves }: System,
   slot: number,
@@ -106,7 +111,9 @@ function changesOf(
   return later;
 }
 
-/** For each message, the local states with which the search has found it in the inbox. */
+/**
+ * For each message to a process, the local states that the process had while the search saw that message in its inbox.
+ */
 function inFlightAt(
   stateSlots: StateSlots,
   slot: number,

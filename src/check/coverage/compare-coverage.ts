@@ -7,7 +7,7 @@ import {
   type CoverageRecord,
   type CoverageSource,
 } from '../../traces/logs/coverage-record.ts';
-import { specCoverage } from '../../searches/coverage.ts';
+import { specCoverage } from '../../searches/exercised-parts.ts';
 import { searchedRun } from '../../traces/simulation/state-graph.ts';
 
 /** A state or transition of a protocol, and where it was visited. */
@@ -22,7 +22,9 @@ export interface LocalStateCounts extends Readonly<
   Record<'checked' | CoverageSource, number | null>
 > {
   readonly role: string;
-  /** How many were visited somewhere, but not by the check. Null if this isn't known. */
+  /**
+   * The number of local states that tests, runs or production visited, but the check didn't. Null if this isn't known.
+   */
   readonly unchecked: number | null;
 }
 
@@ -31,7 +33,10 @@ export interface CoverageOverview {
   readonly model: Model;
   /** Whether the check has explored every reachable state that the protocol's constraint allows. */
   readonly complete: boolean;
-  /** Those that the check reaches and nothing else has visited come first, transitions before states. */
+  /**
+   * One row for each state and transition. The rows that only the check has reached come first, transitions before
+   * states.
+   */
   readonly rows: readonly CoverageRow[];
   readonly localStates: readonly LocalStateCounts[];
   /** The visited states and transitions that the charts don't have, because they have changed since. */
@@ -97,10 +102,12 @@ function visitedBy(
   );
 }
 
-/** Rows with a lower rank come first. */
+/**
+ * The sort key of a row: the fewer sources have visited the part, the earlier it comes, and transitions precede states.
+ */
 function rankOf({ kind, checked, ...visited }: CoverageRow): number {
   const count = coverageSources.filter((source) => visited[source]).length;
-  // What not even the check reaches can't be visited.
+  // A part that even the check doesn't reach can't be visited, so it comes last.
   const place = count === 0 && !checked ? coverageSources.length + 1 : count;
   return 2 * place + (kind === 'transition' ? 0 : 1);
 }

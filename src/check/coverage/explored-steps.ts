@@ -11,14 +11,12 @@ import type { Action } from '../../engine/system/action.ts';
 import type { ProcessTable } from '../../engine/system/process-table.ts';
 import { System } from '../../engine/system/system.ts';
 import type { SearchRun } from '../../engine/verdict/search-run.ts';
-import { CoverageLog, declareParts, partKey, partMarks } from '../../searches/coverage.ts';
+import { CoverageLog, declareParts, partKey, partMarks } from '../../searches/exercised-parts.ts';
 import { searchedRun } from '../../traces/simulation/state-graph.ts';
 import { retraceActions, type Trace } from '../../engine/verdict/trace.ts';
 import { withProbedHorizon } from '../../engine/system/time/clock-probe.ts';
 
-/**
- * How often each part of the charts was exercised, and which messages were sent between which roles.
- */
+/** How often each part of the charts was exercised, and which messages were sent between which roles. */
 export interface ExploredSteps {
   readonly model: Model;
   /** Whether every reachable state was explored. */
@@ -32,25 +30,37 @@ export interface ExploredSteps {
   readonly parts: readonly PartCount[];
   /** The messages sent, by type, sender and receiver, in the order of the search. */
   readonly messages: readonly MessageCount[];
-  /** The distinct contents of these messages, by type. See {@link messageFields}. */
+  /** The distinct contents of the messages that were sent, by message type. See {@link messageFields}. */
   readonly contents: Readonly<Record<string, readonly MessageContent[]>>;
-  /** The distinct steps of the roles without their data, in the order of the search. The caches of older pages lack them. */
+  /**
+   * The distinct steps of the roles without their data, in the order of the search. The caches of older pages lack
+   * them.
+   */
   readonly roleSteps?: readonly RoleStep[];
 }
 
-/** A whole step of a process, from a state in which it rests to the next one. */
+/** One complete step of a role's chart, from one stable state to the next, without the data of the process. */
 export interface RoleStep {
   readonly role: string;
-  /** What causes it. A receipt is the delivery of a message. */
+  /**
+   * What causes the step. `receipt` is the delivery of a message, and `local` is a stimulus, a timeout or an actor's
+   * answer.
+   */
   readonly cause: 'start' | 'restart' | 'receipt' | 'local';
-  /** The type of the message or stimulus, the answer of an actor, a timer such as `voteTimeout` or `after ttl`, `start` or `restart`. */
+  /**
+   * The name of the cause: the type of the message or stimulus, the answer of an actor, a timer such as `voteTimeout`
+   * or `after ttl`, `start` or `restart`.
+   */
   readonly trigger: string;
-  /** The paths of the active states before and after it, separated by commas. For a start, both are the same. */
+  /**
+   * `from` and `to` are the paths of the active states before and after the step, separated by commas. For a start,
+   * they are equal.
+   */
   readonly from: string;
   readonly to: string;
-  /** The types of the messages that it sends. Observations aren't messages. */
+  /** The types of the messages that the step sends. Observations aren't messages. */
   readonly sent: readonly string[];
-  /** The transitions that it takes, in order, by their positions such as `prepared.on.commit[1]`. */
+  /** The transitions that the step takes, in order, by their positions such as `prepared.on.commit[1]`. */
   readonly transitions: readonly string[];
 }
 
@@ -105,7 +115,7 @@ export function exploredStepsOf(run: SearchRun): ExploredSteps {
   };
 }
 
-/** The distance of a state is one more than that of its parent. */
+/** Counts the stored states at each distance from an initial state. */
 function layersOf({ search: { store } }: SearchRun): readonly number[] {
   const depths = new Int32Array(store.count);
   const layers: number[] = [];
@@ -124,10 +134,11 @@ export interface PartCount {
   readonly kind: 'state' | 'transition';
   /** The path of a state, or the position of a transition such as `prepared.on.commit[1]`. */
   readonly name: string;
-  /** How often it was entered or taken. */
+  /** How often the state was entered, or the transition was taken. */
   readonly count: number;
   /**
-   * The size that this count belongs to, if results of several sizes are merged and it isn't the first one.
+   * The name of the protocol size that the count comes from. Only set by `mergedSteps`, if that size isn't the first
+   * one.
    */
   readonly size?: string | undefined;
 }
@@ -138,12 +149,13 @@ export interface MessageCount {
   /** The roles of the sender and the receiver. */
   readonly from: string;
   readonly to: string;
-  /** The states whose actions send it. */
+  /** The states of the sender's chart whose actions send the message, with how often each did. */
   readonly sentIn: readonly StateCount[];
-  /** The states in which the receiver was, including those that ignore the message. */
+  /** The states in which the receiver got the message, including those that ignore it, with how often each did. */
   readonly receivedIn: readonly StateCount[];
   /**
-   * The size that this count belongs to, if results of several sizes are merged and it isn't the first one.
+   * The name of the protocol size that the counts come from. Only set by `mergedSteps`, if that size isn't the first
+   * one.
    */
   readonly size?: string | undefined;
 }
@@ -151,7 +163,7 @@ export interface MessageCount {
 /** The fields of a message without its type, sender and receiver. */
 export type MessageContent = Readonly<Record<string, unknown>>;
 
-/** How often something happened in a state of a chart. */
+/** How often a message was sent or received in one state of a chart. */
 export interface StateCount {
   readonly state: string;
   readonly count: number;
@@ -173,13 +185,15 @@ interface Flow {
   readonly receivedIn: Map<string, number>;
 }
 
-/** Counts the effects of steps. */
+/**
+ * Counts how often the steps of a search exercise each state and transition, and send or receive each type of message.
+ */
 class StepCounts {
   readonly #system: System;
   readonly #roles: ReadonlyMap<string, string>;
-  /** By action, and by the local state of the acting process. */
+  /** The summary of each local step, by the id of its action and then by the local state of the acting process. */
   readonly #summaries = new Map<number, Map<number, StepSummary>>();
-  /** In the order of the search. */
+  /** The summaries of all distinct local steps, in the order in which the search met them. */
   readonly #steps: StepSummary[] = [];
   /** The contents of messages, by type. */
   readonly #contents = new Map<string, Map<string, MessageContent>>();
@@ -217,7 +231,7 @@ class StepCounts {
     }).count += 1;
   }
 
-  /** All parts of the charts. */
+  /** Every state and transition of the charts, with how often the counted steps exercised it. */
   parts(): readonly PartCount[] {
     const counts = new Map<string, number>();
     for (const { parts, count } of this.#steps) parts.forEach((part) => add(counts, part, count));
@@ -229,7 +243,7 @@ class StepCounts {
     });
   }
 
-  /** All messages sent. */
+  /** The messages that the counted steps sent, grouped by type and by the roles of sender and receiver. */
   messages(): readonly MessageCount[] {
     const flows = new Map<string, Flow>();
     const flowOf = (key: string) =>
@@ -251,12 +265,11 @@ class StepCounts {
     );
   }
 
-  /** The distinct steps of the roles. */
   roleSteps(): readonly RoleStep[] {
     return [...this.#roleSteps.values()];
   }
 
-  /** Adds a step that has not occurred yet. */
+  /** Creates and records the summary of a local step that occurs for the first time. Its count starts at 0. */
   #summaryOf(
     { declaration }: ProcessTable,
     step: LocalStep,
@@ -280,7 +293,10 @@ class StepCounts {
     return summary;
   }
 
-  /** @param before - The state before the step, which sends what no other state sends. */
+  /**
+   * Lists the messages that a step sends, each with the state whose action sends it. A message that names no such state
+   * is attributed to `before`, the state before the step.
+   */
   #sentIn(role: string, { emissions }: LocalStep, before: string): StepSummary['sent'] {
     return emissions.flatMap(({ event, state = before }) => {
       if (!('to' in event)) return [];
@@ -300,7 +316,10 @@ class StepCounts {
   }
 }
 
-/** Undefined for a crash that cuts a step short: the whole step is an action of its own. */
+/**
+ * What has caused a step. Undefined for other actions, such as a crash that cuts a step short: the complete step is
+ * counted through its own action.
+ */
 function causeOf(action: Action | undefined): Pick<RoleStep, 'cause' | 'trigger'> | undefined {
   if (action === undefined) return { cause: 'start', trigger: 'start' };
   if (action.kind === 'restart') return { cause: 'restart', trigger: 'restart' };
@@ -309,7 +328,7 @@ function causeOf(action: Action | undefined): Pick<RoleStep, 'cause' | 'trigger'
   if (action.kind === 'answer')
     return { cause: 'local', trigger: `${action.actor} ${action.outcome}` };
   if (action.kind !== 'timeout') return undefined;
-  // A timer is called like its delay, and perhaps also like its state.
+  // A timer's name starts with its delay, and may go on with its state. Keep only the delay.
   const name = /^\w[\w.]*/.exec(action.timer)?.[0] ?? 'timeout';
   return { cause: 'local', trigger: /timeout$/i.test(name) ? name : `after ${name}` };
 }
@@ -331,7 +350,7 @@ function add(counts: Map<string, number>, key: string, count: number): void {
   counts.set(key, (counts.get(key) ?? 0) + count);
 }
 
-/** The states, sorted by how often it happened. */
+/** Turns counts by state into a list, the highest count first. */
 function counted(counts: ReadonlyMap<string, number>): readonly StateCount[] {
   return [...counts]
     .map(([state, count]) => ({ state, count }))
@@ -368,7 +387,7 @@ export function mergedSteps(all: readonly ExploredSteps[]): ExploredSteps | unde
 }
 
 interface Choice<Item> {
-  /** Equal for items that two sizes have in common. */
+  /** A key that is equal for the same part or message in the results of different sizes of a protocol. */
   readonly keyOf: (item: Item) => readonly string[];
   readonly happens: (item: Item) => boolean;
 }

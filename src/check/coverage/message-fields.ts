@@ -94,7 +94,7 @@ function recordText(
   return texts.length === 0 ? '{}' : `{ ${texts.join('; ')} }`;
 }
 
-/** A field of records, with its observed values. */
+/** A field that occurs in a set of objects, with a description of its observed values, such as `1 | 2 | 3`. */
 export interface SeenField {
   readonly name: string;
   /** Whether some records lack the field. */

@@ -6,25 +6,34 @@ import { fieldCode, quotedCode } from '../../engine/audit/found-values.ts';
 /** A message that can be in flight while its receiver is in some state. */
 export interface Arrival {
   readonly event: EventData;
-  /** The state of the receiver. Undefined while it is down. */
+  /** The state of the receiver's chart when the message arrives. Undefined while the receiver is down. */
   readonly snapshot: Snapshot | undefined;
-  /** The state after the delivery, if that has an effect. */
+  /** The state of the receiver's chart after the delivery. Undefined if the delivery has no effect. */
   readonly after: Snapshot | undefined;
-  /** Whether the search has found the two together. Otherwise it follows from an earlier arrival, or is only possible. */
+  /**
+   * Whether the search has seen this message in flight while the receiver was in this state. If not, the pair was
+   * derived from an earlier arrival, or is merely possible.
+   */
   readonly isSeen: boolean;
   /** Whether the message has an effect in this state, or in a later one that the search has found. */
   readonly matters: boolean;
-  /** The same message in the next states of the receiver. Complete only if it doesn't matter, and the search has led to it. */
+  /**
+   * The arrivals of the same message in the receiver's next states. Only filled if the message has no effect in this
+   * state, and the arrival comes from a search.
+   */
   readonly later: readonly Arrival[];
 }
 
 type Snapshot = LocalState['snapshot'];
 type Data = Readonly<Record<string, unknown>>;
 
-/** An arrival at a process that is up. */
+/** The arrival of a message at a process that hasn't crashed, so that its chart has a state. */
 export type ArrivalWhileUp = Arrival & { readonly snapshot: Snapshot };
 
-/** A test for the role option `obsolete`. */
+/**
+ * A suggested condition for the role option `obsolete`, under which a message can be dropped because it will never have
+ * an effect.
+ */
 export interface ObsoleteCondition {
   /** The test as code, in terms of `context`, `message` and `state`. */
   readonly code: string;
@@ -32,18 +41,21 @@ export interface ObsoleteCondition {
   readonly readsState?: boolean;
 }
 
-/** The most conditions for one type of message. */
+/** At most this many alternative conditions are suggested for one type of message. */
 const conditionsMax = 3;
-/** A further condition must cover this share of the arrivals without an effect. */
+/**
+ * A condition is only suggested if it covers more than this share of the arrivals without an effect, beyond those
+ * already covered.
+ */
 const gainMin = 0.03;
-/** The gain of a condition is estimated from this many arrivals. */
+/** To estimate how many arrivals a condition covers, it is tested on a sample of at most this size. */
 const gainSamples = 1000;
 
 /**
- * Finds conditions under which the messages of one type never matter. It tries comparisons of their fields with the context,
- * tests of the context and the state, and pairs of both. Then it chooses those that cover most.
+ * Finds conditions under which the messages of one type never matter. It tries comparisons of their fields with the
+ * context, tests of the context and the state, and pairs of both. Then it chooses those that cover most.
  *
- * A condition must also stay true, alone or with those before it.
+ * Once a condition is true, it or an earlier condition must stay true in all later states of the receiver.
  *
  * @param isRelated - Whether it makes sense to compare a field of a message with a key of the context.
  * @returns Alternatives, the most useful first.
@@ -85,8 +97,9 @@ export function obsoleteConditions(
 type Relation = (field: string, key: string) => boolean;
 
 /**
- * Relates a field of messages with a key of the context if the key is named after it, or if some type of message sets the
- * key, or the length of its list, to nothing but that field. Other small numbers are often in order by coincidence.
+ * Decides which fields of messages are worth comparing with which keys of the receiver's context. A pair qualifies if
+ * the key's name ends with the field's name, or if some type of message only ever changes the key, or the length of its
+ * list, to the field's value. Other small numbers are often ordered by coincidence.
  *
  * @param byType - The arrivals of each type of message.
  */
@@ -109,18 +122,21 @@ export function relationIn(byType: Iterable<readonly ArrivalWhileUp[]>): Relatio
     key.toLowerCase().endsWith(field.toLowerCase()) || related.has(JSON.stringify([field, key]));
 }
 
-/** A number, or the length of a list. Undefined for other values. */
+/** The value itself for a number, the length for an array, and otherwise undefined. */
 function sizeOf(value: unknown): number | undefined {
   if (Array.isArray(value)) return value.length;
   return typeof value === 'number' ? value : undefined;
 }
 
-/** Whether the receiver is up. */
+/** Whether a message arrives while its receiver is up, which means not crashed. */
 export function isWhileUp(arrival: Arrival): arrival is ArrivalWhileUp {
   return arrival.snapshot !== undefined;
 }
 
-/** The next arrivals, and after a crash those after the restart. */
+/**
+ * The arrivals of the same message in the receiver's next states. A crashed state is replaced by the states after the
+ * restart.
+ */
 function nextWhileUp({ later }: Arrival): readonly ArrivalWhileUp[] {
   return later.flatMap((next) => (isWhileUp(next) ? next : next.later.filter(isWhileUp)));
 }
@@ -161,7 +177,7 @@ function candidatesFor(
   return [...compared(true), ...tests, ...pairs];
 }
 
-/** A key of the context, with its value in each state. */
+/** A key of the receiver's context, with the value that it has in each of the receiver's states. */
 interface Column {
   readonly key: string;
   readonly values: readonly unknown[];
@@ -188,7 +204,7 @@ function comparison(
   return [{ code: `${fieldCode('message', field)} ${isStrict ? '<' : '<='} ${right}`, holds }];
 }
 
-/** The tests that fit the type of a value in the context. */
+/** Candidate conditions for `obsolete` on one context key, chosen by its type, such as `context.done` for a boolean. */
 function contextTests({ key, values }: Column): readonly ObsoleteCondition[] {
   const field = fieldCode('context', key);
   const test = (code: string, isTrue: (value: never, from: string) => boolean) => ({
@@ -212,7 +228,9 @@ function contextTests({ key, values }: Column): readonly ObsoleteCondition[] {
   return [];
 }
 
-/** Whether the chart is in a state, or is not. */
+/**
+ * The candidate conditions `state.matches(…)` and `!state.matches(…)`, for each state that is active in some snapshot.
+ */
 function stateTests(snapshots: readonly Snapshot[]): readonly ObsoleteCondition[] {
   const pathsOf = new Map(snapshots.map((one) => [one, statePaths(one.value)]));
   const paths = [...new Set([...pathsOf.values()].flat())].filter((path) => path !== '');

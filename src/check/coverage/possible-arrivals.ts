@@ -8,25 +8,34 @@ import { System } from '../../engine/system/system.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import type { ArrivalWhileUp } from './obsolete-condition.ts';
 
-/** The limits for one process, and the memory for all. Reaching them takes a few seconds. */
+/**
+ * `possibleArrivals` gives up on a process with more local states than `localsMax`, or more pairs of a state and a
+ * message than `pairsMax`, or if the whole system exceeds `bytesMax`. Reaching these limits takes a few seconds.
+ */
 const localsMax = 10_000;
 const pairsMax = 200_000;
 const bytesMax = 2 ** 25;
 
-/** What is known about one process so far. */
+/**
+ * The local states of one process that `possibleArrivals` has found so far, and the messages that have an effect in
+ * them.
+ */
 interface Receiver {
   readonly index: number;
   readonly live: LiveMessages;
-  /** For each local state, the number of messages that were tried in it, or -1 before its own moves. */
+  /**
+   * For each local state, how many messages of the message table were tried in it. -1 until the process's own moves
+   * were tried.
+   */
   readonly tried: Map<number, number>;
 }
 
 /**
- * Pairs each local state that a process may reach with each message that it may be sent. Every message that is ever sent may
- * arrive at any time and any number of times, so a longer search finds no other pairs.
+ * Pairs each local state that a process may reach with each message that it may be sent. Every message that is ever
+ * sent may arrive at any time and any number of times, so a longer search finds no other pairs.
  *
- * @returns The arrivals of each process, without `after` and `later`. A process with too many has no entry. The list is empty
- * if such a process sends messages, or if time passes in ticks.
+ * @returns The arrivals of each process, without `after` and `later`. A process with too many has no entry. The list is
+ * empty if such a process sends messages, or if time passes in ticks.
  *
  * Cost: one local step for each pair.
  * Source: Flanagan & Qadeer, "Thread-Modular Model Checking", 2003.
@@ -108,7 +117,10 @@ function arrivalsOf(
   });
 }
 
-/** A chart may fail on a message that can't really arrive in this state. If it can, the check ends with that error anyway. */
+/**
+ * Calls `find`, and returns no moves if the chart throws. A chart may fail on a message that can't really arrive in
+ * this state. If the message can arrive, the check reports that error anyway.
+ */
 function movesOrNone(find: () => readonly Move[]): readonly Move[] {
   try {
     return find();

@@ -8,7 +8,7 @@ import { labelOf, stimulusText, type Action } from '../../engine/system/action.t
 import type { System } from '../../engine/system/system.ts';
 import type { ExploredStates } from './explored-states.ts';
 import { hasStandIn } from './stand-in.ts';
-import type { SpecCoverage } from '../../searches/coverage.ts';
+import type { SpecCoverage } from '../../searches/exercised-parts.ts';
 import type { Growth } from '../../searches/growth.ts';
 import { successorsOf } from '../../engine/system/steps.ts';
 import { storedPath } from '../../engine/verdict/trace.ts';

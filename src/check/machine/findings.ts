@@ -23,7 +23,7 @@ import { ignoredConfig } from './ignored-config.ts';
 import { groupedBy } from '../../base/maps.ts';
 import { listed } from './transitions.ts';
 import type { SearchResult } from '../../engine/verdict/verdict.ts';
-import type { SpecCoverage } from '../../searches/coverage.ts';
+import type { SpecCoverage } from '../../searches/exercised-parts.ts';
 import type { MachineFinding, MachineFindings } from './finding.ts';
 import { causeOf, isReal, kindOf, thrownErrors } from './thrown-errors.ts';
 import { neverExercised } from './unreached.ts';

@@ -18,14 +18,14 @@ import { withinCopies } from '../../engine/verdict/search-result.ts';
 import { traceAlong, verifyTrace, type Trace } from '../../engine/verdict/trace.ts';
 import type { Model } from '../../protocol/model.ts';
 import { canonical } from '../../protocol/plain-data.ts';
-import { chartStateAt } from './budget.ts';
+import { chartStateAt } from './data-meter.ts';
 import { pathTo, searchGraph } from '../../engine/explore/graph-search.ts';
 import { constraintOf } from '../../engine/system/time/horizon.ts';
 
 /**
- * A shortest run in which a mutant differs from the original. Both take the same steps, and only the last one has another
- * result. If only one of them can take that step, the trace of the other is shorter. Without steps, the initial states
- * differ.
+ * A shortest run in which a mutant differs from the original. Both take the same steps, and only the last one has
+ * another result. If only one of them can take that step, the trace of the other is shorter. Without steps, the initial
+ * states differ.
  */
 export interface Difference {
   readonly original: Trace;
@@ -34,7 +34,7 @@ export interface Difference {
 
 /** A state of the original and one of the mutant that look the same, and the step that first led there. */
 interface StatePair {
-  /** The steps up to here that count toward a bound on runs. */
+  /** The number of steps on the path to this pair that count toward the bound on the length of runs. */
   readonly counted: number;
   readonly original: Int32Array;
   readonly mutant: Int32Array;
@@ -43,7 +43,9 @@ interface StatePair {
   readonly step?: JointStep;
 }
 
-/** A step of both systems, or of one while the other stays where it is. */
+/**
+ * The same step in the original and in the mutant. One side is undefined if only the other system can take the step.
+ */
 type JointStep = Readonly<Record<'original' | 'mutant', SideStep | undefined>>;
 
 interface SideStep {
@@ -51,17 +53,18 @@ interface SideStep {
   readonly slots: Int32Array;
 }
 
-/** What a comparison leaves out, as a constraint does. */
+/** The bounds within which a mutant is compared with the original. */
 export interface ComparedBounds {
-  /** The states with more copies of a message. */
+  /** States with more than this many copies of a message in flight are left out. */
   readonly copiesMax?: number | undefined;
-  /** Longer runs. */
+  /** Runs with more than `max` steps of the kinds in `counts` are left out. */
   readonly runs?: Pick<RunBound, 'counts' | 'max'> | undefined;
 }
 
 /**
  * Runs a mutant in lockstep with the original, breadth first, until their states differ: in a chart's state or context,
- * in the messages in flight, or in a monitor. A timer that only one of them runs counts once it fires and changes something.
+ * in the messages in flight, or in a monitor. A timer that only one of them runs counts once it fires and changes
+ * something.
  *
  * @param pairsMax - The maximum number of pairs of states to compare.
  * @returns `same` if no run within the constraint differs, `cut off` at the limit.
@@ -99,7 +102,8 @@ export function* firstDifference(
         counted: before.counted + Number(isCounted(step)),
       })),
     key: (pair) => `${slotKey(pair.original)} ${slotKey(pair.mutant)} ${pair.counted}`,
-    isGoal: (pair, isNew) => isNew && original.lookOf(pair.original) !== mutant.lookOf(pair.mutant),
+    isGoal: (pair, isNew) =>
+      isNew && original.observableKey(pair.original) !== mutant.observableKey(pair.mutant),
     isKept: (pair) =>
       pair.counted <= (runs?.max ?? 0) &&
       original.isInside(pair.original) &&
@@ -107,12 +111,13 @@ export function* firstDifference(
     isOverLimit: (count) => count > pairsMax,
   });
   if (goal === undefined) return isCutOff ? 'cut off' : 'same';
-  // A timer without an effect still decides when a clock can drift, which puts the two out of step.
+  // Even a timer without an effect decides when a clock can drift, so the two runs can diverge although both systems
+  // reach the same states. Compare the sets of reachable states instead.
   if (pathTo(goal).some(hasDriftedAlone)) {
-    const own = yield* reachableLooks(original, starts, pairsMax);
-    const other = yield* reachableLooks(mutant, mutantStarts, pairsMax);
+    const own = yield* reachableKeys(original, starts, pairsMax);
+    const other = yield* reachableKeys(mutant, mutantStarts, pairsMax);
     if (own === undefined || other === undefined) return 'cut off';
-    if (own.size === other.size && [...own].every((look) => other.has(look))) return 'same';
+    if (own.size === other.size && [...own].every((key) => other.has(key))) return 'same';
   }
   return differenceAt(goal, original.model, mutant.model);
 }
@@ -122,22 +127,24 @@ function hasDriftedAlone({ step }: StatePair): boolean {
   return action?.kind === 'tick' && action.drift !== undefined;
 }
 
-/** The action of a step that only one system takes. */
+/** The action of a step that only the original or only the mutant takes. Undefined if both take it. */
 function actionAlone({ original, mutant }: JointStep): Action | undefined {
   return original && mutant ? undefined : (original ?? mutant)?.action;
 }
 
-/** How the reachable states look. Undefined if there are more than `statesMax`. */
-function* reachableLooks(
+/**
+ * The `Side.observableKey` of every reachable state of one system. Undefined if it has more than `statesMax` states.
+ */
+function* reachableKeys(
   side: Side,
   starts: readonly Int32Array[],
   statesMax: number,
 ): Pausable<ReadonlySet<string> | undefined> {
-  const looks = new Set<string>();
+  const keys = new Set<string>();
   const { isCutOff } = yield* searchGraph({
     starts,
     successors: (slots) => {
-      looks.add(side.lookOf(slots));
+      keys.add(side.observableKey(slots));
       return side.isInside(slots)
         ? [...side.stepsFrom(slots).values()].map((step) => step.slots)
         : [];
@@ -145,10 +152,10 @@ function* reachableLooks(
     key: slotKey,
     isOverLimit: (count) => count > statesMax,
   });
-  return isCutOff ? undefined : looks;
+  return isCutOff ? undefined : keys;
 }
 
-/** Pairs each step of one system with the same step of the other, if it has one. */
+/** Lists the steps of the original and the mutant from a pair of states, and pairs up those that both can take. */
 function jointSteps(original: Side, mutant: Side, pair: StatePair): readonly JointStep[] {
   const own = original.stepsFrom(pair.original);
   const other = mutant.stepsFrom(pair.mutant);
@@ -158,7 +165,8 @@ function jointSteps(original: Side, mutant: Side, pair: StatePair): readonly Joi
       other.get(id) ??
       [...unpaired].find(
         ({ action, slots }) =>
-          isRenamed(step.action, action) && original.lookOf(step.slots) === mutant.lookOf(slots),
+          isRenamed(step.action, action) &&
+          original.observableKey(step.slots) === mutant.observableKey(slots),
       );
     if (twin !== undefined) unpaired.delete(twin);
     return { original: step, mutant: twin };
@@ -168,10 +176,11 @@ function jointSteps(original: Side, mutant: Side, pair: StatePair): readonly Joi
   const timeouts = all.filter((step) => actionAlone(step)?.kind === 'timeout');
   const idle = timeouts.filter(
     ({ original: one, mutant: other }) =>
-      (one ? original.lookOf(one.slots) : mutant.lookOf(other!.slots)) ===
-      original.lookOf(pair.original),
+      (one ? original.observableKey(one.slots) : mutant.observableKey(other!.slots)) ===
+      original.observableKey(pair.original),
   );
-  // A timer that is due comes before the next tick, and before timers that were due later. The other system waits for it.
+  // A timer that is due comes before the next tick, and before timers that were due later. The other system waits for
+  // it.
   const waits = (step: JointStep) =>
     timeouts.includes(step)
       ? idle.length > 0 && !idle.includes(step)
@@ -180,8 +189,9 @@ function jointSteps(original: Side, mutant: Side, pair: StatePair): readonly Joi
 }
 
 /**
- * Whether two actions may be the same under other names. A timer is named after its state only while another state has the
- * same delay, and a crash counts the effects of the step that it interrupts.
+ * Whether an action of the original and one of the mutant may be the same despite different names. A timer's name
+ * includes its state only if another state has the same delay, and a crash includes a count of the effects of the step
+ * that it interrupts.
  */
 function isRenamed(one: Action, other: Action): boolean {
   if (one.kind === 'crash' && other.kind === 'crash') return one.process === other.process;
@@ -191,16 +201,18 @@ function isRenamed(one: Action, other: Action): boolean {
   return isSameTimer && one.process === other.process;
 }
 
-/** One of the two systems. It numbers its actions and the parts of its states in the same way as the other. */
+/**
+ * The original or the mutant in a comparison. Both sides give equal numbers to equal actions and equal parts of states.
+ */
 export class Side {
   readonly model: Model;
   readonly #system: System;
   readonly #texts: Map<string, number>;
   readonly #sink = new Successors();
   readonly #actions: number[] = [];
-  /** For each slot, the number of the text of each value. */
-  readonly #looks: number[][] = [];
-  /** The same without messages. */
+  /** For each slot and each of its values, the number that both sides use for that chart state with its messages. */
+  readonly #observables: number[][] = [];
+  /** For each slot and each of its values, the number that both sides use for that chart state, ignoring messages. */
   readonly #charts: number[][] = [];
   readonly #constraint: ((words: Int32Array, offset: number) => boolean) | undefined;
 
@@ -218,33 +230,46 @@ export class Side {
     return this.#constraint?.(packedState(this.#system, slotsNow(this.#system, slots)), 0) ?? true;
   }
 
-  /** The steps that change a state, by the common number of their action. */
+  /** The steps that change a state, keyed by the number that both sides use for their action. */
   stepsFrom(slots: Int32Array): ReadonlyMap<number, SideStep> {
     const steps = successorsOf(this.#system, slotsNow(this.#system, slots), this.#sink);
     return new Map(
       steps
         .filter((step) => !sameSlots(step.slots, slots))
-        .map((step) => [(this.#actions[step.id] ??= this.#number(jsonKey(step.action))), step]),
+        .map((step) => {
+          const number = this.#actions[step.id] ?? this.#number(jsonKey(step.action));
+          this.#actions[step.id] = number;
+          return [number, step];
+        }),
     );
   }
 
-  /** A text that is the same for states of either system that look the same. */
-  lookOf(slots: Int32Array): string {
-    const looks = slots.map(
-      (value, slot) => ((this.#looks[slot] ??= [])[value] ??= this.#lookAt(slot, value)),
-    );
+  /**
+   * A key that is equal for states of the original and the mutant with the same chart states, contexts and messages in
+   * flight.
+   */
+  observableKey(slots: Int32Array): string {
+    const keys = slots.map((value, slot) => {
+      this.#observables[slot] ??= [];
+      const known = this.#observables[slot];
+      known[value] ??= this.#observableAt(slot, value);
+      return known[value];
+    });
     // Each system adds channels in the order in which it first uses them.
-    return looks.filter(Boolean).sort().join();
+    return keys.filter(Boolean).sort().join();
   }
 
-  /** The same for the processes and monitors alone. */
-  chartsOf(slots: Int32Array): string {
+  /** Like {@link observableKey}, but only for the states of processes and monitors, without the messages in flight. */
+  chartsKey(slots: Int32Array): string {
     const charts = slots.map((value, slot) => this.#chartAt(slot, value));
     return charts.filter(Boolean).join();
   }
 
-  /** 0 for an empty channel, and for the record of faults, which follows from the actions. */
-  #lookAt(slot: number, value: number): number {
+  /**
+   * The shared number of a slot's chart state and messages. 0 for an empty channel, and for the slot that counts
+   * faults, whose value follows from the actions.
+   */
+  #observableAt(slot: number, value: number): number {
     const { stateSlots } = this.#system;
     const { messageTable } = stateSlots;
     const messages = stateSlots
@@ -255,9 +280,10 @@ export class Side {
     return this.#number(`${chart} ${messages.sort().join()}`);
   }
 
-  /** 0 for a slot without a chart. */
+  /** The shared number of the chart state in a slot. 0 if the slot holds no process or monitor. */
   #chartAt(slot: number, value: number): number {
-    const known = (this.#charts[slot] ??= []);
+    this.#charts[slot] ??= [];
+    const known = this.#charts[slot];
     if (known[value] !== undefined) return known[value];
     const { stateSlots } = this.#system;
     const state = chartStateAt(stateSlots, slot, value);
@@ -269,7 +295,8 @@ export class Side {
     );
     const isUp = process?.alive ?? true;
     const data = [slot, isUp && [active, children], context, process?.paused];
-    return (known[value] = this.#number(canonical(data, 'a state', 'any')));
+    known[value] = this.#number(canonical(data, 'a state', 'any'));
+    return known[value];
   }
 
   #number(text: string): number {
@@ -287,7 +314,10 @@ function differenceAt(last: StatePair, original: Model, mutant: Model): Differen
   };
 }
 
-/** Takes those of the actions that are enabled, in a system that neither merges states nor drops obsolete messages. */
+/**
+ * Builds a trace from a list of actions, skipping those that aren't enabled. It uses a system that neither merges
+ * states nor drops obsolete messages.
+ */
 function traceOfActions(model: Model, initial: number, actions: readonly Action[]): Trace {
   const system = new System(model);
   const starts = initialStates(system);

@@ -1,4 +1,7 @@
-/** The judgment of a mutant as a job for another process. Charts and properties can't be sent, so both sides make them anew. */
+/**
+ * Lets a worker process check a mutant. Charts and properties are code and can't be sent, so the worker builds them
+ * itself.
+ */
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { modelOf, type Model, type ModelChoices } from '../../protocol/model.ts';
@@ -11,7 +14,7 @@ import {
   type MutantOutcome,
   type SearchLimits,
   type StatesFound,
-} from './original.ts';
+} from './judge-mutants.ts';
 
 /** What to find out about a mutant. The fields are the arguments of {@link Original.judge}. */
 export interface MutantQuestion {
@@ -20,7 +23,9 @@ export interface MutantQuestion {
   readonly survives?: MutantOutcome | undefined;
 }
 
-/** A question as plain data. Without a mutant, the task is only to check the original. */
+/**
+ * A `MutantQuestion` as plain data that can be sent to a worker. Without a mutant, the worker only checks the original.
+ */
 export interface MutantTask extends Omit<MutantQuestion, 'mutant'> {
   readonly size: string | undefined;
   readonly mutant?: {
@@ -47,7 +52,9 @@ export async function inSlices<Result>(
   return undefined;
 }
 
-/** The function with which a worker does its tasks. It keeps the original of the last size. */
+/**
+ * Creates the function with which a worker checks mutants. The function caches the checked original of the latest size.
+ */
 export function mutantJudge(
   protocol: Protocol,
   options: Omit<ModelChoices, 'mutation'> & SearchLimits,
@@ -79,14 +86,20 @@ export function mutantJudge(
   };
 }
 
-/** In place of its model, a sent trace has the data of that model, and which parts of the original it shares. */
+/**
+ * Replaces the model in a trace that a worker sends: the plain data of the model, and what the receiver needs to
+ * restore its code.
+ */
 interface SentModel {
   readonly data: Partial<Model>;
   readonly properties: readonly string[];
   readonly isMutated: boolean;
 }
 
-/** Undefined for an error, or for a model with other code than that of the original or the mutant. */
+/**
+ * Converts a mutant's outcome to plain data for the main process. Undefined if the outcome is an error, or has a trace
+ * whose model has code that the main process can't restore.
+ */
 function toSend(judged: Judged, original: Original, { role }: Mutant): Judged | undefined {
   const own = original.model;
   let isKnown = !('error' in judged.outcome);
@@ -108,7 +121,7 @@ function toSend(judged: Judged, original: Original, { role }: Mutant): Judged | 
   return isKnown ? sent : undefined;
 }
 
-/** Gives the traces that a worker has sent their models. */
+/** Restores the models, with their charts and properties, in the traces of an outcome that a worker has sent. */
 export function received(judged: Judged, { model: own }: Original, mutant: Mutant): Judged {
   return withModels(judged, (model) => {
     const { data, properties, isMutated } = model as unknown as SentModel;

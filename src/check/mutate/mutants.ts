@@ -9,7 +9,7 @@ import { expressionsOf } from '../../protocol/send.ts';
 
 /** A protocol with a change in one place. */
 export interface Mutant {
-  /** Identifies it, in one word: `participant:working.voting.on.chooseYes:without-logYes`. */
+  /** A unique name without spaces, such as `participant:working.voting.on.chooseYes:without-logYes`. */
   readonly name: string;
   readonly role: string;
   readonly kind: MutantKind;
@@ -19,7 +19,7 @@ export interface Mutant {
   readonly part: string | undefined;
   /** The change of the role's chart, as a mutation declares it. */
   readonly chart?: ChartPatch;
-  /** The durable keys that the role has left. */
+  /** For a mutant that forgets a durable key: the role's remaining durable keys. */
   readonly durable?: readonly string[];
 }
 
@@ -28,8 +28,8 @@ export type MutantKind =
   'guard true' | 'guard false' | 'action' | 'transition' | 'timer' | 'durable';
 
 /**
- * Lists the mutants of each role that has a process, in the order of its chart. Monitors are properties, and stay as they
- * are. So do the machines that a chart invokes or spawns.
+ * Lists the mutants of each role that has a process, in the order of its chart. Monitors are properties, and stay as
+ * they are. So do the machines that a chart invokes or spawns.
  *
  * A transition with a guard isn't left out, because that is the same as a guard that is always false.
  *
@@ -88,13 +88,15 @@ function numbered(texts: readonly string[], add: (text: string, count: number) =
   });
 }
 
-/** A place in the configuration of a state. */
+/**
+ * A location in the XState configuration of a state that a mutant can change, such as its `entry` or one transition.
+ */
 interface Place {
   readonly node: AnyStateNode;
-  /** The keys that lead to it from the state. */
+  /** The keys that lead from the state's configuration to this location, such as `['on', 'prepare', 0]`. */
   readonly keys: readonly (string | number)[];
   readonly part: string | undefined;
-  /** When it takes effect: `transition on prepare in waiting`, `on entering committed`. */
+  /** Says when the code at this location runs: `transition on prepare in waiting`, `on entering committed`. */
   readonly when: string;
 }
 
@@ -165,7 +167,7 @@ function changesOfList(list: TransitionList): readonly Change[] {
     const branch = isOnly ? place : { ...place, when: `${list.when} [${condition}]` };
     const own = withoutActions(branch, actions, 'actions');
     if (guard !== undefined) return [...withConstantGuard(place, condition), ...own];
-    // Without its only transition, a timer is as good as one that never fires.
+    // Removing a timer's only transition is the same as the mutant in which the timer never fires.
     if (isTimer && isOnly) return own;
     const says = `${branch.when} removed`;
     return [changeAt(isOnly ? list : place, { kind: 'transition', word: 'without', says }), ...own];
@@ -190,7 +192,10 @@ function withConstantGuard(place: Place, guard: string): readonly Change[] {
   });
 }
 
-/** @param key - The key of the actions inside the place, if they aren't the place itself. */
+/**
+ * One mutant for each action in `written`, which removes that action. `key` names the field of `place` that holds the
+ * actions, unless `place` is the list of actions itself.
+ */
 function withoutActions(place: Place, written: unknown, key?: string): readonly Change[] {
   return listOf(written).map((action, index) => {
     const name = nameOf(action) ?? `action${index + 1}`;
@@ -213,7 +218,10 @@ function actionText(action: unknown): string {
   return isRecord(written) && typeof written.type === 'string' ? `send ${written.type}` : 'send';
 }
 
-/** The change that merges a value into a place or, without a value, removes it. `word` is the end of its name. */
+/**
+ * The mutant that merges `value` into a location of the chart, or removes that location if there is no value. `word`
+ * ends the mutant's name.
+ */
 function changeAt(
   place: Place,
   { kind, word, says }: Pick<Change, 'kind' | 'says'> & { readonly word: string },
@@ -229,7 +237,10 @@ function changeAt(
   return { name: `${[...path, ...keys].join('.')}:${word}`, kind, says, part, chart };
 }
 
-/** The named guards that `and`, `or` or `not` combine. Each is changed where it is defined, because a patch can't reach inside. */
+/**
+ * The named guards that `and`, `or` or `not` combine. Each is changed where it is defined, because a patch can't reach
+ * inside.
+ */
 function changesOfOperands(chart: AnyStateMachine): readonly Change[] {
   const names = new Set<string>();
   const visit = (guard: unknown, isOperand: boolean): void => {

@@ -16,7 +16,7 @@ import { isRecord } from '../../protocol/records.ts';
 import { withPauses } from '../given-options.ts';
 import { inSlices, received, type MutantQuestion, type MutantTask } from './mutant-jobs.ts';
 import { mutantsOf, type Mutant } from './mutants.ts';
-import { Original, type Judged, type MutantOutcome, type SearchLimits } from './original.ts';
+import { Original, type Judged, type MutantOutcome, type SearchLimits } from './judge-mutants.ts';
 import { withProbedHorizon } from '../../engine/system/time/clock-probe.ts';
 
 /**
@@ -57,8 +57,8 @@ export interface MutateOptions
   /** The names of the mutants to check. By default, all. */
   readonly mutants?: readonly string[] | undefined;
   /**
-   * The sizes at which survivors are tried again, in order. By default none or, with `isOutOfTime`, those that are declared
-   * after the first size.
+   * The sizes at which survivors are tried again, in order. By default none or, with `isOutOfTime`, those that are
+   * declared after the first size.
    */
   readonly retrySizes?: readonly string[] | undefined;
   /** Called regularly from the first retry on. If it returns true, the retries end. */
@@ -85,10 +85,13 @@ const optionKeys: Keys<MutateOptions> = {
 
 /** The progress of {@link mutate}. */
 export interface MutateProgress {
-  /** What is being checked: the protocol itself, its mutants, or whether the properties without a catch have one later. */
+  /**
+   * What is being checked: the protocol itself, its mutants, or whether a property that has caught no mutant would
+   * catch one if the search went on after the first violation.
+   */
   readonly task: 'original' | 'mutants' | 'properties';
   readonly size: string | undefined;
-  /** How many mutants the task has checked, of how many. */
+  /** How many mutants the current task has checked so far, out of `total`. */
   readonly done: number;
   readonly total: number;
   /** The number of mutants caught so far. */
@@ -99,14 +102,19 @@ export interface MutateProgress {
 
 /** The result of {@link mutate}. */
 export interface MutateResult {
-  /** The model of the first size. */
+  /** The unchanged model at the first size that was checked. */
   readonly model: Model;
-  /** Its check. Undefined if that was interrupted. No mutant is checked unless it is explored. */
+  /**
+   * The check of the unchanged model. Undefined if it was interrupted. Mutants are only checked if this check is
+   * complete.
+   */
   readonly original: (SearchResult & { readonly verdict: Verdict }) | undefined;
   readonly mutants: readonly MutantResult[];
   /** The properties that hold in the original. The others can't catch a mutant. */
   readonly properties: readonly PropertyCatches[];
-  /** The sizes for retries. Empty if there was nothing to retry. */
+  /**
+   * One entry for each further size at which surviving mutants were checked again. Empty if there was nothing to retry.
+   */
   readonly retries: readonly Retry[];
   /** The number of local steps that searches took over from earlier ones. */
   readonly stepsReused: number;
@@ -120,33 +128,38 @@ export interface MutateResult {
 /** A mutant with its outcome. */
 export interface MutantResult extends Mutant {
   readonly outcome: MutantOutcome;
-  /** The original at the size that showed the outcome. */
+  /** The unchanged model, at the size at which the mutant had this outcome. */
   readonly model: Model;
-  /** The number of distinct states that its search found there. 0 if it needed none, or ended with an error. */
+  /**
+   * The number of distinct states that the mutant's search found. 0 if no search was needed, or it ended with an error.
+   */
   readonly states: number;
-  /** The later sizes that it has survived, too. */
+  /** The further sizes at which the mutant was checked again, and also survived. */
   readonly survived: readonly string[];
-  /** Why the protocol allows it to survive, if its `survivors` say so. */
+  /** The reason why the mutant may survive, if the protocol lists it in `survivors`. */
   readonly allowed: string | undefined;
 }
 
-/** What a property has caught. */
+/** How many mutants one property has caught. */
 export interface PropertyCatches {
   readonly name: string;
-  /** The number of mutants that are known to violate it. More may do so after their first violation. */
+  /**
+   * The number of mutants that are known to violate the property. More may do so, because a search ends at its first
+   * violation.
+   */
   readonly caught: number;
-  /** If it has caught none: the number of mutants for which it stayed undecided. */
+  /** If the property has caught no mutant: the number of mutants for which it stayed undecided. Otherwise 0. */
   readonly undecided: number;
 }
 
-/** The retries at one size. */
+/** How far `mutate` got with checking the uncaught mutants again at one further size. */
 export interface Retry {
   readonly size: string;
-  /** The number of mutants that weren't caught before. */
+  /** The number of mutants that no earlier size had caught. */
   readonly waiting: number;
-  /** How many of them were checked to the end. */
+  /** How many of the `waiting` mutants were checked to the end at this size. */
   readonly tried: number;
-  /** Why the others weren't. */
+  /** Why some waiting mutants weren't checked to the end, such as `the time was up`. */
   readonly why: string | undefined;
 }
 
@@ -167,7 +180,7 @@ export function unexpectedIn({ original }: MutateResult): readonly PropertyResul
 interface Entry {
   result: MutantResult;
   readonly violated: Set<string>;
-  /** The properties that it may or may not violate at the first size. */
+  /** The properties that are still undecided for this mutant at the first size. */
   open: readonly string[];
 }
 
@@ -177,7 +190,7 @@ class MutateRun {
   readonly #options: MutateOptions;
   readonly #pool: JobPool<MutantTask> | undefined;
   readonly #declared: Model;
-  /** The same with a horizon, if it reads the clock. */
+  /** The declared model, with a horizon added if it reads the clock. */
   #model: Model;
   readonly #entries: readonly Entry[];
   readonly #retrySizes: readonly string[];
@@ -235,7 +248,7 @@ class MutateRun {
     let isFinished = true;
     for (const { entry, judgment } of this.#counting('mutants', started)) {
       const judged = await judgment();
-      // After a signal, a later mutant may already have its outcome.
+      // Go on after an interrupt, because a worker may already have the outcome of a later mutant.
       isFinished &&= judged !== undefined;
       if (judged === undefined) continue;
       note(entry, judged, entry.result, original.model);
@@ -245,8 +258,8 @@ class MutateRun {
   }
 
   /**
-   * Checks the caught mutants against the properties that have caught none. A search ends at its first violation, which can
-   * hide that another property would catch the mutant, too. Returns whether it got to the end.
+   * Checks the caught mutants against the properties that have caught none. A search ends at its first violation, which
+   * can hide that another property would catch the mutant, too. Returns whether it got to the end.
    */
   async #findFurtherCatches(original: Original): Promise<boolean> {
     const caught = this.#entries.filter(({ result }) => result.outcome.kind === 'caught');
@@ -308,7 +321,9 @@ class MutateRun {
     return true;
   }
 
-  /** Returns whether it got to the end. */
+  /**
+   * Checks the waiting mutants at one further size, and counts them in `retry`. Returns false if it was stopped early.
+   */
   async #retryAt(
     model: Model,
     waiting: readonly Entry[],
@@ -330,7 +345,8 @@ class MutateRun {
       }
       // The chart can depend on the parameters, so the same change may be at another position, or missing.
       const mutants = mutantsOf(model);
-      // Those that already differ are the most likely to violate a property, and need no comparison.
+      // Start with the mutants that are known to behave differently: they most likely violate a property, and need no
+      // comparison.
       const differs = ({ result }: Entry) => Number(result.outcome.kind === 'unnoticed');
       const ordered = waiting.toSorted((one, other) => differs(other) - differs(one));
       const started = ordered.map((entry) => {
@@ -368,7 +384,9 @@ class MutateRun {
     }
   }
 
-  /** Workers check the original, too, because its steps can't be sent. */
+  /**
+   * Checks the unchanged model. Each worker checks it too, because the computed steps can't be sent between processes.
+   */
   async #checkOriginal(model: Model, stop: Stop | undefined): Promise<Original | undefined> {
     if (stop?.aborted !== true) this.#pool?.prepare({ size: model.size });
     const here = () => inSlices(Original.check(model, this.#options), this.#slices(stop));
@@ -390,7 +408,7 @@ class MutateRun {
       stop,
     });
     return async () => {
-      // A mutant that needs no search has no slices, and one in a worker has none here.
+      // Report progress here, because a mutant that needs no search, or runs in a worker, never pauses in this process.
       await betweenSlices(0, this.#slices(stop));
       const judged = await judgment();
       this.#stepsReused += judged?.stepsReused ?? 0;
@@ -430,10 +448,10 @@ class MutateRun {
   }
 }
 
-/** Stands for any kind of survival where the kind doesn't matter. */
+/** The outcome to report for a surviving mutant if the caller doesn't need to know in which way it survives. */
 const passes: MutantOutcome = { kind: 'unchanged' };
 
-/** The outcomes that a later size can improve on, from the one that says least. */
+/** The outcomes of a mutant that a larger size may replace, from the least informative to the most. */
 const weakestFirst: readonly MutantOutcome['kind'][] = [
   'unexercised',
   'unchanged',
@@ -441,13 +459,16 @@ const weakestFirst: readonly MutantOutcome['kind'][] = [
   'cut off',
 ];
 
-/** A mutant that is known to differ from the original needs no comparison at a later size. */
+/**
+ * The question to ask about a mutant at a further size. If the mutant is known to differ from the original, or was cut
+ * off, its runs aren't compared again.
+ */
 function retryOf({ result: { outcome, allowed } }: Entry, mutant: Mutant): MutantQuestion {
   const isCompared = outcome.kind === 'unnoticed' || outcome.kind === 'cut off';
   return { mutant: { ...mutant, allowed }, survives: isCompared ? passes : undefined };
 }
 
-/** Keeps the outcome that says more: the earlier one, or that of a later size. */
+/** Records a mutant's outcome at a further size, if that outcome is more informative than the earlier one. */
 function noteRetry(entry: Entry, judged: Judged, mutant: Mutant, model: Model): void {
   const rank = weakestFirst.indexOf(judged.outcome.kind);
   if (rank < 0 || rank > weakestFirst.indexOf(entry.result.outcome.kind))

@@ -3,7 +3,7 @@ import type { Model } from '../../protocol/model.ts';
 import { isSameData } from '../../protocol/plain-data.ts';
 import { isRecord } from '../../protocol/records.ts';
 import type { MutantResult } from './mutate.ts';
-import type { Milestone } from './progress.ts';
+import type { Milestone } from './milestones.ts';
 
 /**
  * Writes a mutant as TypeScript for the `mutations` of its protocol. It needs no imports.
@@ -30,7 +30,7 @@ export function mutationEntry(mutant: MutantResult): string {
   return [`${codeOf(mutationName(mutant))}: {`, ...lines, '},'].join('\n');
 }
 
-/** The name of a mutant as a mutation. */
+/** A mutant's name as a key for `mutations`: only letters, digits, `_` and `-`. */
 export function mutationName({ name }: Pick<MutantResult, 'name'>): string {
   return name.replaceAll('*', 'any').replaceAll(/[^\w-]+/g, '-');
 }
@@ -61,7 +61,7 @@ export function milestoneText(milestone: Milestone): string {
   return `${key}${kind === 'value' ? '' : `.${kind}`} = ${JSON.stringify(value)}`;
 }
 
-/** What a model has chosen, as far as it differs from the protocol's defaults. */
+/** The parameters, network, faults and time of a model, each only if it differs from the protocol's defaults. */
 function choicesOf({ protocol, parameters, network, faults, time }: Model) {
   const changed = Object.entries(parameters).filter(
     ([name, value]) => value !== protocol.parameters[name]!.default,

@@ -2,7 +2,7 @@
  * The table of attempts: one row for each search, which says what the search can prove, when it is due, and how to
  * start it. To add a search, add a row. See `docs/how-it-works/12-choosing-searches.md`.
  */
-import { isCoverable } from '../../engine/system/pile-up.ts';
+import { isCoverable } from '../../engine/system/unbounded-messages.ts';
 import { needsAllMessages } from '../../engine/verdict/obsolete-reduction.ts';
 import type { Model } from '../../protocol/model.ts';
 import { isLiveness } from '../../protocol/property.ts';

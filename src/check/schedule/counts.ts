@@ -3,7 +3,7 @@
  * the search whose counts the outcome reports, and fills in the fields that describe single searches. Programs rely on
  * these fields, but no property's verdict does.
  */
-import { partKey } from '../../searches/coverage.ts';
+import { partKey } from '../../searches/exercised-parts.ts';
 import { growthOf, setsWithEqualItems, type Growth } from '../../searches/growth.ts';
 import { SpecError } from '../../engine/verdict/trace.ts';
 import type { AgingResult, PropertyResult, Verdict } from '../../engine/verdict/verdict.ts';

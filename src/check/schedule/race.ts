@@ -2,7 +2,7 @@
  * Estimates which search of a variant is ahead, so that it gets most of the work. The estimates use counts and never
  * the clock, so a busy computer makes the same choices.
  */
-import { isCoverable } from '../../engine/system/pile-up.ts';
+import { isCoverable } from '../../engine/system/unbounded-messages.ts';
 import { claims, longWork, type Account, type Variant } from './accounts.ts';
 
 /** The work of a trial: a new search leads for this long, to show how fast it is. */

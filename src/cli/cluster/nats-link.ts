@@ -9,7 +9,7 @@ import type {
 import type { Msg, NatsConnection, RequestError } from '@nats-io/transport-node';
 import { FaultlineError } from '../../base/errors.ts';
 import { natsFix } from '../../runtime/nats-fixes.ts';
-import type { Frame, Note, ShardLink } from '../../searches/cluster/shard-notes.ts';
+import type { Frame, Note, ShardLink } from '../../searches/cluster/shard-log.ts';
 
 /** A job that several processes work on, over the streams of a NATS server. */
 export interface Cluster {

@@ -4,7 +4,7 @@ import { counted, grouped, jsonText } from '../../report/text-layout.ts';
 import { walkJson, walkText } from '../../api/reports.ts';
 import type { JobPool } from '../../base/jobs.ts';
 import { walkInBatches } from '../../check/walk-batches.ts';
-import type { AsyncWalkOptions, WalkOptions } from '../../check/walk.ts';
+import type { AsyncWalkOptions, WalkOptions } from '../../check/run-walks.ts';
 import { betweenSlices } from '../../searches/slices.ts';
 import { wrapBeforeLibraries } from '../../testing/programs/globals.ts';
 import { modelForRuns, needsLiveRuns, type Model } from '../../protocol/model.ts';

@@ -3,7 +3,7 @@ import { getOrMake } from '../../base/maps.ts';
 import { withPauses } from '../../check/given-options.ts';
 import { mutantJudge } from '../../check/mutate/mutant-jobs.ts';
 import { summarizeWalks } from '../../check/walk-batches.ts';
-import type { WalkOptions } from '../../check/walk.ts';
+import type { WalkOptions } from '../../check/run-walks.ts';
 import { modelOf } from '../../protocol/model.ts';
 import { counted } from '../../report/text-layout.ts';
 import { wrapBeforeLibraries } from '../../testing/programs/globals.ts';

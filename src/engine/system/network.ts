@@ -193,15 +193,15 @@ const usualItemsMax = 64;
 
 /** Measures the lists of items that inboxes and channels have numbered. Where messages pile up, these take most of the time and memory. */
 export class ListSizes {
-  /** The items beyond the first few of each list. */
-  piledItems = 0;
+  /** The total number of items by which the lists exceed `usualItemsMax`. */
+  excessItems = 0;
   /** The faults that were computed for the items of queues. */
   queueFaults = 0;
   /** An estimate of the memory for each list, its text and its entry in a map. */
   bytes = 0;
 
   add({ length }: readonly number[]): void {
-    this.piledItems += Math.max(0, length - usualItemsMax);
+    this.excessItems += Math.max(0, length - usualItemsMax);
     this.bytes += 140 + 12 * length;
   }
 }

@@ -8,7 +8,7 @@ import type { Action } from '../system/action.ts';
 import { check, checkSync, CheckRun } from '../../check/check.ts';
 import { judgeCycle, type ProcessFairness } from './fairness.ts';
 import { verifyTrace, type SpecError, type Trace } from './trace.ts';
-import { walkSync } from '../../check/walk.ts';
+import { walkSync } from '../../check/run-walks.ts';
 import type { CheckResult } from '../../check/result.ts';
 
 const going = { kind: 'stimulus', event: 'go' } as const;

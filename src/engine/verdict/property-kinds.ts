@@ -25,7 +25,7 @@ import {
   type StatePredicate,
 } from '../../protocol/property.ts';
 import type { View } from '../../protocol/view.ts';
-import { piledUp } from '../system/pile-up.ts';
+import { messagesAddedByLoop } from '../system/unbounded-messages.ts';
 import { compileStatePredicate, compileStepPredicate } from '../system/predicate.ts';
 import type { System } from '../system/system.ts';
 import { goalSearchOf } from './always-reachable.ts';
@@ -294,7 +294,10 @@ export function reportedCycle(
 /** Whether a cycle returns to its first state, apart from messages that pile up unseen by a property that has judged it. */
 function canRepeat(system: System, name: string, { path, cycleStart }: SlotLasso): boolean {
   const cycle = path.slice(cycleStart);
-  return sameSlots(cycle[0]!, endOf(path)) || piledUp(system.stateSlots, cycle, name).length > 0;
+  return (
+    sameSlots(cycle[0]!, endOf(path)) ||
+    messagesAddedByLoop(system.stateSlots, cycle, name).length > 0
+  );
 }
 
 /**

@@ -7,7 +7,7 @@ import type { Property } from '../../protocol/property.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
 import { constraintOf, timeAfter } from '../system/time/horizon.ts';
 import type { MergedForms } from '../system/forms/merged-forms.ts';
-import { mostCopies } from '../system/pile-up.ts';
+import { mostCopies } from '../system/unbounded-messages.ts';
 import { compileStatePredicate } from '../system/predicate.ts';
 import type { Merging } from '../system/forms/merging.ts';
 import { System } from '../system/system.ts';

@@ -7,7 +7,7 @@ import { sameSlots, Successors } from '../explore/transition-system.ts';
 import { stretchMs, type Action } from '../system/action.ts';
 import { withAges } from '../system/time/ages.ts';
 import { idleTest } from '../system/environment-moves.ts';
-import { controlKey } from '../system/pile-up.ts';
+import { controlKey } from '../system/unbounded-messages.ts';
 import { stateRecord } from '../system/state-record.ts';
 import {
   initialStates,
@@ -131,18 +131,20 @@ export class TimelessRuns {
    * The behaviors that take a way, and then repeat a cycle forever. An empty cycle has two: the behavior stays where it is,
    * or time passes and nothing else happens.
    *
-   * @param mayPileUp - Whether a round may end with more messages in flight. The caller has to test such a cycle with `piledUp`.
+   * @param mayAddCopies - Whether a round may end with more messages in flight. The caller has to test such a cycle with `messagesAddedByLoop`.
    */
   lassos(
     stem: TimelessWay,
     cycle: readonly TimelessStep[],
-    mayPileUp = false,
+    mayAddCopies = false,
   ): readonly SlotLasso[] {
     const before = this.take(stem);
     if (before === undefined) return [];
     if (cycle.length > 0) {
       const closed = this.#repeated(before, cycle, (slots) => this.textOf(slots));
-      return closed.length > 0 || !mayPileUp ? closed : this.#pilingUp(before, cycle);
+      return closed.length > 0 || !mayAddCopies
+        ? closed
+        : this.#repeatedWithMoreCopies(before, cycle);
     }
     const offersIn = (slots: Int32Array) => {
       const keys = new Set(this.#enabled(slots).map((step) => this.#keyOf(step))).add(
@@ -205,8 +207,8 @@ export class TimelessRuns {
     return timelessKey(stateRecord(this.system, slots), this.system.stateSlots.model);
   }
 
-  /** Repeats a cycle that adds messages until the rest of the state recurs. None unless its first round only adds to a pile. */
-  #pilingUp(before: SlotPath, cycle: readonly TimelessStep[]): readonly SlotLasso[] {
+  /** Repeats a cycle that adds messages until the rest of the state recurs. None unless its first round only adds copies of messages that are already in flight. */
+  #repeatedWithMoreCopies(before: SlotPath, cycle: readonly TimelessStep[]): readonly SlotLasso[] {
     const { stateSlots } = this.system;
     const textOf = (slots: Int32Array) => {
       const record = stateRecord(this.system, slots);

@@ -4,7 +4,7 @@ import { strong, weak, type Fairness } from '../../protocol/property.ts';
 import { defineProtocol } from '../../protocol/protocol.ts';
 import { role } from '../../protocol/role.ts';
 import { checkSync } from '../../check/check.ts';
-import { walkSync } from '../../check/walk.ts';
+import { walkSync } from '../../check/run-walks.ts';
 
 /** Charts in which `rings` is reached only if the long timer, 5000, fires. */
 const charts = {

@@ -46,7 +46,8 @@ export class TracesWithObsolete {
       const lasso = (how: Repetition) => this.#lasso([name, property], trace, start, how);
       const closed = lasso({ delivers: false }) ?? lasso({ delivers: true });
       return (
-        closed ?? (this.#inboxes.hasCapped ? lasso({ delivers: true, mayPileUp: true }) : undefined)
+        closed ??
+        (this.#inboxes.hasCapped ? lasso({ delivers: true, mayAddCopies: true }) : undefined)
       );
     }
     if (!hasTrait(property, 'readsDeadlocks')) return this.along(trace);
@@ -60,7 +61,7 @@ export class TracesWithObsolete {
     [name, property]: readonly [string, Property],
     trace: Trace,
     start: number,
-    { delivers, mayPileUp = false }: Repetition,
+    { delivers, mayAddCopies = false }: Repetition,
   ): Trace | undefined {
     const path = new Path(this.#system, trace, delivers);
     path.take(trace.steps.slice(0, start));
@@ -69,7 +70,7 @@ export class TracesWithObsolete {
       path.beginRound();
       path.take(trace.steps.slice(start));
       const isClosed = sameSlots(path.states[cycleStart]!, path.states.at(-1)!);
-      if (!isClosed && !mayPileUp) continue;
+      if (!isClosed && !mayAddCopies) continue;
       const lasso = { path: path.states, actions: path.actions, cycleStart };
       const cycle = violatingCycle(this.#system, name, property, lasso);
       if (isClosed || cycle !== undefined) return cycle && { ...path.trace, cycle };
@@ -83,7 +84,7 @@ interface Repetition {
   /** Whether to deliver obsolete messages as soon as possible. */
   readonly delivers: boolean;
   /** Whether each round may leave more messages in flight. */
-  readonly mayPileUp?: boolean;
+  readonly mayAddCopies?: boolean;
 }
 
 /** A path of the protocol that follows a trace without obsolete messages. */

@@ -12,7 +12,7 @@ import { splitTimes, withoutTimes } from '../../protocol/stored-times.ts';
 import { commandText, queueIndex, serverTraits } from '../../protocol/server.ts';
 import { isTimerCalled, labelOf, type Action, type EventData } from '../system/action.ts';
 import { Reference } from '../reference/reference.ts';
-import { whyMessagesHinder } from '../system/pile-up.ts';
+import { whyMessagesHinder } from '../system/unbounded-messages.ts';
 import type { System } from '../system/system.ts';
 import {
   stateRecord,
@@ -420,7 +420,7 @@ function requireClosedCycle(trace: Trace): void {
   if (cycle === undefined) return;
   const first = stateAfter(trace, cycle.start);
   const last = stateAfter(trace, steps.length)!;
-  const messages = withoutEach(last.messages, piledUpIn(trace));
+  const messages = withoutEach(last.messages, copiesAddedPerRound(trace));
   const keyOf = cycle.shift ? outlineKey : model.clocks === undefined ? recordKey : timelessKey;
   if (first === undefined || keyOf(first, model) !== keyOf({ ...last, messages }, model))
     throw otherState('The cycle');
@@ -441,7 +441,7 @@ function stateAfter({ start, steps }: Trace, stepCount: number): StateRecord | u
 }
 
 /** The copies that each round of a trace's cycle adds to unordered messages which are in flight all along. */
-export function piledUpIn(trace: Trace): readonly Envelope[] {
+export function copiesAddedPerRound(trace: Trace): readonly Envelope[] {
   const { model, steps, cycle } = trace;
   const first = cycle && stateAfter(trace, cycle.start);
   if (first === undefined || whyMessagesHinder(model) !== undefined) return [];

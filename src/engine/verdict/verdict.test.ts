@@ -4,7 +4,7 @@ import type { Property, PropertyKind } from '../../protocol/property.ts';
 import { defineProtocol } from '../../protocol/protocol.ts';
 import { checkSync } from '../../check/check.ts';
 import { verdictOn, type Completeness, type PropertyResult, type Verdict } from './verdict.ts';
-import { walkSync } from '../../check/walk.ts';
+import { walkSync } from '../../check/run-walks.ts';
 import { verdictOnProperties } from '../../check/conclude.ts';
 import { modelOf } from '../../protocol/model.ts';
 

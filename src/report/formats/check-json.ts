@@ -7,9 +7,9 @@ import type { ExplainedLevels } from '../../check/fault-levels.ts';
 import { traceFileOf, type TraceFile } from '../../traces/files/trace-file.ts';
 import type { Explained, ExplainedCheck, ExplainedWalks } from '../../check/explain.ts';
 import type { Livelock, PropertyResult } from '../../engine/verdict/verdict.ts';
-import type { SpecCoverage } from '../../searches/coverage.ts';
+import type { SpecCoverage } from '../../searches/exercised-parts.ts';
 import { wordDoubts, type Doubted, type WordedDoubt } from '../text/doubts.ts';
-import type { WalkResult } from '../../check/walk.ts';
+import type { WalkResult } from '../../check/run-walks.ts';
 import type { FaultLevel } from '../../check/result.ts';
 
 /** One property in the JSON form of a check. */

@@ -8,7 +8,7 @@ import {
   milestoneText,
   mutationEntry,
 } from '../../check/mutate/mutation-entry.ts';
-import type { Milestone } from '../../check/mutate/progress.ts';
+import type { Milestone } from '../../check/mutate/milestones.ts';
 import { isSameData } from '../../protocol/plain-data.ts';
 import { mutantCounts, type MutantCounts } from '../formats/mutate-json.ts';
 import { stepList } from '../step-text.ts';

@@ -1,5 +1,5 @@
 import type { ExplainedCheck } from '../../check/explain.ts';
-import type { IdleMessages, StateProfile } from '../../check/coverage/profile.ts';
+import type { IdleMessages, StateProfile } from '../../check/coverage/state-profile.ts';
 import type { ValueCount } from '../../searches/value-counts.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';

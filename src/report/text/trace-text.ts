@@ -6,7 +6,12 @@ import { commandText, isConnection, serverTraits } from '../../protocol/server.t
 import { eventText } from '../../engine/system/action.ts';
 import type { StateRecord } from '../../engine/system/state-record.ts';
 import type { AbstractStep, AbstractTrace } from '../../engine/refinement.ts';
-import { piledUpIn, type Change, type Trace, type TraceCycle } from '../../engine/verdict/trace.ts';
+import {
+  copiesAddedPerRound,
+  type Change,
+  type Trace,
+  type TraceCycle,
+} from '../../engine/verdict/trace.ts';
 import { endOf, type TakenStep } from '../../traces/simulation/step.ts';
 import type { DataRead } from '../../traces/simulation/property-reads.ts';
 import type { ToldRun } from '../../traces/simulation/told-run.ts';
@@ -190,13 +195,13 @@ function cycleLines(trace: Trace, options: TraceTextOptions) {
     ...(hasLaterTimes ? ['later times'] : []),
     ...(cycle.shift === 'ids' ? ['other ids or counts'] : []),
   ];
-  const piled = new Set(piledUpIn(trace).map(({ type, to }) => `${type} to ${to}`));
-  const piles = `Each round leaves more of these in flight: ${[...piled].join(', ')}.`;
+  const added = new Set(copiesAddedPerRound(trace).map(({ type, to }) => `${type} to ${to}`));
+  const addedText = `Each round leaves more of these in flight: ${[...added].join(', ')}.`;
   return [
     ...(shifts.length > 0
       ? wrap(`Each round has ${shifts.join(' and ')} than the one before.`, columns)
       : []),
-    ...(piled.size === 0 ? [] : wrap(onOneLine(piles), columns)),
+    ...(added.size === 0 ? [] : wrap(onOneLine(addedText), columns)),
     ...repeated.flatMap((text) => wrap(text, columns)).map(palette.strong),
     ...fairnessTexts(cycle, isBrief).flatMap((text) =>
       wrap(onOneLine(`${text}.`), columns).map(palette.dim),

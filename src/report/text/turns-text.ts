@@ -1,6 +1,6 @@
 import type { SearchName, SearchReport } from '../../searches/outcome.ts';
 import type { ExplainedCheck } from '../../check/explain.ts';
-import { whyMessagesHinder } from '../../engine/system/pile-up.ts';
+import { whyMessagesHinder } from '../../engine/system/unbounded-messages.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import { capitalized, counted, onOneLine, wrap, type TextOptions } from '../text-layout.ts';
@@ -47,8 +47,8 @@ export function turnLines(
 export function unsuitedText({ searches, model, growth }: ExplainedCheck): string | undefined {
   const covering = searches?.find(({ name }) => name === 'covering');
   // Without turns, the reason matters only if messages have piled up.
-  const hasPile = growth.some(({ what }) => what.startsWith('messages to '));
-  const reason = covering?.unsuited ?? (hasPile ? whyMessagesHinder(model) : undefined);
+  const hasGrowingMessages = growth.some(({ what }) => what.startsWith('messages to '));
+  const reason = covering?.unsuited ?? (hasGrowingMessages ? whyMessagesHinder(model) : undefined);
   const part = (covering?.decided.length ?? 0) === 0 ? '' : ' to all properties';
   return reason && onOneLine(`The covering search doesn't apply${part}, because ${reason}.`);
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { WalkedProperty, WalkResult } from '../../check/walk.ts';
+import type { WalkedProperty, WalkResult } from '../../check/run-walks.ts';
 import { walkJson } from '../../api/reports.ts';
 import { paymentTrace, sampleModel, sampleProperty, sampleJsonHead } from '../samples.fixture.ts';
 import { plainPalette } from '../text-layout.ts';

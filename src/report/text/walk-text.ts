@@ -1,7 +1,7 @@
 import { unreachable } from '../../base/errors.ts';
 import { faultKinds } from '../../protocol/faults.ts';
 import type { ExplainedWalks } from '../../check/explain.ts';
-import type { WalkedProperty } from '../../check/walk.ts';
+import type { WalkedProperty } from '../../check/run-walks.ts';
 import { hasTrait, showsWitness } from '../../protocol/property-scopes.ts';
 import {
   asExpected,

@@ -53,7 +53,10 @@ export function inRealTime(aged: System, result: PropertyResult, judges: Judges)
   };
 }
 
-/** The trace of a search with ages that leads to an error, with clocks that advance. Undefined if it can't be taken with these. */
+/**
+ * The trace of a search with ages that leads to an error, with clocks that advance. Undefined if it can't be taken with
+ * these.
+ */
 export function withRealTimes(trace: Trace): Trace | undefined {
   try {
     const runs = new TimelessRuns(new System(trace.model));
@@ -71,8 +74,8 @@ function wayOf(runs: TimelessRuns, trace: Trace): TimelessWay {
 }
 
 /**
- * How a trace ends: with a cycle, or in a state that passes `endTest`. For a step invariant, the search's path may lack
- * the last step.
+ * How a trace must end: with a `cycle`, or in a state that passes `endTest`. For a step invariant, the search's path
+ * may lack the last step, which is then added.
  */
 interface TraceEnd {
   readonly cycle?: Trace['cycle'] | undefined;
@@ -110,8 +113,9 @@ function withOneMore(system: System, { path, actions }: SlotPath): readonly Slot
 }
 
 /**
- * A search reaches a cycle or a deadlock only after all times have stopped aging. This removes the ticks and the rounds that
- * only wait for that. Where they can't be removed, ticks move to the end of the stem.
+ * Shortens a trace to a cycle or a deadlock. A search with aging only gets there after all stored times have stopped
+ * aging, so this removes the ticks and rounds that merely wait for that. Ticks that can't be removed move to the end of
+ * the steps before the cycle.
  */
 function withoutWaiting(
   runs: TimelessRuns,
@@ -130,7 +134,8 @@ function withoutWaiting(
       if (runs.stepCount > stepsMax) break;
       const reasons = reasonsFor(way);
       if (reasons === undefined) continue;
-      [best, fairBecause] = [way, reasons];
+      best = way;
+      fairBecause = reasons;
       return true;
     }
     return false;
@@ -140,7 +145,7 @@ function withoutWaiting(
   return realTrace(runs, { initial, steps: [...best.steps, ...best.cycle] }, { cycle });
 }
 
-/** A stem, and the steps that repeat after it. */
+/** A lasso without times: the inherited `steps` lead to the cycle, and the steps in `cycle` repeat forever. */
 interface EndlessWay extends TimelessWay {
   readonly cycle: readonly TimelessStep[];
 }
@@ -196,7 +201,7 @@ function* withLessWaiting(runs: TimelessRuns, way: EndlessWay): Generator<Endles
   }
 }
 
-/** The index of the first tick in each run of ticks. */
+/** The index of the first tick in each sequence of consecutive ticks. */
 function firstTicks(steps: readonly TimelessStep[]): readonly number[] {
   return [...steps.keys()].filter((at) => isTick(steps[at]) && !isTick(steps[at - 1]));
 }

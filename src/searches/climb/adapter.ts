@@ -1,12 +1,13 @@
 /**
  * The climb as a search that takes turns with the others.
  *
- * Proves: only what a trace shows, which is a violation or a witness. A number that keeps growing and a wait that doesn't end
- * are evidence, not proof. If the climb finds nothing, a violation may still lie beyond the bound.
- * Rests on: the replay of each trace through XState. The evidence rests on limits of work, which is counted and not timed.
+ * Proves: only what a trace shows, which is a violation or a witness. A number that keeps growing and a wait that
+ * doesn't end are evidence, not proof. If the climb finds nothing, a violation may still lie beyond the bound.
+ * Rests on: the replay of each trace through XState. The evidence rests on limits of work, which is counted and not
+ * timed.
  */
 import { Climb } from './climb.ts';
-import type { ClimbFinding } from './runs.ts';
+import type { ClimbFinding } from './checked-runs.ts';
 import { finish, type Pausable } from '../../engine/explore/pausable.ts';
 import { longRunSteps, SpecError, verifyTrace } from '../../engine/verdict/trace.ts';
 import type { CheckProgress, PropertyResult } from '../../engine/verdict/verdict.ts';
@@ -20,17 +21,22 @@ import { workOf } from '../work.ts';
 import type { Ledger, LedgerEntry } from '../ledger-entry.ts';
 import { isLiveness } from '../../protocol/property.ts';
 
-/** What a climb reads in the ledger. */
-interface ClimbOrders {
+/** The questions that a running climb asks the check. The answers change as the other searches make progress. */
+interface ClimbContext {
   /** The properties that are still undecided. */
   readonly open: () => readonly string[];
-  /** The results whose waits a bound has cut off. The list only grows. */
+  /**
+   * The results of liveness properties for which a bounded search ended while a run still waited for the goal. The list
+   * only grows.
+   */
   readonly waits: () => readonly PropertyResult[];
   /** Whether the check wants the findings of the climb now. */
   readonly isReporting: () => boolean;
-  /** Whether the check has taken long, so that slow growth is worth a look. */
+  /** Whether the check has run so long that the climb should also try to raise numbers that rise only rarely. */
   readonly isLate: () => boolean;
-  /** Whether the verdicts rest on a limit, beyond which only the climb has looked. */
+  /**
+   * Whether the verdicts hold only within a bound, so that they depend on what the climb has seen beyond that bound.
+   */
   readonly isJudging: () => boolean;
 }
 
@@ -43,13 +49,13 @@ export class ClimbSearch implements SlicedSearch {
   readonly #climb: Climb;
   readonly #rest: Pausable<never>;
   readonly #traces: EarlyTrace[] = [];
-  readonly #orders: ClimbOrders;
+  readonly #context: ClimbContext;
   readonly #followed = new Set<PropertyResult>();
   #hadRisen = false;
 
-  constructor(climb: Climb, reached: Reached, orders: ClimbOrders) {
+  constructor(climb: Climb, reached: Reached, context: ClimbContext) {
     this.#climb = climb;
-    this.#orders = orders;
+    this.#context = context;
     this.#rest = this.#follow(reached);
   }
 
@@ -62,11 +68,12 @@ export class ClimbSearch implements SlicedSearch {
 
   *#follow(reached: Reached): Pausable<never> {
     const climb = this.#climb;
-    const { open, waits, isReporting, isLate } = this.#orders;
+    const { open, waits, isReporting, isLate } = this.#context;
     const { findings, system } = climb.runs;
     for (;;) {
       const { work } = climb;
-      const fresh = waits().filter((one) => !this.#followed.has(one) && this.#followed.add(one));
+      const fresh = [...new Set(waits())].filter((one) => !this.#followed.has(one));
+      for (const one of fresh) this.#followed.add(one);
       climb.addSuspects(fresh);
       if (isLate()) climb.admitSlowGrowth();
       climb.advance(workOf.slice);
@@ -77,11 +84,9 @@ export class ClimbSearch implements SlicedSearch {
         const { about: name, trace: traceOf } = finding;
         if (typeof name !== 'string') throw new SpecError(name, yield* traceOf());
         if (open().includes(name)) {
-          const trace = yield* shortenRounds(
-            yield* traceOf(),
-            name,
-            (steps) => (this.work += steps),
-          );
+          const trace = yield* shortenRounds(yield* traceOf(), name, (steps) => {
+            this.work += steps;
+          });
           this.#traces.push({ name, trace, isShortest: false });
         }
         findings.splice(findings.indexOf(finding), 1);
@@ -111,9 +116,12 @@ export class ClimbSearch implements SlicedSearch {
     return this.#traces.splice(0);
   }
 
-  /** The climb has no outcome. If it is stopped, it hands over its traces unshortened, except long ones after an interrupt. */
+  /**
+   * Returns undefined, because the climb proves nothing. If the check ends early, this method queues the traces found
+   * so far for `newTraces`, without shortening them. After an interrupt, it skips long traces, which are slow to build.
+   */
   outcome(ending?: SearchOutcome['ending']): undefined {
-    const open = ending === undefined || ending === 'stopped' ? [] : this.#orders.open();
+    const open = ending === undefined || ending === 'stopped' ? [] : this.#context.open();
     for (const { about: name, end, trace: traceOf } of dueFindings(this.#climb)) {
       if (typeof name !== 'string' || !open.includes(name)) continue;
       if (ending === 'interrupted' && end.length > longRunSteps) continue;
@@ -125,7 +133,7 @@ export class ClimbSearch implements SlicedSearch {
   }
 
   lastEntries(): Ledger {
-    return this.#orders.isJudging() ? entriesOfClimb(this.#climb) : [];
+    return this.#context.isJudging() ? entriesOfClimb(this.#climb) : [];
   }
 }
 
@@ -138,8 +146,8 @@ function dueFindings({ runs, isDone }: Climb): readonly ClimbFinding[] {
 }
 
 /**
- * The climb for a bound that the user has set: it only follows the waits that this bound cuts off. Undefined if no wait
- * is cut off.
+ * Creates the climb for a check with the user's `eventsMax`. This climb only continues the runs that were still waiting
+ * for a liveness goal when they reached that bound. Returns undefined if there are no such runs.
  */
 export function climbForWaits(
   model: Model,
@@ -148,7 +156,7 @@ export function climbForWaits(
 ): Climb | undefined {
   const waiting = properties.filter(({ cutOff }) => cutOff?.suspects !== undefined);
   if (waiting.length === 0) return undefined;
-  // At a horizon, every wait would end.
+  // Remove the horizon, because time stops there, which would end every wait for a goal.
   const { horizon, ...time } = model.time;
   const asked = Object.fromEntries(waiting.map(({ name }) => [name, model.properties[name]!]));
   return new Climb(
@@ -162,7 +170,9 @@ export function climbForWaits(
   );
 }
 
-/** What a climb has learned beyond a bound: how high its numbers rose, and the waits that had no ceiling. */
+/**
+ * The ledger entries of a climb: a suspicion for each apparent livelock, and the highest value that any number reached.
+ */
 export function entriesOfClimb(climb: Climb): Ledger {
   const { properties } = climb.runs.system.stateSlots.model;
   const livelocks = Object.entries(properties).flatMap(([property, one]): LedgerEntry | [] => {

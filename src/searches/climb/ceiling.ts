@@ -1,112 +1,132 @@
 /** Tells a number that keeps growing from one that has a ceiling, by raising the number as far as the work allows. */
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import type { Climber } from './climber.ts';
-import { cheapestOf, type Ladder, type MeasureLadder } from './ladders.ts';
-import { sizeMax } from './runs.ts';
+import { cheapestOf, type RecordHistory, type MeasureHistory } from './record-histories.ts';
+import { sizeMax } from './checked-runs.ts';
 
-/** Few finite models have a number that rises this often. */
-export const manyRungs = 64;
-/** A high ladder that still rises shows growth once it has the rungs and the work of any of these entries. */
-const enough = [
-  { rungs: 1024, work: 0 },
-  { rungs: manyRungs, work: 150_000 },
-  { rungs: 0, work: 1_500_000 },
+/** A number that has set this many records probably keeps growing: few finite models count so far. */
+export const manyRecords = 64;
+/** A number that still rises counts as growing once its records and the work spent on it reach any of these rows. */
+const growthCriteria = [
+  { records: 1024, work: 0 },
+  { records: manyRecords, work: 150_000 },
+  { records: 0, work: 1_500_000 },
 ];
-/** A ladder that shows growth is raised for at least `workMin`, and beyond 2^12 or 2^16 rungs if `workMax` and `bytesMax` allow. */
+/**
+ * How far a number that counts as growing is still raised, in case it has a high ceiling such as 2^12 or 2^16. It gets
+ * at least `workMin`, and more if it can reach the target number of records within `workMax` and `bytesMax`.
+ */
 const followed = {
   workMin: 500_000,
   bytesMax: 2 ** 27,
-  wide: { rungs: 5100, workMax: 2_500_000 },
-  narrow: { rungs: 66_000, workMax: 14_000_000 },
+  wide: { records: 5100, workMax: 2_500_000 },
+  narrow: { records: 66_000, workMax: 14_000_000 },
 };
-/** A number that multiplies is about to overflow at this size. */
+/** A number above this value is about to overflow, so it counts as growing even after few records. */
 const hugeValue = 1e300;
 
-/** Raises one high ladder at a time, the *leader*, until it meets a ceiling or shows growth. */
+/** A huge value or state only counts as growth after more than this many records. It may otherwise be a constant. */
+const overflowRecordsMax = 3;
+/** A number rises slowly if each record takes this many times the steps that a try usually waits for one. */
+const slowFactor = 4;
+
+/**
+ * Raises one number at a time, the `leader`, until that number stops at a ceiling or counts as growing without limit.
+ */
 export class CeilingSearch {
-  /** The ladder that shows growth. Undefined again if that ladder meets a ceiling later. */
-  growing: MeasureLadder | undefined;
+  /**
+   * The history of the number that seems to grow without limit. Reset to undefined if the number meets a ceiling later.
+   */
+  growing: MeasureHistory | undefined;
   readonly #climber: Climber;
   readonly #goal: typeof followed.wide;
-  #leader: { readonly ladder: MeasureLadder; work: number } | undefined;
+  #leader: { readonly history: MeasureHistory; work: number } | undefined;
   #hasRoom = true;
 
-  /** @param isNarrow - See `ClimbOptions`. */
+  /** @param isNarrow - Whether the model has few states at each depth. Its numbers are then raised much further. */
   constructor(climber: Climber, isNarrow = false) {
     this.#climber = climber;
     this.#goal = followed[isNarrow ? 'narrow' : 'wide'];
   }
 
-  /** Whether the leader has yet to show growth. */
+  /** Whether a number is being raised that has neither met a ceiling nor risen far enough to count as growing. */
   get isRising(): boolean {
-    return this.#leader !== undefined && this.#leader.ladder !== this.growing;
+    return this.#leader !== undefined && this.#leader.history !== this.growing;
   }
 
-  /** The ladder that shows growth, or else a leader with so many rungs that it probably will. */
-  get risen(): MeasureLadder | undefined {
-    const { ladder } = this.#leader ?? {};
-    return this.growing ?? (ladder && ladder.rungs.length >= manyRungs ? ladder : undefined);
+  /** The history of the number that counts as growing, or else of the number being raised if it has `manyRecords`. */
+  get risen(): MeasureHistory | undefined {
+    const { history } = this.#leader ?? {};
+    return this.growing ?? (history && history.records.length >= manyRecords ? history : undefined);
   }
 
-  /** Whether the leader shows growth, and should be followed further. */
+  /**
+   * Whether the number being raised already counts as growing, but is cheap enough to raise further in search of a
+   * ceiling.
+   */
   get isFollowing(): boolean {
-    const { ladder, work = 0 } = this.#leader ?? {};
-    if (ladder === undefined || ladder !== this.growing || ladder.isStuck) return false;
-    const { rungs, workMax } = this.#goal;
-    const height = ladder.rungs.length;
-    const isCheap = height < rungs && work / height < workMax / rungs && this.#hasRoom;
-    return ladder.failures > 0 || work < followed.workMin || isCheap;
+    const { history, work = 0 } = this.#leader ?? {};
+    if (history === undefined || history !== this.growing || history.isStuck) return false;
+    const { records, workMax } = this.#goal;
+    const height = history.records.length;
+    const isCheap = height < records && work / height < workMax / records && this.#hasRoom;
+    return history.failures > 0 || work < followed.workMin || isCheap;
   }
 
   *raiseLeader(): Pausable<void> {
     const leader = this.#leader!;
-    const { ladder } = leader;
-    leader.work += yield* this.#climber.raise(ladder);
+    const { history } = leader;
+    leader.work += yield* this.#climber.raise(history);
     this.#hasRoom &&= this.#climber.runs.system.bytes < followed.bytesMax;
-    const isEnough = enough.some(
-      ({ rungs, work }) => ladder.rungs.length >= rungs && leader.work >= work,
+    const isEnough = growthCriteria.some(
+      ({ records, work }) => history.records.length >= records && leader.work >= work,
     );
-    if ((isEnough && ladder.failures === 0) || this.#overflows(ladder)) this.growing = ladder;
+    if ((isEnough && history.failures === 0) || this.#overflows(history)) this.growing = history;
   }
 
-  /** Chooses the ladder to raise next. The data of a chart comes first, because messages often grow only as copies of that data. */
-  chooseLeader(ladders: readonly MeasureLadder[]): void {
-    const isOpen = (one: Ladder) =>
+  /**
+   * Chooses the number to raise next. The data of a chart comes first, because messages often grow only as copies of
+   * that data.
+   */
+  chooseLeader(histories: readonly MeasureHistory[]): void {
+    const isOpen = (one: RecordHistory) =>
       ((one.isHigh || one.isSlow) && !one.isStuck) || this.#overflows(one);
-    const rankOf = ({ measure }: MeasureLadder) =>
+    const rankOf = ({ measure }: MeasureHistory) =>
       ['data', 'content', 'count'].indexOf(measure.source);
     if (this.growing && !isOpen(this.growing)) this.growing = undefined;
-    if (this.#leader && !isOpen(this.#leader.ladder)) this.#leader = undefined;
-    const rankMax = this.#leader ? rankOf(this.#leader.ladder) : Infinity;
+    if (this.#leader && !isOpen(this.#leader.history)) this.#leader = undefined;
+    const rankMax = this.#leader ? rankOf(this.#leader.history) : Infinity;
     if (rankMax === 0) return;
-    const ladder = cheapestOf(
-      ladders.filter((one) => rankOf(one) < rankMax && isOpen(one)),
-      (one) => 2 * rankOf(one) + Number(one.hasHandicap) + 1 / one.rungs.length,
+    const history = cheapestOf(
+      histories.filter((one) => rankOf(one) < rankMax && isOpen(one)),
+      // The source decides first, then whether the runs are undisturbed, then the number of records.
+      (one) => 2 * rankOf(one) + Number(one.isDisturbed) + 1 / one.records.length,
     );
-    if (ladder !== undefined) this.#leader = { ladder, work: 0 };
+    if (history !== undefined) this.#leader = { history, work: 0 };
   }
 
-  /** Gives the ladders whose rungs lie far apart another chance, with longer tries. */
+  /** Allows longer tries for the numbers whose records lie many steps apart, and forgets their failed tries. */
   admitSlow(): void {
-    const { ladders, patience } = this.#climber;
-    for (const ladder of ladders.all) {
-      const { isSlow, hasHandicap, measure, top, rungs } = ladder;
+    const { histories, patience } = this.#climber;
+    for (const history of histories.all) {
+      const { isSlow, isDisturbed, measure, top, records } = history;
       if (
         isSlow ||
-        hasHandicap ||
+        isDisturbed ||
         measure.source !== 'data' ||
-        top.run.length < 4 * patience * rungs.length
+        top.run.length < slowFactor * patience * records.length
       )
         continue;
-      ladder.isSlow = true;
-      ladder.failures = 0;
+      history.isSlow = true;
+      history.failures = 0;
     }
-    this.chooseLeader(ladders.all);
+    this.chooseLeader(histories.all);
   }
 
-  #overflows({ top, rungs }: Ladder): boolean {
+  #overflows({ top, records }: RecordHistory): boolean {
     return (
-      rungs.length > 3 && (top.value > hugeValue || this.#climber.runs.sizeOf(top.run) > sizeMax)
+      records.length > overflowRecordsMax &&
+      (top.value > hugeValue || this.#climber.runs.sizeOf(top.run) > sizeMax)
     );
   }
 }

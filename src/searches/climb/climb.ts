@@ -1,4 +1,6 @@
-/** The main loop of the climb, which divides the work among its tasks. See `docs/how-it-works/12-choosing-searches.md`. */
+/**
+ * The main loop of the climb, which divides the work among its tasks. See `docs/how-it-works/12-choosing-searches.md`.
+ */
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import { comesBeforeTick } from '../../engine/verdict/time.ts';
 import { System } from '../../engine/system/system.ts';
@@ -9,20 +11,20 @@ import type { Model } from '../../protocol/model.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
 import { CeilingSearch } from './ceiling.ts';
 import { Climber } from './climber.ts';
-import { LadderTops } from './ladder-tops.ts';
-import { cheapestOf, type MeasureLadder } from './ladders.ts';
+import { HighestRecords } from './highest-records.ts';
+import { cheapestOf, type MeasureHistory } from './record-histories.ts';
 import { LivelockSearch } from './livelock.ts';
-import { otherStimuli, probe, searchQuietly } from './quiet.ts';
+import { otherStimuli, probe, searchQuietly } from './quiet-search.ts';
 import type { Region } from './regions.ts';
-import { CheckedRuns, type LinkedRun } from './runs.ts';
+import { CheckedRuns, type LinkedRun } from './checked-runs.ts';
 import { SampledStimuli } from './sampled-stimuli.ts';
 import { Streaks } from './streaks.ts';
-import { justAfterFault, released, type Tactic } from './tactics.ts';
+import { justAfterFault, released, type RunStrategy } from './run-strategies.ts';
 import type { ConfirmedGrowth } from '../growth.ts';
 import { once } from '../outcome.ts';
-import { sourcesOf } from './sources.ts';
+import { sourcesOf } from './growth-sources.ts';
 
-/** What a climb is for. */
+/** Options that restrict what a climb looks for, and how far it goes. */
 export interface ClimbOptions {
   /** Limits the climb to one purpose. By default, a climb looks for growth, livelocks and all other violations. */
   readonly only?: 'growth' | 'livelocks' | undefined;
@@ -34,12 +36,18 @@ export interface ClimbOptions {
   readonly isNarrow?: boolean;
 }
 
+/** Limits on the work of a climb, in estimated microseconds. */
 const workFor = {
   whole: 6_000_000,
-  /** A climb that only follows waits, or in which no ladder gets high. */
+  /**
+   * The limit for a climb that only looks for livelocks. Also the work after which a climb without a rising number is
+   * flat.
+   */
   flat: 300_000,
-  /** After the whole climb, for the ladders that have stayed low. */
-  lowTops: 1_000_000,
+  /**
+   * Extra work after the limit `whole`, to explore the highest values of numbers that have stopped at a low ceiling.
+   */
+  lowCeilings: 1_000_000,
 };
 /**
  * Only this part of an urgent task's work counts toward the task's share and the climb's limit. Such a task may be near
@@ -47,11 +55,38 @@ const workFor = {
  */
 const urgentFactor = 0.2;
 
-/** How often the climb repeats the run to a far threshold while an early message is still in flight. */
-const racesMax = 6;
+/**
+ * The maximum number of times that the climb repeats the run to a far threshold while an early message is still in
+ * flight.
+ */
+const overtakingsMax = 6;
 
-/** The climb follows a stored duration for this many ticks. */
+/** The climb lets at most this many ticks pass to raise a duration that a process stores. */
 const durationTicksMax = 4096;
+
+/** When the climb lets time pass, it allows this many steps per tick, for the steps that must come before a tick. */
+const stepsPerTickMax = 4;
+
+/** The work charged for each turn of a task, so that a task that finds nothing to do doesn't keep its turn forever. */
+const workPerTurn = 20;
+/** The work charged to a region that has no state to continue from, so that other regions get their turn. */
+const emptyRegionWork = 1000;
+/** The chance that a run holds some steps back, when it explores near the start or approaches a threshold again. */
+const holdChance = { nearStart: 0.4, onApproach: 0.3 };
+/** Fault runs from the records of a run that is already disturbed get this many times less work. */
+const disturbedFaultRunCost = 6;
+/** Every other fault run starts from one of this many latest records. */
+const latestRecordsCount = 3;
+/** The number of short random runs that follow each new approach to a threshold. */
+const runsAfterApproach = 3;
+/** A message or fault counts as early if it occurs in a run shorter than this. */
+const earlyStepsMax = 10;
+/**
+ * A threshold counts as reached by stimuli alone if more than this share of the steps to it are stimuli or timeouts.
+ */
+const eventShareMin = 0.9;
+/** After more than this many failed tries in a row, a number is treated as being at its ceiling. */
+const failuresAtCeiling = 3;
 
 /** One activity of the climb. The tasks that are due get work in proportion to their shares. */
 interface Task {
@@ -62,8 +97,8 @@ interface Task {
 }
 
 /**
- * Looks beyond the bound of a search, with short random runs that go on from the states that have set a record. It finds
- * growth, bugs behind thresholds, and livelocks in which no state repeats. It proves nothing: see ADR 33.
+ * Looks beyond the bound of a search, with short random runs that go on from the states that have set a record. It
+ * finds growth, bugs behind thresholds, and livelocks in which no state repeats. It proves nothing: see ADR 33.
  *
  * The result is the same each time, and doesn't depend on when the caller pauses.
  */
@@ -77,8 +112,8 @@ export class Climb {
   readonly #ceiling: CeilingSearch;
   readonly #waits: readonly LivelockSearch[];
   readonly #hasOnlyGoals: boolean;
-  /** The ladders that it has tried to raise by waiting. */
-  readonly #delayed = new Set<MeasureLadder>();
+  /** The numbers that the climb has already tried to raise by letting time pass. */
+  readonly #delayed = new Set<MeasureHistory>();
   readonly #probed = new WeakSet();
   readonly #tasks: readonly (Task & {
     countedWork: number;
@@ -86,12 +121,13 @@ export class Climb {
   })[];
 
   constructor(model: Model, options: ClimbOptions = {}) {
-    const { only, eventsMax, isNarrow } = (this.#options = options);
+    this.#options = options;
+    const { only, eventsMax, isNarrow } = options;
     const properties = only === 'growth' ? {} : model.properties;
-    // A single run needs no ages.
+    // Aging only serves to merge states, which single runs don't need.
     const ageless = { ...model, ...(model.clocks && { clocks: {} }), properties };
     const stimuli = new SampledStimuli(ageless);
-    // The search repeats the first steps to see that they are pure. A run only adds its sample.
+    // The main search already repeats the first steps to check that they are pure, so the climb skips that check.
     const system = new System(stimuli.model, { recheckFirst: 0 });
     this.runs = new CheckedRuns(system, { eventsMax, stimuli });
     this.#climber = new Climber(this.runs);
@@ -114,7 +150,7 @@ export class Climb {
         share: 2,
         once: () => ceiling.raiseLeader(),
         isDue: () =>
-          (ceiling.isFollowing && !this.#isAbsorbed && !this.hasOnlyLivelocks) ||
+          (ceiling.isFollowing && !this.#isFocusedOnWait && !this.hasOnlyLivelocks) ||
           (ceiling.isRising && (!ceiling.growing || isDue())),
         isUrgent: () => true,
       },
@@ -135,26 +171,26 @@ export class Climb {
         ? { name, search: goalSearchOf(system, name, property) }
         : [],
     );
-    const tops = new LadderTops(this.#climber);
-    const lowTop = () => tops.neediestLow(this.#ladders);
+    const tops = new HighestRecords(this.#climber);
+    const lowTop = () => tops.leastExploredLow(this.#histories);
     const streaks = new Streaks(this.#climber, this.#waits);
     return [
       { share: 2, isDue, once: () => streaks.extendOne(), isUrgent: () => streaks.isGrowing },
-      { share: 1, isDue, once: () => this.#keepStill() },
+      { share: 1, isDue, once: () => this.#searchQuietlyFarOut() },
       { share: 3, isDue: () => isDue() && !!this.#unprobed, once: () => this.#probeNext() },
-      { share: 1, isDue, once: () => this.#takeSideTrip() },
+      { share: 1, isDue, once: () => this.#tryFaultsFromRecord() },
       { share: 2, isDue, once: () => this.#explore() },
       { share: 2, isDue, once: () => this.#approachAgain() },
       {
         share: 2,
-        isDue: () => isDue() && this.#unraced.length > 0,
+        isDue: () => isDue() && this.#regionsToOvertake.length > 0,
         once: () => this.#overtake(),
         isUrgent: () => true,
       },
       { share: 2, isDue, once: () => this.#stayAtCeiling(tops) },
       {
         share: 2,
-        isDue: () => !isDue() && this.#isBelow(workFor.whole + workFor.lowTops) && !!lowTop(),
+        isDue: () => !isDue() && this.#isBelow(workFor.whole + workFor.lowCeilings) && !!lowTop(),
         once: () => tops.revisit(lowTop()!),
       },
       { share: 2, isDue: () => !!this.#undelayed, once: () => this.#delay(this.#undelayed!) },
@@ -166,20 +202,21 @@ export class Climb {
     ];
   }
 
-  /** Goes on for about this many microseconds. */
+  /** Runs the tasks of the climb until they have done about `work` more work, in estimated microseconds. */
   advance(work: number): void {
-    for (const end = this.work + work; this.work < end;) {
+    const end = this.work + work;
+    while (this.work < end) {
       const task = cheapestOf(this.#tasks, (one) =>
         one.isDue() ? one.countedWork / one.share : Infinity,
       );
       if (task === undefined) return;
       const before = this.runs.work;
-      if ((task.rest ??= task.once()).next().done === true) {
+      task.rest ??= task.once();
+      if (task.rest.next().done === true) {
         task.rest = undefined;
-        if (this.#options.only !== 'livelocks') this.#ceiling.chooseLeader(this.#ladders);
+        if (this.#options.only !== 'livelocks') this.#ceiling.chooseLeader(this.#histories);
       }
-      // A task that finds nothing to do must not keep its turn.
-      const done = this.runs.work - before + 20;
+      const done = this.runs.work - before + workPerTurn;
       const counted = task.isUrgent?.() === true ? urgentFactor * done : done;
       this.work += done;
       this.#countedWork += counted;
@@ -192,11 +229,11 @@ export class Climb {
     return !this.#tasks.some(({ isDue }) => isDue());
   }
 
-  /** Whether the climb has done its first work, and no number has risen far. */
+  /** Whether the climb has done the work `workFor.flat` without finding a number that rises far or a wait to follow. */
   get isFlat(): boolean {
     const isWaiting = this.#waits.some(({ isOpen, isBusy }) => isOpen && isBusy);
     if (this.work < workFor.flat || isWaiting || this.#undelayed) return false;
-    return !this.#ladders.some(({ isHigh }) => isHigh);
+    return !this.#histories.some(({ isHigh }) => isHigh);
   }
 
   /** The number or length that keeps growing. Undefined again if the climb finds its ceiling later. */
@@ -209,17 +246,17 @@ export class Climb {
     return this.#growthOf(this.#ceiling.risen);
   }
 
-  #growthOf(ladder: MeasureLadder | undefined): ConfirmedGrowth | undefined {
-    if (ladder === undefined) return undefined;
-    const isOfMessages = ladder.measure.source === 'count';
+  #growthOf(history: MeasureHistory | undefined): ConfirmedGrowth | undefined {
+    if (history === undefined) return undefined;
+    const isOfMessages = history.measure.source === 'count';
     return {
-      ...this.#reachOf(ladder),
+      ...this.#reachOf(history),
       isOfMessages,
-      sources: once(() => sourcesOf(ladder, this.runs)),
+      sources: once(() => sourcesOf(history, this.runs)),
     };
   }
 
-  /** Whether a ladder is high and rising, but has yet to show growth. An answer is then near. */
+  /** Whether the climb is raising a number and will soon know if it keeps growing or has a ceiling. */
   get isRising(): boolean {
     return this.#ceiling.isRising;
   }
@@ -231,17 +268,17 @@ export class Climb {
 
   /** The highest values of the numbers and lengths that have risen far, the most often raised first. */
   get reach(): readonly Pick<ConfirmedGrowth, 'what' | 'most'>[] {
-    const high = this.#ladders
+    const high = this.#histories
       .filter(
         (one) => one === this.#ceiling.growing || (one.measure.source === 'data' && one.isHigh),
       )
-      .sort((one, other) => other.rungs.length - one.rungs.length);
+      .sort((one, other) => other.records.length - one.records.length);
     return high
       .filter((one) => one === high.find(({ measure }) => measure.what === one.measure.what))
       .map((one) => this.#reachOf(one));
   }
 
-  #reachOf({ measure, top }: MeasureLadder) {
+  #reachOf({ measure, top }: MeasureHistory) {
     return { what: measure.what, most: this.runs.measures.valueIn(top.run.slots, measure) };
   }
 
@@ -250,7 +287,9 @@ export class Climb {
     return this.#waits.find(({ goal }) => goal.name === name)?.found;
   }
 
-  /** Makes the climb also follow the waits that the bound of a search has cut off. */
+  /**
+   * Makes the climb also continue the runs that were still waiting for a goal when they reached the bound of a search.
+   */
   addSuspects(results: readonly PropertyResult[]): void {
     for (const { goal, suspects } of this.#waits)
       for (const { name, cutOff } of results)
@@ -258,8 +297,8 @@ export class Climb {
   }
 
   /**
-   * Also looks for growth in numbers that rise only once in hundreds of steps. The climb may not reach the ceiling of such
-   * a number.
+   * Also looks for growth in numbers that rise only once in hundreds of steps. The climb may not reach the ceiling of
+   * such a number.
    */
   admitSlowGrowth(): void {
     if (this.#ceiling.growing === undefined) this.#ceiling.admitSlow();
@@ -270,8 +309,10 @@ export class Climb {
     return this.#hasOnlyGoals && this.#waits.every(({ found }) => found);
   }
 
-  /** Whether the other tasks rest until an unusually long wait is judged. */
-  get #isAbsorbed(): boolean {
+  /**
+   * Whether most tasks are suspended, because growth is known and an unusually long wait for a goal is being followed.
+   */
+  get #isFocusedOnWait(): boolean {
     return (
       this.#ceiling.growing !== undefined && this.#waits.some((one) => one.isUnusual && one.isOpen)
     );
@@ -284,86 +325,108 @@ export class Climb {
   /** Whether the climb has open questions, and has done less than this much work. */
   #isBelow(work: number): boolean {
     const isAnswered = this.#options.only === 'growth' || this.hasOnlyLivelocks;
-    if (this.#isAbsorbed || (isAnswered && this.#ceiling.growing !== undefined)) return false;
+    if (this.#isFocusedOnWait || (isAnswered && this.#ceiling.growing !== undefined)) return false;
     return this.#countedWork < work;
   }
 
-  get #ladders(): readonly MeasureLadder[] {
-    const { all } = this.#climber.ladders;
+  get #histories(): readonly MeasureHistory[] {
+    const { all } = this.#climber.histories;
     const { field } = this.#options;
     return field === undefined ? all : all.filter(({ measure }) => measure.field === field);
   }
 
-  /** Goes on from a rare kind of state. Near the start, some runs begin to hold steps back. */
-  *#explore(region: Region = this.#climber.regions.neediest()): Pausable<void> {
-    const { random, regions, tactics } = this.#climber;
+  /** Takes a short random run from a rarely visited kind of state. In the start region, some runs hold steps back. */
+  *#explore(region: Region = this.#climber.regions.leastExplored()): Pausable<void> {
+    const { random, regions, strategies } = this.#climber;
     const drawn = region.draw(random);
-    const holds = region === regions.start && random.fraction() < 0.4;
-    const start = drawn && (holds ? tactics.holding(released(drawn)) : released(drawn));
-    const work = start === undefined ? 1000 : yield* this.#climber.wander(start, { region });
+    const holds = region === regions.start && random.fraction() < holdChance.nearStart;
+    const start = drawn && (holds ? strategies.holding(released(drawn)) : released(drawn));
+    const work =
+      start === undefined ? emptyRegionWork : yield* this.#climber.wander(start, { region });
     region.work += work;
   }
 
-  #raiseCheapest(hasHandicap: boolean): Pausable<unknown> {
-    const { ladders, regions } = this.#climber;
-    const ladder = cheapestOf(this.#ladders, (one) =>
-      one.hasHandicap === hasHandicap ? ladders.costOf(one) : Infinity,
+  #raiseCheapest(isDisturbed: boolean): Pausable<unknown> {
+    const { histories, regions } = this.#climber;
+    const history = cheapestOf(this.#histories, (one) =>
+      one.isDisturbed === isDisturbed ? histories.costOf(one) : Infinity,
     );
-    return ladder === undefined ? this.#explore(regions.start) : this.#climber.raise(ladder);
+    return history === undefined ? this.#explore(regions.start) : this.#climber.raise(history);
   }
 
   /**
-   * Tries faults from a rung of a high ladder, with no step held back. The rung is by turns the next from the bottom, and
-   * one near the top.
+   * Takes a random run with faults from a record of a number that has risen far. The starting record alternates between
+   * the next one from the bottom and one of the latest.
    */
-  *#takeSideTrip(): Pausable<void> {
-    const high = this.#ladders.filter(
+  *#tryFaultsFromRecord(): Pausable<void> {
+    const high = this.#histories.filter(
       ({ isHigh, measure }) => isHigh && measure.source !== 'content',
     );
-    const ladder = cheapestOf(high, ({ trips, hasHandicap }) => trips.work * (hasHandicap ? 6 : 1));
-    if (ladder === undefined) return yield* this.#explore();
-    const { rungs, trips } = ladder;
-    trips.count += 1;
-    const at = trips.count % 2 === 0 ? (trips.count / 2) % rungs.length : -1 - (trips.count % 3);
-    trips.work += yield* this.#climber.wander(released(rungs.at(at)!.run));
+    const history = cheapestOf(
+      high,
+      ({ faultRuns, isDisturbed }) => faultRuns.work * (isDisturbed ? disturbedFaultRunCost : 1),
+    );
+    if (history === undefined) return yield* this.#explore();
+    const { records, faultRuns } = history;
+    faultRuns.count += 1;
+    const at =
+      faultRuns.count % 2 === 0
+        ? (faultRuns.count / 2) % records.length
+        : -1 - (faultRuns.count % latestRecordsCount);
+    faultRuns.work += yield* this.#climber.wander(released(records.at(at)!.run));
   }
 
-  /** Starts a quiet search, without stimuli and faults, behind a threshold or at the top of a ladder. */
-  *#keepStill(): Pausable<unknown> {
+  /**
+   * Searches the states that follow without stimuli and faults, from behind a threshold or from a number's highest
+   * record.
+   */
+  *#searchQuietlyFarOut(): Pausable<unknown> {
     const { random, regions } = this.#climber;
     const far = [
       ...regions.behindThresholds.map((region) => () => region.draw(random)),
-      ...this.#ladders.flatMap(({ isHigh, top }) => (isHigh ? () => top.run : [])),
+      ...this.#histories.flatMap(({ isHigh, top }) => (isHigh ? () => top.run : [])),
     ];
     const run = far[Math.floor(random.fraction() * far.length)]?.();
     return yield* run ? searchQuietly(this.#climber, this.#waits, run) : this.#explore();
   }
 
-  /** Takes the way to a threshold from another state, for example after an early fault, or behind another threshold. */
+  /**
+   * Repeats the steps that led to a threshold from another state, such as one after an early fault or behind another
+   * threshold.
+   */
   *#approachAgain(): Pausable<unknown> {
     const climber = this.#climber;
-    const { random, regions, tactics } = climber;
+    const { random, regions, strategies } = climber;
     const region = cheapestOf(this.#farRegions, ({ approachWork }) => approachWork);
     const drawn = regions.any().draw(random);
     if (region === undefined || drawn === undefined) return yield* this.#raiseCheapest(false);
     const start = released(drawn);
-    const held = random.fraction() < 0.3 ? tactics.holding(start) : undefined;
-    const tactic = tactics.imitating(region.approach!);
-    const last = yield* this.#approach(region, held ?? start, tactic, 1 + random.fraction() / 2);
-    for (let trips = 0; trips < 3; trips += 1) yield* climber.wander(released(last), { region });
+    const held = random.fraction() < holdChance.onApproach ? strategies.holding(start) : undefined;
+    const strategy = strategies.imitating(region.approach!);
+    const last = yield* this.#approach(region, held ?? start, strategy, 1 + random.fraction() / 2);
+    for (let count = 0; count < runsAfterApproach; count += 1)
+      yield* climber.wander(released(last), { region });
     return undefined;
   }
 
-  /** Takes the way to a threshold while a message from the start is still in flight, or lost. A full batch may overtake that message. */
+  /**
+   * Repeats the stimulus that led to a threshold while an early message is still in flight, or lost. This finds bugs in
+   * which a full batch overtakes that message.
+   */
   *#overtake(): Pausable<unknown> {
     const climber = this.#climber;
     const { random, regions, runs } = climber;
-    const region = cheapestOf(this.#unraced, ({ races, depth }) => (races + 1) * depth)!;
-    region.races += 1;
+    const region = cheapestOf(
+      this.#regionsToOvertake,
+      ({ overtakings, depth }) => (overtakings + 1) * depth,
+    )!;
+    region.overtakings += 1;
     const drawEarly = (isWanted: (run: LinkedRun) => boolean) =>
-      regions.start.draw(random, (run) => run.length < 10 && isWanted(run));
+      regions.start.draw(random, (run) => run.length < earlyStepsMax && isWanted(run));
     const faulty =
-      region.races % 2 === 0 ? drawEarly(({ handicap }) => !!handicap?.fault) : undefined;
+      region.overtakings % 2 === 0
+        ? drawEarly(({ disturbance }) => !!disturbance?.fault)
+        : undefined;
     const drawn = faulty ?? drawEarly((run) => runs.inFlight(run) > 0);
     if (drawn === undefined) return undefined;
     let start = justAfterFault(released(drawn));
@@ -371,8 +434,8 @@ export class Climb {
       const same = runs.stepsFrom(start).find(({ id }) => id === step.id);
       start = (same && runs.extend(start, same)) ?? start;
     }
-    const tactic = climber.tactics.imitating(region.approach!, true);
-    const last = yield* this.#approach(region, start, tactic, 1);
+    const strategy = climber.strategies.imitating(region.approach!, true);
+    const last = yield* this.#approach(region, start, strategy, 1);
     return yield* searchQuietly(climber, this.#waits, last);
   }
 
@@ -380,38 +443,48 @@ export class Climb {
   *#approach(
     region: Region,
     start: LinkedRun,
-    tactic: Tactic,
+    strategy: RunStrategy,
     factor: number,
   ): Pausable<LinkedRun> {
     let last = start;
-    const goesOn = (run: LinkedRun) => (last = run).length <= start.length + factor * region.depth;
-    region.approachWork += yield* this.#climber.walk(start, tactic, { goesOn });
+    const goesOn = (run: LinkedRun) => {
+      last = run;
+      return run.length <= start.length + factor * region.depth;
+    };
+    region.approachWork += yield* this.#climber.walk(start, strategy, { goesOn });
     return last;
   }
 
-  /** The far regions to which a run gets by stimuli alone, and that have had few races. */
-  get #unraced(): readonly Region[] {
+  /** The far regions that a run reaches almost by stimuli alone, and on which `#overtake` still has tries left. */
+  get #regionsToOvertake(): readonly Region[] {
     return this.#farRegions.filter(
-      ({ races, approach, depth }) => races < racesMax && approach!.events > 0.9 * depth,
+      ({ overtakings, approach, depth }) =>
+        overtakings < overtakingsMax && approach!.events > eventShareMin * depth,
     );
   }
 
-  /** The regions that no short run reaches by chance. */
+  /** The regions behind thresholds that are so many steps from the start that no short run reaches them by chance. */
   get #farRegions(): readonly Region[] {
     const { regions, patience } = this.#climber;
     return regions.behindThresholds.filter(({ depth }) => depth > 2 * patience);
   }
 
-  /** A threshold that a run has crossed, or a list that has got full, if it hasn't been probed. */
+  /**
+   * The next run to pass to `probe`: one that has just crossed a threshold, or has filled a list with `items` items.
+   */
   get #unprobed(): readonly [key: object, run: LinkedRun, items?: number] | undefined {
     const isNew = (one: object) => !this.#probed.has(one);
     const region = this.#climber.regions.behindThresholds.findLast(
       (one) => isNew(one) && one.entry,
     );
     if (region !== undefined) return [region, region.entry!];
-    const full = this.#ladders.find(
+    const full = this.#histories.find(
       ({ measure, isHigh, failures, top }) =>
-        measure.source === 'data' && measure.isLength && isHigh && failures > 3 && isNew(top.run),
+        measure.source === 'data' &&
+        measure.isLength &&
+        isHigh &&
+        failures > failuresAtCeiling &&
+        isNew(top.run),
     );
     return full && [full.top.run, full.top.run, full.top.value];
   }
@@ -422,54 +495,64 @@ export class Climb {
     return probe(this.#climber, this.#waits, run, items);
   }
 
-  /** Explores what else can happen while a number stays at its ceiling: during the last attempt, or while a window is full. */
-  #stayAtCeiling(tops: LadderTops): Pausable<void> {
-    const ladder = tops.neediest(this.#ladders.filter(({ failures }) => failures > 3));
-    return ladder === undefined ? this.#takeSideTrip() : tops.stayAt(ladder);
+  /**
+   * Explores what else can happen while a number stays at its ceiling: during the last attempt, or while a window is
+   * full.
+   */
+  #stayAtCeiling(tops: HighestRecords): Pausable<void> {
+    const history = tops.leastExplored(
+      this.#histories.filter(({ failures }) => failures > failuresAtCeiling),
+    );
+    return history === undefined ? this.#tryFaultsFromRecord() : tops.stayAt(history);
   }
 
-  /** The ladder of a number that may be a stored duration, and that the climb hasn't yet tried to raise by waiting. */
-  get #undelayed(): MeasureLadder | undefined {
+  /**
+   * The history of a number that may be a stored duration, and that the climb hasn't yet tried to raise by letting time
+   * pass.
+   */
+  get #undelayed(): MeasureHistory | undefined {
     const { clocks } = this.runs.system.stateSlots.model;
     if (this.#options.only !== undefined || !clocks || !this.#hasWork) return undefined;
-    return this.#ladders.find(
+    return this.#histories.find(
       (one) =>
         one.measure.source === 'data' &&
-        !one.hasHandicap &&
-        one.rungs.length > 1 &&
+        !one.isDisturbed &&
+        one.records.length > 1 &&
         !this.#delayed.has(one),
     );
   }
 
   /**
-   * Lets more and more time pass before the step that has set a record, for as long as that raises the record. No other try
-   * raises a duration that a process stores once, at the end of a job.
+   * Lets more and more time pass before the step that has set a record, for as long as that raises the record. No other
+   * try raises a duration that a process stores once, at the end of a job.
    */
-  *#delay(ladder: MeasureLadder): Pausable<void> {
+  *#delay(history: MeasureHistory): Pausable<void> {
     const { runs } = this;
-    let { run: top, value } = ladder.top;
+    let { run: top, value } = history.top;
     const { shape } = runs.hashesOf(top.action);
     let run = top.before;
-    for (
-      const start = top.ticks;
-      run?.isOutside === false && run.length < top.length + 4 * durationTicksMax;
-      yield
+    const start = top.ticks;
+    while (
+      run?.isOutside === false &&
+      run.length < top.length + stepsPerTickMax * durationTicksMax
     ) {
       const steps = runs.stepsFrom(run);
       const waited = run.ticks - start;
       if (run.ticks >= 2 * top.ticks + 2 || waited >= durationTicksMax) {
         const again = steps.find(({ id }) => runs.hashesOf(id).shape === shape);
         const raised = again && runs.extend(run, again);
-        if (!raised || ladder.valueOf(raised) <= value || waited >= durationTicksMax) break;
-        [top, value] = [raised, ladder.valueOf(raised)];
+        if (!raised || history.valueOf(raised) <= value || waited >= durationTicksMax) break;
+        top = raised;
+        value = history.valueOf(raised);
       }
       const others = steps.filter(({ id }) => runs.hashesOf(id).shape !== shape);
       const next =
         others.find(({ action }) => action.kind === 'tick' && !action.drift) ??
         others.find(({ action }) => comesBeforeTick(action));
       run = next && runs.extend(run, next);
+      yield;
     }
-    this.#delayed.add(ladder);
+    this.#delayed.add(history);
   }
 
   /** Looks for a state from which the goal of `alwaysReachable` can't be reached. */
@@ -478,7 +561,10 @@ export class Climb {
     if (run === undefined) return;
     const rest = search.from(run.slots);
     let part = rest.next();
-    for (; part.done !== true; part = rest.next()) yield;
+    while (part.done !== true) {
+      yield;
+      part = rest.next();
+    }
     if (part.value === 'never') this.runs.report(name, run);
   }
 }

@@ -6,16 +6,29 @@ import { longestWaitIn } from '../../engine/verdict/time.ts';
 import type { CutOff, Livelock, ActionPath } from '../../engine/verdict/verdict.ts';
 import { withoutTimes } from '../../protocol/stored-times.ts';
 import type { Climber } from './climber.ts';
-import type { GoalWait, RunGoal } from './goals.ts';
-import { Ladder } from './ladders.ts';
+import type { GoalWait, RunGoal } from './goal-waits.ts';
+import { RecordHistory } from './record-histories.ts';
 import type { Measure } from './measures.ts';
-import { sizeMax, type CheckedRuns, type LinkedRun } from './runs.ts';
-import { released } from './tactics.ts';
+import { sizeMax, type CheckedRuns, type LinkedRun } from './checked-runs.ts';
+import { released } from './run-strategies.ts';
 
-/** The work after which a wait that still rises counts as endless, and the work for all the waits that a search has cut off. */
+/**
+ * Limits on work. A wait for a goal that still gets longer after the work `wait` counts as endless. All suspected waits
+ * together, such as those that a bound has cut off, get the work `suspects`.
+ */
 const workFor = { wait: 2_500_000, suspects: 1_000_000 };
 
-/** Keeps runs waiting for a goal, one after the other. Each wait has its own ladder, so that a long job hides no livelock. */
+/** A wait of up to this many fair rounds is not unusual, even if all earlier waits were shorter. */
+const usualRounds = 64;
+/** A wait is first checked for a repeated state at this many records, and again whenever that number has doubled. */
+const firstCycleCheck = 10;
+/** A random wait only starts in a state smaller than this, which leaves the state room to grow. */
+const startSizeMax = sizeMax / 8;
+
+/**
+ * Looks for a livelock of one liveness property, by keeping fair runs away from the goal. Each such wait has its own
+ * record history, so that a long but finite job doesn't hide a livelock elsewhere.
+ */
 export class LivelockSearch {
   readonly goal: RunGoal;
   /** The paths to the waits that the bound of a search has cut off. These waits are followed first. */
@@ -23,12 +36,15 @@ export class LivelockSearch {
   /** One round of a wait that seems endless, once such a wait is found. */
   found: CutOff | undefined;
   readonly #climber: Climber;
-  /** The runs whose waits have outlasted a quiet search. These waits are followed after the `suspects`. */
+  /**
+   * The runs from which `searchQuietly` ran out of states while still waiting for the goal. They are followed after the
+   * `suspects`.
+   */
   readonly #starts: LinkedRun[] = [];
-  #ladder: Ladder | undefined;
+  #history: RecordHistory | undefined;
   #suspectsWork = 0;
-  /** The most rounds of a wait that has met its ceiling, or a usual number of rounds if that is higher. */
-  #roundsMax = 64;
+  /** The most fair rounds that any finished wait has lasted, and at least `usualRounds`. */
+  #roundsMax = usualRounds;
 
   constructor(climber: Climber, goal: RunGoal) {
     this.#climber = climber;
@@ -42,71 +58,80 @@ export class LivelockSearch {
   /** Whether a wait needs more work, even if the rest of the climb has ended. */
   get isBusy(): boolean {
     return (
-      this.#ladder !== undefined ||
+      this.#history !== undefined ||
       (this.suspects.length + this.#starts.length > 0 && this.#suspectsWork < workFor.suspects)
     );
   }
 
   /** Whether the present wait is far longer than all earlier waits. */
   get isUnusual(): boolean {
-    return (this.#ladder?.rungs.length ?? 0) > 2 * this.#roundsMax;
+    return (this.#history?.records.length ?? 0) > 2 * this.#roundsMax;
   }
 
-  /** The wait that begins at the end of a run, if the run waits for the goal there. */
-  waitIn({ places }: LinkedRun): GoalWait | undefined {
-    return this.goal.waitAt(places[this.#climber.runs.goals.indexOf(this.goal)]!);
+  /**
+   * Starts counting how long a run waits for the liveness goal. Undefined if the run isn't waiting in its last state.
+   */
+  waitIn({ automatonStates }: LinkedRun): GoalWait | undefined {
+    return this.goal.waitAt(automatonStates[this.#climber.runs.goals.indexOf(this.goal)]!);
   }
 
-  /** Queues the wait at the end of a run, so that it is followed before any random wait. */
+  /** Queues a run that is waiting for the liveness goal, so that it is continued before any randomly chosen run. */
   follow(run: LinkedRun): void {
     if (this.#suspectsWork < workFor.suspects) this.#starts.push(run);
   }
 
-  /** Prolongs one wait, until it meets a ceiling or counts as endless. */
+  /**
+   * Picks a run that waits for the liveness goal, and keeps it from the goal until that fails or looks like a livelock.
+   */
   *prolongOne(): Pausable<void> {
     const { runs, regions, random } = this.#climber;
-    const isStart = (run: LinkedRun) => !!this.waitIn(run) && runs.sizeOf(run) < sizeMax / 8;
+    const isStart = (run: LinkedRun) => !!this.waitIn(run) && runs.sizeOf(run) < startSizeMax;
     const path = this.suspects.shift();
     const suspect = path ? this.#replay(path) : this.#starts.pop();
     const start = path || suspect ? suspect : regions.any().draw(random, isStart);
     const wait = start && this.waitIn(start);
     if (wait === undefined) return;
-    const ladder = (this.#ladder = new Ladder((run) => run.wait!.rounds));
-    ladder.offer({ ...released(start!), wait }, runs);
-    let checkedHeight = 10;
+    const history = new RecordHistory((run) => run.wait!.rounds);
+    this.#history = history;
+    history.offer({ ...released(start!), wait }, runs);
+    let checkedHeight = firstCycleCheck;
     while (
-      !ladder.isStuck &&
+      !history.isStuck &&
       !runs.unfinished.has(this.goal) &&
-      (ladder.work < workFor.wait || ladder.failures > 0)
+      (history.work < workFor.wait || history.failures > 0)
     ) {
-      yield* this.#climber.raise(ladder, 'wait');
+      yield* this.#climber.raise(history, 'wait');
       yield;
-      if (ladder.rungs.length < checkedHeight) continue;
-      checkForCycle(runs, ladder.top.run);
+      if (history.records.length < checkedHeight) continue;
+      checkForCycle(runs, history.top.run);
       checkedHeight *= 2;
     }
-    const end = runs.unfinished.get(this.goal) ?? (ladder.isStuck ? undefined : ladder.top.run);
+    const end = runs.unfinished.get(this.goal) ?? (history.isStuck ? undefined : history.top.run);
     const round = end && oneRoundOf(runs, end);
-    // A streak has filled its list on purpose, so working that list off takes long.
+    // A run that was queued by `follow` may have filled a list on purpose. Working that list off is slow, but no
+    // livelock.
     this.found = suspect && !path && round?.livelock!.mayEnd ? undefined : round;
-    if (suspect) this.#suspectsWork += ladder.work;
-    this.#roundsMax = Math.max(this.#roundsMax, ladder.rungs.length);
-    this.#ladder = undefined;
+    if (suspect) this.#suspectsWork += history.work;
+    this.#roundsMax = Math.max(this.#roundsMax, history.records.length);
+    this.#history = undefined;
   }
 
-  /** Takes the actions of a path again. Their times are ignored, because the path may be from a search in which times age. */
+  /**
+   * Takes the actions of a path again. Their times are ignored, because the path may be from a search in which times
+   * age.
+   */
   #replay({ initial, actions }: ActionPath): LinkedRun | undefined {
-    const { runs, tactics, starts } = this.#climber;
+    const { runs, strategies, starts } = this.#climber;
     return actions.reduce((run, action) => {
       const key = jsonKey(withoutTimes(action));
       const step =
         run && runs.stepsFrom(run).find((one) => jsonKey(withoutTimes(one.action)) === key);
-      return step && tactics.take(run, step);
+      return step && strategies.take(run, step);
     }, starts[initial]);
   }
 }
 
-/** The runs at which the fair rounds of a wait end, in order. */
+/** The prefixes of a run at which a fair round of its wait ends, shortest first. */
 function roundEnds(end: LinkedRun): readonly LinkedRun[] {
   return pathTo(end).filter(({ wait, before }) => wait && wait.rounds !== before?.wait?.rounds);
 }
@@ -123,12 +148,15 @@ function checkForCycle(runs: CheckedRuns, end: LinkedRun): void {
   if (cycle !== undefined) runs.checkCycle(end.wait!.goal, ...cycle);
 }
 
-/** The round to show is looked for among this many fair rounds. */
+/** To show a livelock, the climb picks a typical stretch from at most this many of its fair rounds. */
 const roundsMax = 200;
-/** A wait with fewer rounds is shown in full. */
+/** An apparent livelock with fewer fair rounds than this is shown in full, instead of one typical round. */
 const roundsMin = 30;
 
-/** Cuts a long wait off after the first round that is like its last ones, and names the numbers that keep changing. */
+/**
+ * Describes an apparent livelock: its trace up to the first round that resembles the last rounds, and the numbers that
+ * keep changing.
+ */
 function oneRoundOf(runs: CheckedRuns, end: LinkedRun): CutOff {
   const path = pathTo(end);
   const ends = roundEnds(end);

@@ -8,16 +8,19 @@ import { hasClocks } from '../../protocol/model.ts';
 import { isCollection, isPlain, membersOf } from '../../protocol/values/object-kinds.ts';
 import { combinedHash, hashText } from '../../base/random.ts';
 
-/** A number or a length at one place in the states. The items of a list share their measures. */
+/**
+ * A number or a length at one path in the states, which the climb can try to raise. All items of a list share their
+ * measures.
+ */
 export interface Measure {
-  /** `rows[].attempts of db`, or `messages to api`. */
+  /** The name for reports, such as `rows[].attempts of db` or `messages to api`. */
   readonly what: string;
   /** The name of the whole field of the context: `rows of db`. */
   readonly field: string;
   /** Whether the measure is in the data of a chart, in the content of messages, or counts the messages in flight. */
   readonly source: 'data' | 'content' | 'count';
   readonly isLength: boolean;
-  /** The slot of the state in which the measure is found. */
+  /** The slot of the state, such as that of one process, in which this number or length is found. */
   readonly slot: number;
   /** A hash of the measure, which is the same for all processes of a role. */
   readonly hash: number;
@@ -26,28 +29,32 @@ export interface Measure {
 /** The measures of a chart's data, or of the messages in an inbox or a channel. */
 export interface Measurement {
   readonly values: Map<Measure, { min: number; max: number }>;
-  /** A hash of everything but the numbers and lengths. */
+  /** A hash of everything but the numbers and lengths, so it is equal for data that differs only in those. */
   kind: number;
-  /** The number of values or messages. */
+  /** How many values the chart's data has, or how many messages are in flight. */
   size: number;
-  /** The latest time among the values, or 0. */
+  /** The latest clock time stored in the data, or 0 if it has none. */
   time: number;
 }
 
-/** In a model with clocks, a number from here on is a time, in seconds or milliseconds. */
+/** In a model with clocks, a number of at least this size is taken for a timestamp, in seconds or milliseconds. */
 const timeMin = 1e9;
-/** Beyond so many keys of a record, or so many levels, values share their measures. Otherwise, each id would get its own measure. */
+/** An object's keys beyond this many share one measure. Otherwise, each id that is used as a key would get its own. */
 const keysMax = 16;
+/** Values that are nested deeper than this share the measures of their ancestor at this level. */
 const levelsMax = 8;
 
-/** A path in the data of one slot. */
-interface Place {
+/**
+ * A path in the data of one slot, such as `rows[].attempts`, with the measures of the number and the length found
+ * there.
+ */
+interface DataPath {
   readonly path: string;
   readonly level: number;
   readonly owner: string;
   readonly number: Measure;
   readonly length: Measure;
-  readonly children: Map<string, Place>;
+  readonly children: Map<string, DataPath>;
   readonly words: Words;
 }
 
@@ -61,10 +68,18 @@ interface TextParts {
 /** Only texts up to this length are cached, because a longer text is rarely an id. */
 const idLengthMax = 64;
 
-const noReading: Measurement = { values: new Map(), kind: 0, size: 0, time: 0 };
+/** A text counts as one more value for each 2 to the power of this many characters. */
+const charactersPerValueLog2 = 4;
+/** A longer text may be growing, so its length is measured. Shorter texts are mostly words such as `paid`. */
+const wordLengthMax = 12;
+/** A field that has held more different texts than this is taken to hold ids. */
+const wordsMax = 12;
+
+const emptyMeasurement: Measurement = { values: new Map(), kind: 0, size: 0, time: 0 };
 
 /**
- * Reads the numbers and lengths in states. Digits in a text or a key count as a number. Times don't count, because they always rise.
+ * Reads the numbers and lengths in states. Digits in a text or a key count as a number. Times don't count, because they
+ * always rise.
  *
  * Cost: one look at each value of a new local state.
  */
@@ -73,13 +88,16 @@ export class Measures {
   visited = 0;
   readonly #stateSlots: StateSlots;
   readonly #hasClocks: boolean;
-  readonly #roots = new Map<string, Place>();
-  /** Cached measurements: of data by slot and local state, of messages in flight by slot and value, and of contents by message. */
+  readonly #roots = new Map<string, DataPath>();
+  /**
+   * Cached measurements: of data by slot and local state, of messages in flight by slot and value, and of contents by
+   * message.
+   */
   readonly #data: Measurement[][] = [];
   readonly #inFlight: Measurement[][] = [];
   readonly #contents: Measurement[] = [];
   readonly #texts = new Map<string, TextParts>();
-  /** The hashes that make up the kind of the reading in progress. */
+  /** The hashes from which `Measurement.kind` is computed, for the measurement in progress. */
   readonly #facts = new Set<number>();
 
   constructor(stateSlots: StateSlots) {
@@ -90,22 +108,28 @@ export class Measures {
   /** The largest value of a measure in a state, or 0 if the state lacks it. */
   valueIn(slots: Int32Array, measure: Measure): number {
     const { slot, source } = measure;
-    const reading = source === 'data' ? this.dataIn(slots, slot) : this.messagesIn(slots, slot);
-    return reading.values.get(measure)?.max ?? 0;
+    const measurement = source === 'data' ? this.dataIn(slots, slot) : this.messagesIn(slots, slot);
+    return measurement.values.get(measure)?.max ?? 0;
   }
 
-  /** The data of the process or monitor in a slot. */
+  /** Measures the data of the process or monitor in a slot. The result is cached for each local state. */
   dataIn(slots: Int32Array, slot: number): Measurement {
     const value = slots[slot] ?? 0;
     const isProcess = slot < this.#stateSlots.processes.length;
     const local = isProcess ? this.#stateSlots.pair(slot, value).local : value;
-    return ((this.#data[slot] ??= [])[local] ??= this.#readData(slot, value, local));
+    this.#data[slot] ??= [];
+    const cached = this.#data[slot];
+    cached[local] ??= this.#readData(slot, value, local);
+    return cached[local];
   }
 
-  /** The messages in flight in a slot: their number, and the content of the newest one. */
+  /** Measures the messages in flight in a slot: their number, and the content of the newest one. */
   messagesIn(slots: Int32Array, slot: number): Measurement {
     const value = slots[slot] ?? 0;
-    return ((this.#inFlight[slot] ??= [])[value] ??= this.#readMessages(slot, value));
+    this.#inFlight[slot] ??= [];
+    const cached = this.#inFlight[slot];
+    cached[value] ??= this.#readMessages(slot, value);
+    return cached[value];
   }
 
   #readData(slot: number, value: number, local: number): Measurement {
@@ -113,7 +137,7 @@ export class Measures {
     const process = stateSlots.processes[slot];
     const monitor = stateSlots.monitors[slot - stateSlots.monitorSlot(0)];
     const owner = process?.declaration.role ?? monitor?.declaration.id;
-    if (owner === undefined) return noReading;
+    if (owner === undefined) return emptyMeasurement;
     const fields = Object.entries(contextAt(stateSlots, slot, value) ?? {});
     const { state = monitor!.state(value), alive, paused } = process?.local(local) ?? {};
     if (state.timers.length > 1) fields.push(['the list of timers', state.timers.length]);
@@ -131,12 +155,13 @@ export class Measures {
   #readMessages(slot: number, value: number): Measurement {
     const { messageTable, model } = this.#stateSlots;
     const items = this.#stateSlots.itemsAt(slot, value);
-    if (items.length === 0) return noReading;
+    if (items.length === 0) return emptyMeasurement;
     const kinds = new Set<number>();
     let newest = 0;
     for (const item of items) {
       const message = messageTable.messageOf(item);
-      kinds.add((this.#contents[message] ??= this.#readContent(slot, message)).kind);
+      this.#contents[message] ??= this.#readContent(slot, message);
+      kinds.add(this.#contents[message].kind);
       newest = Math.max(newest, message);
     }
     const { role } = model.processes[messageTable.message(newest).to]!;
@@ -148,77 +173,83 @@ export class Measures {
 
   #readContent(slot: number, message: number): Measurement {
     const { type, from: _, ...fields } = this.#stateSlots.messageTable.message(message).event;
-    const placeOf = (key: string) => this.#root(slot, 'content', key, ` of ${type} messages`);
+    const dataPathOf = (key: string) => this.#root(slot, 'content', key, ` of ${type} messages`);
     return this.#read(
       type,
-      Object.entries(fields).map(([key, data]) => [placeOf(key), data]),
+      Object.entries(fields).map(([key, data]) => [dataPathOf(key), data]),
     );
   }
 
-  #root(slot: number, source: Measure['source'], path: string, owner: string): Place {
+  #root(slot: number, source: Measure['source'], path: string, owner: string): DataPath {
     return getOrMake(this.#roots, `${slot} ${path}${owner}`, () =>
-      newPlace({ path, owner, level: 0 }, { field: path + owner, source, slot }),
+      newDataPath({ path, owner, level: 0 }, { field: path + owner, source, slot }),
     );
   }
 
-  #read(control: string, fields: readonly (readonly [Place, unknown])[]): Measurement {
-    const reading: Measurement = { values: new Map(), kind: 0, size: 0, time: 0 };
+  #read(control: string, fields: readonly (readonly [DataPath, unknown])[]): Measurement {
+    const measurement: Measurement = { values: new Map(), kind: 0, size: 0, time: 0 };
     this.#facts.clear();
-    for (const [place, data] of fields) this.#add(reading, place, data);
-    reading.kind = combinedHash(hashText(control), hashOfSet(this.#facts));
-    this.visited += reading.size;
-    return reading;
+    for (const [dataPath, data] of fields) this.#add(measurement, dataPath, data);
+    measurement.kind = combinedHash(hashText(control), hashOfSet(this.#facts));
+    this.visited += measurement.size;
+    return measurement;
   }
 
-  #add(reading: Measurement, place: Place, data: unknown): void {
-    reading.size += 1;
+  #add(measurement: Measurement, dataPath: DataPath, data: unknown): void {
+    measurement.size += 1;
     if (typeof data === 'number' || typeof data === 'bigint') {
       const number = Number(data);
       if (this.#hasClocks && sinceStart(number) !== undefined)
-        reading.time = Math.max(reading.time, number);
+        measurement.time = Math.max(measurement.time, number);
       // The largest numbers stand for "no limit", and would hide all other values.
       const isSkipped = this.#hasClocks ? number >= timeMin : number === Number.MAX_SAFE_INTEGER;
-      if (Math.abs(number) < Number.MAX_VALUE && !isSkipped) note(reading, place.number, number);
-    } else if (typeof data === 'string') this.#addText(reading, place, data);
+      if (Math.abs(number) < Number.MAX_VALUE && !isSkipped)
+        note(measurement, dataPath.number, number);
+    } else if (typeof data === 'string') this.#addText(measurement, dataPath, data);
     else if (typeof data !== 'object' || data === null)
-      this.#facts.add(combinedHash(place.number.hash, data === true ? 1 : 0));
-    else if (Array.isArray(data) || isCollection(data)) this.#addItems(reading, place, data);
+      this.#facts.add(combinedHash(dataPath.number.hash, data === true ? 1 : 0));
+    else if (Array.isArray(data) || isCollection(data)) this.#addItems(measurement, dataPath, data);
     else if (isPlain(data)) {
       const keys = Object.keys(data);
-      note(reading, place.length, keys.length);
+      note(measurement, dataPath.length, keys.length);
       for (const key of keys) {
         const isNumbered = /\d/.test(key);
-        if (isNumbered) this.#addText(reading, childOf(place, ' (keys)'), key);
-        this.#add(reading, childOf(place, isNumbered ? '[]' : key), data[key]);
+        if (isNumbered) this.#addText(measurement, childOf(dataPath, ' (keys)'), key);
+        this.#add(measurement, childOf(dataPath, isNumbered ? '[]' : key), data[key]);
       }
     }
-    if (place.level === levelsMax && typeof data === 'object')
-      note(reading, place.length, reading.size);
+    if (dataPath.level === levelsMax && typeof data === 'object')
+      note(measurement, dataPath.length, measurement.size);
   }
 
-  #addItems(reading: Measurement, place: Place, list: object): void {
+  #addItems(measurement: Measurement, dataPath: DataPath, list: object): void {
     const isMap = list instanceof Map;
     const items: readonly unknown[] = isMap ? [...list.values()] : membersOf(list);
-    note(reading, place.length, items.length);
-    this.#facts.add(combinedHash(place.length.hash, Math.min(items.length, 2)));
-    const inner = childOf(place, '[]');
-    for (const item of items) this.#add(reading, inner, item);
-    if (isMap) for (const key of list.keys()) this.#add(reading, childOf(place, ' (keys)'), key);
+    note(measurement, dataPath.length, items.length);
+    this.#facts.add(combinedHash(dataPath.length.hash, Math.min(items.length, 2)));
+    const inner = childOf(dataPath, '[]');
+    for (const item of items) this.#add(measurement, inner, item);
+    if (isMap)
+      for (const key of list.keys()) this.#add(measurement, childOf(dataPath, ' (keys)'), key);
   }
 
-  #addText(reading: Measurement, place: Place, text: string): void {
+  #addText(measurement: Measurement, dataPath: DataPath, text: string): void {
     const { letters, numbers, isTime } = this.#partsOf(text);
     if (isTime) return;
-    reading.size += text.length >> 4;
-    const word = place.words.numberOf(letters);
-    this.#facts.add(combinedHash(place.number.hash, word));
-    // The words of a field differ in length, too. Only a text that may be growing needs a ladder.
-    if (place.words.areIds || text.length > 12) note(reading, place.length, text.length);
-    if (place.words.areIds) note(reading, place.number, place.words.indexOf(text));
-    else for (const number of numbers) note(reading, place.number, number);
+    measurement.size += text.length >> charactersPerValueLog2;
+    const word = dataPath.words.numberOf(letters);
+    this.#facts.add(combinedHash(dataPath.number.hash, word));
+    // Fixed words differ in length too, so only measure the length of a text that may be growing.
+    if (dataPath.words.areIds || text.length > wordLengthMax)
+      note(measurement, dataPath.length, text.length);
+    if (dataPath.words.areIds) note(measurement, dataPath.number, dataPath.words.indexOf(text));
+    else for (const number of numbers) note(measurement, dataPath.number, number);
   }
 
-  /** Splits a text into its digits and the rest. The result is cached, because a long list has the same ids in state after state. */
+  /**
+   * Splits a text into its digits and the rest. The result is cached, because a long list has the same ids in state
+   * after state.
+   */
   #partsOf(text: string): TextParts {
     const known = this.#texts.get(text);
     if (known !== undefined) return known;
@@ -237,7 +268,7 @@ export class Words {
   readonly #indices = new Map<string, number>();
 
   get areIds(): boolean {
-    return this.#indices.size > 12;
+    return this.#indices.size > wordsMax;
   }
 
   /** The number of different texts that were seen before this text. */
@@ -245,7 +276,10 @@ export class Words {
     return getOrMake(this.#indices, text, () => this.#indices.size);
   }
 
-  /** A hash of a word, and 0 for all ids. */
+  /**
+   * Records a text and returns its hash. Returns 0 once the field has held so many different texts that they count as
+   * ids.
+   */
   numberOf(text: string): number {
     if (this.areIds) return 0;
     this.indexOf(text);
@@ -260,21 +294,21 @@ function note({ values }: Measurement, measure: Measure, value: number): void {
   else if (value < range.min) range.min = value;
 }
 
-function childOf(parent: Place, key: string): Place {
+function childOf(parent: DataPath, key: string): DataPath {
   const { children, path, owner, level } = parent;
   const known = level === levelsMax ? parent : children.get(key);
   if (known !== undefined) return known;
   if (children.size >= keysMax && key !== '[]') return childOf(parent, '[]');
   const inner = /^[[ ]/.test(key) ? path + key : `${path}.${key}`;
-  const child = newPlace({ path: inner, owner, level: level + 1 }, parent.number);
+  const child = newDataPath({ path: inner, owner, level: level + 1 }, parent.number);
   children.set(key, child);
   return child;
 }
 
-function newPlace(
-  { path, owner, level }: Pick<Place, 'path' | 'owner' | 'level'>,
+function newDataPath(
+  { path, owner, level }: Pick<DataPath, 'path' | 'owner' | 'level'>,
   { field, source, slot }: Pick<Measure, 'field' | 'source' | 'slot'>,
-): Place {
+): DataPath {
   const what = path + owner;
   const number = { what, field, source, isLength: false, slot, hash: hashText(what) };
   const length = { ...number, isLength: true, hash: number.hash + 1 };

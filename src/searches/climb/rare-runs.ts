@@ -1,5 +1,5 @@
 import { RareStates } from './rare-states.ts';
-import { CheckedRuns, type LinkedRun } from './runs.ts';
+import { CheckedRuns, type LinkedRun } from './checked-runs.ts';
 import { pathTo } from '../../engine/explore/graph-search.ts';
 import { finish } from '../../engine/explore/pausable.ts';
 import { sameSlots } from '../../engine/explore/transition-system.ts';
@@ -13,14 +13,21 @@ export interface FoundOnPath extends FoundInRun {
   readonly path: string;
 }
 
-/** The work of a chosen run and of each of its steps, without the charts and the properties. */
+/**
+ * The estimated work of each run that fast-check has chosen, and of each of its steps, not counting charts and
+ * properties.
+ */
 const workPer = { run: 300, step: 3 };
-/** Limits the work that is added for each chosen run, because the test of a costly model may be close to its timeout. */
+/**
+ * The maximum work for runs from rare states, per run that fast-check has chosen. The test of a costly model may be
+ * close to its timeout.
+ */
 const addedWorkMax = 1200;
 
 /**
- * Goes on from rare states, for at most about as much work as the chosen runs have taken. The work is counted and not timed, so the result
- * depends only on the options. `chosen` repeats each run that seems to violate a property, and judges it like its own.
+ * Adds short runs from rare states to the runs that fast-check has chosen, for at most about as much work as those
+ * took. The work is counted and not timed, so the result depends only on the options. Each run that seems to violate a
+ * property is repeated and judged by `chosen`.
  *
  * @throws SpecError for an error in a chart or a property.
  */
@@ -38,8 +45,8 @@ export function takeRareRuns(
   const hasLiveness = Object.values(model.properties).some((one) => hasTrait(one, 'hasLasso'));
   let sideEffect: FoundOnPath | undefined;
   while (readWork() < workMax && !isOver()) {
-    // Liveness is judged on a whole run, which is much longer than its new part. So only some runs are repeated.
-    // A choice after the run would pass over the runs that are stuck at once, because these add no steps.
+    // Liveness is judged on a whole run, which is much longer than its new part, so only some runs are repeated for it.
+    // Decide before taking the run: deciding afterwards would skip the runs that are stuck at once and add no steps.
     const isRepeated = hasLiveness && chosen.steps - stepsBefore < runs.stepCount / 2;
     const run = rare.takeRun();
     const suspects = runs.findings.splice(0).map(({ about, end, trace }) => {
@@ -58,12 +65,15 @@ export function takeRareRuns(
   return sideEffect;
 }
 
-/** Whether a path is from {@link takeRareRuns}, and not from fast-check. It lists the choice of the initial state and of each step. */
+/**
+ * Whether a path is from {@link takeRareRuns}, and not from fast-check. It lists the choice of the initial state and of
+ * each step.
+ */
 export function isRarePath(path: string): boolean {
   return /^steps(:\d+)+$/.test(path);
 }
 
-/** Repeats only the run of a path. */
+/** Replays the run that a `path` from {@link takeRareRuns} describes, and returns its violation, if any. */
 export function followRarePath(chosen: ChosenRuns, path: string): FoundInRun | undefined {
   const ranks = path.split(':').slice(1).map(Number);
   return chosen.walk((actions) => chosen.rank(actions)[ranks.shift() ?? -1]) ?? chosen.sideEffect;

@@ -2,22 +2,31 @@ import { getOrMake } from '../../base/maps.ts';
 import { combinedHash, hashText, Random } from '../../base/random.ts';
 import type { Measurement } from './measures.ts';
 import { Region } from './regions.ts';
-import type { CheckedRuns, LinkedRun } from './runs.ts';
-import { Tactics } from './tactics.ts';
+import type { CheckedRuns, LinkedRun } from './checked-runs.ts';
+import { RunStrategies } from './run-strategies.ts';
 
 /** The number of steps that a run takes after its rare state. */
 const stepsPerRun = 12;
-/** No search has covered the early states here, so all states are drawn alike. */
+/**
+ * How a rare state is drawn: the least visited of 20 candidates. Early states are as likely as late ones, because no
+ * exhaustive search has covered them.
+ */
 const sampling = { count: 20, earlyBias: 1 };
-/** After so many runs for each combination, a small model is unlikely to have more combinations. */
+/**
+ * The search stops after this many runs per known combination of local states, because a small model is then unlikely
+ * to have more.
+ */
 const runsPerCombination = 30;
+
+/** The work of looking up one process's local state, in estimated microseconds. */
+const lookupWork = 0.1;
 
 /**
  * Takes short runs that go on from rare combinations of local states. A bug that needs three unlikely events then takes
  * about the sum of their waits, and not their product.
  *
- * Half of the runs look at all processes without their numbers, because a growing id makes every state rare. The others look
- * at pairs of processes with their numbers, because with many processes every whole combination is rare.
+ * Half of the runs look at all processes without their numbers, because a growing id makes every state rare. The others
+ * look at pairs of processes with their numbers, because with many processes every whole combination is rare.
  *
  * Cost: for each step that a run could take, one lookup per process.
  * Source: Ecoffet et al., "First return, then explore", Nature 590, 2021.
@@ -25,7 +34,7 @@ const runsPerCombination = 30;
 export class RareStates {
   readonly #runs: CheckedRuns;
   readonly #random: Random;
-  readonly #tactics: Tactics;
+  readonly #strategies: RunStrategies;
   readonly #stepsMax: number;
   readonly #faultWeight: number;
   readonly #wholes = new Region(sampling);
@@ -39,7 +48,7 @@ export class RareStates {
   constructor(runs: CheckedRuns, options: Record<'seed' | 'stepsMax' | 'faultWeight', number>) {
     this.#runs = runs;
     this.#random = new Random(options.seed >>> 0);
-    this.#tactics = new Tactics(runs, this.#random);
+    this.#strategies = new RunStrategies(runs, this.#random);
     this.#stepsMax = options.stepsMax;
     this.#faultWeight = options.faultWeight;
     this.#roles = runs.system.stateSlots.model.processes.map(({ role }) => hashText(role));
@@ -48,7 +57,7 @@ export class RareStates {
 
   /** The work so far, in the unit of {@link CheckedRuns.work}. */
   get work(): number {
-    return this.#runs.work + 0.1 * this.#lookupCount;
+    return this.#runs.work + lookupWork * this.#lookupCount;
   }
 
   /** Takes one more run. Undefined if the combinations are exhausted. */
@@ -57,20 +66,21 @@ export class RareStates {
     const runsMax = runsPerCombination * (this.#wholes.size + this.#pairs.size);
     let run = (this.#runCount % 2 === 0 ? this.#wholes : this.#pairs).draw(this.#random);
     if (run === undefined || this.#runCount > runsMax) return undefined;
-    // A network that keeps its messages is always crowded, so a tidy run would only deliver.
-    const tactic = { ...this.#tactics.wandering(this.#faultWeight), isTidy: false };
+    // A network that keeps delivered messages always has a backlog, so a run that limits the backlog would only
+    // deliver.
+    const strategy = { ...this.#strategies.wandering(this.#faultWeight), limitsBacklog: false };
     for (const end = Math.min(run.length + stepsPerRun, this.#stepsMax); run.length < end;) {
       const steps = this.#runs.stepsFrom(run);
       for (const step of steps)
-        if (step.slots !== run.slots) this.#note(this.#tactics.take(run, step));
-      const next = this.#tactics.step(run, steps, tactic, true);
+        if (step.slots !== run.slots) this.#note(this.#strategies.take(run, step));
+      const next = this.#strategies.step(run, steps, strategy, true);
       if (next === undefined) break;
       run = next;
     }
     return run;
   }
 
-  /** Counts the combinations that the last step of a run has made. */
+  /** Records the combinations of local states that the last step of a run has produced. */
   #note(run: LinkedRun | undefined): void {
     if (run === undefined || run.isOutside || run.length >= this.#stepsMax) return;
     const { measures } = this.#runs;
@@ -87,7 +97,7 @@ export class RareStates {
     this.#lookupCount += locals.length;
   }
 
-  /** A hash of a local state with its numbers. */
+  /** A hash of a process's local state that, unlike `Measurement.kind`, also depends on its numbers and lengths. */
   #hashOf(local: Measurement, slot: number): number {
     return getOrMake(this.#hashes, local, () =>
       [...local.values].reduce(

@@ -1,34 +1,48 @@
-/** Groups the states that the climb has seen by kind and by the threshold that they follow, so that it can go on from rare ones. */
+/**
+ * Groups the states that the climb has seen by kind and by the threshold that they follow, so that it can go on from
+ * rare ones.
+ */
 import { absent, PairMap } from '../../engine/explore/pair-map.ts';
 import { eventShape } from '../../engine/system/action.ts';
 import type { SystemStep } from '../../engine/system/steps.ts';
 import { timeAfter } from '../../engine/system/time/horizon.ts';
 import { getOrMake } from '../../base/maps.ts';
 import { combinedHash, hashText, type Random } from '../../base/random.ts';
-import { cheapestOf } from './ladders.ts';
+import { cheapestOf } from './record-histories.ts';
 import { Words, type Measurement } from './measures.ts';
-import type { LinkedRun, CheckedRuns } from './runs.ts';
+import type { LinkedRun, CheckedRuns } from './checked-runs.ts';
 
-/** The shortest run to one kind of state, and how often the climb has gone on from there. */
+/**
+ * A group of states that differ only in their numbers: the shortest run to one of them, and how often it was visited.
+ */
 interface Cell {
   run: LinkedRun;
   visits: number;
 }
 
-/** How a region looks for a rare kind of state. */
+/** How `Region.draw` picks a rare kind of state: it draws some candidates at random, and takes the least visited. */
 interface Sampling {
-  /** The number of kinds to compare, up to 32. */
+  /** The number of candidates to compare, at most `drawsMax`. */
   readonly count: number;
-  /** With 1, all kinds are equally likely to be compared. A higher value prefers the kinds that were found first. */
+  /**
+   * With 1, all kinds of states are equally likely candidates. A higher value prefers the kinds that were found first.
+   */
   readonly earlyBias: number;
 }
 
-/** The kinds of states that follow the start, or a threshold. */
+/** `Region.draw` gives up after this many random draws, even if too few were wanted. */
+const drawsMax = 32;
+/**
+ * A run that passes through a kind of state counts as this fraction of a visit. A run that starts there counts as 1.
+ */
+const passingVisit = 0.1;
+
+/** The kinds of states seen after the initial states or after one threshold, each with the shortest run to it. */
 export class Region {
-  /** The work of the runs that began in this region. */
+  /** The work of the runs that have started from a state in this region. */
   work = 0;
   /** The number of runs that have approached the threshold again while an early message was in flight. */
-  races = 0;
+  overtakings = 0;
   /** The work of the runs that have approached the threshold again. */
   approachWork = 0;
   /** The shortest run to the threshold. Undefined for the start. */
@@ -53,8 +67,8 @@ export class Region {
   }
 
   add(run: LinkedRun, kindOfState: number): void {
-    const kind = run.handicap
-      ? combinedHash(kindOfState, hashText(run.handicap.name))
+    const kind = run.disturbance
+      ? combinedHash(kindOfState, hashText(run.disturbance.name))
       : kindOfState;
     const cell = this.#byKind.get(kind);
     if (cell === undefined) {
@@ -62,16 +76,16 @@ export class Region {
       this.#byKind.set(kind, this.#cells.at(-1)!);
     } else {
       if (run.length < cell.run.length) cell.run = run;
-      cell.visits += 0.1;
+      cell.visits += passingVisit;
     }
   }
 
-  /** Draws a few runs, and returns the one to the rarest kind of state. */
+  /** Returns the run to a rarely visited kind of state, chosen among a few random candidates, and counts the visit. */
   draw(random: Random, isWanted: (run: LinkedRun) => boolean = () => true): LinkedRun | undefined {
     const { count, earlyBias } = this.#sampling;
     let rarest: Cell | undefined;
     let found = 0;
-    for (let tries = 0; tries < 32 && found < count; tries += 1) {
+    for (let tries = 0; tries < drawsMax && found < count; tries += 1) {
       const cell = this.#cells[Math.floor(random.fraction() ** earlyBias * this.#cells.length)];
       if (cell === undefined || !isWanted(cell.run)) continue;
       found += 1;
@@ -88,9 +102,15 @@ export class Region {
  */
 const depthMin = 10;
 
+/** A deeper threshold gets more work, but any depth beyond this counts the same. */
+const weightedDepthMax = 50;
+/** The region of a threshold also gets a state that lies fewer than this many steps before the threshold. */
+const stepsBackMax = 8;
+
 /**
- * Notices where a run crosses a threshold: a step does something that no short run has done. For example, it takes another
- * transition, or empties a list that has only grown so far. The states around such a step are explored as if they were all new.
+ * Notices where a run crosses a threshold: a step does something that no short run has done. For example, it takes
+ * another transition, or empties a list that has only grown so far. The states around such a step are explored as if
+ * they were all new.
  */
 export class Regions {
   readonly start = new Region();
@@ -112,10 +132,12 @@ export class Regions {
   }
 
   /** The region to explore next. A step that needs a long run is more likely a threshold than a rare order. */
-  neediest(): Region {
+  leastExplored(): Region {
     return (
-      cheapestOf(this.behindThresholds, ({ work, depth }) => work / Math.min(depth, 50) ** 2) ??
-      this.start
+      cheapestOf(
+        this.behindThresholds,
+        ({ work, depth }) => work / Math.min(depth, weightedDepthMax) ** 2,
+      ) ?? this.start
     );
   }
 
@@ -125,14 +147,14 @@ export class Regions {
     return regions[Math.floor(this.#random.fraction() * 2 * regions.length)] ?? this.start;
   }
 
-  /** The region that begins at the end of a run. */
+  /** The region for the states that follow the last state of a run. It is created on first use. */
   around(approach: LinkedRun): Region {
     return getOrMake(this.#byRun, approach, () => Object.assign(new Region(), { approach }));
   }
 
   /**
-   * Adds a run to a region. The kind of the run's last state includes which numbers are below or above their values at the
-   * threshold.
+   * Adds a run to a region. The kind of the run's last state includes which numbers are below or above their values at
+   * the threshold.
    */
   add(region: Region, run: LinkedRun): void {
     const { measures } = this.#runs;
@@ -146,7 +168,10 @@ export class Regions {
     region.add(run, kind);
   }
 
-  /** Looks for thresholds among the steps that a run could take, and adds the states around each threshold to its region. */
+  /**
+   * Looks for thresholds among the steps that a run could take, and adds the states around each threshold to its
+   * region.
+   */
   note(run: LinkedRun, steps: readonly SystemStep[]): void {
     const runs = this.#runs;
     const { system } = runs;
@@ -155,18 +180,23 @@ export class Regions {
       if (slot === undefined) continue;
       const { local } = system.stateSlots.pair(slot, run.slots[slot]!);
       let effects = this.#effects.get(local, step.id);
-      if (effects === absent)
-        this.#effects.set(local, step.id, (effects = this.#effectsOf(run, step, slot)));
+      if (effects === absent) {
+        effects = this.#effectsOf(run, step, slot);
+        this.#effects.set(local, step.id, effects);
+      }
       const region = getOrMake(this.#byEffects, effects, () => new Region());
       if (run.length < (region.approach?.length ?? Infinity)) region.approach = run;
       const after = region.depth < depthMin ? undefined : runs.extend(run, step);
       if (after === undefined || after.isOutside) continue;
       // Expand the state now, with its stimuli. A later run may leave stimuli out for good, but a probe needs them.
-      if (region.entry === undefined) runs.stepsFrom((region.entry = after));
+      if (region.entry === undefined) {
+        region.entry = after;
+        runs.stepsFrom(after);
+      }
       this.add(region, after);
-      // The bad moment may have to come shortly before the threshold.
+      // A bug may need a fault or a delay shortly before the threshold, so add an earlier state too.
       let earlier = run;
-      for (let back = runs.stepCount % 8; back > 0; back -= 1) earlier = earlier.before!;
+      for (let back = runs.stepCount % stepsBackMax; back > 0; back -= 1) earlier = earlier.before!;
       this.add(region, earlier);
     }
   }

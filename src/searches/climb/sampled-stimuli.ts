@@ -1,6 +1,7 @@
 /**
- * Leaves out most stimuli of a list that keeps growing. If a role offers one for each item of its data, such as an edit of each
- * of 300 rows, a single step of a run would cost 300 local steps. Every run with fewer stimuli is still a run of the model.
+ * Leaves out most stimuli of a list that keeps growing. If a role offers one for each item of its data, such as an edit
+ * of each of 300 rows, a single step of a run would cost 300 local steps. Every run with fewer stimuli is still a run
+ * of the model.
  */
 import { getOrMake, groupedBy } from '../../base/maps.ts';
 import { hasClocks, type Model, type StimulusSample } from '../../protocol/model.ts';
@@ -9,13 +10,19 @@ import type { Property } from '../../protocol/property.ts';
 import type { NamedStimulus } from '../../protocol/stimulus-objects.ts';
 import { Random } from '../../base/random.ts';
 
-/** The stimuli of a type are sampled if a state offers more than this many, and their number has had more than this many values. */
+/**
+ * The stimuli of a type are sampled only if a state offers more than this many, and the process has offered more than
+ * this many different numbers of them. A fixed set of commands is thus never sampled.
+ */
 const unsampledMax = 12;
 /**
- * A list of each length up to `lengthMax` is offered whole once, as soon as the whole lists add no more than `share` to
- * the sampled stimuli.
+ * Now and then, a state offers all its stimuli instead of a sample: once for each number of stimuli up to `lengthMax`,
+ * and only while that adds at most `share` to the number of sampled stimuli.
  */
 const wholeLists = { lengthMax: 256, share: 1 / 3 };
+
+/** A sample has the first stimulus of a type, the last, and a random one in between. */
+const sampleSize = 3;
 
 /** The only stimulus that a run wants next: the first or the last one of a type, or none. */
 export type Focus = { readonly type: string; readonly at: 0 | -1 } | 'none';
@@ -24,13 +31,16 @@ export type Focus = { readonly type: string; readonly at: 0 | -1 } | 'none';
 export class SampledStimuli {
   /** The model that offers only the sampled stimuli. */
   readonly model: Model;
-  /** The original model. */
+  /** The original model, which offers all stimuli. */
   readonly whole: Model;
-  /** While a focus is set, a new local state with many stimuli offers only the wanted one, if any. The system caches that offer. */
+  /**
+   * While a focus is set, a new local state with many stimuli offers only the wanted one, if any. The system caches
+   * that offer.
+   */
   focus: Focus | undefined;
   readonly #random = new Random(0);
   readonly #wholeLengths = new Set<number>();
-  /** The number of stimuli that whole lists may still have. */
+  /** The number of stimuli that may still be offered in unsampled lists. Each sample adds to this credit. */
   #credit = 0;
 
   constructor(whole: Model) {
@@ -59,7 +69,8 @@ export class SampledStimuli {
       const byType = groupedBy(all, ({ name }) => name.type);
       const many = new Set([...byType].filter(isMany).map(([, some]) => some));
       if (many.size === 0) return all;
-      if ((isWhole ??= !focus && this.#takesWhole(all.length, 3 * byType.size))) return all;
+      isWhole ??= !focus && this.#takesWhole(all.length, sampleSize * byType.size);
+      if (isWhole) return all;
       if (focus === 'none') return [];
       const wanted = focus && byType.get(focus.type)?.at(focus.at);
       if (wanted !== undefined) return [wanted];
@@ -81,7 +92,10 @@ export class SampledStimuli {
   }
 }
 
-/** Whether a stimulus that is left out could lead to the goal, be one that fairness demands, or end a deadlock at a later time. */
+/**
+ * Whether sampling could make a property look violated: an omitted stimulus could lead to the goal, be demanded by
+ * fairness, or end a deadlock at a later time.
+ */
 function needsAllStimuli(property: Property, model: Model): boolean {
   const isFair =
     'fairness' in property && property.fairness.some(({ of }) => of.kind === 'stimulus');

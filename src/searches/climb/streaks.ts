@@ -1,17 +1,20 @@
 /** Looks for bugs that need a long list of equal items, by repeating one stimulus many times. */
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import type { Climber } from './climber.ts';
-import { cheapestOf } from './ladders.ts';
+import { cheapestOf } from './record-histories.ts';
 import type { LivelockSearch } from './livelock.ts';
-import { otherStimuli, probe, searchQuietly, stimuliAmong, stimuliMax } from './quiet.ts';
-import type { LinkedRun } from './runs.ts';
-import { justAfterFault, released, type Tactic } from './tactics.ts';
+import { otherStimuli, probe, searchQuietly, stimuliAmong, stimuliMax } from './quiet-search.ts';
+import type { LinkedRun } from './checked-runs.ts';
+import { justAfterFault, released, type RunStrategy } from './run-strategies.ts';
 
-/** A run in which the environment does only one thing, again and again. */
+/** A run that takes the same stimulus again and again, and no other stimulus. */
 interface Streak {
-  readonly tactic: Tactic;
-  /** When the streak delivers messages: before each stimulus, once many are in flight, or only if the stimulus is disabled. */
-  readonly pace: 'patient' | 'tidy' | 'rushed';
+  readonly strategy: RunStrategy;
+  /**
+   * When the streak delivers messages: before each stimulus, once many are in flight, or only if the stimulus is
+   * disabled.
+   */
+  readonly delivers: 'always' | 'if many' | 'last';
   readonly start: LinkedRun;
   run: LinkedRun;
   /** How often the streak has taken its stimulus. */
@@ -19,16 +22,30 @@ interface Streak {
   /** The work of the streak, including `searchWork`, which is the work of the quiet searches from its states. */
   work: number;
   searchWork: number;
-  /** Whether the state of the streak has stopped growing. */
+  /** Whether repeating the stimulus no longer makes the data grow, so that the streak isn't extended any more. */
   isOver: boolean;
 }
 
 /** A streak has this many stimuli at first, and then half as many more each time. */
 const firstCount = 8;
 
+/** Each extension of a streak multiplies its number of stimuli by this factor. */
+const growthFactor = 1.5;
+/** A streak with more stimuli than this counts as long. Only long streaks are searched for bugs. */
+const shortCountMax = 2 * firstCount;
+/** The work of a streak that began after a fault counts this many times, so undisturbed streaks grow first. */
+const disturbedCost = 2;
+/** Looking for further stimuli to repeat gets one part of work for this many parts of the cheapest streak. */
+const streakWorkPerLookWork = 20;
+/** The work charged for each look for further stimuli, on top of the work of its steps. */
+const workPerLook = 100;
+/** The searches from a streak that still grows may take at most this share of its work. */
+const searchShareMax = 0.5;
+
 /**
- * Repeats each stimulus, so that a list fills with equal items. A random run never has a whole batch of them. Whenever a streak
- * has grown by half, it is probed, and followed by as long a streak of each other kind of stimuli.
+ * Repeats each stimulus, so that a list fills with equal items, which a random run almost never achieves. Whenever a
+ * streak has grown by half, `probe` searches from its end, and an equally long streak of each other kind of stimulus
+ * follows it.
  */
 export class Streaks {
   readonly #climber: Climber;
@@ -41,42 +58,46 @@ export class Streaks {
     this.#waits = waits;
   }
 
-  /** Whether some streak has made its state grow, and still does. */
+  /** Whether some long run that repeats one stimulus is still making its data grow. */
   get isGrowing(): boolean {
-    return this.#open.some(({ count }) => count > 2 * firstCount);
+    return this.#open.some(({ count }) => count > shortCountMax);
   }
 
   get #open(): readonly Streak[] {
     return this.#all.filter(({ isOver }) => !isOver);
   }
 
-  /** Extends the streak that has grown most for its work, or looks for further stimuli. */
+  /**
+   * Extends the run of repeated stimuli that has the most data for its work, or looks for further stimuli to repeat.
+   */
   *extendOne(): Pausable<void> {
     const climber = this.#climber;
-    const { runs } = this.#climber;
+    const { runs } = climber;
     const streak = cheapestOf(
       this.#open,
-      ({ work, run }) => (work * (run.handicap ? 2 : 1)) / (1 + runs.dataSizeOf(run)),
+      ({ work, run }) =>
+        (work * (run.disturbance ? disturbedCost : 1)) / (1 + runs.dataSizeOf(run)),
     );
-    if (streak === undefined || 20 * this.#lookWork < streak.work) return this.#lookForStimuli();
+    if (streak === undefined || streakWorkPerLookWork * this.#lookWork < streak.work)
+      return this.#lookForStimuli();
     const size = runs.dataSizeOf(streak.run);
-    const goal = Math.max(firstCount, 1.5 * streak.count);
+    const goal = Math.max(firstCount, growthFactor * streak.count);
     yield* this.#repeat(streak, goal);
     const last = streak.run;
     streak.isOver = streak.count < goal || runs.dataSizeOf(last) <= size;
-    if (streak.count === firstCount && streak.pace === 'tidy' && runs.inFlight(last) > 0)
-      for (const pace of ['patient', 'rushed'] as const)
-        this.#all.push(this.#newStreak(streak.start, streak.tactic.stimulus!, pace));
+    if (streak.count === firstCount && streak.delivers === 'if many' && runs.inFlight(last) > 0)
+      for (const delivers of ['always', 'last'] as const)
+        this.#all.push(this.#newStreak(streak.start, streak.strategy.stimulus!, delivers));
     // A search through a long wait may cost far more than the streak has.
-    const isCostly = !streak.isOver && 2 * streak.searchWork > streak.work;
-    if (streak.count <= 2 * firstCount || isCostly) return;
+    const isCostly = !streak.isOver && streak.searchWork > searchShareMax * streak.work;
+    if (streak.count <= shortCountMax || isCostly) return;
     let work = yield* probe(climber, this.#waits, last);
     const kinds = new Map(
       otherStimuli(climber, last).map(({ id }) => [runs.hashesOf(id).shape, id]),
     );
     kinds.delete(runs.hashesOf(last.action).shape);
     for (const id of kinds.values()) {
-      const sequel = this.#newStreak(last, id, 'tidy');
+      const sequel = this.#newStreak(last, id, 'if many');
       yield* this.#repeat(sequel, streak.count);
       work += sequel.work;
       if (sequel.count > 1) work += yield* searchQuietly(climber, this.#waits, sequel.run);
@@ -89,13 +110,15 @@ export class Streaks {
   *#repeat(streak: Streak, count: number): Pausable<void> {
     const { runs, patience } = this.#climber;
     const goesOn = (run: LinkedRun) => {
-      if (runs.system.action(run.action).kind === 'stimulus')
-        [streak.run, streak.count] = [run, streak.count + 1];
+      if (runs.system.action(run.action).kind === 'stimulus') {
+        streak.run = run;
+        streak.count += 1;
+      }
       return streak.count < count && run.length - streak.run.length < patience;
     };
-    streak.work += yield* this.#climber.walk(streak.run, streak.tactic, {
+    streak.work += yield* this.#climber.walk(streak.run, streak.strategy, {
       goesOn,
-      maySpend: false,
+      mayUseFaultBudget: false,
     });
   }
 
@@ -105,24 +128,42 @@ export class Streaks {
     const run = drawn && justAfterFault(released(drawn));
     const before = runs.work;
     const known = this.#all
-      .filter(({ start, pace }) => pace === 'tidy' && start.handicap?.name === run?.handicap?.name)
-      .map(({ tactic }) => tactic.stimulus!);
+      .filter(
+        ({ start, delivers }) =>
+          delivers === 'if many' && start.disturbance?.name === run?.disturbance?.name,
+      )
+      .map(({ strategy }) => strategy.stimulus!);
     for (const { id } of run ? stimuliAmong(runs.stepsFrom(run), run) : []) {
       // A stimulus with an id has a new action each time, and the same fault can hit another message.
       const alike = known.filter((one) => runs.hashesOf(one).shape === runs.hashesOf(id).shape);
-      if ((known.includes(id) && !run!.handicap) || alike.length > stimuliMax) continue;
-      this.#all.push(this.#newStreak(run!, id, 'tidy'));
+      if ((known.includes(id) && !run!.disturbance) || alike.length > stimuliMax) continue;
+      this.#all.push(this.#newStreak(run!, id, 'if many'));
       known.push(id);
     }
-    this.#lookWork += 100 + runs.work - before;
+    this.#lookWork += workPerLook + runs.work - before;
   }
 
-  #newStreak(start: LinkedRun, stimulus: number, pace: Streak['pace']): Streak {
-    const { tactics, runs } = this.#climber;
-    const usual = tactics.random(0, [runs.hashesOf(stimulus).shape]);
-    const isTidy = pace !== 'rushed';
-    const isPatient = pace === 'patient';
-    const tactic: Tactic = { ...usual, isTidy, isPatient, isFocused: true, stimulus };
-    return { tactic, pace, start, run: start, count: 0, work: 0, searchWork: 0, isOver: false };
+  #newStreak(start: LinkedRun, stimulus: number, delivers: Streak['delivers']): Streak {
+    const { strategies, runs } = this.#climber;
+    const usual = strategies.random(0, [runs.hashesOf(stimulus).shape]);
+    const limitsBacklog = delivers !== 'last';
+    const deliversAllFirst = delivers === 'always';
+    const strategy: RunStrategy = {
+      ...usual,
+      limitsBacklog,
+      deliversAllFirst,
+      isFocused: true,
+      stimulus,
+    };
+    return {
+      strategy,
+      delivers,
+      start,
+      run: start,
+      count: 0,
+      work: 0,
+      searchWork: 0,
+      isOver: false,
+    };
   }
 }

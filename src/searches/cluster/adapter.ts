@@ -22,7 +22,7 @@ import { ObsoleteReduction } from '../../engine/verdict/obsolete-reduction.ts';
 import { ShardSearch, type PathFound } from './shard-search.ts';
 import { knownStepsOf, unknownCoverage, type SearchOutcome } from '../outcome.ts';
 import { SearchRun } from '../../engine/verdict/search-run.ts';
-import type { ShardLink } from './shard-notes.ts';
+import type { ShardLink } from './shard-log.ts';
 import { SpecError, traceAlong, verifyTrace, type Trace } from '../../engine/verdict/trace.ts';
 import type { System } from '../../engine/system/system.ts';
 import { betweenSlices } from '../slices.ts';
@@ -48,7 +48,7 @@ export interface ClusterOptions extends Omit<AsyncCheckOptions, 'symbolic'> {
 /** Ends a search that was interrupted. */
 class Interrupted extends Error {}
 
-/** The part that one process has in a search by several. */
+/** One process's share of a search that is distributed over several processes. */
 export class ClusterRun {
   readonly #model: Model;
   readonly #options: ClusterOptions & AidedOptions;
@@ -120,7 +120,10 @@ export class ClusterRun {
     });
   }
 
-  /** The inputs that the result depends on. */
+  /**
+   * Hashes of the spec and the options that the result depends on, by name. The processes compare them before they
+   * begin.
+   */
   #about(digest: (text: string) => string): Readonly<Record<string, string>> {
     const { statesMax, depthMax, keepGoing, symmetry, compareAll, link, inputs } = this.#options;
     const shards = link.shardCount;
@@ -170,7 +173,9 @@ export class ClusterRun {
     };
   }
 
-  /** Looks for a loop in which time stops. No process has the whole graph, so each one searches the first states again. */
+  /**
+   * Looks for a loop in which time stops. No process has the whole graph, so each one searches the first states again.
+   */
   #stoppedTime(): ReturnType<SearchRun['stoppedTime']> {
     if (this.#model.time.timeouts !== 'timed') return undefined;
     const limits = { statesMax: stoppedTimeStatesMax, depthMax: this.#options.depthMax };

@@ -1,8 +1,11 @@
 import { FaultlineError } from '../../base/errors.ts';
 import { Checker, type Check } from '../../engine/explore/checks.ts';
-import type { ShardLog, StateFound } from './shard-notes.ts';
+import type { ShardLog, StateFound } from './shard-log.ts';
 
-/** The checks of a distributed search. Each ends in the level in which the first shard finds something. */
+/**
+ * Checks the properties on one shard's states in a distributed search. A property is no longer checked after the
+ * breadth-first level in which any shard has found a trace for it.
+ */
 export class ShardChecks {
   readonly checker: Checker;
   /** The findings that all shards agreed on. */
@@ -17,7 +20,9 @@ export class ShardChecks {
     this.checker = new Checker(checks);
   }
 
-  /** Runs the open checks of one kind on a state. */
+  /**
+   * Checks a state against the undecided properties of one kind. `describe` is only called for a finding or an error.
+   */
   run(
     kind: 'state' | 'deadlock',
     words: Int32Array,
@@ -31,13 +36,16 @@ export class ShardChecks {
     });
   }
 
-  /** Adds a finding, which closes its check. */
+  /** Records that this shard has found a trace for a property, and stops checking that property. */
   add(found: StateFound): void {
     this.#found.push(found);
     this.checker.close(found.check);
   }
 
-  /** Calls a test. If it throws an error, the search ends for all processes, and the result is undefined. */
+  /**
+   * Calls a test of a property or the constraint. If the spec throws, this tells all processes to end the search, and
+   * returns undefined.
+   */
   test(describe: () => StateFound, test: () => boolean): boolean | undefined {
     try {
       return test();
@@ -52,7 +60,7 @@ export class ShardChecks {
     }
   }
 
-  /** Ends the level for this shard. Returns what it has found. */
+  /** Returns and clears what this shard has found in the current breadth-first level. */
   takeFound(): readonly StateFound[] {
     const found = this.#found;
     this.#found = [];

@@ -4,13 +4,13 @@ import {
   type HeldBack,
   type ShardLink,
   type ShardLog,
-} from './shard-notes.ts';
+} from './shard-log.ts';
 import type { SharedTables } from './shared-tables.ts';
 
 /** The number of integers in a full frame, unless the link carries less. */
 const frameLengthMax = 2 ** 17;
 
-/** Sends states to the shards that own them, and receives those of this shard. */
+/** Sends states to the shards that own them, in batches called frames, and receives the states that this shard owns. */
 export class ShardFrames {
   readonly #link: ShardLink;
   readonly #log: ShardLog;
@@ -20,7 +20,10 @@ export class ShardFrames {
   readonly #outgoing: { words: Int32Array; length: number }[];
   /** The number of frames sent in this level, by shard. */
   #sent: number[];
-  /** The numbers of the frames received in this level, by process. A server can store a frame twice. */
+  /**
+   * For each sending process, the sequence numbers of the frames received in this level. They reveal duplicates,
+   * because a server can store a frame twice.
+   */
   readonly #received = new Map<string, Set<number>>();
   readonly #lengthMax: number;
   readonly #held: HeldBack;
@@ -45,7 +48,7 @@ export class ShardFrames {
     this.#received.clear();
   }
 
-  /** Adds a packed state to those for another shard, and the hash of the state before it. */
+  /** Queues a packed state for the shard that owns it, together with `parent`, the hash of its predecessor. */
   add(shard: number, words: Int32Array, offset: number, parent: number): void {
     const { wordCount } = this.#tables.layout;
     const outgoing = this.#outgoing[shard]!;
@@ -70,9 +73,9 @@ export class ShardFrames {
   }
 
   /**
-   * Sends what was added.
+   * Sends all queued states to the shards that own them.
    *
-   * @param position - The position of the tables at which it was packed.
+   * @param position - The `SharedTables.position` at which the states were packed.
    */
   sendAll(position = this.#tables.position): void {
     for (const shard of this.#outgoing.keys()) this.#send(shard, position);
@@ -92,7 +95,10 @@ export class ShardFrames {
     outgoing.length = 0;
   }
 
-  /** Whether no earlier process of this shard has finished sending the level. */
+  /**
+   * Whether the states of this level still have to be sent. False if this process replaces one that had already sent
+   * them.
+   */
   get #isNew(): boolean {
     return this.#log.noteOf('sent', this.#level) === undefined;
   }
@@ -108,13 +114,15 @@ export class ShardFrames {
   }
 
   /**
-   * Reads the next frame, unless it is for later.
+   * Reads the next frame of states. A frame of a later level, or one that needs tables not yet computed here, is kept
+   * for later.
    *
    * @param store - Called with each state, packed as they are now, and the hash of the state before it.
    * @returns Whether a frame was read.
    */
   read(store: (state: Int32Array, parent: number) => void): boolean {
-    const frame = (this.#held.frame ??= this.#link.nextFrame());
+    this.#held.frame ??= this.#link.nextFrame();
+    const { frame } = this.#held;
     if (frame === undefined) return false;
     const isLater =
       frame.round > this.#round || (frame.round === this.#round && frame.level > this.#level);

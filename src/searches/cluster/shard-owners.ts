@@ -1,7 +1,7 @@
 import { FaultlineError } from '../../base/errors.ts';
 import { BreadthFirst, type Limits } from '../../engine/explore/breadth-first.ts';
 import type { StateTest } from '../../engine/explore/checks.ts';
-import type { ShardLink } from './shard-notes.ts';
+import type { ShardLink } from './shard-log.ts';
 import type { StateStore } from '../../engine/explore/state-store.ts';
 import {
   expandSlots,
@@ -10,13 +10,13 @@ import {
   type TransitionSystem,
 } from '../../engine/explore/transition-system.ts';
 
-/** The shard that a state belongs to. */
+/** Returns the index of the shard that stores and expands a state. */
 export type OwnerOf = (slots: Int32Array) => number;
 
-/** The number of states to measure, from the end of the store. */
+/** To compare ways of dividing the states among shards, the steps of this many recently stored states are sampled. */
 const sampleMax = 1000;
 
-/** What the choice of owners depends on. It must be the same for all processes. */
+/** The inputs from which `ownersFor` divides the states among shards. They must be the same for all processes. */
 export interface OwnerOptions {
   readonly system: TransitionSystem;
   readonly link: Pick<ShardLink, 'shardCount'>;
@@ -29,7 +29,10 @@ export interface OwnerOptions {
 /** The number of states that every process explores first, to fill its tables and to choose the owners. */
 const sampledStates = 50_000;
 
-/** Explores some states with every process, in the same order, and measures how to divide them. */
+/**
+ * Chooses how to divide the states among shards. Every process explores the same first states, so all make the same
+ * choice.
+ */
 export function ownersFor(options: OwnerOptions): OwnerOf {
   const { system, link, constraint } = options;
   const sample = new BreadthFirst({
@@ -78,7 +81,8 @@ function chooseOwners(system: TransitionSystem, store: StateStore, shardCount: n
       cost,
     });
     if (best.slots === chosen) return ownerBy(chosen, shardCount);
-    ({ slots: chosen, cost } = best);
+    chosen = best.slots;
+    cost = best.cost;
   }
 }
 

@@ -12,7 +12,7 @@ import {
   type ShardLink,
   type StateFound,
   type ShardTally,
-} from './shard-notes.ts';
+} from './shard-log.ts';
 import { ownersFor, type OwnerOf } from './shard-owners.ts';
 import { SharedTables } from './shared-tables.ts';
 import { StateStore } from '../../engine/explore/state-store.ts';
@@ -25,15 +25,18 @@ import {
   type TransitionSystem,
 } from '../../engine/explore/transition-system.ts';
 
-/** The maximum number of states in an ask. */
+/**
+ * The maximum number of states in one `ask` note, which asks all processes to compute the table entries that these
+ * states need.
+ */
 const askedStatesMax = 256;
 const statesPerSlice = 1000;
 
-/** The way to a finding. */
+/** The path to a violation, a witness or an error that a distributed search has found. */
 export interface PathFound {
   /** The slots of all stored states, from an initial state on. */
   readonly path: readonly Int32Array[];
-  /** The state after them, if the finding is about a step or about a state outside the constraint. */
+  /** The successor of the path's last state, if the finding is about a step or about a state outside the constraint. */
   readonly last: Int32Array | undefined;
 }
 
@@ -51,9 +54,12 @@ export interface ShardSearchOptions {
   readonly constraint?: StateTest | undefined;
   /** Whether the search can stop at the end of a level with this finding. */
   readonly stopAfter: (finding: { readonly check: number }) => boolean;
-  /** Whether the process has no memory for anything else than states. */
+  /** Whether the process is running out of memory for other things than stored states, such as the JavaScript heap. */
   readonly isShortOfMemory?: (() => boolean) | undefined;
-  /** Called at the end. Names what this process found to be merged wrongly. */
+  /**
+   * Called at the end of the search. Names the roles and monitors that can tell states apart that this process has
+   * merged.
+   */
   readonly compare: () => readonly string[];
   /** Called regularly. It can reject to stop the search. */
   readonly pause: () => Promise<void>;
@@ -78,7 +84,7 @@ export class ShardSearch {
   readonly findings: (PathFound & { readonly check: number })[] = [];
   /** The error that ended the search, and the path to the state in which it occurred. */
   failure: (PathFound & { readonly error: FaultlineError }) | undefined;
-  /** What the processes found to be merged wrongly. If there is something, the search has to be repeated. */
+  /** The roles and monitors that can tell merged states apart. If there are any, the search has to be repeated. */
   separated: readonly string[] = [];
   /** Whether states at the maximum depth were not expanded. */
   depthCut = false;
@@ -223,7 +229,7 @@ export class ShardSearch {
     if (this.#hasToldFull) this.#log.tell({ kind: 'full' });
   }
 
-  /** Asks all processes to compute what states need. */
+  /** Asks all processes to compute the table entries that this shard's waiting states need. */
   #ask(): void {
     const states = this.#tables.takeAsks().map((state) => this.#describe(state));
     for (let from = 0; from < states.length; from += askedStatesMax) {
@@ -231,7 +237,10 @@ export class ShardSearch {
     }
   }
 
-  /** Expands a state, or lets it wait for what has to be computed first. */
+  /**
+   * Expands a state. If a table entry that it needs is missing, the state waits until all processes have computed that
+   * entry.
+   */
   #expand(state: number): void {
     const { layout } = this.#store;
     const words = this.#store.segmentOf(state);
@@ -261,7 +270,7 @@ export class ShardSearch {
     this.#keepSuccessors(state);
   }
 
-  /** Checks the steps that change a state. Its successors are in the buffer. */
+  /** Checks the step properties on the steps from a state. The successors of the state must be in `#sink`. */
   #checkSteps(state: number): void {
     const { layout } = this.#store;
     const sink = this.#sink;
@@ -284,7 +293,8 @@ export class ShardSearch {
   /**
    * Stores the successors that belong to this shard, and sends the others.
    *
-   * @param state - The state before them. Undefined for the initial states, which all processes have.
+   * @param state - The state whose successors are in `#sink`. Undefined for the initial states, which all processes
+   * have.
    */
   #keepSuccessors(state: number | undefined): void {
     const { constraint } = this.#options;
@@ -349,7 +359,7 @@ export class ShardSearch {
     };
   }
 
-  /** Adds the results of all shards. Returns why the search ends, if it does. */
+  /** Ends a breadth-first level by adding up the results of all shards. Returns why the search ends, if it does. */
   #endLevel(results: readonly LevelResult[]): Ending | undefined {
     const { statesMax, depthMax } = this.#options.limits;
     for (const { tally, position, digest } of results) {
@@ -374,7 +384,8 @@ export class ShardSearch {
   }
 
   /**
-   * The states on the path to a finding. The process that has the state before a known one tells it to the others.
+   * The states on the path to a finding. Going backward, the process that owns each predecessor announces it to the
+   * others.
    *
    * @param finding - Identifies the finding.
    */
@@ -392,7 +403,7 @@ export class ShardSearch {
     }
   }
 
-  /** The state before this one, if it belongs to this shard. */
+  /** Looks for the predecessor of a state among this shard's states. Undefined if another shard owns it. */
   #parentOf({ level, slots, parent }: StateFound): StateFound | undefined {
     const wanted = Int32Array.from(slots);
     const sink = this.#sink;
@@ -419,7 +430,7 @@ export class ShardSearch {
     return [...new Set(log.notesOfAll('separated', 0)!.flatMap(({ names }) => names))].sort();
   }
 
-  /** Reads what arrives until a condition is true. */
+  /** Processes the notes and states that arrive from other processes, until a condition is true. */
   async #until(condition: () => boolean): Promise<void> {
     this.#read();
     while (!condition()) {
@@ -439,7 +450,7 @@ export class ShardSearch {
     while (this.#log.read(compute) || this.#frames.read(store)) this.#checkNew();
   }
 
-  /** Computes what states need. Returns the error if the spec throws one. */
+  /** Computes the table entries that the states of an `ask` note need. Returns the error if the spec throws one. */
   #compute(states: readonly StateFound[]): ShardError | undefined {
     const { position } = this.#tables;
     let at = states[0]!;

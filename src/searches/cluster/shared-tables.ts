@@ -14,23 +14,30 @@ interface Waiting {
 }
 
 /**
- * The tables of a system that several processes compute together. All compute what the same states need, in the same
- * order, so they assign the same numbers. In between, the system is frozen.
+ * Keeps the tables of local states and steps equal in all processes of a distributed search. A process that lacks an
+ * entry sends an `ask` note, and all processes compute the entries in the order of these notes, so they assign the same
+ * numbers. At other times, the tables are frozen.
  */
 export class SharedTables {
-  /** How many asks have been computed. */
+  /** The number of `ask` notes processed so far, which serves as the version of the tables. */
   position = 0;
   readonly #system: TransitionSystem;
-  /** Its cache decides what is computed, so it must not know anything but the asks. */
+  /**
+   * A deadlock test used only for `ask` notes. Its cache decides which entries get computed, so it must be equal in all
+   * processes.
+   */
   readonly #deadlocks: Deadlocks;
   readonly #sink = new Successors();
-  /** The digest of the tables after each ask. */
+  /** The hash of the tables after each `ask` note. */
   readonly #digests = [0];
-  /** How states are packed from each position on. It changes with the tables only. */
+  /**
+   * Each layout of packed states, with the `position` from which it applies. The layout only changes when the tables
+   * grow.
+   */
   readonly #layouts: { readonly from: number; readonly layout: StateLayout }[];
-  /** The states that need something, by what it is. */
+  /** The states that can't be expanded yet, grouped by the table entry that they lack. */
   readonly #waiting = new Map<string, Waiting>();
-  /** One state for each thing that was not asked for yet. */
+  /** For each missing table entry that hasn't been requested yet, one state that needs it. */
   #asks: number[] = [];
 
   constructor(system: TransitionSystem) {
@@ -45,12 +52,12 @@ export class SharedTables {
     return this.#waiting.size > 0;
   }
 
-  /** Whether what some state waits for has been computed. */
+  /** Whether a table entry that some state waits for has been computed. */
   get areReady(): boolean {
     return [...this.#waiting.values()].some(({ missing }) => this.#system.isComputed?.(missing));
   }
 
-  /** The sum of everything computed until a position. Equal tables have equal sums. */
+  /** A hash of everything computed for the first `position` `ask` notes. Equal tables have equal hashes. */
   digestAt(position: number): number {
     return this.#digests[position]!;
   }
@@ -60,7 +67,7 @@ export class SharedTables {
     return this.#layouts.at(-1)!.layout;
   }
 
-  /** How states were packed at a position. */
+  /** How states were packed after the first `position` `ask` notes. */
   layoutAt(position: number): StateLayout {
     return this.#layouts.findLast(({ from }) => from <= position)!.layout;
   }
@@ -119,14 +126,17 @@ export class SharedTables {
     } else known.states.push(state);
   }
 
-  /** The states to ask about. Each is returned once. */
+  /** Returns and clears the states whose missing table entries haven't been requested yet. */
   takeAsks(): readonly number[] {
     const asks = this.#asks;
     this.#asks = [];
     return asks;
   }
 
-  /** The states whose need has been computed. They may need something else. */
+  /**
+   * Removes and returns the waiting states whose missing table entry has been computed. They may turn out to lack
+   * another one.
+   */
   takeReady(): readonly number[] {
     const ready: number[] = [];
     for (const [key, { missing, states }] of this.#waiting) {

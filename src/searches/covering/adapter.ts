@@ -1,6 +1,6 @@
 /**
- * The covering search: stores only the states with the most messages in flight, so that it ends although retries pile
- * up. See `docs/how-it-works/10-covering.md`.
+ * The covering search: stores only the states with the most messages in flight, so that it ends even if retries send
+ * ever more copies. See `docs/how-it-works/10-covering.md`.
  *
  * Proves: if it is complete, that no run within the constraint and the horizon violates a safety property, however many
  * equal messages are in flight. It decides no deadlocks, traps or liveness: `bounded.ts` does.
@@ -8,10 +8,10 @@
  * networks and timeouts in which it could, and `CoveringRun` verifies what the properties read and which messages are
  * obsolete.
  */
-import { partKey, type SpecCoverage } from '../coverage.ts';
-import { coveringCoverage } from './coverage.ts';
+import { partKey, type SpecCoverage } from '../exercised-parts.ts';
+import { coveringCoverage } from './measure-coverage.ts';
 import { CoveringRun } from './covering-run.ts';
-import { isCoverable, whyMessagesHinder } from '../../engine/system/pile-up.ts';
+import { isCoverable, whyMessagesHinder } from '../../engine/system/unbounded-messages.ts';
 import type { CheckProgress, PropertyResult } from '../../engine/verdict/verdict.ts';
 import type { Model } from '../../protocol/model.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
@@ -47,19 +47,26 @@ interface Findings {
   readonly results: () => readonly PropertyResult[];
 }
 
-/** The exact run is alone for this much work, and for as long as it has fewer bags of messages per control than this. */
+/**
+ * The exact covering search runs alone for at least this much work, before the one that keeps delivered messages may
+ * start.
+ */
 const headStartWork = 100_000;
+/**
+ * The search that keeps delivered messages only starts once there are more stored bags of messages than this per
+ * control state.
+ */
 const bagsPerControlMin = 1.2;
-/** Once the run that keeps messages has started, it gets this many times the work of the exact run. */
+/** The covering search in which delivered messages stay in flight gets this many times the work of the exact one. */
 const keepingShare = 5;
 /**
- * After a proof by the run that keeps messages, the exact run has this much work to show that the protocol exercises
- * the same parts.
+ * After a proof by the covering search that keeps delivered messages, the exact one gets this much work to confirm that
+ * the real protocol exercises the same parts of the spec.
  */
 const confirmationWork = 1_500_000;
 /**
- * The limit on the memory of both runs. Their states are objects, and Node's heap is smaller than the computer's
- * memory.
+ * The limit on the memory of both covering searches together. Their states are objects, and Node's heap is smaller than
+ * the computer's memory.
  */
 const heapBytesMax = 2 ** 30;
 /**
@@ -81,12 +88,15 @@ export class CoveringSearches implements SlicedSearch {
   readonly #scale: number;
   readonly #exact: CoveringRun;
   #keeping: CoveringRun | undefined;
-  /** The work at which the exact run stops confirming the coverage of the other run's proof. */
+  /**
+   * The work at which the exact search gives up confirming the coverage of a proof by the search that keeps delivered
+   * messages.
+   */
   #confirmationEnd: number | undefined;
   /** The properties whose traces `newTraces` has already returned. */
   readonly #told = new Set<string>();
 
-  /** @param scale - See `SchedulerSettings`. */
+  /** @param scale - Multiplies the limits on work. See `SchedulerSettings`. */
   constructor(model: Model, options: AsyncCheckOptions, findings: Findings, scale = 1) {
     this.#model = model;
     this.#options = options;
@@ -143,8 +153,8 @@ export class CoveringSearches implements SlicedSearch {
   }
 
   /**
-   * The run that keeps messages, which is started here when it is due. Undefined if it can't prove all that the exact
-   * run may.
+   * The covering search that keeps delivered messages, which is started here when it is due. Undefined before that, or
+   * if it can't prove everything that the exact search might, for example after a spurious counterexample.
    */
   #usefulKeeping(): CoveringRun | undefined {
     const exact = this.#exact;
@@ -190,7 +200,10 @@ export class CoveringSearches implements SlicedSearch {
     return coveringCoverage(run, results);
   }
 
-  /** The parts that only the run that keeps messages has exercised. They may need a duplicated message. */
+  /**
+   * The parts of the spec that only the search that keeps delivered messages has exercised. They may need a duplicated
+   * message.
+   */
   #unconfirmed(): SpecCoverage['items'] {
     const exercisedIn = (run: CoveringRun) =>
       this.#coverageOf(run).items.filter(({ exercised }) => exercised);

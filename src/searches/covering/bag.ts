@@ -6,16 +6,20 @@
 /** The messages in flight, as pairs of numbers: a message and its copies. The pairs are sorted by message. */
 export type Bag = readonly number[];
 
-/** The copies of a message of which any number can be in flight. The literature writes ω. */
+/** The count that means "any number of copies of this message can be in flight". The literature writes ω. */
 export const many = 2 ** 30;
 
-/** In place of the message that a step receives, if it receives none. */
+/** The value of `BagChange.taken` for a step that receives no message. */
 export const noMessage = -1;
 
 /** What a step does to the messages in flight. */
 export interface BagChange {
+  /** The message that the step takes out of the bag, or `noMessage`. */
   readonly taken: number;
-  /** Ascending, with one entry for each copy. It includes the message that was taken, if that stays in flight. */
+  /**
+   * The messages that the step sends, sorted, with one entry per copy. Includes the taken message if that stays in
+   * flight.
+   */
   readonly sent: readonly number[];
 }
 
@@ -56,16 +60,24 @@ export function covers(large: Bag, small: Bag): boolean {
   return true;
 }
 
-/** One bit for each message. A bag has all the bits of the bags that it covers, which rules out most of them at once. */
+/** The width of the mask of `bitsOfBag`. With 30 bits, the mask stays a small integer for the JavaScript engine. */
+const maskBits = 30;
+
+/**
+ * A bit mask of the messages in a bag, as a fast filter: a bag can only cover another if it has all the bits of that
+ * other bag.
+ */
 export function bitsOfBag(bag: Bag): number {
   let bits = 0;
-  for (let at = 0; at < bag.length; at += 2) bits |= 1 << (bag[at]! % 30);
+  for (let at = 0; at < bag.length; at += 2) bits |= 1 << (bag[at]! % maskBits);
   return bits;
 }
 
 /** The copies of a message in a bag. */
 export function copiesIn(bag: Bag, message: number): number {
-  for (let low = 0, high = bag.length >> 1; low < high;) {
+  let low = 0;
+  let high = bag.length >> 1;
+  while (low < high) {
     const middle = (low + high) >> 1;
     if (bag[2 * middle] === message) return bag[2 * middle + 1]!;
     if (bag[2 * middle]! < message) low = middle + 1;
@@ -74,7 +86,10 @@ export function copiesIn(bag: Bag, message: number): number {
   return 0;
 }
 
-/** The bag with `many` copies of each message of which it has more than an earlier bag. The same array if nothing changes. */
+/**
+ * Karp-Miller acceleration: sets the count to `many` for each message of which `bag` has more copies than an earlier
+ * bag on the same path. Returns the same array if nothing changes.
+ */
 export function accelerated(bag: Bag, earlier: Bag): Bag {
   const after = bag.map((number, at) =>
     at % 2 === 1 && number < many && number > copiesIn(earlier, bag[at - 1]!) ? many : number,

@@ -10,7 +10,7 @@ import { partsIn } from '../../engine/audit/found-values.ts';
 import { CoveringRun } from './covering-run.ts';
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import type { Inference } from '../../engine/system/live-messages.ts';
-import { mostCopies } from '../../engine/system/pile-up.ts';
+import { mostCopies } from '../../engine/system/unbounded-messages.ts';
 import type { StateSlots } from '../../engine/system/state-slots.ts';
 import { initialStates } from '../../engine/system/steps.ts';
 import { System } from '../../engine/system/system.ts';
@@ -41,14 +41,18 @@ import { withoutBudgets } from '../../protocol/budgets.ts';
 /** The bounds on the copies of a message, in the order in which they are tried. */
 const bounds = [1, 2, 3, 4, 8, 16, 32, 64];
 /**
- * The work for all higher bounds: about 3 seconds. It is 30 seconds while a property is unknown, or while the bound is too low
- * for some local states.
+ * The work for all higher bounds: about 3 seconds. It is 30 seconds while a property is unknown, or while the bound is
+ * too low for some local states.
  */
 const higherBoundsWork = { usual: 3_000_000, inDoubt: 30_000_000 };
-/** The limits of the search if messages contain times that age. It can then only look for violations. */
+/** The limits of the bounded search if messages contain times that age. It can then only look for violations. */
 const stamped = { copiesMax: 2, work: 3_000_000 };
-/** The work in which a covering search has to confirm a trap. */
+/**
+ * The most work that a covering search may spend to confirm that a trap is real with any number of copies of messages.
+ */
 const trapWork = 5_000_000;
+/** The work charged for each slice of a search, because the search for cycles reports no work of its own. */
+const workPerSlice = 500;
 
 interface BoundedOptions extends AidedOptions {
   readonly inference: Inference;
@@ -81,7 +85,7 @@ export class BoundedSearch implements SlicedSearch {
    * violation.
    */
   #isDone = false;
-  /** The limit of the caller that has ended a search. */
+  /** The caller's limit, such as `statesMax`, that has ended one of the searches, if any. */
   #limit: EarlyEnding | undefined;
   /**
    * The outcome whose counts are reported: that of the last complete search that cuts off states, or else of the first
@@ -89,7 +93,10 @@ export class BoundedSearch implements SlicedSearch {
    */
   #outcome: SearchOutcome | undefined;
 
-  /** @param model - Has only the properties to decide. @param scale - See `SchedulerSettings`. */
+  /**
+   * @param model - The model, with only the properties that this search should decide.
+   * @param scale - Multiplies the limits on work. See `SchedulerSettings`.
+   */
   constructor(model: Model, options: BoundedOptions, scale = 1) {
     this.#model = model;
     this.#options = options;
@@ -101,7 +108,9 @@ export class BoundedSearch implements SlicedSearch {
     return this.#search?.tables;
   }
 
-  /** Whether times age in messages. No search can then lose surplus copies, so this search only looks for violations. */
+  /**
+   * Whether times age in messages. No search can then lose surplus copies, so this search only looks for violations.
+   */
   get #hasStamps(): boolean {
     return this.tables?.aging?.hasStampedMessages === true;
   }
@@ -152,13 +161,17 @@ export class BoundedSearch implements SlicedSearch {
     return covered?.processes.some((_, at) => countIn(tables, at) < countIn(covered, at)) === true;
   }
 
-  /** The results of both searches with a bound. Undefined if they need too much work or memory. */
+  /**
+   * The results with at most `max` copies of each message, from a search that cuts off states with more and one that
+   * loses the surplus. Undefined if they need too much work or memory.
+   */
   *#resultsAt(
     max: number,
     names: readonly string[],
   ): Pausable<readonly PropertyResult[] | undefined> {
     const { properties } = this.#model;
-    // A path to a goal is real although it loses copies, and it needn't stay within the bound.
+    // A path to a goal stays valid if surplus copies are lost, so properties about reachable goals only need the second
+    // search.
     const goals = names.filter((name) => hasTrait(properties[name], 'needsGoalSearch'));
     const others = names.filter((name) => !goals.includes(name));
     const cut = yield* this.#searched({ max, beyond: 'cut off' }, others);
@@ -206,9 +219,8 @@ export class BoundedSearch implements SlicedSearch {
         if (this.#options.isPauseDue?.() === true) yield;
         continue;
       }
-      // The search for cycles reports no work, so each slice is charged a fixed amount.
       slices += 1;
-      this.work = workBefore + search.work + 500 * slices;
+      this.work = workBefore + search.work + workPerSlice * slices;
       this.localSteps = stepsBefore + search.localSteps;
       if (this.work > (this.#hasStamps ? this.#scale * stamped.work : this.#workEnd))
         return undefined;
@@ -264,7 +276,10 @@ export class BoundedSearch implements SlicedSearch {
     };
   }
 
-  /** Why the highest completed bound is too low for a pass. Undefined if it is high enough. */
+  /**
+   * Why the highest completed bound on copies is too low for a pass, as a clause for the report. Undefined if it is
+   * high enough.
+   */
   get #shortfall(): string | undefined {
     if (!this.#isDone) return 'the check ended before it had tried more';
     if (this.#limit !== undefined) return 'more copies need more memory';
@@ -300,7 +315,10 @@ function copiesAtStart(model: Model): number {
   return inboxes.reduce((most, items) => Math.max(most, mostCopies(items)), 1);
 }
 
-/** The model that asks whether the goal of a property is reachable. As in any search for a goal, no constraint or budget applies. */
+/**
+ * The model that asks whether the goal of a property is reachable. As in any search for a goal, no constraint or budget
+ * applies.
+ */
 function withGoal(model: Model, name: string): Model {
   const { says, holds } = model.properties[name] as AlwaysReachable;
   const protocol = { ...model.protocol, constraint: undefined };

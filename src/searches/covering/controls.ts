@@ -11,36 +11,43 @@ import type { System } from '../../engine/system/system.ts';
 import { noMessage, type BagChange } from './bag.ts';
 
 /**
- * A state without its bag of messages: local states, monitors, fault budgets and ordered queues. Messages that a property
- * reads belong to it, too.
+ * A *control state*: everything in a state except the multiset (bag) of messages in flight. It has the local states,
+ * monitors, fault budgets and ordered queues, and also the messages that a property reads.
  */
 export interface Control {
-  /** Counts from 0. */
+  /** The position of this control state in `Controls.all`. */
   readonly index: number;
   readonly slots: number[];
   readonly hash: number;
-  /** Another control with the same hash. */
+  /** The next control state with the same hash, which forms a chain in the hash table. */
   readonly next: Control | undefined;
 }
 
-/** A move of the system, divided into what it does to the bag and what it does to the control. */
+/**
+ * A move of the system, split into its effect on the bag of messages in flight and its effect on the rest of the state.
+ */
 export interface ControlMove extends Move, BagChange {
-  /** The slot that moves, and its value before. */
+  /** The slot of the process, channel or environment that moves. `value` is the value of that slot before the move. */
   readonly slot: number;
   readonly value: number;
-  /** Whether it only loses a message of the bag. */
+  /** Whether the move only drops a message from the bag. */
   readonly isLoss: boolean;
-  /** Whether a search has found it enabled. */
+  /** Whether the covering search has found this move enabled in some state. Coverage counts only such moves. */
   isEnabled: boolean;
 }
 
-/** A move that is taken from one control. */
+/**
+ * A move taken from a specific control state: its action, its effect on the bag of messages, and the control state it
+ * leads to.
+ */
 export interface ControlStep extends BagChange {
   readonly action: number;
   readonly to: Control;
 }
 
-/** The value of a slot without the messages of the bag, and these messages. */
+/**
+ * A slot's value split in two: the `value` without the messages that belong in the bag, and those messages in `sent`.
+ */
 interface Split {
   readonly value: number;
   readonly sent: readonly number[];
@@ -48,25 +55,37 @@ interface Split {
 
 const ascending = (left: number, right: number) => left - right;
 
-/** Numbers controls and finds their moves. It has no semantics of its own: all moves are those of the system. */
+/**
+ * Stores the control states of a covering search, and finds their moves. It has no semantics of its own: all moves come
+ * from the system.
+ */
 export class Controls {
   readonly all: Control[] = [];
   /** All moves that were computed. */
   readonly moves: ControlMove[] = [];
   readonly system: System;
-  /** Whether times age in a message of a bag. Such a message changes with the control, so the controls are then invalid. */
+  /**
+   * Whether a message in a bag contains a time that ages. Such a message changes with each tick, so the split into
+   * control state and bag is then invalid.
+   */
   hasStampedBag = false;
   readonly #readTypes: ReadonlySet<string>;
   readonly #byHash = new Map<number, Control>();
   readonly #pair: PairMoves;
   readonly #inbox: InboxMoves;
   readonly #channel: ChannelMoves;
-  /** By slot and value: the moves that need no message of the bag, those by message, and the split. */
+  /**
+   * Caches by slot and value: `#own` has the moves that need no message from the bag, `#received` the moves for each
+   * message, and `#splits` the value split into control state and bag.
+   */
   readonly #own: (readonly ControlMove[])[][] = [];
   readonly #received: Map<number, readonly ControlMove[]>[][];
   readonly #splits: Split[][];
 
-  /** @param readTypes - The types of the messages that belong to the control. */
+  /**
+   * @param readTypes - The types of messages that properties read. These messages stay in the control state instead of
+   * the bag.
+   */
   constructor(system: System, readTypes: ReadonlySet<string>) {
     const { steps } = system.moves;
     this.system = system;
@@ -78,7 +97,10 @@ export class Controls {
     this.#splits = system.stateSlots.processes.map(() => []);
   }
 
-  /** A state of the system as a step from nowhere that sends its bag. */
+  /**
+   * Splits a whole state into a control state and a bag. The result is a step without an action that sends all messages
+   * of the bag.
+   */
   arrivalAt(state: Int32Array): ControlStep {
     const splits = [...state].map((value, slot) => this.#split(slot, value));
     const slots = splits.map(({ value }) => value);
@@ -92,7 +114,10 @@ export class Controls {
     const moves: ControlMove[] = [];
     for (let slot = 0; slot < slots.length; slot += 1) {
       const value = slots[slot]!;
-      const own = ((this.#own[slot] ??= [])[value] ??= this.#findMoves(slot, value));
+      this.#own[slot] ??= [];
+      const known = this.#own[slot]!;
+      known[value] ??= this.#findMoves(slot, value);
+      const own = known[value];
       for (const move of own) moves.push(move);
     }
     for (const channel of this.system.stateSlots.channels) {
@@ -124,7 +149,10 @@ export class Controls {
     return moves;
   }
 
-  /** Takes a move. Undefined if one of its effects disables it. */
+  /**
+   * Takes a move from a control state. Undefined if the move is disabled there, for example because its fault budget is
+   * used up.
+   */
   take(from: Control, move: ControlMove): ControlStep | undefined {
     const { tables, aging } = this.system.stateSlots;
     const { slot: owner, value, own, action, taken, effects } = move;
@@ -162,7 +190,9 @@ export class Controls {
   }
 
   #receivedAt(process: number, value: number): Map<number, readonly ControlMove[]> {
-    return (this.#received[process]![value] ??= new Map());
+    const known = this.#received[process]!;
+    known[value] ??= new Map();
+    return known[value];
   }
 
   #findMoves(slot: number, value: number): readonly ControlMove[] {
@@ -206,7 +236,8 @@ export class Controls {
   #split(slot: number, value: number): Split {
     const known = this.#splits[slot];
     if (known === undefined) return { value, sent: [] };
-    return (known[value] ??= this.#splitInbox(slot, value));
+    known[value] ??= this.#splitInbox(slot, value);
+    return known[value];
   }
 
   #splitInbox(process: number, value: number): Split {

@@ -12,7 +12,7 @@ import { newInference } from '../../engine/system/live-messages.ts';
 import { MergedForms } from '../../engine/system/forms/merged-forms.ts';
 import { Merging } from '../../engine/system/forms/merging.ts';
 import { ObsoleteMessages } from '../../engine/system/obsolete-messages.ts';
-import { typesReadBy } from '../../engine/system/pile-up.ts';
+import { typesReadBy } from '../../engine/system/unbounded-messages.ts';
 import { compileStatePredicate } from '../../engine/system/predicate.ts';
 import { initialStates, packedState } from '../../engine/system/steps.ts';
 import { System } from '../../engine/system/system.ts';
@@ -33,23 +33,39 @@ import { realPathTo } from './real-path.ts';
 
 /** The options of a {@link CoveringRun}. */
 export interface CoveringOptions {
-  /** Lets deliveries leave their messages in flight. That often needs far fewer states, but can only prove. */
+  /**
+   * Whether a delivered message stays in flight. That often needs far fewer states, but adds behaviors, so only a proof
+   * counts and a counterexample doesn't.
+   */
   readonly keepsMessages?: boolean;
-  /** Starts where this trace ends. The run then has no traces of its own. */
+  /**
+   * A trace at whose end the search starts, instead of at the initial states. The search then builds no traces of its
+   * own.
+   */
   readonly after?: Trace;
   readonly compareAll?: boolean | undefined;
 }
 
 /**
- * A search that has wrongly dropped a message as obsolete goes on until it has this many times the states of the search
- * before it. So it finds more such mistakes before it starts again.
+ * A search that has wrongly dropped a message as obsolete goes on until it has this many times the states of the
+ * previous attempt. So it finds more such mistakes before it starts again.
  */
 const roundGrowth = 4;
-/** A slice ends after this many states, or sooner after this many local steps or `comparisonsPerSlice` comparisons. */
+/**
+ * The covering search pauses after this many states, or sooner after `localStepsPerSlice` local steps or
+ * `comparisonsPerSlice` comparisons.
+ */
 const statesPerSlice = 200;
 const localStepsPerSlice = 300;
+/** The states that count as the size of the previous attempt when there was none. See `roundGrowth`. */
+const firstRoundStates = 500;
+/** The estimated memory of one move of a control state. */
+const bytesPerMove = 250;
 
-/** The tables of a run, with its compiled properties. */
+/**
+ * The compiled system, control states and properties of a covering search. They are rebuilt when an assumption turns
+ * out to be wrong.
+ */
 interface Tables {
   readonly system: System;
   readonly controls: Controls;
@@ -64,23 +80,25 @@ interface Tables {
  * Decides properties with a {@link CoveringSearch}, in slices. The model must pass `whyMessagesHinder`, and have only
  * properties that pass `isCoverable`.
  *
- * It assumes that no property reads messages or counts faults, that a message without an effect is obsolete, and that equal
- * data can be merged. It verifies each assumption, and starts again with what it has learned if one is wrong.
+ * It assumes that no property reads messages or counts faults, that a message without an effect is obsolete, and that
+ * equal data can be merged. It verifies each assumption, and starts again with what it has learned if one is wrong.
  */
 export class CoveringRun {
-  /** The counterexamples and witnesses, replayed by the reference. */
+  /** The counterexamples and witnesses by property name, each replayed through the reference semantics. */
   readonly traces = new Map<string, Trace>();
   /** The properties for which the run has found a violation or a witness, with or without a trace. */
   readonly found = new Set<string>();
-  /** For each property that the run can't prove, the reason. */
+  /** For each property that the covering search can't prove, the reason as a clause for the report. */
   readonly unsuited = new Map<string, string>();
-  /** Why the run has ended without any proof. */
+  /** Why the covering search has given up on all properties, as a clause for the report. */
   refusal: string | undefined;
   /** Whether the run has covered all states, and verified its assumptions. */
   isComplete = false;
-  /** Whether a loop adds messages that matter: see `CoveringSearch`. */
+  /**
+   * Whether the search has found a loop that adds messages which aren't obsolete, so that their number is unbounded.
+   */
   hasRepeats = false;
-  /** The effort of the searches before the present one. */
+  /** The effort of the earlier attempts, which were abandoned because an assumption was wrong. */
   readonly #earlier = { generated: 0, comparisons: 0, followed: 0, moves: 0, localSteps: 0 };
 
   readonly #model: Model;
@@ -90,14 +108,14 @@ export class CoveringRun {
   /** The types of the messages that a property or the constraint reads. */
   readonly #readTypes = new Set<string>();
   #readsFaults = false;
-  #roundStatesMax = 500;
+  #roundStatesMax = firstRoundStates;
   #tables: Tables;
   #search!: CoveringSearch;
   #obsolete: ObsoleteMessages | undefined;
   #work!: Pausable<void>;
   /**
-   * The findings of this slice, which aren't confirmed yet. They are void if a property has read messages that the
-   * controls lack.
+   * The violations and witnesses found since the last pause, which aren't confirmed yet. They are discarded if a
+   * property has read messages that the control states lack.
    */
   #findings: { readonly name: string; readonly state: CoveringState }[] = [];
 
@@ -147,14 +165,14 @@ export class CoveringRun {
   advance(): boolean {
     try {
       const { done } = this.#work.next();
-      if (!this.#learnFromQuestions()) {
+      if (!this.#restartIfReadsMore()) {
         this.hasRepeats ||= this.#search.hasRepeats;
         this.#confirmFindings();
         if (done === true) this.#finish();
       }
     } catch (error) {
       if (!(error instanceof FaultlineError)) throw error;
-      if (!this.#learnFromQuestions()) this.#fail(error);
+      if (!this.#restartIfReadsMore()) this.#fail(error);
     }
     return !this.isComplete && this.refusal === undefined;
   }
@@ -201,7 +219,8 @@ export class CoveringRun {
     Object.assign(this.#earlier, ofSearch, tables === 'new tables' && { moves, localSteps });
     if (tables === 'new tables') {
       this.#tables = this.#newTables();
-      // A constraint that reads the messages that are now in the controls may end the loop that has added them.
+      // The constraint can now see the messages that have moved into the control states, and may end the loop that adds
+      // them.
       this.hasRepeats = false;
     }
     this.#newSearch();
@@ -232,7 +251,8 @@ export class CoveringRun {
     const starts = initialStates(system);
     if (after !== undefined)
       return [retraceActions(system, after).at(-1)?.slots ?? starts[after.initial]!];
-    // A refinement recognizes an initial state by its messages, too. Any search finds this violation at once.
+    // A refinement also looks at the messages of an initial state, which control states lack, so check the whole state
+    // here.
     for (const slots of starts) {
       for (const check of checker.find('state', packedState(system, slots), 0))
         this.found.add(names[check]!);
@@ -240,7 +260,10 @@ export class CoveringRun {
     return starts;
   }
 
-  /** Whether a message was dropped that has an effect later. The states are real, but some are missing. */
+  /**
+   * Whether the search has dropped a message as obsolete that has an effect later. The states found are real, but some
+   * are missing.
+   */
   get #isWrong(): boolean {
     return this.#obsolete?.wrong !== undefined;
   }
@@ -253,7 +276,10 @@ export class CoveringRun {
     return isInside?.(words, 0) ?? true;
   }
 
-  /** The search leaves out steps that only change the bag, so a property of steps must allow them. */
+  /**
+   * Marks a step property as undecidable if it rejects a stuttering step, because the search skips the steps that only
+   * change the messages in flight.
+   */
   #requireStuttering(words: Int32Array): void {
     const { checker, names } = this.#tables;
     for (const { index, finds } of checker.open.step) {
@@ -284,10 +310,10 @@ export class CoveringRun {
   }
 
   /**
-   * Handles information that the controls lack, such as a message that a property reads: starts again with it, or gives
-   * up. Returns whether anything was lacking.
+   * Reacts if a property has read something that the control states lack, such as a type of message: restarts the
+   * search with that information, or gives up. Returns whether anything was lacking.
    */
-  #learnFromQuestions(): boolean {
+  #restartIfReadsMore(): boolean {
     const { queries, environmentSlot } = this.#tables.system.stateSlots;
     if (this.#tables.controls.hasStampedBag) {
       this.refusal = 'the times in its messages age';
@@ -371,7 +397,7 @@ export class CoveringRun {
   progress(): CheckProgress {
     const { distinct, generated, frontier, depth, bytes } = this.#search;
     const { system, controls } = this.#tables;
-    const ofTables = system.bytes + 250 * controls.moves.length;
+    const ofTables = system.bytes + bytesPerMove * controls.moves.length;
     return { distinct, generated, frontier, depth, bytes: bytes + ofTables, liveness: undefined };
   }
 
@@ -430,7 +456,7 @@ export class CoveringRun {
 const readsAll =
   'reads all messages in flight, and not only those of one type with view.inFlight(type)';
 
-/** What a {@link CoveringRun} has done. */
+/** Counts of the operations that a {@link CoveringRun} has done, from which its work is computed. */
 export type CoveringEffort = Readonly<
   Record<'generated' | 'comparisons' | 'followed' | 'moves' | 'localSteps', number>
 >;

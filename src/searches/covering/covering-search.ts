@@ -16,9 +16,12 @@ import {
 } from './bag.ts';
 import type { Control, ControlMove, Controls, ControlStep } from './controls.ts';
 
-/** A control with a bag. It stands for all states with this control and at most these messages. */
+/**
+ * A state of the covering search: a control state with a bag of messages. It stands for all states with this control
+ * state and at most these messages in flight.
+ */
 export interface CoveringState {
-  /** The step that leads here, and so the control. */
+  /** The step that leads to this state. Its `to` is the control state. */
   readonly step: ControlStep;
   readonly bag: Bag;
   readonly bits: number;
@@ -27,14 +30,19 @@ export interface CoveringState {
   readonly depth: number;
   /** The loops that end in this state and have raised some messages to `many` copies. */
   readonly loops: readonly CoveringLoop[];
-  /** Whether a later state covers this one, so that it needn't be expanded. */
+  /**
+   * Whether a later state has the same control state and at least these messages, so that this one needn't be expanded.
+   */
   isCovered: boolean;
 }
 
-/** A path that ends with the control of its start, and with a bag that covers the one there. */
+/**
+ * A path that returns to the control state of its start with at least the same messages in flight, so that it can be
+ * repeated.
+ */
 export interface CoveringLoop {
   readonly start: CoveringState;
-  /** The bag after one round. */
+  /** The bag of messages after the loop has been taken once. */
   readonly bag: Bag;
 }
 
@@ -48,14 +56,27 @@ export interface CoveringTask {
    * shortcuts only change the count of faults, so it is undefined if a property reads that count.
    */
   readonly obsolete: ObsoleteMessages | undefined;
-  /** Checks the first state with a control. Returns whether it satisfies the constraint. */
+  /**
+   * Called for the first state with each control state, to check its properties. Returns whether it satisfies the
+   * constraint.
+   */
   readonly onControl: (state: CoveringState) => boolean;
-  /** Checks the step to a state from another control. */
+  /** Called for each step that changes the control state, to check the step properties. */
   readonly onStep: ((state: CoveringState) => void) | undefined;
 }
 
-/** Each entry of a longer bag costs as much as several comparisons. */
+/**
+ * Bags up to this length count as one comparison each. Longer bags add to `comparisons` in proportion to their length.
+ */
 const usualBagLength = 64;
+
+/**
+ * The comparisons counted for building each entry of a bag beyond `usualBagLength`, and for each rival of a stored
+ * state.
+ */
+const comparisonsPer = { extraEntry: 4, rival: 3 };
+/** Estimates of memory: for a control state and each of its slots, and for a state and each entry of its bag. */
+const bytesPer = { control: 300, slot: 8, state: 300, bagEntry: 10 };
 
 /**
  * After this many comparisons, an expansion pauses. A saturation, which takes all steps that only add messages, can't
@@ -64,7 +85,10 @@ const usualBagLength = 64;
 export const comparisonsPerSlice = 5_000_000;
 /** Toward `comparisonsPerSlice`, computing a local step counts as this many comparisons. */
 const comparisonsPerLocalStep = 2000;
-/** The most rounds of one saturation. This ends it sooner if each round adds only a few messages. */
+/**
+ * `#saturated` repeats the steps that only add messages at most this many times. That ends it sooner if each round adds
+ * only a few.
+ */
 const saturationRoundsMax = 100;
 
 const noLoops: readonly CoveringLoop[] = [];
@@ -72,25 +96,28 @@ const noLoops: readonly CoveringLoop[] = [];
 /**
  * Finds every reachable control, and every step between two controls, however many messages are in flight.
  *
- * A state can do everything that the same control can do with fewer messages: it covers that state. So the search stores only
- * the bags that no other covers. If a path returns to a control with more messages, it can be repeated, and there can be
- * `many` of them. The search ends if there are finitely many controls and different messages.
+ * A state can do everything that the same control can do with fewer messages: it covers that state. So the search
+ * stores only the bags that no other covers. If a path returns to a control with more messages, it can be repeated, and
+ * there can be `many` of them. The search ends if there are finitely many controls and different messages.
  *
  * Cost: for each successor, one comparison with each stored bag of its control.
  * Source: Karp & Miller, "Parallel program schemata", Journal of Computer and System Sciences 3(2), 1969, §4.
  */
 export class CoveringSearch {
-  /** The number of stored states that no other covers, and of their controls. */
+  /** The number of stored states that no other state covers. `controlCount` is the number of their control states. */
   distinct = 0;
   controlCount = 0;
   generated = 0;
   constrained = 0;
   depth = 0;
-  /** The number of bags and earlier states that were looked at. */
+  /** The number of comparisons between bags so far, weighted by their cost. It measures the work of the search. */
   comparisons = 0;
   /** An estimate of the memory for the states. */
   bytes = 0;
-  /** Whether a loop has added messages. Unless equal messages count as one, the protocol then has infinitely many states. */
+  /**
+   * Whether a loop has added messages. Unless equal messages count as one, the protocol then has infinitely many
+   * states.
+   */
   hasRepeats = false;
   /** The state that is being expanded or checked, and the message that is being delivered. An error is about these. */
   current: CoveringState | undefined;
@@ -99,7 +126,10 @@ export class CoveringSearch {
   readonly #task: CoveringTask;
   readonly #copiesMax: number;
   readonly #losesAcrossPartitions: boolean;
-  /** By the index of a control, its states that no other covers. Null outside the constraint. */
+  /**
+   * For the index of each control state, its stored states that no other covers. Null if the control state is outside
+   * the constraint.
+   */
   readonly #stored: (CoveringState[] | null | undefined)[] = [];
   readonly #unsaturated = new WeakSet<CoveringState>();
   #level: CoveringState[] = [];
@@ -121,12 +151,12 @@ export class CoveringSearch {
     return this.#level.length + this.#nextLevel.length;
   }
 
-  /** The controls that were found within the constraint. */
+  /** The control states (states without their bag of messages) found so far that satisfy the constraint. */
   get controls(): readonly Control[] {
     return this.#task.controls.all.filter(({ index }) => this.#stored[index]);
   }
 
-  /** The cost so far, in comparisons. */
+  /** The cost of the search so far, in comparisons of bags, with local steps converted to that unit. */
   get #cost(): number {
     return this.comparisons + comparisonsPerLocalStep * this.#task.controls.system.localSteps;
   }
@@ -158,7 +188,10 @@ export class CoveringSearch {
       if (isStill && (step.sent.length === 0 || (isSaturated && !this.#usesUp(state.bag, step))))
         continue;
       const next = this.#stateAfter(state, step);
-      if (!isStill) this.#task.onStep?.((this.current = next));
+      if (!isStill && this.#task.onStep !== undefined) {
+        this.current = next;
+        this.#task.onStep(next);
+      }
       this.#add(next);
       this.current = state;
       // A successor now covers this state. That successor is in the queue, and has all the remaining moves.
@@ -189,7 +222,9 @@ export class CoveringSearch {
     return moves;
   }
 
-  /** The step of a move. Undefined if it is disabled or left out. */
+  /**
+   * Takes a move from a control state. Undefined if the move is disabled, or only loses a message and may be skipped.
+   */
   #take(from: Control, move: ControlMove): ControlStep | undefined {
     const { controls, obsolete } = this.#task;
     const isLeftOut = move.isLoss && obsolete !== undefined;
@@ -220,12 +255,12 @@ export class CoveringSearch {
       (!isNew && before![receivers[message]!] === after[receivers[message]!]) ||
       this.#stays(step.to, message);
     const bag = bagAfter(parent?.bag ?? [], change, this.#copiesMax, stays);
-    this.comparisons += 4 * Math.max(0, bag.length - usualBagLength);
+    this.comparisons += comparisonsPer.extraEntry * Math.max(0, bag.length - usualBagLength);
     const depth = (parent?.depth ?? 0) + 1;
     return { step, bag, bits: bitsOfBag(bag), parent, depth, loops: noLoops, isCovered: false };
   }
 
-  /** Whether a message can be in flight in a control, and isn't obsolete there. */
+  /** Whether a message stays in flight in a control state: no partition drops it, and it isn't obsolete there. */
   #stays(control: Control, message: number): boolean {
     const { controls, obsolete } = this.#task;
     const { messageTable, processes } = controls.system.stateSlots;
@@ -243,7 +278,9 @@ export class CoveringSearch {
     return false;
   }
 
-  /** Notes which moves the dropped messages would have had. They exercise parts of the spec, too. */
+  /**
+   * Marks the moves that messages dropped as obsolete would have enabled, because those moves count for coverage too.
+   */
   #noteDropped(): void {
     const { controls } = this.#task;
     for (let dropped = this.#dropped.pop(); dropped !== undefined; dropped = this.#dropped.pop()) {
@@ -254,15 +291,16 @@ export class CoveringSearch {
     }
   }
 
-  /** Stores a state, with all that its loops can add, unless a stored one covers it. */
+  /** Stores a state, with all the messages that its loops can add, unless a stored state already covers it. */
   #add(found: CoveringState): void {
     const control = found.step.to;
     if (this.#stored[control.index] === undefined) {
-      const isInside = this.#task.onControl((this.current = found));
+      this.current = found;
+      const isInside = this.#task.onControl(found);
       while (this.#stored.length < control.index) this.#stored.push(undefined);
       this.#stored[control.index] = isInside ? [] : null;
       this.controlCount += Number(isInside);
-      this.bytes += 300 + 8 * control.slots.length;
+      this.bytes += bytesPer.control + bytesPer.slot * control.slots.length;
     }
     const rivals = this.#stored[control.index];
     if (!rivals) {
@@ -277,9 +315,10 @@ export class CoveringSearch {
     this.#stored[control.index] = kept;
     this.#nextLevel.push(state);
     this.distinct += kept.length - rivals.length;
-    this.comparisons += 3 * rivals.length;
+    this.comparisons += comparisonsPer.rival * rivals.length;
     this.depth = Math.max(this.depth, state.depth);
-    this.bytes += (state.depth - found.depth + 1) * (300 + 10 * state.bag.length);
+    this.bytes +=
+      (state.depth - found.depth + 1) * (bytesPer.state + bytesPer.bagEntry * state.bag.length);
   }
 
   #isCoveredBy(rivals: readonly CoveringState[], { bag, bits }: CoveringState): boolean {
@@ -295,8 +334,8 @@ export class CoveringSearch {
   }
 
   /**
-   * Takes the steps that only add messages, until none is left. Each result covers the state before it. If each message leads
-   * to a new one, that has no end, so the rest is left to the expansion.
+   * Takes the steps that only add messages, until none adds any more. Each result covers the state before it. If every
+   * message leads to a new one, this never ends, so after a limit the rest is left to the normal expansion.
    */
   #saturated(found: CoveringState): CoveringState {
     const control = found.step.to;
@@ -321,7 +360,10 @@ export class CoveringSearch {
     return state;
   }
 
-  /** Whether a step sends a message of which a bag can hold more. */
+  /**
+   * Whether a step would enlarge a bag: it sends a message that stays in flight and hasn't reached its maximum of
+   * copies.
+   */
   #adds(bag: Bag, { sent, to }: ControlStep): boolean {
     for (const message of sent) {
       if (copiesIn(bag, message) < this.#copiesMax && this.#stays(to, message)) return true;

@@ -2,20 +2,26 @@ import { copiesIn, noMessage, type Bag } from './bag.ts';
 import type { ControlStep } from './controls.ts';
 import type { CoveringState } from './covering-search.ts';
 
-/** A path of the protocol. */
+/**
+ * A path that the protocol can really take, with exact numbers of messages, rebuilt from a path of the covering search.
+ */
 export interface RealPath {
-  /** The first state of the covering search on it. */
+  /** The initial state of the covering search at which the path starts. */
   readonly start: CoveringState;
-  /** The numbers of its actions. */
+  /** The ids of the actions on the path, in order. */
   readonly actions: readonly number[];
 }
 
-/** A longer trace is of no use to a reader. Nested loops can ask for exponentially many steps. */
+/**
+ * `realPathTo` gives up on a path longer than this, which is of no use to a reader. Nested loops can need exponentially
+ * many steps.
+ */
 const stepsMax = 100_000;
 
 /**
- * A path of the protocol to the control of a state. It goes backward and counts the copies that the later steps need. So it
- * repeats each loop just often enough, and leaves out the steps that only add messages which no step needs.
+ * Builds a path of the real protocol to the control state of a covering state. It goes backward and counts the copies
+ * that the later steps need. So it repeats each loop just often enough, and leaves out the steps that only add unneeded
+ * messages.
  *
  * @param wanted - A message of the state's bag that must be in flight at the end.
  * @returns Undefined if the path is too long, or if it needs a message that was wrongly dropped as obsolete.

@@ -13,11 +13,14 @@ import { ownWorkOf, workOfSearch } from '../work.ts';
 import type { AidedOptions } from '../options.ts';
 import { PlainRun, type PlainRunOptions } from './plain-run.ts';
 
-/** A slice has about this much work. Its number of states adapts to that. */
+/** The search aims at this much work between two pauses, and adapts the number of states that it expands at a time. */
 const sliceWork = 30_000;
 const firstSliceStates = 20;
 const sliceStatesMax = 1000;
-/** With a time limit, slices are shorter: a state with many events can take a tenth of a second. */
+/**
+ * With a time limit, the search pauses after this many states, because a state with many events can take a tenth of a
+ * second.
+ */
 const timedSliceStates = 5;
 /** A search that gives up looks for cycles among its states only if it has done this much work. */
 const cyclesWorkMin = 15_000_000;

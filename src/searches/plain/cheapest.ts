@@ -27,11 +27,20 @@ import { ownWorkOf, workOf } from '../work.ts';
 import type { ConfirmedGrowth, GrowthProbe } from '../growth.ts';
 import type { AidedOptions } from '../options.ts';
 
-/** Liveness is decided at each bound up to `boundMax`, and from then on whenever the states have grown by `factor`. */
+/**
+ * Liveness is decided at each bound up to `boundMax`, and at higher bounds only when the number of states has grown by
+ * `factor`.
+ */
 const decided = { boundMax: 10, factor: 1.5 };
-/** Once a bound has taken `workMin`, a climb gets `share` of the work, to find out whether that bound can be completed. */
+/**
+ * Once one bound has taken the work `workMin`, a climb gets `share` of the work, to find out whether a value grows
+ * without limit within that bound.
+ */
 const doubted = { workMin: 200_000, share: 0.08 };
-/** The search reports its work in multiples of this, so that its last bound doesn't depend on where its turns end. */
+/**
+ * The search reports its work in multiples of this amount, so that the last bound it completes doesn't depend on where
+ * its turns end.
+ */
 const milestoneWork = 50_000;
 
 /**
@@ -46,18 +55,18 @@ export class CheapestSearch implements SlicedSearch {
   readonly #model: Model;
   readonly #options: AidedOptions;
   readonly #rest = this.#raiseBound();
-  /** The shortened traces, and those that `newTraces` hasn't returned yet. */
+  /** The shortened trace of each property. `#newTraces` has those that `newTraces` hasn't returned yet. */
   readonly #traces = new Map<string, Trace>();
   readonly #newTraces: EarlyTrace[] = [];
   #search!: ExplicitSearch;
   #counts!: RunBound['counts'];
-  /** What the present search has reached within its bound. */
+  /** The transitions and waits that the current search has reached within its bound. */
   #within!: Reached;
   #completed: CompletedBound | undefined;
   /** The outcome at the current bound. Undefined while the search is on its way to the next bound. */
   #outcome: SearchOutcome | undefined;
   #isShortening = false;
-  /** Whether the shortening has paused in the middle of a run. */
+  /** Whether the shortening of a trace has paused in the middle of replaying it. */
   #isInRun = false;
   /** The value that keeps growing even within `eventsMax`, so that this bound can never be completed. */
   #growth: ConfirmedGrowth | undefined;
@@ -123,12 +132,16 @@ export class CheapestSearch implements SlicedSearch {
     const { eventsMax, keepGoing } = this.#options;
     for (;;) {
       const growth = yield* this.#completeBound();
-      if (growth !== undefined && eventsMax !== undefined) return void (this.#growth = growth);
+      if (growth !== undefined && eventsMax !== undefined) {
+        this.#growth = growth;
+        return;
+      }
       if (growth !== undefined) {
         this.#begin('steps');
         continue;
       }
-      const outcome = (this.#outcome = this.#search.outcome());
+      const outcome = this.#search.outcome();
+      this.#outcome = outcome;
       const { properties, bound, ending } = outcome;
       for (const { name, trace } of properties) if (trace) yield* this.#shorten(name, trace);
       const isRefuted = properties.some(
@@ -165,7 +178,8 @@ export class CheapestSearch implements SlicedSearch {
       if (cheapest!.max > (doubt?.max ?? -1)) doubt = { max: cheapest!.max, since: done };
       const { max: eventsMax, since } = doubt!;
       if (done - since < doubted.workMin) continue;
-      const climb = (doubt!.climb ??= this.#options.aids.probeGrowth(this.#model, { eventsMax }));
+      doubt!.climb ??= this.#options.aids.probeGrowth(this.#model, { eventsMax });
+      const climb = doubt!.climb;
       while (
         !climb.isDone &&
         (climb.isRising || climb.growth || climb.work < doubted.share * (done - since))
@@ -188,7 +202,7 @@ export class CheapestSearch implements SlicedSearch {
       outcome.properties.filter(({ cutOff }) => cutOff).length *
       bound.states *
       workOf.livenessState;
-    // A search for a goal beyond the bound has given up, and each bound repeats it.
+    // Each of these properties has exhausted a search for its goal beyond the bound, and every bound repeats that work.
     const unreached = outcome.properties.filter(
       ({ name, verdict }) =>
         verdict === 'unknown' && hasTrait(this.#model.properties[name], 'needsGoalSearch'),
@@ -217,7 +231,8 @@ export class CheapestSearch implements SlicedSearch {
     try {
       if (!isFinal) trace = yield* shortenInSlices(found, name);
     } catch (error) {
-      // The trace was replayed already. But its cycle may close only if equal data is merged, which shortening doesn't do.
+      // The trace was replayed already. But its cycle may close only if equal data is merged, which shortening doesn't
+      // do.
       if (!(error instanceof FaultlineError) || error.code !== 'FL503') throw error;
     }
     this.#isShortening = false;
@@ -261,7 +276,10 @@ export class CheapestSearch implements SlicedSearch {
     return outcome && { ...outcome, bound: { ...bound!, isChosen: true } };
   }
 
-  /** If the search is cut short, its outcome has no pass, but names the bound that it has completed. */
+  /**
+   * The outcome of the search. If the search was cut short, no property passes, but the outcome names the highest
+   * completed bound.
+   */
   outcome(ending?: SearchOutcome['ending']): SearchOutcome | undefined {
     const isChosen = this.#options.eventsMax === undefined;
     if (isChosen && ending !== undefined && !this.#isShortening) return undefined;

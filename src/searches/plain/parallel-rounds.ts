@@ -10,6 +10,8 @@ import { roundWorker } from './round-worker.ts';
 import {
   chunkFields,
   noteLength,
+  phases,
+  phasesPerRound,
   type Round,
   type RoundBuffers,
   type RoundMessage,
@@ -38,7 +40,8 @@ const defaultShape: RoundShape = {
 };
 
 /**
- * Lets a breadth-first search use several threads of Node, even more than there are cores. Usually, `workers: 2` is enough.
+ * Lets a breadth-first search use several threads of Node, even more than there are cores. Usually, `workers: 2` is
+ * enough.
  *
  * @param Worker - The class from `node:worker_threads`.
  * @param count - The number of threads, including the one that searches: 1 or more.
@@ -67,38 +70,44 @@ type NodeWorker = new (
   options: { eval: true; execArgv: string[]; env: Record<string, string> },
 ) => WorkerThread & { unref: () => void; on: (event: 'error', listener: () => void) => unknown };
 
-/** Gives a program the compiled kernel. Without it, a thread is so slow that the others mostly wait for it. */
+/**
+ * Prepends the compiled WebAssembly kernel to the source of a worker thread. Without it, the thread is so slow that the
+ * others mostly wait for it.
+ */
 function withKernel(program: string): string {
   const integers = kernelCode === undefined ? 0 : `[${kernelCode.join()}]`;
   return `'use strict'; const kernelIntegers = ${integers};\n${program}`;
 }
 
 /**
- * The number of notes, which record new successors, that a chunk has room for per state. In the first chunk of a level,
- * almost every successor is new.
+ * The log of a chunk of states has room for this many new successors per state. In the first chunk of a breadth-first
+ * level, almost every successor is new.
  */
 const notesPerState = 16;
-/** More room in each chunk, because a whole batch must fit. */
+/** Extra entries in the log of each chunk, because a whole batch of successors must fit. */
 const notesMore = 2 ** 14;
 /**
- * More than the number of arrivals, or new states, in a round. So a parent and an arrival can be packed into one
- * number.
+ * An upper bound on the number of new states in one round. It lets the index of a new state and that of its parent be
+ * packed into one number.
  */
 const arrivalsLimit = 2 ** 22;
 
-/** The integers that a thread needs for its buffers, and for each word of a state. */
+/**
+ * The memory for the private buffers of a thread, in integers: `partLength`, plus `partLengthPerWord` for each word of
+ * a state.
+ */
 const partLength = 2 ** 20;
 const partLengthPerWord = 2 ** 17;
 
 /**
  * Expands the states of a level with several threads, in rounds.
  *
- * Each thread takes chunks of the queue, expands them and inserts the new states into the shared hash table. A new state
- * keeps its first parent in the order of the queue. So once all are expanded, the new states get the same numbers as in a
- * search by one thread. A thread leaves a state to the search if a table entry is missing, a deadlock is possible, or a
- * property may be violated.
+ * Each thread takes chunks of the queue, expands them and inserts the new states into the shared hash table. A new
+ * state keeps its first parent in the order of the queue. So once all are expanded, the new states get the same numbers
+ * as in a search by one thread. A worker leaves a state to the main thread if a table entry is missing, a deadlock is
+ * possible, or a property may be violated.
  *
- * A round that finds something, or lacks room, is void. The search then expands its states alone.
+ * A round that finds something, or runs out of room, is discarded. The main thread then expands those states alone.
  *
  * Cost: 28 bytes for each new state of a round, and one more write to the table.
  */
@@ -111,7 +120,7 @@ class ParallelRounds implements Rounds {
   readonly #own: RoundWorker;
   #layout: StateLayout | undefined;
   #buffers: RoundBuffers | undefined;
-  /** The memory of each thread. */
+  /** For each worker thread, the memory for its private buffers. */
   readonly #parts: Int32Array[] = [];
   #arrays: readonly Int32Array[] = [];
   #round = 0;
@@ -139,20 +148,20 @@ class ParallelRounds implements Rounds {
       return undefined;
     }
     const { counters } = this.#buffers!;
-    this.#begin(0);
+    this.#begin(phases.expanding);
     for (const [at, thread] of this.#threads.entries()) {
       thread.postMessage({ ...message, memory: parts[at], buffer: memory.buffer });
     }
     this.#own.expand(message);
-    this.#begin(1);
+    this.#begin(phases.mainThreadOnly);
     const isExpanded = this.#wait();
     const isDone = isExpanded && this.#expandLeft(message.round, own);
     if (isDone) {
       counters.nextIndex[0] = this.#store.count;
-      this.#begin(2);
+      this.#begin(phases.numbering);
       this.#own.number();
     }
-    this.#begin(3);
+    this.#begin(phases.ended);
     const isNumbered = this.#wait();
     if (!isDone || !isNumbered) return undefined;
     this.#store.count = counters.nextIndex[0]!;
@@ -163,23 +172,31 @@ class ParallelRounds implements Rounds {
     };
   }
 
-  /** The memory for the buffers of a thread, if it needs another one. Unused memory costs nothing. */
+  /**
+   * Allocates memory for the private buffers of a thread. Undefined if the thread already has enough. Unused memory
+   * costs nothing.
+   */
   #newPart(thread: number): MemoryPart | undefined {
     const length = partLength + partLengthPerWord * this.#store.layout.wordCount;
     const { memory } = this.#system;
     const known = this.#parts[thread];
     if (known !== undefined && known.length >= length) return undefined;
     if (known !== undefined) memory.free(known);
-    return memory.partOf((this.#parts[thread] = memory.allocate(2 * length, false)));
+    const part = memory.allocate(2 * length, false);
+    this.#parts[thread] = part;
+    return memory.partOf(part);
   }
 
-  #begin(phase: 0 | 1 | 2 | 3): void {
+  #begin(phase: (typeof phases)[keyof typeof phases]): void {
     const { counters } = this.#buffers!;
-    Atomics.store(counters.phase, 0, 4 * this.#round + phase);
+    Atomics.store(counters.phase, 0, phasesPerRound * this.#round + phase);
     Atomics.notify(counters.phase, 0);
   }
 
-  /** Shares what has changed since the last round. */
+  /**
+   * Resets the shared counters for a new round, and builds the message that tells the threads what has changed since
+   * the last one.
+   */
   #prepare(first: number, end: number, tests: SharedTests): RoundMessage {
     const store = this.#store;
     const isPacked = store.layout === this.#layout;
@@ -245,7 +262,10 @@ class ParallelRounds implements Rounds {
     return buffers;
   }
 
-  /** Waits until no other thread is working. Returns false if one has probably run out of memory. */
+  /**
+   * Waits until no other thread is working. Returns false if a thread has failed or timed out, probably for lack of
+   * memory.
+   */
   #wait(): boolean {
     const { busy, failed } = this.#buffers!.counters;
     for (;;) {
@@ -260,8 +280,8 @@ class ParallelRounds implements Rounds {
   }
 
   /**
-   * Expands the states that the threads have skipped, and checks the new states in which a test may find something. It
-   * follows the order of the queue, so nothing is computed after a finding that could end the search.
+   * In the main thread, expands the states that the workers have skipped, and checks the new states that may violate a
+   * property. It follows the order of the queue, so nothing is computed after a finding that could end the search.
    */
   #expandLeft({ first, end, chunkStates }: Round, own: OwnPart): boolean {
     const { left, leftLog, chunks, counters, arrivals, arrivalLength: size } = this.#buffers!;
@@ -298,7 +318,10 @@ class ParallelRounds implements Rounds {
     return areQuietBefore(end);
   }
 
-  /** The arrivals in which a test may find something, by their parents. Each number is `parent * arrivalsLimit + arrival`. */
+  /**
+   * The new states that may violate a property, sorted by parent. Each is encoded as
+   * `parent * arrivalsLimit + arrival`.
+   */
   #doubtful(): Float64Array {
     const { doubtful, counters, arrivals, arrivalLength } = this.#buffers!;
     const { wordCount } = this.#store.layout;

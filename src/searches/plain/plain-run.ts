@@ -15,23 +15,28 @@ import { ObsoleteReduction } from '../../engine/verdict/obsolete-reduction.ts';
 import type { SearchOptions, SearchResult } from '../../engine/verdict/verdict.ts';
 import { knownStepsOf, once, type SearchOutcome, type StoredRun } from '../outcome.ts';
 import { SearchRun } from '../../engine/verdict/search-run.ts';
-import { specCoverage, type SpecCoverage } from '../coverage.ts';
+import { specCoverage, type SpecCoverage } from '../exercised-parts.ts';
 import { countedEventsOf } from '../../engine/verdict/run-bound.ts';
 import { eventsMaxOf, modesIn, requireCompatible } from '../modes.ts';
 import { growthUntil } from '../growth.ts';
-import { isPilingUp } from '../../engine/system/pile-up.ts';
+import { hasUnboundedMessages } from '../../engine/system/unbounded-messages.ts';
 import { judges } from '../../engine/refinement.ts';
 import { largestParts } from '../value-counts.ts';
 
-/** Most bugs of a small protocol and its shortest witnesses are among this many states. */
+/**
+ * The search first tests for unbounded messages at this many states. Most bugs and witnesses of a small protocol are
+ * found before.
+ */
 const firstProbeStates = 3000;
 
-/** What the searches that build on a {@link PlainRun} tell it. */
+/** The additional options that other searches, such as `bounded` and `cheapest`, pass to a {@link PlainRun}. */
 export interface PlainRunOptions
   extends
     Pick<AsyncCheckOptions, 'symbolic' | 'isPauseDue' | 'mutant'>,
     Pick<SearchOptions, 'copies' | 'order'> {
-  /** Infers obsolete messages. @internal */
+  /**
+   * If present, the search infers which messages are obsolete and drops them, and keeps what it learns here. @internal
+   */
   readonly inference?: Inference | undefined;
 }
 
@@ -39,12 +44,12 @@ export interface PlainRunOptions
 export class PlainRun extends SearchRun implements StoredRun {
   readonly #aids: SearchAids;
   #isEndless = false;
-  /** The number of states at which the search next looks for messages that pile up. */
+  /** The number of states at which the search next tests whether the messages in flight are unbounded. */
   #probeAt = firstProbeStates;
 
   /**
-   * @throws FaultlineError `FL303` or `FL305` for an invalid liveness property, `FL403` for a checkpoint of a search that
-   * can't save one, `FL404` for processes that are not interchangeable, `FL406` for a checkpoint of another model.
+   * @throws FaultlineError `FL303` or `FL305` for an invalid liveness property, `FL403` for a checkpoint of a search
+   * that can't save one, `FL404` for processes that are not interchangeable, `FL406` for a checkpoint of another model.
    */
   constructor(model: Model, options: Omit<AidedOptions, 'only' | 'timeMax'> & PlainRunOptions) {
     requireCompatible(modesIn({ ...options, symbolic: false }), model.protocol);
@@ -70,8 +75,8 @@ export class PlainRun extends SearchRun implements StoredRun {
   }
 
   /**
-   * Whether the search may look for messages that pile up. That needs the parents of the states, and is pointless once
-   * the search has finished.
+   * Whether the search may test for unbounded messages. That needs the parents of the states, and is pointless once the
+   * search has finished.
    */
   get #mayProbe(): boolean {
     const { ending, store } = this.search;
@@ -79,7 +84,7 @@ export class PlainRun extends SearchRun implements StoredRun {
   }
 
   /**
-   * Whether messages are proved to pile up in its states, so that the search can never visit all states.
+   * Whether the messages in flight are proved to be unbounded, so that the search can never visit all states.
    *
    * @param isLast - Looks now, because the search won't go on. By default, it looks whenever the states have doubled.
    *   @internal
@@ -89,10 +94,12 @@ export class PlainRun extends SearchRun implements StoredRun {
     const isDue = isLast || (search.store.count >= this.#probeAt && !this.isInSlice);
     if (this.#isEndless || !isDue || !this.#mayProbe) return this.#isEndless;
     this.#probeAt = 2 * search.store.count;
-    const mayPileUp =
+    const mayAddCopies =
       model.network.order === 'unordered' && !system.stateSlots.messageTable.isEmpty;
     this.#isEndless =
-      mayPileUp && canonicalForm === undefined && isPilingUp(system.stateSlots, search);
+      mayAddCopies &&
+      canonicalForm === undefined &&
+      hasUnboundedMessages(system.stateSlots, search);
     return this.#isEndless;
   }
 
@@ -138,7 +145,9 @@ export class PlainRun extends SearchRun implements StoredRun {
   }
 }
 
-/** The features that options choose, for a search by one process or by several. */
+/**
+ * The parts that the engine needs from outside: the judges of refinement, and the canonical form if `symmetry` is on.
+ */
 export function featuresFor({ symmetry, aids }: Pick<AidedOptions, 'symmetry' | 'aids'>) {
   return { ...judges, canonicalForm: symmetry === true ? aids.reduceBySymmetry() : undefined };
 }

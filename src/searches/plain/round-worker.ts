@@ -4,6 +4,8 @@ import { RecentStates } from '../../engine/explore/recent-states.ts';
 import {
   chunkFields,
   noteLength,
+  phases,
+  phasesPerRound,
   type Round,
   type RoundBuffers,
   type RoundMessage,
@@ -11,29 +13,35 @@ import {
 } from './round.ts';
 import { longer, Successors } from '../../engine/explore/transition-system.ts';
 
-/** The number of successors after which they are inserted. */
+/** A thread collects at least this many successors before it inserts them into the shared hash table. */
 const successorsMin = 2048;
-/** The maximum number of arrivals for which a thread takes room at once. */
+/** A thread reserves room for this many new states at a time in the shared list `arrivals`. */
 const arrivalsPerBlock = 256;
-/** A thread that waits a minute for its turn assumes that another one has ended. */
+/**
+ * A thread that waits to number its new states checks for failures at this interval. After `turnWaitsMax` checks, a
+ * minute, it assumes that another thread has died.
+ */
 const turnWaitMs = 100;
 const turnWaitsMax = 600;
 
 /**
- * Creates a worker. Each thread of a search has one.
+ * Creates the object that expands states in one thread of a parallel search.
  *
- * @param memory - The memory of the search, in its own thread.
+ * @param memory - The memory of the search. Only the main thread passes it; the others get theirs in a message.
  */
 export function roundWorker(memory?: KernelMemory): RoundWorker {
   return new Thread(memory);
 }
 
-/** The buffers of a thread. */
+/** The buffers that only one thread of a parallel search uses. */
 class OwnBuffers {
   readonly memory: KernelMemory;
   readonly sink: Successors;
   readonly recent: RecentStates;
-  /** What the kernel knows about the part of this thread in a round: see `arrive`. */
+  /**
+   * This thread's positions in the shared lists of a round, which the kernel reads and updates: see `arrive` in the
+   * kernel.
+   */
   readonly part: Int32Array;
 
   constructor(memory: KernelMemory) {
@@ -49,7 +57,7 @@ class Thread implements RoundWorker {
   #buffers: RoundBuffers | undefined;
   #round: Round | undefined;
   #chunkCount = 0;
-  /** The end of the block of arrivals that this thread has taken. */
+  /** The end of the block that this thread has reserved in the shared list of new states. */
   #arrivalsEnd = 0;
   #left = new Int32Array(1024);
   #leftCount = 0;
@@ -63,14 +71,14 @@ class Thread implements RoundWorker {
   readonly run = (message: RoundMessage): void => {
     this.#receive(message);
     const { phase } = this.#buffers!.counters;
-    const start = 4 * message.round.number;
+    const start = phasesPerRound * message.round.number;
     if (!this.#workIn(start, () => this.#expandChunks(message.round))) return;
     for (;;) {
       const now = Atomics.load(phase, 0);
-      if (now > start + 1) break;
+      if (now > start + phases.mainThreadOnly) break;
       Atomics.wait(phase, 0, now);
     }
-    this.#workIn(start + 2, this.number);
+    this.#workIn(start + phases.numbering, this.number);
   };
 
   readonly expand = (message: RoundMessage): void => {
@@ -107,10 +115,15 @@ class Thread implements RoundWorker {
     }
   };
 
-  /** Takes the indices for the new states of a chunk, after the chunks before it. Returns the first, unless a thread has failed. */
+  /**
+   * Reserves `count` state numbers for the new states of a chunk, once all earlier chunks have theirs. Returns the
+   * first number, or undefined if a thread has failed.
+   */
   #takeIndices(chunk: number, count: number): number | undefined {
     const { counted, nextIndex, failed } = this.#buffers!.counters;
-    for (let waits = 0, done; (done = Atomics.load(counted, 0)) < chunk; waits += 1) {
+    for (let waits = 0; ; waits += 1) {
+      const done = Atomics.load(counted, 0);
+      if (done >= chunk) break;
       if (waits === turnWaitsMax) this.#fail();
       if (Atomics.load(failed, 0) === 1) return undefined;
       Atomics.wait(counted, 0, done, turnWaitMs);
@@ -129,7 +142,10 @@ class Thread implements RoundWorker {
     if (forgets === true) this.#own!.recent.clear(this.#buffers);
   }
 
-  /** Works if the round is in this phase. */
+  /**
+   * Calls `work` if the round is still in the given phase, and counts this thread as busy meanwhile. Returns whether it
+   * was.
+   */
   #workIn(phase: number, work: () => void): boolean {
     const { counters } = this.#buffers!;
     Atomics.add(counters.busy, 0, 1);
@@ -153,8 +169,11 @@ class Thread implements RoundWorker {
     const { counters, arrivals } = this.#buffers!;
     memory.point(memory.addressOf(part) + ARRIVALS, arrivals);
     this.#chunkCount = Math.ceil((round.end - round.first) / round.chunkStates);
-    part[ARRIVAL / 4] = this.#arrivalsEnd = 0;
-    this.#leftCount = this.#outside = sink.generated = 0;
+    this.#arrivalsEnd = 0;
+    part[ARRIVAL / 4] = 0;
+    sink.generated = 0;
+    this.#outside = 0;
+    this.#leftCount = 0;
     this.#doubtful = [];
     while (Atomics.load(counters.failed, 0) === 0) {
       const chunk = Atomics.add(counters.chunk, 0, 1);
@@ -177,7 +196,7 @@ class Thread implements RoundWorker {
     let noted = start;
     while (state < chunkEnd) {
       sink.clear();
-      // A state for which there is no room would be left to the search.
+      // Reserve enough room, because a state whose successors don't fit would be left to the main thread.
       sink.reserve(2 * successorsMin, this.#buffers!.wordCount);
       while (state < chunkEnd && sink.count < successorsMin) state = this.#expand(state, chunkEnd);
       noted = this.#insert(sink, start + notesPerChunk);
@@ -186,7 +205,10 @@ class Thread implements RoundWorker {
     chunks[chunkFields * chunk] = noted - start;
   }
 
-  /** Expands states into the buffer, or leaves the first one to the search. Returns the state after them. */
+  /**
+   * Expands states from `state` on into this thread's buffer, or leaves `state` to the main thread. Returns the next
+   * state to expand.
+   */
   #expand(state: number, end: number): number {
     const { sink, recent } = this.#own!;
     const { store, tests } = this.#round!;
@@ -220,7 +242,7 @@ class Thread implements RoundWorker {
     return true;
   }
 
-  /** Lets this thread write its notes into a log, from a note on. */
+  /** Makes the kernel write this thread's log entries into `log`, starting at the entry with the index `note`. */
   #beginLog(log: Int32Array, note: number): void {
     const { memory, part } = this.#own!;
     memory.point(memory.addressOf(part) + LOG, log);
@@ -228,10 +250,10 @@ class Thread implements RoundWorker {
   }
 
   /**
-   * Inserts the states of a buffer, and looks for new ones in which a test may find something.
+   * Inserts a batch of successors into the shared hash table, and records the new ones that may violate a property.
    *
-   * @param notesMax - The room in the log.
-   * @returns The number of notes in the log.
+   * @param notesMax - The number of entries that fit into the log.
+   * @returns The number of entries in the log afterwards.
    */
   #insert(batch: Successors, notesMax: number): number {
     const { memory, part } = this.#own!;
@@ -251,7 +273,10 @@ class Thread implements RoundWorker {
     return part[LOGGED / 4]!;
   }
 
-  /** Notes the arrivals from one to another in which a test may find something. */
+  /**
+   * Records which of the new states from `first` up to `end` may violate a property, so that the main thread checks
+   * them.
+   */
   #doubt(first: number, end: number): void {
     const { memory } = this.#own!;
     const { kernel } = memory;
@@ -265,7 +290,10 @@ class Thread implements RoundWorker {
     }
   }
 
-  /** The place for the next new state. There is room for it and others, unless it is the end of the block. */
+  /**
+   * The index in `arrivals` for the next new state. Reserves another block if needed. The result equals `#arrivalsEnd`
+   * if no room is left.
+   */
   #nextArrival(): number {
     const { part } = this.#own!;
     const { counters, arrivals, arrivalLength } = this.#buffers!;
@@ -274,10 +302,12 @@ class Thread implements RoundWorker {
     const block = Atomics.add(counters.arrivals, 0, arrivalsPerBlock);
     const end = Math.min(block + arrivalsPerBlock, Math.floor(arrivals.length / arrivalLength));
     this.#arrivalsEnd = end;
-    return (part[ARRIVAL / 4] = Math.min(block, end));
+    const first = Math.min(block, end);
+    part[ARRIVAL / 4] = first;
+    return first;
   }
 
-  /** Takes room in a shared list and writes there. */
+  /** Appends items to a list that all threads share. The round fails if they don't fit. */
   #share(list: 'left' | 'doubtful', items: ArrayLike<number>): void {
     const buffers = this.#buffers!;
     const to = Atomics.add(buffers.counters[list], 0, items.length);

@@ -1,41 +1,66 @@
+/**
+ * The data that the threads of a parallel search share. In a *round*, they expand a stretch of the breadth-first queue,
+ * which is divided into chunks.
+ */
 import type { MemoryPart } from '../../engine/explore/kernel/memory.ts';
 import type { Successors } from '../../engine/explore/transition-system.ts';
 import type { SharedTests } from '../../engine/explore/workers.ts';
 
-/** What the threads of a round write, in the memory of the search. */
+/** The shared arrays into which the threads of a parallel search write the results of one round. */
 export interface RoundBuffers {
   readonly wordCount: number;
-  /** The states that this round has found, in any order: for each its words, its first parent and its hash. */
+  /**
+   * The new states that this round has found, in any order. Each entry has the state's words, its first parent and its
+   * hash.
+   */
   readonly arrivals: Int32Array;
-  /** The number of integers for each of them. */
+  /** The number of integers in one entry of `arrivals`. */
   readonly arrivalLength: number;
-  /** For each chunk, a log with room for so many notes and a last one. See `arrive` in `kernel.ts`. */
+  /**
+   * For each chunk of the queue, a log of the new states found from it, with room for `notesPerChunk` entries and an
+   * end marker. See `arrive` in `kernel.ts`.
+   */
   readonly log: Int32Array;
   readonly notesPerChunk: number;
-  /** The logs of the search itself, one after another, each with a last note. */
+  /**
+   * Like `log`, for the states that the main thread has expanded itself: one log per chunk, each with an end marker.
+   */
   readonly leftLog: Int32Array;
-  /** See {@link chunkFields}. */
+  /** For each chunk, `chunkFields` integers that say where its log entries are. */
   readonly chunks: Int32Array;
-  /** The states that the search has to expand itself, in any order. */
+  /** The states that the workers couldn't expand and have left to the main thread, in any order. */
   readonly left: Int32Array;
-  /** The arrivals in which a test may find something, in any order. */
+  /** The indices in `arrivals` of the new states that may violate a property, in any order. */
   readonly doubtful: Int32Array;
-  /** One integer each. */
+  /** The shared counters, each an array with a single integer for use with `Atomics`. */
   readonly counters: Readonly<Record<RoundCounter, Int32Array>>;
 }
 
 /**
- * The integers for each chunk: the number of its notes, and the place and number of notes for the states in it that the search
- * has expanded itself.
+ * The number of integers per chunk in `RoundBuffers.chunks`: the number of its entries in `log`, and the start and
+ * number of its entries in `leftLog`.
  */
 export const chunkFields = 3;
 
-/** The length of a note in a log: a new state, its place in the table, and a parent. */
+/**
+ * The number of integers in one log entry of a parallel round. It records a new state, its place in the hash table, and
+ * a parent.
+ */
 export const noteLength = 4;
 
 /**
- * - `phase`: four times the number of the latest round, plus 0 while states are expanded, 1 while the search works alone,
- *   2 while new states are numbered, and 3 at the end
+ * The phases of a round, in order. In `mainThreadOnly`, the main thread expands the states that the workers have left.
+ */
+export const phases = { expanding: 0, mainThreadOnly: 1, numbering: 2, ended: 3 } as const;
+/**
+ * The shared counter `phase` advances by this much in each round, so that it identifies both the round and its phase.
+ */
+export const phasesPerRound = 4;
+
+/**
+ * The names of the counters that the threads of a parallel round share.
+ *
+ * - `phase`: `phasesPerRound` times the number of the latest round, plus one of `phases`
  * - `busy`: the number of threads that may be working
  * - `failed`: 1 if there was no room or a thread has failed, so that the round is void
  * - `counted`, `nextIndex`: the number of chunks whose new states have indices, and the index after these states
@@ -55,9 +80,9 @@ export type RoundCounter =
   | 'generated'
   | 'outside';
 
-/** Some states of the queue to expand. */
+/** One round of a parallel search: the stored states from `first` up to `end`, which the threads expand in chunks. */
 export interface Round {
-  /** The address of the stored states. */
+  /** The address of the state store in the shared memory. */
   readonly store: number;
   readonly tests: SharedTests;
   readonly number: number;
@@ -66,32 +91,39 @@ export interface Round {
   readonly chunkStates: number;
 }
 
-/** A message to a thread. Each part stays valid until it is replaced. */
+/**
+ * The message that starts a round in a worker thread. If an optional field is absent, its previous value stays valid.
+ */
 export interface RoundMessage {
   /** The memory for the thread's own buffers. */
   readonly memory?: MemoryPart | undefined;
-  /** All memory of the search. It may have grown. */
+  /**
+   * A view of the whole shared memory of the search. It is sent again in each round, because the memory may have grown.
+   */
   readonly buffer?: Int32Array;
   readonly buffers?: RoundBuffers | undefined;
-  /** Whether to forget the recently visited states. */
+  /**
+   * Whether the thread must clear its cache of recently seen states, because a round was undone or the layout has
+   * changed.
+   */
   readonly forgets?: boolean | undefined;
   readonly round: Round;
 }
 
-/** The part of a thread in the rounds of a search. */
+/** What one thread does in the rounds of a parallel search. */
 export interface RoundWorker {
-  /** Takes part in a round until it is over. */
+  /** For a worker thread: expands states and numbers the new ones, until the round is over. */
   readonly run: (message: RoundMessage) => void;
   /** Expands chunks of a round until none is left. */
   readonly expand: (message: RoundMessage) => void;
   /**
-   * Adds the successors of a state that was left to the search.
+   * For the main thread: inserts the successors of a state that the workers have left to it.
    *
-   * @param parent - The state.
-   * @param noted - The number of notes in `leftLog`.
-   * @returns The number of notes after it.
+   * @param parent - The state whose successors these are.
+   * @param noted - The number of entries in `leftLog` before the call.
+   * @returns The number of entries in `leftLog` after the call.
    */
   readonly add: (successors: Successors, parent: number, noted: number) => number;
-  /** Stores new states under their numbers until all are stored. */
+  /** Gives the new states of a round their final numbers and stores them, chunk by chunk, until no chunk is left. */
   readonly number: () => void;
 }

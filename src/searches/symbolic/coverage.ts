@@ -12,7 +12,7 @@ import {
   type CoverageLog,
   type CoverageMark,
   type SpecCoverage,
-} from '../coverage.ts';
+} from '../exercised-parts.ts';
 
 /** Measures which parts of the spec the states of a symbolic search exercise. */
 export function symbolicCoverage(

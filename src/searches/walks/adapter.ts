@@ -1,8 +1,8 @@
 /**
  * Random walks as a search that takes turns with the others.
  *
- * Proves: only what a trace shows, which is a violation or a witness. Walks that find nothing prove nothing, and a trace need
- * not be the shortest.
+ * Proves: only what a trace shows, which is a violation or a witness. Walks that find nothing prove nothing, and a
+ * trace need not be the shortest.
  * Rests on: the replay of each trace through XState, so a wrong step of the compiled system can't become a finding.
  */
 import type { Pausable } from '../../engine/explore/pausable.ts';
@@ -25,12 +25,23 @@ import { WalkedModel } from './walked-model.ts';
 
 /** The work of one step, for each process of the model. See `workOf` for the unit. */
 const stepWorkPerProcess = 3;
-/** A series of walks ends at either limit. Each series has tables of its own, so that memory stays bounded. */
+/**
+ * A series of walks ends after this many steps or bytes. Each series has its own tables, so that memory stays bounded.
+ */
 const seriesMax = { steps: 200_000, bytes: 2 ** 24 };
+/**
+ * A series of a timed model may use this many times the memory, because a long walk has new local states at each tick.
+ */
+const timedBytesFactor = 4;
+/** The work of large data is measured once in this many steps. */
+const stepsPerDataCharge = 16;
 /** The maximum number of states on a walk. Each series of walks takes the next of these depths. */
 const depths = [100, 100, 1000];
 
-/** Random walks, which never end. */
+/**
+ * Random walks as a search that takes turns with the others. It never finishes, and can only find violations and
+ * witnesses.
+ */
 export class WalkSearch implements SlicedSearch {
   work = 0;
   localSteps = 0;
@@ -49,7 +60,8 @@ export class WalkSearch implements SlicedSearch {
   }
 
   advance(): boolean {
-    for (const end = ownWorkOf(this) + workOf.slice; ownWorkOf(this) < end;) this.#rest.next();
+    const end = ownWorkOf(this) + workOf.slice;
+    while (ownWorkOf(this) < end) this.#rest.next();
     this.#reached.addSteps(this.#system!.stateSlots);
     return true;
   }
@@ -61,7 +73,8 @@ export class WalkSearch implements SlicedSearch {
   *#series(model: Model, seed: number, open: () => readonly string[]): Pausable<void> {
     const walked = new WalkedModel(model);
     if (this.#system !== undefined) this.#reached.addSteps(this.#system.stateSlots);
-    const system = (this.#system = walked.system);
+    const { system } = walked;
+    this.#system = system;
     const depth = depths[(seed - 1) % depths.length]!;
     const walk = walked.walk({
       plan: { seed, walks: seriesMax.steps / depth, depth, guided: 'half' },
@@ -69,15 +82,17 @@ export class WalkSearch implements SlicedSearch {
     });
     const stepWork = stepWorkPerProcess * model.processes.length;
     const before = { localSteps: this.localSteps, steps: this.#stepCount, work: 0, findings: 0 };
-    // A long walk has new local states at each tick.
-    const bytesMax = seriesMax.bytes * (system.stateSlots.isTimed ? 4 : 1);
+    const bytesMax = seriesMax.bytes * (system.stateSlots.isTimed ? timedBytesFactor : 1);
     const data = new DataWork(system);
     let hasMore = true;
     for (let count = 0; hasMore; count += 1) {
       hasMore = walked.advance(walk, 1);
-      if (count % 16 === 0) data.charge();
+      if (count % stepsPerDataCharge === 0) data.charge();
       const work = workOfTables(system) + data.work;
-      if (work > before.work) hasMore &&= (this.#bytes = system.bytes) < bytesMax;
+      if (hasMore && work > before.work) {
+        this.#bytes = system.bytes;
+        hasMore = this.#bytes < bytesMax;
+      }
       this.work += stepWork + work - before.work;
       before.work = work;
       this.localSteps = before.localSteps + system.localSteps;
@@ -88,11 +103,9 @@ export class WalkSearch implements SlicedSearch {
         const name = walked.names[finding.check]!;
         if (!open().includes(name)) continue;
         this.#isShortening = true;
-        const trace = yield* shortenInSlices(
-          yield* walked.traceTo(finding),
-          name,
-          (steps) => (this.work += steps * stepWork),
-        );
+        const trace = yield* shortenInSlices(yield* walked.traceTo(finding), name, (steps) => {
+          this.work += steps * stepWork;
+        });
         this.#isShortening = false;
         if (!needsLaterTimes(system, name, model.properties[name]!, trace))
           this.#traces.push({ name, trace, isShortest: false });

@@ -26,7 +26,10 @@ export interface FoundInRun {
   readonly run: number;
 }
 
-/** A choice in a run. */
+/**
+ * One random choice that fast-check draws for a run: a priority order of all actions, and for how many steps it
+ * applies.
+ */
 export interface RunChoice {
   /** A number from 0 to 2^31 - 1 that identifies an order of all actions: see {@link ChosenRuns}. */
   readonly order: number;
@@ -42,8 +45,8 @@ export interface RunChoice {
  * else. Therefore, after some choices are removed, the others still take the same actions if possible, which makes
  * violating runs shrink.
  *
- * `Swarm` finds most bugs in fewer runs, but doesn't replace this order: it needs about ten times as many runs for some,
- * such as the mutation `gives-up-before-logged` of the microservices.
+ * `Swarm` finds most bugs in fewer runs, but doesn't replace this order: it needs about ten times as many runs for
+ * some, such as the mutation `gives-up-before-logged` of the microservices.
  *
  * Cost: one expansion per step. All runs share their tables.
  * Source: Thaler & Ravishankar, "Using Name-Based Mappings to Increase Hit Rates", IEEE/ACM Transactions
@@ -53,7 +56,9 @@ export class ChosenRuns {
   readonly model: Model;
   /** The number of steps in all runs. */
   steps = 0;
-  /** The liveness properties that some run could judge. */
+  /**
+   * The names of the liveness properties for which some run has shown a fair behavior, so that they were really tested.
+   */
   readonly judged = new Set<string>();
   /** With a mutation, the first unexpected violation of another property than the one that the mutation names. */
   sideEffect: FoundInRun | undefined;
@@ -62,7 +67,7 @@ export class ChosenRuns {
   readonly #walked: WalkedModel;
   readonly #faultWeight: number;
   readonly #stepsMax: number;
-  /** The hashes and the weight of each action, by its number. */
+  /** For each action id, the hashes of the action and of its kind, and its weight in random choices. */
   readonly #known: Record<'label' | 'kind' | 'weight', number>[] = [];
 
   /**
@@ -124,7 +129,7 @@ export class ChosenRuns {
       plan: { seed: 0, walks: 1, depth: Infinity, guided: 'none' },
       pick: (actions) => {
         const item = pick(actions);
-        // The run ends here, and forgets its path.
+        // Record the path now, because the walk forgets it when it ends.
         if (item === undefined) this.visited?.addPath(this.#walked.system, walk.walked);
         return item;
       },
@@ -167,7 +172,10 @@ export class ChosenRuns {
     };
   }
 
-  /** The position of the first action in the order. Undefined if all actions have the weight 0. */
+  /**
+   * The index in `actions` of the action that comes first in the priority order `order`. Undefined if all actions have
+   * the weight 0.
+   */
   #first(order: number, actions: readonly number[]): number | undefined {
     const isOdd = order % 2 === 1;
     let first: number | undefined;
@@ -181,7 +189,9 @@ export class ChosenRuns {
       if (ofKind > leastOfKind) continue;
       const wait = drawWait(order, label, weight);
       if (ofKind === leastOfKind && wait >= least) continue;
-      [first, least, leastOfKind] = [item, wait, ofKind];
+      first = item;
+      least = wait;
+      leastOfKind = ofKind;
     }
     return first;
   }
@@ -193,11 +203,13 @@ export class ChosenRuns {
     const process = this.system.stateSlots.processes.find(
       ({ declaration }) => 'process' in action && declaration.id === action.process,
     );
-    return (this.#known[id] = {
+    const about = {
       label: hashAction.label({ action }),
       kind: hashAction.typeInRole({ action, process }),
       weight: isFault(action) ? this.#faultWeight : 1,
-    });
+    };
+    this.#known[id] = about;
+    return about;
   }
 }
 

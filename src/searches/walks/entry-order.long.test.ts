@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { assign, createMachine, stateIn, type AnyActorRef } from 'xstate';
 import { defineProtocol } from '../../protocol/protocol.ts';
 import { role } from '../../protocol/role.ts';
-import { walkSync } from '../../check/walk.ts';
+import { walkSync } from '../../check/run-walks.ts';
 
 type Seen = { readonly self: AnyActorRef };
 

@@ -1,4 +1,7 @@
-/** Changes the weights of steps in the course of a run, so that the run has calm times, slow links and splits. */
+/**
+ * Changes the weights of steps in the course of a random run, so that the run has calm periods, slow links and network
+ * splits.
+ */
 import { isFault, type Action } from '../../engine/system/action.ts';
 import type { RunStep } from './step-enumerator.ts';
 import { hashAction } from './weights.ts';
@@ -6,11 +9,16 @@ import { drawFraction, hashText, mixBits } from '../../base/random.ts';
 
 /** Changes the weights of steps in the course of a run. Only steps that change the state are weighed. */
 export interface Pace {
-  /** The share of steps that change nothing, such as late messages, if there are any. */
+  /**
+   * The chance that the run next takes a step that changes nothing, such as delivering a late message, if there is one.
+   */
   readonly idleShare: number;
   /** The present weight of a step, given the weight that its type has in this run. */
   weigh(step: RunStep, weight: number): number;
-  /** Begins the next round if the best step should wait. Returns whether a round has begun, which changes the weights. */
+  /**
+   * Begins the next round if the chosen step isn't allowed in the current one. Returns true if so, since the weights
+   * have then changed.
+   */
   moveOnBefore(step: RunStep): boolean;
   /** Notes a step that is taken, whether or not it changes the state. */
   note(step: RunStep): void;
@@ -21,9 +29,19 @@ const slowWeight = 0.002;
 /** The factor for the weights of timers in a calm phase. The factor for faults is its square. */
 const calmWeight = 0.002;
 
+/** The chance that a process is on the far side of a phase's slow link. */
+const farSideChance = 0.35;
+/** The chances that the first phase is calm, that a later one is, and that a phase that isn't calm has a slow link. */
+const phaseChances = { firstCalm: 0.8, laterCalm: 0.4, slowLink: 0.7 };
 /**
- * Divides a run into phases of random lengths. In a calm phase, timers fire and faults occur only if nothing else can happen.
- * In other phases, anything can happen at any time, and messages between two groups of processes may be slow.
+ * The longest phase of a run has between `base` and `base * spread` steps. Each phase has `fixedShare` of that length,
+ * plus a random part of `randomShare`.
+ */
+const phaseLength = { base: 15, spread: 5, fixedShare: 0.3, randomShare: 0.7 };
+
+/**
+ * Divides a run into phases of random lengths. In a calm phase, timers fire and faults occur only if nothing else can
+ * happen. In other phases, anything can happen at any time, and messages between two groups of processes may be slow.
  */
 export class Phases implements Pace {
   readonly idleShare = 0.3;
@@ -50,7 +68,7 @@ export class Phases implements Pace {
   /** The present factor for the weights of messages from one process to another. */
   weighLink(from: string, to: string): number {
     const { seed, hasSlowLink } = this.#phase;
-    const isApart = (id: string) => drawFraction(seed, hashText(id)) < 0.35;
+    const isApart = (id: string) => drawFraction(seed, hashText(id)) < farSideChance;
     return hasSlowLink && isApart(from) !== isApart(to) ? slowWeight : 1;
   }
 
@@ -65,13 +83,15 @@ export class Phases implements Pace {
 
   #drawPhase(): Phase {
     const seed = mixBits(this.#seed ^ mixBits(this.#stepCount + 1));
-    const lengthMax = 15 * 5 ** drawFraction(this.#seed, 1);
-    const isCalm = drawFraction(seed, 1) < (this.#stepCount === 0 ? 0.8 : 0.4);
+    const { base, spread, fixedShare, randomShare } = phaseLength;
+    const lengthMax = base * spread ** drawFraction(this.#seed, 1);
+    const calmChance = this.#stepCount === 0 ? phaseChances.firstCalm : phaseChances.laterCalm;
+    const isCalm = drawFraction(seed, 1) < calmChance;
     return {
       seed,
-      end: this.#stepCount + lengthMax * (0.3 + 0.7 * drawFraction(seed, 2)),
+      end: this.#stepCount + lengthMax * (fixedShare + randomShare * drawFraction(seed, 2)),
       isCalm,
-      hasSlowLink: !isCalm && drawFraction(seed, 3) < 0.7,
+      hasSlowLink: !isCalm && drawFraction(seed, 3) < phaseChances.slowLink,
     };
   }
 }
@@ -85,23 +105,47 @@ interface Phase {
   readonly hasSlowLink: boolean;
 }
 
-/** The factor for a step that waits for a later round. Such a step is taken only if no round allows another step. */
+/**
+ * Multiplies the weight of a step that should wait for a later round. Such a step is taken only if no round allows
+ * another step.
+ */
 const waitingWeight = 1e-9;
 /** A round ends after this many steps, even if its processes never come to rest. */
 const roundStepsMax = 120;
 
+/** The chances, per round, of the choices that vary the pattern of `SplitRounds`. */
+const roundChances = {
+  /** In a whole network, the timer fires before the held-back messages arrive, with `earlyTimerWeight`. */
+  earlyTimer: 0.3,
+  /** The round may have faults. */
+  faults: 0.2,
+  /** Only the outsider's timer may fire in a whole network, and only the other side's in a split one. */
+  alternatingTimers: 0.9,
+  /** A process is cut off together with the outsider. */
+  joinsOutsider: 0.25,
+};
+const earlyTimerWeight = 30;
+/**
+ * The most stimuli of one type for a process in a round. The cut-off side gets more: its work has to be undone or
+ * merged.
+ */
+const stimuliPerRoundMax = { cutOff: 4, others: 2 };
+
 /**
  * Divides a run into rounds, in which the network is split and whole by turns.
  *
- * In phases, a run soon uses up what bounds it: the first leader fills the log, and elections that nothing follows take
- * all terms. A round rations its causes and lets their effects settle, so that a run gets through many different histories:
+ * With {@link Phases}, a run soon uses up what bounds it: the first leader fills the log, and fruitless elections use
+ * up all terms. A round instead allows only a few timeouts and stimuli, and lets their effects settle. So a run gets
+ * through many different histories:
  *
  * - One timer may change the state of a process. Timers that only send again fire once, and each message arrives once.
- * - A split cuts off the first process that acted, with a few others. Stimuli arrive only then, so the two sides diverge.
- * - That process is the *outsider*. Usually, its timer fires in a whole network, and a timer of the other side in a split one.
- *   So the outsider returns again and again with its old data, before or after it has caught up.
+ * - A split cuts off the first process that acted, with a few others. Stimuli arrive only then, so the two sides
+ *   diverge.
+ * - That process is the *outsider*. Usually, its timer fires in a whole network, and a timer of the other side in a
+ *   split one. So the outsider returns again and again with its old data, before or after it has caught up.
  * - Few rounds have faults.
- * - A run opens calmly: stimuli also arrive before the first timeout, which comes last. So a protocol can succeed at once.
+ * - A run opens calmly: stimuli also arrive before the first timeout, which comes last. So a protocol can succeed at
+ *   once.
  *
  * Invariants:
  *
@@ -130,7 +174,8 @@ export class SplitRounds implements Pace {
     const { seed, isSplit } = this.#round;
     if (this.#isOpening() && isOfTime(step.action)) return weight * calmWeight ** 2;
     // This timer overtakes the messages that the last split has held back.
-    if (isDecisive(step) && !isSplit && drawFraction(seed, 1) < 0.3) return 30;
+    if (isDecisive(step) && !isSplit && drawFraction(seed, 1) < roundChances.earlyTimer)
+      return earlyTimerWeight;
     return step.action.kind === 'deliver' ? 1 : weight;
   }
 
@@ -145,8 +190,8 @@ export class SplitRounds implements Pace {
     const { action } = step;
     const round = this.#round;
     if (action.kind === 'timeout' || action.kind === 'stimulus') this.#outsider ??= action.process;
-    const ration = findRation(step);
-    round.counts.set(ration, (round.counts.get(ration) ?? 0) + 1);
+    const quotaKey = quotaKeyOf(step);
+    round.counts.set(quotaKey, (round.counts.get(quotaKey) ?? 0) + 1);
     round.stepCount += 1;
     if (round.stepCount >= roundStepsMax) this.#moveOn();
   }
@@ -159,37 +204,45 @@ export class SplitRounds implements Pace {
   #mustWait(step: RunStep): boolean {
     const { action } = step;
     const { seed, isSplit, counts } = this.#round;
-    const ration = findRation(step);
-    const count = counts.get(ration) ?? 0;
-    if (isFault(action)) return count > 0 || drawFraction(seed, 2) > 0.2 * this.#faultWeight;
+    const quotaKey = quotaKeyOf(step);
+    const count = counts.get(quotaKey) ?? 0;
+    if (isFault(action))
+      return count > 0 || drawFraction(seed, 2) > roundChances.faults * this.#faultWeight;
     if (action.kind === 'stimulus') {
-      // The side that is cut off does more, because its work is the one that has to be undone or merged.
-      const countMax = this.#isApart(action.process) ? 4 : 2;
-      return !(isSplit || this.#isOpening()) || count >= countMax * drawFraction(seed, ration);
+      const countMax = this.#isApart(action.process)
+        ? stimuliPerRoundMax.cutOff
+        : stimuliPerRoundMax.others;
+      return !(isSplit || this.#isOpening()) || count >= countMax * drawFraction(seed, quotaKey);
     }
     if (action.kind === 'deliver') {
       return count > 0 || (isSplit && this.#isApart(action.from) !== this.#isApart(action.process));
     }
     if (action.kind !== 'timeout') return false;
-    const takesTurns = this.#outsider !== undefined && drawFraction(seed, 3) < 0.9;
+    const takesTurns =
+      this.#outsider !== undefined && drawFraction(seed, 3) < roundChances.alternatingTimers;
     const hasTurn = isSplit ? !this.#isApart(action.process) : action.process === this.#outsider;
     return count > 0 || (isDecisive(step) && takesTurns && !hasTurn);
   }
 
   #isOpening(): boolean {
-    return this.#isFirstRound && !this.#round.counts.has(timerRation);
+    return this.#isFirstRound && !this.#round.counts.has(timerQuotaKey);
   }
 
   #isApart(id: string): boolean {
-    return id === this.#outsider || drawFraction(this.#round.seed, hashText(id)) < 0.25;
+    return (
+      id === this.#outsider ||
+      drawFraction(this.#round.seed, hashText(id)) < roundChances.joinsOutsider
+    );
   }
 }
 
-/** Consecutive steps of a run that share their rations. A *ration* is a group of steps of which a round takes only a few. */
+/**
+ * A stretch of a run in which the network stays split or whole, and each group of steps may only be taken a few times.
+ */
 interface Round {
   readonly seed: number;
   readonly isSplit: boolean;
-  /** How many steps of each ration were taken. */
+  /** How many steps of each group this round has taken, by the key from `quotaKeyOf`. */
   readonly counts: Map<number, number>;
   stepCount: number;
 }
@@ -198,12 +251,12 @@ function beginRound(seedBefore: number, isSplit: boolean): Round {
   return { seed: mixBits(seedBefore + 1), isSplit, counts: new Map(), stepCount: 0 };
 }
 
-/** The ration of all timeouts that change a state. */
-const timerRation = 0;
+/** The key under which a round counts all timeouts that change a process's state, so that only one of them fires. */
+const timerQuotaKey = 0;
 
-/** Identifies the steps that a round counts together. */
-function findRation(step: RunStep): number {
-  if (isDecisive(step)) return timerRation;
+/** A key that is equal for the steps that a round counts together, to limit how many of them it takes. */
+function quotaKeyOf(step: RunStep): number {
+  if (isDecisive(step)) return timerQuotaKey;
   if (isFault(step.action)) return hashAction.eventInRole(step);
   return step.action.kind === 'deliver' ? hashAction.label(step) : hashAction.eventAtProcess(step);
 }

@@ -13,11 +13,11 @@ import { pickByWeight } from './weights.ts';
 /** A condition that a random walk checks: on a state, a step or a whole behavior. */
 export type WalkCheck = Check | ({ readonly kind: 'behavior' } & BehaviorCheck);
 
-/** A walk on which a check has found something. */
+/** A walk that violates or witnesses a property. */
 export interface WalkFinding extends Walked {
-  /** The index of the check. */
+  /** The index of the property's check in `RandomWalkOptions.checks`. */
   readonly check: number;
-  /** For a behavior, the index in `path` at which its cycle starts. */
+  /** For a violation of liveness, the index in `path` at which the cycle starts. */
   readonly cycleStart?: number;
 }
 
@@ -38,17 +38,15 @@ export interface RandomWalkOptions {
   readonly system: SteppedSystem;
   readonly checks: readonly WalkCheck[];
   readonly plan: WalkPlan;
-  /**
-   * If the walk chooses a state outside the constraint, it checks that state and then chooses another one.
-   */
+  /** If the walk chooses a state outside the constraint, it checks that state and then chooses another one. */
   readonly constraint?: StateTest | undefined;
   /** The relative probability of an action, 1 by default. Actions with 0 are never taken. */
   readonly weightOf?: (action: number) => number;
-  /** Lets walks go on beyond their depth. */
+  /** For a timed model: lets walks go on beyond `plan.depth` until long timeouts can fire, and weighs their steps. */
   readonly pace?: TimedPace | undefined;
   /** Replaces the random choice. The function gets the numbers of the actions, and -1 for each initial state. */
   readonly pick?: Chooser<number>;
-  /** Whether to stop at this finding. */
+  /** Whether all walks should stop after this finding. */
   readonly stopAfter?: (finding: WalkFinding) => boolean;
 }
 
@@ -114,7 +112,7 @@ export class RandomWalk {
     return { path: [...this.#path], actions: [...this.#pathActions] };
   }
 
-  /** The current progress and results. */
+  /** The numbers of walks, steps and distinct actions so far, and the length of the longest walk. */
   progress(): WalkProgress {
     return {
       walks: this.#walks,
@@ -230,7 +228,9 @@ export class RandomWalk {
     this.#graph = new WalkGraph();
   }
 
-  /** The item that `pick` chooses, or -1 to end the walk. Undefined without `pick`. */
+  /**
+   * The index of the successor that the option `pick` chooses, or -1 to end the walk. Undefined if there is no `pick`.
+   */
   #askChooser(): number | undefined {
     const { pick } = this.#options;
     const { actions, count } = this.#stepper.successors;
@@ -255,8 +255,8 @@ export class RandomWalk {
   }
 
   /**
-   * Goes to a successor and checks it. If the successor is outside the constraint, the walk returns to the previous state,
-   * and the stepper no longer offers that successor.
+   * Goes to a successor and checks it. If the successor is outside the constraint, the walk returns to the previous
+   * state, and the stepper no longer offers that successor.
    *
    * @returns Whether the successor satisfies the constraint.
    */

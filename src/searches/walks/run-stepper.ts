@@ -16,11 +16,14 @@ import { constraintOf } from '../../engine/system/time/horizon.ts';
 export type SteppedSystem = TransitionSystem & Pick<System, 'action' | 'stutterNumbers'>;
 
 /**
- * Lists and checks the steps from one state at a time. The caller chooses among the steps, and keeps the run. An *item* is
- * the index of a step in `successors`. A check that finds something is reported by its index, and never runs again.
+ * Lists and checks the steps from one state at a time. The caller chooses among the steps, and keeps the run. An *item*
+ * is the index of a step in `successors`. A check that finds something is reported by its index, and never runs again.
  */
 export class RunStepper {
-  /** The states after the steps, packed. They stay valid until the next expansion, or until the system changes its layout. */
+  /**
+   * The states after the steps, packed. They stay valid until the next expansion, or until the system changes its
+   * layout.
+   */
   readonly successors = new Successors();
   readonly #system: SteppedSystem;
   readonly #checker: Checker;
@@ -35,7 +38,8 @@ export class RunStepper {
 
   /** Fills `successors` with the initial states, each with the action -1. */
   begin(): void {
-    this.#slots = this.#words = noState;
+    this.#slots = noState;
+    this.#words = noState;
     this.successors.clear();
     this.#system.initial(this.successors);
   }
@@ -46,7 +50,10 @@ export class RunStepper {
     this.#words = expandSlots(this.#system, slots, this.successors);
   }
 
-  /** Expands a state, and lists its steps by item. A step that changes nothing has the very array `slots`. */
+  /**
+   * Expands a state, and lists its steps in the order of `successors`. For a step that changes nothing, `slots` is the
+   * array that was passed in, so `===` detects it.
+   */
   stepsFrom(slots: Int32Array): readonly SystemStep[] {
     this.expand(slots);
     const system = this.#system;
@@ -83,7 +90,7 @@ export class RunStepper {
   /**
    * Runs the deadlock checks on the state that was expanded last.
    *
-   * @param isShown - Confirms a finding, if the caller doesn't know yet that the state is deadlocked.
+   * @param isShown - Confirms a finding. Pass it if you don't know yet that the state is deadlocked.
    */
   checkDeadlock(report: (check: number) => void, isShown?: (check: number) => boolean): void {
     for (const check of this.#checker.find('deadlock', packedState(this.#system, this.#slots), 0))
@@ -100,7 +107,9 @@ export class RunStepper {
 
 const noState = new Int32Array();
 
-/** Compiles the test for the states from which a run may go on. Undefined if the model has no constraint and no horizon. */
+/**
+ * Compiles the test for the states from which a run may go on. Undefined if the model has no constraint and no horizon.
+ */
 export function compileConstraint(system: System): StateTest | undefined {
   const constraint = constraintOf(system.stateSlots.model);
   return constraint && compileStatePredicate(system, 'constraint', constraint);

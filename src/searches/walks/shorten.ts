@@ -1,6 +1,6 @@
 /**
- * Shortens a counterexample or a witness: it removes steps, and keeps each removal after which the trace still shows the
- * property.
+ * Shortens a counterexample or a witness: it removes steps, and keeps each removal after which the trace still shows
+ * the property.
  */
 import { finish, pausesAfter, type Pausable } from '../../engine/explore/pausable.ts';
 import { FaultlineError } from '../../base/errors.ts';
@@ -49,28 +49,33 @@ export interface ActionsTaken extends Pick<Trace, 'model' | 'initial'> {
   readonly cycle?: Pick<TraceCycle, 'start'>;
 }
 
-/** An action to take, and whether it belongs to the cycle. */
-interface Wanted {
+/**
+ * An action that an attempt to shorten a trace should take. `isRepeated` is true if it belongs to the cycle of a lasso.
+ */
+interface PlannedAction {
   readonly action: Action;
   readonly isRepeated: boolean;
 }
 
-/** The result of an attempt: the actions taken, and the states from the initial one on. */
+/** A candidate for a shorter trace: the actions taken, and the states from the initial one on. */
 interface Path {
-  readonly actions: readonly Wanted[];
+  readonly actions: readonly PlannedAction[];
   readonly path: readonly Int32Array[];
   readonly cycle?: TraceCycle;
 }
 
-/** Takes those of the actions that are enabled in turn. Undefined if the resulting path doesn't show the property. */
-type Attempt = (actions: readonly Wanted[]) => Pausable<Path | undefined>;
+/**
+ * Replays a list of actions, skipping those that aren't enabled. Undefined if the resulting path no longer violates or
+ * witnesses the property.
+ */
+type Attempt = (actions: readonly PlannedAction[]) => Pausable<Path | undefined>;
 
 /**
  * Removes the steps of a trace that aren't needed to show a property. The trace can come from a random walk,
  * a simulation or another tool.
  *
- * No single step of the result can be removed, unless the trace is so long (thousands of steps, or hundreds of ticks) that trying
- * them all would take too long. A breadth-first check may still find a shorter trace.
+ * No single step of the result can be removed, unless the trace is so long (thousands of steps, or hundreds of ticks)
+ * that trying them all would take too long. A breadth-first check may still find a shorter trace.
  *
  * @param property - The name of the property that the trace violates or, for a `reachable` property,
  * witnesses.
@@ -135,7 +140,10 @@ export function* shortenInSlices(
   return shortened;
 }
 
-/** {@link shortenInSlices} that keeps its best trace so far once `isOver`. @internal */
+/**
+ * Like {@link shortenInSlices}, but stops trying once `isOver` returns true, and returns the shortest trace so far.
+ * @internal
+ */
 export function* shortenUntil(
   trace: ActionsTaken,
   property: string,
@@ -151,8 +159,8 @@ export function* shortenUntil(
 }
 
 /**
- * {@link shortenInSlices} for a run with many rounds, in about a second. Removing a round changes the ids of all later ones, so an
- * action that isn't enabled gives way to one with other ids.
+ * Like {@link shortenInSlices}, for a long, repetitive run of the climb, in about a second. Removing one repetition
+ * changes the ids in all later ones, so a disabled action is replaced by one that differs only in its ids.
  *
  * @internal
  */
@@ -164,24 +172,35 @@ export function* shortenRounds(
   // Each attempt would need a search of its own or would take seconds, or the trace mostly counts up to some number.
   if (
     hasTrait(trace.model.properties[property], 'needsGoalSearch') ||
-    trace.steps.length > 20_000 ||
+    trace.steps.length > repetitiveRun.lengthMax ||
     isCostlyToRetrace(trace)
   ) {
     yield* verifyInSlices(trace);
     return trace;
   }
   return yield* shortenInSlices(trace, property, onSteps, {
-    stepsLeft: 800_000,
+    stepsLeft: repetitiveRun.stepsTakenMax,
     ignoresIds: true,
   });
 }
 
 /** The steps that all attempts to shorten one trace may take together: about 10 seconds. */
 const stepsTakenMax = 2_000_000;
-/** The lower limit for a trace with a long wait. Once its loops are gone, most of its other steps are polls that have to happen. */
+/**
+ * The limit that replaces `stepsTakenMax` for a trace with a long wait. Once its loops are gone, most of its other
+ * steps are polls that have to happen.
+ */
 const stepsWhileWaitingMax = 1_000_000;
+/**
+ * `shortenRounds` leaves a trace longer than `lengthMax` as it is, and its attempts take at most `stepsTakenMax` steps.
+ */
+const repetitiveRun = { lengthMax: 20_000, stepsTakenMax: 800_000 };
+/** In `shortenRounds`, each newly computed local step and table entry counts as this many replayed steps. */
+const stepsPerNew = { localStep: 100, tableEntry: 30 };
+/** `withoutTypes` tries to remove a type of action from these leading shares of the run, in this order. */
+const leadingShares = [1, 0.9, 0.5];
 
-/** The remaining budget for attempts. */
+/** How much effort is left for shortening one trace. */
 interface Work {
   /** The number of steps that further attempts may still take. */
   stepsLeft: number;
@@ -195,7 +214,7 @@ interface Work {
 /** Removes all actions of one type, such as an unrelated timer: from the whole run, or from its first part. */
 function* withoutTypes(whole: Path, attempt: Attempt, work: Work): Pausable<Path> {
   let best = whole;
-  for (const part of [1, 0.9, 0.5]) {
+  for (const part of leadingShares) {
     for (const type of new Set(best.actions.map(({ action }) => actionType(action)))) {
       if (work.stepsLeft <= 0) return best;
       yield;
@@ -258,21 +277,23 @@ function* withoutLoops(whole: Path, attempt: Attempt, work: Work): Pausable<Path
   }
 }
 
-/** The indices of each state on a path, in order. */
+/** For each distinct state on a path, the positions at which the path visits it, in order. */
 function placesOf(path: readonly Int32Array[]): ReadonlyMap<string, readonly number[]> {
   return groupedBy([...path.keys()], (place) => slotKey(path[place]!));
 }
 
-function isTick({ action }: Wanted): boolean {
+function isTick({ action }: PlannedAction): boolean {
   return action.kind === 'tick';
 }
 
-/** Removes smaller and smaller parts, and finally single actions until each one is needed. */
+/**
+ * Delta debugging: tries to remove ever smaller parts of a trace, and finally single actions, until each one is needed.
+ */
 function* withoutUnneeded(
   whole: Path,
   attempt: Attempt,
   work: Work,
-  isKept: (one: Wanted) => boolean = () => false,
+  isKept: (one: PlannedAction) => boolean = () => false,
 ): Pausable<Path> {
   let best = whole;
   let tried = whole.actions;
@@ -296,8 +317,8 @@ function* withoutUnneeded(
   return best;
 }
 
-function areSame(some: readonly Wanted[], others: readonly Wanted[]): boolean {
-  const isSame = ({ action, isRepeated }: Wanted, at: number) =>
+function areSame(some: readonly PlannedAction[], others: readonly PlannedAction[]): boolean {
+  const isSame = ({ action, isRepeated }: PlannedAction, at: number) =>
     action === others[at]!.action && isRepeated === others[at]!.isRepeated;
   return some.length === others.length && some.every(isSame);
 }
@@ -335,34 +356,38 @@ function attempts(
 ): Attempt | undefined {
   const start = initialStates(system)[initial];
   if (start === undefined) return undefined;
-  const go = goingFrom(system, start, work);
-  if (!isLiveness(property)) return pathAttempts(system, go, { name, property });
-  const asLasso = lassoAttempts(system, go, { name, property });
+  const replay = replayingFrom(system, start, work);
+  if (!isLiveness(property)) return pathAttempts(system, replay, { name, property });
+  const asLasso = lassoAttempts(system, replay, { name, property });
   if (cycle !== undefined) return asLasso;
   // Without a cycle, the behavior stays in its last state or violates the property however it
   // continues.
-  const asPath = pathAttempts(system, go, { name, property });
+  const asPath = pathAttempts(system, replay, { name, property });
   return function* (wanted) {
     return (yield* asLasso(wanted)) ?? (yield* asPath(wanted));
   };
 }
 
-function pathAttempts(system: System, go: Go, { name, property }: Named<Property>): Attempt {
+function pathAttempts(
+  system: System,
+  replay: Replay,
+  { name, property }: Named<Property>,
+): Attempt {
   const shows = testPathEnd(system, name, property, judges);
   return function* (wanted) {
-    const way = yield* go(wanted, shows);
+    const way = yield* replay(wanted, shows);
     return way && shows(way.path) ? way : undefined;
   };
 }
 
 function lassoAttempts(
   system: System,
-  go: Go,
+  replay: Replay,
   { name, property }: Named<LivenessProperty>,
 ): Attempt {
   const compiled = compileLiveness(system, name, property);
   return function* (wanted) {
-    const way = yield* go(wanted);
+    const way = yield* replay(wanted);
     if (way === undefined) return undefined;
     const { path } = way;
     const actions = way.actions.map(({ action }) => action);
@@ -385,20 +410,27 @@ function lassoAttempts(
 }
 
 /**
- * Takes the enabled actions, to the end or until `isEnough`. Undefined if the path would continue from a
- * state outside the constraint, where a check stops as well.
+ * Replays the actions that are enabled, to the end of the list or until `isEnough`. Undefined if the path would
+ * continue from a state outside the constraint, where a check stops as well.
  */
-type Go = (wanted: readonly Wanted[], isEnough?: PathEndTest) => Pausable<Path | undefined>;
+type Replay = (
+  wanted: readonly PlannedAction[],
+  isEnough?: PathEndTest,
+) => Pausable<Path | undefined>;
 
+/** While a trace is shortened, the steps of this many states are cached. The cache is emptied when it is full. */
 const knownStatesMax = 10_000;
 
-function goingFrom(system: System, start: Int32Array, work: Work): Go {
+function replayingFrom(system: System, start: Int32Array, work: Work): Replay {
   const constraint = compileConstraint(system);
   const isInside = (path: readonly Int32Array[]) =>
     constraint?.(packedState(system, path.at(-1)!), 0) ?? true;
   const textOf = memoizeLast((action: Action) => jsonKey(action));
   const shapeOf = memoizeLast(actionShape);
-  const newWork = () => (work.ignoresIds ? 100 * system.localSteps + 30 * system.computed : 0);
+  const newWork = () =>
+    work.ignoresIds
+      ? stepsPerNew.localStep * system.localSteps + stepsPerNew.tableEntry * system.computed
+      : 0;
   const sink = new Successors();
   // Most attempts pass the same states. Undefined for a state outside the constraint.
   const known = new Map<string, readonly SystemStep[] | undefined>();
@@ -413,7 +445,7 @@ function goingFrom(system: System, start: Int32Array, work: Work): Go {
     );
   };
   return function* (wanted, isEnough) {
-    const actions: Wanted[] = [];
+    const actions: PlannedAction[] = [];
     const path: Int32Array[] = [start];
     for (const [index, one] of wanted.entries()) {
       if (pausesAfter(index)) yield 'in slice';

@@ -5,6 +5,11 @@ import { partsToRemove } from './shorten.ts';
 
 /** The maximum number of steps in all attempts to shrink a run. */
 const shrinkingStepsMax = 40_000;
+/**
+ * Parts of up to this many steps are tried in every size and at every position. Larger parts are halved, and don't
+ * overlap.
+ */
+const smallPartMax = 4;
 
 /**
  * Removes steps from a failing run as long as it still fails: first all steps of one process, then halves, quarters and
@@ -52,7 +57,8 @@ export async function shrinkRun(
  * Tries to remove halves of a run, then quarters and so on, until a whole pass has removed nothing.
  *
  * @param remove - Tries the run without some steps, and keeps it if it still fails.
- * @param removeGroups - Begins each pass, with steps that belong together although they are far apart.
+ * @param removeGroups - Called at the start of each pass, to remove steps that belong together although they are far
+ * apart.
  * @param keptCount - The number of last steps that stay.
  */
 export async function removeSteps(
@@ -64,8 +70,16 @@ export async function removeSteps(
   for (let length = Infinity; countSteps() < length;) {
     length = countSteps();
     await removeGroups();
-    for (let size = countSteps() >> 1; size >= 1; size = size > 4 ? size >> 1 : size - 1) {
-      const parts = partsToRemove(() => countSteps() - keptCount, size, size > 4 ? size : 1);
+    for (
+      let size = countSteps() >> 1;
+      size >= 1;
+      size = size > smallPartMax ? size >> 1 : size - 1
+    ) {
+      const parts = partsToRemove(
+        () => countSteps() - keptCount,
+        size,
+        size > smallPartMax ? size : 1,
+      );
       for (const { start, end } of parts) await remove((_, at) => at >= start && at < end);
     }
   }

@@ -1,4 +1,7 @@
-/** Lists the steps that a conformance test can ask an implementation to take, each with what the chart does in that step. */
+/**
+ * Lists the steps that a conformance test can ask an implementation to take, each with what the chart does in that
+ * step.
+ */
 import { getOrMake } from '../../base/maps.ts';
 import { modelOf, type Model } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
@@ -49,9 +52,12 @@ export class StepEnumerator {
   readonly system: System;
   /** The initial states. */
   readonly starts: readonly Int32Array[];
-  /** The implemented processes for which `listFrom` has left out the answer of an invoked actor. */
+  /**
+   * The implemented processes for which `listFrom` has left out a step, because that step is the answer of an invoked
+   * actor.
+   */
   readonly answered = new Set<ProcessId>();
-  /** Whether a process is implemented. */
+  /** Whether a process belongs to the role whose implementation is being tested. */
   readonly isTested: (process: ProcessTable) => boolean;
   readonly #constraint: StateTest | undefined;
   readonly #slots: ReadonlyMap<string, number>;
@@ -77,7 +83,8 @@ export class StepEnumerator {
   }
 
   /**
-   * The steps from a state. An implementation can't be made to take the answer of an invoked actor, so such answers are left out.
+   * The steps from a state. An implementation can't be made to take the answer of an invoked actor, so such answers are
+   * left out.
    *
    * @throws FaultlineError `FL2xx` if a chart throws an error in one of the steps.
    */
@@ -107,8 +114,8 @@ export class StepEnumerator {
   }
 
   /**
-   * The step in which a process receives a duplicate. A network that is a set can't hold a second copy, so it delivers the
-   * copy at once.
+   * The step in which a process receives a duplicate. A network that is a set can't hold a second copy, so it delivers
+   * the copy at once.
    */
   #takeDuplicate(action: Action, before: Int32Array, slot: number): LocalStep | undefined {
     const { model, processes } = this.system.stateSlots;
@@ -158,12 +165,12 @@ export function listIgnored(
     .filter(({ step }) => !step.taken);
 }
 
-/** The work that the abstract protocol of a refinement may take: a few tenths of a second. */
+/** An abstract protocol counts as large if its search exceeds these limits, which take a few tenths of a second. */
 const abstractLimits = { states: 20_000, localSteps: 5000 };
 
 /**
- * Removes the refinements whose abstract protocol is large. A refinement is judged against all abstract states, and runs
- * must not wait for a search.
+ * Removes the refinements whose abstract protocol is large. A refinement is judged against all abstract states, and
+ * runs must not wait for a search.
  */
 export function dropLargeRefinements(model: Model): Model {
   const kept = Object.entries(model.properties).filter(([, property]) => {

@@ -7,10 +7,15 @@ import { drawFraction, drawWait, hashText, mixBits } from '../../base/random.ts'
 import { isOfTime, Phases, SplitRounds, type Pace } from './pace.ts';
 import { hashAction, weighKind, type WeightRange } from './weights.ts';
 
-/** The share of runs that have rounds. */
+/** The share of runs that use `SplitRounds` instead of `Phases`. */
 const roundsShare = 0.4;
-/** How often a pace may move on before one step. Then the best step is taken even if it should wait. */
+/** At most this many new rounds may begin before one step. Then the best step is taken even if it should wait. */
 const movesOnMax = 4;
+/**
+ * The share of transitions after which a run prefers to crash the process, and the factor for the weight of such a
+ * crash.
+ */
+const preferredCrash = { share: 0.2, factor: 30 };
 
 const weightRanges = {
   fault: { from: 0.1, to: 0.002 },
@@ -24,12 +29,13 @@ const weightRanges = {
 /**
  * Chooses the steps of one run, with weights that differ from run to run.
  *
- * A uniform choice hardly ever gets far: some timer fires or some participant votes no before five have voted yes, and all
- * crashes are spent before there is anything to lose. Therefore:
+ * A uniform choice hardly ever gets far: some timer fires or some participant votes no before five have voted yes, and
+ * all crashes are spent before there is anything to lose. Therefore:
  *
  * - Each run has its own weight for each type of message, stimulus, timer and fault. They span orders of magnitude.
  * - Steps that take the same transitions share one weight, so a rare transition is as likely as a common one.
- * - Most runs have {@link Phases}, which find races. The others have {@link SplitRounds}, which find bugs that need a long history.
+ * - Most runs have {@link Phases}, which find races. The others have {@link SplitRounds}, which find bugs that need a
+ *   long history.
  * - Each run prefers to crash a process right after certain transitions, whose changes it may not have saved.
  *
  * A choice depends only on the seed and on the run so far, not on earlier runs.
@@ -67,8 +73,9 @@ export class Swarm {
     const idle = steps.filter(({ id }) => id === undefined);
     const moving = steps.filter(({ id }) => id !== undefined);
     const pace = this.#pace;
-    const [first, second] =
-      drawFraction(order, 0) < pace.idleShare ? [idle, moving] : [moving, idle];
+    const prefersIdle = drawFraction(order, 0) < pace.idleShare;
+    const first = prefersIdle ? idle : moving;
+    const second = prefersIdle ? moving : idle;
     const findBest = () =>
       this.#rank(first, order).find(isAllowed) ?? this.#rank(second, order).find(isAllowed);
     let chosen = findBest();
@@ -79,13 +86,14 @@ export class Swarm {
     if (chosen !== undefined) pace.note(chosen);
     if (chosen?.id !== undefined) {
       const hasChanged = chosen.step !== undefined && chosen.step.next !== chosen.local?.state;
-      const isPreferred = hasChanged && drawFraction(this.#seed, this.#findGroup(chosen)) < 0.2;
+      const isPreferred =
+        hasChanged && drawFraction(this.#seed, this.#findGroup(chosen)) < preferredCrash.share;
       this.#victim = isPreferred ? chosen.process : undefined;
     }
     return chosen;
   }
 
-  /** The steps in a random order in which heavy ones tend to come first. */
+  /** Sorts steps into a random order in which those with a high weight tend to come first. */
   #rank(steps: readonly RunStep[], order: number): readonly RunStep[] {
     const groups = steps.map((step) => this.#findGroup(step));
     const sizes = new Map<number, number>();
@@ -100,7 +108,10 @@ export class Swarm {
       .map(({ step }) => step);
   }
 
-  /** Identifies the steps that share a weight. */
+  /**
+   * A key that is equal for steps that share one weight: the same type of event, taking the same transitions from the
+   * same state.
+   */
   #findGroup(candidate: RunStep): number {
     const { action, process, local, step } = candidate;
     const type = hashAction.eventInRole(candidate);
@@ -118,7 +129,7 @@ export class Swarm {
     if (id === undefined) return isFault ? Math.min(1, this.#faultWeight) : 1;
     const weight = getOrMake(this.#weights, type, () => this.#drawWeight(action, type));
     const isPreferred = action.kind === 'crash' && step.process === this.#victim;
-    return this.#pace.weigh(step, isPreferred ? 30 * weight : weight);
+    return this.#pace.weigh(step, isPreferred ? preferredCrash.factor * weight : weight);
   }
 
   #drawWeight(action: Action, type: number): number {

@@ -9,12 +9,19 @@ import { hashAction, weighKind } from './weights.ts';
 const extraStepsMax = 100_000;
 /** A walk in which time hardly passes ends after this many steps for each tick that it should last. */
 const stepsPerTickMax = 30;
+/** A walk lasts this many times a long wait, because that wait may begin late. */
+const longWaitFactor = 1.8;
+/** One of this many long walks keeps the usual weights until it has reached its usual depth. */
+const usualWalkPeriod = 4;
+/** The rarest stimulus or fault has a rate of about once in this many times the longest wait. */
+const rarestPeriodInWaits = 4;
 
 /**
  * Lets the walks of a timed model last beyond its longest wait.
  *
- * With equal chances for all actions, no lease of 450 ticks would ever expire: its holder would finish long before. So a long walk
- * mostly delivers on time, and gives each stimulus and fault a rate of its own, from once in a tick to less than once in the walk.
+ * With equal chances for all actions, no lease of 450 ticks would ever expire: its holder would finish long before. So
+ * a long walk mostly delivers on time, and gives each stimulus and fault a rate of its own, from once in a tick to less
+ * than once in the walk.
  */
 export class TimedPace {
   readonly #system: System;
@@ -32,23 +39,27 @@ export class TimedPace {
     this.#depth = depth;
   }
 
-  /** Begins a walk. */
+  /** Resets the counts of steps and ticks for a new walk. */
   begin(): void {
     this.#walks += 1;
-    this.#steps = this.#ticks = 0;
+    this.#steps = 0;
+    this.#ticks = 0;
   }
 
-  /** Notes a step of the walk. */
+  /** Counts a step that the current walk has taken, and whether it was a tick. */
   note(action: number): void {
     this.#steps += 1;
     if (this.#steps >= this.#depth) this.#extraSteps += 1;
     if (this.#system.action(action).kind === 'tick') this.#ticks += 1;
   }
 
-  /** Whether the walk goes on beyond its depth. A long wait may begin late. */
+  /**
+   * Whether the current walk should go on beyond its usual depth, because it hasn't yet outlasted the model's longest
+   * wait.
+   */
   get goesOn(): boolean {
     const wait = this.#wait;
-    const ticks = wait < longWaitTicks ? wait + 1 : 1.8 * wait;
+    const ticks = wait < longWaitTicks ? wait + 1 : longWaitFactor * wait;
     return wait > 0 && this.#ticks < ticks && this.#steps < this.#depth + stepsPerTickMax * ticks;
   }
 
@@ -60,14 +71,17 @@ export class TimedPace {
     return isPossible && this.#extraSteps < extraStepsMax ? ticks : 0;
   }
 
-  /** The weights of the enabled actions. Undefined if the usual weights apply, as in every fourth long walk until its usual depth. */
+  /**
+   * The weights of the enabled actions. Undefined if the usual weights apply, as in every fourth long walk until its
+   * usual depth.
+   */
   weigh(actions: Int32Array): readonly number[] | undefined {
     const system = this.#system;
     const wait = this.#wait;
-    const isLong = wait >= longWaitTicks && this.#walks % 4 !== 0;
+    const isLong = wait >= longWaitTicks && this.#walks % usualWalkPeriod !== 0;
     if (wait === 0 || (!isLong && this.#steps + 1 < this.#depth)) return undefined;
     const isBusy = actions.some((id) => system.action(id).kind === 'deliver');
-    const range = { from: 1, to: 1 / (4 * wait) };
+    const range = { from: 1, to: 1 / (rarestPeriodInWaits * wait) };
     const seed = combinedHash(this.#seed, this.#walks);
     return Array.from(actions, (id) => {
       const action = system.action(id);

@@ -3,21 +3,29 @@ import type { LassoQuestion } from '../../engine/explore/liveness/product.ts';
 import { listedGraph } from '../../engine/explore/liveness/stored-graph.ts';
 import { sameSlots } from '../../engine/explore/transition-system.ts';
 
-/** What a check looks for in the behaviors that a walk shows. */
+/**
+ * A liveness property, as a random walk checks it: on the infinite behaviors in the graph of the states that the walk
+ * has visited.
+ */
 export interface BehaviorCheck {
-  /** The propositions that are true in a state, as bits. */
+  /** Evaluates the propositions of the liveness property in a packed state, and returns one bit for each. */
   readonly labelOf: (words: Int32Array, offset: number) => number;
   /** Looks for a fair behavior in the graph of a walk. */
   readonly search: (walked: WalkedPart) => BehaviorResult;
 }
 
-/** The part of a protocol that a walk has seen, with the labels of one check. */
+/**
+ * The graph of the states that one walk has visited. `labels` has, for each state, the propositions of one liveness
+ * property.
+ */
 export interface WalkedPart extends Pick<LassoQuestion, 'graph' | 'cycles' | 'labels'> {
-  /** The slots of each state. */
+  /** The visited states by number, each as an array with one value per slot. */
   readonly states: readonly Int32Array[];
 }
 
-/** Whether a walk shows a fair behavior, and the one that the check finds. */
+/**
+ * Whether the graph of a walk contains any fair behavior, and a fair lasso that violates the property, if there is one.
+ */
 export interface BehaviorResult {
   readonly isFair: boolean;
   readonly found: Lasso | undefined;
@@ -28,9 +36,9 @@ export interface BehaviorResult {
  * behaviors are found in it as in the graph of a complete search.
  */
 export class WalkGraph {
-  /** The slots of each state. */
+  /** The visited states by number, each as an array with one value per slot. */
   readonly states: Int32Array[] = [];
-  /** By hash. Another state with the same hash is a new one at each visit. */
+  /** The number of each state, by its hash. A different state with the same hash counts as new at each visit. */
   readonly #numbers = new Map<number, number>();
   /** For each state, pairs of a target and an action. Actions that weren't taken have the target -1. */
   readonly #steps: number[][] = [];
@@ -63,7 +71,10 @@ export class WalkGraph {
     for (const action of stutters) steps.push(this.#last, action);
   }
 
-  /** The graph so far. */
+  /**
+   * The graph of the walk so far, in the form that the search for fair cycles needs, with the given label for each
+   * state.
+   */
   part(labels: readonly number[]): WalkedPart {
     const offsets = new Int32Array(this.states.length + 1);
     for (const [state, steps] of this.#steps.entries()) {

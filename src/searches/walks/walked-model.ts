@@ -44,14 +44,14 @@ export class WalkedModel {
     return this.system.stateSlots.isTimed ? new TimedPace(this.system, seed, depth) : undefined;
   }
 
-  /** Prepares a series of walks. */
+  /** Creates a series of random walks through this model. Call `advance` to take their steps. */
   walk(options: Omit<RandomWalkOptions, 'system' | 'checks' | 'constraint'>): RandomWalk {
     const { system, checks } = this;
     return new RandomWalk({ system, checks, constraint: this.#constraint, ...options });
   }
 
   /**
-   * Takes more steps.
+   * Lets a series of walks take up to `steps` more steps.
    *
    * @returns Whether there is more to do.
    * @throws SpecError for an error in a chart or a property, with the walk that leads to it.
@@ -95,7 +95,7 @@ export class WalkedModel {
 function walkCheckOf(system: System, [name, property]: readonly [string, Property]): WalkCheck {
   if (!isLiveness(property)) return checkOf(system, [name, property], judges);
   const { violations: automaton, read, fairness, goal } = compileLiveness(system, name, property);
-  // One behavior doesn't show what else could have happened.
+  // A single behavior can't show that a goal is out of reach, so walks never judge such a property.
   if (goal !== undefined) {
     return { kind: 'behavior', labelOf: read, search: () => ({ isFair: false, found: undefined }) };
   }

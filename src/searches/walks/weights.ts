@@ -1,6 +1,6 @@
 /**
- * How random runs group actions into kinds, give each kind a random weight, and choose by weight. Users save seeds, so the
- * hashed texts here and the ranges of the callers must never change.
+ * How random runs group actions into kinds, give each kind a random weight, and choose by weight. Users save seeds, so
+ * the hashed texts here and the ranges of the callers must never change.
  */
 import { getOrMake } from '../../base/maps.ts';
 import { hashText } from '../../base/random.ts';
@@ -51,15 +51,15 @@ export function pickByWeight(
 }
 
 /**
- * The hashes of a step's action, one for each way to group actions into kinds. Unlike the number of an action, a hash doesn't
- * depend on earlier runs.
+ * The hashes of a step's action, one for each way to group actions into kinds. Unlike the number of an action, a hash
+ * doesn't depend on earlier runs.
  */
 export const hashAction = {
-  /** Tells all actions apart. */
+  /** A different hash for each action. */
   label: hashing(({ action }) => fullLabelOf(action)),
-  /** Ignores the payload. */
+  /** Equal for actions that differ only in their payload. */
   type: hashing(({ action }) => actionType(action)),
-  /** Ignores the payload, and which process of a role is affected. */
+  /** Equal for actions that differ only in their payload, and in which process of a role they affect. */
   typeInRole: hashing(({ action, process }: ProcessStep) => {
     const event = action.kind === 'stimulus' ? action.event : 'message' in action && action.message;
     const name = action.kind === 'timeout' ? action.timer : event && event.type;

@@ -8,7 +8,7 @@ import {
   partKey,
   type CoverageLog,
   type SpecCoverage,
-} from '../coverage.ts';
+} from '../exercised-parts.ts';
 
 /**
  * Measures which parts of the spec some zones exercise. After a proof, no run exercises the other parts.

@@ -3,7 +3,7 @@ import { assign, createMachine, emit, fromPromise, sendTo, spawnChild } from 'xs
 import { noticeAllWrites } from '../../engine/statechart/chart.ts';
 import { checkSync, defineProtocol, monitor, role, type Protocol } from '../../index.ts';
 import { modelOf } from '#faultline';
-import { runWalks } from '../../check/walk.ts';
+import { runWalks } from '../../check/run-walks.ts';
 import { SharedVariables } from './shared-variables.ts';
 
 function requireNoModuleState(copy: () => Protocol): Promise<void> {

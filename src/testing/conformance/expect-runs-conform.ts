@@ -3,7 +3,7 @@ import { checkProperty, endlessStream, needed } from '../check-property.ts';
 import { FaultlineError, requireKeys, type Keys } from '../../base/errors.ts';
 import { modelOf } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
-import { requireLimits } from '../../check/walk.ts';
+import { requireLimits } from '../../check/run-walks.ts';
 import { counted } from '../../report/text-layout.ts';
 import { testCoverage } from '../coverage-file.ts';
 import { reportViolation, type RunsOptions, runsOptionKeys } from '../expect-no-violation.ts';

@@ -2,7 +2,7 @@ import {
   findPunctualTimer,
   type ChosenMove,
   type OfferKind,
-} from '../../searches/walks/strategies.ts';
+} from '../../searches/walks/live-strategies.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
 import type { ActionClass, Property } from '../../protocol/property.ts';
 import { drawFraction } from '../../base/random.ts';

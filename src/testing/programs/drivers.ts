@@ -5,7 +5,7 @@ import {
   offerKinds,
   type Offers,
   type StrategyRules,
-} from '../../searches/walks/strategies.ts';
+} from '../../searches/walks/live-strategies.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import { allFaultKinds, budgetOf, limitOf, repairOf } from '../../protocol/faults.ts';
 import type { LiveRun, LiveStep, RunConditions } from './live-run.ts';

@@ -1,5 +1,5 @@
 import { isObject } from '../../protocol/records.ts';
-import type { StepOffer } from '../../searches/walks/strategies.ts';
+import type { StepOffer } from '../../searches/walks/live-strategies.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import { separates, type Partition } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';

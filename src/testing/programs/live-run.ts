@@ -1,5 +1,5 @@
 import { inStep } from '../../base/errors.ts';
-import type { ChosenMove } from '../../searches/walks/strategies.ts';
+import type { ChosenMove } from '../../searches/walks/live-strategies.ts';
 import type { EventData } from '../../engine/system/action.ts';
 import { listOrders } from '../../engine/system/any-order.ts';
 import { cutsSteps } from '../../engine/system/server-restarts.ts';

@@ -1,5 +1,5 @@
 import type { WalkProgress } from '../../searches/walks/random-walk.ts';
-import type { WalkedProperty, WalkResult } from '../../check/walk.ts';
+import type { WalkedProperty, WalkResult } from '../../check/run-walks.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import { requireRoleNames } from '../../engine/system/declared-names.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';

@@ -1,4 +1,4 @@
-import type { StepOffer, OfferKind, Offers } from '../../searches/walks/strategies.ts';
+import type { StepOffer, OfferKind, Offers } from '../../searches/walks/live-strategies.ts';
 import { partitionText } from '../../engine/system/action.ts';
 import { memoize } from '../../base/maps.ts';
 import {

@@ -2,24 +2,24 @@ import { memoize } from '../../base/maps.ts';
 import { FaultlineError, type ErrorCode } from '../../base/errors.ts';
 
 /**
- * The notes of one search, in the order in which every process reads them. All decisions depend on them only, so every
- * process makes the same.
+ * The shared log of a distributed search. Its entries, the *notes*, are read by every process in the same order. All
+ * decisions depend only on these notes, so every process decides the same.
  */
 export class ShardLog {
-  /** The first error in the spec, and how many notes came before it. */
+  /** The first error that the spec has thrown in any process, with its position in the shared log. */
   failure: (ShardError & { readonly order: number }) | undefined;
 
   readonly #link: ShardLink;
   readonly #held: HeldBack;
   readonly #round: number;
   readonly #about: Inputs;
-  /** The inputs of the job: those of the first process. */
+  /** The spec and options that the first process of the job has announced. All other processes must have the same. */
   #jobAbout: Inputs | undefined;
   /** The process that works on each shard. */
   readonly #runs = new Map<number, string>();
-  /** The first note about each subject, and how many notes came before it. */
+  /** The first note of each kind for each level and shard (see `subjectOf`), with its position in the log. */
   readonly #notes = new Map<string, { readonly note: Note; readonly order: number }>();
-  /** The number of notes before the first one of a process without memory. */
+  /** The position in the log of the first note that says that a process has run out of memory. */
   #fullOrder = Infinity;
   #count = 0;
   #toldCount = 0;
@@ -38,7 +38,7 @@ export class ShardLog {
     this.tell({ kind: 'join', about });
   }
 
-  /** Whether this process has read all notes from before it began. */
+  /** Whether this process has caught up: it has read all notes that were in the log before it joined. */
   get isCurrent(): boolean {
     const { shard, run } = this.#link;
     // Once there is a note of the next search, there are no more of this one.
@@ -54,12 +54,14 @@ export class ShardLog {
   /**
    * Reads the next note.
    *
-   * @param compute - Computes what the states of an ask need. Returns the error if the spec throws one.
+   * @param compute - Computes the table entries that the states of an `ask` note need. Returns the error if the spec
+   * throws one.
    * @returns Whether there was a note, perhaps of an earlier search.
    * @throws FaultlineError `FL407` if this process can't work with the others.
    */
   read(compute: (states: readonly StateFound[]) => ShardError | undefined): boolean {
-    const note = (this.#held.note ??= this.#link.nextNote());
+    this.#held.note ??= this.#link.nextNote();
+    const { note } = this.#held;
     if (note === undefined || note.round > this.#round) return false;
     this.#held.note = undefined;
     const isOld = note.number <= (this.#lastNumbers.get(note.run) ?? 0);
@@ -115,7 +117,7 @@ export class ShardLog {
     return level >= this.failure.at.level && this.failure.order < end;
   }
 
-  /** What a shard has told about a level. */
+  /** The note of one kind that a shard, by default this one, has sent about a breadth-first level, if any. */
   noteOf<Kind extends LevelKind>(
     kind: Kind,
     level: number,
@@ -124,7 +126,9 @@ export class ShardLog {
     return this.#notes.get(`${kind} ${level} ${shard}`)?.note as NoteAbout<Kind> | undefined;
   }
 
-  /** What all shards have told about a level. Undefined if one of them hasn't yet. */
+  /**
+   * The notes of one kind from all shards about a breadth-first level. Undefined until every shard has sent its note.
+   */
   notesOfAll<Kind extends LevelKind>(
     kind: Kind,
     level: number,
@@ -133,7 +137,9 @@ export class ShardLog {
     return this.#shards.map((shard) => this.noteOf(kind, level, shard)!);
   }
 
-  /** The state before one on the path to a finding, if its process has told it. */
+  /**
+   * The predecessor of a state on the path to a finding, once the process that owns the predecessor has announced it.
+   */
   parentOf(finding: number, { level }: StateFound): StateFound | undefined {
     const entry = this.#notes.get(`parent ${finding} ${level - 1}`);
     return (entry?.note as NoteAbout<'parent'> | undefined)?.state;
@@ -143,7 +149,10 @@ export class ShardLog {
     return Array.from({ length: this.#link.shardCount }, (_, shard) => shard);
   }
 
-  /** The number of notes before the last one of those that every shard tells. Infinite if one is missing. */
+  /**
+   * The position in the log at which every shard has sent its note of one kind about a level. Infinite if one is
+   * missing.
+   */
   #orderOfAll(kind: LevelKind, level: number): number {
     const orders = this.#shards.map(
       (shard) => this.#notes.get(`${kind} ${level} ${shard}`)?.order ?? Infinity,
@@ -152,13 +161,16 @@ export class ShardLog {
   }
 }
 
-/** The note and the frame that were taken from a link too early. They can belong to the next search over that link. */
+/**
+ * A note and a frame that were read from the connection before they could be used. They may belong to the next search
+ * over that connection.
+ */
 export interface HeldBack {
   note?: Note | undefined;
   frame?: Frame | undefined;
 }
 
-/** The same object for all searches over a link. */
+/** The {@link HeldBack} of a connection. All searches over that connection get the same object. */
 export const heldBackFrom = memoize((_: ShardLink): HeldBack => ({}));
 
 /** The inputs that the result of a search depends on, by name. */
@@ -170,12 +182,18 @@ export interface ShardError {
   readonly error: FaultlineError;
 }
 
-/** The notes that every shard tells about every level. */
+/**
+ * The kinds of notes that every shard sends once per breadth-first level. `separated` is only sent at the end, as level
+ * 0.
+ */
 type LevelKind = 'sent' | 'stored' | 'separated';
 
 type NoteAbout<Kind> = Extract<Note, { readonly kind: Kind }>;
 
-/** What a note is about. Only the first note about a subject counts. */
+/**
+ * A key for what a note is about, such as `stored 3 1` for level 3 of shard 1. Only the first note with each key
+ * counts.
+ */
 function subjectOf(note: NoteAbout<LevelKind | 'parent'>): string {
   if (note.kind === 'parent') return `parent ${note.finding} ${note.state.level}`;
   return `${note.kind} ${'level' in note ? note.level : 0} ${note.shard}`;
@@ -210,8 +228,8 @@ export interface ShardLink {
   /** Identifies this process among all that have worked on the shard. */
   readonly run: string;
   /**
-   * Sends a note to every process, this one included. Each receives the notes of all in the same order, from the
-   * first one on. What was sent before the note has arrived before it.
+   * Sends a note to every process, this one included. All processes receive all notes in the same order, starting with
+   * the first. Anything that was sent before the note arrives before it.
    */
   readonly tell: (note: Note) => void;
   /** Sends states to a shard. Its process receives all frames that were ever sent to it. */
@@ -231,27 +249,38 @@ interface Sender {
   readonly run: string;
   /** The number of earlier searches over the same link. */
   readonly round: number;
-  /** Counts the notes of a search, or the frames to one shard in a level. Equal numbers mean copies of the same. */
+  /**
+   * The sequence number among the sender's notes in this search, or its frames to one shard in one level. Equal numbers
+   * mean duplicates.
+   */
   readonly number: number;
 }
 
-/** States for the shard that owns them. */
+/** A batch of states that one process sends to the shard that owns them. */
 export interface Frame extends Sender {
   readonly level: number;
-  /** The number of asks that the sender had computed. The words mean nothing to a process that has computed fewer. */
+  /**
+   * The number of `ask` notes that the sender had processed. A receiver can only decode `words` once it has processed
+   * as many.
+   */
   readonly position: number;
   /** The packed states, each followed by the hash of the state from which it was found. */
   readonly words: Int32Array;
 }
 
-/** What the processes of a distributed search tell each other. */
+/** An entry in the log that all processes of a distributed search share, such as "my shard has finished this level". */
 export type Note = Sender & NoteBody;
 
-/** A note without its sender. */
+/** The content of an entry in the shared log of a distributed search, without its sender. */
 export type NoteBody =
-  /** A process begins. `about` names the inputs that the result depends on. They are the same for all. */
+  /**
+   * A process joins the search. `about` has hashes of its spec and options, which must be the same for all processes.
+   */
   | { readonly kind: 'join'; readonly about: Inputs }
-  /** All processes compute what these states need, in this order. */
+  /**
+   * Asks all processes to compute the table entries that these states need, in this order, so that their tables stay
+   * equal.
+   */
   | { readonly kind: 'ask'; readonly states: readonly StateFound[] }
   /** All states of the level have been sent, in this many frames to each shard. */
   | { readonly kind: 'sent'; readonly level: number; readonly frames: readonly number[] }
@@ -260,12 +289,12 @@ export type NoteBody =
   | { readonly kind: 'full' }
   /** A property threw an error. */
   | { readonly kind: 'failed'; readonly at: StateFound; readonly error: ErrorData }
-  /** The state before one on the path to a finding. */
+  /** Announces the predecessor of a state on the path to a finding, so that all processes can build the trace. */
   | { readonly kind: 'parent'; readonly finding: number; readonly state: StateFound }
-  /** What must no longer be merged. */
+  /** Names the roles and monitors that can tell merged states apart. If there are any, the search is repeated. */
   | { readonly kind: 'separated'; readonly names: readonly string[] };
 
-/** One shard has received, stored and checked its states of a level. */
+/** The note that a shard sends when it has received, stored and checked all its states of a breadth-first level. */
 export interface LevelResult {
   readonly kind: 'stored';
   readonly level: number;
@@ -273,7 +302,7 @@ export interface LevelResult {
   /** The memory for all states of the shard. */
   readonly bytes: number;
   readonly found: readonly StateFound[];
-  /** How many asks this shard has computed, and the digest of its tables after them. */
+  /** How many `ask` notes this shard has processed. `digest` is the hash of its tables after them. */
   readonly position: number;
   readonly digest: number;
 }
@@ -284,7 +313,7 @@ interface ErrorData {
   readonly fix: string;
 }
 
-/** The counts of a search. */
+/** The counts of states in a distributed search, for one shard and level or in total. */
 export interface ShardTally {
   readonly distinct: number;
   readonly generated: number;
@@ -292,15 +321,15 @@ export interface ShardTally {
   readonly stuck: number;
 }
 
-/** A state that every process can look up. */
+/** A state of a distributed search, in a form that can be sent to other processes. */
 export interface StateFound {
-  /** The index of the check that found it, or -1. */
+  /** The index of the property check that has a finding in this state, or -1 for none. */
   readonly check: number;
-  /** The number of steps on the path to it. */
+  /** The number of steps from an initial state to this state. */
   readonly level: number;
   readonly slots: readonly number[];
-  /** The hash of the state before it. */
+  /** The hash of the state from which the search first reached this state. */
   readonly parent: number;
-  /** The state after it, if the finding is about a step or about a state outside the constraint. */
+  /** The successor of this state, if the finding is about a step or about a state outside the constraint. */
   readonly last?: readonly number[] | undefined;
 }

@@ -4,21 +4,24 @@ import { membersOf } from '../../protocol/values/object-kinds.ts';
 import { isObject } from '../../protocol/records.ts';
 
 /**
- * Measures the data in the states of a search, while it runs. A list that grows with each step makes n states cost n², so a
- * limit on their number doesn't limit the time.
+ * Measures the data in the states of a search, while it runs. A list that grows with each step makes n states cost n²,
+ * so a limit on their number doesn't limit the time.
  *
  * The size of a process, monitor or channel is the number of values in its context and its messages.
  *
  * Cost: one look at each new value of a slot.
  */
 export class DataMeter {
-  /** The largest size so far. */
+  /** The size of the largest process, monitor or channel measured so far, as a number of values. */
   largest = 0;
-  /** The sum of the amounts by which sizes exceed the usual one. */
+  /**
+   * The sum, over all measured values of slots, of how far their size exceeds the `usual` size given to the
+   * constructor.
+   */
   excess = 0;
   readonly #usual: number;
   readonly #sizes = new WeakMap<object, number>();
-  /** For each slot, the number of values that were measured. */
+  /** For each slot, how many of its distinct values have been measured so far. */
   readonly #measured: number[] = [];
 
   constructor(usual = Infinity) {
@@ -74,6 +77,7 @@ export class DataMeter {
   }
 }
 
+/** A string counts as one more value for each this many characters. */
 const charactersPerValue = 16;
 
 /** The state of the process or monitor in a slot. Undefined for other slots. */

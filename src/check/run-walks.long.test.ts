@@ -4,7 +4,7 @@ import { weak, type Fairness } from '../protocol/property.ts';
 import { defineProtocol } from '../protocol/protocol.ts';
 import { role } from '../protocol/role.ts';
 import type { SpecError } from '../engine/verdict/trace.ts';
-import { walk, walkSync } from './walk.ts';
+import { walk, walkSync } from './run-walks.ts';
 
 /** A light that is switched on and off, and burns out after being on for long enough. */
 function light(fairness: readonly Fairness[] = [weak('timeout')]) {

@@ -28,10 +28,10 @@ import { FaultlineError } from '../../base/errors.ts';
 import { getOrMake } from '../../base/maps.ts';
 import { isInScope, limitOf } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
-import { DataMeter } from './budget.ts';
+import { DataMeter } from './data-meter.ts';
 import { firstDifference, type ComparedBounds, type Difference } from './difference.ts';
 import { mutatedProcesses, type Mutant } from './mutants.ts';
-import { progressOf, unreachedBy, type Milestone, type ChartProgress } from './progress.ts';
+import { progressOf, unreachedBy, type Milestone, type ChartProgress } from './milestones.ts';
 import type { AsyncCheckOptions } from '../../searches/options.ts';
 import type { CheckOutcome } from '../result.ts';
 import { withoutBudgets } from '../../protocol/budgets.ts';
@@ -61,13 +61,15 @@ export type MutantOutcome =
   /** The command ended before it got to this mutant. */
   | { readonly kind: 'unchecked' };
 
-/** The limits of each search. */
+/** The limits on states and memory for the search of the original and of each mutant. */
 export interface SearchLimits extends Pick<SearchOptions, 'statesMax' | 'bytesMax' | 'isPauseDue'> {
   /** Called regularly. If it returns true, the current search stops as it does at `bytesMax`. */
   readonly isShortOfMemory?: (() => boolean) | undefined;
 }
 
-/** The number of states that a paused search has found. Undefined if the paused computation is no search. */
+/**
+ * The number of states that a search has found when it pauses. Undefined if something other than a search has paused.
+ */
 export type StatesFound = number | undefined;
 
 /** The outcome of a mutant, with what its search has found out about each property. */
@@ -82,8 +84,12 @@ export interface Judged {
   readonly stepsReused: number;
 }
 
-/** A mutant can have infinitely many states. By default, its search ends at this multiple of the original's states or work. */
+/**
+ * A mutant can have infinitely many states. By default, its search ends at this multiple of the original's states or
+ * work.
+ */
 const growthMax = 5;
+/** A mutant's search may always visit at least this many states by default, however small the original is. */
 const statesMaxLeast = 10_000;
 /**
  * A mutant's data may outgrow the largest data of the original by this many values for each state that `statesMax`
@@ -97,10 +103,16 @@ const excessPerState = 50;
 const pairsPerState = 10;
 /** If messages pile up, runs are compared with at most this many copies of each message. */
 const comparedCopiesMax = 3;
-/** Where something keeps growing, runs are compared up to this bound at most. */
+/**
+ * If something keeps growing, a mutant is compared with the original only in runs with at most this many steps of each
+ * kind.
+ */
 const comparedRunsMax = { 'timeouts and stimuli': 6, 'ticks and stimuli': 12, steps: 24 } as const;
 
-/** The errors about a declaration, a chart as a whole, or the search. All others come from a step or a property. */
+/**
+ * Matches the codes of errors about a declaration, a whole chart or the search, for which a mutant is `refused`. All
+ * other errors come from a step or a property.
+ */
 const refusals = /^FL(?:1|21[01]|4)/;
 
 /** A checked model, against which mutants are judged. Call {@link release} when done. */
@@ -116,9 +128,12 @@ export class Original {
   readonly #workMax: number | undefined;
   readonly #steps: SharedSteps;
   readonly #limits: SearchLimits & { readonly statesMax: number };
-  /** The parts that no step of the original passes, by role. */
-  readonly #unpassed = new Map<string, ReadonlySet<string>>();
-  /** False if the original may pass further parts between two ticks, or in the zones of a check with chosen budgets. */
+  /** For each role, the states and transitions that no step of the original exercises. */
+  readonly #unexercised = new Map<string, ReadonlySet<string>>();
+  /**
+   * Whether `#unexercised` is certain. False if the original may exercise further parts between two ticks, or beyond
+   * budgets that the check has chosen.
+   */
   readonly #knowsAllSteps: boolean;
   /** The size of the original's largest data: see {@link DataMeter}. */
   readonly #largest: number;
@@ -127,7 +142,8 @@ export class Original {
   #progress: { readonly found: ChartProgress | undefined } | undefined;
 
   private constructor(ledger: CheckLedger, outcome: CheckOutcome, limits: SearchLimits) {
-    const steps = (this.#steps = ledger.settings.steps!);
+    const steps = ledger.settings.steps!;
+    this.#steps = steps;
     const { distinctStates, searches = [], aging, symbolic, knownSteps } = outcome;
     this.#declared = ledger.model;
     this.model = withProbedHorizon(withoutBudgets(ledger.model));
@@ -166,7 +182,7 @@ export class Original {
         ...ofZones.flatMap((item) => (item.exercised && item.role === role ? item.name : [])),
       ]);
       const names = partsOf(chart).map(({ name }) => name);
-      this.#unpassed.set(role, new Set(names.filter((name) => !passed.has(name))));
+      this.#unexercised.set(role, new Set(names.filter((name) => !passed.has(name))));
     }
   }
 
@@ -180,13 +196,14 @@ export class Original {
     let original: Original | undefined;
     try {
       const { ledger, outcome } = yield* search(model, limits, { keepGoing: true }, { steps });
-      return (original = new Original(ledger, outcome, limits));
+      original = new Original(ledger, outcome, limits);
+      return original;
     } finally {
       if (original === undefined) steps.release();
     }
   }
 
-  /** Frees the steps that mutants share. */
+  /** Frees the cache of local steps that the searches of the mutants share with that of the original. */
   release(): void {
     this.#steps.release();
   }
@@ -204,8 +221,8 @@ export class Original {
     survives?: MutantOutcome,
   ): Pausable<Judged, StatesFound> {
     const unsearched = { states: 0, violated: [], open: [], stepsReused: 0 };
-    const isPassed = this.#isPassed(mutant);
-    if (!isPassed && this.#knowsAllSteps && this.#needsPassing(mutant)) {
+    const isExercised = this.#isExercised(mutant);
+    if (!isExercised && this.#knowsAllSteps && this.#onlyMattersIfExercised(mutant)) {
       return { ...unsearched, outcome: survives ?? { kind: 'unexercised' } };
     }
     const forgetSteps = this.#steps.mark();
@@ -231,7 +248,7 @@ export class Original {
         outcome:
           decided(result, isOutgrown) ??
           survives ??
-          (yield* this.#compare(outcome, isPassed, mutant.allowed === undefined)),
+          (yield* this.#compare(outcome, isExercised, mutant.allowed === undefined)),
         states: result.distinctStates,
         violated: namesOf('violated'),
         open: namesOf('unknown'),
@@ -265,7 +282,8 @@ export class Original {
     let current = undefined as StateSlots | undefined;
     let hasOutgrown = false;
     const isOutgrown = (tables: StateSlots) => {
-      const meter = getOrMake(meters, (current = tables), () => new DataMeter(this.#largest));
+      current = tables;
+      const meter = getOrMake(meters, tables, () => new DataMeter(this.#largest));
       const isOver = meter.measure(tables).excess > excessPerState * limits.statesMax;
       hasOutgrown ||= isOver;
       return isOver;
@@ -289,7 +307,10 @@ export class Original {
     return { outcome, isOutgrown: hasOutgrown };
   }
 
-  /** A property is undecided if the constraint hides more of the mutant from it than of the original. */
+  /**
+   * Turns a mutant's `holds in bounds` into `unknown` if it is weaker than the original's verdict, for example because
+   * the constraint cuts off more of the mutant's runs.
+   */
   #withDoubt(property: PropertyResult, { zones }: SearchResult): PropertyResult {
     if (property.verdict !== 'holds in bounds') return property;
     const { scope, cutOff } = this.result.properties.find(({ name }) => name === property.name)!;
@@ -315,20 +336,20 @@ export class Original {
   /**
    * Compares the runs of a surviving mutant with those of the original.
    *
-   * @param isOpen - Whether the protocol doesn't allow this survivor. Only then are its missed milestones looked for.
+   * @param isOpen - True unless the protocol lists this mutant in `survivors`. Only then are its unreached milestones
+   * looked for.
    */
   *#compare(
     outcome: CheckOutcome,
-    isPassed: boolean,
+    isExercised: boolean,
     isOpen: boolean,
   ): Pausable<MutantOutcome, StatesFound> {
     const searched = systemOf(outcome, { ...this.model, processes: outcome.model.processes });
     // If only one search has dropped obsolete messages, their states differ for that reason.
     const drops = ({ stateSlots }: System) => stateSlots.obsolete !== undefined;
-    const [original, mutant] =
-      drops(this.#system) === drops(searched)
-        ? [this.#system, searched]
-        : [new System(this.model), new System(searched.stateSlots.model)];
+    const dropAlike = drops(this.#system) === drops(searched);
+    const original = dropAlike ? this.#system : new System(this.model);
+    const mutant = dropAlike ? searched : new System(searched.stateSlots.model);
     const pairsMax = pairsPerState * this.#limits.statesMax;
     const difference = yield* this.#withinMemory(
       firstDifference(original, mutant, pairsMax, {
@@ -336,7 +357,7 @@ export class Original {
         runs: this.comparedRuns,
       }),
     );
-    if (difference === 'same') return { kind: isPassed ? 'unchanged' : 'unexercised' };
+    if (difference === 'same') return { kind: isExercised ? 'unchanged' : 'unexercised' };
     if (difference === undefined || difference === 'cut off') {
       const limit = difference === undefined ? 'memory' : 'states';
       const why = `it violates no property, but the limit on ${limit} was reached while it was compared with the original`;
@@ -360,7 +381,9 @@ export class Original {
     return { counts, max: Math.min(max, comparedRunsMax[counts]) };
   }
 
-  /** The milestones of the original that a mutant never reaches. Empty unless the mutant is known only to stop progress. */
+  /**
+   * The milestones of the original that a mutant never reaches. Empty unless the mutant is known only to stop progress.
+   */
   *#unreachedBy(mutant: System): Pausable<readonly Milestone[], StatesFound> {
     const options = {
       texts: this.#texts,
@@ -373,7 +396,7 @@ export class Original {
     return within === undefined || own === undefined ? [] : unreachedBy(own, within);
   }
 
-  /** Returns undefined if memory runs short before the work is done. */
+  /** Runs a pausable computation to its end. Returns undefined if memory runs short before that. */
   *#withinMemory<Result>(work: Pausable<Result>): Pausable<Result | undefined, StatesFound> {
     for (let step = work.next(); ; step = work.next()) {
       if (step.done === true) return step.value;
@@ -382,9 +405,12 @@ export class Original {
     }
   }
 
-  /** False only if the original certainly never passes the part that a mutant changes. */
-  #isPassed({ kind, role, part }: Mutant): boolean {
-    if (kind !== 'durable') return part === undefined || !this.#unpassed.get(role)!.has(part);
+  /**
+   * Whether the original may exercise the part of the chart that a mutant changes. False only if it certainly never
+   * does.
+   */
+  #isExercised({ kind, role, part }: Mutant): boolean {
+    if (kind !== 'durable') return part === undefined || !this.#unexercised.get(role)!.has(part);
     const { crash } = this.model.faults;
     const mayCrash = this.model.processes.some(
       (process) => process.role === role && isInScope(crash ?? {}, process),
@@ -396,10 +422,11 @@ export class Original {
    * Whether a mutant can only differ from the original in a step that exercises the changed part. If the original has
    * no such step, the mutant needs no search.
    */
-  #needsPassing({ kind, role }: Mutant): boolean {
+  #onlyMattersIfExercised({ kind, role }: Mutant): boolean {
     if (kind === 'action' || kind === 'durable') return true;
     if (kind !== 'transition' && kind !== 'guard false') return false;
-    // A transition that loses a conflict with another region isn't passed, but keeps the later ones from being tried.
+    // In a parallel state, a transition that loses a conflict isn't exercised, but keeps the later ones from being
+    // tried.
     const { chart } = this.model.processes.find((process) => process.role === role)!;
     return !nodesOf(chart).some(({ type }) => type === 'parallel');
   }
@@ -439,7 +466,9 @@ function* search(
     bytesMax,
     isPauseDue,
     isShortOfMemory,
-    onProgress: ({ distinct }) => (states = distinct),
+    onProgress: ({ distinct }) => {
+      states = distinct;
+    },
     ...own,
   };
   const schedule = new Scheduler(model, options, { ...settings, attempts: () => allAttempts });
@@ -450,7 +479,10 @@ function* search(
   }
 }
 
-/** The system in which the runs of a model are compared. That of a plain search already has all steps. */
+/**
+ * The system in which the runs of a model are compared. Reuses that of a plain search, whose steps are already
+ * computed.
+ */
 function systemOf({ run, searches }: CheckOutcome, model: Model): System {
   const isPlain = searches === undefined && (run?.model.clocks ?? run?.model.budgets) === undefined;
   return run && isPlain && run.model.time.horizon === model.time.horizon

@@ -14,7 +14,10 @@ import {
 import { possibleArrivals } from './possible-arrivals.ts';
 import { valueCounts, type ValueCount } from '../../searches/value-counts.ts';
 
-/** Where the states of a search come from. */
+/**
+ * Explains why a model has so many states: which parts have many values, and which messages stay in flight without
+ * effect.
+ */
 export interface StateProfile {
   /** The number of values of each part of the state, the largest first. */
   readonly parts: readonly ValueCount[];
@@ -27,9 +30,12 @@ export interface StateProfile {
 /** The messages to a role that stay in flight without any effect. */
 export interface IdleMessages {
   readonly role: string;
-  /** The type with the most such cases comes first. */
+  /** The types of these messages, the one that is most often without effect first. */
   readonly types: readonly IdleType[];
-  /** The option of the role that drops them, as code. Null if no simple condition is certain to describe them. */
+  /**
+   * Code for the role option `obsolete` that drops these messages. Null if no simple condition is certain to describe
+   * them.
+   */
   readonly obsolete: string | null;
 }
 
@@ -44,9 +50,10 @@ export interface IdleType {
 }
 
 /**
- * Tells where the states of a search come from.
+ * Explains why a search has so many states: which parts have many values, and which messages stay in flight without
+ * effect.
  *
- * @param isComplete - Whether it has visited every state within its constraint.
+ * @param isComplete - Whether the search has visited every state within its constraint.
  *
  * Cost: see `valueCounts`, `arrivalsAt` and, for an incomplete search, `possibleArrivals`.
  */
@@ -62,7 +69,10 @@ export function stateProfile(system: System, isComplete: boolean): StateProfile 
   return { parts, idle: idle.filter(({ types }) => types.length > 0), keptBecause };
 }
 
-/** @param unseen - For each process, the arrivals that the search may have missed. No entry if they are unknown. */
+/**
+ * Finds the messages to a role that stay in flight without effect. `unseen` has, for each process, the arrivals that
+ * the search may have missed, or no entry if they are unknown.
+ */
 function idleMessages(
   system: System,
   role: string,
@@ -110,7 +120,10 @@ function idleMessages(
   return { role, types, obsolete: optionCode(conditions) };
 }
 
-/** The option `obsolete` as code. Types with the same condition share it. An empty one is always true. */
+/**
+ * Writes the role option `obsolete` as code. Message types with the same condition share a clause. An empty condition
+ * is always true.
+ */
 function optionCode(
   conditions: readonly (readonly [type: string, readonly Omit<ObsoleteCondition, 'holds'>[]])[],
 ): string | null {

@@ -37,7 +37,7 @@ export function typesReadBy(queries: readonly Query[]): ReadonlySet<string | und
  *
  * @param reader - The property or constraint that must not see these messages. It has been asked about the states of the path.
  */
-export function piledUp(
+export function messagesAddedByLoop(
   stateSlots: StateSlots,
   path: readonly Int32Array[],
   reader: string,
@@ -98,7 +98,7 @@ const samplesMax = 500;
  *
  * Cost: a look at {@link samplesMax} states, and at the states of one path.
  */
-export function isPilingUp(stateSlots: StateSlots, search: PathFinder): boolean {
+export function hasUnboundedMessages(stateSlots: StateSlots, search: PathFinder): boolean {
   const { store } = search;
   const slotsOf = (state: number) =>
     slotsAt(store.layout, store.segmentOf(state), store.offsetOf(state));
@@ -116,6 +116,6 @@ export function isPilingUp(stateSlots: StateSlots, search: PathFinder): boolean 
     const start = lastVisit.get(key);
     lastVisit.set(key, end);
     if (start === undefined) return false;
-    return piledUp(stateSlots, path.slice(start, end + 1), 'constraint').length > 0;
+    return messagesAddedByLoop(stateSlots, path.slice(start, end + 1), 'constraint').length > 0;
   });
 }

@@ -26,15 +26,15 @@ import { hasClocks, type Model } from '../../protocol/model.ts';
 import { combinedHash } from '../../base/random.ts';
 import { compileConstraint, RunStepper } from '../walks/run-stepper.ts';
 import { hashAction } from '../walks/weights.ts';
-import { goalsOf, type RunGoal, type GoalWait } from './goals.ts';
+import { goalsOf, type RunGoal, type GoalWait } from './goal-waits.ts';
 import { Measures, Words, type Measure } from './measures.ts';
 import type { Focus, SampledStimuli } from './sampled-stimuli.ts';
 
-/** A run, given by its last state. Runs share their beginnings. */
+/** A run as a linked list: its last state, and the run `before` its last step. Runs share their common prefixes. */
 export interface LinkedRun {
   readonly slots: Int32Array;
   readonly before: LinkedRun | undefined;
-  /** The number of the run's last action. */
+  /** The id of the run's last action, or -1 if the run has no step. */
   readonly action: number;
   readonly length: number;
   /** The number of timeouts and stimuli in the run. */
@@ -42,24 +42,24 @@ export interface LinkedRun {
   readonly ticks: number;
   /** Whether the run has left the constraint or the user's bound. Only a wait for a goal is followed there. */
   readonly isOutside: boolean;
-  /** For each goal, the states of its automaton. */
-  readonly places: readonly (readonly number[])[];
-  readonly handicap: Handicap | undefined;
+  /** For each liveness property in `CheckedRuns.goals`, the states that its automaton can be in after this run. */
+  readonly automatonStates: readonly (readonly number[])[];
+  readonly disturbance: Disturbance | undefined;
   /** For each measure, how often its value has fallen since the value last rose. */
   falls: ReadonlyMap<Measure, number>;
   wait: GoalWait | undefined;
 }
 
-/** What sets a run apart from those in which all goes well: the run has spent a fault, or holds some steps back. */
-export interface Handicap {
-  /** Runs compete for records only with those whose handicap has the same name. */
+/** How a run departs from normal operation: it has taken a fault that has a budget, or it holds some steps back. */
+export interface Disturbance {
+  /** Runs compete for records only with those whose disturbance has the same name. */
   readonly name: string;
-  /** The state in which the handicap began. Records count from there. */
+  /** The state in which the disturbance began. The records of the run count the rise of a number since that state. */
   readonly since: Int32Array;
   readonly fault?: Action['kind'];
   readonly isHeld?: (step: SystemStep) => boolean;
-  /** The handicap once the held steps are released. */
-  readonly released?: Handicap | undefined;
+  /** The disturbance that remains once the held steps are released, such as an earlier fault. */
+  readonly released?: Disturbance | undefined;
 }
 
 /** A counterexample or witness of a property, by name, or an error in the spec. */
@@ -72,9 +72,9 @@ export interface ClimbFinding {
 
 /** The hashes by which the climb groups actions. */
 export interface ActionHashes {
-  /** The same for actions that differ only in their payloads. */
+  /** A hash that is equal for actions that differ only in their payloads. */
   readonly type: number;
-  /** The same for actions that differ only in the numbers and ids in their payloads. */
+  /** A hash that is equal for actions that differ only in the numbers and ids in their payloads. */
   readonly shape: number;
 }
 
@@ -94,10 +94,27 @@ interface RunRules {
 export const sizeMax = 50_000;
 
 /**
- * The tables forget their results when their directory has this size. It grows with the messages times the local states, although
- * a long run passes each state only once.
+ * The cached results of local steps are dropped when their directory exceeds this size. The directory grows with the
+ * messages times the local states, and a long run passes each state only once.
  */
 const directoryBytesMax = 2 ** 24;
+
+/** The work of each thing that the runs count, in estimated microseconds. */
+const workPer = {
+  localStep: 50,
+  queryCall: 20,
+  computed: 10,
+  expansion: 6,
+  measuredValue: 0.5,
+  excessItem: 0.2,
+  queueFault: 3,
+};
+/** A message in flight adds this much to the size of a state, because each message is a step to check. */
+const messageSize = 20;
+/** A state that gets too large within fewer fair rounds than this is no sign of an endless wait. */
+const unfinishedRoundsMin = 3;
+/** Stored deadlines that are at least this many ticks away make no difference to the kind of a state. */
+const nearTicksMax = 8;
 
 /** Extends runs by single steps, and checks the properties in every step that they could take. */
 export class CheckedRuns {
@@ -107,15 +124,15 @@ export class CheckedRuns {
   /** The first finding about each property, and the first error. */
   readonly findings: ClimbFinding[] = [];
   /**
-   * For each goal, a wait that can't be followed further: the run may stay beyond the user's bounds, meets an error, or
-   * gets too large.
+   * For each liveness property, a run that still waits for the goal but can't be followed further: it may stay forever
+   * outside the user's bounds, meets an error, or has too large a state.
    */
   readonly unfinished = new Map<RunGoal, LinkedRun>();
   stepCount = 0;
   #successorCount = 0;
   readonly #model: Model;
   readonly #stimuli: SampledStimuli | undefined;
-  /** The types of stimuli, by the hashes of their shapes. */
+  /** The event type of each stimulus seen so far, by its `ActionHashes.shape`. */
   readonly #types = new Map<number, string>();
   readonly #eventsMax: number;
   readonly #hasFaults: boolean;
@@ -128,7 +145,9 @@ export class CheckedRuns {
   readonly #hashes: ActionHashes[] = [];
   readonly #shapes = new Map<number, Words>();
   readonly #found = new Set<string | typeof FaultlineError>();
-  /** The kinds of states in which only the clock advances, and that were tested with aging times. */
+  /**
+   * The kinds of states without a timer or a delivery that `#isNewlyQuiet` has seen, so that each is tested only once.
+   */
   readonly #quietKinds = new Set<number>();
 
   constructor(system: System, rules: RunRules) {
@@ -149,21 +168,21 @@ export class CheckedRuns {
     this.#isInside = compileConstraint(system);
   }
 
-  /** The work of all runs so far, in about microseconds. It is counted, not timed. */
+  /** The work of all runs so far, in estimated microseconds. It is counted, not timed. */
   get work(): number {
     const { localSteps, computed, stateSlots } = this.system;
-    const { piledItems, queueFaults } = stateSlots.inboxes.sizes;
+    const { excessItems, queueFaults } = stateSlots.inboxes.sizes;
     const calls = stateSlots.queries.reduce((sum, { runCount }) => sum + runCount, 0);
     return (
-      50 * localSteps +
-      20 * calls +
-      10 * computed +
+      workPer.localStep * localSteps +
+      workPer.queryCall * calls +
+      workPer.computed * computed +
       this.#data.work +
-      6 * this.stepCount +
+      workPer.expansion * this.stepCount +
       this.#successorCount +
-      0.5 * this.measures.visited +
-      0.2 * piledItems +
-      3 * queueFaults
+      workPer.measuredValue * this.measures.visited +
+      workPer.excessItem * excessItems +
+      workPer.queueFault * queueFaults
     );
   }
 
@@ -176,7 +195,7 @@ export class CheckedRuns {
   extend(
     before: LinkedRun | undefined,
     { id, slots }: Pick<SystemStep, 'id' | 'slots'>,
-    handicap = before?.handicap,
+    disturbance = before?.disturbance,
   ): LinkedRun | undefined {
     const words = packedState(this.system, slots);
     const events = before === undefined ? 0 : before.events + Number(this.#isEvent(id));
@@ -194,8 +213,10 @@ export class CheckedRuns {
         events,
         ticks: before ? before.ticks + this.#ticksOf(id) : 0,
         isOutside,
-        places: this.goals.map((goal, at) => goal.placesAfter(before?.places[at], words)),
-        handicap,
+        automatonStates: this.goals.map((goal, at) =>
+          goal.automatonStatesAfter(before?.automatonStates[at], words),
+        ),
+        disturbance,
         falls: before?.falls ?? new Map(),
         wait: undefined,
       };
@@ -205,14 +226,18 @@ export class CheckedRuns {
     }
   }
 
-  /** The steps that a run can take, with those that change nothing. None after an error. */
+  /**
+   * Lists the steps that a run can take, including stuttering steps, and checks the properties on them. Returns no
+   * steps after an error, or if the state is too large.
+   */
   stepsFrom(run: LinkedRun): readonly SystemStep[] {
     const system = this.system;
     const stepper = this.#stepper;
     this.stepCount += 1;
     // One round can be drawn out until the state is huge. A huge state in the first rounds says nothing about the wait.
     const size = this.sizeOf(run);
-    if (size > sizeMax) return (run.wait?.rounds ?? 0) < 3 ? [] : this.#giveUp(run);
+    if (size > sizeMax)
+      return (run.wait?.rounds ?? 0) < unfinishedRoundsMin ? [] : this.#giveUp(run);
     const { tables } = system.stateSlots;
     if (tables.directory.byteLength > directoryBytesMax) tables.forgetResults();
     let tested: SystemStep | undefined;
@@ -232,7 +257,8 @@ export class CheckedRuns {
       tested = undefined;
       for (const step of stepper.idleSteps()) steps.push(step);
       if (!run.isOutside) this.#checkEnd(run, steps);
-      else if (run.wait?.goal.mayStayWithout(run.wait.places, run.slots, steps)) this.#giveUp(run);
+      else if (run.wait?.goal.mayStayWithout(run.wait.automatonStates, run.slots, steps))
+        this.#giveUp(run);
       return steps;
     } catch (error) {
       this.#reportError(error, end());
@@ -242,14 +268,14 @@ export class CheckedRuns {
     }
   }
 
-  /** The type of the stimuli with some shape. Undefined for other actions. */
+  /** The event type of the stimuli whose `ActionHashes.shape` is `shape`. Undefined for other actions. */
   stimulusTypeOf(shape: number): string | undefined {
     return this.#types.get(shape);
   }
 
   /**
-   * {@link stepsFrom} for a run that has no use for most stimuli. If the state has many stimuli, it lacks the others from
-   * then on.
+   * Like {@link stepsFrom}, but a new local state that offers many stimuli only gets the one that `focus` selects. That
+   * choice is cached, so later runs through the same local state lack the other stimuli too.
    */
   focusedSteps(run: LinkedRun, focus: Focus | undefined): readonly SystemStep[] {
     const stimuli = this.#stimuli;
@@ -302,8 +328,8 @@ export class CheckedRuns {
       : all;
     for (const [at, goal] of this.goals.entries()) {
       if (this.hasFound(goal.name)) continue;
-      if (goal.isLost(run.places[at]!)) this.report(goal.name, run);
-      else if (goal.mayStayWithout(run.places[at]!, run.slots, steps))
+      if (goal.isLost(run.automatonStates[at]!)) this.report(goal.name, run);
+      else if (goal.mayStayWithout(run.automatonStates[at]!, run.slots, steps))
         this.#checkStay(goal, run, steps);
     }
     if (steps.some(({ id }) => system.roleOf(id) === 'progress')) return;
@@ -317,8 +343,8 @@ export class CheckedRuns {
   }
 
   /**
-   * Whether a process would take a stimulus that the system has left out: in the last state, or once it resumes or
-   * restarts. A failure ends no deadlock.
+   * Whether a process would take a stimulus that sampling has left out, now or once it resumes or restarts. The run is
+   * then not in a real deadlock. Stimuli that are declared as failures don't count.
    */
   #missesStimulus({ slots }: LinkedRun): boolean {
     const { stateSlots } = this.system;
@@ -344,7 +370,10 @@ export class CheckedRuns {
     if (end !== undefined) this.checkCycle(goal, end, run.length);
   }
 
-  /** A clock that advances makes each tick a change. Only a costly test with aging times tells whether anything else will happen. */
+  /**
+   * Whether a run has reached a new kind of state without a timer or a delivery, in a model with clocks. Every tick
+   * changes such a state, so only a costly test with aging times can tell whether anything else will ever happen.
+   */
   #isNewlyQuiet(run: LinkedRun, steps: readonly SystemStep[]): boolean {
     if (!hasClocks(this.#model) || steps.some(({ action }) => action.kind === 'deliver'))
       return false;
@@ -357,7 +386,9 @@ export class CheckedRuns {
       (sum, { id }) => combinedHash(sum, this.hashesOf(id).type),
       this.kindOf(run),
     );
-    return !hasTimer && this.#quietKinds.size < this.#quietKinds.add(kind).size;
+    if (hasTimer || this.#quietKinds.has(kind)) return false;
+    this.#quietKinds.add(kind);
+    return true;
   }
 
   /** Reports a run if it violates a goal by repeating its steps from `cycleStart` on. */
@@ -420,31 +451,36 @@ export class CheckedRuns {
     const hadIds = words.areIds;
     const shape = combinedHash(type, words.numberOf(actionShape(action)));
     if (action.kind === 'stimulus') this.#types.set(shape, action.event.type);
-    // The earlier shapes of this type were ids, too.
+    // The payloads of this type have turned out to be ids, so the cached shapes are outdated.
     if (words.areIds && !hadIds) this.#hashes.length = 0;
-    return (this.#hashes[id] = { type, shape });
+    const hashes = { type, shape };
+    this.#hashes[id] = hashes;
+    return hashes;
   }
 
   /** A hash that is the same for states that differ only in their numbers, and in deadlines that aren't near. */
-  kindOf({ slots, places, ticks }: LinkedRun): number {
+  kindOf({ slots, automatonStates, ticks }: LinkedRun): number {
     const { time } = this.#model;
     let kind = 0;
     for (let slot = 0; slot < slots.length; slot += 1) {
       const data = this.measures.dataIn(slots, slot);
       const ticksLeft = Math.min(
-        8,
+        nearTicksMax,
         Math.max(0, (data.time - timeAfter(ticks, time)) / (time.tick ?? 1)),
       );
       const own = (data.kind + ticksLeft) ^ this.measures.messagesIn(slots, slot).kind;
       if (own !== 0) kind = combinedHash(kind + slot, own);
     }
-    for (const some of places) for (const place of some) kind = combinedHash(kind, place);
+    for (const some of automatonStates)
+      for (const automatonState of some) kind = combinedHash(kind, automatonState);
     return kind;
   }
 
-  /** The number of values in the last state. A message counts as twenty, because each one is a step to check. */
+  /**
+   * The size of a run's last state: the number of values in its charts, plus `messageSize` for each message in flight.
+   */
   sizeOf(run: LinkedRun): number {
-    return this.dataSizeOf(run) + 20 * this.inFlight(run);
+    return this.dataSizeOf(run) + messageSize * this.inFlight(run);
   }
 
   /** The number of values in the charts of the last state. */

@@ -1,4 +1,6 @@
-/** Follows a liveness property along a single run, and counts how long the run has waited for the goal of the property. */
+/**
+ * Follows a liveness property along a single run, and counts how long the run has waited for the goal of the property.
+ */
 import { acceptsLasso, sureStates, type Lasso } from '../../engine/explore/liveness/find-lasso.ts';
 import { AutomatonMoves } from '../../engine/explore/liveness/product.ts';
 import { listedGraph } from '../../engine/explore/liveness/stored-graph.ts';
@@ -11,21 +13,26 @@ import { compileLiveness } from '../../engine/verdict/property-kinds.ts';
 import { lassoInTime } from '../../engine/verdict/time.ts';
 import { getOrMake } from '../../base/maps.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
-import type { QuietState } from './quiet.ts';
+import type { QuietState } from './quiet-search.ts';
 
-/** How long a run has waited for a goal. A *fair round* is over when each fair action of its start was taken or disabled. */
+/**
+ * How long a run has waited for the goal of a liveness property, in fair rounds. A *fair round* ends once every action
+ * that fairness demanded at its start has been taken or disabled.
+ */
 export interface GoalWait {
   readonly goal: RunGoal;
   readonly rounds: number;
-  /** The states of the automaton on the paths that have waited since the beginning. */
-  readonly places: readonly number[];
-  /** The `places` whose path has passed an accepting state in this round. */
+  /**
+   * The states that the property's automaton can be in, on those of its paths that have waited since the wait began.
+   */
+  readonly automatonStates: readonly number[];
+  /** The automaton states whose path has passed an accepting state in the current round. */
   readonly accepted: readonly number[];
-  /** The fair classes that this round still has to take. */
+  /** The fairness classes (groups of actions that fairness treats as one) that the current round still has to take. */
   readonly owed: readonly number[];
-  /** The number of steps in this round. */
+  /** The number of steps in the current fair round. */
   readonly age: number;
-  /** The number of steps since an owed class was last taken. */
+  /** The number of steps since the run last took an action that the current fair round still had to take. */
   readonly stalled: number;
   /** The number of messages in flight when this round began. */
   readonly backlog: number;
@@ -42,12 +49,24 @@ export function goalsOf(system: System): readonly RunGoal[] {
   );
 }
 
-/** A wait remembers this many fair classes that it has passed over. Older classes are mostly messages that no longer exist. */
+/**
+ * A wait remembers this many strongly fair classes that were enabled but not taken. Older classes are mostly deliveries
+ * of messages that no longer exist.
+ */
 const passedOverMax = 64;
-/** A strong class that was passed over this often has to be taken. Until then, a fair run may still disable the class for good. */
+/**
+ * A strongly fair class must be taken once it was enabled but not taken this often. Until then, a fair run may still
+ * disable the class for good.
+ */
 const passesMax = 64;
 
-/** Follows the automaton of a liveness property along runs. A run waits while the automaton keeps passing accepting states. */
+/** Every `rounds` rounds of a wait, passing over a class counts once more, up to `max` times. */
+const passWeight = { rounds: 50, max: 16 };
+
+/**
+ * Follows the automaton of a liveness property along runs. A run waits while the automaton keeps passing accepting
+ * states.
+ */
 export class RunGoal {
   readonly name: string;
   readonly fair: ActionClasses;
@@ -66,42 +85,48 @@ export class RunGoal {
     this.#isSure = sureStates(property.violations);
   }
 
-  /** The states of the automaton after it has read one more state. `places` is undefined before the first one. */
-  placesAfter(places: readonly number[] | undefined, words: Int32Array): readonly number[] {
-    const before = places ?? this.#property.violations.initial;
+  /**
+   * The states of the automaton after it has read the system state `words`. Pass undefined for the first state of a
+   * run.
+   */
+  automatonStatesAfter(
+    automatonStates: readonly number[] | undefined,
+    words: Int32Array,
+  ): readonly number[] {
+    const before = automatonStates ?? this.#property.violations.initial;
     if (before.length === 0) return before;
     const moves = this.#moves.after(this.#property.read(words, 0));
     if (before.length === 1) return moves[before[0]!]!;
-    return [...new Set(before.flatMap((place) => moves[place]!))];
+    return [...new Set(before.flatMap((automatonState) => moves[automatonState]!))];
   }
 
   /** Whether the property is violated however the run goes on. */
-  isLost(places: readonly number[]): boolean {
-    return places.some((place) => this.#isSure[place]);
+  isLost(automatonStates: readonly number[]): boolean {
+    return automatonStates.some((automatonState) => this.#isSure[automatonState]);
   }
 
   /** Whether fairness lets a run stay in a state forever, and the property is then violated. */
   mayStayWithout(
-    places: readonly number[],
+    automatonStates: readonly number[],
     slots: Int32Array,
     steps: readonly SystemStep[],
   ): boolean {
-    if (places.length === 0 || this.#demanded(slots, steps).size > 0) return false;
+    if (automatonStates.length === 0 || this.#demanded(slots, steps).size > 0) return false;
     const { violations, read } = this.#property;
     const label = read(packedState(this.#system, slots), 0);
-    return getOrMake(this.#acceptsStay, `${label} ${places.join()}`, () =>
-      acceptsLasso({ ...violations, initial: places }, [label], 0),
+    return getOrMake(this.#acceptsStay, `${label} ${automatonStates.join()}`, () =>
+      acceptsLasso({ ...violations, initial: automatonStates }, [label], 0),
     );
   }
 
   /**
    * A fair cycle among some states that violates the property, and a path to it from the first state.
    *
-   * @param places - The states of the automaton before it reads the first state.
+   * @param automatonStates - The states of the automaton before it reads the first state.
    */
   lassoAmong(
     states: readonly QuietState[],
-    places: readonly number[] | undefined,
+    automatonStates: readonly number[] | undefined,
   ): Lasso | undefined {
     const { violations, read } = this.#property;
     const numbers = new Map(states.map(({ run }, at) => [slotKey(run.slots), at]));
@@ -116,14 +141,14 @@ export class RunGoal {
     const question = {
       graph: listedGraph(transitions, { expandedCount: states.length, initialCount: 1 }),
       cycles: { ...transitions, states: Int32Array.from(states.keys()) },
-      automaton: { ...violations, initial: places ?? violations.initial },
+      automaton: { ...violations, initial: automatonStates ?? violations.initial },
       labels: Int32Array.from(states, ({ run }) => read(packedState(this.#system, run.slots), 0)),
       fair: this.fair,
     };
     return finish(lassoInTime(this.#system, question, (state) => states[state]!.run.slots));
   }
 
-  /** The steps without a change that a run has to repeat, so that staying in its state is fair. */
+  /** The stuttering steps that a run has to repeat so that staying in its state forever is fair. */
   loopsToStay(slots: Int32Array, steps: readonly SystemStep[]): readonly SystemStep[] {
     const enabled = new Set(steps.flatMap(({ id }) => [...this.fair.of(id)]));
     return steps.filter(
@@ -133,14 +158,16 @@ export class RunGoal {
     );
   }
 
-  /** The wait that begins in a state. Undefined if the run doesn't wait there. */
+  /**
+   * Starts a wait, given all current states of the automaton. Undefined if none is accepting, so the run isn't waiting.
+   */
   waitAt(all: readonly number[]): GoalWait | undefined {
-    const places = this.#accepting(all);
-    if (places.length === 0) return undefined;
+    const automatonStates = this.#accepting(all);
+    if (automatonStates.length === 0) return undefined;
     return {
       goal: this,
       rounds: 0,
-      places,
+      automatonStates,
       accepted: [],
       owed: [],
       age: 0,
@@ -151,8 +178,8 @@ export class RunGoal {
   }
 
   /**
-   * Updates a wait for the steps that are enabled in a state. A new round owes all fair classes, and a weak class that is
-   * disabled is no longer owed.
+   * Updates a wait for the steps that are enabled in a state. A new round owes all fair classes, and a weak class that
+   * is disabled is no longer owed.
    */
   waitAmong(wait: GoalWait, slots: Int32Array, steps: readonly SystemStep[]): GoalWait {
     const { isStrong } = this.fair;
@@ -160,8 +187,8 @@ export class RunGoal {
     const passedOver = new Map([...wait.passedOver].slice(-passedOverMax));
     const owed = new Set(wait.owed.length === 0 ? enabled : wait.owed);
     const isOverdue = (one: number) => (passedOver.get(one) ?? 0) > passesMax;
-    // Late passes count more, so that a class that is rarely enabled is overdue before the work ends.
-    const passes = Math.min(16, 1 + wait.rounds / 50);
+    // Passing over a class counts more in later rounds, so that a rarely enabled class is overdue before the work ends.
+    const passes = Math.min(passWeight.max, 1 + wait.rounds / passWeight.rounds);
     for (const one of enabled) {
       if (isStrong[one]!) passedOver.set(one, (passedOver.get(one) ?? 0) + passes);
       if (isOverdue(one)) owed.add(one);
@@ -170,29 +197,37 @@ export class RunGoal {
     return { ...wait, owed: [...owed].filter(isOwed), passedOver };
   }
 
-  /** The result of {@link waitAmong} after one of the steps. Undefined if that step reaches the goal. */
+  /** Advances a wait that {@link waitAmong} has returned by one step. Undefined if that step reaches the goal. */
   waitAfter(wait: GoalWait, { id, slots }: SystemStep): GoalWait | undefined {
     const words = packedState(this.#system, slots);
-    const places = this.placesAfter(wait.places, words);
-    if (places.length === 0) return undefined;
+    const automatonStates = this.automatonStatesAfter(wait.automatonStates, words);
+    if (automatonStates.length === 0) return undefined;
     const accepted = [
-      ...new Set([...this.placesAfter(wait.accepted, words), ...this.#accepting(places)]),
+      ...new Set([
+        ...this.automatonStatesAfter(wait.accepted, words),
+        ...this.#accepting(automatonStates),
+      ]),
     ];
     const served = this.fair.served(id);
     const owed = wait.owed.filter((one) => !served.includes(one));
     const passedOver = new Map([...wait.passedOver].filter(([one]) => !served.includes(one)));
     const age = owed.length === 0 ? 0 : wait.age + 1;
     const stalled = owed.length > 0 && owed.length === wait.owed.length ? wait.stalled + 1 : 0;
-    const next = { ...wait, places, accepted, owed, age, stalled, passedOver };
+    const next = { ...wait, automatonStates, accepted, owed, age, stalled, passedOver };
     if (owed.length > 0 || accepted.length === 0) return next;
-    return { ...next, rounds: wait.rounds + 1, places: accepted, accepted: [] };
+    return { ...next, rounds: wait.rounds + 1, automatonStates: accepted, accepted: [] };
   }
 
-  #accepting(places: readonly number[]): readonly number[] {
-    return places.filter((place) => this.#property.violations.accepting[place]);
+  #accepting(automatonStates: readonly number[]): readonly number[] {
+    return automatonStates.filter(
+      (automatonState) => this.#property.violations.accepting[automatonState],
+    );
   }
 
-  /** The enabled fair classes, without those that a run can take without a change. */
+  /**
+   * The fairness classes that force a run to leave a state: those that are enabled, unless a stuttering step serves
+   * them.
+   */
   #demanded(slots: Int32Array, steps: readonly SystemStep[]): ReadonlySet<number> {
     const classes = new Set<number>();
     for (const { id } of steps) for (const one of this.fair.of(id)) classes.add(one);

@@ -50,16 +50,21 @@ import type { PropertyResult, SearchResult } from '../engine/verdict/verdict.ts'
 export interface SpecCoverage {
   /** Whether every reachable state was explored. */
   readonly complete: boolean;
-  /** Roles, states, transitions, messages, stimuli, timers, faults, durable keys, observations and premises, in this order. */
+  /**
+   * Roles, states, transitions, messages, stimuli, timers, faults, durable keys, observations and premises, in this
+   * order.
+   */
   readonly items: readonly CoverageItem[];
-  /** The functions `stimuli` that never offered an event, or read a key that never exists. Missing if there are none. */
+  /**
+   * The functions `stimuli` that never offered an event, or read a key that never exists. Missing if there are none.
+   */
   readonly unoffered?: readonly UnofferedStimuli[];
 }
 
 /** A part of a spec, and whether the check exercised it. */
 export interface CoverageItem {
   readonly kind: CoverageKind;
-  /** The role that it belongs to. Null for network faults and premises. */
+  /** The role that the part belongs to. Null for network faults and premises. */
   readonly role: string | null;
   /**
    * The path of a state, the position of a transition such as `prepared.on.commit[1]`, the property of a
@@ -94,16 +99,14 @@ export type CoverageKind =
   | 'durable'
   /** Exercised if a process makes an observation that the monitor listens to. The role is the monitor's name. */
   | 'observation'
-  /**
-   * Exercised if the premise of a property, or the condition of a `reachable` property, is ever true.
-   */
+  /** Exercised if the premise of a property, or the condition of a `reachable` property, is ever true. */
   | 'premise';
 
 /** The check whose coverage {@link specCoverage} measures. */
 export interface CheckedFor {
   /** Whether every reachable state was explored. */
   readonly complete: boolean;
-  /** The results for its properties. */
+  /** The results of the check's properties. */
   readonly results: readonly PropertyResult[];
   /**
    * Called with each state before a premise is evaluated there, so that the caller knows the state if the premise
@@ -143,7 +146,7 @@ export function specCoverage(
   });
 }
 
-/** What a search knows about its states and steps. */
+/** What `coverageOfSearch` needs to know about the states and steps of a search. */
 interface Covered extends Omit<CheckedFor, 'onState'> {
   /** Marks the parts that the steps of the search exercise. */
   readonly markMoves: (log: CoverageLog) => void;
@@ -167,7 +170,9 @@ export function coverageOfSearch(system: System, covered: Covered): SpecCoverage
   };
 }
 
-/** The keys of the parts that a trace exercises with its steps, and of the premises that are true in one of its states. */
+/**
+ * The keys of the parts that a trace exercises with its steps, and of the premises that are true in one of its states.
+ */
 export function partsOnTrace(trace: Trace): ReadonlySet<string> {
   const system = new System(trace.model);
   const { stateSlots } = system;
@@ -202,15 +207,20 @@ function premisesIn(system: System, states: readonly Int32Array[]): readonly Cov
   );
 }
 
+/** After an interrupt, coverage is only measured if the search has at most this many states. */
+const interruptedStatesMax = 100_000;
+
 /**
- * Whether a report leaves coverage out. It may expand all states again, for which there is no memory after `bytesMax`, and
- * no time after the interruption of a large search.
+ * Whether measuring coverage is too costly for a report. Measuring may expand all states again: there is no memory for
+ * that after `bytesMax`, and no time after the user has interrupted a large search.
  */
 export function isCoverageCostly({
   ending,
   distinctStates,
 }: Pick<SearchResult, 'ending' | 'distinctStates'>): boolean {
-  return ending === 'bytesMax' || (ending === 'interrupted' && distinctStates > 100_000);
+  return (
+    ending === 'bytesMax' || (ending === 'interrupted' && distinctStates > interruptedStatesMax)
+  );
 }
 
 const order: readonly CoverageItem['kind'][] = [
@@ -272,11 +282,13 @@ function declareFaults(model: Model, log: CoverageLog): void {
   if (model.time.timeouts === 'timed') declare('tick', null);
 }
 
-/** In place of a slot's value in an `Open` move: the action counts whatever the value is. */
+/**
+ * A wildcard for the slot's value in an `UncertainMove`: the move counts as taken if its action occurs with any value.
+ */
 const anyValue = -1;
 
-/** A move that may not have been taken, and the parts that it exercises. */
-interface Open {
+/** A move in the tables that the search may never have taken, and the parts of the spec that it would exercise. */
+interface UncertainMove {
   readonly move: KnownMove;
   readonly marks: readonly CoverageMark[];
 }
@@ -297,8 +309,15 @@ function expandedValues(system: System, { store, expandedCount }: Explored): rea
   return values;
 }
 
-/** Marks the moves that were certainly taken and returns the others. */
-function markCertain(system: System, log: CoverageLog, search: BreadthFirst): readonly Open[] {
+/**
+ * Marks the parts of the spec that the search has certainly exercised, and returns the moves that it may or may not
+ * have taken.
+ */
+function markCertain(
+  system: System,
+  log: CoverageLog,
+  search: BreadthFirst,
+): readonly UncertainMove[] {
   // The tables also have moves that were never taken: those of unexpanded states, and those that would exceed a bound.
   const { hasProbedBorder, explored, cheapest } = search;
   const expanded = hasProbedBorder ? expandedValues(system, explored) : undefined;
@@ -334,20 +353,20 @@ function markCertain(system: System, log: CoverageLog, search: BreadthFirst): re
   });
 }
 
-/** The parts that some moves exercise. */
+/** The parts of the spec that a group of similar moves exercises, and whether they are already marked in the log. */
 interface Exercise {
   readonly marks: readonly CoverageMark[];
-  /** The state of the process before the first of these moves, and its step. */
+  /** The state of the process before the first move of this group. `step` is the local step of that move. */
   readonly state: LocalState | undefined;
   readonly step: LocalStep | undefined;
   isMarked: boolean;
 }
 
-/** Finds the parts that moves exercise. Millions of moves have the same few. */
+/** Groups moves by the parts of the spec that they exercise, because millions of moves exercise the same few parts. */
 class Exercises {
   readonly all: Exercise[] = [];
   readonly #system: System;
-  /** For each action, the indices of its exercises in `all`. */
+  /** For each action, the indices in `all` of the latest groups of moves with that action. */
   readonly #ofAction: number[][] = [];
   /**
    * The index in `all` for a local state and an action. It is cached, because the same step occurs with many different
@@ -381,7 +400,8 @@ class Exercises {
     state?: LocalState,
     step?: LocalStep,
   ): number {
-    const indices = (this.#ofAction[move.id] ??= []);
+    this.#ofAction[move.id] ??= [];
+    const indices = this.#ofAction[move.id]!;
     const known = indices.find((index) => {
       const other = this.all[index]!;
       return step?.visited === other.step?.visited && lookAlike(state, other.state);
@@ -394,6 +414,7 @@ class Exercises {
   }
 }
 
+/** A new move is compared with at most this many earlier groups of moves with the same action. */
 const comparedMax = 16;
 
 /** Whether two states are equal as far as {@link marksOf} reads them. */
@@ -410,7 +431,7 @@ function lookAlike(one: LocalState | undefined, other: LocalState | undefined): 
   );
 }
 
-function isSettled({ marks }: Pick<Open, 'marks'>, log: CoverageLog): boolean {
+function isSettled({ marks }: Pick<UncertainMove, 'marks'>, log: CoverageLog): boolean {
   return marks.every((mark) => log.has(mark));
 }
 
@@ -418,7 +439,7 @@ function isSettled({ marks }: Pick<Open, 'marks'>, log: CoverageLog): boolean {
  * Expands the states again, to find out which of the uncertain moves were taken. It stops once all their parts are
  * exercised.
  */
-function markTaken(search: BreadthFirst, log: CoverageLog, open: readonly Open[]): void {
+function markTaken(search: BreadthFirst, log: CoverageLog, open: readonly UncertainMove[]): void {
   const waiting = byAction(open);
   // Many moves share one list of marks.
   let unsettled = new Set(open.map(({ marks }) => marks));
@@ -437,13 +458,13 @@ function markTaken(search: BreadthFirst, log: CoverageLog, open: readonly Open[]
   }
 }
 
-/** The slot that an action belongs to, with the slot's values that enable it. */
+/** The uncertain moves of one action in one slot, by the value of the slot in which each move is possible. */
 interface MovePlaces {
   readonly slot: number;
-  readonly byValue: Map<number, Open>;
+  readonly byValue: Map<number, UncertainMove>;
 }
 
-function byAction(open: readonly Open[]): ReadonlyMap<number, readonly MovePlaces[]> {
+function byAction(open: readonly UncertainMove[]): ReadonlyMap<number, readonly MovePlaces[]> {
   const found = new Map<number, MovePlaces[]>();
   for (const one of open) {
     const { id, slot, value } = one.move;
@@ -548,7 +569,7 @@ export interface CoverageMark {
 
 interface Entry {
   readonly item: Omit<CoverageItem, 'exercised' | 'states'>;
-  /** The states in which a message was received, and whether one of them ever handled it. */
+  /** For each state in which a message was received, whether that state ever handled it. */
   readonly states: Map<string, boolean>;
   exercised: boolean;
 }
@@ -581,7 +602,7 @@ export class CoverageLog {
     if (mark.kind === 'timer') this.#markPatterns(mark);
   }
 
-  /** Marks the names that end with `*` and mean a timer that has fired. */
+  /** Marks the declared timer patterns, such as `retry*`, that match a timer that has fired. */
   #markPatterns({ role, name }: CoverageMark): void {
     for (let length = 0; length <= name.length; length += 1) {
       const pattern = `${name.slice(0, length)}*`;
@@ -590,9 +611,7 @@ export class CoverageLog {
     }
   }
 
-  /**
-   * Removes an event type from the messages if it comes from a timer and was never delivered as a message.
-   */
+  /** Removes an event type from the messages if it comes from a timer and was never delivered as a message. */
   #removeTimerEvent(role: string | null, name: string): void {
     const key = partKey({ kind: 'message', role, name });
     if (this.#entries.get(key)?.exercised === false) this.#entries.delete(key);
@@ -629,7 +648,7 @@ export class CoverageLog {
   }
 }
 
-/** Identifies a part of the spec. */
+/** A string that identifies a part of the spec, for use as a key in maps and sets. */
 export function partKey({
   kind,
   role,

@@ -3,29 +3,35 @@ import { pathTo } from '../../engine/explore/graph-search.ts';
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import { slotKey, type SystemStep } from '../../engine/system/steps.ts';
 import { hasClocks } from '../../protocol/model.ts';
-import type { Climber } from './climber.ts';
+import { stepsPerPause, type Climber } from './climber.ts';
 import type { LivelockSearch } from './livelock.ts';
-import type { LinkedRun } from './runs.ts';
-import { released } from './tactics.ts';
+import type { LinkedRun } from './checked-runs.ts';
+import { released } from './run-strategies.ts';
 
-/** A state of a quiet search, with all its steps. */
+/** A state that `searchQuietly` has visited: the run that leads to it, and all steps that are enabled in it. */
 export interface QuietState {
   readonly run: LinkedRun;
   readonly steps: readonly SystemStep[];
 }
 
-/** A quiet search visits this many states. A search that has to wait tick by tick visits at least `Climber.patience` states. */
+/**
+ * `searchQuietly` may visit at least this many states. If it has to wait tick by tick, it may also visit
+ * `Climber.patience`.
+ */
 const statesMin = 60;
-/** The further states for each item of a full list: a wait, a timeout, a request and a reply, with some room. */
+/**
+ * The extra states that `searchQuietly` may visit for each item of a full list: a wait, a timeout, a request, a reply,
+ * and some room.
+ */
 const statesPerItem = 6;
-/** A quiet search also gets enough states to deliver up to this many messages, and their replies. */
+/** `searchQuietly` may visit enough extra states to deliver up to this many messages in flight, and their replies. */
 const backlogMax = 300;
-/** The most stimuli to try in one state. */
+/** The climb tries at most this many different stimuli from one state, or with one shape. */
 export const stimuliMax = 3;
 
 /**
- * Starts quiet searches at the end of a run: at once, and after each of a few stimuli. Most bugs behind a threshold need at
- * most one more request.
+ * Calls {@link searchQuietly} at the end of a run, and after each of a few further stimuli. Most bugs behind a
+ * threshold need at most one more request.
  *
  * @returns The work of the searches.
  */
@@ -44,7 +50,10 @@ export function* probe(
   return work;
 }
 
-/** Some stimuli that change the last state of a run, and of as many kinds as possible. */
+/**
+ * Picks up to `stimuliMax` stimuli that change the last state of a run, other than its last action. It prefers stimuli
+ * of different kinds.
+ */
 export function otherStimuli({ runs, random }: Climber, run: LinkedRun): readonly SystemStep[] {
   const steps = stimuliAmong(runs.stepsFrom(run), run).filter(({ id }) => id !== run.action);
   const first = random.next() % Math.max(1, steps.length);
@@ -59,8 +68,8 @@ export function stimuliAmong(steps: readonly SystemStep[], from: LinkedRun): rea
 }
 
 /**
- * Visits the states that follow a run without stimuli and faults, and looks for fair cycles among them. Behind a threshold, a
- * livelock often shows only once the environment keeps still.
+ * Visits the states that follow a run without stimuli and faults, and looks for fair cycles among them. Behind a
+ * threshold, a livelock often shows only once the environment keeps still.
  *
  * @param items - The length of a list that is full. The processes get the time to replace each item.
  * @returns The work of the search.
@@ -91,20 +100,21 @@ export function* searchQuietly(
       ({ id, action }) => action.kind !== 'stimulus' && system.roleOf(id) !== 'fault',
     );
     const stretch = quiet.every(({ action }) => action.kind === 'tick') && runs.stretchFrom(run);
-    // A dead end was checked with its expansion, and may be due to an error.
+    // A state without steps is left out: it was checked when it was expanded, and may be the result of an error.
     if (steps.length > 0) states.push({ run, steps: stretch ? [...steps, stretch] : steps });
     for (const step of stretch && steps.length > 0 ? [stretch] : quiet) {
       const key = slotKey(step.slots);
       const next = seen.has(key) ? undefined : runs.extend(run, step);
-      if (seen.add(key) && next?.isOutside === false) open.push(next);
+      seen.add(key);
+      if (next?.isOutside === false) open.push(next);
     }
-    if (states.length % 8 !== 0) continue;
+    if (states.length % stepsPerPause !== 0) continue;
     work += runs.work - before;
     yield;
     before = runs.work;
   }
   for (const wait of waits.filter(({ isOpen }) => isOpen && states.length > 0)) {
-    // With clocks, no state comes back.
+    // With clocks, time keeps advancing, so no state repeats and there is no cycle to find.
     if (!hasClocks(system.stateSlots.model)) reportCycle(climber, wait, states);
     const path = pathTo(states.at(-1)!.run).slice(start.length);
     if (states.length >= statesMax() && path.every((run) => wait.waitIn(run) !== undefined))
@@ -115,7 +125,7 @@ export function* searchQuietly(
 
 function reportCycle({ runs }: Climber, { goal }: LivelockSearch, states: readonly QuietState[]) {
   const { run: start } = states[0]!;
-  const lasso = goal.lassoAmong(states, start.before?.places[runs.goals.indexOf(goal)]);
+  const lasso = goal.lassoAmong(states, start.before?.automatonStates[runs.goals.indexOf(goal)]);
   let end: LinkedRun | undefined = start;
   for (const [at, id] of lasso?.actions.entries() ?? [])
     end &&= runs.extend(end, { id, slots: states[lasso!.states[at + 1]!]!.run.slots });

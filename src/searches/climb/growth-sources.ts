@@ -1,37 +1,37 @@
 /** Finds the stimuli and timers that drive some growth, from the run that holds the record. */
 import { getOrMake } from '../../base/maps.ts';
 import { sourceOf, type GrowthSource } from '../growth.ts';
-import type { MeasureLadder } from './ladders.ts';
-import type { CheckedRuns, LinkedRun } from './runs.ts';
+import type { MeasureHistory } from './record-histories.ts';
+import type { CheckedRuns, LinkedRun } from './checked-runs.ts';
 
-/** Only this many steps from the end of the run are read. */
+/** To find the sources of growth, only this many steps from the end of the record run are read. */
 const stepsMax = 1000;
 
-/** How a source relates to the records of a run. */
+/** How often one stimulus or timer occurs in a run, and before how many of the run's records. */
 interface SourceTally {
   source: GrowthSource;
-  /** The number of records since whose predecessor the source has occurred. */
+  /** The number of gaps between two records in which the stimulus or timer has occurred. */
   records: number;
   count: number;
-  /** The index of the last record that it has preceded. */
+  /** The index of the latest gap between records in which the stimulus or timer has occurred. */
   lastRecord: number;
 }
 
 /**
- * The sources in the later half of the run to a ladder's top. Those that precede the most records come first, and of
- * these the rarest. In a tie, the first one after a record is the likelier start of a job.
+ * The stimuli and timers in the later half of the run to a number's highest record, the likeliest cause of its growth
+ * first. Those that precede the most records come first, and of these the rarest. In a tie, the earlier one wins,
+ * because it more likely starts a job.
  */
-export function sourcesOf(ladder: MeasureLadder, { system }: CheckedRuns): readonly GrowthSource[] {
+export function sourcesOf(
+  history: MeasureHistory,
+  { system }: CheckedRuns,
+): readonly GrowthSource[] {
   const steps: LinkedRun[] = [];
-  const { run: top } = ladder.top;
-  for (
-    let run = top;
-    run.before && steps.length < Math.min(stepsMax, top.length / 2);
-    run = run.before
-  )
-    steps.push(run);
+  const { run: top } = history.top;
+  const count = Math.min(stepsMax, top.length / 2);
+  for (let run = top; run.before && steps.length < count; run = run.before) steps.push(run);
   const tallies = new Map<string, SourceTally>();
-  let record = steps.length === 0 ? 0 : ladder.valueOf(steps.at(-1)!.before!);
+  let record = steps.length === 0 ? 0 : history.valueOf(steps.at(-1)!.before!);
   let recordCount = 0;
   for (const run of steps.toReversed()) {
     const process = system.processOf(run.action);
@@ -49,7 +49,7 @@ export function sourcesOf(ladder: MeasureLadder, { system }: CheckedRuns): reado
       tally.lastRecord = recordCount;
       if ((source.delayMs ?? 0) < (tally.source.delayMs ?? 0)) tally.source = source;
     }
-    const value = ladder.valueOf(run);
+    const value = history.valueOf(run);
     if (value > record) recordCount += 1;
     record = Math.max(record, value);
   }

@@ -5,7 +5,7 @@ import { isRecord } from '../../protocol/records.ts';
 import { Side } from './difference.ts';
 import { searchGraph } from '../../engine/explore/graph-search.ts';
 
-/** Something that is true of a process in a reachable state. */
+/** Something that a process reaches in some run: a state of its chart, or a value or length in its context. */
 export type Milestone = { readonly process: string } & (
   | {
       readonly kind: 'state';
@@ -20,21 +20,23 @@ export type Milestone = { readonly process: string } & (
   | { readonly kind: 'length' | 'size'; readonly key: string; readonly value: number }
 );
 
-/** What the processes and monitors of a system do, without the messages between them. */
+/** All steps and milestones of the processes and monitors of a system, ignoring the messages in flight. */
 export interface ChartProgress {
-  /** The initial states, and the states before and after each step that changes them. */
+  /**
+   * A key for each step, made of the chart states before and after it. An initial state counts as a step from nothing.
+   */
   readonly steps: ReadonlySet<string>;
-  /** By their text, in breadth-first order. */
+  /** The milestones that the processes reach, keyed by their JSON text, in breadth-first order. */
   readonly milestones: ReadonlyMap<string, Milestone>;
 }
 
 /** What {@link progressOf} is given besides the system. */
 interface ProgressOptions {
-  /** Numbers the states of charts. Systems that are compared share it. */
+  /** Assigns a number to the text of each chart state. Systems that are compared must share this map. */
   readonly texts: Map<string, number>;
   readonly statesMax: number;
   readonly copiesMax: number | undefined;
-  /** The search gives up at the first step that isn't one of these. */
+  /** The progress of another system. The search gives up at the first step that this other system doesn't have. */
   readonly within?: ChartProgress;
 }
 
@@ -58,7 +60,9 @@ export function* progressOf(
     for (const [slot, process] of stateSlots.processes.entries()) {
       const { local } = stateSlots.pair(slot, slots[slot]!);
       const { alive, state } = process.local(local);
-      if (!alive || measured.size === measured.add(`${slot} ${local}`).size) continue;
+      const key = `${slot} ${local}`;
+      if (!alive || measured.has(key)) continue;
+      measured.add(key);
       for (const milestone of milestonesIn(process.declaration.id, state.snapshot)) {
         milestones.set(JSON.stringify(milestone), milestone);
       }
@@ -67,7 +71,7 @@ export function* progressOf(
   const arrive = (from: string, slots: Int32Array) => ({
     slots,
     from,
-    charts: side.chartsOf(slots),
+    charts: side.chartsKey(slots),
   });
   const { goal, isCutOff } = yield* searchGraph({
     starts: initialStates(system).map((slots) => arrive('', slots)),
@@ -87,7 +91,9 @@ export function* progressOf(
   return goal !== undefined || isCutOff ? undefined : { steps, milestones };
 }
 
-/** The milestones of the original that a mutant lacks, the best goal first: states before data, and late before early. */
+/**
+ * The milestones of the original that a mutant lacks, the best goal first: states before data, and late before early.
+ */
 export function unreachedBy(mutant: ChartProgress, original: ChartProgress): readonly Milestone[] {
   return [...original.milestones]
     .flatMap(([text, milestone]) => (mutant.milestones.has(text) ? [] : [milestone]))

@@ -1,4 +1,7 @@
-/** The public functions `walk` and `walkSync`: random walks between the same audits as a check, and their result. */
+/**
+ * The public functions `walk` and `walkSync`. They take random walks, audit the spec as a check does, and build the
+ * result.
+ */
 import { FaultlineError, requireKeys, type Keys } from '../base/errors.ts';
 import { showsWitness } from '../protocol/property-scopes.ts';
 import type { RandomWalk } from '../searches/walks/random-walk.ts';
@@ -48,10 +51,13 @@ export interface WalkedProperty extends PropertyResult {
 /** The result of random walks. */
 export interface WalkResult {
   readonly model: Model;
-  /** Declared violations don't count. `unknown` if there are properties, but the walks took no step or could judge none, or if a `linearizable` monitor has reached its limit. */
+  /**
+   * The overall verdict, in which declared violations don't count. `unknown` if there are properties, but the walks
+   * took no step or could judge none, or if a `linearizable` monitor has reached its limit.
+   */
   readonly verdict: 'violated' | 'no violation found' | 'unknown';
   readonly properties: readonly WalkedProperty[];
-  /** Pass it as `seed` to repeat the walks. */
+  /** The seed of the random choices. Pass it as the option `seed` to repeat the walks. */
   readonly seed: number;
   /** The number of walks started. */
   readonly walks: number;
@@ -64,13 +70,16 @@ export interface WalkResult {
   readonly depth: number;
   /** Why the walks ended. */
   readonly ending: 'complete' | 'stopped' | 'interrupted';
-  /** Present if the model has programs or connections. */
+  /** Statistics on the faults, stimuli and time in the runs. Present if the model has programs or connections. */
   readonly live?: LiveFigures;
-  /** The doubts that only the audits know. `doubtsAboutWalks` lists all. @internal */
+  /**
+   * The doubts that the audits of the spec have raised. `doubtsAboutWalks` adds those that follow from the result.
+   * @internal
+   */
   readonly audited?: readonly Doubt[];
 }
 
-/** What has happened in all runs of a model with programs or connections. */
+/** Statistics over all random runs of a model with programs or connections. */
 export interface LiveFigures {
   readonly faults: FaultCounts;
   readonly stimuli: number;
@@ -118,7 +127,8 @@ export function walkSync(protocol: Protocol, options: WalkOptions = {}): WalkRes
 }
 
 /**
- * Takes random walks between the same audits as a check.
+ * Takes random walks through a model, and audits the spec as a check does, for example for variables outside the
+ * charts' state.
  *
  * @returns A promise only if an ability or `options.pause` has returned one.
  */
@@ -184,7 +194,8 @@ function* takeWalks(model: Model, options: AsyncWalkOptions): Waiting<WalkOutcom
     onProgress?.(run.progress());
     yield* wait(pause?.());
   }
-  // The walks may have merged states that a chart can tell apart. Its policy knows that now.
+  // The walks may have merged states that a chart can tell apart. That is known now, so a second attempt keeps them
+  // apart.
   if (run.isOutdated && signal?.aborted !== true) return yield* takeWalks(model, options);
   const replay = run.replayFindings();
   while (replay.next().done !== true) if (isPauseDue?.() !== false) yield* wait(pause?.());
@@ -222,7 +233,7 @@ class WalkRun {
     });
   }
 
-  /** Takes more steps. */
+  /** Takes up to `steps` more steps. Returns false once the walks have ended. */
   advance(steps: number): boolean {
     return this.#walked.advance(this.walk, steps);
   }
@@ -239,7 +250,10 @@ class WalkRun {
 
   /** Makes the trace of each finding. After a signal, it stops shortening them, and leaves out long runs. */
   *replayFindings(): Pausable<void> {
-    const isOver = () => (this.#isInterrupted ||= this.#options.signal?.aborted === true);
+    const isOver = () => {
+      this.#isInterrupted ||= this.#options.signal?.aborted === true;
+      return this.#isInterrupted;
+    };
     for (const finding of this.walk.findings) {
       const work = this.#traceTo(finding, isOver);
       while (!(finding.path.length > longRunSteps && isOver())) {
@@ -261,7 +275,7 @@ class WalkRun {
     return trace;
   }
 
-  /** The results so far. */
+  /** The results of the walks so far, with the data that the audits need. */
   outcome(): WalkOutcome {
     const { model, names, system } = this.#walked;
     const result = this.#result();
@@ -366,7 +380,10 @@ export interface WalkOptions extends ModelChoices {
   readonly seed?: number | undefined;
   /** The number of walks, 1000 by default. */
   readonly walks?: number | undefined;
-  /** The maximum number of states on a walk, including the initial state. 100 by default, but the walks of a timed model then last beyond its longest wait. */
+  /**
+   * The maximum number of states on a walk, including the initial state. 100 by default, but the walks of a timed model
+   * then last beyond its longest wait.
+   */
   readonly depth?: number | undefined;
   /** The probability of a fault relative to other actions: 1 by default, 0 for no faults. */
   readonly faultWeight?: number | undefined;

@@ -5,41 +5,63 @@ import { comesBeforeTick } from '../../engine/verdict/time.ts';
 import { handledEvent } from '../../engine/verdict/trace.ts';
 import { drawFraction, type Random } from '../../base/random.ts';
 import { weighKind, type WeightRange } from '../walks/weights.ts';
-import type { GoalWait } from './goals.ts';
-import type { Handicap, LinkedRun, CheckedRuns } from './runs.ts';
+import type { GoalWait } from './goal-waits.ts';
+import type { Disturbance, LinkedRun, CheckedRuns } from './checked-runs.ts';
 
 /** How a short run chooses its steps. */
-export interface Tactic {
+export interface RunStrategy {
   /** The seed from which each type of action gets its weight. */
   readonly seed: number;
   /** The chance of a fault in each step. */
   readonly faults: number;
   /** Whether the run delivers messages first when many are in flight. */
-  readonly isTidy: boolean;
-  /** The shapes of the actions to repeat, as far as they are enabled. */
+  readonly limitsBacklog: boolean;
+  /** The actions to repeat in a cycle, each given by its `ActionHashes.shape`. Disabled actions are skipped. */
   readonly script: readonly number[];
-  /** The next index in the script. */
+  /** The index in `script` of the next action to try, modulo the script's length. */
   position: number;
-  /** The action of the only stimulus that the run takes. If that stimulus isn't offered, one of the same shape will do. */
+  /**
+   * The action of the only stimulus that the run takes. If that stimulus isn't offered, one of the same shape will do.
+   */
   readonly stimulus?: number;
-  /** Whether a tidy run delivers messages first even if only one is in flight. */
-  readonly isPatient?: boolean;
-  /** Whether the run may leave out the stimuli that its script has no use for. Later runs through the same states lack them, too. */
+  /** With `limitsBacklog`: whether the run delivers messages first even if only one is in flight. */
+  readonly deliversAllFirst?: boolean;
+  /**
+   * Whether the run may leave out the stimuli that its script has no use for. Later runs through the same states lack
+   * them, too.
+   */
   readonly isFocused?: true;
   /** Whether the run takes the next fault or repair that is possible. */
   isFaultDue?: boolean;
 }
 
-/** With more than this many messages in flight per process, a tidy run delivers some. Each message makes every step slower. */
-const inFlightPerProcess = 4;
 /**
- * A run gets through a wait of fewer than `stretchTicksMin` ticks one by one. In each tick of a longer wait, it may skip
- * the rest.
+ * With more than this many messages in flight per process, a run with `limitsBacklog` delivers first. Each message
+ * makes every step slower.
  */
+const inFlightPerProcess = 4;
+/** A run passes a wait for a timeout tick by tick if the wait has fewer ticks than this. */
 const stretchTicksMin = 8;
+/** The chance, in each tick of a longer wait, that a run skips to the last tick before the timeout. */
 const stretchChance = 0.3;
 /** The lower limit of `stepsPerTick`. After skipping a day, runs must still be long enough for a minute of polls. */
 const stepsPerTickMin = 0.05;
+
+/** The chance that a random strategy delivers messages first when many are in flight. */
+const limitBacklogChance = 0.75;
+/** A run from a rare state draws its chance of a fault per step from this list. */
+const wanderingFaultChances = [0, 0.05, 0.2];
+/**
+ * The chance that a run from a rare state begins with a fault or repair, and that another one follows such a fault at
+ * once.
+ */
+const suddenFaultChance = { first: 0.3, next: 0.7 };
+/** The chance that a script of recent steps ends where its last action occurred before, by the kind of state there. */
+const scriptEndChance = { sameKind: 0.8, otherKind: 0.4 };
+/** The chance that a run holds back all steps of a process, instead of one message or one type of action. */
+const holdProcessChance = 0.25;
+
+/** The ranges from which a strategy draws a weight for each type of action. Deliveries are favored. */
 
 const weightRanges = {
   deliver: { from: 4, to: 40, avoided: { below: 0.1, weight: 1e-3 } },
@@ -47,14 +69,15 @@ const weightRanges = {
 } satisfies Record<string, WeightRange>;
 
 /**
- * Takes random steps. Each tactic avoids some types of actions, because one action, such as a success, can undo a long streak.
+ * Creates strategies, and takes random steps according to them. Each strategy avoids some types of actions, because a
+ * single action, such as a success, can reset a counter that took many steps to raise.
  *
  * Source: Groce et al., "Swarm Testing", ISSTA 2012.
  */
-export class Tactics {
+export class RunStrategies {
   readonly #runs: CheckedRuns;
   readonly #random: Random;
-  /** The steps that have let time pass, and their ticks. */
+  /** The number of steps so far that have let time pass, and the total number of ticks that passed in them. */
   readonly #waited = { steps: 1, ticks: 1 };
 
   constructor(runs: CheckedRuns, random: Random) {
@@ -67,21 +90,25 @@ export class Tactics {
     return Math.max(stepsPerTickMin, this.#waited.steps / this.#waited.ticks);
   }
 
-  random(faults: number, script: readonly number[] = []): Tactic {
-    const isTidy = this.#random.fraction() < 0.75;
-    return { seed: this.#random.next(), faults, isTidy, script, position: 0 };
+  random(faults: number, script: readonly number[] = []): RunStrategy {
+    const limitsBacklog = this.#random.fraction() < limitBacklogChance;
+    return { seed: this.#random.next(), faults, limitsBacklog, script, position: 0 };
   }
 
-  /** A tactic for a short run from a rare state. `faultWeight` multiplies the chances of its faults. */
-  wandering(faultWeight = 1): Tactic {
-    const tactic = this.random(faultWeight * [0, 0.05, 0.2][this.#random.next() % 3]!);
-    // The bad moment is often right here, and the repair has to follow before the moment has passed.
-    tactic.isFaultDue = this.#random.fraction() < 0.3 * faultWeight;
-    return tactic;
+  /** A strategy for a short run from a rare state. `faultWeight` multiplies the chances of its faults. */
+  wandering(faultWeight = 1): RunStrategy {
+    const chance = wanderingFaultChances[this.#random.next() % wanderingFaultChances.length]!;
+    const strategy = this.random(faultWeight * chance);
+    // A bug often needs a fault in exactly this rare state, and the repair right after the fault.
+    strategy.isFaultDue = this.#random.fraction() < suddenFaultChance.first * faultWeight;
+    return strategy;
   }
 
-  /** Repeats the steps since a run was last in a state of the same kind, or some of them. That keeps up a streak of bad timing. */
-  repeating(end: LinkedRun, stepsMax: number): Tactic {
+  /**
+   * A strategy that repeats the latest steps of a run, perhaps without one of them, typically back to a state of the
+   * same kind. This keeps up a series of unlucky events, such as one timeout after another.
+   */
+  repeating(end: LinkedRun, stepsMax: number): RunStrategy {
     const runs = this.#runs;
     const random = this.#random;
     const kind = runs.kindOf(end);
@@ -89,63 +116,75 @@ export class Tactics {
     for (let run = end; run.before !== undefined && shapes.length < stepsMax; run = run.before) {
       shapes.push(runs.hashesOf(run.action).shape);
       const isLike = run.before.length > 0 && runs.hashesOf(run.before.action).shape === shapes[0];
-      if (isLike && random.fraction() < (runs.kindOf(run.before) === kind ? 0.8 : 0.4)) break;
+      if (
+        isLike &&
+        random.fraction() <
+          (runs.kindOf(run.before) === kind ? scriptEndChance.sameKind : scriptEndChance.otherKind)
+      )
+        break;
     }
     const skipped = shapes[1 + Math.floor(random.fraction() * 2 * shapes.length)];
     return this.random(0, shapes.filter((shape) => shape !== skipped).reverse());
   }
 
-  /** Repeats a whole run, or only its last stimulus, from whatever state. */
-  imitating(model: LinkedRun, isStreak = false): Tactic {
+  /**
+   * A strategy that repeats the actions of the run `model` from any state. With `isStreak`, it only repeats the last
+   * stimulus.
+   */
+  imitating(model: LinkedRun, isStreak = false): RunStrategy {
     const runs = this.#runs;
     const all = pathTo(model).slice(1);
     const stimuli = all.filter(({ action }) => runs.system.action(action).kind === 'stimulus');
     const script = (isStreak ? stimuli.slice(-1) : all).map(
       ({ action }) => runs.hashesOf(action).shape,
     );
-    return { ...this.random(0, script), isTidy: false, isFocused: true };
-  }
-
-  /** The steps among which a tactic chooses. */
-  stepsFor(run: LinkedRun, tactic: Tactic): readonly SystemStep[] {
-    const { script, position, isFocused } = tactic;
-    const type = isFocused && this.#runs.stimulusTypeOf(script[position % script.length]!);
-    return this.#runs.focusedSteps(run, type === undefined ? type : { type, at: sideOf(tactic) });
+    return { ...this.random(0, script), limitsBacklog: false, isFocused: true };
   }
 
   /**
-   * Extends a run by one of its steps. A run that waits avoids its goal. Undefined if no step is left.
+   * The steps that are enabled at the end of a run. A focused strategy may get only the stimulus that its script needs
+   * next.
+   */
+  stepsFor(run: LinkedRun, strategy: RunStrategy): readonly SystemStep[] {
+    const { script, position, isFocused } = strategy;
+    const type = isFocused && this.#runs.stimulusTypeOf(script[position % script.length]!);
+    return this.#runs.focusedSteps(run, type === undefined ? type : { type, at: sideOf(strategy) });
+  }
+
+  /**
+   * Extends a run by one of the steps in `all`, chosen by a strategy. A run that is waiting for a liveness goal avoids
+   * the steps that reach the goal. Returns undefined if no step is left.
    *
-   * @param maySpend - Whether the run may take a fault that has a budget.
+   * @param mayUseFaultBudget - Whether the run may take a fault that has a budget.
    */
   step(
     run: LinkedRun,
     all: readonly SystemStep[],
-    tactic: Tactic,
-    maySpend: boolean,
+    strategy: RunStrategy,
+    mayUseFaultBudget: boolean,
   ): LinkedRun | undefined {
     const backlog = run.wait?.age === 0 && { backlog: this.#runs.inFlight(run) };
     const wait = run.wait?.goal.waitAmong({ ...run.wait, ...backlog }, run.slots, all);
-    const isAllowed = this.#stimulusTest(tactic, all);
+    const isAllowed = this.#stimulusTest(strategy, all);
     const steps = all.filter(
       (step) =>
         step.slots !== run.slots &&
         (step.action.kind !== 'stimulus' || isAllowed(step.id)) &&
-        run.handicap?.isHeld?.(step) !== true &&
-        (maySpend || !this.#spends(run, step)),
+        run.disturbance?.isHeld?.(step) !== true &&
+        (mayUseFaultBudget || !this.#usesFaultBudget(run, step)),
     );
     while (steps.length > 0) {
-      const step = this.#choose(run, steps, tactic, wait);
+      const step = this.#choose(run, steps, strategy, wait);
       const next = this.take(
         run,
-        wait || !maySkip(run, tactic) ? step : this.#stretched(run, step, all),
+        wait || !maySkip(run, strategy) ? step : this.#stretched(run, step, all),
       );
       if (next !== undefined && next.ticks > run.ticks) {
         this.#waited.steps += 1;
         this.#waited.ticks += next.ticks - run.ticks;
       }
       if (wait === undefined && next?.isOutside === false) return next;
-      // Beyond the user's bounds, only what has to happen may prolong a wait.
+      // Outside the user's bounds, only steps that fairness demands may prolong a wait.
       if (wait && next && (!next.isOutside || wait.goal.fair.of(step.id).length > 0)) {
         next.wait = wait.goal.waitAfter(wait, step);
         if (next.wait !== undefined) return next;
@@ -163,39 +202,46 @@ export class Tactics {
     return stretch !== undefined && this.#random.fraction() < stretchChance ? stretch : step;
   }
 
-  #stimulusTest({ stimulus }: Tactic, steps: readonly SystemStep[]): (id: number) => boolean {
+  #stimulusTest({ stimulus }: RunStrategy, steps: readonly SystemStep[]): (id: number) => boolean {
     if (stimulus === undefined) return () => true;
     if (steps.some(({ id }) => id === stimulus)) return (id) => id === stimulus;
     return (id) => this.#runs.hashesOf(id).shape === this.#runs.hashesOf(stimulus).shape;
   }
 
-  /** Extends a run by a step. Its first fault with a budget becomes its handicap. */
+  /**
+   * Extends a run by a given step. If the run is undisturbed and the step is a fault with a budget, that fault becomes
+   * its disturbance.
+   */
   take(run: LinkedRun, step: SystemStep): LinkedRun | undefined {
-    if (run.handicap !== undefined || !this.#spends(run, step)) return this.#runs.extend(run, step);
+    if (run.disturbance !== undefined || !this.#usesFaultBudget(run, step))
+      return this.#runs.extend(run, step);
     const name = `${step.action.kind} ${this.#roleIn(step)}`;
     return this.#runs.extend(run, step, { name, since: step.slots, fault: step.action.kind });
   }
 
-  /** A run that holds back one message, one type of action, a whole process, or the repair of its fault. */
+  /**
+   * A copy of a run that from now on holds back one message, one type of action, a whole process, or the repair of its
+   * fault. Undefined if nothing can be held back.
+   */
   holding(run: LinkedRun): LinkedRun | undefined {
     const runs = this.#runs;
     const isRepair = ({ id }: SystemStep) => runs.system.roleOf(id) === 'repair';
     const all = runs.stepsFrom(run);
-    // Each handicap needs its own ladders. So of all faults, only a duplicate is combined with a late message.
+    // Each disturbance needs its own histories. So of all faults, only a duplicate is combined with a late message.
     const isLate = ({ id, action }: SystemStep) =>
-      run.handicap
-        ? run.handicap.fault === 'duplicate' && action.kind === 'deliver'
+      run.disturbance
+        ? run.disturbance.fault === 'duplicate' && action.kind === 'deliver'
         : runs.system.processOf(id) !== undefined;
     const steps = all.filter(all.some(isRepair) ? isRepair : isLate);
     const held = steps[Math.floor(this.#random.fraction() * steps.length)];
     if (held === undefined) return undefined;
     const { action, id } = held;
-    const hold = (what: string, isHeld: NonNullable<Handicap['isHeld']>): LinkedRun => {
-      const name = `${what} at ${this.#roleIn(held)}${run.handicap ? ' after a fault' : ''}`;
-      return { ...run, handicap: { name, since: run.slots, isHeld, released: run.handicap } };
+    const hold = (what: string, isHeld: NonNullable<Disturbance['isHeld']>): LinkedRun => {
+      const name = `${what} at ${this.#roleIn(held)}${run.disturbance ? ' after a fault' : ''}`;
+      return { ...run, disturbance: { name, since: run.slots, isHeld, released: run.disturbance } };
     };
     const process = runs.system.processOf(id);
-    if (process !== undefined && !run.handicap && this.#random.fraction() < 0.25)
+    if (process !== undefined && !run.disturbance && this.#random.fraction() < holdProcessChance)
       return hold('all', (step) => runs.system.processOf(step.id) === process);
     if (action.kind === 'deliver')
       return hold(action.message.type, (step) => step.action === action);
@@ -211,7 +257,7 @@ export class Tactics {
   }
 
   /** Whether a step spends a fault that has a budget. The environment's slot counts such faults. */
-  #spends({ slots }: LinkedRun, step: SystemStep): boolean {
+  #usesFaultBudget({ slots }: LinkedRun, step: SystemStep): boolean {
     const { system } = this.#runs;
     const slot = system.stateSlots.environmentSlot;
     return system.roleOf(step.id) === 'fault' && step.slots[slot] !== slots[slot];
@@ -220,50 +266,51 @@ export class Tactics {
   #choose(
     run: LinkedRun,
     steps: readonly SystemStep[],
-    tactic: Tactic,
+    strategy: RunStrategy,
     wait?: GoalWait,
   ): SystemStep {
     const runs = this.#runs;
     const random = this.#random;
     const among = (isWanted: (step: SystemStep) => boolean) =>
-      this.#draw(steps.filter(isWanted), tactic);
+      this.#draw(steps.filter(isWanted), strategy);
     const crowd = inFlightPerProcess * runs.system.stateSlots.processes.length;
     const isFault = ({ id }: SystemStep) => runs.system.roleOf(id) === 'fault';
     const owed = wait && new Set(wait.owed);
     const isOwed = ({ id }: SystemStep) => wait!.goal.fair.of(id).some((one) => owed!.has(one));
     // Behind a queue that keeps growing, a short wait would look endless.
     const isCrowded =
-      (tactic.isTidy || wait !== undefined) && runs.inFlight(run) > (tactic.isPatient ? 0 : crowd);
-    const sudden = tactic.isFaultDue && among(({ id }) => runs.system.roleOf(id) !== 'progress');
+      (strategy.limitsBacklog || wait !== undefined) &&
+      runs.inFlight(run) > (strategy.deliversAllFirst ? 0 : crowd);
+    const sudden = strategy.isFaultDue && among(({ id }) => runs.system.roleOf(id) !== 'progress');
     if (sudden) {
-      tactic.isFaultDue = isFault(sudden) && random.fraction() < 0.7;
+      strategy.isFaultDue = isFault(sudden) && random.fraction() < suddenFaultChance.next;
       return sudden;
     }
-    // A wait must end because of its goal, and never because a tactic doesn't finish the round.
+    // A wait must end because of its goal, and never because a strategy doesn't finish the round.
     const isLate = wait !== undefined && wait.age > crowd + 2 * wait.backlog;
     return (
       (isLate ? among(isOwed) : undefined) ??
-      (random.fraction() < tactic.faults ? among(isFault) : undefined) ??
+      (random.fraction() < strategy.faults ? among(isFault) : undefined) ??
       (isCrowded ? among(({ action }) => action.kind === 'deliver') : undefined) ??
-      this.#scripted(steps, tactic) ??
-      (wait && random.fraction() < drawFraction(tactic.seed, 0) ? among(isOwed) : undefined) ??
+      this.#scripted(steps, strategy) ??
+      (wait && random.fraction() < drawFraction(strategy.seed, 0) ? among(isOwed) : undefined) ??
       among((step) => !isFault(step)) ??
       among(isFault)!
     );
   }
 
-  #scripted(steps: readonly SystemStep[], tactic: Tactic): SystemStep | undefined {
-    const { script } = tactic;
+  #scripted(steps: readonly SystemStep[], strategy: RunStrategy): SystemStep | undefined {
+    const { script } = strategy;
     for (let tries = 0; tries < script.length; tries += 1) {
-      const shape = script[tactic.position % script.length];
-      tactic.position += 1;
+      const shape = script[strategy.position % script.length];
+      strategy.position += 1;
       const alike = steps.filter(({ id }) => this.#runs.hashesOf(id).shape === shape);
-      if (alike.length > 0) return alike.at(sideOf(tactic));
+      if (alike.length > 0) return alike.at(sideOf(strategy));
     }
     return undefined;
   }
 
-  #draw(steps: readonly SystemStep[], { seed }: Tactic): SystemStep | undefined {
+  #draw(steps: readonly SystemStep[], { seed }: RunStrategy): SystemStep | undefined {
     if (steps.length < 2) return steps[0];
     let chosen: SystemStep | undefined;
     let total = 0;
@@ -278,30 +325,37 @@ export class Tactics {
   }
 }
 
-/** A run that holds nothing back, and follows no wait. */
+/** A copy of a run that no longer holds any steps back, and no longer tracks a wait for a goal. */
 export function released(run: LinkedRun): LinkedRun {
-  const { handicap } = run;
-  return { ...run, wait: undefined, handicap: handicap?.isHeld ? handicap.released : handicap };
+  const { disturbance } = run;
+  return {
+    ...run,
+    wait: undefined,
+    disturbance: disturbance?.isHeld ? disturbance.released : disturbance,
+  };
 }
 
-/** The part of a run up to its first fault. Later, the processes may have recovered from it. */
+/**
+ * The prefix of a run that ends with its first fault, before the processes can recover. A run without a fault is kept
+ * whole.
+ */
 export function justAfterFault(run: LinkedRun): LinkedRun {
   let first = run;
-  while (first.handicap !== undefined && first.before?.handicap?.fault !== undefined)
+  while (first.disturbance !== undefined && first.before?.disturbance?.fault !== undefined)
     first = first.before;
   return released(first);
 }
 
 /** Whether a script takes the first or the last of the actions with the same shape. */
-function sideOf({ seed }: Tactic): 0 | -1 {
+function sideOf({ seed }: RunStrategy): 0 | -1 {
   return seed % 2 === 0 ? 0 : -1;
 }
 
 /**
- * Whether a run may skip a wait. A list may only fill up if many requests come within one wait. So half of the runs skip no
- * wait, and a run with a script skips only a wait in which nothing else happens.
+ * Whether a run may skip a wait. A list may only fill up if many requests come within one wait. So half of the runs
+ * skip no wait, and a run with a script skips only a wait in which nothing else happens.
  */
-function maySkip(run: LinkedRun, { seed, script }: Tactic): boolean {
+function maySkip(run: LinkedRun, { seed, script }: RunStrategy): boolean {
   if (script.length === 0) return (seed & 2) === 0;
   let earlier = run;
   for (let count = 0; count < stretchTicksMin && earlier.before; count += 1)

@@ -1,0 +1,217 @@
+/** Remembers, for each number and length in the states, the runs that have raised it to a new highest value. */
+import { getOrMake } from '../../base/maps.ts';
+import type { Measure, Measurement } from './measures.ts';
+import type { LinkedRun, CheckedRuns } from './checked-runs.ts';
+import type { RunStrategy } from './run-strategies.ts';
+
+/** A run in which a number has reached a higher `value` than in any run before. */
+export interface RecordRun {
+  readonly value: number;
+  readonly run: LinkedRun;
+}
+
+/**
+ * A number counts as stuck at a ceiling after `failuresMin` failed tries in a row plus one per record, up to
+ * `failuresMax`.
+ */
+const failuresMin = 3;
+const failuresMax = 30;
+
+/**
+ * Each record counts as this much work, so that numbers that rise together don't each get a whole share of the tries.
+ */
+const recordWork = 100;
+
+/** A number with this many records has risen further than the counts and indices of most finite models. */
+const highRecordsMin = 10;
+/**
+ * Multiplies the cost of raising a number. Thresholds are mostly about lengths and counters that also fall, not about
+ * ids.
+ */
+const costFactor = { lengthOrCounter: 1, otherData: 3, copy: 16 };
+
+/**
+ * The runs that have set a record for one number, from the lowest value to the highest, and statistics on the tries to
+ * raise it.
+ */
+export class RecordHistory {
+  readonly records: RecordRun[] = [];
+  readonly valueOf: (run: LinkedRun) => number;
+  /** The work of all tries to raise the number. */
+  work = 0;
+  /** The number of tries that have failed to raise the number since its last record. */
+  failures = 0;
+  /**
+   * Whether the number rises only rarely, such as once per job. A try may then be twice as long as the gap between two
+   * records.
+   */
+  isSlow = false;
+  /** The number and the work of the runs that have tried faults, starting from these records. */
+  readonly faultRuns = { count: 0, work: 0 };
+  /** The strategy that has set the most records per unit of work. */
+  best: { readonly strategy: RunStrategy; readonly rate: number } | undefined;
+
+  constructor(valueOf: (run: LinkedRun) => number) {
+    this.valueOf = valueOf;
+  }
+
+  /** The record with the highest value. */
+  get top(): RecordRun {
+    return this.records.at(-1)!;
+  }
+
+  /** Whether the number has risen more often than the counts and indices of most finite models. */
+  get isHigh(): boolean {
+    return this.records.length >= highRecordsMin;
+  }
+
+  /** Whether so many tries in a row have failed that the number seems to be at its ceiling. */
+  get isStuck(): boolean {
+    return this.failures >= Math.min(failuresMin + this.records.length, failuresMax);
+  }
+
+  /** Updates the statistics after a try that has set `gained` new records with a strategy. */
+  noteTry(strategy: RunStrategy, gained: number, work: number): void {
+    this.work += work;
+    if (gained === 0) this.failures += 1;
+    if (strategy === this.best?.strategy || gained / work > (this.best?.rate ?? 0))
+      this.best = gained > 0 ? { strategy, rate: gained / work } : undefined;
+  }
+
+  /**
+   * Adds a run if it sets a record. A run that equals the record replaces it if its state is smaller, or it is shorter.
+   */
+  offer(run: LinkedRun, runs: CheckedRuns): void {
+    const value = this.valueOf(run);
+    const top = this.records.at(-1);
+    if (top === undefined || value > top.value) {
+      this.records.push({ value, run });
+      this.failures = 0;
+      return;
+    }
+    // A small state has cheap steps, and a short run makes a short counterexample.
+    if (
+      value === top.value &&
+      (runs.sizeOf(run) - runs.sizeOf(top.run) || run.length - top.run.length) < 0
+    )
+      this.records[this.records.length - 1] = { value, run };
+  }
+}
+
+/** The record history of one measure, among the runs that have the same disturbance or none. */
+export interface MeasureHistory extends RecordHistory {
+  readonly measure: Measure;
+  readonly isDisturbed: boolean;
+}
+
+/**
+ * The record histories of all measures that have changed. A measure can have one for its value, and one for how often
+ * it has fallen in a row, as in a countdown.
+ */
+export class RecordHistories {
+  readonly all: MeasureHistory[] = [];
+  /** The measures that have fallen in a run without a fault. Thresholds are more often about these than about ids. */
+  readonly #fallen = new Set<Measure>();
+  readonly #runs: CheckedRuns;
+  readonly #byDisturbance = new Map<
+    string | undefined,
+    Record<Direction, Map<Measure, RecordHistory>>
+  >();
+
+  constructor(runs: CheckedRuns) {
+    this.#runs = runs;
+  }
+
+  /**
+   * The number with the lowest cost is raised next. Numbers with few records are cheaper, or one long list would take
+   * all the work. Numbers whose tries keep failing cost more.
+   */
+  costOf({ work, records: { length }, failures, measure, isDisturbed }: MeasureHistory): number {
+    // Numbers in messages, and in the items of lists, are mostly copies of numbers elsewhere in the data.
+    const isCopy = measure.source !== 'data' || (isDisturbed && measure.what.includes('[]'));
+    const isLengthOrCounter = measure.isLength || this.#fallen.has(measure);
+    const ownFactor = isLengthOrCounter ? costFactor.lengthOrCounter : costFactor.otherData;
+    const factor = isCopy ? costFactor.copy : ownFactor;
+    return (
+      factor * (work + recordWork * length) * (Math.sqrt(length) + 2) * (1 + failures / 4) ** 2
+    );
+  }
+
+  /** Offers a run to the histories of the measures that its last step has changed. */
+  note(run: LinkedRun): void {
+    const { measures } = this.#runs;
+    const before = run.before!.slots;
+    const after = run.slots;
+    for (let slot = 0; slot < after.length; slot += 1) {
+      if (after[slot] === (before[slot] ?? 0)) continue;
+      this.#compare(run, measures.dataIn(before, slot), measures.dataIn(after, slot));
+      // Messages always accumulate while a run holds steps back, so they set no record then.
+      if (run.disturbance?.isHeld === undefined)
+        this.#compare(run, measures.messagesIn(before, slot), measures.messagesIn(after, slot));
+    }
+  }
+
+  #compare(run: LinkedRun, before: Measurement, after: Measurement): void {
+    if (before === after) return;
+    for (const [measure, { min, max }] of after.values) {
+      const old = before.values.get(measure);
+      if (max > (old?.max ?? 0) || (max < 0 && measure.source === 'content'))
+        this.#offer(run, measure, 'up');
+      if (old && max < old.max && run.disturbance === undefined) this.#fallen.add(measure);
+      if (measure.source === 'data' && !measure.isLength && min !== old?.min)
+        this.#countFalls(run, measure, min < (old?.min ?? min));
+    }
+  }
+
+  #countFalls(run: LinkedRun, measure: Measure, hasFallen: boolean): void {
+    const before = run.falls.get(measure) ?? 0;
+    const falls = hasFallen ? before + 1 : 0;
+    if (falls !== before) run.falls = new Map(run.falls).set(measure, falls);
+    // A single fall is usually a reset, and not a countdown.
+    if (falls > 1) this.#offer(run, measure, 'down');
+  }
+
+  #offer(run: LinkedRun, measure: Measure, direction: Direction): void {
+    const own = getOrMake(this.#byDisturbance, run.disturbance?.name, () => ({
+      up: new Map<Measure, RecordHistory>(),
+      down: new Map<Measure, RecordHistory>(),
+    }));
+    const history = getOrMake(own[direction], measure, () => {
+      const made = new RecordHistory((one) => this.#valueOf(one, measure, direction));
+      this.all.push(Object.assign(made, { measure, isDisturbed: run.disturbance !== undefined }));
+      return made;
+    });
+    history.offer(run, this.#runs);
+  }
+
+  #valueOf(
+    { slots, falls, disturbance }: LinkedRun,
+    measure: Measure,
+    direction: Direction,
+  ): number {
+    if (direction === 'down') return falls.get(measure) ?? 0;
+    const { measures } = this.#runs;
+    const value = measures.valueIn(slots, measure);
+    if (measure.source === 'content') return Math.abs(value);
+    return disturbance === undefined ? value : value - measures.valueIn(disturbance.since, measure);
+  }
+}
+
+type Direction = 'up' | 'down';
+
+/** The first item with the lowest cost. Undefined if all costs are infinite. */
+export function cheapestOf<Item>(
+  items: readonly Item[],
+  costOf: (item: Item) => number,
+): Item | undefined {
+  let cheapest: Item | undefined;
+  let least = Infinity;
+  for (const item of items) {
+    const cost = costOf(item);
+    if (cost < least) {
+      cheapest = item;
+      least = cost;
+    }
+  }
+  return cheapest;
+}
