@@ -2,7 +2,7 @@
  * Estimates whether a search will finish, and which prover of a variant is ahead. The estimates use counts and never the
  * clock, so a busy computer makes the same choices.
  */
-import { isCoverable } from '../../engine/system/pile-up.ts';
+import { isCoverable } from '../../engine/system/unbounded-messages.ts';
 import type { ScheduledSearch } from './search-policy.ts';
 import type { Variant } from './variant.ts';
 import { workLimits } from './work-limits.ts';

@@ -2,7 +2,7 @@
  * The policy of the bounded search, which limits the copies of each message. If messages pile up, it decides the
  * properties that covering can't: deadlocks, liveness and traps.
  */
-import { isCoverable } from '../../../engine/system/pile-up.ts';
+import { isCoverable } from '../../../engine/system/unbounded-messages.ts';
 import type { Property } from '../../../protocol/property.ts';
 import { whyNotCovering } from '../../../searches/covering/adapter.ts';
 import { BoundedSearch } from '../../../searches/covering/bounded.ts';

@@ -1,5 +1,5 @@
 /** The policy of the covering search, which proves safety for any number of copies of each message. See ADR 30. */
-import { isCoverable } from '../../../engine/system/pile-up.ts';
+import { isCoverable } from '../../../engine/system/unbounded-messages.ts';
 import { CoveringSearches, whyNotCovering } from '../../../searches/covering/adapter.ts';
 import { resultsFrom } from '../../ledger.ts';
 import { hasUnboundedMessages } from '../estimates.ts';
