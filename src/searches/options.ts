@@ -79,7 +79,7 @@ export interface AsyncCheckOptions extends CheckOptions, SliceOptions<CheckProgr
   readonly isTimeUp?: (() => boolean) | undefined;
   /** The share of its time that the caller has used. A plain search that is late gets the help of the others. @internal */
   readonly timeUsed?: (() => number) | undefined;
-  /** Whether the caller has only some seconds, so that the ladder of grids gets less work. @internal */
+  /** Whether the caller has only some seconds, so that the further grids get less work. @internal */
   readonly isBrief?: boolean | undefined;
   /** The name of the mutant, if the model is one. It may need messages that are obsolete in the original. @internal */
   readonly mutant?: string | undefined;

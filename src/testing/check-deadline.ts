@@ -10,7 +10,7 @@ import type { CheckResult } from '../check/result.ts';
 const growthShare = 0.7;
 /** Any other search ends this share of the time before the timeout, within these milliseconds. The audits of a pass need that time. */
 const margin = { share: 0.25, minMs: 100, maxMs: 1500 };
-/** A test with a shorter timeout has no time for the whole ladder of grids. */
+/** A test with a shorter timeout has no time for all further grids. */
 const briefMs = 30_000;
 /** Where a late test would pass, only a value of this size counts as growing. */
 const endlessMin = 50;

@@ -20,13 +20,13 @@ import { inOtherModel, playOf, type Play } from './play.ts';
 /** A way to make a model larger. */
 interface Extension {
   /** The settings to try, the smallest model first. The last one has the moves of all. */
-  readonly ladder: readonly Settings[];
+  readonly candidates: readonly Settings[];
   /** The only kind of move that it is meant to add. By default, any. */
   readonly adds?: ActionKind;
 }
 
 /** A move that the open model lacks. Its slots belong to another model. */
-export interface FurtherMove extends Pick<Extension, 'ladder'> {
+export interface FurtherMove extends Pick<Extension, 'candidates'> {
   readonly move: Enabled;
 }
 
@@ -39,13 +39,13 @@ export function furtherMoves({ settings, session }: Play): readonly FurtherMove[
   const step = selectedNode(session);
   const known = new Set(step.enabled.map(({ action }) => fullLabelOf(action)));
   const found: FurtherMove[] = [];
-  for (const { ladder, adds } of extensionsAt(step, settings)) {
-    for (const move of movesIn(ladder.at(-1)!, step)) {
+  for (const { candidates, adds } of extensionsAt(step, settings)) {
+    for (const move of movesIn(candidates.at(-1)!, step)) {
       const { action, isIdle } = move;
       const isWanted = !isIdle && action.kind === (adds ?? action.kind);
       if (!isWanted || known.has(fullLabelOf(action))) continue;
       known.add(fullLabelOf(action));
-      found.push({ move, ladder });
+      found.push({ move, candidates });
     }
   }
   return found;
@@ -58,10 +58,10 @@ export function furtherMoves({ settings, session }: Play): readonly FurtherMove[
  */
 export function withFurtherMove(
   { session }: Play,
-  { move, ladder }: FurtherMove,
+  { move, candidates }: FurtherMove,
 ): { readonly play: Play; readonly choice: number; readonly notice: string } {
   const isMeant = ({ action }: Enabled) => fullLabelOf(action) === fullLabelOf(move.action);
-  const settings = ladder.find((one) => movesIn(one, selectedNode(session)).some(isMeant))!;
+  const settings = candidates.find((one) => movesIn(one, selectedNode(session)).some(isMeant))!;
   const start = begin(replicaOf(settings, selectedNode(session)).stepper, session.nodes[0]?.choice);
   const { notices: _, cutCount, ...play } = repeatBranches(playOf(settings, start), session);
   const here = selectedNode(play.session);
@@ -180,15 +180,15 @@ function extensionsAt({ model, state, partition }: Step, settings: Settings): re
         withValues(from, { [name]: Number(model.parameters[name]) + index + 1 }),
       ),
     );
-  const extensions: Extension[] = raised(settings).map((ladder) => ({ ladder }));
+  const extensions: Extension[] = raised(settings).map((candidates) => ({ candidates }));
   const down = state.processes.find(({ alive }) => !alive);
   const recovering = down && recoverySettings({ model, settings }, down.id);
-  for (const ladder of recovering ? [[recovering], ...raised(recovering)] : []) {
-    extensions.push({ ladder, adds: 'restart' });
+  for (const candidates of recovering ? [[recovering], ...raised(recovering)] : []) {
+    extensions.push({ candidates, adds: 'restart' });
   }
   if (partition !== undefined && model.faults.partition?.heal === false) {
     const healing = { ...settings, budgets: { ...settings.budgets, heal: 1 } };
-    extensions.push({ ladder: [healing], adds: 'heal' });
+    extensions.push({ candidates: [healing], adds: 'heal' });
   }
   return extensions;
 }
