@@ -9,17 +9,17 @@ import { startTime } from '../../../src/protocol/clock-time.ts';
 import type { Model } from '../../../src/protocol/model.ts';
 import { queueIndex } from '../../../src/protocol/server.ts';
 import type { Random } from '../../../src/base/random.ts';
-import type { StateShape } from '../../../src/searches/zones/shapes.ts';
+import type { DiscreteState } from '../../../src/searches/zones/discrete-states.ts';
 import type { ZoneRun } from '../../../src/searches/zones/zone-run.ts';
 import type { ZoneNode } from '../../../src/searches/zones/zone-store.ts';
 import { comparedMs } from './random-protocols.ts';
 
-/** A process, a timer, a message or the rest of a state. In a shape, its numbers may be symbols. */
+/** A process, a timer, a message or the rest of a state. In a discrete state, its numbers may be symbols. */
 interface Part {
   /** Its data, with `#` for each number. */
   readonly text: string;
   readonly numbers: readonly number[];
-  /** In a plain state, the milliseconds that are left, or 0 if it is overdue. In a shape, the symbol for a time. */
+  /** In a plain state, the milliseconds that are left, or 0 if it is overdue. In zones, the symbol for a time. */
   readonly due: number | undefined;
   /** The process on whose clock it is due. */
   readonly owner: string | undefined;
@@ -74,30 +74,30 @@ function plainStateOf(system: System, slots: Int32Array): PlainState {
 
 /** A plain state that no zone contains, if there is one. */
 export function findMissingState(run: ZoneRun, states: readonly PlainState[]): string | undefined {
-  const partsIn = shapeReader(run);
+  const partsIn = discreteStateReader(run);
   const outlineOf = (parts: readonly Part[]) => String(parts.map(({ text }) => text).sort());
   const nodes = new Map<string, ZoneNode[]>();
   for (const node of (run.proof ?? run).store.nodes)
-    getOrMake(nodes, outlineOf(partsIn(node.shape)), () => []).push(node);
+    getOrMake(nodes, outlineOf(partsIn(node.discrete)), () => []).push(node);
   const missing = states.find(
     (state) =>
       !nodes
         .get(outlineOf(state.parts))
-        ?.some((node) => contains(node, partsIn(node.shape), state, run.steps.waits.drifting)),
+        ?.some((node) => contains(node, partsIn(node.discrete), state, run.steps.waits.drifting)),
   );
   return missing && stateText(missing);
 }
 
 /** A point of a zone that isn't a plain state, if there is one. The protocol must be bounded. */
 export function findExtraState(run: ZoneRun, states: readonly PlainState[]): string | undefined {
-  const partsIn = shapeReader(run);
+  const partsIn = discreteStateReader(run);
   const known = new Set(states.map(stateText));
   for (const node of run.store.nodes) {
-    for (const point of pointsOf(node, anchorsOf(node.shape))) {
+    for (const point of pointsOf(node, anchorsOf(node.discrete))) {
       const valueOf = (number: number) =>
-        point.find(({ at }) => node.shape.variables[at]!.symbol === number)?.low ?? number;
+        point.find(({ at }) => node.discrete.variables[at]!.symbol === number)?.low ?? number;
       const now = valueOf(run.steps.terms.now.symbol);
-      const parts = partsIn(node.shape).map(({ text, numbers, due, owner }) => ({
+      const parts = partsIn(node.discrete).map(({ text, numbers, due, owner }) => ({
         text,
         owner,
         numbers: numbers.map(valueOf),
@@ -118,9 +118,9 @@ function stateText({ now, parts }: Omit<PlainState, 'clocks'>): string {
   return [now, ...lines.sort()].join('\n');
 }
 
-function shapeReader({ steps: { model } }: ZoneRun) {
+function discreteStateReader({ steps: { model } }: ZoneRun) {
   const names = new TimerNames(model);
-  return memoize(({ state }: StateShape) => {
+  return memoize(({ state }: DiscreteState) => {
     const record = referenceRecord(model, names, state);
     const processes = record.processes.map((one, at) => ({
       ...one,
@@ -168,22 +168,22 @@ interface Range {
 const exactly = (at: number, value: number): Range => ({ at, low: value, high: value });
 
 /** Fixes zero and the start time. Without a stopwatch, it fixes now. */
-function anchorsOf({ variables }: StateShape, now = startTime): readonly Range[] {
+function anchorsOf({ variables }: DiscreteState, now = startTime): readonly Range[] {
   const start = variables.findIndex(({ field }) => field === 'stopwatch.start');
   return [exactly(0, 0), start < 0 ? exactly(1, now) : exactly(start, startTime)];
 }
 
-/** Tries each way to pair the parts of a state with those of a shape. */
+/** Tries each way to pair the parts of a state with those of a discrete state. */
 function contains(
-  { shape, zone }: ZoneNode,
+  { discrete, zone }: ZoneNode,
   holed: readonly Part[],
   { now, clocks, parts }: PlainState,
   drifting: readonly string[],
 ) {
-  const size = shape.variables.length;
+  const size = discrete.variables.length;
   // An ordinary number is its own distance from the variable zero.
   const rangeOf = (symbol: number, value: number) => {
-    const at = shape.variables.findIndex((one) => one.symbol === symbol);
+    const at = discrete.variables.findIndex((one) => one.symbol === symbol);
     return at < 0 ? exactly(0, value - symbol) : exactly(at, value);
   };
   const allows = (one: Range, other: Range) =>
@@ -205,7 +205,7 @@ function contains(
     });
   };
   return fits(holed, [
-    ...anchorsOf(shape, now),
+    ...anchorsOf(discrete, now),
     exactly(1, now),
     ...drifting.map((id, at) => exactly(2 + at, clocks[id]!)),
   ]);
@@ -216,7 +216,7 @@ function* pointsOf(
   fixed: readonly Range[],
 ): Generator<readonly Range[], void, void> {
   const { zone } = node;
-  const { variables } = node.shape;
+  const { variables } = node.discrete;
   const next = variables.findIndex((_, index) => fixed.every(({ at }) => at !== index));
   if (next < 0) return yield fixed;
   const least = Math.max(...fixed.map(({ at, low }) => low - zone[at * variables.length + next]!));

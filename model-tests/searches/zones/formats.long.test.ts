@@ -19,7 +19,7 @@ import { startTime } from '../../../src/protocol/clock-time.ts';
 import type { View } from '../../../src/protocol/view.ts';
 import { Random } from '../../../src/base/random.ts';
 import { Cases, type Unsupported } from '../../../src/searches/zones/cases.ts';
-import { Reporter } from '../../../src/searches/zones/code/reporter.ts';
+import { Instrumenter } from '../../../src/searches/zones/code/instrumenter.ts';
 import { Terms } from '../../../src/searches/zones/terms.ts';
 import { ZoneRun } from '../../../src/searches/zones/zone-run.ts';
 import { findMissingState, walkedStatesOf } from './comparison.ts';
@@ -238,10 +238,10 @@ describe('Times in other formats', () => {
     ],
   ])('agree with JavaScript around the ends of seconds: %#', (compute) => {
     const terms = new Terms();
-    const reporter = new Reporter(terms);
+    const instrumenter = new Instrumenter(terms);
     const variables = [terms.zero, terms.now, terms.variable('stamp', 'time', '')];
     const cases = new Cases(terms.decider, () =>
-      reporter.call(
+      instrumenter.call(
         compute,
         undefined,
         variables.slice(1).map(({ symbol }) => symbol),

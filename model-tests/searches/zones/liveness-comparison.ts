@@ -16,7 +16,7 @@ const statesMax = 1000;
 /** The walks in search of a livelock can take many times as long. */
 const workMax = 2e5;
 
-const features = ['fairness', 'drift', 'sessions', 'piles'] as const;
+const features = ['fairness', 'drift', 'sessions', 'summaries'] as const;
 const livenessNames = [
   'eventually',
   'leadsTo',
@@ -73,8 +73,8 @@ function compare(feature: ZoneFeature, seed: number): readonly string[] {
   const run = searchZones(model, feature);
   const hasLongTicks = (model.time.tick ?? 1) > 1;
   const outcomes = [`${feature} compared`, ...(hasLongTicks ? ['long ticks'] : [])];
-  if (run.graph.effects.some(({ pile }) => pile)) outcomes.push('piled up');
-  if (run.proof !== undefined && !run.piles.isOn && model.time.timeouts === 'timed') {
+  if (run.graph.effects.some(({ summary }) => summary)) outcomes.push('piled up');
+  if (run.proof !== undefined && !run.summaries.isOn && model.time.timeouts === 'timed') {
     const system = new System(modelOf(protocol, { time: { horizon: 100 } }));
     expect(findMissingState(run, walkedStatesOf(system, new Random(seed)))).toBeUndefined();
     outcomes.push(`states with ${feature}`);
@@ -98,8 +98,8 @@ function searchInTicks(model: Model) {
 
 function searchZones(model: Model, feature: ZoneFeature): ZoneRun {
   const run = new ZoneRun(model);
-  // A new version makes the search start again, with a graph that has piles.
-  if (feature === 'piles' && run.piles.turnOn()) run.steps.fields.version += 1;
+  // A new version makes the search start again, with a graph that has summaries of messages.
+  if (feature === 'summaries' && run.summaries.turnOn()) run.steps.fields.version += 1;
   while (run.work < workMax && run.advance(workMax - run.work));
   return run;
 }

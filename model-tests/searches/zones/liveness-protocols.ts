@@ -15,7 +15,7 @@ import {
 import { comparisons } from './user-helpers.ts';
 
 /** The feature that a series of protocols exercises. All of them have varied fairness. */
-export type ZoneFeature = 'fairness' | 'drift' | 'sessions' | 'piles';
+export type ZoneFeature = 'fairness' | 'drift' | 'sessions' | 'summaries';
 
 type Picker = ReturnType<typeof pickerOf>;
 type Environment = { readonly network?: Network; readonly faults?: Faults };
@@ -109,8 +109,8 @@ function drawSketch(feature: ZoneFeature, seed: number, pick: Picker): ZoneSketc
     hasRemainder: false,
     hasSessions: feature === 'sessions',
   };
-  if (feature !== 'piles') return sketch;
-  // A pile needs three messages in flight.
+  if (feature !== 'summaries') return sketch;
+  // A summary needs three messages in flight.
   const sending = { ...opening, sends: { source: 'latest', plus: 0 } } as const;
   const states = drawn.q.states.map(({ news }) => ({
     news,

@@ -48,7 +48,7 @@ export function expectSameStates({
   );
 
   expect(countOf('exact')).toBe(count);
-  for (const precision of ['hull', 'ordered', 'forgetful'])
+  for (const precision of ['hull', 'ordered', 'extrapolated'])
     expect(countOf(precision), precision).toBeGreaterThan(count / 6);
   for (const name of ['age', 'pair', 'goal', 'step', 'deadlock', 'monitor'])
     for (const outcome of [`${name} found`, `${name} proved`])

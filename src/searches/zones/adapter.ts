@@ -21,7 +21,7 @@ import { isObject } from '../../protocol/records.ts';
 import { getOrMake } from '../../base/maps.ts';
 import { Unsupported } from './cases.ts';
 import { hasBound, whyNoZones } from './scope.ts';
-import { Endless, GrowingList } from './fields.ts';
+import { UnboundedGrowth, GrowingList } from './counter-fields.ts';
 import { ZoneRun } from './zone-run.ts';
 import type { ConfirmedGrowth } from '../growth.ts';
 import { sourceOf } from '../growth.ts';
@@ -36,57 +36,67 @@ import {
 } from '../outcome.ts';
 import { noProgress, type EarlyTrace, type SlicedSearch, type Standing } from '../sliced-search.ts';
 import { workOf } from '../work.ts';
-import { needsFixedName } from './code/reporting-model.ts';
+import { needsFixedName } from './code/instrumented-model.ts';
 import type { Ledger, LedgerEntry } from '../ledger-entry.ts';
 
 /** What the zone search needs from the check that runs it. */
-interface ZoneOrders {
+interface ZoneSearchOptions {
   readonly statesMax: number | undefined;
   readonly bytesMax: number | undefined;
-  /** Whether a bound of the user may cut off runs. Zones would look beyond it, so they then decide nothing. */
+  /**
+   * Whether a bound of the user, such as a `constraint`, may cut off runs. Zones ignore such bounds, so they then
+   * decide no property.
+   */
   readonly isHeldBack: boolean;
-  /** Whether to collect the code's thresholds for aging, even if zones can't decide the model. */
+  /**
+   * Whether to run even if zones can't decide the model, only to collect the durations with which the code compares
+   * times. Aging needs these thresholds.
+   */
   readonly learns: boolean;
-  /** Whether the climb follows the waits that the budgets of the model cut off. */
+  /**
+   * Whether the climb checks liveness beyond the model's budgets. If not, zones leave liveness open when a budget cuts
+   * off a fair run.
+   */
   readonly isClimbed: boolean;
-  /** Whether no other search can take over. */
+  /** Whether the zone search is the only search left, so that it has to report why it has stopped. */
   readonly isAlone: () => boolean;
-  /** The verdicts that follow from some entries of the ledger. */
+  /** Computes the result of each property from some entries of the ledger. */
   readonly resultsFrom: (ledger: Ledger) => readonly PropertyResult[];
 }
 
-/** From this number of zones on, `hasManyZones` is set. */
+/** A store with at least this many zones counts as large. The search tells the scheduler so in `hasManyZones`. */
 const manyZones = 10_000;
 /** The limit on the memory of zones. They are objects, and Node's heap is smaller than the computer's memory. */
 const heapBytesMax = 2 ** 29;
-/** Where zones can't decide, they get this much work to collect thresholds for aging. */
+/** If zones can't decide a model, they run for this much work (about microseconds) to collect thresholds for aging. */
 const thresholdWork = 200_000;
 /**
- * A hint at a violation only becomes a suspicion if a counter is compared with at least this constant. The climb
- * reaches lower ones.
+ * A violation that only a widened zone shows is reported as a suspicion if the code compares a counter with at least
+ * this constant. The climb reaches lower values with real runs.
  */
 const ceilingMin = 16;
 /**
- * A violation in a widened zone may be a bug that no other search finds. It is worth more work, unless the shapes or the
- * constants are many. A counter has many constants if it is compared with a growing ordinary number, which no zone can follow.
+ * A violation in a widened zone may be a bug that no other search finds, so the search asks for more work while it
+ * stays below these limits. Many constants mean that a counter is compared with a growing ordinary number, which no
+ * zone can follow.
  */
-const suspicion = { constantsMax: 12, shapesMax: 5000, workMax: 6_000_000 };
+const suspicion = { constantsMax: 12, discreteStatesMax: 5000, workMax: 6_000_000 };
 
 /** The search over zones. At the caller's limit on states or memory, it withdraws, and the other searches decide. */
 export class ZoneSearch implements SlicedSearch {
   readonly localSteps = 0;
   readonly #model: Model;
-  readonly #orders: ZoneOrders;
+  readonly #options: ZoneSearchOptions;
   readonly #run: ZoneRun;
   readonly #unsuited: string | undefined;
   readonly #told = new Set<string>();
   #limit: EarlyEnding | undefined;
 
-  constructor(model: Model, orders: ZoneOrders) {
+  constructor(model: Model, options: ZoneSearchOptions) {
     this.#model = model;
-    this.#orders = orders;
-    this.#unsuited = whyNoZones(model) ?? (orders.isHeldBack ? hasBound : undefined);
-    this.#run = new ZoneRun(model, undefined, this.#unsuited !== undefined, orders.isClimbed);
+    this.#options = options;
+    this.#unsuited = whyNoZones(model) ?? (options.isHeldBack ? hasBound : undefined);
+    this.#run = new ZoneRun(model, undefined, this.#unsuited !== undefined, options.isClimbed);
   }
 
   get work(): number {
@@ -99,7 +109,7 @@ export class ZoneSearch implements SlicedSearch {
 
   advance(): boolean {
     const run = this.#run;
-    const { statesMax = Infinity, bytesMax = Infinity, learns } = this.#orders;
+    const { statesMax = Infinity, bytesMax = Infinity, learns } = this.#options;
     if (this.#unsuited !== undefined && !learns) return false;
     const hasMore = run.advance(workOf.slice);
     if (run.isInSlice) return true;
@@ -130,7 +140,7 @@ export class ZoneSearch implements SlicedSearch {
         store.isConverging ||
         (this.#suspects.length > 0 &&
           constants.size < suspicion.constantsMax &&
-          graph.shapes.count < suspicion.shapesMax &&
+          graph.discreteStates.count < suspicion.discreteStatesMax &&
           work < suspicion.workMax),
       isBlocked: (this.#unsuited ?? this.#run.obstacle) !== undefined,
       growingList: growingListOf(this.#run),
@@ -140,7 +150,7 @@ export class ZoneSearch implements SlicedSearch {
       hasCounters: steps.fields.counterNames.length > 0,
       ceiling: steps.fields.counterNames.length === 0 ? Infinity : Math.max(0, ...constants),
       thresholdsMs,
-      limit: this.#orders.isAlone() ? this.#limit : undefined,
+      limit: this.#options.isAlone() ? this.#limit : undefined,
       withdrawnAt: this.#limit,
     };
   }
@@ -162,7 +172,7 @@ export class ZoneSearch implements SlicedSearch {
     const { proof } = run;
     const ledger = this.#entries();
     const overBudgetCount = proof?.graph.effectsOverBudget.length ?? 0;
-    const properties = this.#orders.resultsFrom(ledger);
+    const properties = this.#options.resultsFrom(ledger);
     const { store } = proof ?? run;
     return {
       model,
@@ -177,7 +187,7 @@ export class ZoneSearch implements SlicedSearch {
       localSteps: run.steps.count,
       ending: proof === undefined ? 'stopped' : 'complete',
       isExplored: proof !== undefined,
-      endStates: run.goals.stuckShapes.size,
+      endStates: run.goals.stuckStateIds.size,
       traces: run.traces.size === 0 ? 'shortest' : 'as found',
       depth: 0,
       constrainedStates: overBudgetCount,
@@ -196,7 +206,7 @@ export class ZoneSearch implements SlicedSearch {
   }
 
   /**
-   * The ledger entries of zones: their traces, their proofs, and suspicions about the runs that they could neither
+   * The ledger entries of the zone search: its traces, its proofs, and suspicions about the runs that it could neither
    * replay nor rule out.
    */
   #entries(): Ledger {
@@ -252,7 +262,7 @@ export class ZoneSearch implements SlicedSearch {
       count: (proof?.store ?? store).count,
       proved: this.#isCutOff ? [] : [...proved],
       counters: steps.fields.counterNames,
-      ...((open.size > 0 || (proof === undefined && this.#orders.isAlone())) && {
+      ...((open.size > 0 || (proof === undefined && this.#options.isAlone())) && {
         why:
           this.#unsuited ??
           reason ??
@@ -266,7 +276,7 @@ export class ZoneSearch implements SlicedSearch {
     return (this.#run.proof ?? this.#run).graph.effectsOverBudget.length > 0;
   }
 
-  /** The open properties that a widened zone violates or witnesses. */
+  /** The undecided properties for which a widened zone contains a violation or a witness, but no real run is known. */
   get #suspects(): readonly string[] {
     const { hinted, open } = this.#run;
     return [...hinted].filter((name) => open.has(name));
@@ -278,15 +288,15 @@ export class ZoneSearch implements SlicedSearch {
   }
 
   /**
-   * The input for the audit. It needs real data, so it gets replays of the random walks and of a run to each of
-   * `ZoneRun.landmarks`. After an interrupt, it does without long runs.
+   * Collects what the audit of the spec needs. The audit reads real data, so this replays the random walks and a run to
+   * each of `ZoneRun.coverageNodes`. After an interrupt, it skips the long runs.
    */
   #audit(
     properties: SearchOutcome['properties'],
     isInterrupted: boolean,
   ): Pick<SearchOutcome, 'assumed' | 'knownSteps' | 'measureCoverage'> {
     const run = this.#run;
-    const ends = run.proof ? [...run.walkEnds, ...run.landmarks] : [];
+    const ends = run.proof ? [...run.walkEnds, ...run.coverageNodes] : [];
     const walks = ends
       .filter((end) => !isInterrupted || !isFar(end))
       .flatMap((end) => run.runs.find(end, end).slice(0, 1));
@@ -309,7 +319,10 @@ export class ZoneSearch implements SlicedSearch {
   }
 }
 
-/** The list that has kept zones from a proof, with all stimuli and timers that they have met. */
+/**
+ * Describes the growing list that has prevented a proof, if there is one. Any stimulus or timer that the search has
+ * taken counts as a possible source of the growth.
+ */
 function growingListOf({ obstacle, graph }: ZoneRun): ConfirmedGrowth | undefined {
   if (!(obstacle instanceof GrowingList)) return undefined;
   const sources = graph.effects.flatMap(({ action, process }) =>
@@ -318,7 +331,7 @@ function growingListOf({ obstacle, graph }: ZoneRun): ConfirmedGrowth | undefine
   return { what: obstacle.list, most: obstacle.size, isOfMessages: false, sources: () => sources };
 }
 
-/** Whether the run to a node is a long one. */
+/** Whether the path from the root to a node has more than `longRunSteps` steps. */
 function isFar(node: ZoneNode): boolean {
   let count = 0;
   for (let { parent } = node; parent !== undefined && count <= longRunSteps; { parent } = parent)
@@ -326,12 +339,13 @@ function isFar(node: ZoneNode): boolean {
   return count > longRunSteps;
 }
 
-/** The likeliest cause if a search has left properties open. */
+/** The likeliest reason why the zone search has left properties undecided. The report turns it into advice. */
 function hindranceOf(run: ZoneRun): Hindrance | undefined {
   const { steps, proof, obstacle = [...run.unfollowed.values()][0] } = run;
   if (obstacle?.message.startsWith(needsFixedName) === true) return { kind: 'name' };
-  if (obstacle !== undefined && !(obstacle instanceof Endless))
-    // The advice to use only comparisons doesn't help with the limit of a loop, which is a comparison already.
+  if (obstacle !== undefined && !(obstacle instanceof UnboundedGrowth))
+    // An unsupported expression gets the advice to use only comparisons. That doesn't help with the limit of a loop,
+    // which is a comparison already.
     return obstacle instanceof Unsupported && /^`(?!.* loops up to )/.test(obstacle.why)
       ? { kind: 'expression' }
       : undefined;
@@ -348,7 +362,10 @@ function hindranceOf(run: ZoneRun): Hindrance | undefined {
   );
 }
 
-/** A field of a context that has had more sizes than a list of processes can have. */
+/**
+ * Finds a collection in a context that probably keeps growing: it has had more different sizes than a list of processes
+ * can have.
+ */
 function growingCollection({ known, model }: ZoneRun['steps']): Hindrance | undefined {
   const sizes = new Map<string, Set<number>>();
   for (const { owner, step } of known) {

@@ -9,18 +9,24 @@ import { constrained, type Zone } from './zone.ts';
 /** A time or a counter in a state. */
 export interface ZoneVariable {
   readonly kind: 'time' | 'counter';
-  /** Where it is stored: see `Fields`. Empty for zero, now and deadlines. */
+  /**
+   * The name of the field that stores the variable, such as `api.resourceVersion`. Empty for zero, clocks and
+   * deadlines.
+   */
   readonly field: string;
   readonly symbol: number;
-  /** If present, no zone has this variable. It stands for this symbol, rounded down to a multiple of 1000 ms. */
+  /**
+   * Set if the variable stands for a rounded time: the symbol in this field, rounded down to a multiple of 1000 ms. No
+   * zone contains such a variable.
+   */
   readonly rounds?: number | undefined;
 }
 
-/** An expression in a function of the user's, or the name of a whole step. */
+/** The place that a message about unsupported code names: an expression in a user's function, or a whole step. */
 export interface CodeSite {
   readonly text: string;
   readonly code?: object;
-  /** The index of the expression in the text of the function. */
+  /** The position at which the expression starts in the source text of its function. */
   readonly offset?: number;
 }
 
@@ -29,14 +35,14 @@ export class Unsupported extends Error {
   readonly variables: readonly ZoneVariable[];
   readonly #site: CodeSite | undefined;
 
-  /** @param does - A clause. With a site, it lacks its subject. */
+  /** @param does - What the code does, such as "computes with a time". Without a `site`, it needs its own subject. */
   constructor(does: string, site?: CodeSite, variables: readonly ZoneVariable[] = []) {
     super(does);
     this.#site = site;
     this.variables = variables;
   }
 
-  /** The reason as a clause, with the file and the line. */
+  /** The reason for the user, as a clause. It quotes the expression with its file and line, if they are known. */
   get why(): string {
     if (this.#site === undefined) return this.message;
     const { text, code, offset = 0 } = this.#site;
@@ -47,26 +53,29 @@ export class Unsupported extends Error {
   }
 }
 
-/** The test `plus - minus <= most`. */
+/** A comparison of two variables with a constant: `plus - minus <= most`. */
 interface Test {
   readonly plus: ZoneVariable;
   readonly minus: ZoneVariable;
   readonly most: number;
 }
 
-/** A test with its answer. */
+/** A comparison `plus - minus <= most`, with the answer that the code was given. */
 export interface AnsweredTest extends Test {
   readonly isTrue: boolean;
 }
 
 const noGuesses: readonly AnsweredTest[] = [];
 
-/** Whether a test has a rounded time. No zone can answer such a test, so both answers count as possible. */
+/**
+ * Whether a comparison involves a time that was rounded to seconds. A zone doesn't know where a second begins, so the
+ * answer is guessed, and both answers are explored.
+ */
 function isGuessed({ plus, minus }: Pick<Test, 'plus' | 'minus'>): boolean {
   return plus.rounds !== undefined || minus.rounds !== undefined;
 }
 
-/** The answer to a test, if it follows from an earlier guess. */
+/** The answer to a comparison, if it follows from a guessed answer about the same two variables. */
 function impliedAnswer(
   guesses: readonly AnsweredTest[],
   { plus, minus, most }: Test,
@@ -79,21 +88,23 @@ function impliedAnswer(
   )?.isTrue;
 }
 
-/** A call may have this many comparisons and cases. More would keep the search from pausing. */
+/** The most comparisons and cases that one call on symbols may have. The search can't pause during a call. */
 const decisionsMax = 1000;
 
-/** Answers the comparisons of the running call, and records them. */
+/** Answers the comparisons of symbols while the user's code runs, and records the answers as a path condition. */
 export class Decider {
-  /** The points that agree with all answers so far. */
+  /** The part of the zone that agrees with all answers that the running call has been given. */
   zone: Zone = [];
   variables: readonly ZoneVariable[] = [];
   readonly path: AnsweredTest[] = [];
-  /** The answers to tests of rounded times. They may be wrong for some or all points of the zone. */
+  /** The guessed answers to comparisons of rounded times. They may be wrong for some or all points of the zone. */
   guesses = noGuesses;
   refusal: Unsupported | undefined;
-  /** The sizes of the constants with which code has compared differences. */
+  /**
+   * The absolute values of the constants with which code has compared times and counters, such as 15000 for a lease.
+   */
   readonly thresholds = { time: new Set<number>(), counter: new Set<number>() };
-  /** The numbers of calls and of their comparisons so far. */
+  /** How many calls on symbols and how many comparisons there have been. They go into the estimate of the work. */
   readonly counts = { calls: 0, decisions: 0 };
 
   /** Whether `plus - minus <= most`. True if both answers are possible: a later call takes the other branch. */
@@ -125,7 +136,7 @@ export class Decider {
   }
 }
 
-/** What a call returns or throws. */
+/** A leaf of the decision tree of a function: the value that one branch returns, or the error that it throws. */
 export interface Leaf<Value> {
   readonly value: Value | undefined;
   readonly error: Error | undefined;
@@ -138,14 +149,17 @@ interface Fork<Value> extends Test {
 
 type Tree<Value> = Leaf<Value> | Fork<Value>;
 
-/** A part of a zone in which a call has one result. */
+/** A part of a zone in which a function takes one branch, with the result of that branch. */
 export interface Case<Value> extends Leaf<Value> {
   readonly zone: Zone;
-  /** With any of these, the result is only possible, and other cases overlap this one: see `Decider.guesses`. */
+  /**
+   * The guessed answers about rounded times on which this result depends. If there are any, the result is only
+   * possible, and other cases cover the same points.
+   */
   readonly guesses: readonly AnsweredTest[];
 }
 
-/** The cases of a zone so far, and the guesses on the way to the present branch. */
+/** The state of a walk down a decision tree: the cases found so far, and the guessed answers on the current branch. */
 interface Split<Value> {
   readonly variables: readonly ZoneVariable[];
   readonly found: Case<Value>[];
@@ -163,12 +177,15 @@ export class Cases<Value> {
     this.#compute = compute;
   }
 
-  /** The result, if it is known to be the same at all points. */
+  /** The function's result if it compares no symbols. Undefined if it does, or if it hasn't run yet. */
   get constant(): Value | undefined {
     return this.#root !== undefined && 'value' in this.#root ? this.#root.value : undefined;
   }
 
-  /** Divides a zone by the results. The certain ones come first, because they lead to real runs. */
+  /**
+   * Splits a zone into parts in which the function has one result each. Cases without guessed answers come first,
+   * because they lead to real runs.
+   */
   split(zone: Zone, variables: readonly ZoneVariable[]): readonly Case<Value>[] {
     if (this.#root === undefined) this.#learnIn(zone, variables, noGuesses);
     const root = this.#root!;
@@ -221,7 +238,9 @@ export class Cases<Value> {
     this.#learn(0);
   }
 
-  /** The result as a part of another call, which then branches wherever this one does. */
+  /**
+   * The function's result when another call on symbols needs it. The outer call branches wherever this function does.
+   */
   value(): Value {
     const start = this.#decider.path.length;
     let tree = this.#root;
@@ -233,7 +252,11 @@ export class Cases<Value> {
     return value as Value;
   }
 
-  /** @param start - The number of decisions that belong to the calls around this one. */
+  /**
+   * Runs the function, and adds the branch that it takes to the decision tree.
+   *
+   * @param start - How many decisions at the start of the decider's path belong to outer calls.
+   */
   #learn(start: number): Leaf<Value> {
     const { path } = this.#decider;
     if (path.length > start) path.length = start;

@@ -11,7 +11,7 @@ import {
 } from '../coverage.ts';
 
 /**
- * Measures which parts of the spec some zones exercise. After a proof, no run exercises the other parts.
+ * Measures which parts of the spec the zone search has exercised. After a proof, no run exercises the other parts.
  *
  * @param system - Any system of the model.
  */
@@ -29,7 +29,8 @@ export function zoneCoverage(
     },
     isEver: (_, holds) => run.mayBeTrue(holds),
   });
-  // The system may not have met a stimulus that a function offers, and then takes its type for that of a message.
+  // If a function offers a stimulus that the system hasn't met, the system mistakes its type for that of a message.
+  // Such unexercised "messages" are removed.
   const stimuli = items
     .filter(({ kind }) => kind === 'stimulus')
     .map((one) => partKey({ ...one, kind: 'message' }));
@@ -46,7 +47,7 @@ function markEdges(run: ZoneRun, log: CoverageLog): void {
     if (run.steps.waits.drifting.includes(id)) log.mark({ kind: 'fault', role, name: 'drift' });
   for (const { process, action, locals } of (run.proof ?? run).graph.effects) {
     if (typeof action === 'number') continue;
-    // A crash also computes how the process would restart.
+    // The local steps of a crash include the restart that would follow, which must not count as exercised yet.
     const steps = ['deliver', 'timeout', 'stimulus', 'answer'].includes(action.kind)
       ? locals.filter((one) => one.from !== undefined && seen.size < seen.add(one).size)
       : [action.kind === 'restart' ? locals[0] : undefined];
@@ -57,7 +58,7 @@ function markEdges(run: ZoneRun, log: CoverageLog): void {
   }
 }
 
-/** Marks the durable keys that steps set, and the observations that they make. */
+/** Marks as exercised the durable keys that some step has set, and the observations that some step has emitted. */
 function markData({ steps: { known, model } }: ZoneRun, log: CoverageLog): void {
   for (const item of log.items().filter(({ kind }) => kind === 'durable')) {
     const own = known.filter(({ owner }) => 'role' in owner && owner.role === item.role);

@@ -19,52 +19,50 @@ import { withoutClock } from '../../protocol/without-clock.ts';
 import { Cases, Unsupported, type Case } from './cases.ts';
 import { IdLists, listedIdsMax } from './id-lists.ts';
 import type { SymbolicSteps } from './local-steps.ts';
-import type { Piles } from './piles.ts';
+import type { MessageSummaries } from './message-summaries.ts';
 import type { ZoneSafety } from './scope.ts';
-import {
-  isSurelyEnabled,
-  stateAfterEffect,
-  type ShapeEdge,
-  type ShapeGraph,
-} from './shape-graph.ts';
-import type { StateShape } from './shapes.ts';
+import { isSurelyEnabled, stateAfterEffect, type ZoneEdge, type ZoneGraph } from './zone-graph.ts';
+import type { DiscreteState } from './discrete-states.ts';
 import { symbolsIn, type Terms } from './terms.ts';
 import { constrained, dimensionOf, nowIndex, zoneWithout, type Zone } from './zone.ts';
 
 /** A part of a zone in which a counterexample or a witness ends, or in which a property throws an error. */
 export interface ZoneGoal extends Pick<Case<unknown>, 'zone' | 'error'> {
-  /** Present if the violation is this step from the zone, or a wait of this length. */
-  readonly edge?: ShapeEdge;
+  /** The step that violates a step invariant. If a wait violates it instead, `waitMs` is the length of that wait. */
+  readonly edge?: ZoneEdge;
   readonly waitMs?: number | undefined;
   readonly guesses?: Case<unknown>['guesses'] | undefined;
 }
 
 type Predicate = (...views: View[]) => boolean;
 
-/** Evaluates properties on zones. */
+/** Evaluates properties on zones, and finds the parts of a zone that violate or witness them. */
 export class ZoneGoals {
-  /** The number of calls of properties so far. */
+  /** How often a property has been called. It goes into the estimates of work and memory. */
   count = 0;
   /**
-   * The ids of the shapes in which the protocol may come to an end. They are only collected for a `deadlockFree`
-   * property.
+   * The ids of the discrete states in which the protocol may get stuck or end. They are only collected for a
+   * `deadlockFree` property.
    */
-  readonly stuckShapes = new Set<number>();
-  /** The last operation of each call of a property. A new entry means that a property has taken a new branch. */
+  readonly stuckStateIds = new Set<number>();
+  /**
+   * The code sites at which calls of properties have ended. A new entry means that a property has taken a new branch.
+   */
   readonly lastSites = new Set<unknown>();
   readonly #steps: SymbolicSteps;
   readonly #names: TimerNames;
-  readonly #piles: Piles;
+  readonly #summaries: MessageSummaries;
   readonly #counts = new Map<Predicate, number>();
   #messageReads = 0;
   #timeReads = 0;
-  /** The predicates that have read messages, and the types that they have read. Undefined stands for all types. */
+  /** The predicates that have read messages in flight. Their cached results depend on the messages, too. */
   readonly #readers = new Set<Predicate>();
+  /** The types of the messages that predicates have read. Undefined stands for all types. */
   readonly #readTypes = new Set<string | undefined>();
   #readsMessageFaults = false;
   /**
-   * For each table of shapes, a cache of results. Its key is the predicate, its use, and the parts of the shape that it
-   * can see.
+   * For each table of discrete states, a cache of the results of predicates. A key consists of the predicate, its use,
+   * and the parts of the state that it can see.
    */
   readonly #tableOf = memoize((_: object) => ({
     keys: new IdLists(),
@@ -78,55 +76,58 @@ export class ZoneGoals {
   #question: () => boolean = () => false;
   readonly #answer = () => this.#question();
 
-  constructor(steps: SymbolicSteps, piles: Piles) {
+  constructor(steps: SymbolicSteps, summaries: MessageSummaries) {
     this.#steps = steps;
-    this.#piles = piles;
+    this.#summaries = summaries;
     this.#names = new TimerNames(steps.model);
   }
 
-  /** The goals of a property in a zone. For a step invariant, these are only the waits: see {@link violationsOn}. */
+  /**
+   * The parts of a zone that violate or witness a safety property. For a step invariant, this only covers waits, and
+   * {@link violationsOn} covers the steps.
+   */
   find(
     property: ZoneSafety,
-    graph: ShapeGraph,
-    shape: StateShape,
+    graph: ZoneGraph,
+    discrete: DiscreteState,
     zone: Zone,
   ): readonly ZoneGoal[] {
     switch (property.kind) {
       case 'invariant':
-        return this.partsWhere(property.holds, false, shape, zone);
+        return this.partsWhere(property.holds, false, discrete, zone);
       case 'reachable':
-        return this.partsWhere(property.holds, true, shape, zone);
+        return this.partsWhere(property.holds, true, discrete, zone);
       case 'stepInvariant':
-        return this.#steps.isTimed ? this.#violatingWaits(property.holds, shape, zone) : [];
+        return this.#steps.isTimed ? this.#violatingWaits(property.holds, discrete, zone) : [];
       case 'deadlockFree': {
-        const stuck = this.#stuckParts(graph, shape, zone);
-        if (stuck.length > 0) this.stuckShapes.add(shape.id);
+        const stuck = this.#stuckParts(graph, discrete, zone);
+        if (stuck.length > 0) this.stuckStateIds.add(discrete.id);
         return stuck
           .flatMap((part) =>
-            this.partsWhere(property.ends, false, shape, this.#afterCountdowns(shape, part)),
+            this.partsWhere(property.ends, false, discrete, this.#afterCountdowns(discrete, part)),
           )
           .filter((part) => this.#lastsForever(part.zone));
       }
     }
   }
 
-  /** The parts of a zone in which a predicate has a value, or throws an error. */
+  /** The parts of a zone in which a predicate returns `wanted`, or throws an error. */
   partsWhere(
     predicate: Predicate,
     wanted: boolean,
-    shape: StateShape,
+    discrete: DiscreteState,
     zone: Zone,
   ): readonly ZoneGoal[] {
-    return this.#results(predicate, shape, zone).filter(({ value }) => value !== !wanted);
+    return this.#results(predicate, discrete, zone).filter(({ value }) => value !== !wanted);
   }
 
   /**
-   * Divides a zone by the values of a predicate.
+   * Splits a zone into parts in which a predicate is true and parts in which it is false.
    *
    * @throws Unsupported if the predicate throws an error.
    */
-  valuesIn(predicate: Predicate, shape: StateShape, zone: Zone): readonly Case<boolean>[] {
-    const parts = this.#results(predicate, shape, zone);
+  valuesIn(predicate: Predicate, discrete: DiscreteState, zone: Zone): readonly Case<boolean>[] {
+    const parts = this.#results(predicate, discrete, zone);
     const error = parts.find((one) => one.error)?.error;
     if (error !== undefined)
       throw error instanceof Unsupported ? error : new Unsupported('a property may throw an error');
@@ -135,16 +136,18 @@ export class ZoneGoals {
       : parts;
   }
 
-  #results(predicate: Predicate, shape: StateShape, zone: Zone) {
-    this.#question = () => this.#ask(predicate, [this.#visible(shape.state)]);
-    return this.#split(predicate, 0, shape, zone);
+  #results(predicate: Predicate, discrete: DiscreteState, zone: Zone) {
+    this.#question = () => this.#ask(predicate, [this.#visible(discrete.state)]);
+    return this.#split(predicate, 0, discrete, zone);
   }
 
-  /** The parts of the zone of a step in which it violates a step invariant. A step that changes nothing doesn't count. */
+  /**
+   * The parts of an edge's zone in which its step violates a step invariant. A step that changes nothing doesn't count.
+   */
   violationsOn(
     holds: Predicate,
-    source: StateShape,
-    { effect, zone, target, sources, offsets, isPiling }: ShapeEdge,
+    source: DiscreteState,
+    { effect, zone, target, sources, offsets, mergesCopies }: ZoneEdge,
   ): readonly ZoneGoal[] {
     this.#question = () =>
       this.#ask(
@@ -157,9 +160,9 @@ export class ZoneGoals {
     if (
       parts.length === 0 ||
       target.id !== source.id ||
-      isPiling ||
-      effect.pile ||
-      this.#piles.hasDropped
+      mergesCopies ||
+      effect.summary ||
+      this.#summaries.hasDropped
     )
       return parts;
     const still = sources.reduce<Zone | undefined>(
@@ -176,10 +179,10 @@ export class ZoneGoals {
    * The parts of a zone in which waiting violates a step invariant. A wait counts as a step of one tick, and as one of
    * a millisecond.
    */
-  #violatingWaits(holds: Predicate, shape: StateShape, zone: Zone): readonly ZoneGoal[] {
-    const { waits, reporter, terms } = this.#steps;
+  #violatingWaits(holds: Predicate, discrete: DiscreteState, zone: Zone): readonly ZoneGoal[] {
+    const { waits, instrumenter, terms } = this.#steps;
     return [...new Set([waits.tickMs, 1])].flatMap((waitMs) => {
-      const able = shape.layout.deadlines.reduce<Zone | undefined>(
+      const able = discrete.layout.deadlines.reduce<Zone | undefined>(
         (part, { clock, end, slack }) =>
           clock === nowIndex ? constrained(part, clock, end, slack - waitMs) : part,
         zone,
@@ -188,30 +191,32 @@ export class ZoneGoals {
         const timeReads = this.#timeReads;
         const result = this.#ask(
           holds,
-          [0, waitMs].map((ms) => this.#visible(shape.state, ms)),
+          [0, waitMs].map((ms) => this.#visible(discrete.state, ms)),
         );
         if (this.#timeReads > timeReads && waits.driftMs > 0)
           terms.giveUp('reads the time in a step invariant, and clocks drift');
         return result;
       };
       const changesState = () =>
-        reporter.clock.isRead || shape.variables.filter(({ kind }) => kind === 'time').length > 1;
-      return (able ? this.#split(holds, Math.min(waitMs, 2), shape, able) : [])
+        instrumenter.clock.isRead ||
+        discrete.variables.filter(({ kind }) => kind === 'time').length > 1;
+      return (able ? this.#split(holds, Math.min(waitMs, 2), discrete, able) : [])
         .filter(({ value, error }) => error ?? (value === false && changesState()))
         .map((part) => ({ ...part, waitMs }));
     });
   }
 
   /**
-   * Divides a zone by the result of `#question`. Most predicates read no messages, so all shapes with the same
-   * processes share their results.
+   * Splits a zone by the result of the evaluation in `#question`. Most predicates read no messages, so all discrete
+   * states with the same processes share their results.
    *
-   * @param use - 0 for a state, 1 and 2 for the waits, and from 3 on for the effects of steps.
+   * @param use - What is evaluated: 0 for a state, 1 and 2 for the two lengths of waits, and 3 plus the id of its
+   * effect for a step.
    */
   #split(
     predicate: Predicate,
     use: number,
-    { partIds, layout, variables }: StateShape,
+    { partIds, layout, variables }: DiscreteState,
     zone: Zone,
   ) {
     const { model, terms } = this.#steps;
@@ -225,15 +230,18 @@ export class ZoneGoals {
     ];
     for (let at = 0; at < (seesAll ? partIds.length : 1 + model.processes.length); at += 1)
       key.push(partIds[at]!);
-    return (results[keys.numberOf(key)] ??= new Cases(terms.decider, this.#answer)).split(
-      zone,
-      variables,
-    );
+    const number = keys.numberOf(key);
+    results[number] ??= new Cases(terms.decider, this.#answer);
+    return results[number].split(zone, variables);
   }
 
-  /** @throws Unsupported if a property could have noticed that messages were dropped or merged. */
-  requirePilesUnseen(): void {
-    const { types, hasDropped } = this.#piles;
+  /**
+   * Verifies that dropping and summarizing messages hasn't changed what any property sees.
+   *
+   * @throws Unsupported if a property reads such messages, or counts their faults.
+   */
+  requireSummariesUnseen(): void {
+    const { types, hasDropped } = this.#summaries;
     const read = [...types].find(
       (type) => this.#readTypes.has(type) || this.#readTypes.has(undefined),
     );
@@ -248,8 +256,8 @@ export class ZoneGoals {
    * that time.
    */
   #visible(state: ReferenceState, laterMs = 0): ReferenceState {
-    const { model, reporter, isTimed, terms, waits } = this.#steps;
-    reporter.clock.aheadMs = laterMs;
+    const { model, instrumenter, isTimed, terms, waits } = this.#steps;
+    instrumenter.clock.aheadMs = laterMs;
     try {
       const processes = state.processes.map((one) => {
         const {
@@ -267,25 +275,28 @@ export class ZoneGoals {
         ? { ...state, processes, loggedNowMax: terms.add(terms.now.symbol, laterMs) }
         : { ...state, processes };
     } finally {
-      reporter.clock.aheadMs = 0;
+      instrumenter.clock.aheadMs = 0;
     }
   }
 
-  /** The parts of a zone in which nothing makes progress, however long one waits, and in which each repair may lead to such a part. */
+  /**
+   * The parts of a zone that may be deadlocked: no step makes progress, however long the run waits, and each repair of
+   * a fault may lead to another deadlock.
+   */
   #stuckParts(
-    graph: ShapeGraph,
-    shape: StateShape,
+    graph: ZoneGraph,
+    discrete: DiscreteState,
     zone: Zone,
-    repaired: readonly StateShape[] = [],
+    repaired: readonly DiscreteState[] = [],
   ): readonly Zone[] {
-    if (shape.layout.deadlines.length > 0) return [];
-    if (repaired.some(({ id }) => id === shape.id)) return [zone];
-    const { edges } = graph.expand(shape, zone);
-    const mayStick = (edge: ShapeEdge) =>
+    if (discrete.layout.deadlines.length > 0) return [];
+    if (repaired.some(({ id }) => id === discrete.id)) return [zone];
+    const { edges } = graph.expand(discrete, zone);
+    const mayStick = (edge: ZoneEdge) =>
       graph
         .zonesAfter(edge)
         .some(
-          (next) => this.#stuckParts(graph, edge.target, next, [...repaired, shape]).length > 0,
+          (next) => this.#stuckParts(graph, edge.target, next, [...repaired, discrete]).length > 0,
         );
     let parts = [zone];
     for (const edge of edges) {
@@ -303,8 +314,11 @@ export class ZoneGoals {
     return parts.filter((part) => this.#lastsForever(part));
   }
 
-  /** The part of a lasting zone in which all held messages and timers are due. Until then, a tick still changes the state. */
-  #afterCountdowns({ variables }: StateShape, zone: Zone): Zone {
+  /**
+   * Restricts a zone to the points at which all suspended timers and held messages are due. Before that, a tick still
+   * changes the state, so the run hasn't ended.
+   */
+  #afterCountdowns({ variables }: DiscreteState, zone: Zone): Zone {
     const { length } = this.#steps.waits.variables;
     return variables.reduce(
       (part, { field }, at) =>
@@ -322,12 +336,12 @@ export class ZoneGoals {
   }
 
   #ask(predicate: Predicate, states: readonly ReferenceState[]): boolean {
-    const { model, reporter, terms } = this.#steps;
+    const { model, instrumenter, terms } = this.#steps;
     const ask = (shown: readonly ReferenceState[]) => {
-      reporter.viewFunctions.clear();
+      instrumenter.viewFunctions.clear();
       const views = shown.map((state) => this.#viewOf(state, predicate));
       const { value, failure, used } = withoutClock(() =>
-        reporter.call(predicate, undefined, views),
+        instrumenter.call(predicate, undefined, views),
       );
       if (failure !== undefined) throw failure.error;
       if (typeof value !== 'boolean' || used !== undefined)
@@ -344,8 +358,8 @@ export class ZoneGoals {
     )
       terms.giveUp('depends on the order of unordered messages');
     this.count += 1;
-    // `confirm` repeats a call with real numbers. Properties run for each shape, so only the 1st, 4th, 9th … call is
-    // repeated.
+    // `confirm` repeats a call with real numbers. Properties run for each discrete state, so to save time, only the
+    // 1st, 4th, 9th … call is repeated.
     this.#counts.set(predicate, (this.#counts.get(predicate) ?? 0) + 1);
     if (Number.isInteger(Math.sqrt(this.#counts.get(predicate)!))) {
       const contexts = states.flatMap(({ processes, monitors }) => [
@@ -362,12 +376,15 @@ export class ZoneGoals {
     return result;
   }
 
-  /** A view whose functions a property may call, and which refuses what a check refuses. */
+  /**
+   * Makes the view that a property gets. Instrumented code can call its functions, and they reject the same unknown
+   * names as in the other searches.
+   */
   #viewOf(state: ReferenceState, reader: Predicate): View {
-    const { model, reporter, terms } = this.#steps;
+    const { model, instrumenter, terms } = this.#steps;
     const view = viewOfReference(model, this.#names, state, {
       onTime: () => {
-        reporter.clock.isRead = true;
+        instrumenter.clock.isRead = true;
         this.#timeReads += 1;
       },
       onMessages: (type) => {
@@ -377,7 +394,7 @@ export class ZoneGoals {
       },
     });
     const byName = <Given>(read: (name: Given) => unknown, require?: (name: Given) => void) =>
-      reporter.viewFunctions.set(read, (...names: [Given]) => {
+      instrumenter.viewFunctions.set(read, (...names: [Given]) => {
         if (names.some((name) => symbolsIn(name).length > 0))
           terms.refuse('makes a name from', names);
         for (const name of names.slice(0, read.length)) require?.(name);
@@ -399,17 +416,18 @@ export class ZoneGoals {
         context: this.#steps.histories.guarded(model.processes[at]!, process.context),
       });
       adopt(process as MonitorView, model.processes[at]!);
-      reporter.viewFunctions.set(process.ticksUntil, () => terms.giveUp('counts ticks'));
+      instrumenter.viewFunctions.set(process.ticksUntil, () => terms.giveUp('counts ticks'));
     }
     for (const monitor of model.monitors) adopt(view.monitor(monitor.id), monitor);
     for (const read of [view.process, view.inFlight, view.monitor]) byName(read as () => unknown);
     byName(view.reaches as (id: string) => boolean, view.process);
     Object.freeze(view.processes);
     byName(view.all, (role: string) => requireKnown(rolesOf(model).includes(role)));
-    reporter.viewFunctions.set(view.count, (role: string, test: unknown) => {
-      const all = reporter.call(view.all, view, [role]) as readonly unknown[];
-      return all.filter((one) => reporter.operators.isTruthy(reporter.call(test, undefined, [one])))
-        .length;
+    instrumenter.viewFunctions.set(view.count, (role: string, test: unknown) => {
+      const all = instrumenter.call(view.all, view, [role]) as readonly unknown[];
+      return all.filter((one) =>
+        instrumenter.operators.isTruthy(instrumenter.call(test, undefined, [one])),
+      ).length;
     });
     const faults = new Proxy(view.faults, {
       get: (counts, name: keyof View['faults']) => this.#readFault(name, counts[name]),

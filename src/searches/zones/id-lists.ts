@@ -1,19 +1,19 @@
 import { grown } from '../../engine/explore/liveness/stored-graph.ts';
 
-/** Each id in a list must be less than this. */
+/** The limit on the ids in `IdLists`, which stores each id in 16 bits. Each id must be less than this. */
 export const listedIdsMax = 2 ** 16;
 
 /**
- * Numbers lists of small ids from 0, in the order in which they are first seen.
+ * Interns lists of small ids: equal lists get the same number, counting from 0 in the order of first use.
  *
  * Cost: 2 bytes for each id, and 12 to 20 for each list, all outside the heap.
  */
 export class IdLists {
   count = 0;
   #ids = new Uint16Array(64);
-  /** Where each list starts in the ids, and where the last one ends. */
+  /** For each list, the position in `#ids` at which it starts. One more entry marks the end of the last list. */
   #starts = new Int32Array(16);
-  /** An open-addressing table of the numbers of lists, plus one. */
+  /** A hash table with open addressing. A slot holds the number of a list plus one, or 0 if it is free. */
   #slots = new Int32Array(16);
 
   get bytes(): number {
@@ -25,12 +25,14 @@ export class IdLists {
     const start = this.#starts[this.count]!;
     if (start + length > this.#ids.length) {
       const ids = this.#ids;
-      (this.#ids = new Uint16Array(2 * (start + length))).set(ids);
+      this.#ids = new Uint16Array(2 * (start + length));
+      this.#ids.set(ids);
     }
     for (let at = 0; at < length; at += 1) this.#ids[start + at] = list[at]!;
     const slot = this.#slotOf(start, length);
     if (this.#slots[slot] !== 0) return this.#slots[slot]! - 1;
-    this.#slots[slot] = this.count += 1;
+    this.count += 1;
+    this.#slots[slot] = this.count;
     if (this.count === this.#starts.length) this.#starts = grown(this.#starts);
     this.#starts[this.count] = start + length;
     if (2 * this.count > this.#slots.length) this.#rehash();
@@ -44,7 +46,7 @@ export class IdLists {
     return list;
   }
 
-  /** The slot of the list that equals some stored ids, or else a free slot for it. */
+  /** Finds the hash slot for the `length` ids at `start` in `#ids`: the slot of an equal list, or else a free one. */
   #slotOf(start: number, length: number): number {
     const ids = this.#ids;
     const mask = this.#slots.length - 1;

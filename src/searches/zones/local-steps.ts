@@ -22,20 +22,23 @@ import { requireRequest, serverTraits } from '../../protocol/server.ts';
 import { literalText } from '../../protocol/shape.ts';
 import { atTime } from '../../protocol/without-clock.ts';
 import { Cases } from './cases.ts';
-import { Reporter } from './code/reporter.ts';
-import { reportingModel } from './code/reporting-model.ts';
-import { Fields } from './fields.ts';
-import { movedToFitGuesses } from './guesses.ts';
-import { Histories } from './histories.ts';
-import { openDelay, orderedText } from './holes.ts';
+import { Instrumenter } from './code/instrumenter.ts';
+import { instrumentedModel } from './code/instrumented-model.ts';
+import { Fields } from './counter-fields.ts';
+import { movedToFitGuesses } from './guessed-comparisons.ts';
+import { Histories } from './server-histories.ts';
+import { symbolicDelay, orderedText } from './templates.ts';
 import { isSymbol, symbolsIn, Terms } from './terms.ts';
 import { pointNear } from './zone.ts';
 import { withoutDrift } from './scope.ts';
-import { ZoneClocks } from './waits.ts';
+import { ZoneClocks } from './clocks.ts';
+
+/** The real values for a cross-check vary by less than this. It is a prime, so they vary from call to call. */
+const sampleSpread = 1009;
 
 type Owner = ProcessDeclaration | MonitorDeclaration;
 
-/** A step that a chart may take. */
+/** A local step of a chart, with the process or monitor that takes it and the local state before it. */
 export interface OwnedStep {
   readonly owner: Owner;
   readonly from: LocalState | undefined;
@@ -45,20 +48,25 @@ export interface OwnedStep {
 /** The steps of a model's charts on data with symbols. Each branch of a step is computed once. */
 export class SymbolicSteps implements SymbolRules {
   readonly terms = new Terms();
-  readonly reporter = new Reporter(this.terms);
+  readonly instrumenter = new Instrumenter(this.terms);
   readonly fields: Fields;
-  /** The model for the reference interpreter. Its tick is one millisecond, and it leaves drift to `waits`. */
+  /**
+   * The model as the reference interpreter runs it for zones: instrumented, with a tick of one millisecond, and without
+   * drift, which `waits` adds.
+   */
   readonly model: ReferenceModel;
   readonly isTimed: boolean;
   readonly waits: ZoneClocks;
   readonly histories: Histories;
-  /** The longest tick that divides the declared one and all constant delays so far. */
+  /**
+   * The greatest common divisor of the declared tick and all constant delays so far. Replays choose their tick from it.
+   */
   commonTick: number;
   /** The number of steps that XState has computed. */
   count = 0;
-  /** All branches of all steps so far. */
+  /** Every local step that has been computed, with one entry for each branch of its code. */
   readonly known: OwnedStep[] = [];
-  /** Collects the steps of processes that the reference asks for. */
+  /** While this is set, each step of a process that the reference interpreter asks for is appended to it. */
   asked: OwnedStep[] | undefined;
   readonly #tableOf = memoize(
     (_: Owner) => new Map<number | string, Map<string, Cases<OwnedStep>>>(),
@@ -68,14 +76,18 @@ export class SymbolicSteps implements SymbolRules {
     this.fields = new Fields(model);
     this.isTimed = model.time.timeouts === 'timed';
     this.waits = new ZoneClocks(model, this.terms);
-    this.histories = new Histories(model, this.reporter, this.fields);
+    this.histories = new Histories(model, this.instrumenter, this.fields);
     this.commonTick = model.time.tick ?? 1;
     this.model = {
-      ...reportingModel(this.isTimed ? withTick(withoutDrift(model), 1) : model, this.reporter),
+      ...instrumentedModel(
+        this.isTimed ? withTick(withoutDrift(model), 1) : model,
+        this.instrumenter,
+      ),
       symbols: this,
     };
-    // The check of a request words each alternative that doesn't fit. Only a real run reports these words.
-    this.reporter.replace(literalText, () => '');
+    // Validating a request builds a message for each alternative that doesn't fit, which would convert symbols to text.
+    // Only a real run shows these messages, so they stay empty here.
+    this.instrumenter.replace(literalText, () => '');
     this.terms.onCounterTest = (test) => this.fields.noteTest(test);
   }
 
@@ -83,7 +95,7 @@ export class SymbolicSteps implements SymbolRules {
     const from = trigger.kind === 'start' ? undefined : state!;
     const table = getOrMake(
       this.#tableOf(owner),
-      from?.form ?? `start ${this.reporter.clock.aheadMs}`,
+      from?.form ?? `start ${this.instrumenter.clock.aheadMs}`,
       () => new Map<string, Cases<OwnedStep>>(),
     );
     const cases = getOrMake(
@@ -100,9 +112,12 @@ export class SymbolicSteps implements SymbolRules {
     return taken.step;
   }
 
-  /** An input may hold functions and instances, so only its durable data is compared by value. */
+  /**
+   * The key under which the step for a trigger is cached. The input of a start may hold functions and instances, so its
+   * parts are compared by identity, and only its durable data by value.
+   */
   #keyOf(trigger: Trigger): string {
-    // Two errors may differ only in their messages.
+    // Two errors may differ only in their messages, which `orderedText` alone doesn't see.
     if (trigger.kind === 'answer')
       return orderedText([trigger, canonical(trigger, 'an answer', 'any')]);
     if (trigger.kind !== 'start')
@@ -122,14 +137,15 @@ export class SymbolicSteps implements SymbolRules {
   readonly #inputParts = new Map<unknown, number>();
 
   #compute(owner: Owner, from: LocalState | undefined, trigger: Trigger): LocalStep {
-    const { terms, reporter } = this;
-    const hasClock = (reporter.clock.isOn = this.isTimed && 'role' in owner);
-    reporter.clock.symbol = this.waits.clockOf(owner.id).symbol;
+    const { terms, instrumenter } = this;
+    const hasClock = this.isTimed && 'role' in owner;
+    instrumenter.clock.isOn = hasClock;
+    instrumenter.clock.symbol = this.waits.clockOf(owner.id).symbol;
     let step;
     try {
       step = this.#take(owner, from, trigger);
     } finally {
-      reporter.clock.isOn = false;
+      instrumenter.clock.isOn = false;
     }
     for (const { event } of step.emissions)
       this.#requireValid(withSender(event, owner.id) as Envelope);
@@ -148,7 +164,7 @@ export class SymbolicSteps implements SymbolRules {
     this.confirm(resultOf(step), from && dataOf(from), (fill) => {
       const state = from && withActorData(owner, from, { data: fill, timer: fill });
       return resultOf(
-        atTime(hasClock ? fill(reporter.time) : undefined, () =>
+        atTime(hasClock ? fill(instrumenter.time) : undefined, () =>
           this.#take(owner, state, fill(trigger)),
         ),
       );
@@ -165,7 +181,7 @@ export class SymbolicSteps implements SymbolRules {
   }
 
   #requireValid(event: Envelope): void {
-    const { model, reporter } = this;
+    const { model, instrumenter } = this;
     if (!Object.hasOwn(event, 'to')) return;
     if (!model.processes.some(({ id }) => id === event.to)) {
       if (symbolsIn(event.to).length > 0)
@@ -174,10 +190,13 @@ export class SymbolicSteps implements SymbolRules {
     }
     if (serverTraits(model, event.to) === undefined) return;
     if (symbolsIn(event).length === 0) requireRequest(model, event);
-    else reporter.call(requireRequest, undefined, [model, event]);
+    else instrumenter.call(requireRequest, undefined, [model, event]);
   }
 
-  /** A new timer. A delay such as `until - Date.now()` is either 0 or positive from then on. */
+  /**
+   * Checks the delay of a timer that a step has started. A computed delay, such as `until - Date.now()`, splits the
+   * step into a case with the delay 0 and a case with a positive delay.
+   */
   #started(timer: Timer): Timer {
     const { terms, isTimed } = this;
     const { delay } = timer;
@@ -188,15 +207,15 @@ export class SymbolicSteps implements SymbolRules {
     }
     const { plus, minus, format } = terms.termOf(delay);
     if (format ?? plus.rounds) terms.refuse('computes a delay from the seconds of', delay);
-    if (isTimed && (plus.kind !== 'time' || minus.symbol !== this.reporter.clock.symbol))
+    if (isTimed && (plus.kind !== 'time' || minus.symbol !== this.instrumenter.clock.symbol))
       terms.refuse('computes a delay from', delay);
     if (!terms.isAtMost(0, delay)) throw new Error('A delay is negative.');
     return terms.isAtMost(delay, 0) ? { ...timer, delay: 0 } : timer;
   }
 
   /**
-   * A second guard: runs the original code at one point of the running branch, and compares the results. This notices code that
-   * has looked at a symbol without reporting it.
+   * Cross-checks a result on symbols: runs the original code with real numbers from one point of the current branch,
+   * and aborts the call if the results differ. This notices code that has read a symbol without instrumentation.
    *
    * @param read - The data that the code gets.
    */
@@ -205,15 +224,16 @@ export class SymbolicSteps implements SymbolRules {
     read: unknown,
     repeat: (fill: ReturnType<Terms['filling']>) => unknown,
   ): void {
-    const { terms, reporter } = this;
+    const { terms, instrumenter } = this;
     const { zone, variables, counts } = terms.decider;
     const wishes = variables.map(
-      ({ kind }, at) => (kind === 'time' ? startTime : 0) + ((at * at * counts.calls) % 1009),
+      ({ kind }, at) =>
+        (kind === 'time' ? startTime : 0) + ((at * at * counts.calls) % sampleSpread),
     );
     const point = movedToFitGuesses(terms, pointNear(zone, wishes));
     if (point === undefined) return;
     const fill = terms.filling(variables, point);
-    // A widened zone has points at which two members of a Set are equal. No run gets there.
+    // A widened zone has points at which two members of a Set are equal. No real run reaches them, so they are skipped.
     if (
       [...objectsIn(read)].some(
         (one) => isCollection(one) && membersOf(fill(one)).length < membersOf(one).length,
@@ -221,13 +241,13 @@ export class SymbolicSteps implements SymbolRules {
     )
       return;
     let isSame: boolean;
-    reporter.isOff = true;
+    instrumenter.isOff = true;
     try {
       isSame = orderedText(repeat(fill)) === orderedText(fill(result));
     } catch {
       isSame = false;
     }
-    reporter.isOff = false;
+    instrumenter.isOff = false;
     if (!isSame) terms.refuse('has code that zones cannot see, and that uses', read);
   }
 
@@ -240,7 +260,7 @@ export class SymbolicSteps implements SymbolRules {
     const earlier = state.timers.some((timer) => mayFail(process, timer))
       ? []
       : order.slice(0, order.indexOf(id));
-    if (delayOf(id) !== openDelay && earlier.some((other) => delayOf(other) === delayOf(id)))
+    if (delayOf(id) !== symbolicDelay && earlier.some((other) => delayOf(other) === delayOf(id)))
       return false;
     const ends = order.flatMap((other) => (failures.includes(other) ? [] : ticks[other]!));
     return [clock, ...ends].every((end) => terms.isAtMost(ticks[id]!, end));
@@ -251,7 +271,7 @@ export class SymbolicSteps implements SymbolRules {
   }
 
   isSameData(one: unknown, other: unknown): boolean {
-    return this.reporter.operators.isSameData(one, other);
+    return this.instrumenter.operators.isSameData(one, other);
   }
 }
 

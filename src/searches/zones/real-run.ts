@@ -3,11 +3,11 @@ import { finish, pausesAfter, type Pausable } from '../../engine/explore/pausabl
 import { greatestCommonDivisor } from '../../engine/statechart/chart.ts';
 import { startTime } from '../../protocol/clock-time.ts';
 import type { ZoneGoal } from './goals.ts';
-import { withFittingWaits, type GuessingStage } from './guesses.ts';
+import { withFittingWaits, type GuessedWaypoint } from './guessed-comparisons.ts';
 import type { SymbolicSteps } from './local-steps.ts';
-import type { ShapeEdge } from './shape-graph.ts';
-import type { StateShape } from './shapes.ts';
-import { timeLeftAt } from './waits.ts';
+import type { ZoneEdge } from './zone-graph.ts';
+import type { DiscreteState } from './discrete-states.ts';
+import { timeLeftAt } from './clocks.ts';
 import type { ZoneNode } from './zone-store.ts';
 import {
   beforeUpdate,
@@ -19,51 +19,60 @@ import {
   type Zone,
 } from './zone.ts';
 
-/** A run by the values of its variables. */
+/** A run through zones, with a real value for each time and counter before and after each step. */
 export interface PointRun {
-  /** Zero and the clocks. */
+  /** The values of the variables at the start: zero, followed by the time on each clock. */
   readonly start: readonly number[];
   readonly steps: readonly PointStep[];
-  /** The steps that follow, and repeat forever. */
+  /** For a livelock, the steps that come after `steps` and repeat forever. */
   readonly cycle?: readonly PointStep[];
 }
 
-/** A step from a shape. Without an edge, it is a wait in which each clock keeps its rate. */
+/**
+ * One step of a run, with the values of all variables before and after it. Without an edge, it is a wait in which each
+ * clock keeps its rate.
+ */
 export interface PointStep {
-  readonly shape: StateShape;
+  readonly discrete: DiscreteState;
   readonly before: readonly number[];
   readonly after: readonly number[];
-  readonly edge?: ShapeEdge;
+  readonly edge?: ZoneEdge;
 }
 
-/** The points of a node from which the rest of a run is possible without waiting first. */
-interface Stage extends GuessingStage {
+/** The points of a node's zone from which the rest of a run to the goal is possible without waiting first. */
+interface Waypoint extends GuessedWaypoint {
   readonly node: ZoneNode;
   readonly zone: Zone;
-  readonly next?: { readonly edge: ShapeEdge; readonly stage: Stage };
+  readonly next?: { readonly edge: ZoneEdge; readonly waypoint: Waypoint };
 }
 
-/** Widened zones have dead ends. The search for a run gives up after this many. */
+/** A path through widened zones may match no real run. The backward search gives up after this many dead ends. */
 const deadEndsMax = 200;
 
+/** A step backward takes about `work` microseconds, and one more for every `boundsPerWork` bounds of its zone. */
+const backwardStep = { work: 5, boundsPerWork: 10 };
+
 /**
- * In a zone, a clock can jump ahead, but a real one needs time for that. So clocks first drift only when they have to. Then they
- * are ahead whenever they may be, and at last the run also waits for them.
+ * The strategies for drifting clocks, in the order in which they are tried. In a zone, a clock can jump ahead, but a
+ * real one needs time for that. `steady` clocks only drift when they have to, and `ahead` clocks run ahead whenever
+ * they may. With `patient`, the run also waits so that they can get ahead.
  */
 const paces = ['steady', 'ahead', 'patient'] as const;
 
-/** Turns paths through zones into runs. */
+/** Turns a path through zones into a run with real times and counters, by going backward from its goal. */
 export class RealRuns {
-  /** An estimate of the microseconds so far. */
+  /** An estimate of the microseconds spent on finding runs. */
   work = 0;
-  /** The start with exact clocks. */
+  /** The initial values of zero and of all clocks, if no clock is off. */
   readonly startPoint: readonly number[];
   readonly #steps: SymbolicSteps;
-  readonly #edgesFrom: (node: ZoneNode) => readonly ShapeEdge[];
-  /** The units for waits, the most welcome first. */
+  readonly #edgesFrom: (node: ZoneNode) => readonly ZoneEdge[];
+  /**
+   * The milliseconds of which a wait should be a multiple, the roundest first. Round times make a trace easier to read.
+   */
   readonly #units: readonly number[];
 
-  constructor(steps: SymbolicSteps, edgesFrom: (node: ZoneNode) => readonly ShapeEdge[]) {
+  constructor(steps: SymbolicSteps, edgesFrom: (node: ZoneNode) => readonly ZoneEdge[]) {
     const { tickMs, clocks } = steps.waits;
     this.#steps = steps;
     this.#edgesFrom = edgesFrom;
@@ -73,12 +82,15 @@ export class RealRuns {
     ];
   }
 
-  /** Runs to a goal, in the roundest times that were found. None if only a widening seems to reach it, and several only with drift. */
+  /**
+   * Finds real runs that end in a goal, with times that are as round as possible. The list is empty if no run was
+   * found, as when only widening reaches the goal. It has several runs only if clocks drift.
+   */
   find(node: ZoneNode, goal: Omit<ZoneGoal, 'error'>): readonly PointRun[] {
     return finish(this.findInSlices(node, goal));
   }
 
-  /** {@link find} with pauses. */
+  /** Like {@link find}, but pauses during a long search, so that the caller stays responsive. */
   *findInSlices(
     node: ZoneNode,
     { zone, waitMs, edge, guesses }: Omit<ZoneGoal, 'error'>,
@@ -86,9 +98,9 @@ export class RealRuns {
     if (node.parent === undefined) return [{ start: this.startPoint, steps: [] }];
     const { waits } = this.#steps;
     const last = { node, zone, guesses: [...(guesses ?? []), ...(edge?.guesses ?? [])] };
-    const exact = yield* this.#firstStage(last, 1);
+    const exact = yield* this.#firstWaypoint(last, 1);
     for (const unit of exact ? this.#units : []) {
-      const first = unit === 1 ? exact : yield* this.#firstStage(last, unit);
+      const first = unit === 1 ? exact : yield* this.#firstWaypoint(last, unit);
       const runs = paces
         .slice(0, waits.driftMs === 0 ? 1 : undefined)
         .flatMap((pace) => (first && this.#runFrom(first, pace)) ?? []);
@@ -99,24 +111,30 @@ export class RealRuns {
         const after = pointAfter(before, edge ?? waits.update(before.length, waitMs!));
         return {
           start,
-          steps: [...steps, { shape: node.shape, before, after, ...(edge && { edge }) }],
+          steps: [...steps, { discrete: node.discrete, before, after, ...(edge && { edge }) }],
         };
       });
     }
     return [];
   }
 
-  /** Goes backward from a stage to the root. Each point of each stage leads to the goal. */
-  *#firstStage(last: Stage, unit: number): Pausable<Stage | undefined> {
+  /**
+   * Searches backward from the last waypoint of a run to the root, and returns the first waypoint. From each point of
+   * each waypoint, the goal is reachable.
+   */
+  *#firstWaypoint(last: Waypoint, unit: number): Pausable<Waypoint | undefined> {
     const { terms, waits } = this.#steps;
-    const open = [this.#stagesBefore(last, unit)];
+    const open = [this.#waypointsBefore(last, unit)];
     for (let deadEnds = 0; open.length > 0 && deadEnds < deadEndsMax;) {
       if (pausesAfter(open.length)) yield 'in slice';
-      const { value: stage } = open.at(-1)!.next();
-      if (stage === undefined) [open.length, deadEnds] = [open.length - 1, deadEnds + 1];
-      else if (stage.node.parent !== undefined) open.push(this.#stagesBefore(stage, unit));
+      const { value: waypoint } = open.at(-1)!.next();
+      if (waypoint === undefined) {
+        open.pop();
+        deadEnds += 1;
+      } else if (waypoint.node.parent !== undefined)
+        open.push(this.#waypointsBefore(waypoint, unit));
       else {
-        const first = waits.driftMs === 0 ? withFittingWaits(terms, stage, unit) : stage;
+        const first = waits.driftMs === 0 ? withFittingWaits(terms, waypoint, unit) : waypoint;
         if (first !== undefined) return first;
         deadEnds += 1;
       }
@@ -124,8 +142,8 @@ export class RealRuns {
     return undefined;
   }
 
-  *#stagesBefore(exact: Stage, unit: number): Generator<Stage, undefined> {
-    const { variables, layout } = exact.node.shape;
+  *#waypointsBefore(exact: Waypoint, unit: number): Generator<Waypoint, undefined> {
+    const { variables, layout } = exact.node.discrete;
     const round = (zone: Zone) =>
       intersection(
         zone,
@@ -140,12 +158,13 @@ export class RealRuns {
       .map(round)
       .filter((one) => one !== undefined);
     const nodes = [exact.node];
-    // The list grows during the loop. The oldest nodes end up last, and have the shortest runs.
+    // Collects all nodes that were merged into this one, directly or not. The oldest come last, and have the shortest
+    // runs.
     for (const { merged } of nodes)
       nodes.push(...merged.filter((one) => intersection(one.zone, zone) !== undefined));
     for (const { parent, via } of nodes.reverse()) {
       const edge = this.#edgesFrom(parent!)[via]!;
-      this.work += 5 + zone.length / 10;
+      this.work += backwardStep.work + zone.length / backwardStep.boundsPerWork;
       for (const arrival of arrivals) {
         const before = beforeUpdate(edge.zone, edge, arrival);
         if (before !== undefined)
@@ -153,41 +172,44 @@ export class RealRuns {
             node: parent!,
             zone: before,
             guesses: edge.guesses,
-            next: { edge, stage: { ...exact, zone } },
+            next: { edge, waypoint: { ...exact, zone } },
           };
       }
     }
   }
 
-  #runFrom(first: Stage, pace: (typeof paces)[number]): PointRun | undefined {
+  #runFrom(first: Waypoint, pace: (typeof paces)[number]): PointRun | undefined {
     const start = pointNear(
       first.zone,
       this.startPoint.map((time, at) => (at > nowIndex && pace !== 'steady' ? Infinity : time)),
     );
     const steps: PointStep[] = [];
-    let stage = first;
+    let waypoint = first;
     let point = start;
     for (;;) {
-      const { shape } = stage.node;
-      const later = stage === first ? point : this.#waitInto(stage, point, pace);
+      const { discrete } = waypoint.node;
+      const later = waypoint === first ? point : this.#waitInto(waypoint, point, pace);
       if (later === undefined) return undefined;
-      steps.push(...this.#evenWaits({ shape, before: point, after: later }));
-      if (stage.next === undefined) return { start, steps };
-      const { edge } = stage.next;
+      steps.push(...this.#evenWaits({ discrete, before: point, after: later }));
+      if (waypoint.next === undefined) return { start, steps };
+      const { edge } = waypoint.next;
       point = pointAfter(later, edge);
-      steps.push({ shape, before: later, after: point, edge });
-      ({ stage } = stage.next);
+      steps.push({ discrete, before: later, after: point, edge });
+      ({ waypoint } = waypoint.next);
     }
   }
 
-  /** The point of a stage after a short, round wait. Undefined if a clock would have to run at more than twice its rate. */
+  /**
+   * Chooses a short, round wait that takes a point into the zone of a waypoint, and returns the point after it.
+   * Undefined if there is none, for example because a clock would have to run at more than twice its rate.
+   */
   #waitInto(
-    { zone, waitMs, node }: Stage,
+    { zone, waitMs, node }: Waypoint,
     point: readonly number[],
     pace: (typeof paces)[number],
   ): readonly number[] | undefined {
     const { clocks, driftMs } = this.#steps.waits;
-    const { deadlines } = node.shape.layout;
+    const { deadlines } = node.discrete.layout;
     const later: (number | undefined)[] = point.map((value, at) =>
       clocks.includes(at) ? undefined : value,
     );
@@ -200,7 +222,7 @@ export class RealRuns {
       return [Math.max(0, low - point[clock]!), Math.min(high - point[clock]!, left)] as const;
     };
     const latest = timeLeftAt(point, deadlines) === 0 ? 0 : movesOf(nowIndex)[1];
-    // How much later it must be for each clock to be where the stage needs it.
+    // The shortest waits after which each drifting clock can show the time that the waypoint needs.
     const needs = clocks.slice(1).flatMap((clock) => {
       const n = point.length;
       const ahead = point[clock]! - point[nowIndex]!;
@@ -229,8 +251,11 @@ export class RealRuns {
     return later as number[];
   }
 
-  /** Divides a wait, so that each clock first stands still or runs twice as fast, and then runs as it should. */
-  #evenWaits({ shape, before, after }: PointStep): readonly PointStep[] {
+  /**
+   * Splits a wait into parts in which each clock has a constant rate. A drifting clock first stands still or runs twice
+   * as fast, and then runs at the true rate.
+   */
+  #evenWaits({ discrete, before, after }: PointStep): readonly PointStep[] {
     const { clocks } = this.#steps.waits;
     const ms = after[nowIndex]! - before[nowIndex]!;
     const errorOf = (clock: number) => after[clock]! - before[clock]! - ms;
@@ -243,6 +268,6 @@ export class RealRuns {
             : value,
         ),
       );
-    return points.slice(1).map((point, at) => ({ shape, before: points[at]!, after: point }));
+    return points.slice(1).map((point, at) => ({ discrete, before: points[at]!, after: point }));
   }
 }

@@ -39,17 +39,20 @@ import { Unsupported } from './cases.ts';
 import { hasBound, withoutDrift } from './scope.ts';
 import { nowIndex } from './zone.ts';
 
+/** Roughly how many microseconds it takes to build a system, to test one initial state, and to replay one step. */
+const workOf = { system: 10_000, initialState: 30, step: 300 };
+
 /**
- * Limits on the initial states of a replay: for the audit, and for a trace. A system has one initial state for each way
- * in which its clocks can be off, and with short ticks these can be too many.
+ * The most initial states that a replay may have: `cheap` for the audit, and `traced` for a trace. A system has one
+ * initial state for each way in which its clocks can be off, and with short ticks these can be too many.
  */
 const startsMax = { cheap: 2000, traced: 50_000 };
 
-/** Replays runs in the plain semantics. */
+/** Replays the runs of the zone search in the ordinary semantics, without symbols. */
 export class Replays {
-  /** An estimate of the microseconds so far. */
+  /** An estimate of the microseconds spent on replays. */
   work = 0;
-  /** The properties with a run that needs too many initial states for a replay. */
+  /** The properties for which a run was found but not replayed, because its drift needs too many initial states. */
   readonly skipped = new Set<string>();
   readonly #model: Model;
   readonly #steps: SymbolicSteps;
@@ -60,7 +63,8 @@ export class Replays {
   }
 
   /**
-   * The trace of a run, if the plain semantics and the reference interpreter agree that it is a counterexample or a witness.
+   * The trace of a run, if the plain semantics and the reference interpreter agree that it is a counterexample or a
+   * witness.
    *
    * @throws SpecError if the run shows an error in a chart or a property; Unsupported if it leaves the constraint.
    */
@@ -75,10 +79,11 @@ export class Replays {
       return void this.skipped.add(name);
     for (const start of this.#startsOf(system, run)) {
       let cycle: Trace['cycle'];
-      const shows = (lasso: SlotLasso) =>
-        run.cycle
-          ? (cycle = reportedCycle(system, name, property, lasso)) !== undefined
-          : testPathEnd(system, name, property, judges)(lasso.path);
+      const shows = (lasso: SlotLasso) => {
+        if (!run.cycle) return testPathEnd(system, name, property, judges)(lasso.path);
+        cycle = reportedCycle(system, name, property, lasso);
+        return cycle !== undefined;
+      };
       const taken = yield* this.#follow(system, start, run, { shows, onOutside: withdraw });
       if (taken === undefined) continue;
       const trace = {
@@ -92,7 +97,8 @@ export class Replays {
   }
 
   /**
-   * A system that has taken some runs, and has evaluated the properties on the way and on each step from their ends.
+   * Makes a system and replays some runs in it, so that the audit has real data. The properties are evaluated along
+   * each run, and on each step from its last state.
    *
    * @throws SpecError if that shows an error in a chart or a property.
    */
@@ -117,7 +123,7 @@ export class Replays {
     return system;
   }
 
-  /** The initial states in which a run may begin. */
+  /** The initial states of a system that match the start of a run, including how far each clock is off. */
   #startsOf(system: System, { start, steps }: PointRun): readonly Int32Array[] {
     const { model } = system.stateSlots;
     const { drifting } = this.#steps.waits;
@@ -126,13 +132,16 @@ export class Replays {
       (start[nowIndex + 1 + drifting.indexOf(id)]! - start[nowIndex]!) / (model.time.tick ?? 1);
     const index = (steps[0]?.edge!.effect.action ?? 0) as number;
     if (!hasClocks(model) || drifting.length === 0) return all.slice(index, index + 1);
-    this.work += 30 * all.length;
+    this.work += workOf.initialState * all.length;
     return all.filter((slots) =>
       stateRecord(system, slots).processes.every(({ id, ahead = 0 }) => ahead === aheadOf(id)),
     );
   }
 
-  /** The states of a run. Undefined if an action isn't enabled, or if the run doesn't show what it should. */
+  /**
+   * Takes the steps of a run in a system, and returns its states and actions. Undefined if an action isn't enabled, or
+   * if `shows` rejects the result.
+   */
   *#follow(
     system: System,
     start: Int32Array,
@@ -158,7 +167,7 @@ export class Replays {
         return false;
       }
       const next = stepFor(system, path.at(-1)!, action);
-      this.work += 300;
+      this.work += workOf.step;
       if (next === undefined)
         return (
           action.kind === 'tick' &&
@@ -190,17 +199,17 @@ export class Replays {
     }
   }
 
-  #actionsOf({ shape, before, after, edge }: PointStep, model: Model): readonly Action[] {
+  #actionsOf({ discrete, before, after, edge }: PointStep, model: Model): readonly Action[] {
     const { terms, waits } = this.#steps;
     if (edge !== undefined)
-      return [terms.filling(shape.variables, before)(edge.effect.action as Action)];
+      return [terms.filling(discrete.variables, before)(edge.effect.action as Action)];
     const ms = after[nowIndex]! - before[nowIndex]!;
     const errors = waits.drifting.flatMap((id, at) => {
       const sign = Math.sign(after[nowIndex + 1 + at]! - before[nowIndex + 1 + at]! - ms);
-      // A clock that nothing measures drifts by itself.
+      // If no code reads the clock and the process has no running timer, its drift needs no action in the trace.
       const isMeasured =
         hasClocks(model) ||
-        shape.state.processes.some(
+        discrete.state.processes.some(
           ({ declaration, order }) => declaration.id === id && order.length > 0,
         );
       return sign !== 0 && isMeasured ? [[id, sign as 1 | -1] as const] : [];
@@ -218,8 +227,8 @@ export class Replays {
     countMax: number,
     work: (system: System) => Pausable<Result>,
   ): Pausable<Result> {
-    const { isTimed, commonTick, reporter, waits } = this.#steps;
-    this.work += 10_000;
+    const { isTimed, commonTick, instrumenter, waits } = this.#steps;
+    this.work += workOf.system;
     if (!isTimed) return yield* work(new System(this.#model));
     const durations = runs.flatMap(({ start, steps, cycle = [] }) => [
       ...waits.clocks.map((clock) => Math.abs(start[clock]! - start[nowIndex]!)),
@@ -232,10 +241,11 @@ export class Replays {
     try {
       const tick = durations.reduce(greatestCommonDivisor, commonTick);
       return yield* work(
-        new System(reporter.clock.isRead ? withClocks(tick) : withTick(this.#model, tick)),
+        new System(instrumenter.clock.isRead ? withClocks(tick) : withTick(this.#model, tick)),
       );
     } catch (error) {
-      // A system also computes the steps beside the run, which zones may not have seen yet.
+      // A system also computes steps that the run doesn't take. Their delays may not fit the tick, or they may read the
+      // clock, so the replay is repeated with ticks of one millisecond.
       if (!isOddDelay(error) && horizonAskedBy(error) === undefined) throw error;
       return yield* work(new System(withClocks(1)));
     }
@@ -280,8 +290,8 @@ const insideTest = memoize((system: System) => {
 });
 
 /**
- * Gives up zones, because a run has left the constraint. Zones ignore the constraint, so they only run while it seems
- * to cut nothing off.
+ * Ends the zone search because a replayed run has left the constraint. Zones ignore the constraint, so they only run
+ * while it seems to cut nothing off.
  */
 function withdraw(): never {
   throw new Unsupported(hasBound);

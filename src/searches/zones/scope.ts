@@ -16,17 +16,22 @@ export type ZoneSafety = Extract<
 /** A property that zones can decide. */
 export type ZoneProperty = ZoneSafety | FairProperty;
 
-/** Whether zones can decide a property. A wait has no definite number of steps, so a formula with `next` is left out. */
+/**
+ * Whether zones can decide a property. A wait has no definite number of steps, so a formula with `next` is left out.
+ */
 export function isZoneProperty(property: Property): property is ZoneProperty {
   return (
     property.kind !== 'refines' && property.kind !== 'alwaysReachable' && !countsSteps(property)
   );
 }
 
-/** Why zones withdraw if a bound of the user cuts off runs. They would look beyond it. */
+/** The reason to report if a bound of the user cuts off runs. Zones would ignore that bound, so they decide nothing. */
 export const hasBound = 'the check has a bound';
 
-/** The feature of a model that zones can't represent, as a clause. Undefined if its declaration has none. */
+/**
+ * Names the feature of a model that zones can't represent, as a clause for the report. Undefined if the model's
+ * declaration has no such feature.
+ */
 export function whyNoZones(model: Model): string | undefined {
   const { monitors, time } = model;
   const invoking = monitors.find(({ chart }) => hasActors(chart));

@@ -1,7 +1,7 @@
 /**
- * Symbols stand for times and counters whose values are open. A symbol is a reserved number near 7e300, so XState, the value
- * tables and the reference interpreter carry it like any other data. In a text, it appears as the digits of that number.
- * A `Date` can't hold such a number, so each symbol also has a reserved date.
+ * Symbols stand for times and counters whose values are unknown. A symbol is a reserved number near 7e300, so XState,
+ * the value tables and the reference interpreter carry it like any other data. In a text, it appears as the digits of
+ * that number. A `Date` can't hold such a number, so each symbol also has a reserved date.
  */
 import { getOrMake } from '../../base/maps.ts';
 import { startTime } from '../../protocol/clock-time.ts';
@@ -17,34 +17,45 @@ export interface Term {
   readonly plus: ZoneVariable;
   readonly minus: ZoneVariable;
   readonly offset: number;
-  /** How the milliseconds are shown, unless as they are: divided by 1000, or as an ISO text up to its final `Z`. */
+  /**
+   * The unit in which code sees the value: seconds, or an ISO text without its final `Z`. Undefined for milliseconds
+   * and counters.
+   */
   readonly format?: 'seconds' | 'iso' | undefined;
 }
 
-/** Zones only convert given times with it. */
+/** The global `Date` class. Zones only use it to convert given times, and never to read the real clock. */
 // eslint-disable-next-line no-restricted-globals -- See above.
 export const dateClass = Date;
 
-/** The time in the date for the first symbol. It is over 200,000 years away. */
+/**
+ * The date for the symbol with the index i holds this time plus i. It is over 200,000 years away, so no real date
+ * collides.
+ */
 const reservedTime = 7_123_456e9;
+
+/** How many numbers are reserved for symbols: those from 7e300 to 7.4e300 that `symbolAt` makes. */
+const symbolsMax = 4e7;
 
 function symbolAt(index: number): number {
   return Number(`7.${String(index).padStart(8, '0')}1e300`);
 }
 
-/** The date for a time, which may be a symbol. */
+/** Like `new Date(time)`, but a symbol becomes the date that is reserved for it. */
 export function dateOf(time: number): Date {
   return new dateClass(isSymbol(time) ? reservedTime + Number(String(time).slice(2, 10)) : time);
 }
 
-/** The time in a date, which may be a symbol. */
+/** Like `date.getTime()`, but a reserved date gives the symbol that it stands for. */
 export function timeInDate(date: Date): number {
   const time = new dateClass(date).getTime();
-  return time >= reservedTime && time < reservedTime + 4e7 ? symbolAt(time - reservedTime) : time;
+  return time >= reservedTime && time < reservedTime + symbolsMax
+    ? symbolAt(time - reservedTime)
+    : time;
 }
 
-/** Whether a value is the date for a symbol. */
-export function isOpenDate(value: unknown): boolean {
+/** Whether a value is one of the reserved dates that stand for symbols. */
+export function isSymbolicDate(value: unknown): boolean {
   return isObject(value) && !isPlain(value) && isDate(value) && isSymbol(timeInDate(value));
 }
 
@@ -56,53 +67,59 @@ export function startOfSecond(ms: number): number {
 /** Matches each symbol in a text. */
 export const symbolInText = /7\.\d{8}1e\+300/g;
 
-/** Whether a value is a symbol. */
+/** Whether a value is a symbol: one of the reserved numbers that stand for an unknown time or counter. */
 export function isSymbol(value: unknown): boolean {
   return typeof value === 'number' && value > 7e300 && value < 7.4e300;
 }
 
 /** Whether a value is a text with a symbol in it. */
-export function isOpenText(value: unknown): boolean {
+export function isSymbolicText(value: unknown): boolean {
   return typeof value === 'string' && value.length > 15 && value.search(symbolInText) >= 0;
 }
 
 /** Whether a value is a symbol, or a text with one. */
-export function isOpen(value: unknown): boolean {
-  return isSymbol(value) || isOpenText(value);
+export function isSymbolic(value: unknown): boolean {
+  return isSymbol(value) || isSymbolicText(value);
 }
 
-/** The symbols in some data. */
+/** Lists all symbols in a value, including those inside strings, dates and nested objects. */
 export function symbolsIn(data: unknown, seen = new Set<object>()): readonly number[] {
-  if (isOpenDate(data)) return [timeInDate(data as Date)];
+  if (isSymbolicDate(data)) return [timeInDate(data as Date)];
   if (isObject(data))
     return seen.has(data) ? [] : membersOf(data).flatMap((part) => symbolsIn(part, seen.add(data)));
-  return isOpen(data) ? String(data).match(symbolInText)!.map(Number) : [];
+  return isSymbolic(data) ? String(data).match(symbolInText)!.map(Number) : [];
 }
 
-/** A simple value or a date with other values in place of its symbols. */
+/** Replaces each symbol in a number, a string or a date. Any other value stays as it is. */
 export function replaceSymbols(
   value: unknown,
   replace: (symbol: number) => number | string,
 ): unknown {
-  if (isOpenDate(value))
+  if (isSymbolicDate(value))
     return freezeCollection(dateOf(replace(timeInDate(value as Date)) as number));
   if (isSymbol(value)) return replace(value as number);
-  if (!isOpenText(value)) return value;
+  if (!isSymbolicText(value)) return value;
   return (value as string).replace(symbolInText, (digits) => String(replace(Number(digits))));
 }
 
 /** No time or counter is assumed to get this large, so all sums are exact. As a time, it is in the year 5138. */
 export const valueMax = 1e14;
 
-/** Times are taken to be later than this. `Fields.requireRecentTimes` verifies it. */
+/**
+ * All stored times are assumed to be later than this, which settles comparisons such as `time > 0`.
+ * `Fields.requireRecentTimes` verifies the assumption.
+ */
 export const timeMin = startTime / 2;
 
-/** A call that compares one difference with more constants is probably a loop. */
+/** A call that compares the same two variables with more constants than this is probably a loop up to a symbol. */
 const constantsMax = 24;
 
 const inexactSeconds = 'has rounding errors in the seconds of';
 
-/** Only eighths of a second are both whole milliseconds and exact in binary. */
+/**
+ * Whether a number of seconds may have a rounding error. Only eighths of a second are both whole milliseconds and exact
+ * in binary.
+ */
 function hasInexactFraction(seconds: number): boolean {
   return Math.abs(seconds % 0.125) > 0;
 }
@@ -115,14 +132,14 @@ export class Terms {
   readonly zero: ZoneVariable = { kind: 'counter', field: '', symbol: 0 };
   readonly now = this.variable('now', 'time', '');
   readonly decider = new Decider();
-  /** The code that is running. */
+  /** The expression that is running, which the message names if zones can't follow it. */
   site: CodeSite | undefined;
   /** Whether a comparison has relied on {@link timeMin}. */
   needsRecentTimes = false;
   /** Called with each test of counters, `plus - minus + offset <= 0`. */
   onCounterTest: ((test: Term) => void) | undefined;
 
-  /** The variable with a name. Later variables have higher symbols. */
+  /** The variable with this name, kind and field, created on first use. Later variables have higher symbols. */
   variable(name: string, kind: ZoneVariable['kind'], field: string, rounds?: number): ZoneVariable {
     return getOrMake(this.#variables, `${name} ${kind} ${field}`, () => {
       const plus = { kind, field, symbol: symbolAt(this.#terms.size), rounds };
@@ -141,7 +158,7 @@ export class Terms {
     });
   }
 
-  /** The term for a symbol or an ordinary number. */
+  /** What a number stands for: the term of a symbol, or a constant term for an ordinary number. */
   termOf(value: number): Term {
     if (!isSymbol(value)) return { plus: this.zero, minus: this.zero, offset: value };
     return this.#terms.get(value) ?? this.refuse('uses a number that is reserved for');
@@ -157,7 +174,10 @@ export class Terms {
     );
   }
 
-  /** Undefined for milliseconds, counters and all values that aren't symbols. */
+  /**
+   * Whether a symbol is in seconds or is an ISO text. Undefined for milliseconds, counters and values that aren't
+   * symbols.
+   */
   formatOf(value: unknown): Term['format'] {
     return this.#terms.get(value as number)?.format;
   }
@@ -183,11 +203,14 @@ export class Terms {
     return this.#symbolOf({ plus: rounded, minus: this.zero, offset: whole, format });
   }
 
-  /** Converts two operands from seconds. Refuses them if floating-point errors could change a result. */
+  /**
+   * Converts two operands from seconds to milliseconds. Refuses them if floating-point errors could change a result.
+   */
   #inMilliseconds(...operands: [number, number]): [number, number] {
     if (operands.some((one) => isSymbol(one) && this.formatOf(one) !== 'seconds'))
       this.refuse('mixes seconds with', operands);
-    // All times in seconds have the same binary exponent from 2004 to 2038, so they have the same error for the same fraction.
+    // All times in seconds have the same binary exponent from 2004 to 2038, so they have the same error for the same
+    // fraction.
     const isExact = operands.every(isSymbol)
       ? operands.every((one) => this.isTime(one)) || !operands.some((one) => this.isFractional(one))
       : !operands.some(hasInexactFraction);
@@ -222,8 +245,14 @@ export class Terms {
     let { plus, minus } = left;
     let added = sign > 0 ? right.plus : right.minus;
     let taken = sign > 0 ? right.minus : right.plus;
-    if (plus === taken) plus = taken = zero;
-    if (minus === added) minus = added = zero;
+    if (plus === taken) {
+      plus = zero;
+      taken = zero;
+    }
+    if (minus === added) {
+      minus = zero;
+      added = zero;
+    }
     if ((plus !== zero && added !== zero) || (minus !== zero && taken !== zero))
       this.refuse('adds more than a constant to', one, other);
     if (plus === zero) plus = added;
@@ -233,7 +262,10 @@ export class Terms {
     return { plus, minus, offset: left.offset + sign * right.offset };
   }
 
-  /** Whether `one <= other`. If that depends on the point, the running call branches. */
+  /**
+   * Whether `one <= other`, for numbers that may be symbols. If the zone allows both answers, the running call
+   * branches.
+   */
   isAtMost(one: number, other: number): boolean {
     if (!isSymbol(one) && !isSymbol(other)) return one <= other;
     if (this.formatOf(one) ?? this.formatOf(other))
@@ -257,9 +289,12 @@ export class Terms {
     return this.decider.decide(plus, minus, 0 - offset);
   }
 
-  /** Whether `plus - minus <= most`. The difference before rounding tells, apart from 999 values at which the answer is guessed. */
+  /**
+   * Whether `plus - minus <= most`, where a variable is rounded to seconds. The difference before rounding decides
+   * that, except in a band of 999 ms, in which the answer is guessed.
+   */
   #isRoundedAtMost(plus: ZoneVariable, minus: ZoneVariable, most: number): boolean {
-    // A test and its opposite must share one guess. This order also puts zero last.
+    // A comparison and its negation must share one guess, so the variables are put in a fixed order, with zero last.
     if (plus.symbol < minus.symbol) return !this.#isRoundedAtMost(minus, plus, -1 - most);
     const unrounded = this.add(plus.rounds ?? plus.symbol, minus.rounds ?? minus.symbol, -1);
     if (minus === this.zero) return this.isAtMost(unrounded, startOfSecond(most) + 999);
@@ -279,7 +314,10 @@ export class Terms {
     );
   }
 
-  /** The value of a symbol, given those of the variables of a zone. A time is in milliseconds, whatever its format. */
+  /**
+   * Computes the real value of a symbol from the values of the zone's variables. A time is in milliseconds, whatever
+   * its format.
+   */
   evaluate(symbol: number, valueOf: (variable: ZoneVariable) => number): number {
     const { plus, minus, offset } = this.termOf(symbol);
     const read = (one: ZoneVariable) =>
@@ -301,16 +339,16 @@ export class Terms {
     const copies = new Map<object, unknown>();
     const fill = (data: unknown): unknown => {
       if (!isObject(data)) return replaceSymbols(data, valueOf);
-      if (isOpenDate(data)) return getOrMake(copies, data, () => replaceSymbols(data, valueOf));
+      if (isSymbolicDate(data)) return getOrMake(copies, data, () => replaceSymbols(data, valueOf));
       return isCollection(data) || isPlain(data) ? withParts(data, fill, copies) : data;
     };
     return fill as <Data>(data: Data) => Data;
   }
 
   /**
-   * Ends the running call, because of what it does with some symbols.
+   * Aborts the running call as unsupported, because of what it does with the symbols in `data`.
    *
-   * @param does - The words before "a time" or "a counter".
+   * @param does - The start of the reason, such as "computes with". The words "a time" or "a counter" are appended.
    */
   refuse(does: string, ...data: readonly unknown[]): never {
     const variables = symbolsIn(data)
@@ -320,8 +358,9 @@ export class Terms {
     return this.giveUp(`${does} ${kinds || 'a time or a counter'}`, variables);
   }
 
-  /** Ends the running call, even if the user's code catches the error. */
+  /** Aborts the running call as unsupported. The call counts as failed even if the user's code catches the error. */
   giveUp(does: string, variables: readonly ZoneVariable[] = []): never {
-    throw (this.decider.refusal ??= new Unsupported(does, this.site, variables));
+    this.decider.refusal ??= new Unsupported(does, this.site, variables);
+    throw this.decider.refusal;
   }
 }

@@ -14,18 +14,18 @@ import type { View } from '../../protocol/view.ts';
 import { Random } from '../../base/random.ts';
 import { weighKind } from '../walks/weights.ts';
 import { Unsupported } from './cases.ts';
-import { Endless } from './fields.ts';
+import { UnboundedGrowth } from './counter-fields.ts';
 import { ZoneGoals, type ZoneGoal } from './goals.ts';
 import { CellGraph } from './liveness/cells.ts';
-import { lostAmong, productOfCells, suspectComponents } from './liveness/components.ts';
+import { violatedAmong, productOfCells, suspectComponents } from './liveness/components.ts';
 import { Livelocks } from './liveness/livelock.ts';
 import { SymbolicSteps } from './local-steps.ts';
-import { Piles } from './piles.ts';
+import { MessageSummaries } from './message-summaries.ts';
 import { RealRuns } from './real-run.ts';
 import { Replays } from './replays.ts';
 import { isZoneProperty, type ZoneProperty } from './scope.ts';
-import { ShapeGraph, type ShapeEdge, type ShapeEffect } from './shape-graph.ts';
-import { PileUp } from './shapes.ts';
+import { ZoneGraph, type ZoneEdge, type ZoneEffect } from './zone-graph.ts';
+import { TooManyCopies } from './discrete-states.ts';
 import {
   precisions,
   ZoneStore,
@@ -35,13 +35,19 @@ import {
 } from './zone-store.ts';
 import { withoutBudgets } from '../../protocol/budgets.ts';
 
-/** Random walks come first. They find most counters and constants, and most data that keeps growing. */
-const scouting = { walks: 6, steps: 100 };
+/**
+ * The number and the length of the random walks before the first pass. They find most counters and constants, and most
+ * data that keeps growing.
+ */
+const firstWalks = { walks: 6, steps: 100 };
 
-/** Random walks also come last, if a property is still in doubt. They get longer, so that a short trace is found first. */
-const detours = { walks: 200, firstSteps: 4, work: 500_000 };
+/**
+ * The limits on the random walks after the last pass, which run if a property is still in doubt. Each walk is one step
+ * longer than the one before, so that a short trace is found first.
+ */
+const lastWalks = { walks: 200, firstSteps: 4, work: 500_000 };
 
-/** The microseconds of each operation, roughly. */
+/** Roughly how many microseconds each operation takes. The search estimates its work from these weights. */
 const workOf = {
   copy: 2000,
   step: 200,
@@ -53,19 +59,30 @@ const workOf = {
   property: 25,
 };
 
+/** Roughly how many bytes stay cached for each call of a property, each effect and each local step. */
+const bytesOf = { property: 150, effect: 2000, step: 1000 };
+
+/** The range from which a random walk draws the weight of each type of action. */
+const kindWeights = { from: 1, to: 8 };
+
+/** A random walk divides the weight of a fault by this, so that the protocol gets far between faults. */
+const faultRarity = 40;
+
 /** An unfinished pass looks for livelocks after this much work, and whenever its work has grown by this factor. */
 const earlyLiveness = { work: 1_000_000, factor: 5 };
 /**
- * How many walks look for a real livelock in a suspect cycle: `few` once one is found, and otherwise a
- * number for each precision. A cycle in coarse zones is often spurious.
+ * How many walks look for a real livelock in a suspect cycle: `few` once one is found, and otherwise a number for each
+ * precision. Coarse zones get fewer walks, because their cycles are often spurious.
  */
-const livelockWalks = { few: 4, hull: 6, ordered: 8, forgetful: 20, exact: 20 };
+const livelockWalks = { few: 4, hull: 6, ordered: 8, extrapolated: 20, exact: 20 };
 
-/** What a pass over all zones has met, but can't turn into a real run. */
+/**
+ * The violations and errors that one pass has seen in its zones. They may be spurious, because zones can be widened.
+ */
 interface Hints {
   /** For each property, how often a zone has seemed to violate or witness it. */
   readonly counts: Map<string, number>;
-  /** The error of the first code that zones couldn't follow. */
+  /** An error that code has thrown in a zone. The steps beyond it are missing from the pass. */
   gap: Error | undefined;
 }
 
@@ -75,24 +92,30 @@ export class ZoneRun {
   readonly goals: ZoneGoals;
   readonly runs: RealRuns;
   readonly replays: Replays;
-  graph: ShapeGraph;
+  graph: ZoneGraph;
   store: ZoneStore;
   /** The properties that are neither proved nor have a trace. */
   readonly open: Map<string, ZoneProperty>;
   /** The replayed counterexamples and witnesses. */
   readonly traces = new Map<string, Trace>();
-  /** The deadlocks that may end at a time that zones haven't tried. */
+  /** Traces to deadlocks that aren't certain, because a step may become possible at a time that zones haven't tried. */
   readonly unconfirmed = new Map<string, Trace>();
-  /** The properties that have no counterexample, or no witness. */
+  /** The properties for which the search has proved that no counterexample exists, or for `reachable`, no witness. */
   readonly proved = new Set<string>();
   /** The properties that some zone has seemed to violate or witness, with or without a real run. */
   readonly hinted = new Set<string>();
-  /** The last zones that contained all reachable states. */
-  proof: { readonly graph: ShapeGraph; readonly store: ZoneStore } | undefined;
-  /** The last nodes of the random walks. */
+  /**
+   * The graph and the zones of the last complete pass, which contain all reachable states. Undefined until a pass is
+   * complete.
+   */
+  proof: { readonly graph: ZoneGraph; readonly store: ZoneStore } | undefined;
+  /** The node at which each of the first random walks has ended. The audit replays the runs to these nodes. */
   readonly walkEnds: ZoneNode[] = [];
-  /** The nodes at which a chart has first entered a state, or a property has first taken a branch. */
-  readonly landmarks: ZoneNode[] = [];
+  /**
+   * The nodes at which a chart has first entered a state, or a property has first taken a branch. The audit replays
+   * runs to them.
+   */
+  readonly coverageNodes: ZoneNode[] = [];
   /**
    * The error that rules out any proof, such as code that zones can't follow. The search may still find
    * counterexamples.
@@ -100,7 +123,7 @@ export class ZoneRun {
   obstacle: Error | undefined;
   /** The liveness properties whose predicates zones can't follow. */
   readonly unfollowed = new Map<string, Unsupported>();
-  readonly piles: Piles;
+  readonly summaries: MessageSummaries;
   readonly #model: Model;
   readonly #onlyLearns: boolean;
   readonly #isClimbed: boolean;
@@ -110,18 +133,21 @@ export class ZoneRun {
   readonly #rest: Pausable<void>;
   readonly #random = new Random(1);
   readonly #seenParts = new Set<unknown>();
-  /** The graph of each table of shapes. A random walk may come from an earlier table than the current one. */
-  readonly #graphs = new WeakMap<object, ShapeGraph>();
+  /** The graph that belongs to each table of discrete states. A random walk may stem from before the last restart. */
+  readonly #graphs = new WeakMap<object, ZoneGraph>();
   #hasMetUnfollowedCode = false;
   #fieldsVersion = 0;
   #earlierWork = 0;
-  /** While a slice is paused in a long run: the work and the number of traces at which that slice ends. */
+  /**
+   * Set while {@link advance} has paused in the middle of a long run: the work at which the interrupted slice ends, and
+   * the number of traces when it began.
+   */
   #slice: { readonly end: number; readonly size: number } | undefined;
 
   /**
-   * @param tried - The precisions to use.
-   * @param onlyLearns - Whether to decide nothing, and only collect the thresholds of the code.
-   * @param isClimbed - Whether the climb follows the waits that the budgets of the model cut off.
+   * @param tried - The precisions to use, the coarsest first.
+   * @param onlyLearns - Whether to decide nothing, and only collect the constants with which the code compares times.
+   * @param isClimbed - Whether the climb checks liveness beyond the budgets of the model.
    */
   constructor(
     model: Model,
@@ -136,12 +162,13 @@ export class ZoneRun {
     );
     this.steps = new SymbolicSteps(model);
     this.#model = model;
-    this.piles = new Piles(this.steps);
-    this.goals = new ZoneGoals(this.steps, this.piles);
+    this.summaries = new MessageSummaries(this.steps);
+    this.goals = new ZoneGoals(this.steps, this.summaries);
     this.replays = new Replays(withoutBudgets(model), this.steps);
     this.runs = new RealRuns(
       this.steps,
-      (node) => this.#graphs.get(node.shape.layout.table)!.expand(node.shape, node.zone).edges,
+      (node) =>
+        this.#graphs.get(node.discrete.layout.table)!.expand(node.discrete, node.zone).edges,
     );
     this.graph = this.#newGraph();
     this.store = new ZoneStore('exact', this.steps, this.graph);
@@ -153,9 +180,9 @@ export class ZoneRun {
     this.#rest = this.#search(tried);
   }
 
-  /** An estimate of the microseconds so far. */
+  /** An estimate of the microseconds that the search has taken, computed from counts so that it is deterministic. */
   get work(): number {
-    const { reporter, terms, count, fields } = this.steps;
+    const { instrumenter, terms, count, fields } = this.steps;
     const { calls, decisions } = terms.decider.counts;
     return (
       this.#earlierWork +
@@ -165,7 +192,7 @@ export class ZoneRun {
       (this.#cells?.work ?? 0) +
       workOfGraph(this.graph) +
       this.goals.count * workOf.property +
-      reporter.copyCount * workOf.copy +
+      instrumenter.copyCount * workOf.copy +
       count * workOf.step +
       (this.#model.budgets ? fields.itemCount * workOf.item : 0) +
       calls * workOf.call +
@@ -178,20 +205,20 @@ export class ZoneRun {
     return (
       this.store.bytes +
       (this.#cells?.bytes ?? 0) +
-      this.graph.shapes.bytes +
-      150 * this.goals.count +
-      2000 * this.graph.effects.length +
-      1000 * this.steps.count
+      this.graph.discreteStates.bytes +
+      bytesOf.property * this.goals.count +
+      bytesOf.effect * this.graph.effects.length +
+      bytesOf.step * this.steps.count
     );
   }
 
   /**
-   * Does about this much work, and returns whether there is more to do.
+   * Continues the search for about `work` microseconds, or until it finds a trace. Returns whether there is more to do.
    *
    * @throws SpecError for an error in a chart or a property.
    */
   advance(work: number): boolean {
-    return this.steps.reporter.guardingTexts(() => {
+    return this.steps.instrumenter.guardingTexts(() => {
       const slice = this.#slice ?? { end: this.work + work, size: this.traces.size };
       do {
         const { done, value } = this.#rest.next();
@@ -210,9 +237,9 @@ export class ZoneRun {
   /** Whether a predicate is true in some zone of the proof. Undefined without a proof, or if zones can't follow it. */
   mayBeTrue(predicate: StatePredicate<View>): boolean | undefined {
     try {
-      return this.steps.reporter.guardingTexts(() => {
-        for (const { shape, zone } of this.proof?.store.nodes ?? [])
-          if (this.goals.partsWhere(predicate, true, shape, zone).length > 0) return true;
+      return this.steps.instrumenter.guardingTexts(() => {
+        for (const { discrete, zone } of this.proof?.store.nodes ?? [])
+          if (this.goals.partsWhere(predicate, true, discrete, zone).length > 0) return true;
         return this.proof && false;
       });
     } catch (error) {
@@ -227,12 +254,12 @@ export class ZoneRun {
       try {
         if (fields.isResetDue) this.walkEnds.length = 0;
         if (this.#isStale) this.#restart();
-        yield* this.#scout();
+        yield* this.#takeFirstWalks();
         if (!this.#isStale) yield* this.#refine(tried);
       } catch (error) {
         if (!(error instanceof Unsupported)) throw error;
         fields.demote(error.variables);
-        if (fields.isResetDue || this.#startsPiles(error)) continue;
+        if (fields.isResetDue || this.#startsSummaries(error)) continue;
         this.obstacle ??= error;
         return;
       }
@@ -241,22 +268,22 @@ export class ZoneRun {
 
   /** Whether zones could follow all code that they have met. Data that keeps growing doesn't count. */
   get followsCode(): boolean {
-    const isBlocked = this.obstacle !== undefined && !(this.obstacle instanceof Endless);
+    const isBlocked = this.obstacle !== undefined && !(this.obstacle instanceof UnboundedGrowth);
     return !isBlocked && !this.#hasMetUnfollowedCode && this.unfollowed.size === 0;
   }
 
-  /** Whether the graph was made for another choice of counters. */
+  /** Whether the search has to start again, because the choice of counters or another abstraction has changed. */
   get #isStale(): boolean {
     return this.#fieldsVersion !== this.steps.fields.version;
   }
 
-  #newGraph(): ShapeGraph {
-    const graph = new ShapeGraph(this.steps, this.piles);
-    this.#graphs.set(graph.shapes, graph);
+  #newGraph(): ZoneGraph {
+    const graph = new ZoneGraph(this.steps, this.summaries);
+    this.#graphs.set(graph.discreteStates, graph);
     return graph;
   }
 
-  /** Makes a graph for the present choice of counters. */
+  /** Discards the graph and the zones, and starts with empty ones for the current choice of counters. */
   #restart(): void {
     this.steps.fields.reset();
     this.steps.histories.restart();
@@ -267,39 +294,42 @@ export class ZoneRun {
     this.store = new ZoneStore('exact', this.steps, this.graph);
   }
 
-  /** Turns piles on if the error says that messages pile up, so that the search starts again. Returns whether it did. */
-  #startsPiles(error: Error): boolean {
-    if (!(error instanceof PileUp) || !this.piles.turnOn()) return false;
+  /**
+   * If an error says that a message has too many copies, turns summaries on and makes the search start again. Returns
+   * whether it did.
+   */
+  #startsSummaries(error: Error): boolean {
+    if (!(error instanceof TooManyCopies) || !this.summaries.turnOn()) return false;
     this.steps.fields.version += 1;
     this.walkEnds.length = 0;
     return true;
   }
 
-  *#scout(): Pausable<void> {
-    while (this.walkEnds.length < scouting.walks) {
+  *#takeFirstWalks(): Pausable<void> {
+    while (this.walkEnds.length < firstWalks.walks) {
       let end: ZoneNode = this.store.root;
-      for (end of this.#walk(scouting.steps)) yield;
+      for (end of this.#walk(firstWalks.steps)) yield;
       if (this.#isStale) return;
       this.walkEnds.push(end);
     }
   }
 
-  /** The nodes of a random walk through exact zones. It ends early if the graph gets stale. */
+  /** Yields the nodes of a random walk through exact zones. The walk ends early if the search has to start again. */
   *#walk(stepsMax: number): Generator<ZoneNode, void> {
     const random = this.#random;
     // Each walk favors other kinds of steps, so that it gets far in one direction.
     const weights = new Map<string, number>();
-    const weightOf = ({ effect: { action, role } }: ShapeEdge) =>
+    const weightOf = ({ effect: { action, role } }: ZoneEdge) =>
       getOrMake(
         weights,
         typeof action === 'number' ? '' : actionType(action),
-        () => weighKind({ from: 1, to: 8 }, random.fraction()) / (role === 'fault' ? 40 : 1),
+        () => weighKind(kindWeights, random.fraction()) / (role === 'fault' ? faultRarity : 1),
       );
     let node: ZoneNode = this.store.root;
     for (let count = 0; count < stepsMax; count += 1) {
       let next = node;
       let best = Infinity;
-      const { edges, errors } = this.graph.expand(node.shape, node.zone);
+      const { edges, errors } = this.graph.expand(node.discrete, node.zone);
       if (this.#isStale) return;
       for (const { error } of errors) this.#meetOnRun(error!);
       const offers = edges.flatMap((edge, via) =>
@@ -307,49 +337,55 @@ export class ZoneRun {
       );
       for (const { edge, via, zone } of offers) {
         const draw = -Math.log(random.fraction()) / weightOf(edge);
-        if (draw < best)
-          [next, best] = [{ shape: edge.target, zone, parent: node, via, merged: [] }, draw];
+        if (draw < best) {
+          next = { discrete: edge.target, zone, parent: node, via, merged: [] };
+          best = draw;
+        }
       }
       if (this.#isStale) return;
-      yield (node = next);
+      node = next;
+      yield node;
     }
   }
 
   /**
-   * Looks for other runs to the goals that the passes have left in doubt. A pass keeps one path to each zone, but zones ignore
-   * where a second begins and how fast a clock drifts. So only a longer path may have real times that fit.
+   * Looks for other runs to the goals that the passes have left in doubt. A pass keeps one path to each zone, but zones
+   * ignore where a second begins and how fast a clock drifts. So only a longer path may have real times that fit.
    */
-  *#tryDetours(): Pausable<void> {
+  *#takeLastWalks(): Pausable<void> {
     const isInDoubt = ([name, one]: [string, ZoneProperty]) =>
       this.hinted.has(name) && !isLiveness(one);
-    const end = this.work + detours.work;
+    const end = this.work + lastWalks.work;
     for (
       let index = 0;
-      index < detours.walks && this.work < end && [...this.open].some(isInDoubt);
+      index < lastWalks.walks && this.work < end && [...this.open].some(isInDoubt);
       index += 1
     ) {
       const hints: Hints = { counts: new Map(), gap: undefined };
-      for (const node of this.#walk(Math.min(detours.firstSteps + index, scouting.steps))) {
-        yield* this.#checkSafety(node, this.graph.expand(node.shape, node.zone).edges, hints);
+      for (const node of this.#walk(Math.min(lastWalks.firstSteps + index, firstWalks.steps))) {
+        yield* this.#checkSafety(node, this.graph.expand(node.discrete, node.zone).edges, hints);
         yield;
       }
       if (this.#isStale) return;
     }
   }
 
-  /** Handles code that zones can't follow, and that a real run reaches. Only a timed model may still have bugs that others miss. */
+  /**
+   * Handles code that zones can't follow, and that a real run reaches. This rules out a proof, unless other counters
+   * help. The search only goes on in a timed model, where it may still find bugs that other searches miss.
+   */
   #meetOnRun(error: Error): void {
     if (!(error instanceof Unsupported)) return;
     const { fields, isTimed } = this.steps;
     fields.demote(error.variables);
-    if (fields.isResetDue || !isTimed || error instanceof Endless) throw error;
+    if (fields.isResetDue || !isTimed || error instanceof UnboundedGrowth) throw error;
     this.obstacle ??= error;
   }
 
   *#refine(tried: readonly Precision[]): Pausable<void> {
-    const { fields, reporter } = this.steps;
+    const { fields, instrumenter } = this.steps;
     for (const precision of tried) {
-      fields.ordersTimes = reporter.clock.isRead && [...this.open.values()].every(isLiveness);
+      fields.ordersTimes = instrumenter.clock.isRead && [...this.open.values()].every(isLiveness);
       if (
         precision === 'ordered' &&
         tried.includes('hull') &&
@@ -362,13 +398,16 @@ export class ZoneRun {
         if (isSettled || this.#isStale) return;
       } while (this.store.isOutdated);
     }
-    if (tried.includes('exact')) yield* this.#tryDetours();
+    if (tried.includes('exact')) yield* this.#takeLastWalks();
   }
 
-  /** Searches with one precision. Returns whether finer zones would add nothing. */
+  /**
+   * Explores all zones with one precision. Returns true if a pass with finer zones couldn't decide any more properties.
+   */
   *#pass(precision: Precision): Pausable<boolean> {
     this.#earlierWork += this.store.work;
-    const store = (this.store = new ZoneStore(precision, this.steps, this.graph));
+    const store = new ZoneStore(precision, this.steps, this.graph);
+    this.store = store;
     const hints: Hints = { counts: new Map(), gap: undefined };
     const isHinted = (name: string) => hints.counts.has(name);
     let livenessAt = this.work + earlyLiveness.work;
@@ -421,16 +460,17 @@ export class ZoneRun {
 
   *#hasNoCycle(name: string, property: FairProperty, walksMax: number): Pausable<boolean> {
     const terms = livenessTermsOf(this.#model, property);
-    const cells = (this.#cells = new CellGraph(this, terms));
+    const cells = new CellGraph(this, terms);
+    this.#cells = cells;
     const vertices = yield* productOfCells(cells, terms.violations);
-    // In a graph that is cut off, a violation that a finite run shows needn't lead to a cycle.
+    // If a budget cuts the graph off, a finite run may violate the property without leading to any cycle.
     const beyond = this.graph.effectsOverBudget;
-    const lost = beyond.length > 0 ? lostAmong(vertices, terms.violations) : [];
+    const lost = beyond.length > 0 ? violatedAmong(vertices, terms.violations) : [];
     for (const { cell } of lost.slice(0, walksMax)) yield* this.#replay(name, cell.node, cell);
     if (lost.length > 0) return false;
     const components = yield* suspectComponents(cells, vertices);
-    this.goals.requirePilesUnseen();
-    const isDemanded = (one: ShapeEffect) =>
+    this.goals.requireSummariesUnseen();
+    const isDemanded = (one: ZoneEffect) =>
       (one.action as Action).kind === 'timeout' || cells.classesOf(one).length > 0;
     // Perhaps no fair run stays within the budgets. A search in ticks can tell, and the climb looks beyond them.
     if (components.length === 0 && !this.#isClimbed && beyond.some(isDemanded))
@@ -448,7 +488,7 @@ export class ZoneRun {
     return false;
   }
 
-  /** Notes the first run to a goal that the replay confirms. */
+  /** Finds real runs to a goal, and records the first one that a replay confirms as the property's trace. */
   *#replay(name: string, node: ZoneNode, goal: Omit<ZoneGoal, 'error'>): Pausable<void> {
     for (const run of yield* this.runs.findInSlices(node, goal))
       if (this.open.has(name)) this.#noteTrace(name, yield* this.replays.traceOf(run, name));
@@ -462,7 +502,10 @@ export class ZoneRun {
     this.open.delete(name);
   }
 
-  /** Whether a deadlock may end at a later time, by code for which zones have only tried some values. */
+  /**
+   * Whether a trace to a deadlock is uncertain: its last state has code that reads the time, and zones couldn't follow
+   * all code, so a step may become possible later.
+   */
   #restsOnSamples(name: string, trace: Trace): boolean {
     const property = this.open.get(name);
     if (this.followsCode || property?.kind !== 'deadlockFree') return false;
@@ -474,11 +517,11 @@ export class ZoneRun {
     const { steps, graph, store } = this;
     if (this.obstacle !== undefined || this.#onlyLearns) return;
     if (steps.terms.needsRecentTimes) steps.fields.requireRecentTimes();
-    this.goals.requirePilesUnseen();
-    if (graph.hasInstantCycle())
-      return void (this.obstacle = new Unsupported(
-        'steps that take no time may follow each other forever',
-      ));
+    this.goals.requireSummariesUnseen();
+    if (graph.hasInstantCycle()) {
+      this.obstacle = new Unsupported('steps that take no time may follow each other forever');
+      return;
+    }
     this.proof = { graph, store };
     for (const name of names) {
       this.open.delete(name);
@@ -488,33 +531,42 @@ export class ZoneRun {
 
   *#visit(node: StoredNode, hints: Hints): Pausable<void> {
     const { graph, store, goals } = this;
-    const { shape, zone } = node;
+    const { discrete, zone } = node;
     const { size } = goals.lastSites;
-    const { edges, errors } = graph.expand(shape, zone);
+    const { edges, errors } = graph.expand(discrete, zone);
     errors.push(...(yield* this.#checkSafety(node, edges, hints)));
     for (const goal of errors) yield* this.#meetInZone(node, goal, hints);
-    if (shape.id > 0)
-      for (const one of this.#otherPredicates) goals.partsWhere(one, true, shape, zone);
-    if (goals.lastSites.size > size) this.landmarks.push(node);
+    if (discrete.id > 0)
+      for (const one of this.#otherPredicates) goals.partsWhere(one, true, discrete, zone);
+    if (goals.lastSites.size > size) this.coverageNodes.push(node);
     for (let via = 0; via < edges.length; via += 1) {
       const edge = edges[via]!;
       const zones = graph.zonesAfter(edge);
       for (const next of zones) store.add(next, edge, node, via);
       if (zones.length > 0 && this.#entersNewState(edge))
-        this.landmarks.push({ shape: edge.target, zone: zones[0]!, parent: node, via, merged: [] });
+        this.coverageNodes.push({
+          discrete: edge.target,
+          zone: zones[0]!,
+          parent: node,
+          via,
+          merged: [],
+        });
     }
   }
 
-  /** Confirms the goals of the open safety properties at a node. Returns the parts of its zone in which one throws an error. */
+  /**
+   * Checks the undecided safety properties at a node, and tries to replay each violation or witness. Returns the parts
+   * of the zone in which a property throws an error.
+   */
   *#checkSafety(
     node: ZoneNode,
-    edges: readonly ShapeEdge[],
+    edges: readonly ZoneEdge[],
     hints: Hints,
   ): Pausable<readonly ZoneGoal[]> {
     const errors: ZoneGoal[] = [];
-    for (const [name, property] of node.shape.id === 0 ? [] : this.open) {
+    for (const [name, property] of node.discrete.id === 0 ? [] : this.open) {
       if (isLiveness(property)) continue;
-      for (const goal of this.goals.find(property, this.graph, node.shape, node.zone)) {
+      for (const goal of this.goals.find(property, this.graph, node.discrete, node.zone)) {
         if (goal.error === undefined) yield* this.#confirm(name, node, goal, hints);
         else errors.push(goal);
       }
@@ -528,7 +580,7 @@ export class ZoneRun {
     effect: {
       locals: [local],
     },
-  }: ShapeEdge): boolean {
+  }: ZoneEdge): boolean {
     if (local === undefined || this.#seenParts.has(local)) return false;
     const { size } = this.#seenParts.add(local);
     for (const part of local.step.visited)
@@ -539,19 +591,21 @@ export class ZoneRun {
   *#checkSteps(
     [name, holds]: readonly [string, (before: View, after: View) => boolean],
     parent: ZoneNode,
-    edges: readonly ShapeEdge[],
+    edges: readonly ZoneEdge[],
     hints: Hints,
   ): Pausable<void> {
     for (const edge of edges) {
       if (edge.effect.isOverBudget) continue;
-      for (const goal of this.goals.violationsOn(holds, parent.shape, edge)) {
+      for (const goal of this.goals.violationsOn(holds, parent.discrete, edge)) {
         if (goal.error === undefined) yield* this.#confirm(name, parent, { ...goal, edge }, hints);
         else yield* this.#meetInZone(parent, goal, hints);
       }
     }
   }
 
-  /** Looks for a real run to a goal. That is costly, so it only tries for the 1st, 2nd, 4th, 8th … goal of a property. */
+  /**
+   * Looks for a real run to a goal. That is costly, so it only tries for the 1st, 2nd, 4th, 8th … goal of a property.
+   */
   *#confirm(name: string, node: ZoneNode, goal: ZoneGoal, { counts }: Hints): Pausable<void> {
     if (this.#onlyLearns) return;
     const count = (counts.get(name) ?? 0) + 1;
@@ -569,11 +623,11 @@ export class ZoneRun {
     const error = goal.error!;
     if (error instanceof Unsupported) this.steps.fields.demote(error.variables);
     if (this.#onlyLearns && !this.#isStale)
-      this.#hasMetUnfollowedCode ||= !(error instanceof Endless);
+      this.#hasMetUnfollowedCode ||= !(error instanceof UnboundedGrowth);
     if (
       this.#isStale ||
       this.#onlyLearns ||
-      (hints.gap !== undefined && !(error instanceof Endless))
+      (hints.gap !== undefined && !(error instanceof UnboundedGrowth))
     )
       return;
     hints.gap = error;
@@ -594,6 +648,6 @@ function predicatesIn(property: LivenessProperty): readonly StatePredicate<View>
   return [property.holds, ...(property.kind === 'leadsTo' ? [property.whenever] : [])];
 }
 
-function workOfGraph({ effects, edgeCount }: ShapeGraph): number {
+function workOfGraph({ effects, edgeCount }: ZoneGraph): number {
   return effects.length * workOf.effect + edgeCount * workOf.edge;
 }

@@ -8,8 +8,8 @@ import { getOrMake } from '../../base/maps.ts';
 import type { ZoneVariable } from './cases.ts';
 import { IdLists } from './id-lists.ts';
 import type { SymbolicSteps } from './local-steps.ts';
-import type { ShapeEdge, ShapeGraph } from './shape-graph.ts';
-import type { StateShape } from './shapes.ts';
+import type { ZoneEdge, ZoneGraph } from './zone-graph.ts';
+import type { DiscreteState } from './discrete-states.ts';
 import {
   closeBounds,
   convexHull,
@@ -23,39 +23,43 @@ import {
 /**
  * The ways to store zones, the coarsest first. All but the last also contain states that no run reaches.
  *
- * - `hull`: one zone for each shape. A bound that keeps giving way jumps to the next constant of the code.
- * - `ordered`: the same for each order of related times and counters.
- * - `forgetful`: every zone, without the differences beyond the largest constant.
- * - `exact`: every zone.
+ * - `hull`: one convex hull for each discrete state. A bound that keeps growing is widened to the next constant of the
+ *   code.
+ * - `ordered`: like `hull`, with a separate zone for each order of related times and counters.
+ * - `extrapolated`: every zone, without the bounds beyond the largest constant.
+ * - `exact`: every zone as it is.
  */
-export const precisions = ['hull', 'ordered', 'forgetful', 'exact'] as const;
+export const precisions = ['hull', 'ordered', 'extrapolated', 'exact'] as const;
 
-/** One of the {@link precisions}. */
+/** How coarsely a pass stores its zones: one of the {@link precisions}. */
 export type Precision = (typeof precisions)[number];
 
-/** A shape with a zone, and the step that has led there. */
+/** A node of the zone graph: a discrete state with a zone, and the step by which the search has reached it. */
 export interface ZoneNode {
-  readonly shape: StateShape;
+  readonly discrete: DiscreteState;
   readonly zone: Zone;
-  /** Undefined for the root. */
+  /** The node from which the search has reached this one. Undefined for the root. */
   readonly parent: ZoneNode | undefined;
-  /** The index of the step among those from the parent. */
+  /** The index of the edge that leads here, among the edges of `parent`. */
   readonly via: number;
   /** The earlier nodes whose zones are part of this one. */
   readonly merged: readonly ZoneNode[];
 }
 
-/** A node in a store. There can be millions, so these objects are made on demand. */
+/**
+ * A node whose data lies in the typed arrays of a `ZoneStore`. There can be millions, so these objects are made on
+ * demand.
+ */
 export class StoredNode implements ZoneNode {
   readonly index: number;
-  readonly shape: StateShape;
+  readonly discrete: DiscreteState;
   readonly zone: Zone;
   readonly #store: ZoneStore;
 
-  constructor(store: ZoneStore, index: number, shape: StateShape, zone: Zone) {
+  constructor(store: ZoneStore, index: number, discrete: DiscreteState, zone: Zone) {
     this.#store = store;
     this.index = index;
-    this.shape = shape;
+    this.discrete = discrete;
     this.zone = zone;
   }
 
@@ -83,11 +87,12 @@ export class StoredNode implements ZoneNode {
 }
 
 /**
- * The numbers that are stored for a node. Through `older`, the nodes of a shape form a list, which ends with 0. A replaced node
- * moves to the list that starts at `merged` of its successor, and its link is then complemented.
+ * The columns of the row of integers that stores a node. `older` links the nodes of one discrete state into a list,
+ * which ends with 0. When a larger zone replaces a node, the node moves to the list that starts at the larger zone's
+ * `merged`, and its `older` link is stored with all bits inverted.
  */
 const Column = {
-  shape: 0,
+  discrete: 0,
   zone: 1,
   parent: 2,
   via: 3,
@@ -97,44 +102,63 @@ const Column = {
   raises: 7,
   count: 8,
 } as const;
-/** The nodes are stored in blocks of 2 to the power of this. */
+/** The nodes are stored in blocks of `2 ** blockBits` rows, so that the store grows without copying. */
 const blockBits = 12;
 
 /**
- * When a growing bound between times is widened to the next constant: each raise adds `timeout` or `other`, and the
- * bound jumps at `max`. Until then, it may settle at a sum of delays.
+ * Delays the widening of a growing bound between times, because the bound may still settle at a sum of delays. Each
+ * time the bound grows, it scores `timeout` or `other` points, depending on the step. At `max` points, it jumps to the
+ * next constant.
  */
-const patience = { timeout: 8, other: 1, max: 32 };
+const wideningDelay = { timeout: 8, other: 1, max: 32 };
 
-/** The shortest queue from which `isConverging` draws conclusions. The ups and downs of a shorter one say nothing. */
-const telltaleFrontierMin = 100;
+/** `isConverging` only draws conclusions once the queue has reached this length. A shorter queue varies too much. */
+const convergingFrontierMin = 100;
+
+/**
+ * The search seems to near its end if the queue has shrunk below `frontierShare` of its peak, and the number of queued
+ * zones has grown by less than the factor `growthMax` since that peak.
+ */
+const convergence = { frontierShare: 0.9, growthMax: 4 };
+
+/** Roughly how many microseconds it takes to test one inclusion, to look a zone up, and to store a new one. */
+const workOf = { inclusionTest: 1 / 25, offer: 0.3, newZone: 1 };
+
+/** Roughly how many bounds of a zone each operation handles in a microsecond. */
+const boundsPerWork = { offer: 80, newZone: 30, merge: 200 };
+
+/** Roughly how many bytes a zone takes, and how many more for each of its bounds. */
+const bytesOf = { zone: 100, bound: 8 };
 
 /** Stores zones with one precision, and queues those that are new. */
 export class ZoneStore {
   /** The number of zones that no other has replaced. */
   count = 0;
-  /** The number of zones that were offered. */
+  /** How many zones were passed to {@link add}, including those that were already covered. */
   offered = 0;
-  /** An estimate of the microseconds so far. */
+  /** An estimate of the microseconds spent on storing and comparing zones. */
   work = 0;
   #zoneBytes = 0;
-  /** The node before the first steps. */
+  /** The node at which the search starts. Its edges lead to the initial states. */
   readonly root: StoredNode;
   readonly #precision: Precision;
   readonly #steps: SymbolicSteps;
-  readonly #graph: ShapeGraph;
-  /** The nodes in the order in which they were queued. */
+  readonly #graph: ZoneGraph;
+  /** The rows of all nodes, in the order in which they were queued. `Column` describes a row. */
   readonly #blocks: Int32Array[] = [];
   #queued = 0;
-  /** The newest node of each shape, by its id. */
+  /** For the id of each discrete state, the index of its newest node, or 0 if it has none. */
   readonly #newest = new IntList();
-  /** Each distinct zone, stored once, because many shapes have equal zones. `#zoneNumbers` finds the index by a hash. */
+  /**
+   * Each distinct zone, stored once, because many discrete states have equal zones. `#zoneNumbers` finds the index by a
+   * hash.
+   */
   readonly #zones: Zone[] = [];
   readonly #zoneNumbers = new Map<number, number>();
   readonly #groups = new Map<string, number>();
   /**
-   * Assigns a number to each list of how much the bounds of a hull have been raised: see `patience`. In a list, the
-   * index of each bound is followed by its amount.
+   * Interns the scores that the bounds of a hull have collected toward widening: see `wideningDelay`. A list alternates
+   * between the index of a bound and its score.
    */
   readonly #raises = new IdLists();
   #lastRaises = this.#raises.numberOf([]);
@@ -143,10 +167,10 @@ export class ZoneStore {
   /** The longest queue so far, and the number of zones that had been queued by then. */
   #peak = { frontier: 0, queued: 0 };
   #scales: { readonly key: number; readonly time: Scale; readonly counter: Scale } | undefined;
-  /** The lowest limits beyond which a difference of times or of counters was forgotten. */
-  readonly #forgottenAt = { time: Infinity, counter: Infinity };
+  /** For times and for counters, the lowest limit beyond which extrapolation has dropped a bound. */
+  readonly #extrapolatedAt = { time: Infinity, counter: Infinity };
 
-  constructor(precision: Precision, steps: SymbolicSteps, graph: ShapeGraph) {
+  constructor(precision: Precision, steps: SymbolicSteps, graph: ZoneGraph) {
     this.#precision = precision;
     this.#steps = steps;
     this.#graph = graph;
@@ -167,7 +191,7 @@ export class ZoneStore {
     return new StoredNode(
       this,
       index,
-      this.#graph.shapes.shapeAt(this.read(index, Column.shape)),
+      this.#graph.discreteStates.stateAt(this.read(index, Column.discrete)),
       this.#zoneAt(index),
     );
   }
@@ -201,60 +225,72 @@ export class ZoneStore {
   get isConverging(): boolean {
     const { frontier, queued } = this.#peak;
     return (
-      frontier >= telltaleFrontierMin && this.frontier < 0.9 * frontier && this.#queued < 4 * queued
+      frontier >= convergingFrontierMin &&
+      this.frontier < convergence.frontierShare * frontier &&
+      this.#queued < convergence.growthMax * queued
     );
   }
 
-  /** Whether the store has forgotten a difference that matters for a constant which was learned later. */
+  /**
+   * Whether extrapolation has dropped a bound that matters for a larger constant which was found later. The pass must
+   * then be repeated.
+   */
   get isOutdated(): boolean {
     const { time, counter } = this.#currentScales();
-    return time.limit > this.#forgottenAt.time || counter.limit > this.#forgottenAt.counter;
+    return time.limit > this.#extrapolatedAt.time || counter.limit > this.#extrapolatedAt.counter;
   }
 
-  /** The next node to expand. */
+  /**
+   * Takes the next node to expand from the queue, and skips nodes that were replaced. Undefined if the queue is empty.
+   */
   next(): StoredNode | undefined {
     while (this.frontier > 0 && this.read(this.#head, Column.older) < 0) this.#head += 1;
-    return this.frontier === 0 ? undefined : this.nodeAt(this.#head++);
+    if (this.frontier === 0) return undefined;
+    this.#head += 1;
+    return this.nodeAt(this.#head - 1);
   }
 
-  /** A node that includes a zone. For the same node, it is always the same object. */
-  nodeAround(shape: StateShape, zone: Zone): ZoneNode | undefined {
-    const index = this.#indexAround(shape, zone);
+  /** Finds a stored node of a discrete state whose zone includes `zone`. The same node always gives the same object. */
+  nodeAround(discrete: DiscreteState, zone: Zone): ZoneNode | undefined {
+    const index = this.#indexAround(discrete, zone);
     return index === 0 ? undefined : getOrMake(this.#handedOut, index, () => this.nodeAt(index));
   }
 
-  #indexAround({ id }: StateShape, zone: Zone): number {
+  #indexAround({ id }: DiscreteState, zone: Zone): number {
     let index = this.#newest.at(id);
     for (
       ;
       index !== 0 && !includesZone(this.#zoneAt(index), zone);
       index = this.read(index, Column.older)
     )
-      this.work += 1 / 25;
+      this.work += workOf.inclusionTest;
     return index;
   }
 
-  /** Stores a zone after a step, and returns the index of its node. Undefined if the zone is known. */
-  add(reached: Zone, edge: ShapeEdge, parent: StoredNode, via: number): number | undefined {
-    const shape = edge.target;
+  /**
+   * Stores the zone that an edge has reached, and returns the index of its new node. Undefined if a stored zone
+   * includes it.
+   */
+  add(reached: Zone, edge: ZoneEdge, parent: StoredNode, via: number): number | undefined {
+    const discrete = edge.target;
     this.offered += 1;
-    this.work += 0.3 + reached.length / 80;
-    if (this.#indexAround(shape, reached) !== 0) return undefined;
-    this.work += 1 + reached.length / 30;
+    this.work += workOf.offer + reached.length / boundsPerWork.offer;
+    if (this.#indexAround(discrete, reached) !== 0) return undefined;
+    this.work += workOf.newZone + reached.length / boundsPerWork.newZone;
     const isHull = this.#precision === 'hull' || this.#precision === 'ordered';
-    let zone = this.#precision === 'exact' ? reached : this.#forgetting(shape, reached);
+    let zone = this.#precision === 'exact' ? reached : this.#extrapolated(discrete, reached);
     const group = isHull
-      ? getOrMake(this.#groups, this.#groupOf(shape, zone), () => this.#groups.size)
+      ? getOrMake(this.#groups, this.#groupOf(discrete, zone), () => this.#groups.size)
       : 0;
     let merged = 0;
     this.#lastRaises = 0;
-    for (let kept = 0, old = this.#newest.at(shape.id), older; old !== 0; old = older) {
+    for (let kept = 0, old = this.#newest.at(discrete.id), older; old !== 0; old = older) {
       older = this.read(old, Column.older);
-      this.work += reached.length / 200;
+      this.work += reached.length / boundsPerWork.merge;
       if (!isHull) zone = convexUnion(this.#zoneAt(old), zone) ?? zone;
       else if (this.read(old, Column.group) === group) zone = this.#widened(old, zone, edge);
       if (includesZone(zone, this.#zoneAt(old))) {
-        if (kept === 0) this.#newest.set(shape.id, older);
+        if (kept === 0) this.#newest.set(discrete.id, older);
         else this.#write(kept, Column.older, older);
         this.#write(old, Column.older, ~merged);
         merged = old;
@@ -262,14 +298,14 @@ export class ZoneStore {
       } else kept = old;
     }
     const index = this.#append(zone);
-    this.#write(index, Column.shape, shape.id);
+    this.#write(index, Column.discrete, discrete.id);
     this.#write(index, Column.parent, parent.index);
     this.#write(index, Column.via, via);
     this.#write(index, Column.group, group);
-    this.#write(index, Column.older, this.#newest.at(shape.id));
+    this.#write(index, Column.older, this.#newest.at(discrete.id));
     this.#write(index, Column.merged, merged);
     this.#write(index, Column.raises, this.#lastRaises);
-    this.#newest.set(shape.id, index);
+    this.#newest.set(discrete.id, index);
     this.count += 1;
     if (this.frontier > this.#peak.frontier)
       this.#peak = { frontier: this.frontier, queued: this.#queued };
@@ -284,25 +320,27 @@ export class ZoneStore {
     let number = this.#zoneNumbers.get(hash) ?? 0;
     const known = this.#zones[number];
     if (known?.length !== zone.length || !includesZone(known, zone) || !includesZone(zone, known)) {
-      this.#zoneNumbers.set(hash, (number = this.#zones.push(zone) - 1));
-      this.#zoneBytes += 100 + 8 * zone.length;
+      number = this.#zones.push(zone) - 1;
+      this.#zoneNumbers.set(hash, number);
+      this.#zoneBytes += bytesOf.zone + bytesOf.bound * zone.length;
     }
     this.#blocks[this.#queued >> blockBits] ??= new Int32Array(Column.count << blockBits);
     this.#write(this.#queued, Column.zone, number);
-    return this.#queued++;
+    this.#queued += 1;
+    return this.#queued - 1;
   }
 
   /**
-   * The key of the zones that may be joined with this one. They agree on which deadlines have passed, and for `ordered`
-   * on the order of related variables.
+   * A key that is equal for the zones which may be joined into one hull. Such zones agree on which deadlines have
+   * passed, and with the precision `ordered`, on the order of related variables.
    */
-  #groupOf(shape: StateShape, zone: Zone): string {
+  #groupOf(discrete: DiscreteState, zone: Zone): string {
     const n = dimensionOf(zone);
     let group = '';
-    for (const { clock, end, slack } of shape.layout.deadlines)
+    for (const { clock, end, slack } of discrete.layout.deadlines)
       if (zone[end * n + clock]! < -slack) group += `${end} ${clock},`;
     if (this.#precision === 'hull') return group;
-    const { variables } = shape;
+    const { variables } = discrete;
     for (let i = nowIndex + 1; i < n; i += 1) {
       for (let j = nowIndex + 1; j < i; j += 1) {
         if (this.#steps.fields.areRelated(variables[i]!, variables[j]!))
@@ -312,7 +350,7 @@ export class ZoneStore {
     return group;
   }
 
-  #forgetting({ variables }: StateShape, zone: Zone): Zone {
+  #extrapolated({ variables }: DiscreteState, zone: Zone): Zone {
     const n = variables.length;
     const scales = this.#currentScales();
     let bounds: number[] | undefined;
@@ -320,21 +358,26 @@ export class ZoneStore {
       const { limit } = variables[i]!.kind === 'time' ? scales.time : scales.counter;
       for (let at = i * n; at < (i + 1) * n; at += 1) {
         const most = zone[at]!;
-        if (most !== Infinity && Math.abs(most) > limit)
-          (bounds ??= zone.slice())[at] = most > 0 ? Infinity : -limit;
+        if (most !== Infinity && Math.abs(most) > limit) {
+          bounds ??= zone.slice();
+          bounds[at] = most > 0 ? Infinity : -limit;
+        }
       }
     }
     if (bounds === undefined) return zone;
     for (const kind of ['time', 'counter'] as const)
-      this.#forgottenAt[kind] = Math.min(this.#forgottenAt[kind], scales[kind].limit);
+      this.#extrapolatedAt[kind] = Math.min(this.#extrapolatedAt[kind], scales[kind].limit);
     return closeBounds(bounds);
   }
 
-  /** The hull of a stored zone and a new one, for the next node. */
+  /**
+   * The convex hull of the stored zone at `index` and a new zone, with the bounds that keep growing widened. It leaves
+   * the new scores of the bounds in `#lastRaises`.
+   */
   #widened(
     index: number,
     zone: Zone,
-    { target: { variables }, effect: { action } }: ShapeEdge,
+    { target: { variables }, effect: { action } }: ZoneEdge,
   ): Zone {
     const old = this.#zoneAt(index);
     const hull = convexHull(old, zone);
@@ -342,15 +385,19 @@ export class ZoneStore {
     const before = this.#raises.listOf(this.read(index, Column.raises));
     const raises: number[] = [];
     const raise =
-      patience[typeof action !== 'number' && action.kind === 'timeout' ? 'timeout' : 'other'];
+      wideningDelay[typeof action !== 'number' && action.kind === 'timeout' ? 'timeout' : 'other'];
     let hasJumped = false;
     for (let at = 0, next = 0; at < hull.length; at += 1) {
-      const earlier = next < before.length && before[next] === at ? before[(next += 2) - 1]! : 0;
-      const amount = hull[at] === old[at] ? earlier : Math.min(earlier + raise, patience.max);
+      let earlier = 0;
+      if (next < before.length && before[next] === at) {
+        earlier = before[next + 1]!;
+        next += 2;
+      }
+      const amount = hull[at] === old[at] ? earlier : Math.min(earlier + raise, wideningDelay.max);
       if (amount > 0) raises.push(at, amount);
       if (hull[at] === old[at]) continue;
       const { kind } = variables[at % variables.length]!;
-      if (kind === 'time' && amount < patience.max) continue;
+      if (kind === 'time' && amount < wideningDelay.max) continue;
       hull[at] = nextConstant(scales[kind], hull[at]!);
       hasJumped = true;
     }
@@ -377,7 +424,7 @@ export class ZoneStore {
   }
 }
 
-/** The differences that matter for one kind of variable. */
+/** The constants that guide widening and extrapolation, for either times or counters. */
 interface Scale {
   /** The bounds to which a zone may be widened, in ascending order. */
   readonly constants: readonly number[];

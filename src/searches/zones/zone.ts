@@ -1,5 +1,6 @@
 /**
- * Difference bound matrices over whole numbers. Each function returns a closed matrix, and leaves its arguments unchanged.
+ * Difference bound matrices over whole numbers. Each function returns a closed matrix, and leaves its arguments
+ * unchanged.
  *
  * Source: Bengtsson & Yi, "Timed automata: semantics, algorithms and tools", 2004, section 4.
  */
@@ -7,16 +8,19 @@
 /** A convex set of points. For n variables, the entry `i * n + j` is the most that `x[i] - x[j]` can be. */
 export type Zone = readonly number[];
 
-/** Each zone has zero and now as its first variables. Counters are measured from zero, and times from now. */
+/**
+ * The index of the variable for the current time. The variable 0 is the constant zero. Counters are measured from zero,
+ * and times from now.
+ */
 export const nowIndex = 1;
 
-/** The new value of each variable: an old variable plus a constant. */
+/** How a step changes the variables: the new variable `i` is the old variable `sources[i]` plus `offsets[i]`. */
 export interface Update {
   readonly sources: readonly number[];
   readonly offsets: readonly number[];
 }
 
-/** The number of variables. */
+/** The number of variables of a zone, which is the side length of its matrix. */
 export function dimensionOf(zone: Zone): number {
   return Math.sqrt(zone.length) | 0;
 }
@@ -59,14 +63,14 @@ export function includesZone(outer: Zone, inner: Zone): boolean {
   return true;
 }
 
-/** The smallest zone that includes both. */
+/** The smallest zone that includes both zones. It may contain points that are in neither. */
 export function convexHull(one: Zone, other: Zone): number[] {
   const hull = one.slice();
   for (let at = 0; at < hull.length; at += 1) if (other[at]! > hull[at]!) hull[at] = other[at]!;
   return hull;
 }
 
-/** The union of two zones, if it is a zone. */
+/** The union of two zones if that union is convex, and so is a zone itself. Otherwise undefined. */
 export function convexUnion(one: Zone, other: Zone): Zone | undefined {
   const n = dimensionOf(one);
   for (let i = 0; i < n; i += 1)
@@ -96,10 +100,16 @@ export function closeBounds(bounds: number[]): Zone {
   return bounds;
 }
 
-/** A blank matrix for each size. Copying one is the fastest way to get an unboxed array without spare room. */
+/**
+ * For each number of variables, a matrix without bounds. Copying one is the fastest way to get an unboxed array without
+ * spare room.
+ */
 const blanks: Zone[] = [];
 
-/** A matrix for so many variables, with Infinity everywhere. All zones stem from one, so V8 stores them alike. */
+/**
+ * A new matrix for `size` variables, with Infinity in each entry. All zones stem from such a matrix, so V8 stores them
+ * alike.
+ */
 export function blankMatrix(size: number): number[] {
   if (blanks[size] === undefined) {
     const blank = [Infinity];
@@ -109,7 +119,7 @@ export function blankMatrix(size: number): number[] {
   return blanks[size].slice();
 }
 
-/** The points after an update. */
+/** The zone that results from applying an update to each point of a zone. */
 export function afterUpdate(zone: Zone, { sources, offsets }: Update): Zone {
   const n = dimensionOf(zone);
   const size = sources.length;
@@ -123,7 +133,7 @@ export function afterUpdate(zone: Zone, { sources, offsets }: Update): Zone {
   return next;
 }
 
-/** The points of a zone that an update takes into a target. Undefined if there are none. */
+/** The preimage of `target`: the points of `zone` that an update takes into `target`. Undefined if there are none. */
 export function beforeUpdate(
   zone: Zone,
   { sources, offsets }: Update,
@@ -142,7 +152,7 @@ export function beforeUpdate(
   return part;
 }
 
-/** A point after an update. */
+/** The values of the variables after an update, given their values before it. */
 export function pointAfter(
   point: readonly number[],
   { sources, offsets }: Update,
@@ -150,7 +160,7 @@ export function pointAfter(
   return sources.map((source, at) => point[source]! + offsets[at]!);
 }
 
-/** The points of a zone, with any higher or any lower value for each of some variables. */
+/** Removes the upper or the lower bounds of the variables at `indices` from a zone. */
 export function unbounded(zone: Zone, indices: readonly number[], side: 'above' | 'below'): Zone {
   const n = dimensionOf(zone);
   const next = zone.slice();
@@ -160,7 +170,7 @@ export function unbounded(zone: Zone, indices: readonly number[], side: 'above' 
   return next;
 }
 
-/** Disjoint zones with the points of one zone that another lacks. Cost: O(n⁴) for each of them. */
+/** Subtracts `other` from `zone`, and returns the rest as disjoint zones. Cost: O(n⁴) for each resulting zone. */
 export function zoneWithout(zone: Zone, other: Zone): readonly Zone[] {
   if (includesZone(other, zone)) return [];
   if (intersection(zone, other) === undefined) return [zone];
@@ -184,7 +194,10 @@ function tighterCount(one: Zone, other: Zone): number {
   return count;
 }
 
-/** The lowest and the highest value of a variable, given the values of some variables. Its own value is ignored. */
+/**
+ * The lowest and the highest value that a zone allows for the variable at `index`, given the other variables that have
+ * an entry in `values`.
+ */
 export function rangeIn(
   zone: Zone,
   index: number,
@@ -201,7 +214,10 @@ export function rangeIn(
   return [low, high];
 }
 
-/** A point of a zone. In turn, each variable gets the possible value that is nearest to its wish. */
+/**
+ * Picks a point of a zone. One variable after the other gets the allowed value that is nearest to its entry in
+ * `wishes`.
+ */
 export function pointNear(zone: Zone, wishes: readonly number[]): readonly number[] {
   const point: number[] = [];
   for (const wish of wishes) {

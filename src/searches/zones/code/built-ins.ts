@@ -7,8 +7,8 @@ import { isPlain, objectsIn } from '../../../protocol/values/object-kinds.ts';
 import { isObject } from '../../../protocol/records.ts';
 import {
   dateClass,
-  isOpenDate,
-  isOpenText,
+  isSymbolicDate,
+  isSymbolicText,
   isSymbol,
   symbolInText,
   symbolsIn,
@@ -25,19 +25,19 @@ import {
   type Rounding,
 } from './time-formats.ts';
 
-/** Any function. */
+/** Any function, with arguments and a result of unknown types. */
 export type Code = (this: unknown, ...given: unknown[]) => unknown;
 
-/** A call of a built-in function. */
+/** One call of a built-in function such as `Array.prototype.map`, as the rule for that function sees it. */
 export interface BuiltInCall {
   readonly self: unknown;
   readonly given: readonly unknown[];
   readonly operators: Operators;
   /** Calls the built-in function itself. */
   readonly run: Code;
-  /** Makes a callback report its operations. */
+  /** Wraps a callback so that its instrumented copy runs, which can compute with symbols. */
   readonly follow: (callback: unknown) => Code;
-  /** Ends the call, because its result would depend on the values of symbols. */
+  /** Aborts the call as unsupported, because its result would depend on the values of symbols. */
   readonly refuse: () => never;
 }
 
@@ -52,7 +52,7 @@ const moving =
   ({ given, run, refuse }) =>
     mayHoldSymbols(given.slice(from, until)) ? refuse() : run(...given);
 
-/** Extends a rule for a method that also changes its object, which must not outlast the call. */
+/** Extends the rule for a mutating method, such as `push`: the call is refused if the object lies outside the state. */
 const changing =
   (rule: Rule): Rule =>
   (call) => {
@@ -95,7 +95,9 @@ const searching =
     return items[method](wanted, ...(rest as [number]));
   };
 
-/** The key of a Map or a Set that equals a value, or else that value. */
+/**
+ * Finds the key in a Map or a Set that equals `key`, comparing symbols by their values. Returns `key` if there is none.
+ */
 export function knownKey(operators: Operators, collection: unknown, key: unknown): unknown {
   return [...(collection as Set<unknown>).keys()].find((one) => operators.isSame(one, key)) ?? key;
 }
@@ -111,7 +113,7 @@ const extreme =
     return numbers.reduce((best, one) => (operators.binary(best, operator, one) ? best : one));
   };
 
-/** The rule for a function that gives the same answer for all finite numbers, or returns them unchanged. */
+/** The rule for `Number`, `isFinite` and `isNaN`. They treat all finite numbers alike, so they can take a symbol. */
 const numeric: Rule = ({ given: [value], run, operators }) => run(operators.number(value));
 
 const rounding =
@@ -126,16 +128,19 @@ const takingApart: Rule = ({ given, run, operators }) =>
   run(...given.map((one) => operators.whole(one)));
 
 /** Applies a rule only if the call gets symbols. Otherwise the function runs as it is. */
-const ifOpen =
+const ifSymbolic =
   (rule: Rule): Rule =>
   (call) =>
-    isOpenText(call.self) || mayHoldSymbols(call.given) ? rule(call) : call.run(...call.given);
+    isSymbolicText(call.self) || mayHoldSymbols(call.given) ? rule(call) : call.run(...call.given);
 
-const parsingNumber = ifOpen(({ given: [text, radix = 10], operators, refuse }) =>
+const parsingNumber = ifSymbolic(({ given: [text, radix = 10], operators, refuse }) =>
   radix === 10 && isNumeral(operators.text(text)) ? Number(text) : refuse(),
 );
 
-/** The rule for a search in a text. The wanted text must have no digits, so that it can't overlap a symbol's number. */
+/**
+ * The rule for a search in a string, such as `startsWith`. The wanted string must have no digits, so that it can't
+ * match the digits of a symbol.
+ */
 const scanning =
   (scan: (text: string, wanted: string) => boolean | readonly string[]): Rule =>
   ({ self, given, operators, refuse }) => {
@@ -148,7 +153,7 @@ const scanning =
       text.includes('\0')
     )
       return refuse();
-    const symbols = operators.piecesOf(text).filter(isOpenText);
+    const symbols = operators.piecesOf(text).filter(isSymbolicText);
     const found = scan(text.replace(symbolInText, '\0'), wanted);
     return typeof found === 'boolean'
       ? found
@@ -156,31 +161,34 @@ const scanning =
   };
 
 function isoText(operators: Operators, date: unknown): string {
-  operators.hasOpenTexts = true;
+  operators.hasSymbolicTexts = true;
   return isoTextOf(operators.terms, operators.number(date));
 }
 
-const stringifying = ifOpen(({ given, run, operators, refuse }) => {
+const stringifying = ifSymbolic(({ given, run, operators, refuse }) => {
   const isData = (object: object) =>
     isPlain(object) ? !('toJSON' in object) : primitiveOf(object) !== object;
   if (mayHoldSymbols(given.slice(1)) || ![...objectsIn(given[0])].every(isData)) refuse();
-  operators.hasOpenTexts = true;
+  operators.hasSymbolicTexts = true;
   const withTexts = (data: unknown): unknown => {
-    if (isOpenDate(data)) return isoText(operators, data);
+    if (isSymbolicDate(data)) return isoText(operators, data);
     return isObject(data) ? withParts(data, withTexts) : data;
   };
   return run(withTexts(given[0]), ...given.slice(1));
 });
 
 /** The rule for `JSON.parse`. Each symbol must arrive unchanged, and not as a part of a key or of another number. */
-const parsingJson = ifOpen(({ given, run, refuse }) => {
+const parsingJson = ifSymbolic(({ given, run, refuse }) => {
   const data = given.length === 1 && typeof given[0] === 'string' ? run(...given) : refuse();
   const isExact =
     JSON.stringify(data) === given[0] && symbolsIn(data).length === symbolsIn(given).length;
   return isExact ? data : refuse();
 });
 
-/** The rules for the methods of each object. A key lists the names that share a rule. */
+/**
+ * For each built-in object, the rules that say how its methods treat symbols. A key lists the methods that share a
+ * rule.
+ */
 const rulesByOwner = (): readonly (readonly [object, Readonly<Record<string, Rule>>])[] => [
   [
     Array.prototype,
@@ -263,7 +271,8 @@ const rulesByOwner = (): readonly (readonly [object, Readonly<Record<string, Rul
         run(
           [...(entries as Iterable<unknown[]>)].map((entry) => [operators.key(entry[0]), entry[1]]),
         ),
-      // Compilers define the names of functions and the fields of classes in this way.
+      // Compilers use `defineProperty` to set the names of functions and the fields of classes, so plain values are
+      // allowed.
       defineProperty: ({ given: [object, key, field], run, operators, refuse }) => {
         if (
           !isObject(field) ||
@@ -310,7 +319,7 @@ const rulesByOwner = (): readonly (readonly [object, Readonly<Record<string, Rul
       round: rounding('round'),
       trunc: rounding('trunc'),
       sign: ({ given: [value], operators }) => signOf(operators, value),
-      abs: ifOpen(({ given: [value], operators }) =>
+      abs: ifSymbolic(({ given: [value], operators }) =>
         operators.unary(operators.binary(value, '<', 0) ? '-' : '+', value),
       ),
     },
@@ -341,14 +350,14 @@ const rulesByOwner = (): readonly (readonly [object, Readonly<Record<string, Rul
       'toString trim': moving(),
       toLowerCase: ({ self, run, operators, refuse }) =>
         hasIsoSymbol(operators.terms, self) ? refuse() : run(),
-      localeCompare: ifOpen(({ self, given, operators: { terms }, refuse }) => {
+      localeCompare: ifSymbolic(({ self, given, operators: { terms }, refuse }) => {
         const [one, other] = given.length === 1 ? orderedTimes(terms, self, given[0]) : refuse();
         return terms.isAtMost(other, one) ? Number(!terms.isAtMost(one, other)) : -1;
       }),
-      split: ifOpen(scanning((text, wanted) => text.split(wanted))),
-      startsWith: ifOpen(scanning((text, wanted) => text.startsWith(wanted))),
-      endsWith: ifOpen(scanning((text, wanted) => text.endsWith(wanted))),
-      includes: ifOpen(scanning((text, wanted) => text.includes(wanted))),
+      split: ifSymbolic(scanning((text, wanted) => text.split(wanted))),
+      startsWith: ifSymbolic(scanning((text, wanted) => text.startsWith(wanted))),
+      endsWith: ifSymbolic(scanning((text, wanted) => text.endsWith(wanted))),
+      includes: ifSymbolic(scanning((text, wanted) => text.includes(wanted))),
     },
   ],
   [
@@ -361,7 +370,7 @@ const rulesByOwner = (): readonly (readonly [object, Readonly<Record<string, Rul
   [
     dateClass,
     {
-      parse: ifOpen(({ given: [text], operators }) =>
+      parse: ifSymbolic(({ given: [text], operators }) =>
         timeFrom(operators.terms, operators.text(text)),
       ),
     },
@@ -369,9 +378,10 @@ const rulesByOwner = (): readonly (readonly [object, Readonly<Record<string, Rul
   [
     dateClass.prototype,
     {
-      'getTime valueOf': ({ self, run }) => (isOpenDate(self) ? timeInDate(self as Date) : run()),
+      'getTime valueOf': ({ self, run }) =>
+        isSymbolicDate(self) ? timeInDate(self as Date) : run(),
       'toISOString toJSON': ({ self, run, operators, refuse }) =>
-        isOpenDate(self) ? isoText(operators, self) : mayHoldSymbols(self) ? refuse() : run(),
+        isSymbolicDate(self) ? isoText(operators, self) : mayHoldSymbols(self) ? refuse() : run(),
     },
   ],
   [JSON, { stringify: stringifying, parse: parsingJson }],
@@ -379,18 +389,18 @@ const rulesByOwner = (): readonly (readonly [object, Readonly<Record<string, Rul
     { Boolean, Number, String, isFinite, isNaN, structuredClone },
     {
       Boolean: ({ given: [value], operators }) => operators.isTruthy(value),
-      'Number isFinite isNaN': ifOpen(numeric),
-      String: ifOpen(({ given: [value], operators }) => operators.text(value)),
+      'Number isFinite isNaN': ifSymbolic(numeric),
+      String: ifSymbolic(({ given: [value], operators }) => operators.text(value)),
       structuredClone: moving(1, Infinity),
     },
   ],
 ];
 
-/** Makes the table of rules, by function. */
+/** Makes a map from each supported built-in function to the rule that says how it treats symbols. */
 export function builtInRules(): ReadonlyMap<unknown, Rule> {
   const rules = new Map<unknown, Rule>();
   for (const [owner, byNames] of rulesByOwner()) {
-    // These methods convert any other object, and so read its length or its text.
+    // Methods of arrays and strings convert any other receiver, which could read a symbol as a length or as text.
     const suits = (self: unknown) =>
       owner === Array.prototype
         ? Array.isArray(self)

@@ -6,9 +6,9 @@ import { isProxy } from '../../../engine/functions/function-internals.ts';
 import { isCollection, isDate, isPlain, membersOf } from '../../../protocol/values/object-kinds.ts';
 import { isObject } from '../../../protocol/records.ts';
 import {
-  isOpen,
-  isOpenDate,
-  isOpenText,
+  isSymbolic,
+  isSymbolicDate,
+  isSymbolicText,
   isSymbol,
   symbolInText,
   timeInDate,
@@ -38,12 +38,15 @@ const plainOperators: Readonly<Record<string, (left: number, right: number) => u
   '==': (left, right) => left == right,
 };
 
-/** Whether code that gets a value can reach a symbol or a function through it. An instance of a class may hide both. */
+/**
+ * Whether code could reach a symbol or a function through a value. True for any instance of a class, which may hide
+ * both.
+ */
 export function mayHoldSymbols(value: unknown, seen?: Set<object>): boolean {
-  if (!isObject(value)) return typeof value === 'function' || isOpen(value);
+  if (!isObject(value)) return typeof value === 'function' || isSymbolic(value);
   if (seen?.has(value) === true || value instanceof RegExp || ArrayBuffer.isView(value))
     return false;
-  if ((!isCollection(value) && !isPlain(value)) || isOpenDate(value)) return true;
+  if ((!isCollection(value) && !isPlain(value)) || isSymbolicDate(value)) return true;
   const visited = (seen ?? new Set<object>()).add(value);
   return (
     Object.getOwnPropertySymbols(value).length > 0 ||
@@ -52,8 +55,8 @@ export function mayHoldSymbols(value: unknown, seen?: Set<object>): boolean {
 }
 
 /**
- * What JavaScript's operators do with symbols. Each method is exact for all values of the symbols, or gives up the
- * call.
+ * JavaScript's operators for values that may be symbols. Each method is exact for all values of the symbols, or aborts
+ * the call as unsupported.
  */
 export class Operators {
   readonly terms: Terms;
@@ -66,11 +69,14 @@ export class Operators {
   readonly classCopies = new WeakMap<object, object>();
   /** The tables in which a coverage tool counts the lines that have run. */
   readonly coverageCounts = new WeakSet<object>();
-  /** The operands of the last {@link isTruthy} and {@link increment}. */
+  /** The operand of the last {@link isTruthy}. Rewritten code reads it as the result of `&&` and `||`. */
   tested: unknown;
+  /** The operand of the last {@link increment}. Rewritten code reads it as the result of `x++` and `x--`. */
   beforeIncrement: unknown;
-  /** Whether a symbol has ever become part of a text. */
-  hasOpenTexts = false;
+  /**
+   * Whether a symbol has ever been converted to a string. From then on, any string may contain the digits of a symbol.
+   */
+  hasSymbolicTexts = false;
 
   constructor(terms: Terms) {
     this.terms = terms;
@@ -95,8 +101,13 @@ export class Operators {
   }
 
   increment(value: unknown, by: 1 | -1): unknown {
-    if (typeof value === 'bigint') return (this.beforeIncrement = value) + BigInt(by);
-    return this.terms.add((this.beforeIncrement = this.number(value)), by);
+    if (typeof value === 'bigint') {
+      this.beforeIncrement = value;
+      return value + BigInt(by);
+    }
+    const before = this.number(value);
+    this.beforeIncrement = before;
+    return this.terms.add(before, by);
   }
 
   binary(left: unknown, operator: string, right: unknown): unknown {
@@ -143,15 +154,16 @@ export class Operators {
     );
   }
 
-  /** `===`. */
+  /** The operator `===`, for values that may be or contain symbols. */
   isSame(one: unknown, other: unknown): boolean {
     if (typeof one !== typeof other) return false;
     if (typeof one === 'number') return this.terms.isEqual(one, other as number);
-    if (isOpenText(one) || isOpenText(other))
+    if (isSymbolicText(one) || isSymbolicText(other))
       return this.#isSameText(one as string, other as string);
     if (other !== undefined && this.classCopies.get(one as object) === other) return true;
     if (!isObject(one) || !isObject(other)) return one === other;
-    // A shape knows which of its own objects are the same. It can't tell a constant from a copy, and properties see no copies.
+    // A discrete state records which of its own objects are identical. But it stores copies of constants, so `===`
+    // between a constant and equal data has no reliable answer.
     const isData = isCollection(one) || (isPlain(one) && !Object.hasOwn(one, 'constructor'));
     if (isData && (one === other ? this.outside.has(one) : this.isSameData(one, other)))
       this.terms.giveUp('asks whether two equal objects are the same one');
@@ -181,7 +193,10 @@ export class Operators {
     );
   }
 
-  /** Two texts are equal if they have the same numbers between the same other characters. */
+  /**
+   * Compares two strings that may contain symbols. They are equal if they have equal numbers between the same other
+   * characters.
+   */
   #isSameText(one: string, other: string): boolean {
     if (one === other) return true;
     if (isNumeral(one) && isNumeral(other)) return this.terms.isEqual(Number(one), Number(other));
@@ -197,7 +212,7 @@ export class Operators {
     );
     return (
       mine.length === theirs.length &&
-      differing.every((pair) => pair.some(isOpenText) && pair.every(isNumeral)) &&
+      differing.every((pair) => pair.some(isSymbolicText) && pair.every(isNumeral)) &&
       differing.every(([left, right]) => this.terms.isEqual(Number(left), Number(right)))
     );
   }
@@ -218,7 +233,7 @@ export class Operators {
     return between.flatMap((part, at) => [...part.split(/(\d+)/), ...symbols.slice(at, at + 1)]);
   }
 
-  /** Converts a value to a number. */
+  /** Converts a value to a number, like `Number`. A symbol stays a symbol, and data that hides one is refused. */
   number(given: unknown): number {
     const value = primitiveOf(given);
     const isExact = isSymbol(value) || (typeof value === 'string' && isNumeral(value));
@@ -227,12 +242,15 @@ export class Operators {
     return Number(value);
   }
 
-  /** Converts a value to a text. */
+  /**
+   * Converts a value to a string, like `String`. A symbol appears as its digits, and an object that may hide one is
+   * refused.
+   */
   text(value: unknown): string {
     if (Array.isArray(value)) return value.map((item) => this.text(item ?? '')).join();
-    if (!isOpen(value) && mayHoldSymbols(value))
+    if (!isSymbolic(value) && mayHoldSymbols(value))
       this.terms.refuse('converts an object that may hold', value);
-    this.hasOpenTexts ||= isSymbol(value);
+    this.hasSymbolicTexts ||= isSymbol(value);
     return String(value);
   }
 
@@ -243,7 +261,7 @@ export class Operators {
   whole<Value>(value: Value): Value {
     if (isObject(value) && Object.hasOwn(value, Symbol.iterator) && this.outside.has(value))
       this.unknownSyntax();
-    return isOpenText(value)
+    return isSymbolicText(value)
       ? this.terms.refuse('reads the characters of a text with', value)
       : value;
   }
@@ -252,21 +270,30 @@ export class Operators {
     return (this.whole(object) as Record<PropertyKey, unknown>)[this.keyIn(object, key)];
   }
 
-  /** The key of an object that equals a value, or else a key that the object lacks. */
+  /**
+   * The key with which to read `object[key]`. If `key` contains a symbol, this is the object's key with the same value,
+   * or else a key that the object lacks.
+   */
   keyIn(object: unknown, key: unknown): PropertyKey {
-    if (!isOpen(key) || !isObject(object) || !isPlain(object) || isProxy(object))
+    if (!isSymbolic(key) || !isObject(object) || !isPlain(object) || isProxy(object))
       return this.methodKey(key);
     const text = String(key);
     return Object.getOwnPropertyNames(object).find((own) => this.#isSameText(own, text)) ?? text;
   }
 
-  /** A key to write to. Records keep their integer keys sorted, so a symbol would have no definite place. */
+  /**
+   * Checks a key that is about to be written. It must not contain a time or a counter: objects sort their integer keys,
+   * so such a key would have no definite position.
+   */
   key(key: unknown): PropertyKey {
-    // JavaScript would call the function under such a key by itself, even if it isn't rewritten.
+    // JavaScript itself calls the functions under keys such as `Symbol.iterator`, even if they aren't instrumented.
     return typeof key === 'symbol' ? this.unknownSyntax() : this.methodKey(key);
   }
 
-  /** The key of a method, whose code is rewritten. */
+  /**
+   * Checks the computed key of a method. Unlike {@link key}, it allows `Symbol.iterator` and the like, because the
+   * method's code is instrumented.
+   */
   methodKey(key: unknown): PropertyKey {
     return mayHoldSymbols(key) ? this.terms.refuse('makes a key from', key) : (key as PropertyKey);
   }
@@ -276,12 +303,15 @@ export class Operators {
    * refused.
    */
   patternKey(key: unknown): PropertyKey {
-    if (/^(?:length|\d+)$/.test(String(this.key(key))) && this.hasOpenTexts)
+    if (/^(?:length|\d+)$/.test(String(this.key(key))) && this.hasSymbolicTexts)
       this.terms.refuse('may read the characters of a text with');
     return key as PropertyKey;
   }
 
-  /** The target of an assignment to a member. */
+  /**
+   * The target of an assignment to `object[written]`. Setting its `value` checks that zones can follow the write, and
+   * then performs it.
+   */
   place(object: Record<PropertyKey, unknown>, written: unknown): { value: unknown } {
     const key = this.key(written);
     if (this.coverageCounts.has(object)) return { value: 0 };
@@ -302,15 +332,15 @@ export class Operators {
     return delete object[this.keyIn(object, key)];
   }
 
-  /** Refuses a change that would outlast the call. */
+  /** Aborts the call if it is about to change an object outside the state, such as a constant or a cache. */
   requireOwn(object: unknown): void {
     if (this.outside.has(object as object)) this.changeOutside();
   }
 
   /**
-   * Passes on an error that a `catch` or a `finally` is about to get, or gives up if it is an error of the engine.
-   * JavaScript may have thrown that only because the code is a copy: for example, for a private field of the original
-   * class, or for a write that fails silently outside strict mode.
+   * Passes on an error that a `catch` or a `finally` is about to get, but aborts the call for a `TypeError`,
+   * `ReferenceError` or `RangeError`. JavaScript may have thrown such an error only because the code is a copy: for
+   * example, for a private field of the original class, or for a write that fails silently outside strict mode.
    */
   catchable(error: unknown): unknown {
     const isOfEngine =
@@ -330,7 +360,7 @@ export class Operators {
 /** Whether a text is exactly what `String` makes of a number. */
 export function isNumeral(text: string): boolean {
   const number = Number(text);
-  return String(number) === text && isSymbol(number) === isOpenText(text);
+  return String(number) === text && isSymbol(number) === isSymbolicText(text);
 }
 
 /**

@@ -1,6 +1,6 @@
 /**
- * Rewrites the text of a function, so that each operation that can look at a value calls `Operators`. All other code only moves
- * values around, and runs as it was written.
+ * Rewrites the text of a function, so that each operation that can look at a value calls `Operators`. All other code
+ * only moves values around, and runs as it was written.
  */
 import {
   childNodes,
@@ -12,12 +12,15 @@ import { memoize } from '../../../base/maps.ts';
 import type { CodeSite } from '../cases.ts';
 import type { Operators } from './operators.ts';
 
-/** Each function and class in rewritten code has this comment. */
+/** A comment that marks each function and class in rewritten code, so that none is rewritten twice. */
 export const rewrittenMark = `/*${'reports'.toUpperCase()}*/`;
 
-/** The variables that rewritten code needs: the operators, the `Reporter`, and the sites. */
+/**
+ * The names by which rewritten code refers to the `Operators`, the `Instrumenter` and the list of code sites. They are
+ * unusual letters, so that they don't clash with the user's names.
+ */
 export const addedNames = ['ℴ', 'ℛ', 'ℒ'] as const;
-const [operators, reporter, sites] = addedNames;
+const [operators, instrumenter, sites] = addedNames;
 
 /**
  * The name of a variable in rewritten code for a value that is needed twice. Its second use always comes before any
@@ -25,24 +28,26 @@ const [operators, reporter, sites] = addedNames;
  */
 export const heldName = 'ℋ';
 
-/** A function whose operations report themselves. */
+/** The instrumented source text of a function, with all that is needed to compile it. */
 export interface Rewritten {
   /** The rewritten function, as an expression. */
   readonly text: string;
   readonly sites: readonly CodeSite[];
   /** The names of the outer variables that the function may use. */
   readonly names: readonly string[];
-  /** The name by which a function refers to itself, if it does. The text takes that variable from outside, too. */
+  /**
+   * The name by which the function refers to itself, if it does. The copy gets that name as one more outer variable.
+   */
   readonly ownName: string | undefined;
-  /** Whether the text would mean something else outside strict mode, without throwing an error. */
+  /** Whether the function would silently behave differently outside strict mode. Copies always run in strict mode. */
   readonly needsStrictMode: boolean;
 }
 
-/** Rewrites a function or a class. */
+/** Rewrites the source text of a function or a class, so that its operators and calls can handle symbols. */
 export const rewrite = memoize((parsed: ParsedFunction): Rewritten => {
   const writer = new Rewriter(parsed);
   const { root } = parsed;
-  // The node of a method begins with its parameters.
+  // The syntax node of a method begins at its parameters, so the keyword `function` has to be added.
   const isMethod = root.type === 'FunctionExpression' && parsed.textOf(root).startsWith('(');
   const start = isMethod ? `${root.async ? 'async ' : ''}function${root.generator ? '*' : ''}` : '';
   const free = parsed.variables.filter((one) => parsed.isFree(one) && one.name !== 'arguments');
@@ -133,19 +138,19 @@ class Rewriter {
     CallExpression: (node) =>
       node.callee.type === 'Super' ? this.#copy(node) : this.#link(node, []),
     NewExpression: (node) =>
-      ` ${reporter}.construct(${this.#value(node.callee)}, [${this.#list(node.arguments)}], ${this.#site(node)})`,
+      ` ${instrumenter}.construct(${this.#value(node.callee)}, [${this.#list(node.arguments)}], ${this.#site(node)})`,
     SwitchStatement: (node) =>
       `{ const ℳ = ${this.#value(node.discriminant)}; switch (true) { ${node.cases.map((one) => this.write(one)).join('\n')} } }`,
     Property: (node) => this.#property(node),
     ThisExpression: (node) =>
-      ` ${reporter}.receiver(${this.#ofOwnCall(node)}, ${this.#site(node)})`,
+      ` ${instrumenter}.receiver(${this.#ofOwnCall(node)}, ${this.#site(node)})`,
     Identifier: (node) => (node.name === 'arguments' ? this.#ofOwnCall(node) : node.name),
     TaggedTemplateExpression: (node) => this.#refusal(node),
     ImportExpression: (node) => this.#refusal(node),
     MetaProperty: (node) => this.#refusal(node),
   };
 
-  /** A node as it was written, with its parts rewritten. */
+  /** The source text of a syntax node that needs no change itself, with each of its children rewritten. */
   #copy(node: SyntaxNode): string {
     let text = '';
     let start = node.start;
@@ -179,15 +184,18 @@ class Rewriter {
     return this.write(child);
   }
 
-  /** What a class extends. The variables that only the head of a class uses are gone once the class is defined. */
+  /**
+   * Rewrites the expression after `extends`. For the outermost class, it asks the original class for its base, because
+   * the variables that only that expression uses are gone once the class is defined.
+   */
   #baseClass(node: SyntaxNode, base: SyntaxNode): string {
     const site = this.#site(base);
     const value =
-      node === this.#parsed.root ? `${reporter}.parentOf(${site}.code)` : this.#value(base);
-    return ` ${reporter}.baseClass(${value}, ${site})`;
+      node === this.#parsed.root ? `${instrumenter}.parentOf(${site}.code)` : this.#value(base);
+    return ` ${instrumenter}.baseClass(${value}, ${site})`;
   }
 
-  /** The key of a field or a method in a record or a class. */
+  /** Rewrites the key of a field or a method in an object literal or a class. A computed key is checked for symbols. */
   #ownKey(node: NodeOf<'Property'>): string {
     const { key, value, computed } = node;
     const parsed = this.#parsed;
@@ -230,7 +238,10 @@ class Rewriter {
     return enclosed(`${this.#call('isTruthy', node, left)} ? ${ifTrue} : ${ifFalse}`);
   }
 
-  /** The target of an assignment, and the same target without evaluating its parts again. */
+  /**
+   * Rewrites the target of an assignment. `first` evaluates the target's object and key, and `again` refers to the same
+   * target without evaluating them twice, as `+=` needs.
+   */
   #place(node: SyntaxNode): readonly [first: string, again: string] {
     if (node.type === 'Identifier' && this.#parsed.isFree(node))
       return [`${this.#call('changeOutside', node)}.value`, node.name];
@@ -246,7 +257,7 @@ class Rewriter {
   }
 
   /**
-   * A member or a call, with those before it.
+   * Rewrites a chain of member accesses and calls, such as `a.b?.c()`, up to and including `node`.
    *
    * @param absences - Collects the tests at which `?.` ends the chain.
    */
@@ -268,7 +279,7 @@ class Rewriter {
       isMember && callee.object.type !== 'Super'
         ? `${heldName} = ${objectOf(callee)}, ${this.#member(callee, heldName)}`
         : `${isMember ? 'this' : 'void 0'}, ${this.#link(callee, absences)}`;
-    const bound = ` ${reporter}.callee(${selfAndCode}, ${this.#site(node)})`;
+    const bound = ` ${instrumenter}.callee(${selfAndCode}, ${this.#site(node)})`;
     return `${present(bound, node.optional)}(${this.#list(node.arguments)})`;
   }
 
@@ -306,7 +317,10 @@ class Rewriter {
     return this.#call('unknownSyntax', node);
   }
 
-  /** The text of a call of `Operators`. A surplus argument notes the site, after the operands have run. */
+  /**
+   * The source text for a call of a method of `Operators`. An extra last argument records the code site, after the
+   * operands have been evaluated.
+   */
   #call(method: keyof Operators, node: SyntaxNode, ...operands: readonly string[]): string {
     return ` ${operators}.${method}(${[...operands, `${operators}.terms.site = ${this.#site(node)}`].join()})`;
   }
@@ -317,7 +331,7 @@ class Rewriter {
   }
 }
 
-/** Whether a node reads all keys or items of one of its parts. */
+/** Whether a syntax node reads all keys or items of its child, as a spread, a destructuring or `for…in` does. */
 function isTakenApart(node: SyntaxNode, child: SyntaxNode): boolean {
   if (node.type === 'VariableDeclarator')
     return node.id.type === 'ObjectPattern' && node.init === child;

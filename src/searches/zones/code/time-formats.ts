@@ -1,9 +1,9 @@
 /** Converts symbols between milliseconds, seconds, dates and ISO texts. Each conversion is exact, or ends the call. */
 import { isCollection, isDate } from '../../../protocol/values/object-kinds.ts';
 import { isObject } from '../../../protocol/records.ts';
-import { dateClass, isOpenText, symbolsIn, timeInDate, type Terms } from '../terms.ts';
+import { dateClass, isSymbolicText, symbolsIn, timeInDate, type Terms } from '../terms.ts';
 
-/** The result of `ms / 1000` or `seconds * 1000`. Undefined for any other computation. */
+/** Computes `ms / 1000` or `seconds * 1000` for the symbol of a time. Undefined for any other computation. */
 export function scaled(
   terms: Terms,
   left: number,
@@ -14,7 +14,7 @@ export function scaled(
   const { plus, format } = terms.termOf(value);
   if (factor !== 1000 || plus.kind !== 'time') return undefined;
   if (operator === '/' && format === undefined) return terms.inFormat(value, 'seconds');
-  // 1001 / 1000 * 1000 isn't 1001. The times from 2005 to 2038 have no such errors.
+  // In floating point, 1001 / 1000 * 1000 isn't 1001. Timestamps from 2005 to 2038 have no such rounding errors.
   const isExact = terms.isTime(value) || !terms.isFractional(value);
   return operator === '*' && format === 'seconds' && isExact ? terms.inFormat(value) : undefined;
 }
@@ -33,7 +33,7 @@ export function rounded(terms: Terms, value: number, method: Rounding): number {
   return terms.inFormat(terms.roundedDown(ms), 'seconds');
 }
 
-/** The time of an ordinary date, as arithmetic sees it. Any other value stays as it is. */
+/** Converts an ordinary date to its time in milliseconds, as arithmetic does. Any other value stays as it is. */
 export function primitiveOf(value: unknown): unknown {
   const isOrdinary =
     isObject(value) &&
@@ -43,12 +43,12 @@ export function primitiveOf(value: unknown): unknown {
   return isOrdinary ? timeInDate(value) : value;
 }
 
-/** The symbol in `new Date(value)`, for a value with a symbol. */
+/** The symbol for the time of `new Date(value)`, where `value` is a symbol, or a date or an ISO text with one. */
 export function timeFrom(terms: Terms, value: unknown): number {
   const time = typeof value === 'string' ? timeInIsoText(terms, value) : primitiveOf(value);
   if (typeof time !== 'number' || !terms.isTime(time) || terms.formatOf(time) !== undefined)
     return terms.refuse('makes a date from an unknown format of', value);
-  // A date is only valid, and its text only in order, within a range of years.
+  // Dates are only valid, and their ISO texts only sort correctly, within a range of years.
   terms.needsRecentTimes = true;
   return time;
 }
@@ -63,9 +63,12 @@ export function hasIsoSymbol(terms: Terms, text: unknown): boolean {
   return symbolsIn(text).some((symbol) => terms.formatOf(symbol) === 'iso');
 }
 
-/** The time for which `toISOString` gives exactly this text, in a year of four digits. NaN if there is none, and undefined if unknown. */
+/**
+ * Parses an ISO text exactly as `toISOString` writes it, with a year of four digits. Returns NaN for any other text,
+ * and undefined if a symbol in the text leaves the answer unknown.
+ */
 export function timeInIsoText(terms: Terms, text: string): number | undefined {
-  if (!isOpenText(text)) {
+  if (!isSymbolicText(text)) {
     const date = new dateClass(text);
     return /^\d/.test(text) && date.toJSON() === text ? date.getTime() : NaN;
   }
@@ -75,7 +78,10 @@ export function timeInIsoText(terms: Terms, text: string): number | undefined {
     : undefined;
 }
 
-/** Two numbers that are in the same order as two texts. Each text must be an ISO text, or empty. */
+/**
+ * Converts two ISO texts to times, so that comparing the times orders the texts. An empty text comes first, and any
+ * other text is refused.
+ */
 export function orderedTimes(terms: Terms, ...texts: [unknown, unknown]): [number, number] {
   return texts.map((text) => {
     if (text === '') return -Infinity;

@@ -10,10 +10,10 @@ import type { SymbolicSteps } from '../local-steps.ts';
 import {
   arrivalOf,
   isSurelyEnabled,
-  type ShapeEdge,
-  type ShapeEffect,
-  type ShapeGraph,
-} from '../shape-graph.ts';
+  type ZoneEdge,
+  type ZoneEffect,
+  type ZoneGraph,
+} from '../zone-graph.ts';
 import { symbolsIn } from '../terms.ts';
 import type { ZoneNode, ZoneStore } from '../zone-store.ts';
 import {
@@ -25,20 +25,32 @@ import {
   type Zone,
 } from '../zone.ts';
 
-/** A part of a stored zone. */
+/** Roughly how many microseconds it takes to make a cell, to test it for one fair action, and to make a link. */
+const workOf = { cell: 10, offer: 2, link: 4 };
+
+/** Roughly how many bounds of a zone each operation handles in a microsecond. */
+const boundsPerWork = { overlapTest: 100, subtraction: 1000, stepLink: 20, waitLink: 10 };
+
+/** Roughly how many bytes a link takes, and how many more for each bound of its zone. */
+const bytesOf = { link: 500, bound: 4 };
+
+/** A part of a stored zone in which neither a property's predicates nor the enabled fair actions change. */
 export interface Cell {
   readonly node: ZoneNode;
   readonly variables: readonly ZoneVariable[];
   readonly zone: Zone;
-  /** The predicates that are true, as bits. */
+  /** A bit for each predicate of the property, set if that predicate is true in the cell. */
   readonly label: number;
-  /** Whether the label rests on a guess, and so is only possible. Another cell then has the same points. */
+  /**
+   * Whether `label` depends on a guessed comparison of rounded times. Another cell then has the same points and another
+   * label.
+   */
   readonly isGuessed?: boolean;
   /** The classes of fair actions that are enabled at every point of the cell. */
   readonly enabled: readonly ZoneClass[];
 }
 
-/** A step between cells, a wait of one millisecond, or nothing at all. */
+/** An edge between two cells: a step of the model, a wait of one millisecond, or a stuttering step (`stay`). */
 export interface CellLink {
   readonly kind: 'step' | 'wait' | 'stay';
   readonly from: Cell;
@@ -46,37 +58,54 @@ export interface CellLink {
   /** A zone with all points of `from` that can take this link. */
   readonly zone: Zone;
   readonly update: Update;
-  readonly edge: ShapeEdge | undefined;
+  readonly edge: ZoneEdge | undefined;
 }
 
-/** A class of fair actions. With variables, it stands for one class for each of their values. */
+/**
+ * A set of actions to which one fairness assumption applies. If the actions contain times or counters, this stands for
+ * one such set for each value of `variables`.
+ */
 export interface ZoneClass {
   readonly isStrong: boolean;
   readonly variables: readonly ZoneVariable[];
-  /** A key that is the same for all classes that may be equal for some values of their variables. */
+  /**
+   * The type of the actions and their sender. Two classes can only be equal for some values of their variables if they
+   * have the same family.
+   */
   readonly family: string;
   readonly process: string | undefined;
-  /** The id of the timer that fires, or of the actor that answers. */
+  /** If the actions are timeouts, the id of their timer. */
   readonly timer: string | undefined;
+  /** If the actions are answers of an actor, the id of that actor. */
   readonly actor: string | undefined;
 }
 
-/** The zones of a search, with the steps and the evaluation of properties that have produced them. */
+/**
+ * The parts of a zone search that the check of liveness reads: its stored zones, and the means to compute steps and
+ * evaluate properties.
+ */
 export interface SearchedZones {
   readonly steps: SymbolicSteps;
   readonly goals: ZoneGoals;
-  readonly graph: ShapeGraph;
+  readonly graph: ZoneGraph;
   readonly store: ZoneStore;
 }
 
-/** The cells for one property. Each real run has a path through them, unless the search is unfinished. */
+/**
+ * The graph of cells for one liveness property. Once the zone search is complete, each real run is a path in this
+ * graph.
+ */
 export class CellGraph {
-  /** Estimates of the microseconds and the memory so far. */
+  /** An estimate of the microseconds spent on this graph and on the searches in it. */
   work = 0;
+  /** An estimate of the memory that the links take. */
   bytes = 0;
-  /** Whether a step has thrown an error, or has left the zones. */
+  /** Whether the graph may lack runs, because a step has thrown an error or has led outside the stored zones. */
   hasGap = false;
-  /** Whether fairness makes time go on: it covers ticks, and all that they may have to wait for. */
+  /**
+   * Whether time passes without end in each fair run. That needs fairness for ticks, and for each delivery and timeout
+   * that a tick may have to wait for.
+   */
   readonly hasEndlessTime: boolean;
   readonly zones: SearchedZones;
   readonly #property: LivenessTerms;
@@ -90,7 +119,7 @@ export class CellGraph {
     this.#property = property;
     this.#names = new TimerNames(model);
     const urgent = model.time.delayMax === undefined ? ['timeout'] : ['timeout', 'deliver'];
-    const mayBlock = (effect: ShapeEffect) =>
+    const mayBlock = (effect: ZoneEffect) =>
       effect.role === 'progress' &&
       typeof effect.action !== 'number' &&
       urgent.includes(effect.action.kind) &&
@@ -98,13 +127,13 @@ export class CellGraph {
     this.hasEndlessTime = property.fairness.some(isOfTicks) && !zones.graph.effects.some(mayBlock);
   }
 
-  /** The cell before the first steps. */
+  /** The cell in which all runs begin. Its links lead to the initial states. */
   get root(): Cell {
     const node = this.zones.store.root;
-    return { node, variables: node.shape.variables, zone: node.zone, label: 0, enabled: [] };
+    return { node, variables: node.discrete.variables, zone: node.zone, label: 0, enabled: [] };
   }
 
-  readonly classesOf = memoize(({ action, role, process }: ShapeEffect): readonly ZoneClass[] => {
+  readonly classesOf = memoize(({ action, role, process }: ZoneEffect): readonly ZoneClass[] => {
     if (typeof action === 'number') return [];
     const { terms } = this.zones.steps;
     const variablesIn = (symbol: number): readonly ZoneVariable[] => {
@@ -130,7 +159,10 @@ export class CellGraph {
     );
   });
 
-  /** Whether a step may take an action of a class, or restarts the timer or the actor of a class with weak fairness. */
+  /**
+   * Whether a link satisfies the fairness of a class: it may take one of the class's actions, or, for weak fairness, it
+   * restarts the class's timer or actor.
+   */
   serves({ edge }: CellLink, one: ZoneClass): boolean {
     if (edge === undefined) return false;
     const { process, timer, actor, family, variables, isStrong } = one;
@@ -148,48 +180,53 @@ export class CellGraph {
     );
   }
 
-  /** Whether a cell may enable fair actions beyond its `enabled`. A cycle through it may then be unfair in a later round. */
+  /**
+   * Whether a cell may enable fair actions that its `enabled` doesn't list. A cycle through such a cell may be unfair
+   * in a later round, so it can't serve as a livelock.
+   */
   readonly hasHiddenActions = memoize(({ node, zone }: Cell) =>
     [...this.#expansionOf(node).errors, ...this.#unsureEdgesOf(node)].some(
       (one) => intersection(zone, one.zone) !== undefined,
     ),
   );
 
-  #unsureEdgesOf(node: ZoneNode): readonly ShapeEdge[] {
+  #unsureEdgesOf(node: ZoneNode): readonly ZoneEdge[] {
     return this.#expansionOf(node).edges.filter(
       (edge) => !isSurelyEnabled(edge, this.zones.steps.model) && this.#offersOf(edge).length > 0,
     );
   }
 
   /**
-   * The fair classes that an edge enables, each with the edge's zone. Time can't pass a due timer, so weak fairness of
-   * a timer needs no cells of its own if time goes on.
+   * The classes of fair actions that an edge enables, each with the edge's zone. Weakly fair timers are left out if
+   * time passes without end, because time can't pass a due timer anyway.
    */
-  #offersOf({ effect, zone }: ShapeEdge) {
+  #offersOf({ effect, zone }: ZoneEdge) {
     return this.classesOf(effect)
       .filter(({ timer, isStrong }) => timer === undefined || isStrong || !this.hasEndlessTime)
       .map((one) => ({ one, zone }));
   }
 
-  readonly #expansionOf = memoize(({ shape, zone }: ZoneNode) => {
-    const expansion = this.zones.graph.expand(shape, zone);
+  readonly #expansionOf = memoize(({ discrete, zone }: ZoneNode) => {
+    const expansion = this.zones.graph.expand(discrete, zone);
     this.hasGap ||= expansion.errors.length > 0;
     return expansion;
   });
 
   readonly #cellsOf = memoize((node: ZoneNode): readonly Cell[] => {
-    const { shape } = node;
+    const { discrete } = node;
     let cells: readonly Cell[] = [
-      { node, variables: shape.variables, zone: node.zone, label: 0, enabled: [] },
+      { node, variables: discrete.variables, zone: node.zone, label: 0, enabled: [] },
     ];
     for (const [at, predicate] of this.#property.predicates.entries()) {
       cells = cells.flatMap((cell) =>
-        this.zones.goals.valuesIn(predicate, shape, cell.zone).map(({ zone, value, guesses }) => ({
-          ...cell,
-          zone,
-          isGuessed: cell.isGuessed === true || guesses.length > 0,
-          label: cell.label | (Number(value) << at),
-        })),
+        this.zones.goals
+          .valuesIn(predicate, discrete, cell.zone)
+          .map(({ zone, value, guesses }) => ({
+            ...cell,
+            zone,
+            isGuessed: cell.isGuessed === true || guesses.length > 0,
+            label: cell.label | (Number(value) << at),
+          })),
       );
     }
     const offers = this.#expansionOf(node)
@@ -199,26 +236,28 @@ export class CellGraph {
       const zones = [...new Set(own.map(({ zone }) => zone))];
       cells = cells.flatMap((cell) => this.#split(cell, [one], zones));
     }
-    // A livelock has to avoid these parts, so they get cells of their own.
+    // A livelock has to avoid the points at which a fair action is only possibly enabled, so they get their own cells.
     for (const { zone } of this.#unsureEdgesOf(node))
       cells = cells.flatMap((cell) => this.#split(cell, [], [zone]));
-    this.work += cells.length * (10 + 2 * offers.length);
+    this.work += cells.length * (workOf.cell + workOf.offer * offers.length);
     return cells;
   });
 
   /**
-   * Divides a cell into the parts that enable some classes, and the rest.
+   * Splits a cell into the parts in which `classes` are enabled, and the rest.
    *
-   * @param zones - Where the classes are enabled.
+   * @param zones - The zones in which the classes are enabled.
    */
   #split(cell: Cell, classes: readonly ZoneClass[], zones: readonly Zone[]): readonly Cell[] {
     let rest: readonly Zone[] = [cell.zone];
     for (const zone of zones) {
       const before = new Set(rest);
       rest = rest.flatMap((part) => zoneWithout(part, zone));
-      // With a list of times, this is most of the work.
+      // If the state has many times, subtracting zones is most of the work.
       const newCount = rest.filter((part) => !before.has(part)).length;
-      this.work += (before.size * zone.length) / 100 + (newCount * zone.length ** 2) / 1000;
+      this.work +=
+        (before.size * zone.length) / boundsPerWork.overlapTest +
+        (newCount * zone.length ** 2) / boundsPerWork.subtraction;
     }
     const parts =
       rest.length === 0 ? [cell.zone] : zones.map((zone) => intersection(cell.zone, zone));
@@ -238,13 +277,13 @@ export class CellGraph {
   readonly linksOf = memoize((from: Cell): readonly CellLink[] => {
     const links = [
       ...this.#expansionOf(from.node).edges.flatMap((edge) => this.#stepLinks(from, edge)),
-      ...(from.node.shape.id === 0 ? [] : this.#idleLinks(from)),
+      ...(from.node.discrete.id === 0 ? [] : this.#idleLinks(from)),
     ];
-    this.bytes += links.length * (500 + 4 * from.zone.length);
+    this.bytes += links.length * (bytesOf.link + bytesOf.bound * from.zone.length);
     return links;
   });
 
-  #stepLinks(from: Cell, edge: ShapeEdge): readonly CellLink[] {
+  #stepLinks(from: Cell, edge: ZoneEdge): readonly CellLink[] {
     const { graph, store } = this.zones;
     const part = from.zone === from.node.zone ? edge.zone : intersection(from.zone, edge.zone);
     const arrival = part && arrivalOf(edge, part);
@@ -256,7 +295,7 @@ export class CellGraph {
     return [...nodes]
       .flatMap((node) => this.#cellsOf(node!))
       .flatMap((to): CellLink | [] => {
-        this.work += 4 + arrival.length / 20;
+        this.work += workOf.link + arrival.length / boundsPerWork.stepLink;
         const zone = includesZone(to.zone, arrival)
           ? part
           : edge.target.layout.ranges.length > 0
@@ -270,19 +309,17 @@ export class CellGraph {
     const { waits, isTimed } = this.zones.steps;
     const { node } = from;
     const { length } = from.variables;
-    const [stay, wait] = (this.#updates[length] ??= [
-      waits.update(length, 0),
-      waits.update(length, 1),
-    ]);
+    this.#updates[length] ??= [waits.update(length, 0), waits.update(length, 1)];
+    const [stay, wait] = this.#updates[length];
     const links: CellLink[] = this.hasEndlessTime
       ? []
       : [{ kind: 'stay', from, to: from, zone: from.zone, update: stay, edge: undefined }];
-    const later = isTimed ? waits.shifted(from.zone, 1, node.shape.layout.deadlines) : undefined;
+    const later = isTimed ? waits.shifted(from.zone, 1, node.discrete.layout.deadlines) : undefined;
     for (const to of later ? this.#cellsOf(node) : []) {
       const reached = intersection(later!, to.zone);
       const earlier = reached && waits.shifted(reached, -1, []);
       const zone = earlier && intersection(earlier, from.zone);
-      this.work += 4 + from.zone.length / 10;
+      this.work += workOf.link + from.zone.length / boundsPerWork.waitLink;
       if (zone) links.push({ kind: 'wait', from, to, zone, update: wait, edge: undefined });
     }
     return links;

@@ -1,8 +1,9 @@
 /**
- * Looks for the cycles of cells in which a fair run could violate a property forever. If there are none, the property holds.
+ * Looks for the cycles of cells in which a fair run could violate a property forever. If there are none, the property
+ * holds.
  *
- * Source: Emerson & Lei, "Modalities for model checking", 1987, for fairness. Herbreteau, Srivathsan & Walukiewicz, "Efficient
- * emptiness check for timed Büchi automata", 2010, for times that are never renewed.
+ * Source: Emerson & Lei, "Modalities for model checking", 1987, for fairness. Herbreteau, Srivathsan & Walukiewicz,
+ * "Efficient emptiness check for timed Büchi automata", 2010, for times that are never renewed.
  */
 import type { Buchi } from '../../../engine/explore/liveness/buchi.ts';
 import { sureStates } from '../../../engine/explore/liveness/find-lasso.ts';
@@ -11,9 +12,18 @@ import { finish, type Pausable } from '../../../engine/explore/pausable.ts';
 import { getOrMake, groupedBy } from '../../../base/maps.ts';
 import { nowIndex } from '../zone.ts';
 import type { Cell, CellGraph, CellLink, ZoneClass } from './cells.ts';
-import { holdsTimeUp } from '../shape-graph.ts';
+import { holdsTimeUp } from '../zone-graph.ts';
 
-/** A cell with a state of the automaton that accepts violations. */
+/**
+ * Roughly how many microseconds it takes to add a vertex or an arc to the product graph, and to analyze the data flow
+ * of a component: once, for each arc, and for each variable of each arc.
+ */
+const workOf = { vertex: 1, productArc: 0.5, flow: 10, flowArc: 2, flowVariable: 0.25 };
+
+/** The directions in which a value can change, as bits. */
+const direction = { up: 1, down: 2, both: 3 };
+
+/** A vertex of the product graph: a cell, paired with a state of the Büchi automaton that accepts violations. */
 export interface Vertex {
   readonly id: number;
   readonly cell: Cell;
@@ -24,38 +34,42 @@ export interface Vertex {
   readonly parent: Vertex | undefined;
 }
 
-/** A link with a step of the automaton. */
+/** An edge of the product graph: a link between cells, taken together with a step of the Büchi automaton. */
 export interface VertexArc {
   readonly from: Vertex;
   readonly to: Vertex;
   readonly link: CellLink;
 }
 
-/** All vertices in breadth-first order. */
+/**
+ * Builds the product of the cells with the automaton that accepts violations. Returns its vertices in breadth-first
+ * order.
+ */
 export function* productOfCells(cells: CellGraph, automaton: Buchi): Pausable<readonly Vertex[]> {
   const all: Vertex[] = [
     { id: 0, cell: cells.root, state: -1, isAccepting: false, arcs: [], parent: undefined },
   ];
   const known = new Map<Cell, Vertex[]>();
-  // The list grows during the loop.
+  // `all` is the queue of the breadth-first search: the loop also visits the vertices that it appends.
   for (const from of all) {
     const states = from.parent ? statesAfter(automaton, from) : automaton.initial;
     for (const link of states.length === 0 ? [] : cells.linksOf(from.cell)) {
       const vertices = getOrMake(known, link.to, () => []);
       for (const state of states) {
-        const to = (vertices[state] ??= {
+        vertices[state] ??= {
           id: all.length,
           cell: link.to,
           state,
           isAccepting: automaton.accepting[state]!,
           arcs: [],
           parent: from,
-        });
+        };
+        const to = vertices[state];
         if (to.id === all.length) all.push(to);
         from.arcs.push({ from, to, link });
       }
     }
-    cells.work += 1 + from.arcs.length / 2;
+    cells.work += workOf.vertex + from.arcs.length * workOf.productArc;
     yield;
   }
   return all;
@@ -68,7 +82,7 @@ function statesAfter({ edges }: Buchi, { state, cell: { label } }: Vertex): read
 }
 
 /** The vertices at which a run has violated the property, however it goes on. */
-export function lostAmong(vertices: readonly Vertex[], automaton: Buchi): readonly Vertex[] {
+export function violatedAmong(vertices: readonly Vertex[], automaton: Buchi): readonly Vertex[] {
   const isSure = sureStates(automaton);
   return vertices.filter(
     (one) => one.parent && statesAfter(automaton, one).some((to) => isSure[to]),
@@ -91,7 +105,10 @@ export function* suspectComponents(
   return found;
 }
 
-/** Removes from a strongly connected set some arcs that no fair violation takes infinitely often, if it stays in that set. */
+/**
+ * Takes a strongly connected set of arcs, and removes arcs that a fair, violating run inside the set can take only
+ * finitely often. Returns the remaining arcs.
+ */
 export function repeatableAmong(
   cells: CellGraph,
   arcs: readonly VertexArc[],
@@ -99,14 +116,16 @@ export function repeatableAmong(
   cells.work += arcs.length;
   if (!arcs.some(({ from }) => from.isAccepting)) return [];
   const hasWait = arcs.some(({ link }) => link.kind === 'wait');
-  // Fairness can't make time go on if the charts never let it.
+  // A cycle without a wait is unfair, unless its own steps keep time from passing.
   if (cells.hasEndlessTime && !hasWait && !arcs.every(stopsClocks)) return arcs.filter(stopsClocks);
   const flow = new ValueFlow(arcs);
-  cells.work += 10 + arcs.length * (2 + arcs[0]!.from.cell.variables.length / 4);
-  const isPiling = arcs.some(({ link }) => link.edge?.isPiling);
+  cells.work +=
+    workOf.flow +
+    arcs.length * (workOf.flowArc + arcs[0]!.from.cell.variables.length * workOf.flowVariable);
+  const mergesCopies = arcs.some(({ link }) => link.edge?.mergesCopies);
   const kept = arcs.filter(
     (arc) =>
-      (isPiling || !arc.link.edge?.effect.pile) &&
+      (mergesCopies || !arc.link.edge?.effect.summary) &&
       !(cells.hasEndlessTime && hasWait && flow.isLimited(arc, nowIndex, 1)) &&
       !flow.countsToLimit(arc),
   );
@@ -121,12 +140,13 @@ export function repeatableAmong(
 }
 
 function stopsClocks({ link: { edge, from } }: VertexArc): boolean {
-  return edge !== undefined && holdsTimeUp(edge.effect, from.node.shape.parts);
+  return edge !== undefined && holdsTimeUp(edge.effect, from.node.discrete.parts);
 }
 
 /**
- * Whether a step gives a class of fair actions other times or ids, for example by losing its message. The class then
- * counts as a different one. But if its values stay within a finite set, strong fairness still applies.
+ * Whether an arc changes the times or ids in a class of fair actions, for example by losing its message. The class then
+ * counts as a different one, so the old one isn't starved. But if its values stay within a finite set, strong fairness
+ * still applies.
  */
 function replaces(
   { from, link: { to, update } }: VertexArc,
@@ -152,35 +172,46 @@ function componentsIn(arcs: readonly VertexArc[]): VertexArc[][] {
   return [...groupedBy(inner, ({ from }) => components[numberOf(from)]).values()];
 }
 
-/** A graph as sparse rows, and the component of each of its nodes. */
+/**
+ * Builds a graph in compressed sparse rows from the edges `from[i]` → `to[i]`, and finds the strongly connected
+ * component of each node.
+ */
 function numberedComponents(count: number, from: readonly number[], to: readonly number[]) {
   const offsets = new Int32Array(count + 1);
   const targets = new Int32Array(to.length);
   for (const node of from) offsets[node + 1]! += 1;
   for (let node = 0; node < count; node += 1) offsets[node + 1]! += offsets[node]!;
   const free = offsets.slice();
-  for (let at = 0; at < from.length; at += 1) targets[free[from[at]!]!++] = to[at]!;
+  for (let at = 0; at < from.length; at += 1) {
+    const node = from[at]!;
+    targets[free[node]!] = to[at]!;
+    free[node]! += 1;
+  }
   return { offsets, targets, components: finish(strongComponents({ offsets, targets })) };
 }
 
-/** How the steps of a strongly connected set copy values. Its graph has a place for each variable of each vertex. */
+/**
+ * A data-flow analysis of a strongly connected set of arcs: which variables can take only finitely many values, and
+ * which counters only move in one direction. Its graph has one node, called a place, for each variable of each vertex.
+ */
 class ValueFlow {
   readonly #firstPlaces = new Map<Vertex, number>();
   readonly #components: Int32Array;
-  /** For each place, whether it may get infinitely many values. */
+  /** For each place (a variable at a vertex), 1 if it may take infinitely many values. */
   readonly #isMoving: Uint8Array;
-  /** The components of the graph of places that each hold one counter which only rises or only falls. */
+  /** The components of the data-flow graph that represent a single counter which only rises or only falls. */
   readonly #monotonic: ReadonlySet<number>;
 
   constructor(arcs: readonly VertexArc[]) {
     const from: number[] = [];
     const to: number[] = [];
     const added: number[] = [];
-    const inPiles: number[] = [];
+    const inSummaries: number[] = [];
     let count = 0;
     for (const vertex of new Set(arcs.map((arc) => arc.from))) {
       this.#firstPlaces.set(vertex, count);
-      for (const { hole } of vertex.cell.node.shape.layout.ranges) inPiles.push(count + hole);
+      for (const { value } of vertex.cell.node.discrete.layout.ranges)
+        inSummaries.push(count + value);
       count += vertex.cell.variables.length;
     }
     for (const arc of arcs) {
@@ -194,23 +225,25 @@ class ValueFlow {
       }
     }
     const { components, offsets, targets } = numberedComponents(count, from, to);
-    // The bits are 1 for a rise and 2 for a fall. A value from elsewhere may be either.
+    // For each component, the directions in which its value changes. A value from elsewhere may go either way.
     const changes = new Uint8Array(count);
     const sizes = new Int32Array(count);
-    const open = [...inPiles];
-    for (const place of inPiles) changes[components[place]!] = 3;
+    const open = [...inSummaries];
+    for (const place of inSummaries) changes[components[place]!] = direction.both;
     for (const component of components) sizes[component]! += 1;
     for (let at = 0; at < to.length; at += 1) {
       const component = components[to[at]!]!;
-      if (components[from[at]!] !== component) changes[component] = 3;
+      if (components[from[at]!] !== component) changes[component] = direction.both;
       else if (added[at] !== 0) {
-        changes[component]! |= added[at]! > 0 ? 1 : 2;
+        changes[component]! |= added[at]! > 0 ? direction.up : direction.down;
         open.push(to[at]!);
       }
     }
     this.#components = components;
     this.#monotonic = new Set(
-      components.filter((one) => changes[one] !== 3 && sizes[one] === this.#firstPlaces.size),
+      components.filter(
+        (one) => changes[one] !== direction.both && sizes[one] === this.#firstPlaces.size,
+      ),
     );
     this.#isMoving = new Uint8Array(count);
     for (let place = open.pop(); place !== undefined; place = open.pop()) {
@@ -224,19 +257,18 @@ class ValueFlow {
     return this.#firstPlaces.get(vertex)! + index;
   }
 
-  /** Whether a variable gets only finitely many values in a run that stays in the set. */
+  /** Whether a variable takes only finitely many values in a run that stays in the strongly connected set. */
   isSteady(vertex: Vertex, index: number): boolean {
     return this.#isMoving[this.#placeOf(vertex, index)] === 0;
   }
 
-  /** Whether an arc is disabled once a variable is high enough. With a negative `direction`, once it is low enough. */
-  isLimited({ from, link: { zone } }: VertexArc, index: number, direction: number): boolean {
+  /** Whether an arc is disabled once a variable is high enough. With a negative `sign`, once it is low enough. */
+  isLimited({ from, link: { zone } }: VertexArc, index: number, sign: number): boolean {
     const { variables } = from.cell;
     const n = variables.length;
     return variables.some(
       (_, at) =>
-        zone[direction > 0 ? index * n + at : at * n + index]! < Infinity &&
-        this.isSteady(from, at),
+        zone[sign > 0 ? index * n + at : at * n + index]! < Infinity && this.isSteady(from, at),
     );
   }
 

@@ -1,51 +1,82 @@
 /**
- * Looks for a real run that stays in a suspect component forever. It walks through the cells with real numbers, until a round
- * only shifts them. If that shift moves toward no bound of any step in the round, the round can repeat forever.
+ * Looks for a real run that stays in a suspect component forever. It walks through the cells with real numbers, until a
+ * round only shifts them. If that shift moves toward no bound of any step in the round, the round can repeat forever.
  */
 import type { Pausable } from '../../../engine/explore/pausable.ts';
 import { isDeliverable } from '../../../engine/reference/reference-steps.ts';
 import { actionType } from '../../../engine/system/action.ts';
 import { getOrMake, groupedBy, memoize } from '../../../base/maps.ts';
 import { Random } from '../../../base/random.ts';
-import { fitsGuesses } from '../guesses.ts';
+import { fitsGuesses } from '../guessed-comparisons.ts';
 import type { PointRun, PointStep, RealRuns } from '../real-run.ts';
-import type { StateShape } from '../shapes.ts';
-import { timeLeftAt } from '../waits.ts';
+import type { DiscreteState } from '../discrete-states.ts';
+import { timeLeftAt } from '../clocks.ts';
 import { beforeUpdate, nowIndex, pointAfter, type Zone } from '../zone.ts';
 import type { CellGraph, CellLink } from './cells.ts';
 import { repeatableAmong, type Vertex, type VertexArc } from './components.ts';
 
-/** A state of a walk. */
+/** One state of a walk through the cells: a vertex of the product graph, with a real value for each variable. */
 interface Visit {
   readonly vertex: Vertex;
   readonly point: readonly number[];
-  /** The wait inside the previous cell, and the arc after it. */
+  /** How the walk got here: the previous visit, the milliseconds waited there, and the arc taken next. */
   readonly last?: { readonly visit: Visit; readonly ms: number; readonly arc: VertexArc };
   readonly depth: number;
 }
 
-/** The habits of one walk. A walk that keeps its habits soon repeats itself. */
-interface Habits {
+/**
+ * How one walk chooses its steps and waits, by the type of the step. A walk with a fixed policy soon repeats itself.
+ */
+interface WalkPolicy {
   readonly isLate: (type: string) => boolean;
-  /** Whether it takes a step although neither fairness nor the way to a component needs it. */
+  /** Whether the walk takes steps of this type even if neither fairness nor the way to a suspect cycle needs them. */
   readonly likes: (type: string) => boolean;
   readonly noise: () => number;
 }
 
-/** Each walk may take this many microseconds more than the one before. A 100 ms poll beside a 45 s lease needs over 1,000 steps. */
+/**
+ * Each walk may take this many microseconds more than the one before. A 100 ms poll beside a 45 s lease needs over
+ * 1,000 steps.
+ */
 const walkWork = 15_000;
-/** The latest visits of a vertex that are tried as the start of a round. */
+/**
+ * When a walk returns to a vertex, this many of its latest visits there are tried as the start of a repeating round.
+ */
 const recentVisits = 4;
 
-/** The search for a livelock of one property. */
+/** This many walks follow fixed policies, in which deliveries are early for the first half and late for the second. */
+const fixedWalks = 4;
+
+/** Every `period`-th random walk adds up to `max` to the cost of each choice, so that it leaves the usual paths. */
+const costNoise = { period: 3, max: 20 };
+
+/**
+ * The base costs of the arcs inside a suspect component. A walk takes the cheapest arc: a step that is fair or that its
+ * policy likes, then a wait, then any other step. The gaps are so wide that all other costs only break ties.
+ */
+const innerCost = { wantedStep: -2e9, wait: -1e9, otherStep: -1e8 };
+
+/** Among arcs of equal rank, a walk prefers one that needs no delay, and then one to an accepting vertex. */
+const tieCost = { delay: 0.5, accepting: -0.25 };
+
+/** On the way to a component, each earlier use of an arc adds this to its cost, so that the walk doesn't circle. */
+const repeatCost = { wantedStep: 0.1, other: 1 };
+
+/** Roughly how many microseconds it takes to visit a vertex, to find the waits before an arc, and to test an arc. */
+const workOf = { visit: 5, waits: 3, repeatTest: 2 };
+
+/** Roughly how many bounds of a zone, or visits of a round, these operations handle in a microsecond. */
+const itemsPerWork = { waits: 50, repeatTest: 25, round: 10 };
+
+/** Searches for a real livelock that violates one property, by walks through the suspect cycles of its cells. */
 export class Livelocks {
   readonly #cells: CellGraph;
   readonly #runs: RealRuns;
   readonly #root: Vertex;
   readonly #inner: ReadonlySet<VertexArc>;
-  /** The vertices of the components, the nearest first. */
+  /** The vertices of the suspect components, with those nearest to the initial state first. */
   readonly #targets: readonly Vertex[];
-  /** The number of arcs to the nearest component. */
+  /** For each vertex that can reach a suspect component, the number of arcs to the nearest one. */
   readonly #distances = new Map<Vertex, number>();
   readonly #random = new Random(1);
 
@@ -65,41 +96,44 @@ export class Livelocks {
       vertices.flatMap(({ arcs }) => arcs.filter(({ link }) => isExact(link))),
       ({ to }) => to,
     );
-    // The map grows during the loop.
+    // A breadth-first search backward: the loop also visits the entries that it adds to the map.
     for (const [vertex, distance] of this.#distances)
       for (const { from } of arriving.get(vertex) ?? [])
         if (!this.#distances.has(from)) this.#distances.set(from, distance + 1);
   }
 
-  /** Takes one walk. The first ones are the plainest. */
+  /**
+   * Takes the walk with the number `index`, and returns a livelock if it finds one. The first walks follow simple fixed
+   * policies, and later ones random policies.
+   */
   *attempt(index: number): Pausable<PointRun | undefined> {
-    const habits = this.#habits(index);
+    const policy = this.#policy(index);
     const lastTaken = new Map<string, number>();
     const counts = new Map<VertexArc, number>();
     const visits = new Map<string, Visit[]>();
     const costOf = ({ vertex, last }: Visit) => {
       const { arc, ms } = last!;
       const type = typeOf(arc.link);
-      const isWanted = habits.likes(type) || this.#isFair(arc.link);
+      const isWanted = policy.likes(type) || this.#isFair(arc.link);
       if (this.#inner.has(arc))
         return (
-          (isWanted ? -2e9 : arc.link.edge ? -1e8 : -1e9) +
+          (isWanted ? innerCost.wantedStep : arc.link.edge ? innerCost.otherStep : innerCost.wait) +
           (lastTaken.get(type) ?? 0) +
-          Math.sign(ms) / 2 -
-          Number(vertex.isAccepting) / 4 +
-          habits.noise()
+          Math.sign(ms) * tieCost.delay +
+          Number(vertex.isAccepting) * tieCost.accepting +
+          policy.noise()
         );
       return (
         this.#distances.get(vertex)! +
-        (counts.get(arc) ?? 0) * (isWanted ? 0.1 : 1) +
-        habits.noise()
+        (counts.get(arc) ?? 0) * (isWanted ? repeatCost.wantedStep : repeatCost.other) +
+        policy.noise()
       );
     };
     const open = [...this.#entries(index)];
     const workMax = this.#cells.work + (index + 1) * walkWork;
     for (let count = 1; this.#cells.work < workMax && open.length > 0; count += 1) {
       const visit = open.pop()!;
-      this.#cells.work += 5;
+      this.#cells.work += workOf.visit;
       const arc = visit.last?.arc;
       if (arc !== undefined) {
         lastTaken.set(typeOf(arc.link), count);
@@ -109,7 +143,7 @@ export class Livelocks {
         this.#distances.get(visit.vertex) === 0 ? this.#roundStart(visit, visits) : undefined;
       if (start !== undefined) return this.#runOf(start, visit);
       const next = visit.vertex.arcs
-        .flatMap((one) => this.#take(visit, one, habits) ?? [])
+        .flatMap((one) => this.#take(visit, one, policy) ?? [])
         .map((one) => ({ one, cost: costOf(one) }));
       open.push(...next.sort((left, right) => right.cost - left.cost).map(({ one }) => one));
       yield;
@@ -121,11 +155,11 @@ export class Livelocks {
     return edge !== undefined && this.#cells.classesOf(edge.effect).length > 0;
   }
 
-  #habits(index: number): Habits {
+  #policy(index: number): WalkPolicy {
     const random = this.#random;
-    if (index < 4)
+    if (index < fixedWalks)
       return {
-        isLate: (type) => index >= 2 && type.startsWith('deliver'),
+        isLate: (type) => index >= fixedWalks / 2 && type.startsWith('deliver'),
         likes: () => false,
         noise: () => 0,
       };
@@ -136,13 +170,17 @@ export class Livelocks {
     return {
       isLate: sometimes(random.fraction()),
       likes: sometimes(random.fraction()),
-      noise: () => (index % 3 === 0 ? 20 * random.fraction() : 0),
+      noise: () => (index % costNoise.period === 0 ? costNoise.max * random.fraction() : 0),
     };
   }
 
-  /** Where a walk begins: at the start, or after a real run toward a component. Such a run can hit a narrow window. */
+  /**
+   * The visits at which a walk begins: the initial state, or the end of a real run toward a suspect component. Such a
+   * run can hit a narrow window of time that a walk would miss.
+   */
   #entries(index: number): readonly Visit[] {
-    const rank = index < 4 ? 0 : Math.floor(this.#random.fraction() ** 2 * this.#targets.length);
+    const rank =
+      index < fixedWalks ? 0 : Math.floor(this.#random.fraction() ** 2 * this.#targets.length);
     let goal = index % 2 === 0 ? this.#targets[rank] : undefined;
     for (let back = 1; goal?.parent !== undefined; back *= 2) {
       const [run] = this.#runs.find(goal.cell.node, goal.cell);
@@ -153,7 +191,10 @@ export class Livelocks {
     return [{ vertex: this.#root, point: this.#runs.startPoint, depth: 0 }];
   }
 
-  /** The vertices to which a run leads, the most promising last. */
+  /**
+   * Follows a real run through the product graph. Returns the visits at which it can end, with the one nearest to a
+   * suspect component last.
+   */
   #follow({ start, steps }: PointRun): readonly Visit[] {
     let visits: readonly Visit[] = [{ vertex: this.#root, point: start, depth: 0 }];
     for (const step of steps) {
@@ -174,12 +215,14 @@ export class Livelocks {
     );
   }
 
-  /** Divides a wait wherever it enters another cell. While a clock drifts, it goes from one millisecond to the next. */
+  /**
+   * The visits that a wait leads to. The wait is split wherever it enters another cell, and each clock keeps its rate.
+   */
   #afterWait(visits: readonly Visit[], { before, after }: PointStep): readonly Visit[] {
     const end = after[nowIndex]!;
     const rates = after.map((value, at) => (value - before[at]!) / (end - before[nowIndex]!));
     const reached = new Map(visits.map((one) => [`${one.vertex.id}`, one]));
-    // The map grows during the loop.
+    // This loop also visits the entries that it adds to `reached`.
     for (const visit of reached.values()) {
       const { vertex, point, depth } = visit;
       const left = end - point[nowIndex]!;
@@ -200,7 +243,7 @@ export class Livelocks {
     return [...reached.values()].filter(({ point }) => point[nowIndex] === end);
   }
 
-  /** The points that take a link while no clock drifts. */
+  /** The points from which a link leads into its target cell if no clock drifts. */
   readonly #exactly = memoize(({ zone, update, to }: CellLink) => ({
     zone: beforeUpdate(zone, update, to.zone),
   }));
@@ -215,7 +258,7 @@ export class Livelocks {
     const { waits, isTimed } = this.#cells.zones.steps;
     const left =
       isTimed && vertex.parent && link.kind !== 'stay'
-        ? timeLeftAt(point, vertex.cell.node.shape.layout.deadlines)
+        ? timeLeftAt(point, vertex.cell.node.discrete.layout.deadlines)
         : 0;
     const [low, high] = spanIn(
       zone,
@@ -226,11 +269,11 @@ export class Livelocks {
       ),
     );
     const span = [Math.max(0, low), Math.min(high, left - Number(link.kind === 'wait'))] as const;
-    this.#cells.work += 3 + zone.length / 50;
+    this.#cells.work += workOf.waits + zone.length / itemsPerWork.waits;
     return span[0] <= span[1] ? span : undefined;
   }
 
-  #take(visit: Visit, arc: VertexArc, { isLate }: Habits): Visit | undefined {
+  #take(visit: Visit, arc: VertexArc, { isLate }: WalkPolicy): Visit | undefined {
     const [low, high] = this.#waitsFor(visit, arc) ?? [];
     if (low === undefined || high === undefined) return undefined;
     const { tickMs } = this.#cells.zones.steps.waits;
@@ -266,7 +309,7 @@ export class Livelocks {
     return this.#cells.zones.steps.waits.later(point, ms);
   }
 
-  /** The time until the end of each timer and message. */
+  /** For each timer and each message in flight, the milliseconds from a visit until its deadline. */
   #countdownsOf({ vertex, point }: Visit): readonly number[] {
     const { driftMs, clocks } = this.#cells.zones.steps.waits;
     return vertex.cell.variables.flatMap(({ field }, at) =>
@@ -274,7 +317,10 @@ export class Livelocks {
     );
   }
 
-  /** Notes a visit, and returns an earlier one from which the walk can repeat. Brent's method finds the rounds with many visits. */
+  /**
+   * Records a visit, and returns an earlier visit such that the steps between the two can repeat forever. Besides the
+   * latest visits, it tries one at a power of two, as in Brent's cycle detection, to find long rounds.
+   */
   #roundStart(visit: Visit, visits: Map<string, Visit[]>): Visit | undefined {
     const alike = getOrMake(
       visits,
@@ -297,7 +343,7 @@ export class Livelocks {
     )
       return false;
     const round = visitsUpTo(end, start.depth).map(({ last }) => last!);
-    this.#cells.work += round.length / 10;
+    this.#cells.work += round.length / itemsPerWork.round;
     if (
       round[0]?.visit !== start ||
       round.some(({ arc }) => this.#cells.hasHiddenActions(arc.from.cell))
@@ -308,12 +354,12 @@ export class Livelocks {
     for (const { arc, visit, ms: waited } of round) {
       const { link, from } = arc;
       const zone = this.#exactly(link).zone!;
-      const { deadlines } = from.cell.node.shape.layout;
-      this.#cells.work += 2 + zone.length / 25;
+      const { deadlines } = from.cell.node.discrete.layout;
+      this.#cells.work += workOf.repeatTest + zone.length / itemsPerWork.repeatTest;
       if (spanIn(zone, this.#later(visit, waited), moved)[1] < Infinity) return false;
       if ((waited > 0 || link.kind === 'wait') && deadlines.some((one) => moved[one.end]! < ms))
         return false;
-      // A guess is about a band of one second, so both of its times have the same shift.
+      // A guessed comparison depends on where seconds begin, so it only repeats if the round takes whole seconds.
       if (link.edge?.guesses.length && ms % 1000 !== 0) return false;
       moved = link.update.sources.map((source) => moved[source]!);
       arcs.add(arc);
@@ -342,11 +388,11 @@ export class Livelocks {
           link: { kind, edge, from },
         },
       } = last!;
-      const { shape } = from.node;
+      const { discrete } = from.node;
       const waited = kind === 'wait' ? point : this.#later(visit, ms);
       return [
-        ...(ms > 0 || kind === 'wait' ? [{ shape, before: visit.point, after: waited }] : []),
-        ...(edge ? [{ shape, before: waited, after: point, edge }] : []),
+        ...(ms > 0 || kind === 'wait' ? [{ discrete, before: visit.point, after: waited }] : []),
+        ...(edge ? [{ discrete, before: waited, after: point, edge }] : []),
       ];
     });
     return {
@@ -357,16 +403,23 @@ export class Livelocks {
   }
 }
 
-/** Whether a point that fits the zone and the guesses of a link really takes it. */
+/**
+ * Whether a real run can take a link from each point that fits its zone and its guesses. That is uncertain if the link
+ * takes a message from a summary, or if the label of its target is guessed.
+ */
 function isExact({ edge, to }: CellLink): boolean {
-  if (edge?.isPiling === true && hasDuePile(edge.target)) return false;
-  return to.isGuessed !== true && edge?.effect.pile === undefined;
+  if (edge?.mergesCopies === true && hasDueSummary(edge.target)) return false;
+  return to.isGuessed !== true && edge?.effect.summary === undefined;
 }
 
-/** A pile keeps only its last deadline, so time could pass an earlier one. */
-function hasDuePile({ parts: { world, messages } }: StateShape): boolean {
+/**
+ * Whether a state has a summary of deliverable messages with deadlines. A summary keeps only the last deadline, so time
+ * could pass an earlier one.
+ */
+function hasDueSummary({ parts: { globalPart, messages } }: DiscreteState): boolean {
   return messages.some(
-    ({ isPile, ends, data }) => isPile && ends.length > 0 && isDeliverable(world.data, data),
+    ({ isSummary, ends, data }) =>
+      isSummary && ends.length > 0 && isDeliverable(globalPart.data, data),
   );
 }
 
@@ -377,14 +430,17 @@ const typeOf = memoize(({ kind, edge }: CellLink) => {
     : `${actionType(action)} ${'from' in action ? action.from : ''}`;
 });
 
-/** The visits of a walk that are deeper than a depth. */
+/** The visits of a walk that come after the first `depth` steps, in order and ending with `end`. */
 function visitsUpTo(end: Visit, depth: number): readonly Visit[] {
   const visits: Visit[] = [];
   for (let visit = end; visit.depth > depth; visit = visit.last!.visit) visits.push(visit);
   return visits.reverse();
 }
 
-/** The first and the last k for which `point + k × direction` is in a zone. If there is none, the first is the greater one. */
+/**
+ * The first and the last k for which `point + k × direction` is in a zone. If there is none, the first is the greater
+ * one.
+ */
 function spanIn(
   zone: Zone,
   point: readonly number[],

@@ -1,27 +1,30 @@
 import type { Context } from '../../engine/reference/reference-steps.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
-import type { Reporter } from './code/reporter.ts';
-import type { Fields } from './fields.ts';
+import type { Instrumenter } from './code/instrumenter.ts';
+import type { Fields } from './counter-fields.ts';
 
-/** The numbers of items to keep, in turn. */
+/** How many items of a server's history to keep. Whenever code reads further back, the search tries the next number. */
 const lengths = [0, 1, 2, 4, Infinity];
 
-/** Shortens the histories of ready-made servers, such as that of etcd. If code reads further back, the search starts again. */
+/**
+ * Shortens the histories of ready-made servers, such as that of etcd. If code reads further back, the search starts
+ * again.
+ */
 export class Histories {
-  /** The number of items that the present graph keeps. */
+  /** How many of the last items of each history the current search keeps. */
   length = lengths[0]!;
   #isTooShort = false;
-  readonly #reporter: Reporter;
+  readonly #instrumenter: Instrumenter;
   readonly #fields: Fields;
 
-  constructor({ processes }: Model, reporter: Reporter, fields: Fields) {
-    this.#reporter = reporter;
+  constructor({ processes }: Model, instrumenter: Instrumenter, fields: Fields) {
+    this.#instrumenter = instrumenter;
     this.#fields = fields;
     for (const { server } of processes)
-      if (server?.history) reporter.replace(server.history.readForgotten, this.#readForgotten);
+      if (server?.history) instrumenter.replace(server.history.readForgotten, this.#readForgotten);
   }
 
-  /** Sets the length for a new graph. */
+  /** Prepares a new search: chooses the next longer history if code has read beyond the current length. */
   restart(): void {
     if (this.#isTooShort) this.length = lengths.find((one) => one > this.length)!;
     this.#isTooShort = false;
@@ -30,10 +33,13 @@ export class Histories {
   readonly #readForgotten = (): never => {
     this.#isTooShort = this.length < Infinity;
     if (this.#isTooShort) this.#fields.version += 1;
-    return this.#reporter.operators.terms.giveUp('reads far back in the history of a server');
+    return this.#instrumenter.operators.terms.giveUp('reads far back in the history of a server');
   };
 
-  /** A context whose history a property can't read unnoticed. */
+  /**
+   * The context of a server as a property sees it. Reading the shortened history aborts the call, so that the search
+   * starts again with a longer one.
+   */
   guarded({ server }: ProcessDeclaration, context: Context): Context {
     if (server?.history === undefined || this.length === Infinity) return context;
     const [key, list] = server.history.path;
@@ -46,7 +52,7 @@ export class Histories {
   }
 }
 
-/** A context or a disk with only the last items of its history. */
+/** A copy of a server's context or durable data, with only the last `length` items of its history. */
 export function withShortHistory(
   { server }: Pick<ProcessDeclaration, 'server'>,
   context: Context,

@@ -15,7 +15,7 @@ import { getOrMake } from '../../../base/maps.ts';
 import { isCollection, membersOf, objectsIn } from '../../../protocol/values/object-kinds.ts';
 import { isObject } from '../../../protocol/records.ts';
 import type { CodeSite } from '../cases.ts';
-import { dateClass, dateOf, isOpenDate, type Terms } from '../terms.ts';
+import { dateClass, dateOf, isSymbolicDate, type Terms } from '../terms.ts';
 import { builtInRules, knownKey, type Code } from './built-ins.ts';
 import { mayHoldSymbols, Operators } from './operators.ts';
 import { addedNames, heldName, rewrite, rewrittenMark } from './rewrite.ts';
@@ -25,23 +25,27 @@ import { timeFrom } from './time-formats.ts';
 const globals = globalThis;
 
 /**
- * Calls functions so that their operations report themselves. When a function is first called, it is compiled again from its
- * own text, with the values of the variables around it. So it can be in any file, package or test.
+ * Calls instrumented copies of functions, in which each operator calls `Operators`. When a function is first called, it
+ * is compiled again from its own text, with the values of the variables around it. So it can be in any file, package or
+ * test.
  *
  * A proof rests on each copy doing what its original does. Where that isn't certain, the call is refused.
  */
-export class Reporter {
+export class Instrumenter {
   readonly operators: Operators;
   /**
-   * The clock of the running code: whether it may be read, whether any code has read it, its symbol, and an offset to
-   * add.
+   * What `Date.now()` means in the running code: whether it may be called, whether any code has called it, the symbol
+   * that it returns, and milliseconds to add to that symbol.
    */
   readonly clock = { isOn: false, isRead: false, symbol: 0, aheadMs: 0 };
   /** While this is true, charts and properties run their original functions, on data without symbols. */
   isOff = false;
-  /** The number of functions that were compiled. */
+  /** How many instrumented copies were compiled. It goes into the estimate of the work. */
   copyCount = 0;
-  /** Like {@link replace}, for the functions of the views that a property is reading. */
+  /**
+   * Replacements for the functions of the views that the running property reads. They are cleared before each
+   * evaluation.
+   */
   readonly viewFunctions = new Map<object, object>();
   readonly #terms: Terms;
   readonly #rules = builtInRules();
@@ -58,19 +62,22 @@ export class Reporter {
       if (typeof print === 'function') this.replace(print as Code, () => undefined);
   }
 
-  /** The symbol for what the clock shows. */
+  /** The symbol that `Date.now()` returns in the running code. */
   get time(): number {
     return this.#terms.add(this.clock.symbol, this.clock.aheadMs);
   }
 
-  /** Lets the user's code call a function of Faultline or XState as it is, or another one in its place. */
+  /**
+   * Makes instrumented code call `replacement` in place of `code`. Without a replacement, `code` runs uninstrumented,
+   * as functions of Faultline and XState should.
+   */
   replace(code: object, replacement = code): void {
     this.#copies.set(code, replacement as Code);
   }
 
   /**
-   * Runs some work with guards on the iterator of strings and on `toString` of dates. A loop or a pattern could
-   * otherwise take a text with a symbol apart, or an error could quote a date, without any operator reporting it.
+   * Runs `work` while the iterator of strings and `toString` of dates are wrapped. Otherwise a loop or a pattern could
+   * take apart a string with a symbol, or an error could quote a symbolic date, without any operator noticing.
    */
   guardingTexts<Value>(work: () => Value): Value {
     const { operators } = this;
@@ -80,7 +87,7 @@ export class Reporter {
     };
     const dateText = Reflect.get(dateClass.prototype, 'toString');
     dateClass.prototype.toString = function (this: Date) {
-      return isOpenDate(this) ? operators.text(this) : dateText.call(this);
+      return isSymbolicDate(this) ? operators.text(this) : dateText.call(this);
     };
     this.replace(Reflect.get(dateClass.prototype, 'toString'));
     try {
@@ -91,7 +98,10 @@ export class Reporter {
     }
   }
 
-  /** Calls a function. */
+  /**
+   * Calls a function with arguments that may contain symbols. It runs the function's replacement, its rule if it is
+   * built in, or else its instrumented copy.
+   */
   call(code: unknown, self: unknown, given: readonly unknown[]): unknown {
     if (this.isOff || typeof code !== 'function') return Reflect.apply(code as Code, self, given);
     const copy = (this.viewFunctions.get(code) as Code | undefined) ?? this.#copies.get(code);
@@ -116,7 +126,9 @@ export class Reporter {
     });
   }
 
-  /** A function that other code can call in place of the given one. */
+  /**
+   * Wraps a function so that uninstrumented code, such as XState or `Array.prototype.map`, calls its instrumented copy.
+   */
   follow(code: unknown): Code {
     const call = (self: unknown, given: readonly unknown[]) => this.call(code, self, given);
     return function (...given) {
@@ -124,7 +136,10 @@ export class Reporter {
     };
   }
 
-  /** A call in rewritten code, before its arguments are evaluated. */
+  /**
+   * Prepares a call in rewritten code: returns a function that takes the arguments. Undefined if `code` is nullish, so
+   * that `f?.()` works.
+   */
   callee(self: unknown, code: unknown, site: CodeSite): Code | undefined {
     if (code === undefined || code === null) return undefined;
     return (...given) => {
@@ -154,12 +169,14 @@ export class Reporter {
     if (code.name === 'eval') this.operators.unknownSyntax();
     if (mayHoldSymbols([isStatic || self, given])) terms.refuse('may compute with', self, given);
     const result: unknown = Reflect.apply(code, self, given);
-    // `Function` makes code that can reach anything.
+    // A function that native code returns, such as the result of `Function(text)`, could reach any data unnoticed.
     if (typeof result === 'function') this.operators.unknownSyntax();
     return result;
   }
 
-  /** `new` in rewritten code. */
+  /**
+   * The operator `new` for rewritten code. Sets, Maps and dates may get symbols, and a user's class is instrumented.
+   */
   construct(type: Code, given: readonly unknown[], site: CodeSite): unknown {
     this.#terms.site = site;
     const known = type as unknown;
@@ -185,12 +202,12 @@ export class Reporter {
     return Reflect.construct(type, given);
   }
 
-  /** The class to instantiate or to extend in place of another one. */
+  /** The instrumented copy of a class, which rewritten code instantiates or extends in place of the original. */
   baseClass(type: Code, site: CodeSite): Code {
     this.#terms.site = site;
     const text = sourceText(type);
-    // An error makes a text of its message.
-    this.operators.hasOpenTexts ||= (type as unknown) === Error;
+    // `new Error(message)` converts its message to a string, and that message may be a symbol.
+    this.operators.hasSymbolicTexts ||= (type as unknown) === Error;
     if ((type as unknown) === Error || text.includes(rewrittenMark)) return type;
     if (isNative(type) || /\bstatic\s+#/.test(text)) this.operators.unknownSyntax();
     const copy = this.#copyOf(type);
@@ -211,7 +228,10 @@ export class Reporter {
     return copy;
   }
 
-  /** `this` in rewritten code. Outside strict mode, the original would have an object in place of any other value. */
+  /**
+   * Checks the value of `this` in rewritten code. A primitive is only allowed if the original runs in strict mode,
+   * because sloppy mode would replace it by an object.
+   */
   receiver(self: unknown, site: CodeSite): unknown {
     if (Object(self) === self) return self;
     this.#terms.site = site;
@@ -225,7 +245,7 @@ export class Reporter {
       this.#terms.giveUp('needs "use strict" at the start of the file that it calls');
   }
 
-  /** The base of a class or of its prototype. */
+  /** `Object.getPrototypeOf`, which rewritten code calls to find the class that the original class extends. */
   parentOf(object: object): unknown {
     return Object.getPrototypeOf(object);
   }
@@ -284,7 +304,7 @@ export class Reporter {
     }
   }
 
-  /** Notes all objects that can be reached from a value as ones that outlast a call. */
+  /** Marks all objects that are reachable from a value as lying outside the state, so that code may not change them. */
   markOutside(value: unknown): void {
     const { outside } = this.operators;
     for (const open = [value]; open.length > 0;) {
@@ -330,7 +350,10 @@ function hasWrittenMembers(type: Code, copied: object): boolean {
   });
 }
 
-/** Whether a method sees the same variables as a class. A function that makes classes gives them all the same text. */
+/**
+ * Whether a method closes over the same values as a class. Equal source text doesn't prove that the method belongs to
+ * the class, because a factory gives all its classes the same text.
+ */
 function hasScopeOf(type: Code, method: object): boolean {
   const names = rewrite(parseFunction(method)!).names;
   const shared = names.filter((name) => rewrite(parseFunction(type)!).names.includes(name));
@@ -343,7 +366,10 @@ function hasScopeOf(type: Code, method: object): boolean {
   );
 }
 
-/** The values in an object, and around its getters. Test runners and compilers define the exports of a module as getters. */
+/**
+ * The values that an object holds, including the variables that its getters close over. Test runners and compilers
+ * define the exports of a module as getters.
+ */
 function heldBy(object: object): readonly unknown[] {
   if (isCollection(object)) return membersOf(object);
   const tag: unknown = Reflect.get(object, Symbol.toStringTag);

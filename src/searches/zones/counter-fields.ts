@@ -11,12 +11,14 @@ import type { Model } from '../../protocol/model.ts';
 
 /** A place in the data of a role or a message, such as `api.resourceVersion`. All items of a list share one. */
 interface Field {
-  /** The highest and the lowest ordinary number so far, and how often each of these records was broken. */
+  /**
+   * The highest and the lowest ordinary number that the field has held, and how often each of them has been exceeded.
+   */
   readonly records: { high: number; low: number; rises: number; falls: number };
   /** The field becomes a counter after its highest value has risen this often. */
   risesMax: number;
   isCounter: boolean;
-  /** Whether the field is assigned a counter plus a constant, and not only copies of counters. */
+  /** Whether the field counts up or down: it is assigned a counter plus a constant, and not only copies of counters. */
   counts: boolean;
   /** The fields that are copied into this field, each with the lowest constant that is added. */
   readonly sources: Map<string, number>;
@@ -25,25 +27,34 @@ interface Field {
 }
 
 /**
- * A number becomes a counter after `few` rises. If symbols don't suit its code, it gets `many`, because it may turn out
- * to be bounded.
+ * A number becomes a counter after its maximum has risen `few` times. If its code can't run on symbols, it may rise
+ * `many` times first, because it may turn out to be bounded.
  */
 const rises = { few: 3, many: 40 };
-/** A number that is compared with a constant up to this, such as a limit on retries, may stop there. */
+/**
+ * A number that is compared with a constant of at most this size, such as a limit on retries, probably stops there. It
+ * then stays an ordinary number for longer.
+ */
 const smallLimitMax = 16;
 /** A list that has grown this often probably grows forever. */
 const growthsMax = 12;
-/** Each step that a budget for work allows may add this many items to a list, such as a request, its retry and its result. */
+/**
+ * Each step that a budget for work allows may add this many items to a list, such as a request, its retry and its
+ * result.
+ */
 const growthsPerWork = 3;
 
 /**
- * Chooses the numbers that become counters. Every choice is sound: an ordinary number makes one shape for each of its values,
- * and a counter loses its relation to time.
+ * Chooses which numbers become counters, with a variable in the zones. Every choice is sound, and only affects the cost
+ * and the precision: an ordinary number makes one discrete state for each of its values, and a counter loses its
+ * relation to time.
  */
 export class Fields {
-  /** Changes whenever the choice of counters does. A search then starts again. */
+  /** Rises whenever the search has to start again, for example because another field has become a counter. */
   version = 0;
-  /** Whether some counters are to become ordinary numbers again. */
+  /**
+   * Whether {@link demote} has asked to turn counters back into ordinary numbers, and {@link reset} has yet to do it.
+   */
   isResetDue = false;
   /** Whether the order of stored times matters to `areRelated`. Liveness needs this if a time serves as a token. */
   ordersTimes = false;
@@ -77,13 +88,17 @@ export class Fields {
   /** Notes an ordinary number in a field, and returns whether a counter should replace it. */
   isCounter(name: string, value: number, isInContext: boolean): boolean {
     const field = this.#noted(name, value);
-    // Most numbers in messages are copies, or arguments such as a lifetime.
+    // Most numbers in messages are copies, or arguments such as a lifetime, so they need more rises to become counters.
     const risesMax = isInContext ? field.risesMax : rises.many;
     if (field.records.rises >= risesMax || field.records.falls >= rises.many) this.#promote(field);
     return field.isCounter;
   }
 
-  /** @throws Unsupported if a list or a record keeps growing. */
+  /**
+   * Records the size of the list or the record in a field.
+   *
+   * @throws GrowingList if that size keeps rising.
+   */
   noteSize(name: string, size: number): void {
     const { records } = this.#noted(`${name} size`, size);
     this.itemCount += size;
@@ -94,8 +109,14 @@ export class Fields {
   #noted(name: string, value: number): Field {
     const field = this.#field(name);
     const { records } = field;
-    if (value > records.high) [records.high, records.rises] = [value, records.rises + 1];
-    if (value < records.low) [records.low, records.falls] = [value, records.falls + 1];
+    if (value > records.high) {
+      records.high = value;
+      records.rises += 1;
+    }
+    if (value < records.low) {
+      records.low = value;
+      records.falls += 1;
+    }
     return field;
   }
 
@@ -104,18 +125,23 @@ export class Fields {
     field.isCounter = true;
   }
 
-  /** Notes that a field gets a variable plus a constant. */
+  /**
+   * Records that a field is assigned a variable plus a constant. A field of a context that gets a counter becomes one.
+   */
   noteCopy(name: string, { plus, offset }: Term, isInContext: boolean): void {
     const field = this.#field(name);
     field.sources.set(plus.field, Math.min(offset, field.sources.get(plus.field) ?? Infinity));
     if (plus.kind === 'time') return;
     if (isInContext) this.#promote(field);
-    // A message such as `{ args: [attempt + 1] }` is named after its source.
+    // If the field is no counter itself, as in the message `{ args: [attempt + 1] }`, reports name its source.
     if (offset !== 0) (field.isCounter ? field : this.#field(plus.field)).counts = true;
     this.#join(name, plus.field);
   }
 
-  /** Notes a comparison of counters. */
+  /**
+   * Records a comparison of counters. Two compared fields become related, and a field that is compared with a small
+   * constant stays an ordinary number for longer.
+   */
   noteTest({ plus, minus, offset }: Term): void {
     const limit = Math.abs(offset);
     if (plus.field !== '' && minus.field !== '') this.#join(plus.field, minus.field);
@@ -133,7 +159,7 @@ export class Fields {
     for (const member of this.#field(other).family) member.family = family.add(member);
   }
 
-  /** Whether the order of two variables may matter. */
+  /** Whether the order of two variables may matter to the code, such as two counters that are compared or copied. */
   areRelated(one: ZoneVariable, other: ZoneVariable): boolean {
     if (one.field === '' || other.field === '' || one.kind !== other.kind) return false;
     if (one.kind === 'time') return this.ordersTimes;
@@ -145,13 +171,15 @@ export class Fields {
     const names = new Set(
       variables.flatMap(({ kind, field }) => (kind === 'counter' && field !== '' ? field : [])),
     );
-    // The set grows during the loop.
+    // This loop also visits the sources that it adds to `names`.
     for (const name of names) {
       const field = this.#field(name);
       for (const source of field.sources.keys()) names.add(source);
       const { rises: count } = field.records;
-      if (field.isCounter && count >= field.risesMax && count < risesMax)
-        [this.isResetDue, this.version] = [true, this.version + 1];
+      if (field.isCounter && count >= field.risesMax && count < risesMax) {
+        this.isResetDue = true;
+        this.version += 1;
+      }
       field.risesMax = Math.max(field.risesMax, risesMax);
     }
   }
@@ -161,12 +189,15 @@ export class Fields {
    * again.
    */
   reset(): void {
-    if (this.isResetDue)
-      for (const field of this.#fields.values()) field.isCounter = field.counts = false;
+    if (!this.isResetDue) return;
+    for (const field of this.#fields.values()) {
+      field.isCounter = false;
+      field.counts = false;
+    }
     this.isResetDue = false;
   }
 
-  /** The last keys of the fields that count up or down. */
+  /** The short names of the fields that count up or down, for reports: `resourceVersion` for `api.resourceVersion`. */
   get counterNames(): readonly string[] {
     const counting = [...this.#fields].filter(([, { counts }]) => counts);
     return [
@@ -205,11 +236,11 @@ export class Fields {
   }
 }
 
-/** Thrown if there seem to be infinitely many shapes. */
-export class Endless extends Unsupported {}
+/** Thrown if the model seems to have infinitely many discrete states, so that the zone search wouldn't end. */
+export class UnboundedGrowth extends Unsupported {}
 
 /** Thrown if a list or a record keeps growing. */
-export class GrowingList extends Endless {
+export class GrowingList extends UnboundedGrowth {
   readonly list: string;
   readonly size: number;
 

@@ -9,11 +9,11 @@ import { strictPolicy } from '../../../protocol/policy.ts';
 import { isObject } from '../../../protocol/records.ts';
 import { broadcast, reply, send } from '../../../protocol/send.ts';
 import { declaredEvent } from '../../../protocol/stimulus-objects.ts';
-import { isOpen, symbolsIn } from '../terms.ts';
+import { isSymbolic, symbolsIn } from '../terms.ts';
 import type { Code } from './built-ins.ts';
-import type { Reporter } from './reporter.ts';
+import type { Instrumenter } from './instrumenter.ts';
 
-/** These functions of XState only keep their arguments until the result is enqueued. */
+/** XState's creators of actions and guards. They only store their arguments, so they can run uninstrumented. */
 const creators = [
   'assign',
   'raise',
@@ -32,18 +32,21 @@ const creators = [
   'stateIn',
 ] as const;
 
-/** The start of the reason if code puts a time or a counter into a name. The ready-made servers name timers after leases and sessions. */
+/**
+ * How the reason for giving up begins if code puts a time or a counter into a name. It mentions leases and sessions
+ * because the ready-made servers name timers after them.
+ */
 export const needsFixedName =
   'needs a fixed name for a timer, lease, session, actor or event, but gets';
 
-/** A copy of a model in which each function of a chart or a role reports its operations. */
-export function reportingModel(model: Model, reporter: Reporter): Model {
-  const copier = new ChartCopier(reporter);
+/** A copy of a model in which each function of a chart or a role runs instrumented, so that it can take symbols. */
+export function instrumentedModel(model: Model, instrumenter: Instrumenter): Model {
+  const copier = new ChartCopier(instrumenter);
   for (const make of [...creators.map((name) => xstate[name]), send, reply, broadcast])
-    reporter.replace(make);
+    instrumenter.replace(make);
   const processes = model.processes.map((process): ProcessDeclaration => {
     const { chart, inputs, stimuli, chooseStimuli, awaits, anyOrder, policy, server } = process;
-    reporter.markOutside([inputs, process.actors, stimuli, stimuli.map(declaredEvent)]);
+    instrumenter.markOutside([inputs, process.actors, stimuli, stimuli.map(declaredEvent)]);
     return {
       ...process,
       chart: copier.chart(chart),
@@ -54,7 +57,7 @@ export function reportingModel(model: Model, reporter: Reporter): Model {
       ...(anyOrder && { anyOrder: mapFields(anyOrder, copier.name) }),
     };
   });
-  reporter.markOutside(model.monitors.map(({ input }) => input));
+  instrumenter.markOutside(model.monitors.map(({ input }) => input));
   const monitors = model.monitors.map((one) => ({ ...one, chart: copier.chart(one.chart) }));
   return { ...model, processes, monitors };
 }
@@ -70,7 +73,7 @@ function mapFields<Fields>(
   return Object.fromEntries(entries.map(([key, part]) => [key, change(part, key)])) as Fields;
 }
 
-/** Copies the fields of a record for which there is a rule. */
+/** Copies a record, and transforms each field for which `rules` has a function. */
 function copyFields<Fields>(record: Fields, rules: Readonly<Record<string, Copy>>): Fields {
   return mapFields(record, (part, key) => (Object.hasOwn(rules, key) ? rules[key]!(part) : part));
 }
@@ -84,19 +87,22 @@ const each =
   (record) =>
     mapFields(record, copy);
 
-/** Knows each place in a chart at which XState calls a function, and what XState does with the result. */
+/**
+ * Copies charts with instrumented functions. It knows each place in a chart at which XState calls a function, and what
+ * XState does with the result.
+ */
 class ChartCopier {
-  readonly #reporter: Reporter;
+  readonly #instrumenter: Instrumenter;
   readonly #copies = new Map<unknown, unknown>();
 
-  constructor(reporter: Reporter) {
-    this.#reporter = reporter;
+  constructor(instrumenter: Instrumenter) {
+    this.#instrumenter = instrumenter;
   }
 
   chart(chart: AnyStateMachine): AnyStateMachine {
     if (this.#copies.has(chart)) return this.#copies.get(chart) as AnyStateMachine;
     const { config, implementations } = chart;
-    this.#reporter.markOutside([config, implementations]);
+    this.#instrumenter.markOutside([config, implementations]);
     const rules = {
       actions: each(this.#action),
       guards: each(this.#guard),
@@ -111,18 +117,21 @@ class ChartCopier {
     return copy;
   }
 
-  /** What an actor runs, or the name of that logic. The code of promises, callbacks and observables never runs. */
+  /**
+   * Copies the logic of an actor, or checks its name. Promises, callbacks and observables stay as they are, because a
+   * check never runs their code.
+   */
   readonly #logic: Copy = (logic) => {
     const kind = knownKind(logic);
     if (kind === 'machine') return this.chart(logic as AnyStateMachine);
     if (kind !== 'reducer') return this.#address(logic);
-    const follow: Copy = (code) => this.#reporter.follow(code);
+    const follow: Copy = (code) => this.#instrumenter.follow(code);
     return getOrMake(this.#copies, logic, () =>
       copyFields(logic, { transition: follow, getInitialSnapshot: follow }),
     );
   };
 
-  /** An `invoke`, or the options of `spawn`. */
+  /** Copies an `invoke` or the options of `spawn`, with their functions instrumented. */
   readonly #invoke: Copy = (invoke) => {
     const transitions = oneOrMany(this.#transition);
     return copyFields(invoke, {
@@ -158,18 +167,18 @@ class ChartCopier {
   readonly #transition: Copy = (transition) =>
     copyFields(transition, { guard: this.#guard, actions: oneOrMany(this.#action) });
 
-  /** A plain function stays as it is: a check reads its text, and never calls it. */
+  /** Copies an action. A plain function stays as it is, because a check only reads its text and never calls it. */
   readonly #action: Copy = (action) =>
     typeof action === 'function' && !('resolve' in action) ? action : this.#reference(action);
 
   readonly #guard: Copy = (guard) =>
     typeof guard === 'function' && !('check' in guard)
       ? this.#computed(guard, (result) =>
-          result instanceof Promise ? result : this.#reporter.operators.isTruthy(result),
+          result instanceof Promise ? result : this.#instrumenter.operators.isTruthy(result),
         )
       : this.#reference(guard);
 
-  /** An action or a guard that is named, or that XState has made. */
+  /** Copies an action or a guard that is given by name, or that an XState creator such as `assign` has made. */
   #reference(used: unknown): unknown {
     const rules: Readonly<Record<string, Copy>> = {
       params: this.#data,
@@ -192,25 +201,30 @@ class ChartCopier {
     return typeof used === 'function' ? Object.assign(() => undefined, fields) : fields;
   }
 
-  /** Something that XState only stores or passes on. */
+  /**
+   * Instruments a value or a function whose result XState only stores or passes on, so the result may contain symbols.
+   */
   readonly #data: Copy = (given) => this.#computed(given, (result) => result);
 
-  /** Something that is looked up, such as the id of a timer. */
+  /**
+   * Instruments a value or a function whose result is used as a name, such as the id of a timer. A name must not
+   * contain symbols.
+   */
   readonly name: Copy = (given) =>
     this.#computed(given, (result) =>
       symbolsIn(result).length > 0 ? this.#refuseName(result) : result,
     );
 
-  /** An actor, or its name. */
+  /** Instruments a value or a function that gives an actor or its name. The name must not contain symbols. */
   readonly #address: Copy = (given) =>
-    this.#computed(given, (result) => (isOpen(result) ? this.#refuseName(result) : result));
+    this.#computed(given, (result) => (isSymbolic(result) ? this.#refuseName(result) : result));
 
-  /** The traits of a server that can crash. */
+  /** Copies the traits of a server, and instruments the function that says which requests a client sends again. */
   server({ connection, ...traits }: ServerTraits): ServerTraits {
     return { ...traits, connection: copyFields(connection, { resends: this.#data }) };
   }
 
-  /** A function that lists processes. */
+  /** Instruments a function that lists the processes which a timer awaits, and checks that these processes exist. */
   processes(given: unknown, { processes }: Model): unknown {
     return this.#computed(given, (listed) => {
       const ids = this.name([...(listed as Iterable<string>)]) as readonly string[];
@@ -225,25 +239,31 @@ class ChartCopier {
     const names = isObject(event)
       ? [event.type, event.type === routeType && event.stateId]
       : [event];
-    return names.some(isOpen) ? this.#refuseName(names) : event;
+    return names.some(isSymbolic) ? this.#refuseName(names) : event;
   };
 
   #refuseName(name: unknown): never {
-    return this.#reporter.operators.terms.refuse(needsFixedName, name);
+    return this.#instrumenter.operators.terms.refuse(needsFixedName, name);
   }
 
-  /** A value, or a function that computes it. */
+  /**
+   * Applies `finish` to a value. For a function, it returns an instrumented version that applies `finish` to each
+   * result.
+   */
   #computed(given: unknown, finish: Copy): unknown {
     if (typeof given !== 'function') return finish(given);
     const compute = (...parts: unknown[]) => {
       if (isObject(parts[0])) this.#adoptHelpers(parts[0]);
-      return finish(this.#reporter.call(given, undefined, parts));
+      return finish(this.#instrumenter.call(given, undefined, parts));
     };
     // The events that a callback may send to a wildcard are guessed from the text of the original.
     return Object.assign(compute, { original: given });
   }
 
-  /** Lets a function call the functions in its argument. The actions and guards that it passes to them must report, too. */
+  /**
+   * Lets instrumented code call the helpers that XState passes to it, such as `enqueue` and `check`. The actions and
+   * guards that these helpers receive are instrumented, too.
+   */
   #adoptHelpers({
     enqueue,
     check,
@@ -252,10 +272,10 @@ class ChartCopier {
     spawn,
     system,
   }: Readonly<Record<string, unknown>>): void {
-    const reporter = this.#reporter;
+    const instrumenter = this.#instrumenter;
     const adopt = (helper: unknown, ...copies: readonly Copy[]) => {
       if (typeof helper === 'function')
-        reporter.replace(helper, (...parts: unknown[]) =>
+        instrumenter.replace(helper, (...parts: unknown[]) =>
           (helper as Code)(...copies.map((copy, at) => copy(parts[at]))),
         );
     };
@@ -267,7 +287,7 @@ class ChartCopier {
     adopt(enqueue, this.#action);
     for (const [name, method] of Object.entries<Code>((enqueue ?? {}) as never)) {
       const make = Reflect.get(xstate, name) as Code;
-      reporter.replace(method, (...given: unknown[]) =>
+      instrumenter.replace(method, (...given: unknown[]) =>
         (enqueue as Code)(this.#action(make(...given))),
       );
     }

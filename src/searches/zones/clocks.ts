@@ -1,6 +1,6 @@
 /**
- * How time passes in a zone. Each clock that drifts is a variable, which never goes back, and stays near now. A zone can't
- * limit the rate of a clock or count its errors, so it contains more than the real runs.
+ * How time passes in a zone. Each clock that drifts is a variable, which never goes back, and stays near now. A zone
+ * can't limit the rate of a clock or count its errors, so it contains more than the real runs.
  */
 import { canFail } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
@@ -16,24 +16,27 @@ import {
   type Zone,
 } from './zone.ts';
 
-/** Time can't pass beyond `x[clock] - x[end] <= slack`. */
+/**
+ * A limit on waiting: time may only pass while `x[clock] - x[end] <= slack`, where `clock` and `end` are indices of
+ * variables.
+ */
 export interface Deadline {
   readonly clock: number;
   readonly end: number;
   readonly slack: number;
 }
 
-/** The clocks of a model. */
+/** The clocks of a model as variables of zones, and the operations that let time pass in a zone. */
 export class ZoneClocks {
   /** The first variables of each zone: zero, now, and the clocks of the `drifting` processes. */
   readonly variables: readonly ZoneVariable[];
   readonly drifting: readonly string[];
-  /** The indices of now and of these clocks. */
+  /** The indices of the variables that advance with time: now, and the clock of each drifting process. */
   readonly clocks: readonly number[];
-  /** The most that a clock can be off. */
+  /** The most milliseconds by which a drifting clock can differ from the true time. */
   readonly driftMs: number;
   readonly tickMs: number;
-  /** The zone before the first steps. */
+  /** The initial zone, in which each clock may be off by up to `driftMs`. */
   readonly start: Zone;
 
   constructor(model: Model, terms: Terms) {
@@ -41,14 +44,15 @@ export class ZoneClocks {
     this.tickMs = model.time.tick ?? 1;
     this.driftMs = this.drifting.length === 0 ? 0 : model.faults.drift!.ticks * this.tickMs;
     const own = this.drifting.map((id) => terms.variable(`clock ${id}`, 'time', ''));
-    const variables = (this.variables = [terms.zero, terms.now, ...own]);
+    const variables = [terms.zero, terms.now, ...own];
+    this.variables = variables;
     this.clocks = [...variables.keys()].slice(nowIndex);
     const free = blankMatrix(variables.length);
     for (const at of variables.keys()) free[at * variables.length + at] = 0;
     this.start = this.#withinDrift(free)!;
   }
 
-  /** What `Date.now()` gives in a process. */
+  /** The variable that `Date.now()` reads in a process: its own clock if it may drift, and otherwise now. */
   clockOf(process: string): ZoneVariable {
     return this.variables[this.#indexOf(process)]!;
   }
@@ -57,7 +61,10 @@ export class ZoneClocks {
     return nowIndex + 1 + this.drifting.indexOf(process);
   }
 
-  /** The limits that a timer sets. A clock that moves by two ticks at once can pass the end by one. */
+  /**
+   * The limits on waiting that a timer sets, given the index `end` of its deadline. A drifting clock can move by two
+   * ticks at once, so it may pass the deadline by one tick.
+   */
   timerDeadlines(process: string, end: number): readonly Deadline[] {
     const clock = this.#indexOf(process);
     if (clock === nowIndex) return [{ clock, end, slack: 0 }];
@@ -67,7 +74,10 @@ export class ZoneClocks {
     ];
   }
 
-  /** The zones after any wait. What is overdue after a pause happens before time goes on, and gets a zone of its own. */
+  /**
+   * The zones that are reachable from a zone by waiting. A timer or a message that is overdue after a pause lets no
+   * time pass, so those points get a zone of their own.
+   */
   after(zone: Zone, deadlines: readonly Deadline[]): readonly Zone[] {
     const n = dimensionOf(zone);
     const zones: Zone[] = [];
@@ -79,7 +89,7 @@ export class ZoneClocks {
     return zones;
   }
 
-  /** The points exactly one millisecond later or earlier. Meanwhile, a clock that drifts moves by zero to two. */
+  /** Shifts a zone one millisecond forward or backward in time. Meanwhile, a drifting clock moves by 0 to 2 ms. */
   shifted(zone: Zone, ms: 1 | -1, deadlines: readonly Deadline[]): Zone | undefined {
     const n = dimensionOf(zone);
     const moved = (at: number) => (at > 0 && at <= this.clocks.length ? ms : 0);
@@ -91,18 +101,18 @@ export class ZoneClocks {
     return this.#timely(next, deadlines);
   }
 
-  /** A point after a wait in which no clock drifts. */
+  /** The values of all variables after waiting `ms` milliseconds, if no clock drifts. */
   later(point: readonly number[], ms: number): readonly number[] {
     return point.map((value, at) => (at > 0 && at <= this.clocks.length ? value + ms : value));
   }
 
-  /** A wait in which no clock drifts, for a zone with so many variables. */
+  /** The update that advances all clocks by `ms` milliseconds without drift, for a zone with `size` variables. */
   update(size: number, ms: number): Update {
     const sources = Array.from({ length: size }, (_, at) => at);
     return { sources, offsets: sources.map((at) => (this.clocks.includes(at) ? ms : 0)) };
   }
 
-  /** The points from which a real run may get into a zone, with and without a wait. */
+  /** The points from which a real run may get into a zone, by waiting or at once. */
   before(zone: Zone, deadlines: readonly Deadline[]): readonly Zone[] {
     const onClocks = (slack: number) =>
       deadlines.map((one) => (one.clock === nowIndex ? one : { ...one, slack }));
@@ -136,7 +146,10 @@ export class ZoneClocks {
   }
 }
 
-/** The usual wait, in which no clock drifts and nothing is overdue. It changes only the upper bounds of now. Cost: O(n²). */
+/**
+ * Lets time pass in a zone up to the first deadline, in the usual case that no clock drifts and nothing is overdue.
+ * Only the upper bounds of now change. Cost: O(n²).
+ */
 function untilFirstEnd(zone: Zone, deadlines: readonly Deadline[]): Zone {
   const n = dimensionOf(zone);
   const later = zone.slice();

@@ -1,4 +1,7 @@
-/** Gives each time and each counter in a local state or a message a variable of its own, and interns what is left. */
+/**
+ * Turns local states and messages into templates: data with a variable in place of each time and each counter. Equal
+ * templates are stored once.
+ */
 import {
   messageKey,
   type Context,
@@ -15,11 +18,11 @@ import { emptyDisk } from '../../protocol/role.ts';
 import { queueIndex } from '../../protocol/server.ts';
 import type { ZoneVariable } from './cases.ts';
 import { isNumeral, type Operators } from './code/operators.ts';
-import type { Fields } from './fields.ts';
-import { withShortHistory } from './histories.ts';
+import type { Fields } from './counter-fields.ts';
+import { withShortHistory } from './server-histories.ts';
 import {
-  isOpen,
-  isOpenDate,
+  isSymbolic,
+  isSymbolicDate,
   isSymbol,
   replaceSymbols,
   startOfSecond,
@@ -27,40 +30,51 @@ import {
   type Term,
 } from './terms.ts';
 
-/** Some data with holes. Equal data has the same `id` and the same variables. */
-export interface Holed<Data> {
+/**
+ * Data with a variable in place of each time and counter. Equal templates have the same `id` and the same variables.
+ */
+export interface Template<Data> {
   readonly id: number;
   readonly data: Data;
   readonly variables: readonly ZoneVariable[];
-  /** What was in the holes. */
+  /** For each variable, the value that it has replaced. */
   readonly terms: readonly Term[];
 }
 
-/** A message with holes. */
-export interface HoledMessage extends Pick<Holed<unknown>, 'id' | 'terms'> {
-  /** Messages with the same rank keep the order in which they were sent. */
+/** A message with a variable in place of each time and counter. All copies of the message in flight share its `id`. */
+export interface MessageTemplate extends Pick<Template<unknown>, 'id' | 'terms'> {
+  /**
+   * The key by which a state sorts its messages. Messages with the same rank, such as those of one queue, keep the
+   * order in which they were sent.
+   */
   readonly rank: number;
-  /** The message with the variables for one of its copies in flight. With `delayMax`, its deadline is the last variable. */
-  readonly copy: (index: number) => Pick<Holed<ReferenceMessage>, 'data' | 'variables'>;
+  /**
+   * The message with separate variables for the `index`-th of its copies in flight. With `delayMax`, its deadline is
+   * the last variable.
+   */
+  readonly copy: (index: number) => Pick<Template<ReferenceMessage>, 'data' | 'variables'>;
 }
 
-/** In a shape, the delay of a timer that was computed from times. It is positive. */
-export const openDelay = 0.5;
+/**
+ * In a discrete state, this placeholder stands for any positive delay that was computed from times, such as
+ * `until - Date.now()`. No real delay is a fraction.
+ */
+export const symbolicDelay = 0.5;
 
-/** With larger steps, a counter could soon pass `valueMax`. */
+/** The most that one step may add to a counter. With larger steps, a counter could soon pass `valueMax`. */
 const counterStepMax = 1e6;
 
-/** The local states, disks and messages of one choice of counters. */
-export class Holes {
+/** Makes and interns the templates of local states, durable data and messages, for one choice of counters. */
+export class Templates {
   readonly #model: Model;
   readonly #operators: Operators;
   readonly #fields: Fields;
   readonly #historyLength: number;
   readonly #ids = new Map<string, number>();
-  readonly #locals = new WeakMap<object, Holed<LocalState>>();
+  readonly #locals = new WeakMap<object, Template<LocalState>>();
   readonly #interned: LocalState[] = [];
-  readonly #messages = new WeakMap<object, HoledMessage>();
-  readonly #copies = new Map<number, HoledMessage['copy']>();
+  readonly #messages = new WeakMap<object, MessageTemplate>();
+  readonly #copies = new Map<number, MessageTemplate['copy']>();
 
   constructor(model: Model, operators: Operators, fields: Fields, historyLength: number) {
     this.#historyLength = historyLength;
@@ -73,17 +87,17 @@ export class Holes {
     return getOrMake(this.#ids, key, () => this.#ids.size);
   }
 
-  /** The state of a process or a monitor. */
-  local(owner: ProcessDeclaration | MonitorDeclaration, state: LocalState): Holed<LocalState> {
+  /** The template for the local state of a process or a monitor. */
+  local(owner: ProcessDeclaration | MonitorDeclaration, state: LocalState): Template<LocalState> {
     return getOrMake(this.#locals, state, () => {
       const role = 'role' in owner ? owner.role : owner.id;
-      const { punch, variables, terms } = this.#puncher(
+      const { toTemplate, variables, terms } = this.#templateMaker(
         `${'role' in owner} ${owner.id}`,
         'context',
       );
       const made = withActorData(owner, state, {
         data: (data, actor) =>
-          punch(
+          toTemplate(
             'server' in owner
               ? withShortHistory(owner, data as Context, this.#historyLength)
               : data,
@@ -91,23 +105,24 @@ export class Holes {
           ),
         timer: ({ id, event, delay }) => ({
           id,
-          event: punch(event, `${role}.${event.type}`),
-          delay: isSymbol(delay) ? openDelay : delay,
+          event: toTemplate(event, `${role}.${event.type}`),
+          delay: isSymbol(delay) ? symbolicDelay : delay,
         }),
       });
       const id = this.#idOf(`${'role' in owner} ${owner.id} ${made.form}`);
-      return { id, data: (this.#interned[id] ??= made), variables, terms };
+      this.#interned[id] ??= made;
+      return { id, data: this.#interned[id], variables, terms };
     });
   }
 
-  /** The durable data of a process that is down. */
-  disk(owner: ProcessDeclaration, recovered: Context): Holed<Context> {
+  /** The template for the durable data of a process that is down. */
+  disk(owner: ProcessDeclaration, recovered: Context): Template<Context> {
     const { id, role } = owner;
-    const { punch, variables, terms } = this.#puncher(`disk ${id}`, 'context');
+    const { toTemplate, variables, terms } = this.#templateMaker(`disk ${id}`, 'context');
     const data =
       recovered === emptyDisk
         ? emptyDisk
-        : punch(withShortHistory(owner, recovered, this.#historyLength), role);
+        : toTemplate(withShortHistory(owner, recovered, this.#historyLength), role);
     return {
       id: this.#idOf(`disk ${data === emptyDisk} ${orderedText(data)}`),
       data,
@@ -116,19 +131,18 @@ export class Holes {
     };
   }
 
-  /** A message in flight. */
-  message({ from, to, message }: ReferenceMessage): HoledMessage {
+  /** The template for a message in flight. */
+  message({ from, to, message }: ReferenceMessage): MessageTemplate {
     return getOrMake(this.#messages, message, () => {
-      const { punch, terms } = this.#puncher('message', 'message');
-      const holed = punch(message, message.type);
-      const id = this.#idOf(`message ${from} ${to} ${orderedText(holed)}`);
+      const { toTemplate, terms } = this.#templateMaker('message', 'message');
+      const template = toTemplate(message, message.type);
+      const id = this.#idOf(`message ${from} ${to} ${orderedText(template)}`);
       const queue = queueIndex(this.#model, { type: message.type, from, to });
-      const copies: ReturnType<HoledMessage['copy']>[] = [];
-      const copy = getOrMake(
-        this.#copies,
-        id,
-        () => (index) => (copies[index] ??= this.#copy({ from, to, message: holed }, index)),
-      );
+      const copies: ReturnType<MessageTemplate['copy']>[] = [];
+      const copy = getOrMake(this.#copies, id, () => (index) => {
+        copies[index] ??= this.#copy({ from, to, message: template }, index);
+        return copies[index];
+      });
       return {
         id,
         terms,
@@ -142,10 +156,11 @@ export class Holes {
     { from, to, message: sent }: Pick<ReferenceMessage, 'from' | 'to' | 'message'>,
     index: number,
   ) {
-    // The name outlasts this choice of counters, and so do the steps that receive the message.
+    // The variables are named after the message's text, not its id. Ids change when the search starts again, but the
+    // cached steps that receive the message stay.
     const name = `${from} ${to} ${orderedText(sent)} ${index}`;
-    const { punch, variables } = this.#puncher(name, 'copy');
-    const message = punch(sent, sent.type);
+    const { toTemplate, variables } = this.#templateMaker(name, 'copy');
+    const message = toTemplate(sent, sent.type);
     const { timeouts, delayMax } = this.#model.time;
     const due =
       timeouts === 'timed' && delayMax !== undefined
@@ -158,13 +173,16 @@ export class Holes {
     };
   }
 
-  /** Makes a function that copies data with holes, and lists them. The `copy` of a message gets no further holes. */
-  #puncher(owner: string, kind: 'context' | 'message' | 'copy') {
+  /**
+   * Makes a function that copies data with a new variable for each time and counter, and the lists in which it collects
+   * these variables and their values. For the `copy` of a message, no further numbers become counters.
+   */
+  #templateMaker(owner: string, kind: 'context' | 'message' | 'copy') {
     const isContext = kind === 'context';
     const variables: ZoneVariable[] = [];
     const terms: Term[] = [];
     const copies = new Map<object, unknown>();
-    const hole = (value: number, field: string) => {
+    const replaceByVariable = (value: number, field: string) => {
       const term = this.#storedTerm(value, field);
       if (isSymbol(value)) this.#fields.noteCopy(field, term, isContext);
       terms.push(term);
@@ -173,29 +191,31 @@ export class Holes {
       );
       return this.#shownLike(value, variables.at(-1)!);
     };
-    const punch = (data: unknown, field: string): unknown => {
-      if (isOpen(data)) return replaceSymbols(data, (symbol) => hole(symbol, field));
+    const toTemplate = (data: unknown, field: string): unknown => {
+      if (isSymbolic(data))
+        return replaceSymbols(data, (symbol) => replaceByVariable(symbol, field));
       if (!isObject(data)) {
         if (
           kind === 'copy' ||
-          !isWhole(data) ||
+          !isWreplaceByVariable(data) ||
           !this.#fields.isCounter(field, Number(data), isContext)
         )
           return data;
-        const symbol = hole(Number(data), field);
+        const symbol = replaceByVariable(Number(data), field);
         return typeof data === 'string' ? this.#operators.text(symbol) : symbol;
       }
       // The index in a reference to an actor is no counter.
       if ('xstate$$type' in data) return data;
       this.#fields.noteSize(field, membersOf(data).length);
-      // Constants are copied, too. Otherwise a constant and an equal object would make two shapes.
+      // Constants are copied, too. Otherwise a constant and an equal object would make two discrete states.
       return getOrMake(copies, data, () => {
-        if (isOpenDate(data)) return replaceSymbols(data, (symbol) => hole(symbol, field));
-        if (isCollection(data)) return collectionWith(data, (part) => punch(part, field));
-        if (Array.isArray(data)) return Object.freeze(data.map((item) => punch(item, field)));
+        if (isSymbolicDate(data))
+          return replaceSymbols(data, (symbol) => replaceByVariable(symbol, field));
+        if (isCollection(data)) return collectionWith(data, (part) => toTemplate(part, field));
+        if (Array.isArray(data)) return Object.freeze(data.map((item) => toTemplate(item, field)));
         const entries = Object.entries(data).map(([key, part]) => [
           key,
-          punch(part, `${field}.${key}`),
+          toTemplate(part, `${field}.${key}`),
         ]);
         return Object.freeze(
           Object.setPrototypeOf(
@@ -205,10 +225,17 @@ export class Holes {
         );
       });
     };
-    return { punch: punch as <Data>(data: Data, field: string) => Data, variables, terms };
+    return {
+      toTemplate: toTemplate as <Data>(data: Data, field: string) => Data,
+      variables,
+      terms,
+    };
   }
 
-  /** What the variable for a value gets. For a rounded time, that is the time before rounding. */
+  /**
+   * The term to assign to the variable that replaces a stored value. For a rounded time, it is the time before
+   * rounding.
+   */
   #storedTerm(value: number, field: string): Term {
     const { terms } = this.#operators;
     const term = terms.termOf(value);
@@ -234,15 +261,18 @@ export class Holes {
   }
 }
 
-/** Redis keeps its counters as digits. */
-function isWhole(value: unknown): boolean {
+/**
+ * Whether a value is an integer that could become a counter. Strings of digits count, because Redis stores counters
+ * that way.
+ */
+function isWreplaceByVariable(value: unknown): boolean {
   const number = typeof value === 'string' && isNumeral(value) ? Number(value) : value;
   return (
     Number.isInteger(number) && Math.abs(number as number) < valueMax / 10 && !Object.is(number, -0)
   );
 }
 
-/** A text for some data that also tells the order of its keys. */
+/** Serializes data for use as a key. Objects whose keys are in a different order get different texts. */
 export function orderedText(data: unknown): string {
   if (typeof data === 'string') return JSON.stringify(data);
   if (!isObject(data)) return `${String(data)}${typeof data === 'bigint' ? 'n' : ''}`;

@@ -1,6 +1,7 @@
 /**
- * The steps between shapes. The reference interpreter takes them, so faults and networks have only one definition. A step depends
- * on few parts of a shape, and is reused for all shapes with these parts.
+ * Computes the steps between discrete states, each with the part of a zone in which it is enabled. The reference
+ * interpreter takes the steps, so faults and networks have only one definition. A step depends on few parts of a state,
+ * and is reused for all states with these parts.
  */
 import {
   overBudgetKey,
@@ -16,99 +17,126 @@ import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { noticesRestarts } from '../../protocol/server.ts';
 import { needsMarks } from '../../engine/system/sessions.ts';
 import { Cases, Unsupported, type Case, type AnsweredTest, type ZoneVariable } from './cases.ts';
-import { openDelay } from './holes.ts';
+import { symbolicDelay } from './templates.ts';
 import { IdLists } from './id-lists.ts';
 import type { OwnedStep, SymbolicSteps } from './local-steps.ts';
-import { withAnyOfPiles, withRestOfPile, type Piles } from './piles.ts';
 import {
-  ShapeTable,
+  withAnySummarizedValues,
+  withRestOfSummary,
+  type MessageSummaries,
+} from './message-summaries.ts';
+import {
+  DiscreteStateTable,
   stateOfParts,
-  type OpenMessage,
-  type ShapePart,
-  type ShapeParts,
-  type StateShape,
-} from './shapes.ts';
+  type SymbolicMessage,
+  type DiscretePart,
+  type DiscreteParts,
+  type DiscreteState,
+} from './discrete-states.ts';
 import type { Term } from './terms.ts';
 import { afterUpdate, type Update, type Zone } from './zone.ts';
 
-/** The actions of one process or of the network, with all that they can read or change, apart from the `world`. */
+/**
+ * The processes and messages that the actions of one process, or of the network, can read or change. Any action may
+ * also use the global part of the state.
+ */
 interface Neighborhood {
-  /** Null for the network. */
+  /** The id of the process whose actions these are, or null for the actions of the network. */
   readonly actor: string | null;
-  /** Indices of processes. */
+  /** The indices of the processes that the actions can read or change. */
   readonly processes: readonly number[];
   readonly sees: (message: ReferenceMessage) => boolean;
 }
 
-/** The state of a neighborhood after a step. All shapes with the same parts in that neighborhood share it. */
-export interface ShapeEffect extends ShapeParts<OpenMessage> {
+/**
+ * The result of a step: the new global part, and the new processes and messages of its neighborhood. All discrete
+ * states that agree on these parts share the result.
+ */
+export interface ZoneEffect extends DiscreteParts<SymbolicMessage> {
   readonly id: number;
-  /** The action, whose data has the variables of the source shape. For a start, the index of the initial state. */
+  /**
+   * The action of the step. Its data uses the variables of the state before the step. For a step from the root, it is
+   * the index of an initial state.
+   */
   readonly action: Action | number;
   readonly role: 'progress' | 'repair' | 'fault';
   readonly neighborhood: Neighborhood;
-  /** The acting process before the step. */
+  /** The process that takes the step, as it was before the step. Undefined for the network and for an initial state. */
   readonly process: ReferenceProcess | undefined;
-  /** The state after the step. Read only the parts in `neighborhood`: the others differ between the shapes that share this result. */
+  /**
+   * The state after the step. Read only the parts in `neighborhood`: the other parts differ between the states that
+   * share this effect.
+   */
   readonly after: ReferenceState;
-  /** The steps that the charts have taken for this action and its variants. */
+  /** The local steps of charts that were computed for this action, including those for its other outcomes. */
   readonly locals: readonly OwnedStep[];
-  /** The pile from which the step takes a message. */
-  readonly pile: OpenMessage | undefined;
+  /** If the step takes one copy from a summary of messages, that summary. */
+  readonly summary: SymbolicMessage | undefined;
   /** Whether the step is a delivery or a timeout without a delay, so that no time can pass before it. */
   readonly isInstant: boolean;
   /** Whether the step exceeds a budget for work. It counts as enabled, but no zone follows it. */
   readonly isOverBudget: boolean;
 }
 
-/** A step from a part of a zone. */
-export interface ShapeEdge extends Update {
+/**
+ * An edge of the zone graph: a step, the part of a zone in which it is enabled, and the discrete state that it leads
+ * to.
+ */
+export interface ZoneEdge extends Update {
   readonly zone: Zone;
-  readonly effect: ShapeEffect;
-  readonly target: StateShape;
+  readonly effect: ZoneEffect;
+  readonly target: DiscreteState;
   /**
-   * The tests whose answers were guessed. If there are any, the step is possible but not certain: see
-   * `Decider.guesses`.
+   * The comparisons of rounded times whose answers were guessed. If there are any, the step is possible but not
+   * certain.
    */
   readonly guesses: readonly AnsweredTest[];
-  /** Whether the step adds a message to a pile. */
-  readonly isPiling: boolean;
+  /** Whether the step merges a copy of a message into a summary. */
+  readonly mergesCopies: boolean;
 }
 
 type Enabling = Pick<Case<unknown>, 'zone' | 'guesses'>;
 
-/** The steps from a zone, always in the same order, and the parts of the zone in which a step throws an error. */
+/**
+ * The successors of a zone: its edges, always in the same order, and the parts of the zone in which a step throws an
+ * error.
+ */
 interface Expansion {
   readonly variables: readonly ZoneVariable[];
-  readonly edges: ShapeEdge[];
+  readonly edges: ZoneEdge[];
   readonly errors: { readonly zone: Zone; readonly error: Error | undefined }[];
 }
 
-/** The steps for one choice of counters. They are computed on demand. */
-export class ShapeGraph {
-  readonly shapes: ShapeTable;
+/** The zone graph of a model for one choice of counters. Its edges are computed on demand. */
+export class ZoneGraph {
+  readonly discreteStates: DiscreteStateTable;
   /** The effects of all steps that some zone has enabled, by id. */
-  readonly effects: ShapeEffect[] = [];
-  /** The sizes of the constants that steps add to times. */
+  readonly effects: ZoneEffect[] = [];
+  /** The absolute values of the constants that steps add to times, such as the delays of timers. Widening uses them. */
   readonly durations = new Set<number>();
-  /** The number of edges so far. */
+  /** How many edges have been computed. It goes into the estimate of the work. */
   edgeCount = 0;
   readonly #steps: SymbolicSteps;
-  /** Undefined if piles were turned off when this graph was made. */
-  readonly #piles: Piles | undefined;
+  /** Drops and merges messages after each step. Undefined if summaries were off when this graph was made. */
+  readonly #summaries: MessageSummaries | undefined;
   readonly #reference: Reference;
   readonly #neighborhoods: readonly Neighborhood[];
-  readonly #starts: Cases<readonly ShapeEffect[]>;
-  /** Assigns a number to each neighborhood together with the ids of its parts. */
+  readonly #starts: Cases<readonly ZoneEffect[]>;
+  /** Numbers each combination of a neighborhood and the contents of its parts. That number is the key into `#moves`. */
   readonly #surroundings = new IdLists();
-  /** By the numbers from `#surroundings`, the effects of each action that could be enabled. */
-  readonly #moves: Cases<Cases<readonly ShapeEffect[]>[]>[] = [];
-  /** By the id of a shape, the ids of the shapes that follow it by a step before which no time can pass. */
+  /**
+   * A cache of steps. For each number from `#surroundings`, it holds the effects of each action that could be enabled.
+   */
+  readonly #moves: Cases<Cases<readonly ZoneEffect[]>[]>[] = [];
+  /**
+   * For each discrete state, the states that follow it by a step before which no time can pass, all as ids. A cycle
+   * among them would stop time.
+   */
   readonly #instantTargets = new Map<number, Set<number>>();
-  /** Whether a message or a timer has had no delay. */
+  /** Whether a message or a timer without a delay has occurred. Only then is `#instantTargets` filled. */
   #mayStopTime = false;
 
-  constructor(steps: SymbolicSteps, piles: Piles) {
+  constructor(steps: SymbolicSteps, summaries: MessageSummaries) {
     const { model } = steps;
     const whole = {
       actor: null,
@@ -116,10 +144,10 @@ export class ShapeGraph {
       sees: () => true,
     };
     this.#steps = steps;
-    this.#piles = piles.isOn ? piles : undefined;
+    this.#summaries = summaries.isOn ? summaries : undefined;
     this.#reference = new Reference(model);
     this.#neighborhoods = neighborhoodsOf(model);
-    this.shapes = new ShapeTable(steps);
+    this.discreteStates = new DiscreteStateTable(steps);
     this.#starts = this.#cases(() =>
       this.#reference
         .starts()
@@ -127,43 +155,54 @@ export class ShapeGraph {
     );
   }
 
-  /** The steps from a zone of a shape. */
-  expand(shape: StateShape, zone: Zone): Expansion {
-    const { parts, variables } = shape;
+  /**
+   * Computes all steps that are enabled somewhere in a zone, and the parts of the zone in which a step throws an error.
+   */
+  expand(discrete: DiscreteState, zone: Zone): Expansion {
+    const { parts, variables } = discrete;
     const found: Expansion = { variables, edges: [], errors: [] };
-    if (shape.id === 0) this.#addEdges(this.#starts, parts, { zone, guesses: [] }, found);
-    for (let index = 0; shape.id > 0 && index < this.#neighborhoods.length; index += 1) {
+    if (discrete.id === 0) this.#addEdges(this.#starts, parts, { zone, guesses: [] }, found);
+    for (let index = 0; discrete.id > 0 && index < this.#neighborhoods.length; index += 1) {
       for (const offered of this.#movesOf(index, parts).split(zone, variables)) {
         if (offered.error !== undefined) found.errors.push(offered);
         const moves = offered.value ?? [];
         for (let at = 0; at < moves.length; at += 1) {
           this.#addEdges(moves[at]!, parts, offered, found);
-          // Most candidates are never enabled.
-          if (moves[at]!.constant?.length === 0) moves.splice(at--, 1);
+          // Most candidate actions are disabled whatever the times and counters are, so they are removed from the
+          // cache.
+          if (moves[at]!.constant?.length === 0) {
+            moves.splice(at, 1);
+            at -= 1;
+          }
         }
       }
     }
     for (const { effect, target } of this.#mayStopTime ? found.edges : [])
       if (holdsTimeUp(effect, parts))
-        getOrMake(this.#instantTargets, shape.id, () => new Set()).add(target.id);
+        getOrMake(this.#instantTargets, discrete.id, () => new Set()).add(target.id);
     this.edgeCount += found.edges.length;
     return found;
   }
 
-  /** The zones after a step and any wait. */
-  zonesAfter(edge: ShapeEdge): readonly Zone[] {
+  /**
+   * The zones that a run can reach by taking an edge and then waiting for any time. None if the step exceeds a budget.
+   */
+  zonesAfter(edge: ZoneEdge): readonly Zone[] {
     const { isTimed, waits } = this.#steps;
     const next = edge.effect.isOverBudget ? undefined : arrivalOf(edge);
     if (next === undefined) return [];
     return isTimed ? waits.after(next, edge.target.layout.deadlines) : [next];
   }
 
-  /** The steps so far that exceed a budget for work. */
-  get effectsOverBudget(): readonly ShapeEffect[] {
+  /** The effects of all steps found so far that exceed a budget for work. */
+  get effectsOverBudget(): readonly ZoneEffect[] {
     return this.effects.filter(({ isOverBudget }) => isOverBudget);
   }
 
-  /** Whether time may stop. That needs a cycle of deliveries and timeouts, during which something without a delay is always due. */
+  /**
+   * Whether time may stop. That needs a cycle of deliveries and timeouts, during which something without a delay is
+   * always due.
+   */
   hasInstantCycle(): boolean {
     const left = new Map([...this.#instantTargets].reverse());
     for (let count = Infinity; left.size < count;) {
@@ -178,20 +217,23 @@ export class ShapeGraph {
     return new Cases(this.#steps.terms.decider, compute);
   }
 
-  #movesOf(index: number, parts: ShapeParts) {
+  #movesOf(index: number, parts: DiscreteParts) {
     const neighborhood = this.#neighborhoods[index]!;
-    const ids = [index, parts.world.id];
+    const ids = [index, parts.globalPart.id];
     for (const at of neighborhood.processes) ids.push(parts.processes[at]!.id);
     for (const { id, data } of parts.messages) if (neighborhood.sees(data)) ids.push(id);
-    return (this.#moves[this.#surroundings.numberOf(ids)] ??= this.#newMoves(neighborhood, parts));
+    const number = this.#surroundings.numberOf(ids);
+    this.#moves[number] ??= this.#newMoves(neighborhood, parts);
+    return this.#moves[number];
   }
 
-  #newMoves(neighborhood: Neighborhood, all: ShapeParts) {
+  #newMoves(neighborhood: Neighborhood, all: DiscreteParts) {
     const parts = { ...all, messages: all.messages.filter(({ data }) => neighborhood.sees(data)) };
     const state = stateOfParts(parts);
     const moveOf = (candidate: Action) =>
       this.#cases(() => {
-        const locals = (this.#steps.asked = []);
+        const locals: OwnedStep[] = [];
+        this.#steps.asked = locals;
         const found = this.#reference.stepsAmong(state, [candidate]);
         this.#steps.asked = undefined;
         return found.flatMap((step) =>
@@ -201,57 +243,66 @@ export class ShapeGraph {
     return this.#cases(() => this.#reference.candidatesOf(state, neighborhood.actor).map(moveOf));
   }
 
-  /** The effect of a step. If it takes from a pile, the pile may or may not be empty afterward. */
+  /**
+   * Turns a step of the reference interpreter into effects. A step that takes a message from a summary has two effects:
+   * the message was the last copy, or more copies remain.
+   */
   #effectsOf(
     neighborhood: Neighborhood,
-    source: { readonly parts: ShapeParts; readonly state: ReferenceState } | undefined,
+    source: { readonly parts: DiscreteParts; readonly state: ReferenceState } | undefined,
     { action, state: after }: { readonly action: Action | number; readonly state: ReferenceState },
     locals: readonly OwnedStep[],
-  ): readonly ShapeEffect[] {
-    const { shapes } = this;
+  ): readonly ZoneEffect[] {
+    const { discreteStates } = this;
     const old = source?.parts.messages ?? [];
-    const world = shapes.world(after);
+    const globalPart = discreteStates.globalPart(after);
     const processes = neighborhood.processes.map((at) =>
       after.processes[at] === source?.state.processes[at]
         ? source!.parts.processes[at]!
-        : shapes.process(after, after.processes[at]!),
+        : discreteStates.process(after, after.processes[at]!),
     );
     const messages = after.letters.map(
-      (letter) => old.find(({ data }) => data === letter) ?? shapes.message(letter),
+      (letter) => old.find(({ data }) => data === letter) ?? discreteStates.message(letter),
     );
-    for (const { terms } of [world, ...processes, ...messages]) this.#noteTerms(terms);
+    for (const { terms } of [globalPart, ...processes, ...messages]) this.#noteTerms(terms);
     const process = source?.state.processes.find(
       ({ declaration }) => declaration.id === neighborhood.actor,
     );
     const isStart = typeof action === 'number';
-    // A partition or a restart loses a whole pile.
+    // A delivery or a loss takes one copy from a summary, whereas a partition or a restart loses all its copies.
     const takesOne =
       !isStart && 'from' in (action.kind === 'crash' ? (action.during?.action ?? action) : action);
-    const pile = takesOne ? old.find((one) => one.isPile && !messages.includes(one)) : undefined;
+    const summary = takesOne
+      ? old.find((one) => one.isSummary && !messages.includes(one))
+      : undefined;
     const role =
       isStart || this.#reference.isFailure(source!.state, action) ? 'fault' : roleOf(action);
     const isInstant = !isStart && this.#isInstant(action, process);
     this.#mayStopTime ||=
       isInstant || (this.#steps.isTimed && after.processes.some(hasInstantTimer));
-    return [messages, ...(pile ? [withRestOfPile(pile, old, messages)] : [])].map((left) => {
-      const id = this.effects.length;
-      // A pile is finite, so taking from it can't stop time.
-      return (this.effects[id] = {
-        id,
-        action,
-        role,
-        neighborhood,
-        process,
-        after,
-        locals,
-        pile,
-        isInstant: isInstant && (left === messages || messages.length >= old.length),
-        isOverBudget: Object.hasOwn(after.used, overBudgetKey),
-        world,
-        processes,
-        messages: left,
-      });
-    });
+    return [messages, ...(summary ? [withRestOfSummary(summary, old, messages)] : [])].map(
+      (left) => {
+        const id = this.effects.length;
+        // A summary stands for finitely many messages, so taking one after another can't stop time forever.
+        const effect: ZoneEffect = {
+          id,
+          action,
+          role,
+          neighborhood,
+          process,
+          after,
+          locals,
+          summary,
+          isInstant: isInstant && (left === messages || messages.length >= old.length),
+          isOverBudget: Object.hasOwn(after.used, overBudgetKey),
+          globalPart,
+          processes,
+          messages: left,
+        };
+        this.effects.push(effect);
+        return effect;
+      },
+    );
   }
 
   #noteTerms(terms: readonly Term[]): void {
@@ -270,8 +321,8 @@ export class ShapeGraph {
   }
 
   #addEdges(
-    move: Cases<readonly ShapeEffect[]>,
-    parts: ShapeParts,
+    move: Cases<readonly ZoneEffect[]>,
+    parts: DiscreteParts,
     { zone, guesses }: Enabling,
     found: Expansion,
   ): void {
@@ -288,29 +339,30 @@ export class ShapeGraph {
   }
 
   #apply(
-    effect: ShapeEffect,
-    parts: ShapeParts,
+    effect: ZoneEffect,
+    parts: DiscreteParts,
     { zone: whole, guesses }: Enabling,
     { variables, edges }: Expansion,
   ): void {
-    const { neighborhood, world } = effect;
+    const { neighborhood, globalPart } = effect;
     const processes = parts.processes.slice();
     for (let at = 0; at < effect.processes.length; at += 1)
       processes[neighborhood.processes[at]!] = effect.processes[at]!;
-    const all: OpenMessage[] = [];
+    const all: SymbolicMessage[] = [];
     for (const one of parts.messages) if (!neighborhood.sees(one.data)) all.push(one);
     for (const one of effect.messages) {
       let at = all.length;
-      for (; at > 0 && all[at - 1]!.holed.rank > one.holed.rank; at -= 1) all[at] = all[at - 1]!;
+      for (; at > 0 && all[at - 1]!.template.rank > one.template.rank; at -= 1)
+        all[at] = all[at - 1]!;
       all[at] = one;
     }
-    const reduced = this.#piles?.reduce(world.data, all, whole, variables) ?? [
-      { zone: whole, messages: all, isPiling: false },
+    const reduced = this.#summaries?.reduce(globalPart.data, all, whole, variables) ?? [
+      { zone: whole, messages: all, mergesCopies: false },
     ];
-    for (const { zone, messages, isPiling } of reduced) {
-      const target = this.shapes.shapeOf({ world, processes, messages });
-      const edge = { zone, effect, target, guesses, isPiling, sources: [], offsets: [] };
-      addUpdate(edge, world, variables);
+    for (const { zone, messages, mergesCopies } of reduced) {
+      const target = this.discreteStates.stateOf({ globalPart, processes, messages });
+      const edge = { zone, effect, target, guesses, mergesCopies, sources: [], offsets: [] };
+      addUpdate(edge, globalPart, variables);
       for (const part of processes) addUpdate(edge, part, variables);
       for (const part of messages) addUpdate(edge, part, variables);
       edges.push(edge);
@@ -318,10 +370,12 @@ export class ShapeGraph {
   }
 }
 
-/** Whether a step from a shape is a delivery or a timeout before which no time can pass. */
+/**
+ * Whether a step is a delivery or a timeout before which no time can pass, because something without a delay is due.
+ */
 export function holdsTimeUp(
-  { isInstant, action }: ShapeEffect,
-  { processes }: ShapeParts,
+  { isInstant, action }: ZoneEffect,
+  { processes }: DiscreteParts,
 ): boolean {
   if (isInstant || typeof action === 'number' || action.kind !== 'deliver') return isInstant;
   return processes.some(({ data }) => hasInstantTimer(data));
@@ -333,7 +387,7 @@ function hasInstantTimer({ state, paused, wake }: ReferenceProcess): boolean {
 
 function addUpdate(
   { sources, offsets }: { readonly sources: number[]; readonly offsets: number[] },
-  { terms }: Pick<ShapePart, 'terms'>,
+  { terms }: Pick<DiscretePart, 'terms'>,
   variables: readonly ZoneVariable[],
 ): void {
   for (let at = 0; at < terms.length; at += 1) {
@@ -343,30 +397,36 @@ function addUpdate(
   }
 }
 
-/** Whether each point of the zone of a step enables its action. A guess can only disable an action that a guard may refuse. */
+/**
+ * Whether the action of an edge is enabled at every point of the edge's zone. A wrong guess about rounded times can
+ * only disable an action that a guard may refuse.
+ */
 export function isSurelyEnabled(
-  { guesses, effect: { action, process } }: ShapeEdge,
+  { guesses, effect: { action, process } }: ZoneEdge,
   { network }: Model,
 ): boolean {
   if (typeof action === 'number') return true;
   // Timers with equal delays fire in order. If one delay is computed, zones allow both orders.
   const timers = action.kind === 'timeout' ? process!.state.timers : [];
-  if (timers.length > 1 && timers.some(({ delay }) => delay === openDelay)) return false;
+  if (timers.length > 1 && timers.some(({ delay }) => delay === symbolicDelay)) return false;
   if (guesses.length === 0) return true;
   if (action.kind === 'deliver')
     return network.delivery !== 'keeps' && network.ignored !== 'deferred';
   return action.kind !== 'stimulus' && action.kind !== 'answer';
 }
 
-/** The points directly after a step from its zone, or from a part of it. Undefined if only a widening has allowed the step. */
-export function arrivalOf(edge: ShapeEdge, zone = edge.zone): Zone | undefined {
-  return withAnyOfPiles(afterUpdate(zone, edge), edge.target);
+/**
+ * The points directly after taking an edge from `zone`, before any time passes. Undefined if only widening has made the
+ * step possible.
+ */
+export function arrivalOf(edge: ZoneEdge, zone = edge.zone): Zone | undefined {
+  return withAnySummarizedValues(afterUpdate(zone, edge), edge.target);
 }
 
-/** The state after a step from a shape, with the variables of that shape. */
+/** Applies the effect of a step to a discrete state. The result still uses the variables from before the step. */
 export function stateAfterEffect(
-  { state }: StateShape,
-  { after, neighborhood }: ShapeEffect,
+  { state }: DiscreteState,
+  { after, neighborhood }: ZoneEffect,
 ): ReferenceState {
   return {
     ...after,
@@ -388,7 +448,8 @@ function neighborhoodsOf(model: Model): readonly Neighborhood[] {
     ),
     sees: seesAll ? () => true : sees,
   });
-  // A set ignores a message that is in flight already. A restart and a lost reply also look at the earlier requests.
+  // A process sees its own sent messages in two cases. A network that is a set ignores a message that is already in
+  // flight. And a restart or a lost reply depends on the earlier requests.
   const mayRestart = (process: ProcessDeclaration) =>
     faults.crash?.restart === true && canFail(model, 'crash', process);
   const seesSent = (process: ProcessDeclaration, to: string) => {
