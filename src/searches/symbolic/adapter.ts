@@ -22,7 +22,7 @@ import { PlainRun } from '../plain/plain-run.ts';
 /** The work of one lookup in a decision diagram, and of learning one move. See `workOf` for the unit. */
 const workPer = { lookup: 0.2, move: 30 };
 
-/** The symbolic search, in slices. By default, it lets the explicit search try the first states. */
+/** The symbolic search, in slices. By default, it lets the plain search try the first states. */
 export class SymbolicSearch implements SlicedSearch {
   work = 0;
   readonly #run: SymbolicRun;
@@ -31,12 +31,12 @@ export class SymbolicSearch implements SlicedSearch {
   readonly #aids: SearchAids;
   #counted = 0;
   /**
-   * The cached progress. It takes time to compute, and the schedule also asks for it during the turns of other
-   * searches.
+   * The progress as of the last slice. It is cached because it is costly, and the scheduler asks for it during the
+   * turns of other searches.
    */
   #progress: CheckProgress | undefined;
 
-  /** @param known - Lists the traces of other searches, which this one then needn't find. */
+  /** @param known - Lists the traces that other searches have found, so that this search needn't look for them. */
   constructor(
     model: Model,
     options: AidedOptions,
@@ -69,7 +69,8 @@ export class SymbolicSearch implements SlicedSearch {
   }
 
   progress(): CheckProgress {
-    return (this.#progress ??= this.#run.progress());
+    this.#progress ??= this.#run.progress();
+    return this.#progress;
   }
 
   standing(): Standing {
@@ -104,11 +105,20 @@ export class SymbolicSearch implements SlicedSearch {
   }
 }
 
-/** The limits of the explicit search in `withEarlyCycles`. They keep it below about half a second. */
+/**
+ * The limits on states and local steps of the plain search in `withEarlyCycles`. They keep it below about half a
+ * second.
+ */
 const statesMax = 10_000;
 const localStepsMax = 1500;
 
-/** Adds the violations of liveness among the first states to a search that was cut short. Diagrams find none before they have all states. */
+/** `withEarlyCycles` tests its limit on local steps after expanding this many states. */
+const statesPerAdvance = 50;
+
+/**
+ * Adds violations of liveness to the result of a search that was cut short, by running a small plain search. The
+ * symbolic search only looks for cycles once it has all states.
+ */
 function withEarlyCycles(found: SearchResult, aids: SearchAids): SearchResult {
   const { model, ending, properties } = found;
   const open = properties.filter(
@@ -122,7 +132,8 @@ function withEarlyCycles(found: SearchResult, aids: SearchAids): SearchResult {
     ),
     { statesMax, aids },
   );
-  while (run.search.ending === undefined && run.system.localSteps < localStepsMax) run.advance(50);
+  while (run.search.ending === undefined && run.system.localSteps < localStepsMax)
+    run.advance(statesPerAdvance);
   run.findCyclesSoFar();
   const violated = run.found().properties.filter(({ verdict }) => verdict === 'violated');
   return {

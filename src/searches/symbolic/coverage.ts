@@ -19,15 +19,15 @@ export function symbolicCoverage(
   space: StateSpace,
   results: readonly PropertyResult[],
 ): SpecCoverage {
-  const { universe, reached } = space;
-  const { system } = universe.encoding;
+  const { manager, reached } = space;
+  const { system } = manager.encoding;
   return coverageOfSearch(system, {
     complete: space.outside === none,
     results,
     markMoves: (log) => markMoves(space, log),
     isEver: (name, holds) => {
       const premise = new SetPredicate(
-        universe,
+        manager,
         examinerOf(system, name, (view) => holds(view(0))),
         holds,
       );
@@ -36,9 +36,12 @@ export function symbolicCoverage(
   });
 }
 
-/** Most moves are certain to be taken. For the parts that only others exercise, the states are searched. */
-function markMoves({ universe, reached, steps }: StateSpace, log: CoverageLog): void {
-  const { encoding, relations } = universe;
+/**
+ * Marks the parts of the spec that the learned moves exercise. A move that no operator disables is certainly taken. For
+ * any other move, the reached states are searched for one that enables it.
+ */
+function markMoves({ manager, reached, steps }: StateSpace, log: CoverageLog): void {
+  const { encoding, relations } = manager;
   const open = new Map<string, { mark: CoverageMark; moves: SymbolicMove[] }>();
   for (const move of steps.moves) {
     const { owner, from, action, operators } = move;

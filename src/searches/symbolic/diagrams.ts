@@ -1,8 +1,8 @@
 import { longer } from '../../engine/explore/transition-system.ts';
 
-/** The empty set. */
+/** The node of a decision diagram that stands for the empty set. */
 export const none = 0;
-/** The set that holds only the empty tuple. All paths through a diagram end here. */
+/** The terminal node of a decision diagram: the set that holds only the empty tuple. All paths end here. */
 export const unit = 1;
 
 /** Thrown when the diagrams would need more memory than they may have. */
@@ -13,21 +13,30 @@ export interface DiagramLimits {
   readonly bytesMax: number;
   /** The maximum number of cached results, a power of 2. */
   readonly cachedMax?: number | undefined;
-  /** Garbage is collected only when there are more edges than this. */
+  /** Garbage is never collected while the diagrams have fewer edges than about this number. */
   readonly edgesMin?: number | undefined;
-  /** Garbage is collected when the edges have grown by this factor. */
+  /** Garbage is collected when the number of edges has grown by this factor since the last collection. */
   readonly growth?: number | undefined;
 }
 
-/** The first cache keys. `newKeys` gives out the others. */
+/** The keys under which the operations of this file cache their results. `newKeys` gives out keys for all others. */
 const unionKey = 1;
 const minusKey = 2;
 const intersectionKey = 3;
 const valuesKey = 4;
 const firstFreeKey = 5;
 
-/** Greater than every value. */
+/** A sentinel that is greater than the value of any edge. It stands in once a node's edges are used up. */
 const noValue = 0x3fff_ffff;
+
+/** Making a node counts as this many lookups for every 128 of its edges. */
+const lookupsPerWideNode = 64;
+
+/** The array of edges grows by this factor when it is full. It is the largest array, so doubling would waste memory. */
+const edgesGrowth = 1.5;
+
+/** The bytes of a node without its edges: four integers and its size. */
+const nodeBytes = 24;
 
 /**
  * Sets of integer tuples as multi-valued decision diagrams.
@@ -44,23 +53,28 @@ export class Diagrams {
    * earlier one stays valid for its nodes until garbage is collected.
    */
   edges = new Int32Array(1024);
-  /** How often garbage was collected. */
+  /** How often garbage has been collected. A change tells a caller that the nodes which it remembers may be invalid. */
   collections = 0;
   /** The memory that the diagrams may use. It is less when other parts of the search need more. */
   bytesMax: number;
-  /** For each node, the number of its tuples, rounded. */
+  /** For each node, how many tuples its set has. Numbers beyond 2^53 are rounded. */
   #sizes = new Float64Array(256);
-  /** Four integers for each node, in one cache line: the start and end of its edges, its hash, and 1 if it is saturated. */
+  /**
+   * Four integers for each node, in one cache line: the start and end of its edges, its hash, and 1 if it is saturated.
+   */
   #nodes = new Int32Array(1024);
   #edgesEnd = 0;
   #nodesEnd = 2;
   #freeNodes: number[] = [];
-  /** All nodes by their hash, with linear probing. */
+  /** The unique table: a hash table of all nodes, with linear probing. It ensures that equal sets are the same node. */
   #unique = new Int32Array(1024);
-  /** Four integers for each result: a key, two operands and the result. A new entry replaces an old one. */
+  /**
+   * The cache of operations, with four integers for each entry: a key, two operands and the result. A new entry
+   * replaces the one with the same hash.
+   */
   #cache: Int32Array;
   #storedCount = 0;
-  /** How often the cache was asked. The time of all operations is about proportional to it. */
+  /** How often the cache of operations was read. The time of all operations is about proportional to this count. */
   lookups = 0;
   #nextKey = firstFreeKey;
   /** The edges of the nodes that are being built. */
@@ -74,9 +88,10 @@ export class Diagrams {
   constructor({ bytesMax, cachedMax = 2 ** 23, edgesMin = 2 ** 24, growth = 2 }: DiagramLimits) {
     this.bytesMax = bytesMax;
     this.#growth = growth;
-    // A result has 16 bytes and an edge 8. The cache gets a quarter of the memory, and garbage an eighth.
+    // A cached result has 16 bytes and an edge 8. So the cache gets a quarter of the memory, and garbage an eighth.
     this.#cachedMax = Math.min(cachedMax, bytesMax / 64);
-    this.#collectAt = this.#edgesMin = Math.min(edgesMin, bytesMax / 64);
+    this.#edgesMin = Math.min(edgesMin, bytesMax / 64);
+    this.#collectAt = this.#edgesMin;
     this.#cache = new Int32Array(4 * Math.min(cachedMax, 1024));
     this.#sizes[unit] = 1;
     this.markSaturated(none);
@@ -88,12 +103,12 @@ export class Diagrams {
     return this.#nodes[4 * node]!;
   }
 
-  /** The index after its last edge. */
+  /** The index in {@link edges} after the last edge of a node. */
   end(node: number): number {
     return this.#nodes[4 * node + 1]!;
   }
 
-  /** Whether a node is known to be saturated: see `Saturation`. */
+  /** Whether a node is known to be saturated: no move at its level or below leads out of its set. */
   isSaturated(node: number): boolean {
     return this.#nodes[4 * node + 3] === 1;
   }
@@ -110,7 +125,7 @@ export class Diagrams {
   /** The memory for nodes and cached results. */
   get bytes(): number {
     const tables = this.edges.length + this.#unique.length + this.#cache.length;
-    return 4 * tables + 24 * this.#sizes.length;
+    return 4 * tables + nodeBytes * this.#sizes.length;
   }
 
   /** Begins a node. {@link push} its edges in the order of their values, and pass the result to {@link make}. */
@@ -127,13 +142,13 @@ export class Diagrams {
   }
 
   /**
-   * The node with the edges since {@link begin} returned `base`.
+   * Finishes a node with the edges that were pushed since {@link begin} returned `base`. An equal node is reused.
    *
-   * @throws DiagramsFull
+   * @throws DiagramsFull if a new node would exceed `bytesMax`.
    */
   make(base: number): number {
-    // A wide node takes as long as many lookups.
-    this.lookups += 64 * ((this.#top - base) >> 8);
+    // Making a node with many edges takes as long as many lookups, so it counts as such.
+    this.lookups += lookupsPerWideNode * ((this.#top - base) >> 8);
     const { edges } = this;
     const stack = this.#stack;
     const length = this.#top - base;
@@ -162,7 +177,7 @@ export class Diagrams {
   #newNode(base: number, length: number): number {
     const start = this.#edgesEnd;
     if (start + length > this.edges.length) {
-      const needed = Math.ceil(1.5 * (start + length));
+      const needed = Math.ceil(edgesGrowth * (start + length));
       this.#require(4 * needed);
       const edges = new Int32Array(needed);
       edges.set(this.edges);
@@ -178,14 +193,15 @@ export class Diagrams {
       size += this.#sizes[child]!;
     }
     this.#nodes[4 * node] = start;
-    this.#nodes[4 * node + 1] = this.#edgesEnd = start + length;
+    this.#edgesEnd = start + length;
+    this.#nodes[4 * node + 1] = this.#edgesEnd;
     this.#nodes[4 * node + 3] = 0;
     this.#sizes[node] = size;
     return node;
   }
 
   #growNodes(): void {
-    this.#require(48 * this.#sizes.length);
+    this.#require(2 * nodeBytes * this.#sizes.length);
     this.#nodes = longer(this.#nodes, 0);
     const sizes = new Float64Array(2 * this.#sizes.length);
     sizes.set(this.#sizes);
@@ -225,7 +241,8 @@ export class Diagrams {
 
   /** Caches the result of an operation, and returns it. */
   store(key: number, one: number, other: number, result: number): number {
-    if (4 * ++this.#storedCount > this.#cache.length) this.#growCache();
+    this.#storedCount += 1;
+    if (4 * this.#storedCount > this.#cache.length) this.#growCache();
     this.#put(key, one, other, result);
     return result;
   }
@@ -254,7 +271,10 @@ export class Diagrams {
     return this.#edgesEnd > this.#growth * this.#collectAt;
   }
 
-  /** Frees all nodes that these sets don't use, and empties the cache. The other nodes keep their numbers. */
+  /**
+   * Collects garbage: frees all nodes that the sets in `roots` don't use, and empties the cache. The other nodes keep
+   * their numbers.
+   */
   collect(roots: Iterable<number>): void {
     const { edges } = this;
     const isUsed = new Uint8Array(this.#nodesEnd).fill(1, 0, 2);
@@ -332,7 +352,7 @@ export class Diagrams {
     return this.store(intersectionKey, one, other, common);
   }
 
-  /** The node with another child for each edge. Edges to the empty set are left out. */
+  /** A copy of a node in which `childFor` gives the child of each edge. Edges to the empty set are left out. */
   mapped(node: number, childFor: (value: number, child: number) => number): number {
     const { edges } = this;
     const base = this.#top;
@@ -355,7 +375,7 @@ export class Diagrams {
     }
   }
 
-  /** The child of a node for a value, or the empty set. */
+  /** The node to which the edge with this value leads, or the empty set if the node has no such edge. */
   child(node: number, value: number): number {
     const { edges } = this;
     let low = this.start(node);
@@ -387,7 +407,7 @@ export class Diagrams {
     return this.store(valuesKey, node, index, values);
   }
 
-  /** The set with one tuple. */
+  /** Makes the set that contains only this tuple. */
   single(tuple: readonly number[]): number {
     return tuple.reduceRight((child, value) => {
       const base = this.#top;
@@ -401,7 +421,7 @@ export class Diagrams {
     return tuple.reduce((node, value) => this.child(node, value), set) === unit;
   }
 
-  /** The first tuple of a set that isn't empty. */
+  /** The lexicographically smallest tuple of a set. The set must not be empty. */
   first(set: number): number[] {
     const tuple = [];
     for (let node = set; node !== unit; node = this.edges[this.start(node) + 1]!) {
@@ -421,7 +441,10 @@ export class Diagrams {
     const countOf = (node: number): bigint => {
       if (Number.isSafeInteger(this.size(node))) return BigInt(this.size(node));
       let sum = counts.get(node) ?? 0n;
-      if (sum === 0n) this.forEach(node, (_, child) => (sum += countOf(child)));
+      if (sum === 0n)
+        this.forEach(node, (_, child) => {
+          sum += countOf(child);
+        });
       counts.set(node, sum);
       return sum;
     };
@@ -429,7 +452,10 @@ export class Diagrams {
   }
 }
 
-/** Nodes that were made together are often used together, so their results are neighbors in memory. */
+/**
+ * The hash of an entry in the cache. Nodes that were made together are often used together, so it puts their results
+ * next to each other in memory.
+ */
 function placeOf(key: number, one: number, other: number): number {
   return mix(key, one >> 2, other) ^ ((one & 3) << 2);
 }

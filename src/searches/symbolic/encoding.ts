@@ -13,9 +13,12 @@ import type { System } from '../../engine/system/system.ts';
 import { VariableOperator, type OperatorCosts, type SymbolicMove } from './move.ts';
 import { variablesOf, type Reorder, type Variable } from './variables.ts';
 
-/** Thrown if the variables don't fit a move or a question. The search starts again with others, and keeps its local steps. */
-export class OtherVariables extends Error {
-  /** Whether inboxes can still be split. If so, a channel was missing. */
+/**
+ * Thrown if the current variables can't express a move or a property's question, for example because a channel has
+ * none. The search starts again with a new encoding, and keeps its local steps.
+ */
+export class EncodingMismatch extends Error {
+  /** Whether the next encoding may still split inboxes by sender. True if this encoding only lacked a channel. */
   readonly maySplit: boolean;
 
   constructor(maySplit: boolean) {
@@ -31,29 +34,34 @@ type Alternatives = readonly (readonly VariableOperator[])[];
  *
  * A process slot contains the local state and the whole inbox. As one variable, a coordinator would have a value for
  * each combination of messages from all participants. So the inbox is split into a bag for each sender, if every effect
- * on the slot says how it splits: see `EffectParts`. The moves themselves are those of the explicit search.
+ * on the slot says how it splits: see `EffectParts`. The moves themselves are those of the plain search.
  */
 export class Encoding {
   readonly costs: OperatorCosts = { bytes: 0 };
   readonly system: System;
   readonly slots: StateSlots;
   readonly variables: readonly Variable[];
-  /** Whether the value of a process is its local state, and not the value of its slot. */
+  /** Whether inboxes are split into one bag for each sender. The value of a process is then only its local state. */
   readonly isSplit: boolean;
   /** The first error that a chart has thrown. The search goes on without these steps: see {@link failingMoves}. */
   error: FaultlineError | undefined;
   readonly #failing: SymbolicMove[] = [];
-  /** For the operators on monitors, the values for which they have thrown an error. */
+  /**
+   * For each operator that passes an event to a monitor, the states of the monitor in which that has thrown an error.
+   */
   readonly #failingValues = new Map<VariableOperator, Set<number>>();
   readonly #bySlot: (Variable | undefined)[] = [];
-  /** For each process, the queues or bags to it. */
+  /** For each process, the variables of the queues or bags that hold its incoming messages. */
   readonly #channels: readonly (readonly Variable[])[];
   /** For each process, the bags that make up its inbox. */
   readonly #bags: readonly (readonly Variable[])[];
   readonly #alternatives = new Map<Effect, Alternatives>();
   readonly #takers = new Map<string, VariableOperator>();
   readonly #compositions = new Map<VariableOperator, Map<VariableOperator, VariableOperator>>();
-  /** For each item, the actions of its faults that need no step of the receiver. */
+  /**
+   * For each message in flight, the actions of the faults that can hit it without a step of its receiver, such as a
+   * loss.
+   */
   readonly #faultActions = new Map<number, readonly number[]>();
   readonly #pairMoves: PairMoves;
   readonly #inboxMoves: InboxMoves;
@@ -75,19 +83,23 @@ export class Encoding {
     this.#channelMoves = new ChannelMoves(moves.steps);
   }
 
-  /** The variable of a slot. */
+  /**
+   * The variable that represents a slot of the system.
+   *
+   * @throws EncodingMismatch if the slot is newer than this encoding.
+   */
   variableOf(slot: number): Variable {
     const variable = this.#bySlot[slot];
-    if (variable === undefined) throw new OtherVariables(true);
+    if (variable === undefined) throw new EncodingMismatch(true);
     return variable;
   }
 
-  /** The queues or bags with messages to a process, from the top. */
+  /** The variables of the queues or bags that hold the messages to a process, from the top level down. */
   channelsTo(process: number): readonly Variable[] {
     return this.#channels[process]!;
   }
 
-  /** The state with these slots. */
+  /** Converts the slots of a state into a tuple with one value for each level of the diagrams. */
   stateOf(values: Int32Array): number[] {
     const { slots } = this;
     return this.variables.map((variable) => {
@@ -99,7 +111,7 @@ export class Encoding {
     });
   }
 
-  /** The slots of a state. */
+  /** Converts a tuple of the diagrams back into the slots of a state. */
   slotsOf(state: readonly number[]): Int32Array {
     const { slots } = this;
     const values = new Int32Array(slots.tables.slotCount);
@@ -109,7 +121,10 @@ export class Encoding {
     return values;
   }
 
-  /** The value of the slot of a variable in a state, or in that state with another value of the variable. */
+  /**
+   * The value of the slot that contains `variable`, for a tuple of the diagrams. `value` overrides the variable's own
+   * value in that tuple.
+   */
   slotIn(state: readonly number[], variable: Variable, value = state[variable.level]!): number {
     if (!this.#isLocal(variable)) return value;
     const { inboxes } = this.slots;
@@ -125,7 +140,7 @@ export class Encoding {
     return this.isSplit ? value : this.slots.pair(slot, value).local;
   }
 
-  /** The number of messages that a value stands for. */
+  /** How many messages a queue or a bag holds if it has this value. 0 for any other variable. */
   messageCount({ kind, slot }: Variable, value: number): number {
     if (kind === 'bag') return this.slots.inboxes.items(value).length;
     return kind === 'queue' ? this.slots.itemsAt(slot, value).length : 0;
@@ -140,12 +155,12 @@ export class Encoding {
     const { locals, inboxes } = slots.partsOf(slot);
     if (parts === locals)
       return [[variable, (local) => answerFor(slots.pairValue(slot, local, 0))]];
-    if (parts !== inboxes) throw new OtherVariables(false);
+    if (parts !== inboxes) throw new EncodingMismatch(false);
     const answerForBag = (bag: number) => answerFor(slots.pairValue(slot, 0, bag));
     return this.#bags[slot]!.map((bag) => [bag, answerForBag]);
   }
 
-  /** The items that a queue or a bag offers to its receiver, ascending. */
+  /** The messages that the receiver can take next from a queue or a bag with this value, as ascending item numbers. */
   offered({ kind, slot }: Variable, value: number): readonly number[] {
     const { slots } = this;
     return kind === 'queue' ? slots.itemsAt(slot, value).slice(0, 1) : slots.inboxes.offered(value);
@@ -182,7 +197,7 @@ export class Encoding {
     return this.#inboxMoves.withoutReceiver(process, { local: 0, inbox }, item);
   }
 
-  /** The moves in which a process with this value receives an item. */
+  /** The moves in which a process receives the in-flight message `item`, if its variable has this value. */
   deliveries(process: Variable, value: number, item: number): readonly SymbolicMove[] {
     const { slots } = this;
     const message = slots.messageTable.messageOf(item);
@@ -208,7 +223,10 @@ export class Encoding {
     });
   }
 
-  /** The operator that requires a channel to offer an item, and replaces the item by those of an inbox. */
+  /**
+   * The operator that takes a message from a channel. It is disabled unless the channel offers `item`, and it replaces
+   * that item by those of the inbox `left`.
+   */
   #taker(channel: Variable, item: number, left: number): VariableOperator {
     const { inboxes } = this.slots;
     return getOrMake(this.#takers, `${item} ${left}`, () => {
@@ -217,7 +235,7 @@ export class Encoding {
         channel,
         (value) => {
           if (!this.offered(channel, value).includes(item)) return -1;
-          // The move removes the head of a queue by an effect of its own.
+          // A queue stays unchanged here, because the move has a separate effect that removes its head.
           if (channel.kind === 'queue') return value;
           const rest = inboxes.remove(value, item);
           return inboxes.items(left).reduce((bag, one) => inboxes.add(bag, one), rest);
@@ -227,7 +245,11 @@ export class Encoding {
     });
   }
 
-  /** @param guard - A move that is enabled wherever `find` is needed. */
+  /**
+   * Returns the moves that `find` computes. If a chart throws an error instead, it records the error and returns none.
+   *
+   * @param guard - A move that is enabled in exactly the states in which that error occurs.
+   */
   #attempt(guard: SymbolicMove, find: () => readonly SymbolicMove[]): readonly SymbolicMove[] {
     try {
       return find();
@@ -261,7 +283,11 @@ export class Encoding {
     return [...this.#failing, ...ofMonitors];
   }
 
-  /** @param first - Operators that come before the effects of the move. */
+  /**
+   * Translates a move of the compiled system, which changes slots, into symbolic moves, which change variables.
+   *
+   * @param first - Operators to apply before the effects of the move.
+   */
   #convert(
     owner: Variable,
     from: number,
@@ -294,7 +320,10 @@ export class Encoding {
     return all;
   }
 
-  /** An effect on a slot as lists of operators on variables. In each state, at most one of the lists is enabled. */
+  /**
+   * Translates an effect on a slot into alternative lists of operators on variables. In each state, at most one of the
+   * lists is enabled.
+   */
   #alternativesOf({ slot, operator, parts }: Effect): Alternatives {
     const variable = this.variableOf(slot);
     const onSlot = (value: number) => {
@@ -319,7 +348,7 @@ export class Encoding {
       case 'either':
         return parts.alternatives().flatMap((effects) => this.#alternativesOfAll(effects, []));
       case undefined:
-        throw new OtherVariables(false);
+        throw new EncodingMismatch(false);
     }
   }
 
@@ -327,7 +356,7 @@ export class Encoding {
     if (bag !== undefined) return [[new VariableOperator(this.costs, bag, apply)]];
     // A bag that stays empty needs no variable.
     const result = apply(0);
-    if (result > 0) throw new OtherVariables(true);
+    if (result > 0) throw new EncodingMismatch(true);
     return result === 0 ? [[]] : [];
   }
 
@@ -341,7 +370,12 @@ export class Encoding {
         return value;
       }
     };
-    const operator: VariableOperator = new VariableOperator(this.costs, monitor, attempt, 'late');
+    const operator: VariableOperator = new VariableOperator(
+      this.costs,
+      monitor,
+      attempt,
+      'monitor',
+    );
     return operator;
   }
 
@@ -367,12 +401,15 @@ export class Encoding {
     return kind === 'process' && this.isSplit;
   }
 
-  /** The value of a slot that contains this value of a variable, and nothing else. */
+  /**
+   * The value of a slot that holds only this value of the variable. For a process with a split inbox, that is the local
+   * state with an empty inbox.
+   */
   slotWith(variable: Variable, value: number): number {
     return this.#isLocal(variable) ? this.slots.pairValue(variable.slot, value, 0) : value;
   }
 
-  /** Undoes {@link slotWith}. */
+  /** Extracts the value of a variable from the value of its slot. */
   #valueIn(variable: Variable, value: number): number {
     if (variable.kind === 'bag') return this.slots.pair(variable.slot, value).inbox;
     return this.#isLocal(variable) ? this.slots.pair(variable.slot, value).local : value;

@@ -15,36 +15,41 @@ import { SetProduct } from './set-product.ts';
 import type { StateSpace } from './state-space.ts';
 import { movesOnCycles } from './value-graph.ts';
 
-/** What a cycle may do and must do, besides being fair. */
+/** Which moves a cycle may use, and which classes of actions it must take besides those that fairness demands. */
 export interface CycleRule {
   readonly moves: MoveSet;
-  /** For each class, those of the moves that serve it. */
+  /** For each class of fair actions, the allowed moves that satisfy its fairness. */
   readonly serving: ReadonlyMap<number, MoveSet>;
-  /** The classes that it takes, enabled or not. */
+  /** The classes of actions that the cycle must take, whether or not they are enabled. */
   readonly required: readonly number[];
 }
 
 /**
- * Finds where fair behaviors can end: in a state that enables no fair action, or in a cycle. The classes and their meaning
- * are those of the explicit search: see `ActionClasses` and `FairnessJudge`.
+ * Finds where fair behaviors can end: in a state that enables no fair action, or in a cycle. The classes and their
+ * meaning are those of the plain search: see `ActionClasses` and `FairnessJudge`.
  *
  * Cost: in each round, one backward saturation for each class. Few rounds are needed in practice.
  * Source: Emerson & Lei, "Modalities for Model Checking", Sci. Comput. Program. 8(3), 1987.
  */
 export class FairCycles {
   readonly classes: ActionClasses;
-  /** The classes of ticks. A state in which time passes without a change serves them. */
+  /** The classes of fair actions that contain ticks. A state in which time passes without any change satisfies them. */
   readonly ticks: readonly number[];
-  /** A cycle that follows one of these rules is possible in time: see `lassoInTime`. */
+  /**
+   * The alternative rules for a cycle that can really repeat in a timed model: it lets time pass, or none of its moves
+   * needs time. See `lassoInTime`.
+   */
   readonly rules: readonly CycleRule[];
   readonly #space: StateSpace;
   readonly #onRound: () => void;
   readonly #anyCycle: CycleRule;
-  /** For each class, its moves. */
+  /**
+   * For each class of fair actions, the moves that belong to it. A state enables the class if it enables one of them.
+   */
   readonly #enabling: ReadonlyMap<number, MoveSet>;
 
   constructor(space: StateSpace, fairness: readonly ProcessFairness[], onRound: () => void) {
-    const { system } = space.universe.encoding;
+    const { system } = space.manager.encoding;
     const { moves } = space.steps;
     this.#space = space;
     this.#onRound = onRound;
@@ -62,11 +67,14 @@ export class FairCycles {
           ];
   }
 
-  /** Most moves can never be undone. Leaving them out is what makes the saturations fast. */
+  /**
+   * The rule for cycles of the allowed moves. It leaves out the moves that can never be undone, which are most, and so
+   * makes the saturations fast.
+   */
   #ruleFor(allowed: readonly SymbolicMove[]): CycleRule {
     const moves = movesOnCycles(allowed);
     return {
-      moves: new MoveSet(this.#space.universe, moves),
+      moves: new MoveSet(this.#space.manager, moves),
       serving: this.#byClass(moves, (action) => this.classes.served(action)),
       required: [],
     };
@@ -80,32 +88,35 @@ export class FairCycles {
     for (const move of moves) {
       for (const id of classesOf(move.action)) getOrMake(groups, id, () => []).push(move);
     }
-    return new Map([...groups].map(([id, own]) => [id, new MoveSet(this.#space.universe, own)]));
+    return new Map([...groups].map(([id, own]) => [id, new MoveSet(this.#space.manager, own)]));
   }
 
   /**
-   * A set with all states in which a fair behavior that the automaton accepts can end. It disregards the order in which the
-   * automaton reads states, and how they are reached. For most properties that hold, it is empty.
+   * A set with all states in which a fair behavior that the automaton accepts can end. It disregards the order in which
+   * the automaton reads states, and how they are reached. For most properties that hold, it is empty.
    */
   *possibleEnds(product: SetProduct): Pausable<number> {
     const space = this.#space;
-    const { diagrams } = space.universe;
-    const { places } = acceptingCycles(product.automaton);
+    const { diagrams } = space.manager;
+    const { places: locations } = acceptingCycles(product.automaton);
     const readBefore = (targets: readonly number[]) =>
-      places
+      locations
         .flatMap((from) => targets.map((to) => product.read(space.reached, from, to)))
         .reduce((all, states) => diagrams.union(all, states), none);
     const plain = new SetProduct(space);
-    const accepting = places.filter((place) => product.automaton.accepting[place]);
+    const accepting = locations.filter((location) => product.automaton.accepting[location]);
     const recurring = space.keep(plain.pairs(() => readBefore(accepting)));
-    const within = plain.pairs(() => readBefore(places));
+    const within = plain.pairs(() => readBefore(locations));
     const recurs = (left: number) => diagrams.intersection(left, recurring);
     return plain.at(yield* this.#fairPart(plain, within, this.#anyCycle, recurs), 0);
   }
 
-  /** The pairs of a set in which a behavior can stay forever, and be accepted. */
+  /**
+   * The pairs of `within` in which a behavior can stutter forever: no fair action is enabled, and the automaton
+   * accepts.
+   */
   *stops(product: SetProduct, within: number): Pausable<number> {
-    const { diagrams, closures } = this.#space.universe;
+    const { diagrams, closures } = this.#space.manager;
     const plain = new SetProduct(this.#space);
     let quiet = plain.pairs(() => product.statesIn(within));
     for (const id of this.#enabling.keys()) {
@@ -113,30 +124,32 @@ export class FairCycles {
       if (closures.isPauseDue()) yield;
     }
     let left = product.pairs(() => plain.at(quiet, 0));
-    // The automaton goes on reading the same state. It must come to an accepting place again and again.
+    // While the behavior stutters, the automaton keeps reading the same state, and must accept infinitely often.
     const before = (target: number) =>
-      product.where(left, (states, place) =>
-        diagrams.intersection(product.entering(place, target), states),
+      product.where(left, (states, location) =>
+        diagrams.intersection(product.entering(location, target), states),
       );
     for (let earlier = none; left !== earlier;) {
       let found = before(product.accepting(left));
       for (let known = none; found !== known; found = diagrams.union(found, before(found)))
         known = found;
-      [earlier, left] = [left, found];
+      earlier = left;
+      left = found;
       yield;
     }
     return diagrams.intersection(left, within);
   }
 
-  /** The pairs of a set from which a path inside it leads to a fair accepting cycle inside it. */
+  /** The product states in `within` that can reach a fair, accepting cycle without leaving `within`. */
   cycles(product: SetProduct, within: number, rule: CycleRule): Pausable<number> {
     const recurs = (left: number) => product.sources(product.accepting(left), rule.moves, left);
     return this.#fairPart(product, within, rule, recurs);
   }
 
   /**
-   * The greatest part of a set in which each pair can reach what a cycle needs: a recurring pair, and for each class a step
-   * that serves it. For a weak class, a pair that doesn't enable it will do. A strong class matters only to pairs that enable it.
+   * The greatest subset of `within` in which each product state can reach all that a fair cycle needs: a state that
+   * `recurs` selects, and for each class of fair actions a step of that class. For weak fairness, a state that disables
+   * the class will do. A class with strong fairness only matters to the states that enable it.
    */
   *#fairPart(
     product: SetProduct,
@@ -144,9 +157,9 @@ export class FairCycles {
     rule: CycleRule,
     recurs: (left: number) => number,
   ): Pausable<number> {
-    const { diagrams } = this.#space.universe;
+    const { diagrams } = this.#space.manager;
     const { moves, serving, required } = rule;
-    // Classes that no cycle serves remove the most pairs.
+    // Classes of fair actions that no cycle can take come first, because they remove the most states.
     const ids = [...new Set([...required, ...this.#enabling.keys()])].sort(
       (id, other) => Number(serving.has(id)) - Number(serving.has(other)),
     );
@@ -163,14 +176,14 @@ export class FairCycles {
         left = this.classes.isStrong[id]
           ? diagrams.union(disabled, yield* product.reaching(left, moves, served))
           : yield* product.reaching(left, moves, diagrams.union(disabled, served));
-        this.#space.tidy(before, left);
+        this.#space.collectGarbage(before, left);
         yield;
       }
     }
     return left;
   }
 
-  /** The pairs of a set that enable a class. */
+  /** The product states among `pairs` that enable an action of the fair class `id`. */
   enabled(product: SetProduct, pairs: number, id: number): number {
     return product.where(
       pairs,
@@ -178,13 +191,16 @@ export class FairCycles {
     );
   }
 
-  /** The pairs of a set that serve a class, by a step inside the set or by being idle. */
+  /**
+   * The product states among `pairs` that satisfy the fair class `id`: by a step that stays among them, or, for ticks,
+   * by letting time pass without a change.
+   */
   served(product: SetProduct, pairs: number, { serving }: CycleRule, id: number): number {
     const space = this.#space;
     const moves = serving.get(id);
     const byStep = moves === undefined ? none : product.sources(pairs, moves, pairs);
     if (!this.ticks.includes(id)) return byStep;
-    return space.universe.diagrams.union(
+    return space.manager.diagrams.union(
       byStep,
       product.where(pairs, (states) => space.idleIn(states)),
     );

@@ -13,18 +13,18 @@ import { SetPredicate, type Selected } from './set-predicate.ts';
 import { disagreement, ShortestPaths } from './shortest-path.ts';
 import type { StateSpace } from './state-space.ts';
 
-/** What to look for: the states or steps for which a function has a result. */
+/** What violates or witnesses a safety property: the states, steps or deadlocks for which `ask` returns `result`. */
 interface Wanted {
   readonly among: 'states' | 'steps' | 'deadlocks';
   readonly ask: (view: (side: 0 | 1) => View) => boolean;
-  /** The author's function that it calls. */
+  /** The user's function that `ask` calls. Its source text tells whether it may write to outer variables. */
   readonly code: unknown;
   readonly result: boolean;
 }
 
 /** Finds the counterexamples, witnesses and errors in a state space that has been explored. */
 export class Findings {
-  /** For each property, its functions. They count how often they have run. */
+  /** For each property, the predicates that have been evaluated for it. Each counts how often it has run. */
   readonly predicates = new Map<string, SetPredicate[]>();
   readonly #space: StateSpace;
   #paths: ShortestPaths | undefined;
@@ -34,18 +34,23 @@ export class Findings {
   }
 
   get paths(): ShortestPaths {
-    return (this.#paths ??= new ShortestPaths(this.#space));
+    this.#paths ??= new ShortestPaths(this.#space);
+    return this.#paths;
   }
 
-  /** @throws SpecError if a chart or the constraint has thrown an error, with a shortest trace to it. */
+  /**
+   * Reports an error that a chart or the constraint has thrown during the search.
+   *
+   * @throws SpecError with a shortest trace to that error.
+   */
   *requireNoErrors(): Pausable<void> {
     const space = this.#space;
-    const { diagrams, encoding } = space.universe;
+    const { diagrams, encoding } = space.manager;
     const { system } = encoding;
     const { error } = space;
     if (error === undefined) return;
     const failed = diagrams.union(space.failed, space.withChartErrors());
-    // A chart can also fail in a repair beyond the constraint.
+    // If no reached state has the error, it comes from a repair beyond the constraint, and has no trace.
     if (failed === none) throw error;
     const path = yield* this.paths.to(failed);
     const end = diagrams.single(encoding.stateOf(path.at(-1)!));
@@ -61,16 +66,17 @@ export class Findings {
    * @throws SpecError if the property throws an error in a state that is nearer.
    */
   *traceAbout(name: string, property: SafetyProperty): Pausable<Trace | undefined> {
-    const { universe } = this.#space;
-    const { system } = universe.encoding;
+    const { manager } = this.#space;
+    const { system } = manager.encoding;
     const wanted = this.#wantedBy(property);
     const predicate = this.#newPredicate(name, wanted);
-    this.#space.tidy();
+    this.#space.collectGarbage();
     const { found, failed } = yield* this.#select(name, predicate, wanted);
-    const goal = universe.diagrams.union(found, failed);
+    const goal = manager.diagrams.union(found, failed);
     if (goal === none) return undefined;
     const path = yield* this.paths.to(goal);
-    // The check of the explicit search has the last word. It also finds the last step.
+    // The plain search's test of the property has to confirm the path. For a property of steps, it also finds the last
+    // step.
     const finds = testPathEnd(system, name, property, judges);
     const lastSteps = wanted.among === 'steps' ? successorsOf(system, path.at(-1)!) : undefined;
     const paths = lastSteps?.map(({ slots }) => [...path, slots]) ?? [path];
@@ -85,23 +91,23 @@ export class Findings {
    * @throws SpecError if it throws an error in one.
    */
   *statesWith(name: string, holds: (view: View) => boolean): Pausable<number> {
-    const { reached, universe } = this.#space;
+    const { reached, manager } = this.#space;
     const predicate = this.#newPredicate(name, { code: holds, ask: (view) => holds(view(0)) });
-    this.#space.tidy();
+    this.#space.collectGarbage();
     const { found, failed } = yield* predicate.select(reached, true);
     if (failed === none) return found;
     const path = yield* this.paths.to(failed);
-    const { system } = universe.encoding;
+    const { system } = manager.encoding;
     const test = compileStatePredicate(system, name, holds);
     this.#withTrace(path, () => test(packedState(system, path.at(-1)!), 0));
     throw new SpecError(predicate.error!, this.#traceOf(path));
   }
 
   #newPredicate(name: string, { code, ask }: Pick<Wanted, 'code' | 'ask'>): SetPredicate {
-    const { universe } = this.#space;
+    const { manager } = this.#space;
     const predicate = new SetPredicate(
-      universe,
-      examinerOf(universe.encoding.system, name, ask),
+      manager,
+      examinerOf(manager.encoding.system, name, ask),
       code,
     );
     getOrMake(this.predicates, name, () => []).push(predicate);
@@ -135,8 +141,8 @@ export class Findings {
           result: false,
         };
       case 'refines': {
-        // The explicit search has compared the initial states.
-        const allows = refinementStep(this.#space.universe.encoding.slots.model, property);
+        // Only steps are checked here, because the plain search has already compared the initial states.
+        const allows = refinementStep(this.#space.manager.encoding.slots.model, property);
         return {
           among: 'steps',
           code: property.mapping,
@@ -149,7 +155,7 @@ export class Findings {
 
   *#select(name: string, predicate: SetPredicate, { among, result }: Wanted): Pausable<Selected> {
     const { checked, reached, deadlocks, moves } = this.#space;
-    const { queries } = this.#space.universe.encoding.slots;
+    const { queries } = this.#space.manager.encoding.slots;
     const asked = new Map(
       queries.flatMap((query) => (query.name === name ? [...query.asked] : [])),
     );
@@ -157,15 +163,16 @@ export class Findings {
       predicate.expect(asked);
       return yield* predicate.select(among === 'states' ? checked : deadlocks, result);
     }
-    // Most properties allow steps that change nothing that they read. Then few moves are left.
+    // If the property allows a step that changes nothing, only the moves that change what it reads need a check. These
+    // are usually few.
     const { found, failed } = yield* predicate.select(reached, result);
     const isStrict = found !== none || failed !== none;
-    const noticed = isStrict ? moves : moves.filter(predicate.noticeTest(true));
+    const noticed = isStrict ? moves : moves.filter(predicate.changeTest(true));
     predicate.expect(asked);
     return yield* predicate.select(reached, result, noticed);
   }
 
-  /** Adds a path to the error that a function throws. */
+  /** Runs `act`. If that throws an error about the spec, the error is thrown again with the trace of `path`. */
   #withTrace<Result>(path: readonly Int32Array[], act: () => Result): Result {
     try {
       return act();
@@ -175,7 +182,7 @@ export class Findings {
   }
 
   #traceOf(path: readonly Int32Array[]): Trace {
-    const { system, slots } = this.#space.universe.encoding;
+    const { system, slots } = this.#space.manager.encoding;
     return traceAlong(slots.model, system, path);
   }
 }

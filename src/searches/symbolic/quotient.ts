@@ -1,30 +1,36 @@
 import { getOrMake } from '../../base/maps.ts';
 import { none, unit } from './diagrams.ts';
-import { NodeDraft } from './draft.ts';
+import { NodeDraft } from './node-draft.ts';
 import type { SymbolicMove, VariableOperator } from './move.ts';
 import type { Relation } from './relation.ts';
-import type { Universe } from './universe.ts';
+import type { DiagramManager } from './diagram-manager.ts';
 import type { Variable } from './variables.ts';
 
-/** The part of a question that is about one variable. */
+/** The part of a property's question that concerns one variable, such as "has participant 1 committed?". */
 export interface Reading {
   readonly level: number;
-  /** Equal numbers mean equal answers. */
+  /** The answer if the variable has this value, as a number. Equal numbers mean equal answers. */
   readonly answerFor: (value: number) => number;
 }
 
-/** A number that each tuple of a quotient has: the sum of a term for each of its first values. */
+/**
+ * A function from the tuples of a quotient to numbers: the sum of one term for each position. It represents the answer
+ * to one question, or a `view.count`.
+ */
 export interface Sum {
-  /** Its cache key. */
+  /** The key under which operations with this sum cache their results. */
   readonly key: number;
   readonly terms: readonly (((pair: number) => number) | undefined)[];
 }
 
-/** The values of a level that no question tells apart are a class. The first of them stands for it. */
+/**
+ * Groups the values of one level into classes that give the same answers to all questions. The first value that is seen
+ * of a class represents it.
+ */
 class Classes {
   readonly level: number;
   readonly draft: NodeDraft;
-  /** The classes before and after a step. The values of a quotient are indices in this list. */
+  /** All pairs of a class before a step and a class after it. The values of a quotient are indices into this list. */
   readonly pairs: (readonly [number, number])[] = [];
   readonly #readings: readonly Reading[];
   readonly #firsts: number[] = [];
@@ -38,27 +44,34 @@ class Classes {
   }
 
   classOf(value: number): number {
-    return (this.#firsts[value] ??= getOrMake(
+    this.#firsts[value] ??= getOrMake(
       this.#byAnswers,
       this.#readings.map(({ answerFor }) => answerFor(value)).join(),
       () => value,
-    ));
+    );
+    return this.#firsts[value];
   }
 
   pairOf(before: number, after: number): number {
     const one = this.classOf(before);
     const other = this.classOf(after);
-    return ((this.#pairIndices[one] ??= [])[other] ??= this.pairs.push([one, other]) - 1);
+    this.#pairIndices[one] ??= [];
+    const indices = this.#pairIndices[one];
+    indices[other] ??= this.pairs.push([one, other]) - 1;
+    return indices[other];
   }
 }
 
 /**
- * Reduces sets of states or steps to what some questions can tell about them: levels that no question reads are dropped,
- * and values with equal answers are merged. A state counts as a step to itself.
+ * Reduces a set of states or steps to the differences that a property's questions can see: levels that no question
+ * reads are dropped, and values with equal answers are merged. A state counts as a step to itself.
  */
 export class Quotient {
-  readonly #universe: Universe;
-  /** The levels that are read, from the top. A tuple of the quotient has a value for each. */
+  readonly #manager: DiagramManager;
+  /**
+   * The classes of each level that a question reads, from the top. A tuple of the quotient has one value for each such
+   * level.
+   */
   readonly #read: readonly Classes[];
   /** For each level up to the last that is read, its index in `#read`. */
   readonly #indices: (number | undefined)[] = [];
@@ -67,10 +80,10 @@ export class Quotient {
   readonly #liftKeys = new Map<Relation, number>();
   readonly #sums = [new Map<Reading, Sum>(), new Map<Reading, Sum>()] as const;
 
-  constructor(universe: Universe, readings: readonly Reading[]) {
-    const { diagrams, encoding } = universe;
+  constructor(manager: DiagramManager, readings: readonly Reading[]) {
+    const { diagrams, encoding } = manager;
     const levels = [...new Set(readings.map(({ level }) => level))].sort((a, b) => a - b);
-    this.#universe = universe;
+    this.#manager = manager;
     this.#read = levels.map((level) => {
       const own = readings.filter((reading) => reading.level === level);
       return new Classes(level, own, new NodeDraft(diagrams));
@@ -81,11 +94,12 @@ export class Quotient {
   }
 
   /**
-   * Tests whether a move may change the answer to a question.
+   * Makes a function that tells whether a move may change the answer to one of the questions.
    *
-   * @param isExplored - Whether operators have been applied to all values that matter.
+   * @param isExplored - Whether operators have been applied to all values that matter. If not, any operator on a level
+   * that is read counts as a change.
    */
-  noticeTest(isExplored: boolean): (move: SymbolicMove) => boolean {
+  changeTest(isExplored: boolean): (move: SymbolicMove) => boolean {
     const differ = ({ level }: Variable, from: number, to: number) =>
       this.#classesAt(level)?.classOf(from) !== this.#classesAt(level)?.classOf(to);
     const known = new Map<VariableOperator, boolean>();
@@ -99,21 +113,25 @@ export class Quotient {
     return ({ owner, from, to, operators }) => differ(owner, from, to) || operators.some(isNoticed);
   }
 
-  /** The quotient of a set of states, or of the steps of a relation that change them. */
+  /** Computes the quotient of a set of states or, given a relation, of the steps that change these states. */
   of(set: number, steps: Relation | undefined): number {
     return steps === undefined ? this.#ofStates(set, 0) : this.#of(set, 0, steps, 0);
   }
 
   #ofStates(node: number, level: number): number {
-    const universe = this.#universe;
+    const manager = this.#manager;
     if (level >= this.#indices.length) return unit;
-    const states = this.#readsMessages ? node : universe.withoutMessages(node, level);
-    return this.#of(states, level, universe.relations.identity, 1);
+    const states = this.#readsMessages ? node : manager.withoutMessages(node, level);
+    return this.#of(states, level, manager.relations.identity, 1);
   }
 
-  /** @param hasChanged - 1 if the step has changed a level above. */
+  /**
+   * The quotient of the steps from the tuples of a node.
+   *
+   * @param hasChanged - 1 if the step has changed a level above, and otherwise 0.
+   */
   #of(node: number, level: number, steps: Relation, hasChanged: number): number {
-    const { diagrams, relations } = this.#universe;
+    const { diagrams, relations } = this.#manager;
     if (steps === relations.identity && hasChanged === 0) return none;
     if (steps === relations.identity && level >= this.#indices.length) return unit;
     const known = diagrams.cached(this.#key, node, 2 * steps.key + hasChanged);
@@ -131,11 +149,14 @@ export class Quotient {
     return diagrams.store(this.#key, node, 2 * steps.key + hasChanged, result);
   }
 
-  /** Undoes {@link of}: the states of a set that are in a part of its quotient, or that have a step in it. */
+  /**
+   * The inverse of {@link of}: the states of `set` that map into `part` of the quotient or, given a relation, that have
+   * a step which does.
+   */
   lift(set: number, steps: Relation | undefined, part: number): number {
-    const { diagrams, relations } = this.#universe;
+    const { diagrams, relations } = this.#manager;
     const lifted = (node: number, level: number, relation: Relation, wanted: number): number => {
-      // `wanted` is twice the part, plus 1 if the step has changed a level above.
+      // `wanted` packs two values into one cache operand: twice the part's node, plus 1 if a level above has changed.
       const below = wanted >> 1;
       const hasChanged = wanted & 1;
       if (below === none || (relation === relations.identity && hasChanged === 0)) return none;
@@ -158,13 +179,16 @@ export class Quotient {
     return lifted(set, 0, steps ?? relations.identity, 2 * part + Number(steps === undefined));
   }
 
-  /** A state of a set with the answers of a tuple of its quotient, and the state after its step. */
+  /**
+   * Finds a real state in `set` that maps to a tuple of the quotient. Returns it with the state after its step, which
+   * is the same state if there are no steps.
+   */
   memberOf(
     set: number,
     steps: Relation | undefined,
     tuple: readonly number[],
   ): readonly [before: number[], after: number[]] {
-    const { diagrams, relations } = this.#universe;
+    const { diagrams, relations } = this.#manager;
     const before: number[] = [];
     const after: number[] = [];
     let node = set;
@@ -173,7 +197,8 @@ export class Quotient {
     let wanted = tuple;
     for (let level = 0; node !== unit; level += 1) {
       const classes = this.#classesAt(level);
-      const [pair, below] = classes ? [wanted[0], wanted.slice(1)] : [undefined, wanted];
+      const pair = classes ? wanted[0] : undefined;
+      const below = classes ? wanted.slice(1) : wanted;
       for (let at = diagrams.start(node); before.length === level; at += 2) {
         const value = diagrams.edges[at]!;
         const child = diagrams.edges[at + 1]!;
@@ -187,16 +212,21 @@ export class Quotient {
           if (!diagrams.has(tuples, below)) return;
           before.push(value);
           after.push(to);
-          [node, relation, hasChanged, wanted] = [child, rest, changed, below];
+          node = child;
+          relation = rest;
+          hasChanged = changed;
+          wanted = below;
         });
       }
     }
     return [before, after];
   }
 
-  /** The classes that a level has in a part of the quotient, before (0) or after (1) the step. Empty if it isn't read. */
+  /**
+   * The classes that a level has in a part of the quotient, before (0) or after (1) the step. Empty if it isn't read.
+   */
   classesIn(part: number, level: number, side: 0 | 1): ReadonlySet<number> {
-    const { diagrams } = this.#universe;
+    const { diagrams } = this.#manager;
     const index = this.#indices[level];
     const found = new Set<number>();
     if (index === undefined) return found;
@@ -205,12 +235,18 @@ export class Quotient {
     return found;
   }
 
-  /** The answer to one of the questions, as a sum. It is always the same object. */
+  /**
+   * The answer to one question before (0) or after (1) the step, as a `Sum` with a single term. The same arguments give
+   * the same object.
+   */
   answerTo(reading: Reading, side: 0 | 1): Sum {
     return getOrMake(this.#sums[side], reading, () => this.sumOf([reading], side));
   }
 
-  /** The sum of numbers for different levels that are read. Each number must be the same for all values of a class. */
+  /**
+   * Makes the `Sum` that adds up the answers of readings on different levels. Each answer must be the same for all
+   * values of a class.
+   */
   sumOf(readings: readonly Reading[], side: 0 | 1): Sum {
     const terms: Sum['terms'][number][] = [];
     for (const { level, answerFor } of readings) {
@@ -218,10 +254,10 @@ export class Quotient {
       const { pairs } = this.#read[index]!;
       terms[index] = (pair) => answerFor(pairs[pair]![side]);
     }
-    return { key: this.#universe.diagrams.newKeys(), terms };
+    return { key: this.#manager.diagrams.newKeys(), terms };
   }
 
-  /** The tuples of a part that have the same sum as one of them. */
+  /** The tuples in `part` for which `sum` has the same value as for `tuple`. */
   alike(part: number, sum: Sum, tuple: readonly number[]): number {
     const total = sum.terms.reduce((all, term, index) => all + term!(tuple[index]!), 0);
     return this.#withSum(part, 0, sum, total);
@@ -229,7 +265,7 @@ export class Quotient {
 
   #withSum(node: number, index: number, sum: Sum, left: number): number {
     if (left < 0 || index === sum.terms.length) return left === 0 ? node : none;
-    const { diagrams } = this.#universe;
+    const { diagrams } = this.#manager;
     const known = diagrams.cached(sum.key, node, left);
     if (known >= 0) return known;
     const term = sum.terms[index];

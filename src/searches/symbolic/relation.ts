@@ -1,33 +1,44 @@
 import { getOrMake } from '../../base/maps.ts';
 import { none, type Diagrams } from './diagrams.ts';
-import { NodeDraft } from './draft.ts';
+import { NodeDraft } from './node-draft.ts';
 import type { SymbolicMove, VariableOperator } from './move.ts';
 
-/** What some moves do to one level, and the relation for the levels below. */
+/**
+ * One alternative in a relation: what some moves do to one level, and the relation that they apply to the levels below.
+ */
 export interface Branch {
-  /** Undefined if the level gets the value `to`, or if it keeps its value. */
+  /** The operator that changes this level. Undefined if the level gets the value `to`, or keeps its value. */
   readonly operator: VariableOperator | undefined;
-  /** The new value of a level that owns the moves; otherwise -1. */
+  /** If this level's variable owns the moves, its new value. Otherwise -1. */
   readonly to: number;
   readonly rest: Relation;
 }
 
-/** What some moves do from one level downward. Above their owners, moves share a tree that grows; below, they share chains. */
+/**
+ * The transition relation of some moves, from one level downward. Above the level of their owner, moves share a tree
+ * that grows as they are learned. Below it, they share immutable chains of operators.
+ */
 export class Relation {
-  /** The first of its cache keys: see {@link keyOffsets}. */
+  /** The first of the keys under which operations on this relation cache their results: see {@link keyOffsets}. */
   readonly key: number;
-  /** The moves that this level doesn't own. */
+  /** The branches of the moves that another level owns. They apply to any value that their operator allows. */
   readonly branches: Branch[] = [];
-  /** For each value, the moves that this level owns. */
+  /** For each value of this level's variable, the branches of the moves that it owns and that start from that value. */
   readonly owned: (Branch[] | undefined)[] = [];
-  /** The chains that continue with this one, by their first operator. */
+  /**
+   * The chains that consist of one more operator followed by this relation, by that operator. Equal chains are shared
+   * through it.
+   */
   readonly longer = new Map<VariableOperator | undefined, Relation>();
 
   constructor(diagrams: Diagrams) {
     this.key = diagrams.newKeys(keyCount);
   }
 
-  /** Visits the steps from a value. Asks no chart, so a search must have taken them before. */
+  /**
+   * Calls `visit` for each step from a value, with the new value and the relation for the levels below. It runs no
+   * chart, so the search must have taken these steps before.
+   */
   forEach(value: number, visit: (to: number, rest: Relation) => void): void {
     for (const { operator, rest } of this.branches) {
       const to = operator === undefined ? value : operator.applyKnown(value);
@@ -38,7 +49,10 @@ export class Relation {
   }
 }
 
-/** Saturation uses the first key of a relation. The first three operations have another one for steps that must change the state. */
+/**
+ * For each operation on a relation, the offset of its cache key from `Relation.key`. Saturation uses the offset 0. The
+ * first three operations also use the next key, for steps that must change the state.
+ */
 export const keyOffsets = {
   successors: 1,
   predecessors: 3,
@@ -49,18 +63,21 @@ export const keyOffsets = {
 };
 const keyCount = 10;
 
-/** For {@link Relations.sources}: any successor. */
+/** Stands for the set of all states, as the target of {@link Relations.sources}. */
 export const anyState = -1;
 
-/** Builds relations, and takes their moves from sets of states. With `mustChange`, a step that changes nothing doesn't count. */
+/**
+ * Builds transition relations, and applies them to sets of states. With `mustChange`, a step that changes nothing
+ * doesn't count.
+ */
 export class Relations {
-  /** Changes nothing. Every chain ends with it. */
+  /** The relation that changes nothing. Every chain of operators ends with it. */
   readonly identity: Relation;
   /** The number of relations that were made, including those for the lower levels of others. */
   count = 0;
   readonly #diagrams: Diagrams;
   readonly #levelCount: number;
-  /** The drafts that no operation is using. */
+  /** A pool of builders for nodes, which recursive operations borrow and return. */
   readonly #drafts: NodeDraft[] = [];
 
   constructor(diagrams: Diagrams, levelCount: number) {
@@ -70,7 +87,7 @@ export class Relations {
     this.identity.branches.push({ operator: undefined, to: -1, rest: this.identity });
   }
 
-  /** The relation of some moves, from the top. */
+  /** Builds the relation of some moves, starting at the top level. */
   of(moves: readonly SymbolicMove[] = []): Relation {
     const root = new Relation(this.#diagrams);
     this.count += 1;
@@ -78,14 +95,17 @@ export class Relations {
     return root;
   }
 
-  /** The relation of some moves, for {@link predecessors}. */
+  /**
+   * Builds the relation in which the owner of each move goes from its new value to its old one, as {@link predecessors}
+   * needs it.
+   */
   reversed(moves: readonly SymbolicMove[]): Relation {
     const root = this.of();
     for (const move of moves) this.add(root, 0, { ...move, from: move.to, to: move.from });
     return root;
   }
 
-  /** For each level, the relation of the moves whose first level it is. */
+  /** Builds one relation for each level, with the moves whose topmost variable is at that level. */
   byLevel(moves: readonly SymbolicMove[] = []): readonly Relation[] {
     const roots = Array.from({ length: this.#levelCount }, () => this.of());
     for (const move of moves) this.addByLevel(roots, move);
@@ -123,7 +143,9 @@ export class Relations {
     else if (!owned.some((one) => one.to === to && one.rest === rest)) owned.push(branch);
   }
 
-  /** Lets later relations share nothing with earlier ones, and so no cached results. */
+  /**
+   * Makes later relations share no chains with earlier ones, so that they don't use results that were cached for those.
+   */
   forgetChains(): void {
     this.identity.longer.clear();
   }
@@ -136,7 +158,7 @@ export class Relations {
     });
   }
 
-  /** The successors of some states. */
+  /** The image of a set: all states to which a move of the relation leads from it. */
   successors(set: number, relation: Relation, mustChange = false): number {
     if (set === none || relation === this.identity) return mustChange ? none : set;
     const diagrams = this.#diagrams;
@@ -160,10 +182,10 @@ export class Relations {
   }
 
   /**
-   * The predecessors of some states that are in `within`. Undoing a tick or a crash gives many that are unreachable, so
-   * they are cut off at each level.
+   * The preimage of `set`, restricted to `within`. Undoing a tick or a crash gives many unreachable states, so the
+   * restriction is applied at each level.
    *
-   * @param relation - From {@link reversed}, after the search.
+   * @param relation - From {@link reversed}, once the search has ended.
    */
   predecessors(set: number, relation: Relation, within: number, mustChange = false): number {
     if (set === none || within === none) return none;
@@ -223,7 +245,9 @@ export class Relations {
     if (diagrams.cached(key, set, 0) === none) return false;
     let isFound = false;
     diagrams.forEach(set, (value, child) => {
-      relation.forEach(value, (_, rest) => (isFound ||= this.isEnabled(child, rest)));
+      relation.forEach(value, (_, rest) => {
+        isFound ||= this.isEnabled(child, rest);
+      });
     });
     if (!isFound) diagrams.store(key, set, 0, none);
     return isFound;

@@ -1,21 +1,27 @@
 import { none, type Diagrams } from './diagrams.ts';
-import { NodeDraft } from './draft.ts';
-import type { Learner } from './learning.ts';
+import { NodeDraft } from './node-draft.ts';
+import type { Learner } from './move-learner.ts';
 import type { SymbolicMove } from './move.ts';
 import type { Branch, Relation, Relations } from './relation.ts';
 
-/** Learning the moves of a value takes about as long as this many lookups. */
+/** Learning the moves of one value takes about as long as this many lookups in the cache of the diagrams. */
 const learningCost = 500;
 
-/** The work on one node. Each level has one, so together they replace the call stack. */
+/** The state of the saturation at one level. The frames replace the call stack, so that the saturation can pause. */
 class Frame {
   readonly draft: NodeDraft;
-  /** The task: apply this relation to this node, and saturate the result. */
+  /** The node to which this frame applies the relation `task`, before it saturates the result. */
   node = none;
   task: Relation;
-  /** The number of the node's edges that were begun. After them come the edges of the draft. */
+  /**
+   * How many edges of `node` have been started. Once all are, the frame goes on with the edges of `draft` that have
+   * grown.
+   */
   edgeCount = 0;
-  /** The present edge, the relation that is applied to it, and how many of its branches were begun. */
+  /**
+   * The value of the edge that is being processed. The next fields hold its child, the relation that is applied to it,
+   * and how many branches of that relation have been started.
+   */
   value = 0;
   child = none;
   relation: Relation;
@@ -26,23 +32,25 @@ class Frame {
 
   constructor(diagrams: Diagrams, identity: Relation) {
     this.draft = new NodeDraft(diagrams);
-    this.task = this.relation = identity;
+    this.task = identity;
+    this.relation = identity;
   }
 
   beginEdge(value: number, child: number, relation: Relation): void {
     this.value = value;
     this.child = child;
     this.relation = relation;
-    this.branchCount = this.ownedCount = 0;
+    this.branchCount = 0;
+    this.ownedCount = 0;
   }
 
-  /** The next branch that the value of the present edge allows. */
+  /** The next branch of the relation that is enabled for the value of the current edge. Undefined if none is left. */
   nextBranch(): Branch | undefined {
     const { branches, owned } = this.relation;
     while (this.branchCount < branches.length) {
       const branch = branches[this.branchCount++]!;
       const { operator } = branch;
-      if (operator === undefined || operator.isLate || operator.apply(this.value) >= 0) {
+      if (operator === undefined || operator.isForMonitor || operator.apply(this.value) >= 0) {
         return branch;
       }
     }
@@ -50,7 +58,7 @@ class Frame {
     return own !== undefined && this.ownedCount < own.length ? own[this.ownedCount++] : undefined;
   }
 
-  /** Adds the result of a branch for the levels below. */
+  /** Adds an edge to the draft, for a branch whose result on the lower levels is `below`. */
   accept({ operator, to }: Branch, below: number): void {
     if (below === none) return;
     const value = operator === undefined ? this.value : operator.apply(this.value);
@@ -70,20 +78,20 @@ class Frame {
  * Source: Ciardo, Marmorstein & Siminiceanu, "Saturation Unbound", 2003.
  */
 export class Saturation {
-  /** The moves that are left out, for each owner: see {@link leaveOut}. */
+  /** The moves that {@link leaveOut} has excluded from saturation, as one relation for each level that owns some. */
   leftOut = new Map<number, Relation>();
   readonly #diagrams: Diagrams;
   readonly #relations: Relations;
   readonly #learner: Learner;
-  /** For each level, the moves that start there. */
+  /** For each level, the relation of the moves whose topmost variable is at that level. */
   #roots: readonly Relation[];
   #isLeftOut: (move: SymbolicMove) => boolean = () => false;
-  /** The number of learned moves that are in a relation. */
+  /** How many of the learner's moves have been added to relations. */
   #placedCount = 0;
-  /** The key for saturating a node without taking a move first. */
+  /** The cache key for saturating a node to which no move is applied first. */
   #key: number;
   readonly #frames: readonly Frame[];
-  /** The level of the lowest frame in use, or -1. */
+  /** The level of the deepest frame in use, or -1 if no saturation is running. */
   #level = -1;
   #result = none;
 
@@ -96,10 +104,13 @@ export class Saturation {
     this.#frames = this.#roots.map(() => new Frame(diagrams, relations.identity));
   }
 
-  /** From now on, these moves are learned but not taken. Call it only between saturations, and only with more moves. */
+  /**
+   * Excludes some moves from saturation: they are still learned, but not taken. Call this only between saturations, and
+   * only to exclude more moves than before.
+   */
   leaveOut(isLeftOut: (move: SymbolicMove) => boolean): void {
     this.#isLeftOut = isLeftOut;
-    // Results with the moves of before are no longer valid, so all relations are made again, with new keys.
+    // Results that were cached with the earlier moves are no longer valid, so all relations are rebuilt with new keys.
     this.#relations.forgetChains();
     this.#roots = this.#relations.byLevel();
     this.#key = this.#diagrams.newKeys();
@@ -115,7 +126,7 @@ export class Saturation {
     if (this.#result < 0) this.#descend(set, identity);
   }
 
-  /** Makes about this many lookups. Returns the saturated set, or -1 if there is more to do. */
+  /** Continues the saturation for about this many lookups. Returns the saturated set, or -1 if there is more to do. */
   advance(lookups: number): number {
     const diagrams = this.#diagrams;
     const learner = this.#learner;
@@ -136,7 +147,7 @@ export class Saturation {
     return this.#result;
   }
 
-  /** The nodes that the saturation still needs. */
+  /** The nodes that the running saturation still needs, which must survive the collection of garbage. */
   get nodes(): readonly number[] {
     const frames = this.#frames.slice(0, this.#level + 1);
     return frames.flatMap(({ node, child, draft }) => [node, child, ...draft.children]);
@@ -156,14 +167,18 @@ export class Saturation {
   }
 
   #descend(node: number, relation: Relation): void {
-    const frame = this.#frames[++this.#level]!;
+    this.#level += 1;
+    const frame = this.#frames[this.#level]!;
     frame.node = node;
     frame.task = relation;
     frame.edgeCount = 0;
     frame.child = none;
   }
 
-  /** First, the task is applied to each edge of the node. Then the moves of the level are taken until nothing grows. */
+  /**
+   * Moves a frame on to its next edge, and returns false if none is left. The frame first applies its task to each edge
+   * of its node. Then it applies the moves of its level to each edge that has grown.
+   */
   #nextEdge(frame: Frame): boolean {
     const { edges } = this.#diagrams;
     const at = this.#diagrams.start(frame.node) + 2 * frame.edgeCount;

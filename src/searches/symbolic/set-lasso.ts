@@ -14,7 +14,7 @@ import { disagreement, type ShortestPaths } from './shortest-path.ts';
 export interface SetLassoQuestion {
   readonly property: CompiledLiveness;
   readonly product: SetProduct;
-  /** The pairs that behaviors reach. */
+  /** The states of the product with the automaton that some behavior reaches. */
   readonly reached: number;
   readonly fair: FairCycles;
   readonly rule: CycleRule;
@@ -22,12 +22,13 @@ export interface SetLassoQuestion {
 }
 
 /**
- * A fair accepting cycle, with a shortest path to it. As in the explicit search, the cycle is short but not always shortest.
+ * Builds a lasso: a fair accepting cycle, with a shortest path to it. As in the plain search, the cycle is short but
+ * not always shortest.
  *
- * @param leading - From `FairCycles.cycles`, and not empty.
+ * @param leading - The product states that lead to such a cycle, from `FairCycles.cycles`. It must not be empty.
  *
- * Source: Clarke, Grumberg, McMillan & Zhao, "Efficient Generation of Counterexamples and Witnesses in Symbolic Model Checking",
- * DAC 1995.
+ * Source: Clarke, Grumberg, McMillan & Zhao, "Efficient Generation of Counterexamples and Witnesses in Symbolic Model
+ * Checking", DAC 1995.
  */
 export function* lassoInto(question: SetLassoQuestion, leading: number): Pausable<SlotLasso> {
   const { product, reached, paths } = question;
@@ -35,27 +36,30 @@ export function* lassoInto(question: SetLassoQuestion, leading: number): Pausabl
   let stem = yield* paths.inProduct(product, reached, space.keep(leading));
   const nearest = space.keep(stem.at(-1)!.pair);
   const component = space.keep(yield* componentAfter(question, leading, nearest));
-  if (space.universe.diagrams.intersection(nearest, component) === none) {
+  if (space.manager.diagrams.intersection(nearest, component) === none) {
     stem = yield* paths.inProduct(product, reached, component);
   }
   const cycle = yield* cycleThrough(question, component, stem.at(-1)!);
   return shortened(question, [...stem, ...cycle], stem.length - 1);
 }
 
-/** A strongly connected set of pairs that is fair as a whole. It descends from a pair until it is in one. */
+/**
+ * Finds a strongly connected component of the product that contains a fair cycle. It starts at `first`, and moves on to
+ * later components until one is fair as a whole.
+ */
 function* componentAfter(
   { product, fair, rule }: SetLassoQuestion,
   leading: number,
   first: number,
 ): Pausable<number> {
   const { space } = product;
-  const { diagrams } = space.universe;
+  const { diagrams } = space.manager;
   let left = leading;
   let pair = first;
   for (;;) {
     const after = space.keep(yield* product.reachable(left, rule.moves, pair));
     const component = space.keep(yield* product.reaching(after, rule.moves, pair));
-    // Each pair leads to a fair cycle, so a component that nothing follows is one.
+    // Every state in `leading` can reach a fair cycle, so a component without successors must be fair.
     if (component === after) return component;
     const fairPart = yield* fair.cycles(product, component, rule);
     if (fairPart === component) return component;
@@ -64,14 +68,17 @@ function* componentAfter(
   }
 }
 
-/** Goes to the nearest pair that has something that the cycle still needs, until nothing is missing, and then back. */
+/**
+ * Builds a fair accepting cycle from `entry` inside a component. It keeps going to the nearest state that accepts or
+ * that satisfies a starved class of fair actions, and returns to `entry` once nothing is missing.
+ */
 function* cycleThrough(
   question: SetLassoQuestion,
   component: number,
   entry: Visit,
 ): Pausable<readonly Visit[]> {
   const { product, fair, rule } = question;
-  const { diagrams, encoding } = product.space.universe;
+  const { diagrams, encoding } = product.space.manager;
   const isIdle = idleTest(encoding.slots);
   const judge = new FairnessJudge(fair.classes, rule.required);
   const allowed = new Set(rule.moves.moves.map(({ action }) => action));
@@ -107,7 +114,7 @@ function* cycleThrough(
   }
 }
 
-/** A shortest path of at least one step inside a component, without its first pair. */
+/** A shortest path of at least one step from `from` to `goal` inside a component. The result omits `from`. */
 function* pathInside(
   { product, rule: { moves } }: SetLassoQuestion,
   component: number,
@@ -117,7 +124,7 @@ function* pathInside(
     isAllowed,
   }: { from: Visit; goal: number; isAllowed: (step: SystemStep) => boolean },
 ): Pausable<readonly Visit[]> {
-  const { diagrams } = product.space.universe;
+  const { diagrams } = product.space.manager;
   const layers = [product.successors(component, moves, from.pair)];
   for (let seen = layers[0]!; diagrams.intersection(layers.at(-1)!, goal) === none;) {
     const layer = diagrams.minus(product.successors(component, moves, layers.at(-1)!), seen);
@@ -134,17 +141,21 @@ function* pathInside(
   return pairs.map((pair) => {
     const next = product.stepInto(pair, here, isAllowed);
     if (next === undefined) throw disagreement();
-    return (here = next);
+    here = next;
+    return next;
   });
 }
 
-/** Lets the explicit search remove needless loops, in a graph that has only the states of the lasso. */
+/**
+ * Removes needless loops from a lasso. It uses the plain search's `withoutLoops`, on a graph that has only the lasso's
+ * states.
+ */
 function shortened(
   { product, property, fair, rule }: SetLassoQuestion,
   visits: readonly Visit[],
   cycleStart: number,
 ): SlotLasso {
-  const { system, slots: stateSlots } = product.space.universe.encoding;
+  const { system, slots: stateSlots } = product.space.manager.encoding;
   const distinct = new Map(visits.map(({ slots }) => [slotKey(slots), slots]));
   const numbers = new Map([...distinct.keys()].map((key, number) => [key, number]));
   const states = [...distinct.values()];

@@ -19,27 +19,34 @@ import { lassoInto } from './set-lasso.ts';
 import { SetProduct, type Visit } from './set-product.ts';
 import type { StateSpace } from './state-space.ts';
 
-/** What is known about a liveness property. It holds if it has neither a trace nor a reason. */
+/** The result for one liveness property. The property holds if both `trace` and `why` are absent. */
 export interface LivenessFinding {
   readonly trace?: Trace | undefined;
-  /** Why it is undecided. */
+  /** Why the property is undecided, if it is. */
   readonly why?: string | undefined;
   readonly cutOff?: CutOff | undefined;
 }
 
-/** Pairs in which a behavior can stay, or, with a rule, that lead to a cycle. */
+/**
+ * The product states in which a violating behavior can end. Without `rule`, it stutters there forever. With `rule`,
+ * they lead to a cycle that follows that rule.
+ */
 interface Ends {
   readonly pairs: number;
   readonly rule?: CycleRule;
 }
 
-/** Decides liveness properties in a state space that has been explored. It asks the questions of `LivenessCheck`, about sets. */
+/**
+ * Decides liveness properties on a fully explored state space. It works like `LivenessCheck`, but on sets of states.
+ */
 export class SetLiveness {
   /** The number of rounds that the search for cycles has begun for the present property. */
   round = 0;
   readonly #space: StateSpace;
   readonly #findings: Findings;
-  /** Properties with the same fairness share their relations. */
+  /**
+   * The searches for fair cycles, by their fairness as JSON, so that properties with the same fairness share relations.
+   */
   readonly #cycles = new Map<string, FairCycles>();
   readonly #hasBehavior = new Map<FairCycles, boolean>();
 
@@ -48,10 +55,14 @@ export class SetLiveness {
     this.#findings = findings;
   }
 
-  /** @throws SpecError if the property throws an error. */
+  /**
+   * Decides one liveness property, and finds a counterexample if it is violated.
+   *
+   * @throws SpecError if the property throws an error.
+   */
   *decide(name: string, declared: LivenessProperty): Pausable<LivenessFinding> {
     const space = this.#space;
-    const property = compileLiveness(space.universe.encoding.system, name, declared);
+    const property = compileLiveness(space.manager.encoding.system, name, declared);
     this.round = 0;
     space.release();
     const atoms: number[] = [];
@@ -63,14 +74,17 @@ export class SetLiveness {
     const fair = getOrMake(
       this.#cycles,
       JSON.stringify(property.fairness),
-      () => new FairCycles(space, property.fairness, () => (this.round += 1)),
+      () =>
+        new FairCycles(space, property.fairness, () => {
+          this.round += 1;
+        }),
     );
     const possible = space.keep(yield* fair.possibleEnds(product));
     if (possible === none && space.outside === none) return {};
     const reached = space.keep(yield* product.reached());
     const found = yield* this.#violation({ property, product, reached, fair }, possible);
     if (found === undefined) return yield* this.#decideInBounds(product, reached, fair);
-    return { trace: counterexampleAlong(space.universe.encoding.system, name, property, found) };
+    return { trace: counterexampleAlong(space.manager.encoding.system, name, property, found) };
   }
 
   *#decideGoal(name: string, property: AlwaysReachable, goal: number): Pausable<LivenessFinding> {
@@ -85,7 +99,10 @@ export class SetLiveness {
     return { trace, why, cutOff: suspect && { trace: suspect, stepsToBounds: undefined } };
   }
 
-  /** Finds a fair behavior that violates the property. With a constraint, also a path that violates it however it continues. */
+  /**
+   * Finds a fair behavior that violates the property. With a constraint, also a path that violates it however it
+   * continues.
+   */
   *#violation(
     question: {
       property: CompiledLiveness;
@@ -106,13 +123,16 @@ export class SetLiveness {
     }
     if (this.#space.outside === none) return undefined;
     const isSure = sureStates(product.automaton);
-    const doomed = product.where(reached, (states, place) => (isSure[place] ? states : none));
+    const doomed = product.where(reached, (states, location) => (isSure[location] ? states : none));
     return doomed === none
       ? undefined
       : this.#along(yield* paths.inProduct(product, reached, doomed));
   }
 
-  /** Where a fair accepting behavior can end inside a set of pairs, if anywhere. */
+  /**
+   * Finds the product states in `within` in which a fair, accepted behavior can end, by stuttering or in a cycle.
+   * Undefined if there are none.
+   */
   *#ends(product: SetProduct, fair: FairCycles, within: number): Pausable<Ends | undefined> {
     const stops = yield* fair.stops(product, this.#space.keep(within));
     if (stops !== none) return { pairs: stops };
@@ -148,18 +168,21 @@ export class SetLiveness {
     };
   }
 
-  /** The nearest waiting behavior that can't reach its goal within the constraint, as `findCutOffWaits` defines it. */
+  /**
+   * Finds the shortest behavior that waits for its goal and can't reach it within the constraint, as `findCutOffWaits`
+   * does for the plain search.
+   */
   *#cutOff(product: SetProduct, reached: number): Pausable<CutOff> {
     const space = this.#space;
-    const { diagrams, closures, encoding } = space.universe;
+    const { diagrams, closures, encoding } = space.manager;
     const leading: number[] = [];
-    for (const [place, isAccepting] of product.automaton.accepting.entries()) {
-      if (!isAccepting || product.at(reached, place) === none) continue;
-      const goal = diagrams.minus(space.reached, product.read(space.reached, place, place));
-      leading[place] = yield* closures.reaching(space.reached, goal, space.steps.byLevel);
+    for (const [location, isAccepting] of product.automaton.accepting.entries()) {
+      if (!isAccepting || product.at(reached, location) === none) continue;
+      const goal = diagrams.minus(space.reached, product.read(space.reached, location, location));
+      leading[location] = yield* closures.reaching(space.reached, goal, space.steps.byLevel);
     }
-    const traps = product.where(product.accepting(reached), (states, place) =>
-      diagrams.minus(states, leading[place]!),
+    const traps = product.where(product.accepting(reached), (states, location) =>
+      diagrams.minus(states, leading[location]!),
     );
     if (traps === none) return { trace: undefined, stepsToBounds: undefined };
     const { path, actions } = this.#along(
@@ -171,29 +194,32 @@ export class SetLiveness {
     };
   }
 
-  /** The fewest steps from a state until one leaves the constraint, including that one. Undefined if none does. */
+  /**
+   * The length of the shortest path from a state out of the constraint, including the step that leaves it. Undefined if
+   * no path leaves it.
+   */
   *#stepsToBounds(start: number): Pausable<number | undefined> {
     const space = this.#space;
-    const { diagrams } = space.universe;
+    const { diagrams } = space.manager;
     let seen = start;
     let layer = start;
     for (let count = 1; layer !== none; count += 1) {
       if (diagrams.intersection(layer, space.border) !== none) return count;
       layer = diagrams.minus(space.steps.successors(layer), seen);
       seen = diagrams.union(seen, layer);
-      space.tidy(layer, seen);
+      space.collectGarbage(layer, seen);
       yield;
     }
     return undefined;
   }
 
-  /** The pairs of a set whose states are among some. */
+  /** The product states among `pairs` whose state of the system is in `states`. */
   #among(product: SetProduct, pairs: number, states: number): number {
-    return product.where(pairs, (own) => this.#space.universe.diagrams.intersection(states, own));
+    return product.where(pairs, (own) => this.#space.manager.diagrams.intersection(states, own));
   }
 
   #along(visits: readonly Visit[]): Omit<SlotLasso, 'cycleStart'> {
-    const { system } = this.#space.universe.encoding;
+    const { system } = this.#space.manager.encoding;
     return {
       path: visits.map(({ slots }) => slots),
       actions: visits.slice(1).map(({ action }) => system.action(action)),

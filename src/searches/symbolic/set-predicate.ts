@@ -7,11 +7,11 @@ import type { Showing } from '../../engine/system/forms/property-values.ts';
 import { Reordering } from '../../engine/system/forms/reordering.ts';
 import { isOutOfMemory } from '../../engine/verdict/property-kinds.ts';
 import { DiagramsFull, none } from './diagrams.ts';
-import { OtherVariables } from './encoding.ts';
+import { EncodingMismatch } from './encoding.ts';
 import type { SymbolicMove } from './move.ts';
 import { Quotient, type Reading, type Sum } from './quotient.ts';
 import type { Relation } from './relation.ts';
-import type { Universe } from './universe.ts';
+import type { DiagramManager } from './diagram-manager.ts';
 import type { Variable } from './variables.ts';
 
 /** The states in which a predicate has the wanted result, and those in which it throws an error. */
@@ -22,79 +22,91 @@ export interface Selected {
 
 type Outcome = 'true' | 'false' | 'error';
 
-/** A part of a quotient whose result is unknown. All its tuples agree on the first sums of an earlier run. */
+/**
+ * A part of the quotient for which the predicate's result is still unknown. All its tuples give the same first
+ * `agreedCount` answers of those that an earlier run has asked for.
+ */
 interface OpenPart {
   readonly part: number;
   readonly earlier: readonly Sum[];
   readonly agreedCount: number;
 }
 
-/** One run of the predicate, on a member of an open part. */
+/** One call of the predicate, on a state that represents a part of the quotient with an unknown result. */
 interface Run {
   readonly open: OpenPart;
   readonly tuple: readonly number[];
   readonly states: readonly [number[], number[]];
   readonly slots: readonly Int32Array[];
-  /** What the result depends on, in order. */
+  /** The questions that the predicate has asked in this call, in order. Its result depends only on their answers. */
   readonly path: Sum[];
-  /** The tuples that agree with this one on the first sums of the path. The others have been split off. */
+  /**
+   * The tuples that give the same answers as `tuple` to the first `agreedCount` questions of `path`. The others have
+   * moved to `splitOff`.
+   */
   part: number;
   agreedCount: number;
   readonly splitOff: OpenPart[];
   tested: Tested | undefined;
-  /** An error of the search itself. It is thrown through the predicate, which may catch it. */
+  /**
+   * An error of the search itself, such as a lack of memory. It is kept here because the user's predicate may catch it.
+   */
   abort: Error | undefined;
 }
 
-/** The process that `view.count` is testing. */
+/** The process on which the callback of `view.count` is running. */
 interface Tested {
   readonly level: number;
   readonly side: 0 | 1;
-  /** The class that it has in place of its value in the state of the run, if any. */
+  /** If set, the process is shown with this class of values, in place of its value in the state of the run. */
   readonly substitute: number | undefined;
-  /** What the test has asked about it. */
+  /** The questions that the callback has asked about this process. */
   readonly asked: Reading[];
-  /** Whether the test was ended before it could see a state that may not occur. */
+  /** Whether the callback was aborted, because it was about to see a combination of values that may be unreachable. */
   isAbandoned: boolean;
 }
 
+/** The evaluation of a predicate pauses after this many calls of it. */
 const runsPerSlice = 200;
 
 /**
- * Evaluates an author's predicate on a whole set of states or steps.
+ * Evaluates a user's predicate on a whole set of states or steps.
  *
  * The predicate is opaque, but its result depends only on the answers to its questions. So it runs on one member of the
- * set, and the result stands for all tuples of the quotient with the same answers. The others are split off, question by
- * question, and treated in the same way. If it asks a new question, the quotient is too coarse, and is made again.
+ * set, and the result stands for all tuples of the quotient with the same answers. The others are split off, question
+ * by question, and treated in the same way. If it asks a new question, the quotient is too coarse, and is made again.
  *
  * It only ever gets the answers of a member: in other states, it might throw an error or never return.
  *
- * Cost: one run for each sequence of answers that a state gives. That is few for `every` and `some`, which stop early, and
- * exponentially many for a predicate that reads all processes first. `view.count` is a single question.
+ * Cost: one run for each sequence of answers that a state gives. That is few for `every` and `some`, which stop early,
+ * and exponentially many for a predicate that reads all processes first. `view.count` is a single question.
  */
 export class SetPredicate {
-  /** How often the predicate has run. */
+  /** How often the user's predicate has been called. */
   runs = 0;
-  /** The last error that it has thrown. */
+  /** The last error that the user's predicate has thrown. */
   error: FaultlineError | undefined;
-  readonly #universe: Universe;
+  readonly #manager: DiagramManager;
   readonly #examine: Examine;
   readonly #questions = new Map<string, readonly Reading[]>();
   #quotient: Quotient;
-  /** The questions that the quotient doesn't know yet. */
+  /** The keys of the questions that were first asked after the current quotient was built. */
   readonly #newQuestions = new Set<string>();
   #isTooCoarse = false;
   #countsAtOnce: boolean;
-  /** The tuples with a known outcome. They are forgotten when garbage is collected. */
+  /**
+   * The tuples of the quotient for which the predicate is known to be true, false or an error. They are forgotten when
+   * garbage is collected.
+   */
   #known = nothingKnown();
   #collections = 0;
 
-  /** @param code - The author's function that `examine` calls. */
-  constructor(universe: Universe, examine: Examine, code: unknown) {
+  /** @param code - The user's function that `examine` calls. */
+  constructor(manager: DiagramManager, examine: Examine, code: unknown) {
     this.#countsAtOnce = !mayDefineWriter(code);
-    this.#universe = universe;
+    this.#manager = manager;
     this.#examine = examine;
-    this.#quotient = new Quotient(universe, []);
+    this.#quotient = new Quotient(manager, []);
   }
 
   /** The number of different questions so far. */
@@ -102,15 +114,20 @@ export class SetPredicate {
     return this.#questions.size;
   }
 
-  /** Tests whether a move may change the result for a state that has been evaluated: see {@link Quotient.noticeTest}. */
-  noticeTest(isExplored: boolean): (move: SymbolicMove) => boolean {
-    return this.#quotient.noticeTest(isExplored);
+  /**
+   * Makes a function that tells whether a move may change the predicate's result for a state that has been evaluated.
+   */
+  changeTest(isExplored: boolean): (move: SymbolicMove) => boolean {
+    return this.#quotient.changeTest(isExplored);
   }
 
-  /** The states of a set that have a result or, given moves, that are changed by a step with this result. */
+  /**
+   * The states of `set` in which the predicate returns `result`. Given moves, the states from which one of these moves
+   * makes a change for which the predicate returns `result`.
+   */
   *select(set: number, result: boolean, moves?: readonly SymbolicMove[]): Pausable<Selected> {
     if (set === none) return { found: none, failed: none };
-    const steps = moves && this.#universe.relations.of(moves);
+    const steps = moves && this.#manager.relations.of(moves);
     yield* this.#decide(set, steps, false);
     return {
       found: this.#quotient.lift(set, steps, this.#known[`${result}`]),
@@ -119,9 +136,9 @@ export class SetPredicate {
   }
 
   /**
-   * Whether the result is true for a state of a set. Use a new predicate for this.
+   * Whether the predicate is true in some state of a set. Call this only on a new `SetPredicate`.
    *
-   * @throws FaultlineError if it isn't, and the predicate throws an error.
+   * @throws FaultlineError if it is true in none, and throws an error in some.
    */
   *isEver(set: number): Pausable<boolean> {
     yield* this.#decide(set, undefined, true);
@@ -129,29 +146,34 @@ export class SetPredicate {
     return this.#known.true !== none;
   }
 
-  /** Adds the questions that the same function has asked elsewhere. This saves quotients that would be too coarse. */
+  /**
+   * Adds the questions that the same function has asked in another search, so that the quotient is rebuilt less often.
+   */
   expect(questions: ReadonlyMap<string, SlotQuestion>): void {
     for (const [key, question] of questions) this.#readingsOf(key, question);
     if (this.#isTooCoarse) this.#refine();
   }
 
   *#decide(set: number, steps: Relation | undefined, endsAtTrue: boolean): Pausable<void> {
-    const { diagrams } = this.#universe;
+    const { diagrams } = this.#manager;
     if (this.#collections !== diagrams.collections) this.#known = nothingKnown();
     this.#collections = diagrams.collections;
     while (!(yield* this.#evaluate(set, steps, endsAtTrue))) this.#refine();
   }
 
   #refine(): void {
-    this.#quotient = new Quotient(this.#universe, [...this.#questions.values()].flat());
+    this.#quotient = new Quotient(this.#manager, [...this.#questions.values()].flat());
     this.#known = nothingKnown();
     this.#newQuestions.clear();
     this.#isTooCoarse = false;
   }
 
-  /** Finds the outcome of each tuple. Returns false if the quotient is too coarse. */
+  /**
+   * Evaluates the predicate for each tuple of the quotient. Returns false if it has asked a new question, so that the
+   * quotient must be rebuilt.
+   */
   *#evaluate(set: number, steps: Relation | undefined, endsAtTrue: boolean): Pausable<boolean> {
-    const { diagrams, encoding } = this.#universe;
+    const { diagrams, encoding } = this.#manager;
     const tuples = this.#quotient.of(set, steps);
     const unknown = Object.values(this.#known).reduce((a, b) => diagrams.minus(a, b), tuples);
     const open: OpenPart[] =
@@ -179,12 +201,16 @@ export class SetPredicate {
       if (this.#isTooCoarse) return false;
       this.#known[outcome] = diagrams.union(this.#known[outcome], this.#narrow(run));
       if (endsAtTrue && outcome === 'true') break;
-      if (++this.runs % runsPerSlice === 0) yield;
+      this.runs += 1;
+      if (this.runs % runsPerSlice === 0) yield;
     }
     return true;
   }
 
-  /** Splits off the tuples with other answers than the run has got so far, and returns the rest. */
+  /**
+   * Splits off the tuples that would have answered one of the run's questions differently, and returns the remaining
+   * ones.
+   */
   #narrow(run: Run): number {
     const { open, path, tuple } = run;
     for (; run.agreedCount < path.length; run.agreedCount += 1) {
@@ -193,7 +219,7 @@ export class SetPredicate {
       if (agreedCount < open.agreedCount && sum === open.earlier[agreedCount]) continue;
       run.part = this.#quotient.alike(part, sum, tuple);
       if (run.part === part) continue;
-      const others = this.#universe.diagrams.minus(part, run.part);
+      const others = this.#manager.diagrams.minus(part, run.part);
       run.splitOff.push({ part: others, earlier: path, agreedCount });
     }
     return run.part;
@@ -215,7 +241,7 @@ export class SetPredicate {
     return getOrMake(this.#questions, key, () => {
       this.#newQuestions.add(key);
       this.#isTooCoarse = true;
-      return this.#universe.encoding
+      return this.#manager.encoding
         .partsOf(question)
         .map(([{ level }, answerFor]) => ({ level, answerFor: numbered(answerFor) }));
     });
@@ -239,17 +265,20 @@ export class SetPredicate {
     if (tested.isAbandoned) throw new Error('This state may not occur.');
   }
 
-  /** The classes of a process that occur together with all answers of the run so far. */
+  /** The classes of values that a process can have in the states that agree with all answers of the run so far. */
   #classesOf(run: Run, { level, side }: Pick<Tested, 'level' | 'side'>): ReadonlySet<number> {
     return this.#quotient.classesIn(this.#narrow(run), level, side);
   }
 
-  /** Answers `view.count` as one question: each process is tested with each class that it can have. */
+  /**
+   * Answers `view.count` as a single question, by calling its callback for each process with each class of values that
+   * the process can have. Undefined if the processes have to be counted one by one.
+   */
   #count(run: Run, { side, slots, passes, test: code }: Counting): number | undefined {
     if (!this.#countsAtOnce || run.tested !== undefined || this.#isTooCoarse) return undefined;
-    // What a test writes down about the processes could change the result, whatever their count.
+    // A callback that writes to outer variables could affect the result in other ways than through the count.
     if (mayWriteOutside(code)) return undefined;
-    const processes = slots.map((slot) => this.#universe.encoding.variableOf(slot));
+    const processes = slots.map((slot) => this.#manager.encoding.variableOf(slot));
     const test = (process: Variable, substitute?: number) =>
       this.#test(run, { process, side, substitute }, passes);
     try {
@@ -261,7 +290,7 @@ export class SetPredicate {
         const classes = this.#classesOf(run, { level, side });
         const { part } = run;
         for (const value of classes) {
-          // A test of another class may have narrowed the part.
+          // The call for another class may have asked further questions, and so removed this class from the part.
           const occurs = run.part === part || this.#classesOf(run, { level, side }).has(value);
           if (occurs) results.set(value, test(process, value));
         }
@@ -271,19 +300,22 @@ export class SetPredicate {
       return total;
     } catch (error) {
       if (endsRun(error)) throw error;
-      // The error of a test belongs to single states, and not to a count.
+      // The callback throws only in some states, which a count can't express. So the processes are counted one by one.
       this.#countOneByOne();
       return undefined;
     }
   }
 
-  /** Tests a process, possibly with another value: 1 if it passes, otherwise 0. */
+  /**
+   * Calls the callback of `view.count` for one process, with `substitute` as its value if that is given. Returns 1 if
+   * the process passes, and otherwise 0.
+   */
   #test(
     run: Run,
     { process, side, substitute }: { process: Variable } & Pick<Tested, 'side' | 'substitute'>,
     passes: Counting['passes'],
   ): number {
-    const { encoding } = this.#universe;
+    const { encoding } = this.#manager;
     const { slot, level } = process;
     const slots = run.slots[side]!;
     const own = slots[slot]!;
@@ -297,7 +329,8 @@ export class SetPredicate {
     try {
       const { propertyValues } = encoding.slots;
       const { result, askedCount } = attempt();
-      // A test that memoizes would take one value for another. One that sees an order or a constant needs the usual checks.
+      // The callback runs again to detect cases that need counting one by one: it memoizes its results, lists the keys
+      // of an object, or compares objects with constants by identity.
       const order = propertyValues.hasOrder ? new Reordering({}) : undefined;
       const again = attempt({ order, constants: propertyValues.constants.asCopies });
       const isUnreliable =
@@ -305,7 +338,8 @@ export class SetPredicate {
       if (isUnreliable && !tested.isAbandoned) this.#countOneByOne();
       return result;
     } catch (error) {
-      // No tuple needs this result: either the class doesn't occur here, or the quotient is made again.
+      // The result of an aborted callback isn't needed: either the class doesn't occur here, or the quotient is
+      // rebuilt.
       if (tested.isAbandoned) return 0;
       throw error;
     } finally {
@@ -330,16 +364,22 @@ function notingAbort<Result>(run: Run, act: () => Result): Result {
 }
 
 function endsRun(error: unknown): error is Error {
-  return error instanceof OtherVariables || error instanceof DiagramsFull || isOutOfMemory(error);
+  return error instanceof EncodingMismatch || error instanceof DiagramsFull || isOutOfMemory(error);
 }
 
 function nothingKnown(): Record<Outcome, number> {
   return { true: none, false: none, error: none };
 }
 
-/** Numbers the texts that a function gives, and calls it once for each value. */
+/**
+ * Wraps a function so that it returns a small number for each different answer. The function is called once for each
+ * value.
+ */
 function numbered(answerFor: SlotQuestion['answerFor']): (value: number) => number {
   const numbers = new Map<string | number, number>();
   const answers: number[] = [];
-  return (value) => (answers[value] ??= getOrMake(numbers, answerFor(value), () => numbers.size));
+  return (value) => {
+    answers[value] ??= getOrMake(numbers, answerFor(value), () => numbers.size);
+    return answers[value];
+  };
 }

@@ -7,28 +7,31 @@ import type { MoveSet } from './move-set.ts';
 import { anyState } from './relation.ts';
 import type { StateSpace } from './state-space.ts';
 
-/** A single pair, as a set and as the slots of its state. */
+/** One state on a path through the product: as a set with a single pair, and as the slots of its system state. */
 export interface Visit {
   readonly pair: number;
   readonly slots: Int32Array;
-  /** The number of the action that leads to it, or -1 at the start of a path. */
+  /** The number of the action that leads to this state, or -1 at the start of a path. */
   readonly action: number;
 }
 
 /**
- * The product of the states and a Büchi automaton. A pair is a *place*, which is a state of the automaton, and the state that
- * the automaton has read last. A set of pairs is a diagram with the place as one more level on top, so all operations on sets
- * work on it. Without an automaton, there is one place, and pairs are states.
+ * The product of the system and a Büchi automaton. A state of the product is a *pair* of a location of the automaton
+ * and the system state that the automaton has read last. A set of pairs is a diagram with the location as one more
+ * level on top, so all operations on sets work on it. Without an automaton, there is only one location.
  */
 export class SetProduct {
   readonly space: StateSpace;
   readonly automaton: Buchi;
-  /** For two places, the states that lead from the first to the second, or `anyState`. */
+  /**
+   * For each two locations of the automaton, the system states on which it goes from the first to the second, or
+   * `anyState`.
+   */
   readonly #guards: readonly (readonly number[])[];
 
   /** @param atoms - For each proposition, the reached states in which it is true. */
   constructor(space: StateSpace, automaton = anyBehavior, atoms: readonly number[] = []) {
-    const { diagrams } = space.universe;
+    const { diagrams } = space.manager;
     this.space = space;
     this.automaton = automaton;
     this.#guards = automaton.edges.map((edges) => {
@@ -44,7 +47,10 @@ export class SetProduct {
     });
   }
 
-  /** The pairs in which a behavior can start. */
+  /**
+   * The initial states of the product: each initial system state, with the locations that the automaton reaches by
+   * reading it.
+   */
   get initial(): number {
     const { initial } = this.automaton;
     return this.pairs((to) =>
@@ -52,61 +58,65 @@ export class SetProduct {
     );
   }
 
-  /** The set with these states for each place. */
-  pairs(statesAt: (place: number) => number): number {
-    const { diagrams } = this.space.universe;
-    const children = this.#guards.map((_, place) => statesAt(place));
+  /** Builds a set of product states from the system states that `statesAt` gives for each location of the automaton. */
+  pairs(statesAt: (location: number) => number): number {
+    const { diagrams } = this.space.manager;
+    const children = this.#guards.map((_, location) => statesAt(location));
     const base = diagrams.begin();
-    for (const [place, child] of children.entries()) diagrams.push(place, child);
+    for (const [location, child] of children.entries()) diagrams.push(location, child);
     return diagrams.make(base);
   }
 
-  /** The states that some pairs have at a place. */
-  at(pairs: number, place: number): number {
-    return this.space.universe.diagrams.child(pairs, place);
+  /** The system states that a set of product states pairs with one location of the automaton. */
+  at(pairs: number, location: number): number {
+    return this.space.manager.diagrams.child(pairs, location);
   }
 
-  /** The states that some pairs have at any place. */
+  /** The system states that occur in a set of product states, with any location of the automaton. */
   statesIn(pairs: number): number {
-    return this.#union([...this.#guards.keys()], (place) => this.at(pairs, place));
+    return this.#union([...this.#guards.keys()], (location) => this.at(pairs, location));
   }
 
-  /** The pairs of a set whose states a function selects. */
-  where(pairs: number, select: (states: number, place: number) => number): number {
-    return this.space.universe.diagrams.mapped(pairs, (place, states) => select(states, place));
+  /** Filters a set of product states: `select` gets the system states for each location, and returns those to keep. */
+  where(pairs: number, select: (states: number, location: number) => number): number {
+    return this.space.manager.diagrams.mapped(pairs, (location, states) =>
+      select(states, location),
+    );
   }
 
-  /** The pairs of a set with an accepting place. */
+  /** The product states among `pairs` in which the automaton is at an accepting location. */
   accepting(pairs: number): number {
-    return this.where(pairs, (states, place) => (this.automaton.accepting[place] ? states : none));
+    return this.where(pairs, (states, location) =>
+      this.automaton.accepting[location] ? states : none,
+    );
   }
 
-  /** The states of a set with which the automaton can go from one place to another. */
+  /** The system states among `states` on which the automaton can go from the location `from` to `to`. */
   read(states: number, from: number, to: number): number {
     const guard = this.#guards[from]![to]!;
-    return guard === anyState ? states : this.space.universe.diagrams.intersection(states, guard);
+    return guard === anyState ? states : this.space.manager.diagrams.intersection(states, guard);
   }
 
-  /** The states after which the automaton can be in `target`, if it is at a place before. */
+  /** The system states that take the automaton from the location `from` into a product state in `target`. */
   entering(from: number, target: number): number {
     return this.#union([...this.#guards.keys()], (to) => this.read(this.at(target, to), from, to));
   }
 
-  /** The pairs of a set that have a step into `target`. */
+  /** The product states among `pairs` from which one of the moves leads into `target`. */
   sources(pairs: number, moves: MoveSet, target: number): number {
     return this.where(pairs, (states, from) => moves.sources(states, this.entering(from, target)));
   }
 
-  /** The same, but faster if `target` is the smaller set. */
+  /** Like {@link sources}, but faster if `target` is smaller than `within`. */
   predecessors(within: number, moves: MoveSet, target: number): number {
     return this.where(within, (states, from) =>
       moves.predecessors(this.entering(from, target), states),
     );
   }
 
-  /** The pairs of `within` after a step from a set. */
+  /** The product states in `within` to which one of the moves leads from `pairs`. */
   successors(within: number, moves: MoveSet, pairs: number): number {
-    const { diagrams } = this.space.universe;
+    const { diagrams } = this.space.manager;
     return this.where(within, (states, to) =>
       this.#union([...this.#guards.keys()], (from) => {
         const possible = this.at(pairs, from) === none ? none : this.read(states, from, to);
@@ -116,23 +126,27 @@ export class SetProduct {
     );
   }
 
-  /** The pairs of `within` from which a path inside it leads to `target`, which is a part of it. */
+  /**
+   * Backward reachability in the product: the states of `within` that can reach its subset `target` without leaving
+   * `within`.
+   */
   *reaching(within: number, moves: MoveSet, target: number): Pausable<number> {
-    const { diagrams, closures } = this.space.universe;
+    const { diagrams, closures } = this.space.manager;
     for (let found = target; ;) {
       const closed: number[] = [];
-      // Saturation takes the steps that keep the place. It knows only the states that the automaton can read there.
-      for (const place of this.#guards.keys()) {
+      // Saturation handles the steps in which the automaton stays at its location. Steps between locations follow
+      // below.
+      for (const location of this.#guards.keys()) {
         const [most, known] = [within, found].map((set) =>
-          this.read(this.at(set, place), place, place),
+          this.read(this.at(set, location), location, location),
         );
         closed.push(yield* closures.reaching(most!, known!, moves.byLevel));
       }
       found = diagrams.union(
         found,
-        this.pairs((place) => closed[place]!),
+        this.pairs((location) => closed[location]!),
       );
-      if (this.#isOnePlace(within)) return found;
+      if (this.#isOneLocation(within)) return found;
       const more = this.sources(diagrams.minus(within, found), moves, found);
       if (more === none) return found;
       found = diagrams.union(found, more);
@@ -140,18 +154,24 @@ export class SetProduct {
     }
   }
 
-  /** The pairs of `within` to which a path inside it leads from `start`, which is a part of it. */
+  /**
+   * Forward reachability in the product: the states of `within` that its subset `start` can reach without leaving
+   * `within`.
+   */
   *reachable(within: number, moves: MoveSet, start: number): Pausable<number> {
-    const { diagrams, closures } = this.space.universe;
+    const { diagrams, closures } = this.space.manager;
     for (let found = start; ;) {
       const closed: number[] = [];
-      for (const place of this.#guards.keys()) {
-        const known = this.at(found, place);
-        const most = diagrams.union(known, this.read(this.at(within, place), place, place));
+      for (const location of this.#guards.keys()) {
+        const known = this.at(found, location);
+        const most = diagrams.union(
+          known,
+          this.read(this.at(within, location), location, location),
+        );
         closed.push(yield* closures.reachable(most, known, moves.byLevel));
       }
-      found = this.pairs((place) => closed[place]!);
-      if (this.#isOnePlace(within)) return found;
+      found = this.pairs((location) => closed[location]!);
+      if (this.#isOneLocation(within)) return found;
       const more = this.successors(diagrams.minus(within, found), moves, found);
       if (more === none) return found;
       found = diagrams.union(found, more);
@@ -159,53 +179,59 @@ export class SetProduct {
     }
   }
 
-  /** Whether all steps between some pairs keep the place, and saturation takes them. */
-  #isOnePlace(pairs: number): boolean {
-    const places = [...this.#guards.keys()].filter((place) => this.at(pairs, place) !== none);
-    const [place = 0] = places;
-    const states = this.at(pairs, place);
-    return places.length <= 1 && this.read(states, place, place) === states;
+  /**
+   * Whether a set of product states has at most one location, at which the automaton can stay on all of them. One
+   * saturation then covers all steps inside the set.
+   */
+  #isOneLocation(pairs: number): boolean {
+    const locations = [...this.#guards.keys()].filter(
+      (location) => this.at(pairs, location) !== none,
+    );
+    const [location = 0] = locations;
+    const states = this.at(pairs, location);
+    return locations.length <= 1 && this.read(states, location, location) === states;
   }
 
-  /** All pairs that behaviors reach within the constraint. */
+  /** All states of the product that some behavior reaches within the constraint. */
   *reached(): Pausable<number> {
-    const { reached, steps, universe } = this.space;
-    const { diagrams } = universe;
-    const places = [...this.#guards.keys()];
-    // Most automata wait in their first place for as long as they like. No search is needed to find what follows it.
+    const { reached, steps, manager } = this.space;
+    const { diagrams } = manager;
+    const locations = [...this.#guards.keys()];
+    // Most automata can stay at their first location on any state. All reached states occur there, so this needs no
+    // search.
     const waiting = this.automaton.initial.filter(
-      (place) => this.#guards[place]![place] === anyState,
+      (location) => this.#guards[location]![location] === anyState,
     );
     const after = (from: readonly number[]) =>
-      this.pairs((to) => this.#union(from, (place) => this.read(reached, place, to)));
-    const within = this.where(after(places), (states, place) =>
-      waiting.includes(place) ? none : states,
+      this.pairs((to) => this.#union(from, (location) => this.read(reached, location, to)));
+    const within = this.where(after(locations), (states, location) =>
+      waiting.includes(location) ? none : states,
     );
     const known = after(waiting);
     const start = diagrams.intersection(diagrams.union(known, this.initial), within);
     return diagrams.union(known, yield* this.reachable(within, steps, start));
   }
 
-  /** The first pair of a set that isn't empty. */
+  /** Picks one product state from a set, which must not be empty. */
   first(pairs: number): Visit {
-    const { diagrams, encoding } = this.space.universe;
+    const { diagrams, encoding } = this.space.manager;
     const tuple = diagrams.first(pairs);
     return { pair: diagrams.single(tuple), slots: encoding.slotsOf(tuple.slice(1)), action: -1 };
   }
 
-  /** A step of the explicit search from a pair into a set, if there is one with a wanted action. */
+  /** Finds a step of the compiled system that leads from a product state into `target`, and that `isWanted` accepts. */
   stepInto(
     target: number,
     { pair, slots }: Visit,
     isWanted = (_: SystemStep) => true,
   ): Visit | undefined {
-    const { diagrams, encoding } = this.space.universe;
+    const { diagrams, encoding } = this.space.manager;
     const [from] = diagrams.first(pair);
     for (const step of stepsFrom(encoding.system, slots).filter(isWanted)) {
       const state = encoding.stateOf(step.slots);
       const to = this.#guards[from!]!.findIndex(
-        (guard, place) =>
-          diagrams.has(target, [place, ...state]) &&
+        (guard, location) =>
+          diagrams.has(target, [location, ...state]) &&
           (guard === anyState || diagrams.has(guard, state)),
       );
       if (to >= 0)
@@ -214,8 +240,8 @@ export class SetProduct {
     return undefined;
   }
 
-  #union(places: readonly number[], statesFor: (place: number) => number): number {
-    const { diagrams } = this.space.universe;
-    return places.reduce((all, place) => diagrams.union(all, statesFor(place)), none);
+  #union(locations: readonly number[], statesFor: (location: number) => number): number {
+    const { diagrams } = this.space.manager;
+    return locations.reduce((all, location) => diagrams.union(all, statesFor(location)), none);
   }
 }

@@ -20,17 +20,20 @@ export interface SetTrapQuestion {
   readonly paths: ShortestPaths;
   readonly name: string;
   readonly property: AlwaysReachable;
-  /** The reached states that have the goal. */
+  /** The reached states in which the goal of the property is true. */
   readonly goal: number;
 }
 
-/** Finding the path to a state takes about as long as this many expansions. */
+/** Finding the path to one state takes about as long as expanding this many states in the search for the goal. */
 const pathCost = 100;
 
 const tooMany =
   'the symbolic search has too many states that can reach the goal only by leaving the bounds';
 
-/** Decides `AG EF goal` as `findGoalTrap` does. Within the constraint, one backward saturation is enough. */
+/**
+ * Decides an `alwaysReachable` property (`AG EF goal`) on sets, as `findGoalTrap` does on single states. Within the
+ * constraint, one backward saturation is enough.
+ */
 export function* findSetTrap(question: SetTrapQuestion): Pausable<TrapFinding> {
   const { space, goal } = question;
   const lost = space.keep(yield* notLeading(space, space.reached, goal));
@@ -40,15 +43,16 @@ export function* findSetTrap(question: SetTrapQuestion): Pausable<TrapFinding> {
 }
 
 /**
- * Follows single states beyond the constraint. Each that reaches the goal there also settles all states that lead to it.
+ * Checks suspected traps one at a time, by searching beyond the constraint. A state that reaches the goal there also
+ * clears all states that lead to it.
  *
  * @param lost - The states that can't reach the goal within the constraint.
  */
 function* findBeyondBounds(question: SetTrapQuestion, lost: number): Pausable<TrapFinding> {
   const { space, name, property } = question;
-  const { diagrams, encoding } = space.universe;
+  const { diagrams, encoding } = space.manager;
   const certain = space.keep(yield* notLeading(space, lost, space.border));
-  // Coverage is read from the tables of the search, so this has a system of its own.
+  // This search gets a separate system, because its steps beyond the constraint must not count toward coverage.
   const system = new System(encoding.slots.model);
   const search = goalSearchOf(system, name, property);
   let left = lost;
@@ -67,7 +71,8 @@ function* findBeyondBounds(question: SetTrapQuestion, lost: number): Pausable<Tr
     if (part.value === 'reached') left = yield* notLeading(space, left, end);
     return { trace, outcome: part.value };
   }
-  // States at the border settle the most others. Once one fails, the nearest trap is wanted.
+  // States at the border of the constraint go first, because each clears many others. Once one fails, the loop below
+  // looks for the nearest trap.
   while (spent() < expansionsMax) {
     const border = diagrams.intersection(left, space.border);
     if (border === none) break;
@@ -81,17 +86,17 @@ function* findBeyondBounds(question: SetTrapQuestion, lost: number): Pausable<Tr
     else if (outcome === 'not found') open = { why: whyUndecided[outcome], suspect: trace };
     else if (left !== none && spent() > limit) open = { why: tooMany };
   }
-  // A later state may still be a certain trap.
+  // Even if the nearest suspect is undecided, a farther state may certainly be a trap.
   return certain === none ? (open ?? {}) : { trace: (yield* nearestIn(question, certain)).trace };
 }
 
-/** The states of a set from which no path inside it leads to `target`. */
+/** The states of `set` that can't reach `target` without leaving `set`. */
 function* notLeading(
-  { universe, steps }: StateSpace,
+  { manager, steps }: StateSpace,
   set: number,
   target: number,
 ): Pausable<number> {
-  const { diagrams, closures } = universe;
+  const { diagrams, closures } = manager;
   const inside = diagrams.intersection(target, set);
   return diagrams.minus(set, yield* closures.reaching(set, inside, steps.byLevel));
 }
@@ -103,7 +108,7 @@ interface Nearest {
 }
 
 function* nearestIn({ space, paths }: SetTrapQuestion, states: number): Pausable<Nearest> {
-  const { diagrams, encoding } = space.universe;
+  const { diagrams, encoding } = space.manager;
   const path = yield* paths.to(states);
   return {
     trace: traceAlong(encoding.slots.model, encoding.system, path),

@@ -5,26 +5,32 @@ import { SetProduct, type Visit } from './set-product.ts';
 import type { StateSpace } from './state-space.ts';
 import { ValueGraph } from './value-graph.ts';
 
-/** The place of a pair lies above the first variable. */
-const placeLevel = -1;
+/**
+ * The level of the automaton's location in a diagram of product states: above the first variable, which is at level 0.
+ */
+const locationLevel = -1;
 
 /**
  * Finds shortest paths from the initial states, after a search.
  *
  * Saturation doesn't know distances, and breadth-first layers are many times larger than its diagram. So this is an A*
- * search on sets, backward from the goal. Each move has one owner, so a state is at least as far from the start as the sum
- * of the moves that each variable needs to get its value. Only the states for which this bound leaves room are expanded.
+ * search on sets, backward from the goal. Each move has one owner, so a state is at least as far from the start as the
+ * sum of the moves that each variable needs to get its value. Only the states for which this bound leaves room are
+ * expanded.
  *
  * Source: Edelkamp & Reffel, "OBDDs in Heuristic Search", 1998.
  */
 export class ShortestPaths {
   readonly #space: StateSpace;
-  /** For each level and value, the fewest moves that the variable has to own to get it. */
+  /**
+   * For each level and value, the fewest moves owned by that variable which lead from an initial value to this one.
+   * Their sum is the heuristic of the A* search.
+   */
   readonly #distances: readonly (readonly number[])[];
   readonly #key: number;
 
   constructor(space: StateSpace) {
-    const { diagrams, encoding } = space.universe;
+    const { diagrams, encoding } = space.manager;
     const { moves } = space.steps;
     const graphs = ValueGraph.ofAll(moves);
     this.#space = space;
@@ -36,7 +42,7 @@ export class ShortestPaths {
     this.#key = diagrams.newKeys(2);
   }
 
-  /** The slots of the states on a shortest path to a set of checked states. It may collect garbage. */
+  /** A shortest path from an initial state to a state in `goal`, as the slots of its states. It may collect garbage. */
   *to(goal: number): Pausable<Int32Array[]> {
     const product = new SetProduct(this.#space);
     const within = product.pairs(() => this.#space.reached);
@@ -49,25 +55,25 @@ export class ShortestPaths {
   }
 
   /**
-   * A shortest path to a set of pairs. It may collect garbage.
+   * A shortest path in the product from an initial state to a state in `goal`. It may collect garbage.
    *
-   * @param within - The pairs that behaviors reach.
+   * @param within - The product states that behaviors reach.
    */
   *inProduct(product: SetProduct, within: number, goal: number): Pausable<Visit[]> {
     const space = this.#space;
-    const { diagrams } = space.universe;
+    const { diagrams } = space.manager;
     const before = (pairs: number) => product.predecessors(within, space.steps, pairs);
-    // Both are indexed by the number of steps to the goal.
+    // `open` and `layers` hold the unexpanded and the expanded states, by their number of steps to the goal.
     const open = [goal];
     const layers: number[] = [];
     let closed = none;
     for (
-      let length = this.#least(goal, placeLevel);
+      let length = this.#least(goal, locationLevel);
       open.some((set) => set !== none);
       length += 1
     ) {
       for (let steps = 0; steps < open.length; steps += 1) {
-        const near = this.#within(open[steps]!, placeLevel, length - steps);
+        const near = this.#within(open[steps]!, locationLevel, length - steps);
         open[steps] = diagrams.minus(open[steps]!, near);
         const fresh = diagrams.minus(near, closed);
         if (fresh === none) continue;
@@ -76,7 +82,7 @@ export class ShortestPaths {
         closed = diagrams.union(closed, fresh);
         layers[steps] = diagrams.union(layers[steps] ?? none, fresh);
         open[steps + 1] = diagrams.union(open[steps + 1] ?? none, before(fresh));
-        space.tidy(within, closed, ...open, ...layers);
+        space.collectGarbage(within, closed, ...open, ...layers);
         yield;
       }
     }
@@ -84,35 +90,35 @@ export class ShortestPaths {
   }
 
   /**
-   * Tries one path from a set back to an initial state. No shorter path to the goal is left, so the first success ends the
-   * search, without the other orders of the same steps.
+   * Greedily follows one path from `set` back to an initial state, in at most `stepsMax` steps. All shorter paths are
+   * ruled out by now, so a success ends the search without trying other orders of the same steps.
    *
-   * @returns Its states, each as a set.
+   * @returns The states of the path, each as a set, or undefined at a dead end.
    */
   #dive(
     set: number,
     stepsMax: number,
     { initial, before }: { initial: number; before: (pairs: number) => number },
   ): readonly number[] | undefined {
-    const { diagrams } = this.#space.universe;
+    const { diagrams } = this.#space.manager;
     const path: number[] = [];
     for (let choices = set; choices !== none;) {
       const starts = diagrams.intersection(initial, choices);
       path.push(diagrams.single(diagrams.first(starts === none ? choices : starts)));
       if (starts !== none) return path;
-      choices = this.#within(before(path.at(-1)!), placeLevel, stepsMax - path.length);
+      choices = this.#within(before(path.at(-1)!), locationLevel, stepsMax - path.length);
     }
     return undefined;
   }
 
   #distance(level: number, value: number): number {
-    return level === placeLevel ? 0 : this.#distances[level]![value]!;
+    return level === locationLevel ? 0 : this.#distances[level]![value]!;
   }
 
-  /** The least bound of the states in a node. */
+  /** The lowest estimate of the distance from an initial state, among the tuples of a node. */
   #least(node: number, level: number): number {
     if (node === unit) return 0;
-    const { diagrams } = this.#space.universe;
+    const { diagrams } = this.#space.manager;
     let least = diagrams.cached(this.#key, node, 0);
     if (least >= 0) return least;
     least = Infinity;
@@ -122,11 +128,11 @@ export class ShortestPaths {
     return diagrams.store(this.#key, node, 0, least);
   }
 
-  /** The states of a node whose bound is at most `steps`. */
+  /** The tuples of a node whose estimated distance from an initial state is at most `steps`. */
   #within(node: number, level: number, steps: number): number {
     if (node === none || steps < this.#least(node, level)) return none;
     if (node === unit) return unit;
-    const { diagrams } = this.#space.universe;
+    const { diagrams } = this.#space.manager;
     const known = diagrams.cached(this.#key + 1, node, steps);
     if (known >= 0) return known;
     const result = diagrams.mapped(node, (value, child) =>
@@ -136,7 +142,10 @@ export class ShortestPaths {
   }
 }
 
-/** Follows the steps of the explicit search through some sets, from the last, which has an initial pair, to the first. */
+/**
+ * Builds a real path that visits one state of each layer. It starts in the last layer, which holds an initial state,
+ * and ends in the first.
+ */
 function pathThrough(product: SetProduct, layers: readonly number[]): Visit[] {
   const path = [product.first(layers.at(-1)!)];
   for (const layer of layers.slice(0, -1).reverse()) {
@@ -147,7 +156,7 @@ function pathThrough(product: SetProduct, layers: readonly number[]): Visit[] {
   return path;
 }
 
-/** The error for a path or a finding of the symbolic search that the explicit one doesn't confirm. */
+/** The error for a path or a finding of the symbolic search that the plain one doesn't confirm. */
 export function disagreement(): FaultlineError {
   return new FaultlineError(
     'FL901',

@@ -5,33 +5,39 @@ import type { Action } from '../../engine/system/action.ts';
 import { examinerOf } from '../../engine/system/predicate.ts';
 import { comesBeforeTick } from '../../engine/verdict/time.ts';
 import { none } from './diagrams.ts';
-import { Learner } from './learning.ts';
+import { Learner } from './move-learner.ts';
 import type { SymbolicMove } from './move.ts';
 import { MoveSet } from './move-set.ts';
 import { anyState, type Relation } from './relation.ts';
 import { Saturation } from './saturation.ts';
 import { SetPredicate } from './set-predicate.ts';
-import type { Universe } from './universe.ts';
+import type { DiagramManager } from './diagram-manager.ts';
 import { movesOnCycles } from './value-graph.ts';
 import type { Variable } from './variables.ts';
 import { constraintOf } from '../../engine/system/time/horizon.ts';
 
-/** Measured in the heap of Node 20, for models with small and with large contexts. */
+/**
+ * The bytes of heap for each learned move, relation and message. Measured with Node 20, for models with small and with
+ * large contexts.
+ */
 const bytesPer = { move: 350, relation: 500, message: 6 };
 
 /** The reachable states of a model, as sets. */
 export class StateSpace {
-  readonly universe: Universe;
+  readonly manager: DiagramManager;
   readonly initial: number;
   /** The reachable states within the constraint. */
   reached = none;
-  /** Their successors and the initial states that are outside the constraint. They are checked, but not expanded. */
+  /**
+   * The initial states and the successors of `reached` that violate the constraint. Properties are checked in them, but
+   * they aren't expanded.
+   */
   outside = none;
   /** The states for which the constraint throws an error. */
   failed = none;
   /** The deadlocked states that have been found. */
   deadlocks = none;
-  /** The moves of the reached states, once all are found. */
+  /** The moves of the reached states. It is empty until {@link explore} has ended. */
   steps: MoveSet;
   readonly constraint: SetPredicate | undefined;
   readonly #learner: Learner;
@@ -41,11 +47,10 @@ export class StateSpace {
   #plainTicks: Relation | undefined;
   readonly #kept = new Set<number>();
 
-  /** @param starts - The slots of the initial states. */
-  constructor(universe: Universe, starts: readonly Int32Array[]) {
-    const { diagrams, encoding, relations } = universe;
+  constructor(manager: DiagramManager, starts: readonly Int32Array[]) {
+    const { diagrams, encoding, relations } = manager;
     const constraint = constraintOf(encoding.slots.model);
-    this.universe = universe;
+    this.manager = manager;
     this.initial = starts.reduce(
       (all, slots) => diagrams.union(all, diagrams.single(encoding.stateOf(slots))),
       none,
@@ -53,37 +58,37 @@ export class StateSpace {
     this.constraint =
       constraint &&
       new SetPredicate(
-        universe,
+        manager,
         examinerOf(encoding.system, 'constraint', (view) => constraint(view(0))),
         constraint,
       );
-    this.steps = new MoveSet(universe, []);
+    this.steps = new MoveSet(manager, []);
     this.#learner = new Learner(diagrams, encoding);
     this.#saturation = new Saturation(diagrams, relations, this.#learner);
   }
 
-  /** All moves so far. Deadlocks need some of states outside the constraint. */
+  /** All moves that have been learned. The search for deadlocks also adds those of states outside the constraint. */
   get moves(): readonly SymbolicMove[] {
     return this.#learner.moves;
   }
 
-  /** The states that properties are about. */
+  /** The states in which safety properties are checked: the reached ones, and those just outside the constraint. */
   get checked(): number {
-    return this.universe.diagrams.union(this.reached, this.outside);
+    return this.manager.diagrams.union(this.reached, this.outside);
   }
 
   /** The reached states with a step that leaves the constraint. */
   get border(): number {
-    return (this.#border ??= this.steps.sources(this.reached, this.outside));
+    this.#border ??= this.steps.sources(this.reached, this.outside);
+    return this.#border;
   }
 
   /** The states of a set in which time can pass without a change, as `idleTest` defines them. */
   idleIn(set: number): number {
-    const { diagrams, relations, encoding } = this.universe;
+    const { diagrams, relations, encoding } = this.manager;
     const tick = encoding.system.moves.steps.actions.tick([]);
-    const ticks = (this.#plainTicks ??= relations.of(
-      this.steps.moves.filter(({ action }) => action === tick),
-    ));
+    this.#plainTicks ??= relations.of(this.steps.moves.filter(({ action }) => action === tick));
+    const ticks = this.#plainTicks;
     return diagrams.minus(
       relations.sources(set, ticks, anyState),
       relations.sources(set, ticks, anyState, true),
@@ -94,18 +99,18 @@ export class StateSpace {
   get error(): FaultlineError | undefined {
     return this.#ignoresErrors
       ? undefined
-      : (this.universe.encoding.error ?? this.constraint?.error);
+      : (this.manager.encoding.error ?? this.constraint?.error);
   }
 
   /** A lower bound on the number of reachable states. */
   get foundMin(): number {
-    const found = Math.max(this.universe.diagrams.size(this.reached), this.#saturation.foundMin);
+    const found = Math.max(this.manager.diagrams.size(this.reached), this.#saturation.foundMin);
     return Math.min(found, Number.MAX_VALUE);
   }
 
   /** An estimate of the memory for local steps, moves and relations, which JavaScript can't measure. */
   get objectBytes(): number {
-    const { encoding, relations } = this.universe;
+    const { encoding, relations } = this.manager;
     const { moves, learnedCount, messageCount } = this.#learner;
     return (
       encoding.system.bytes +
@@ -116,7 +121,7 @@ export class StateSpace {
     );
   }
 
-  /** Lets a set survive the collection of garbage until {@link release} is called, and returns it. */
+  /** Protects a set from the collection of garbage until {@link release} is called, and returns that set. */
   keep(set: number): number {
     this.#kept.add(set);
     return set;
@@ -126,9 +131,12 @@ export class StateSpace {
     this.#kept.clear();
   }
 
-  /** Collects garbage if there is much. All sets become invalid except those of this class, the kept and the given ones. */
-  tidy(...kept: readonly number[]): void {
-    const { diagrams } = this.universe;
+  /**
+   * Frees unused nodes if enough garbage has built up. All sets become invalid, except the fields of this class, those
+   * protected by {@link keep}, and the arguments.
+   */
+  collectGarbage(...kept: readonly number[]): void {
+    const { diagrams } = this.manager;
     if (!diagrams.hasGarbage) return;
     const { initial, reached, outside, failed, deadlocks } = this;
     diagrams.collect([
@@ -145,17 +153,17 @@ export class StateSpace {
   }
 
   /**
-   * Finds all reachable states. With a constraint, only the moves that can't change its answers are saturated. The others
-   * are taken one step at a time, and the constraint sorts their results.
+   * Finds all reachable states. With a constraint, only the moves that can't affect it are saturated. The others are
+   * taken one step at a time, and the constraint is evaluated after each step.
    */
   *explore(): Pausable<void> {
     const { constraint } = this;
     yield* constraint ? this.#exploreWithin(constraint) : this.#saturate(this.initial);
-    this.steps = new MoveSet(this.universe, [...this.moves]);
+    this.steps = new MoveSet(this.manager, [...this.moves]);
   }
 
   *#exploreWithin(constraint: SetPredicate): Pausable<void> {
-    const { relations } = this.universe;
+    const { relations } = this.manager;
     for (let hasGrown = yield* this.#admit(this.initial, constraint); hasGrown;) {
       hasGrown = false;
       for (const owner of [...this.#saturation.leftOut.keys()]) {
@@ -165,28 +173,28 @@ export class StateSpace {
     }
   }
 
-  /** Adds states, and returns whether one was new and within the constraint. */
+  /** Evaluates the constraint on new states, and saturates those that satisfy it. Returns whether there were any. */
   *#admit(states: number, constraint: SetPredicate): Pausable<boolean> {
-    const { diagrams } = this.universe;
+    const { diagrams } = this.manager;
     const { questionCount } = constraint;
     const fresh = diagrams.minus(states, this.reached);
     const { found, failed } = yield* constraint.select(fresh, true);
     this.outside = diagrams.union(this.outside, diagrams.minus(fresh, found));
     this.failed = diagrams.union(this.failed, failed);
     if (constraint.questionCount !== questionCount) {
-      this.#saturation.leaveOut(constraint.noticeTest(false));
+      this.#saturation.leaveOut(constraint.changeTest(false));
     }
     if (found !== none) yield* this.#saturate(diagrams.union(this.reached, found));
-    this.tidy();
+    this.collectGarbage();
     return found !== none;
   }
 
   *#saturate(set: number): Pausable<void> {
     const saturation = this.#saturation;
     saturation.start(set);
-    let result = saturation.advance(this.universe.lookupsPerSlice);
-    for (; result < 0; result = saturation.advance(this.universe.lookupsPerSlice)) {
-      this.tidy();
+    let result = saturation.advance(this.manager.lookupsPerSlice);
+    for (; result < 0; result = saturation.advance(this.manager.lookupsPerSlice)) {
+      this.collectGarbage();
       yield;
     }
     this.reached = result;
@@ -194,7 +202,7 @@ export class StateSpace {
 
   /** The reached states in which a chart throws an error. */
   withChartErrors(): number {
-    const { encoding, relations } = this.universe;
+    const { encoding, relations } = this.manager;
     return relations.sources(
       this.reached,
       relations.of(encoding.failingMoves(this.moves)),
@@ -207,17 +215,23 @@ export class StateSpace {
     this.deadlocks = yield* this.#deadlocksIn(this.reached);
   }
 
-  /** Adds the deadlocks outside the constraint. As in the explicit search, an error in a step from there doesn't count. */
+  /**
+   * Adds the deadlocked states just outside the constraint. As in the plain search, an error in a step from there is
+   * ignored.
+   */
   *findDeadlocksOutside(): Pausable<void> {
     this.#ignoresErrors = true;
     this.#learner.learnAll(this.outside);
     const more = yield* this.#deadlocksIn(this.outside);
-    this.deadlocks = this.universe.diagrams.union(this.deadlocks, more);
+    this.deadlocks = this.manager.diagrams.union(this.deadlocks, more);
   }
 
-  /** Deadlocks as `Deadlocks` defines them, among states whose moves are known. Repairs are followed beyond the constraint. */
+  /**
+   * The deadlocked states of a set whose moves have been learned: those that can't make progress, even after repairs.
+   * Repairs are followed beyond the constraint. `Deadlocks` has the definition.
+   */
   *#deadlocksIn(set: number): Pausable<number> {
-    const { diagrams, relations, encoding } = this.universe;
+    const { diagrams, relations, encoding } = this.manager;
     const withRole = (role: string) =>
       this.moves.filter(({ action }) => encoding.system.roleOf(action) === role);
     let idle = none;
@@ -232,14 +246,15 @@ export class StateSpace {
     return diagrams.intersection(yield* this.#trapped(idle, withRole('repair'), seen), set);
   }
 
-  /** Whether time stops in some state, as `timeStops` defines it. */
+  /** Whether a timed model has a state after which time can never pass again, as `timeStops` defines it. */
   *stopsTime(): Pausable<boolean> {
-    const { diagrams, relations, encoding } = this.universe;
+    const { diagrams, relations, encoding } = this.manager;
     if (!encoding.slots.isTimed) return false;
     const withAction = (isWanted: (action: Action) => boolean) =>
       this.moves.filter(({ action }) => isWanted(encoding.system.action(action)));
     const urgent = withAction(comesBeforeTick);
-    // Without a cycle, these moves end in a state that has none of them. Such states are few.
+    // If the urgent moves have no cycle, they always lead to a state that enables none of them. Only these few states
+    // then need a check.
     const ends =
       movesOnCycles(urgent).length > 0
         ? this.reached
@@ -253,10 +268,11 @@ export class StateSpace {
 
   /** The states of a set in which none of these moves is enabled. A tick that changes nothing doesn't count. */
   *#disabling(set: number, moves: readonly SymbolicMove[]): Pausable<number> {
-    const { diagrams, relations } = this.universe;
+    const { diagrams, relations } = this.manager;
     const byOwner = groupedBy(moves, ({ owner }) => owner);
     let left = set;
-    // From the top, each pass leaves fewer nodes for the next. Ticks touch every level, so they come last.
+    // Filtering from the top level down leaves fewer nodes for each later pass. Ticks touch every level, so they come
+    // last.
     const rank = ({ kind, level }: Variable) => (kind === 'environment' ? Infinity : level);
     for (const [{ kind }, own] of [...byOwner].sort(([one], [other]) => rank(one) - rank(other))) {
       left = diagrams.minus(
@@ -269,12 +285,12 @@ export class StateSpace {
   }
 
   /**
-   * The states of a set from which these moves never lead out of it.
+   * The states of `set` from which no sequence of these moves leads out of `set`.
    *
-   * @param all - Contains the successors of the set.
+   * @param all - A set that contains all successors of `set`.
    */
   *#trapped(set: number, moves: readonly SymbolicMove[], all: number): Pausable<number> {
-    const { diagrams, relations, closures } = this.universe;
+    const { diagrams, relations, closures } = this.manager;
     if (set === none) return none;
     const leaving = relations.sources(set, relations.of(moves), diagrams.minus(all, set));
     return diagrams.minus(set, yield* closures.reaching(set, leaving, relations.byLevel(moves)));

@@ -18,24 +18,30 @@ import {
   type SymbolicProgress,
 } from '../../engine/verdict/verdict.ts';
 import { DiagramsFull, type DiagramLimits } from './diagrams.ts';
-import { Encoding, OtherVariables } from './encoding.ts';
+import { Encoding, EncodingMismatch } from './encoding.ts';
 import { Findings } from './findings.ts';
 import { SetLiveness } from './set-liveness.ts';
 import { StateSpace } from './state-space.ts';
-import { Universe } from './universe.ts';
+import { DiagramManager } from './diagram-manager.ts';
 import { tooManyVariables, type Reorder } from './variables.ts';
 
 /** Changes how a symbolic search works, but never its result. For tests. */
 export interface SymbolicTuning extends Omit<DiagramLimits, 'bytesMax'> {
-  /** The number of states after which the explicit search gives way. */
+  /** How many states the plain search explores before the symbolic search takes over. */
   readonly explicitStatesMax?: number | undefined;
   readonly maySplit?: boolean | undefined;
   readonly reorder?: Reorder | undefined;
   readonly lookupsPerSlice?: number | undefined;
 }
 
-/** The explicit search ends at any of these limits, after less than a second. Its local steps are used again. */
+/**
+ * The symbolic search takes over once the plain search reaches any of these limits, after less than a second. It reuses
+ * the local steps that were computed.
+ */
 const explicitMax = { states: 50_000, localSteps: 5_000, tableEntries: 30_000 };
+
+/** The plain search pauses after expanding this many states. */
+const explicitStatesPerSlice = 1000;
 
 /** A property is named in the result if its function has run this often, which takes about a second. */
 const costlyRunsMin = 10_000;
@@ -45,9 +51,9 @@ interface Attempt {
   readonly space: StateSpace;
   readonly findings: Findings;
   readonly liveness: SetLiveness;
-  /** The properties that are decided, each with its counterexample or witness. */
+  /** The properties that are decided, each with its counterexample or witness if it has one. */
   readonly decided: Map<string, Trace | undefined>;
-  /** What the constraint hides from liveness properties, and why some are undecided. */
+  /** For each liveness property, the waiting behavior that the constraint cuts off, if there is one. */
   readonly cutOff: Map<string, CutOff>;
   readonly reasons: Map<string, string>;
   isExplored: boolean;
@@ -55,9 +61,9 @@ interface Attempt {
 }
 
 /**
- * A check that begins with the explicit search, and goes on with decision diagrams. It advances in slices.
+ * A check that begins with the plain search, and goes on with decision diagrams. It advances in slices.
  *
- * Saturation finds a shallow bug only after all states, and never if they are infinitely many. So the explicit search
+ * Saturation finds a shallow bug only after all states, and never if they are infinitely many. So the plain search
  * runs first. If it ends within a moment, its result is the answer: see {@link isExplicit}.
  */
 export class SymbolicRun {
@@ -72,7 +78,10 @@ export class SymbolicRun {
   #property: string | undefined;
   #ending: SearchResult['ending'] | undefined;
 
-  /** @param explicit - A search that hasn't started, without reductions or limits other than `bytesMax`. */
+  /**
+   * @param explicit - A plain search that hasn't started. It must have no reductions, and no limits other than
+   * `bytesMax`.
+   */
   constructor(explicit: SearchRun, options: SearchOptions, tuning: SymbolicTuning = {}) {
     this.#explicit = explicit;
     this.#options = options;
@@ -80,22 +89,27 @@ export class SymbolicRun {
     this.#rest = this.#check();
   }
 
-  /** Whether only the explicit search has run. Then ask it for the result. */
+  /**
+   * Whether only the plain search has run so far. The result then comes from that search, and not from {@link found}.
+   */
   get isExplicit(): boolean {
     return this.#attempt === undefined;
   }
 
-  /** The states, if all of them have been found. */
+  /** The reachable states, once all of them have been found. Undefined before that. */
   get space(): StateSpace | undefined {
     return this.#attempt?.isExplored === true ? this.#attempt.space : undefined;
   }
 
-  /** Counts what takes its time, besides local steps. The counts start again when it chooses other variables. */
+  /**
+   * The counts from which the work of the search is estimated, apart from local steps. They start at 0 again with a new
+   * encoding.
+   */
   get effort(): Readonly<Record<'lookups' | 'moves' | 'propertyRuns', number>> {
     const { space, findings } = this.#attempt ?? {};
     const predicates = [...[...(findings?.predicates.values() ?? [])].flat(), space?.constraint];
     return {
-      lookups: space?.universe.diagrams.lookups ?? 0,
+      lookups: space?.manager.diagrams.lookups ?? 0,
       moves: space?.moves.length ?? 0,
       propertyRuns: predicates.reduce((sum, predicate) => sum + (predicate?.runs ?? 0), 0),
     };
@@ -111,7 +125,8 @@ export class SymbolicRun {
    * Works for some milliseconds. Running out of memory ends the check like a limit.
    *
    * @returns Whether there is more to do.
-   * @throws SpecError for an error in a chart or a property; FaultlineError `FL403` if the diagrams have too many levels.
+   * @throws SpecError for an error in a chart or a property; FaultlineError `FL403` if the diagrams have too many
+   * levels.
    */
   advance(): boolean {
     if (this.#ending !== undefined) return false;
@@ -125,10 +140,12 @@ export class SymbolicRun {
     return this.#ending === undefined;
   }
 
-  /** Leaves the diagrams the memory that the rest of the check doesn't use. */
+  /**
+   * Gives the diagrams all memory that the rest of the check doesn't use, and throws `DiagramsFull` if they need more.
+   */
   #limitMemory(): void {
     if (this.#attempt === undefined) return;
-    const { diagrams } = this.#attempt.space.universe;
+    const { diagrams } = this.#attempt.space.manager;
     diagrams.bytesMax = (this.#options.bytesMax ?? Infinity) - this.#otherBytes(this.#attempt);
     if (diagrams.bytes > diagrams.bytesMax) throw new DiagramsFull();
   }
@@ -143,7 +160,10 @@ export class SymbolicRun {
     if (this.isExplicit) this.#explicit.stop(ending);
   }
 
-  /** Both searches start again if a chart or a property tells merged states apart. */
+  /**
+   * Runs the plain search, and then the symbolic one. Both start again if a chart or a property turns out to
+   * distinguish local states that were merged.
+   */
   *#check(): Pausable<void> {
     const explicit = this.#explicit;
     do {
@@ -163,11 +183,14 @@ export class SymbolicRun {
     } while (this.#ending === undefined);
   }
 
-  /** Returns whether the explicit search has ended. */
+  /**
+   * Runs the plain search up to `explicitMax`. Returns true if it has ended before that, so that no diagrams are
+   * needed.
+   */
   *#searchExplicitly(): Pausable<boolean> {
     const explicit = this.#explicit;
     const { explicitStatesMax: statesMax = explicitMax.states } = this.#tuning;
-    while (explicit.advance(Math.min(statesMax, 1000))) {
+    while (explicit.advance(Math.min(statesMax, explicitStatesPerSlice))) {
       const { search, system } = explicit;
       const isLarge =
         search.store.count >= statesMax ||
@@ -179,7 +202,10 @@ export class SymbolicRun {
     return true;
   }
 
-  /** Returns whether it has stopped at a violation. */
+  /**
+   * Decides the properties with diagrams, and starts again whenever the encoding has to change. Returns whether it has
+   * stopped early at a violation.
+   */
   *#searchSymbolically(known: readonly PropertyResult[]): Pausable<boolean> {
     const { system } = this.#explicit;
     const { bytesMax = Infinity } = this.#options;
@@ -187,8 +213,8 @@ export class SymbolicRun {
     const starts = initialStates(system);
     for (let { maySplit = true } = tuning; ;) {
       const encoding = new Encoding(system, maySplit, tuning.reorder);
-      const universe = new Universe(encoding, { ...tuning, bytesMax }, tuning.lookupsPerSlice);
-      const space = new StateSpace(universe, starts);
+      const manager = new DiagramManager(encoding, { ...tuning, bytesMax }, tuning.lookupsPerSlice);
+      const space = new StateSpace(manager, starts);
       const decided = new Map(known.map(({ name, trace }) => [name, trace]));
       for (const [name, trace] of this.#adopted) decided.set(name, trace);
       const findings = new Findings(space);
@@ -209,7 +235,7 @@ export class SymbolicRun {
           const pairs = encoding.variables.filter(({ to }) => to >= 0);
           throw tooManyVariables(encoding.slots.processes.length, pairs.length);
         }
-        if (!(error instanceof OtherVariables)) throw error;
+        if (!(error instanceof EncodingMismatch)) throw error;
         maySplit &&= error.maySplit;
       }
     }
@@ -229,7 +255,7 @@ export class SymbolicRun {
     attempt.timeStops = yield* space.stopsTime();
     attempt.isExplored = true;
     this.#task = 'property';
-    // A counterexample matters more than a witness.
+    // Properties that look for a witness come last, because a counterexample matters more.
     const properties = safetyOf(model)
       .filter(([name]) => !decided.has(name))
       .sort(
@@ -248,7 +274,10 @@ export class SymbolicRun {
     return false;
   }
 
-  /** As in the explicit search, a violation of one liveness property doesn't keep the others from being decided. */
+  /**
+   * Decides all open liveness properties. As in the plain search, a violation of one doesn't stop the check of the
+   * others.
+   */
   *#decideLiveness({ liveness, decided, cutOff, reasons }: Attempt): Pausable<void> {
     for (const [name, property] of Object.entries(this.#explicit.model.properties)) {
       if (!isLiveness(property) || decided.has(name)) continue;
@@ -277,7 +306,7 @@ export class SymbolicRun {
   progress(): CheckProgress {
     if (this.#attempt === undefined) return this.#explicit.progress();
     const { space, liveness } = this.#attempt;
-    const { nodeCount: nodes, bytes } = space.universe.diagrams;
+    const { nodeCount: nodes, bytes } = space.manager.diagrams;
     const { system, search, forms } = this.#explicit;
     const task = this.#task;
     return {
@@ -306,13 +335,14 @@ export class SymbolicRun {
   found(): SearchResult {
     const attempt = this.#attempt!;
     const { space, findings, decided, isExplored } = attempt;
-    const { diagrams } = space.universe;
+    const { diagrams } = space.manager;
     const { model, system, forms } = this.#explicit;
     const ending = this.#ending ?? 'interrupted';
-    // What was decided before the limit is reported, with its coverage. That takes few nodes.
+    // The limit on memory is lifted, so that the results so far can be reported with their coverage. That takes few
+    // nodes.
     diagrams.bytesMax = Infinity;
     const { error } = space;
-    // Traces are replayed. Anything else is only valid if merging is.
+    // A trace is replayed, so it is valid anyway. A proof or an error is only valid if merging local states was.
     const needsMerging = error !== undefined || [...decided.values()].includes(undefined);
     if (needsMerging && ending !== 'complete' && ending !== 'stopped') forms.finish(false);
     if (error !== undefined && !forms.isRefuted) throw error;

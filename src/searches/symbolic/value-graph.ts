@@ -4,14 +4,20 @@ import { finish } from '../../engine/explore/pausable.ts';
 import type { SymbolicMove, VariableOperator } from './move.ts';
 import type { Variable } from './variables.ts';
 
-/** How some moves change one variable, whatever the others are. It has an edge for every real step, and some more. */
+/**
+ * The graph of the values of one variable under some moves, ignoring all other variables. It has an edge for every real
+ * step, and possibly more.
+ */
 export class ValueGraph {
-  /** For each value, where the moves that the variable owns lead, and where the operators of other moves lead. */
+  /**
+   * For each value, the values to which the variable's own moves lead. `#applied` holds the same for the operators of
+   * other moves.
+   */
   readonly #owned: number[][] = [];
   readonly #applied: number[][] = [];
   #count = 0;
 
-  /** The graphs of the variables that some moves change or read. */
+  /** Builds the graph of each variable that the moves change or read. */
   static ofAll(moves: readonly SymbolicMove[]): ReadonlyMap<Variable, ValueGraph> {
     const graphs = new Map<Variable, ValueGraph>();
     const graphOf = (variable: Variable) => getOrMake(graphs, variable, () => new ValueGraph());
@@ -24,11 +30,16 @@ export class ValueGraph {
   }
 
   #add(kind: 'owned' | 'applied', from: number, to: number): void {
-    ((kind === 'owned' ? this.#owned : this.#applied)[from] ??= []).push(to);
+    const targets = kind === 'owned' ? this.#owned : this.#applied;
+    targets[from] ??= [];
+    targets[from].push(to);
     this.#count = Math.max(this.#count, from + 1, to + 1);
   }
 
-  /** For each value, the fewest moves that the variable has to own to get it. */
+  /**
+   * For each value, the fewest moves owned by this variable that lead to it from one of `starts`. Operators of other
+   * moves cost nothing.
+   */
   distancesFrom(starts: readonly number[]): readonly number[] {
     const distances: number[] = [];
     let layer = [...starts];
@@ -58,7 +69,10 @@ export class ValueGraph {
   }
 }
 
-/** Those of some moves that may lie on a cycle of them. Each lies on a cycle of every variable that it changes. */
+/**
+ * Filters out the moves that can't lie on a cycle. A move can only do so if it lies on a cycle in the graph of each
+ * variable that it changes.
+ */
 export function movesOnCycles(moves: readonly SymbolicMove[]): readonly SymbolicMove[] {
   const components = new Map(
     [...ValueGraph.ofAll(moves)].map(([variable, graph]) => [variable, graph.components()]),

@@ -4,13 +4,16 @@ import type { StateSlots } from '../../engine/system/state-slots.ts';
 
 /** A part of the state that is one level of the diagrams. */
 export interface Variable {
-  /** Counts from 0 at the top. */
+  /** The position of the variable in the diagrams, counting from 0 at the top. */
   readonly level: number;
   /** A `queue` is a fifo channel. A `bag` holds the messages from one sender in an inbox. */
   readonly kind: 'process' | 'environment' | 'monitor' | 'queue' | 'bag';
-  /** The slot that contains it. */
+  /** The slot of the compiled system that holds this variable. A bag lies in the slot of its receiver. */
   readonly slot: number;
-  /** The sender and the receiver of a queue or bag; otherwise -1. */
+  /**
+   * For a queue or a bag, the index of the sending process, with the receiver's in `to`. Both are -1 for other
+   * variables.
+   */
   readonly from: number;
   readonly to: number;
 }
@@ -21,17 +24,18 @@ type Unordered = Omit<Variable, 'level'>;
 export type Reorder = <Item>(variables: readonly Item[]) => readonly Item[];
 
 /**
- * The variables for the messages that have been sent so far, from the top.
+ * Chooses the variables of the diagrams and their order, from the top. Channels get variables according to the messages
+ * that have been sent so far.
  *
  * @param isSplit - Whether inboxes are split into bags. Otherwise, they stay in the variables of their processes.
- * @throws FaultlineError `FL403` if they are too many.
+ * @throws FaultlineError `FL403` if there are too many variables.
  */
 export function variablesOf(
   slots: StateSlots,
   isSplit: boolean,
   reorder: Reorder = (variables) => variables,
 ): readonly Variable[] {
-  // This adds the channels of the other pairs.
+  // Finds the pairs of processes without a fifo channel. For all other pairs, `channelsBetween` creates the channels.
   const unordered = likelyPairs(slots).filter(
     (pair) => slots.channelsBetween(...pair).length === 0,
   );
@@ -46,8 +50,20 @@ export function variablesOf(
   return reorder(ordered(slots, channels)).map((variable, level) => ({ ...variable, level }));
 }
 
-/** The operations on diagrams call themselves once for each level. The call stack of Node has room for about this many. */
+/**
+ * The most levels that a diagram may have. Its operations recurse once for each level, and Node's call stack has room
+ * for about this many.
+ */
 const levelsMax = 1000;
+
+/** A group with at least this many processes is large. Its members are only hubs if they have many peers. */
+const largeGroupMin = 4;
+
+/** A process has few peers if the model has at least this many processes for each of them. */
+const processesPerPeerMin = 4;
+
+/** A process is untypical of its role if it has over this many times the median number of peers. */
+const outlierFactor = 2;
 
 /** The error for a model whose diagrams are too deep for the call stack. */
 export function tooManyVariables(processCount: number, pairCount: number): FaultlineError {
@@ -59,8 +75,8 @@ export function tooManyVariables(processCount: number, pairCount: number): Fault
 }
 
 /**
- * The senders and receivers that communicate. A search has to start again for a pair that is missing. So if at least half of
- * the pairs of two roles are known to, the others are expected to.
+ * The pairs of a sender and a receiver that probably communicate. A missing pair makes the search start again. So if at
+ * least half of the pairs of two roles have communicated, all of them are included.
  */
 function likelyPairs({ model, messageTable }: StateSlots): readonly (readonly [number, number])[] {
   const { processes } = model;
@@ -82,9 +98,10 @@ function likelyPairs({ model, messageTable }: StateSlots): readonly (readonly [n
 }
 
 /**
- * Diagrams stay small if variables that depend on each other are close. So a channel lies next to the end that belongs
- * to the larger group, such as a participant, in both directions. The hubs that these processes talk to lie at one end.
- * Of the others, those that talk to each other are neighbors.
+ * Orders the variables. Diagrams stay small if variables that depend on each other are close. So both channels between
+ * two processes lie next to the one from the larger group, such as a participant. The hubs that these processes talk
+ * to, such as a coordinator, lie at the top or the bottom. Among the other processes, those that talk to each other are
+ * neighbors.
  */
 function ordered(slots: StateSlots, channels: readonly Unordered[]): readonly Unordered[] {
   const { processes, monitors, protocol } = slots.model;
@@ -92,11 +109,13 @@ function ordered(slots: StateSlots, channels: readonly Unordered[]): readonly Un
   const peers = peersOf(slots);
   const sizes = groupSizes(slots, peers);
   const homeOf = ({ from, to }: Unordered) => (sizes[to]! > sizes[from]! ? to : from);
-  // Each of many primaries with a few backups of its own is no hub.
+  // A process in a large group with few peers isn't a hub, such as one of many primaries with its own backups.
   const isLocal = (process: number) =>
-    sizes[process]! >= 4 && 4 * peers[process]!.size <= processes.length;
+    sizes[process]! >= largeGroupMin &&
+    processesPerPeerMin * peers[process]!.size <= processes.length;
   const isHub = (process: number) => sizes[process]! < Math.max(...sizes) && !isLocal(process);
-  // Measured: Paxos makes 13 times fewer nodes with its monitors and hubs on top, and Redlock takes over 5 times longer.
+  // Measured: Paxos makes 13 times fewer nodes with its monitors and hubs on top, and Redlock takes over 5 times
+  // longer.
   const isObserved = monitors.length > 0 && protocol.constraint === undefined;
   // A hub that collects votes has exponentially many values. At the bottom, each union would copy them.
   const areHubsOnTop = isObserved || [...processes.keys()].filter(isHub).length === 1;
@@ -118,7 +137,7 @@ function ordered(slots: StateSlots, channels: readonly Unordered[]): readonly Un
   ];
 }
 
-/** For each process, those that it has sent a message to or got one from. */
+/** For each process, the indices of the processes with which it has exchanged a message. */
 type Peers = readonly ReadonlySet<number>[];
 
 function peersOf({ processes, messageTable }: StateSlots): Peers {
@@ -130,7 +149,10 @@ function peersOf({ processes, messageTable }: StateSlots): Peers {
   return peers;
 }
 
-/** Some processes, depth first along their messages. Those of a chain, a ring or a complete graph keep their order. */
+/**
+ * Orders processes by a depth-first search along their messages, so that peers become neighbors. A chain, a ring or a
+ * complete graph keeps its order.
+ */
 function withNeighbors(processes: readonly number[], peers: Peers): readonly number[] {
   const left = new Set(processes);
   const from = (process: number): readonly number[] => {
@@ -141,8 +163,8 @@ function withNeighbors(processes: readonly number[], peers: Peers): readonly num
 }
 
 /**
- * For each process, the number of processes like it: those of its role. One that talks to far more others than its role does,
- * such as a backup coordinator, is a group of its own.
+ * For each process, the size of its group, which is usually its role. A process with far more peers than is typical for
+ * its role, such as a backup coordinator, forms a group of one.
  */
 function groupSizes({ model: { processes } }: StateSlots, peers: Peers): readonly number[] {
   return processes.map(({ role }, index) => {
@@ -150,6 +172,6 @@ function groupSizes({ model: { processes } }: StateSlots, peers: Peers): readonl
       processes[other]!.role === role ? size : [],
     );
     const median = counts.sort((one, other) => one - other)[counts.length >> 1]!;
-    return peers[index]!.size > 2 * Math.max(1, median) ? 1 : counts.length;
+    return peers[index]!.size > outlierFactor * Math.max(1, median) ? 1 : counts.length;
   });
 }

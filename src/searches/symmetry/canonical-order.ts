@@ -9,7 +9,7 @@ import {
 import type { KernelMemory } from '../../engine/explore/kernel/memory.ts';
 import type { StateLayout, Successors } from '../../engine/explore/transition-system.ts';
 import type { StateSlots } from '../../engine/system/state-slots.ts';
-import { Marks } from './marks.ts';
+import { ProcessColors } from './process-colors.ts';
 import { combinedHash } from '../../base/random.ts';
 import type { Exchange, Exchanges } from './process-exchange.ts';
 
@@ -27,18 +27,18 @@ import type { Exchange, Exchanges } from './process-exchange.ts';
  */
 export class CanonicalOrder {
   readonly #exchanges: Exchanges;
-  readonly #marks: Marks;
+  readonly #processColors: ProcessColors;
   readonly #memory: KernelMemory;
-  /** What the kernel knows, and its lists of exchanges and of values. */
+  /** The record in WebAssembly memory from which the kernel reads the groups, and the addresses of the other arrays. */
   readonly #fields: Int32Array;
   readonly #pairs: Int32Array;
   #values: Int32Array;
-  /** How things were when the kernel was last told where the images are. */
+  /** The number of slots and the `changeCount` of the exchanges when the kernel's addresses were last updated. */
   #told = { slotCount: 0, changeCount: 0 };
 
   constructor(stateSlots: StateSlots, exchanges: Exchanges) {
     this.#exchanges = exchanges;
-    this.#marks = new Marks(stateSlots, exchanges.groups);
+    this.#processColors = new ProcessColors(stateSlots, exchanges.groups);
     const { memory } = stateSlots.tables;
     const { groups } = exchanges;
     const ends = groups.flatMap((group, at) =>
@@ -57,10 +57,11 @@ export class CanonicalOrder {
   }
 
   /**
-   * Lets the kernel arrange the states in a buffer, from an item on, as far as sorting by known colors is enough.
+   * Lets the WebAssembly kernel put the states in a buffer into canonical order, starting at the index `first`. It
+   * stops at a state for which sorting by known colors isn't enough.
    *
-   * @param writes - Whether to replace them by the result.
-   * @returns The first item that needs {@link arrange}, or the end.
+   * @param writes - Whether to replace each state by its result.
+   * @returns The index of the first state that needs {@link arrange}, or the number of states.
    */
   arrangeAll(sink: Successors, first: number, layout: StateLayout, writes: boolean): number {
     const memory = this.#memory;
@@ -72,7 +73,7 @@ export class CanonicalOrder {
     ) {
       this.#tellKernel(slotCount);
     }
-    this.#point(MARKS, this.#marks.known.directory);
+    this.#point(MARKS, this.#processColors.known.directory);
     const packing = memory.addressOf(memory.packing(layout));
     const order = memory.addressOf(this.#fields);
     return memory.kernel.arrangeAll(order, packing, sink.address, first, sink.count, writes);
@@ -82,7 +83,7 @@ export class CanonicalOrder {
     const memory = this.#memory;
     const members = this.#exchanges.groups.flat();
     this.#told = { slotCount, changeCount: this.#exchanges.changeCount };
-    this.#marks.known.addSlots(slotCount);
+    this.#processColors.known.addSlots(slotCount);
     memory.free(this.#values);
     this.#values = memory.allocate(3 * slotCount);
     this.#point(VALUES, this.#values);
@@ -100,18 +101,18 @@ export class CanonicalOrder {
   }
 
   /**
-   * Replaces a state by its canonical arrangement.
+   * Permutes the processes of a state in place into their canonical order.
    *
-   * @param taken - Receives the exchanges that lead to it.
+   * @param taken - Receives the exchanges that were applied.
    */
   arrange(slots: Int32Array, taken?: Exchange[]): void {
-    const colors = this.#marks.colorsOf(slots);
+    const colors = this.#processColors.colorsOf(slots);
     this.#sort(slots, colors, taken);
     if (this.#findTie(slots, colors) !== undefined) this.#refine(slots, colors, taken);
   }
 
   #refine(slots: Int32Array, before: Int32Array, taken?: Exchange[]): void {
-    const colors = this.#marks.refined(slots, before);
+    const colors = this.#processColors.refined(slots, before);
     this.#sort(slots, colors, taken);
     const tie = this.#findTie(slots, colors);
     if (tie === undefined) return;
@@ -153,7 +154,10 @@ export class CanonicalOrder {
     }
   }
 
-  /** Processes of equal color whose order matters. Undefined if there are none. */
+  /**
+   * Finds processes that have the same color, although exchanging two of them changes the state. Undefined if there are
+   * none.
+   */
   #findTie(slots: Int32Array, colors: Int32Array): readonly number[] | undefined {
     for (const group of this.#exchanges.groups) {
       for (let at = 1; at < group.length; at += 1) {
@@ -167,7 +171,10 @@ export class CanonicalOrder {
     return undefined;
   }
 
-  /** One process of each set whose members can be exchanged without changing the state. */
+  /**
+   * The tied processes that are worth trying first. Of processes whose exchange doesn't change the state, one is
+   * enough.
+   */
   #choices(slots: Int32Array, tie: readonly number[]): readonly number[] {
     const choices: number[] = [];
     for (const process of tie) {

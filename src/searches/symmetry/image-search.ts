@@ -15,20 +15,21 @@ export type ImageTest = (
 ) => boolean;
 
 /**
- * The maximum number of permutations if a property reads names, which is that of six processes. Every image of
- * every state is tested then.
+ * The most permutations that are allowed if a property reads the names of processes: 6!, for six processes. Every
+ * permutation of every state is tested then.
  */
 const permutationsMax = 720;
 
 /**
- * Searches the images of a state or step under all permutations for one in which a test is true.
+ * Searches all images of a state or a step, which are its copies with permuted processes, for one in which a test is
+ * true.
  *
- * A test only knows the answers to its questions. So it is enough to try every order of different answers:
- * when a property asks whether processes have committed, two processes that have are alike. Once tried, the
- * same answers in another state are not tried again.
+ * A test only knows the answers to its questions. So it is enough to try every order of different answers: when a
+ * property asks whether processes have committed, two processes that have are alike. Once tried, the same answers in
+ * another state are not tried again.
  *
- * Answers that contain names of interchangeable processes depend on the whole permutation. Then only processes
- * whose exchange changes nothing are alike.
+ * Answers that contain names of interchangeable processes depend on the whole permutation. Then only processes whose
+ * exchange changes nothing are alike.
  *
  * Cost: one lookup per state. One test for each order of different answers, as in a search without symmetry.
  */
@@ -38,22 +39,28 @@ export class ImageSearch {
   readonly #exchanges: Exchanges;
   readonly #queries: readonly Query[];
   readonly #test: ImageTest;
-  /** The interchangeable processes, and for each the end of its group in this list. */
+  /**
+   * The indices of the interchangeable processes, group by group. For each, `#ends` has the position at which its group
+   * ends.
+   */
   readonly #members: readonly number[];
   readonly #ends: readonly number[];
   readonly #groupOf: ReadonlyMap<number, number>;
   readonly #isMember: readonly boolean[];
   readonly #names: readonly string[];
   #questions: readonly (readonly [key: string, question: SlotQuestion])[] = [];
-  /** The number of slots of a state when the results were found. */
+  /** The number of slots that states had when the cached results were computed. More slots invalidate them. */
   #slotCount = 0;
   #readsNames = false;
-  /** For each slot and value, the number of its answers to all questions plus one, or 0. */
+  /**
+   * For each slot and value, its type plus one, or 0 if not computed yet. Values have the same type if they give the
+   * same answers to all questions.
+   */
   #types: Int32Array<ArrayBuffer>[] = [];
   readonly #numbers = new Map<string, number>();
-  /** The results for answers regardless of their order: see `#keyOf`. */
+  /** The cached results of {@link isFound}, by the key from `#keyOf`, which ignores the order of the processes. */
   readonly #known = new Map<string | number, boolean>();
-  /** Greater than every number of answers. */
+  /** The base in which `#keyOf` combines types into one number. It is greater than every type. */
   #radix = 4;
   readonly #sorted: number[] = [];
 
@@ -68,7 +75,7 @@ export class ImageSearch {
     readonly name: string;
     readonly system: System;
     readonly exchanges: Exchanges;
-    /** The functions that the test evaluates. */
+    /** The queries of the property's functions. They record the questions that `test` asks about a state. */
     readonly queries: readonly Query[];
     readonly test: ImageTest;
   }) {
@@ -88,9 +95,9 @@ export class ImageSearch {
   }
 
   /**
-   * Whether the test is true for an image of a state or step.
+   * Whether the test is true for some permutation of a state, or of a step if `after` is given.
    *
-   * @throws FaultlineError `FL404` if it reads names of too many processes.
+   * @throws FaultlineError `FL404` if the test reads the names of processes, and these have too many permutations.
    */
   isFound(before: Int32Array, after?: Int32Array): boolean {
     this.#learnQuestions();
@@ -109,7 +116,7 @@ export class ImageSearch {
       this.#learnQuestions();
       this.#exchanges.addChannels();
       const all = states.map((slots) => slotsNow(this.#system, slots));
-      // This notes whether any answer contains names, including those about other parts of the state.
+      // `#keyOf` is called for its side effect: it notices if any answer contains the name of a process.
       this.#keyOf(all[0]!, all[1]);
       const found = this.#findFrom(all, 0, []);
       // New questions can distinguish values that were equivalent until now.
@@ -159,8 +166,8 @@ export class ImageSearch {
   }
 
   /**
-   * Looks for new questions. Returns whether there are any, or new slots: a property that reads all messages asks about
-   * these when it is evaluated again.
+   * Clears the caches if the property has asked new questions or the state has new slots, and returns whether it did. A
+   * property that reads all messages will ask about the new slots.
    */
   #learnQuestions(): boolean {
     let count = 0;
@@ -176,8 +183,8 @@ export class ImageSearch {
   }
 
   /**
-   * The answers in these states, regardless of their order, as one number if it is exact. Undefined if they
-   * contain names.
+   * A cache key for the answers that a state or a step gives, ignoring the order of interchangeable processes. It is a
+   * number if that fits, and undefined if the answers contain names.
    */
   #keyOf(before: Int32Array, after: Int32Array | undefined): string | number | undefined {
     if (this.#readsNames) return undefined;
@@ -207,18 +214,23 @@ export class ImageSearch {
   }
 
   #typeAt(slot: number, before: Int32Array, after: Int32Array | undefined): number {
-    // A state that was stored before a channel was added has nothing in it.
+    // A state that was stored before a channel was added lacks its slot. The value 0 means that the channel is empty.
     const type = this.#typeOf(slot, before[slot] ?? 0);
     return after === undefined ? type : type * this.#radix + this.#typeOf(slot, after[slot] ?? 0);
   }
 
-  /** The number of a value's answers. For an interchangeable process, those in the place of each of its group. */
+  /**
+   * The type of a slot's value: a number that is equal for values with equal answers to all questions. For an
+   * interchangeable process, this covers the answers that it would give in the place of each member of its group.
+   */
   #typeOf(slot: number, value: number): number {
     const types = this.#types[slot]!;
     const known = value < types.length ? types[value]! : 0;
     if (known !== 0) return known - 1;
     const type = this.#computeType(slot, value);
-    (this.#types[slot] = value < types.length ? types : longer(types, value + 1))[value] = type + 1;
+    const withRoom = value < types.length ? types : longer(types, value + 1);
+    withRoom[value] = type + 1;
+    this.#types[slot] = withRoom;
     return type;
   }
 
@@ -243,7 +255,10 @@ export class ImageSearch {
     return number;
   }
 
-  /** Whether a question or its answer may contain names. Messages are given as a text of their numbers. */
+  /**
+   * Whether a question or its answer may contain the name of an interchangeable process. An answer that is a string
+   * lists messages, which have a sender and a receiver.
+   */
   #hasNames(key: string, answer: string | number): boolean {
     if (typeof answer === 'string') return answer !== '';
     const hasName = (text: string) => this.#names.some((id) => text.includes(id));

@@ -2,7 +2,7 @@ import { getOrMake } from '../../base/maps.ts';
 import { allFaultKinds, budgetOf, isInScope, limitOf } from '../../protocol/faults.ts';
 import { durablePart } from '../../protocol/role.ts';
 import { canonical } from '../../protocol/plain-data.ts';
-import { queuesIn, renamed, type ProcessNames } from './permutation.ts';
+import { orderedListsIn, renamed, type ProcessNames } from './permutation.ts';
 import type { Trigger } from '../../engine/statechart/trigger.ts';
 import { labelOf, type EventData } from '../../engine/system/action.ts';
 import type { HeardStep } from '../../engine/system/monitor-table.ts';
@@ -10,7 +10,7 @@ import type { DroppedAt, MessageAt } from '../../engine/system/obsolete-messages
 import type { ProcessTable, TabledStep } from '../../engine/system/process-table.ts';
 import type { StateSlots } from '../../engine/system/state-slots.ts';
 import type { Exchange, Exchanges } from './process-exchange.ts';
-import { differentStep, notInterchangeable } from './refusals.ts';
+import { differentStep, notInterchangeable } from './asymmetry-errors.ts';
 
 type Context = Readonly<Record<string, unknown>>;
 
@@ -23,26 +23,33 @@ interface MonitorStep extends HeardStep {
 }
 
 /**
- * Verifies that charts don't distinguish interchangeable processes: exchanging two processes in a local state
- * and an event must exchange them in the result.
+ * Verifies that charts don't distinguish interchangeable processes: exchanging two processes in a local state and an
+ * event must exchange them in the result.
  *
  * Each step that a search stores is compared with its images under all permutations: an image is stored in turn, so
- * exchanges of neighbors suffice. Each local state must also enable the images of the actions that its own image enables.
- * The rest of the system is the same for all processes by construction.
+ * exchanges of neighbors suffice. Each local state must also enable the images of the actions that its own image
+ * enables. The rest of the system is the same for all processes by construction.
  *
  * Cost: the local steps of the whole system, which a search without symmetry would compute, too.
  */
 export class Interchangeability {
-  /** The paths of lists that turned out to be queues: they are not always in the order of the processes. */
-  readonly newQueues = new Set<string>();
+  /**
+   * The paths of the lists of process names that were treated as sets, although their order has turned out to matter.
+   */
+  readonly newOrderedLists = new Set<string>();
   readonly #stateSlots: StateSlots;
   readonly #exchanges: readonly Exchange[];
-  /** For each exchange and process, its trigger for each of the other process's that is no message. */
+  /**
+   * A cache of permuted triggers other than messages: by exchange, by the process that gets the permuted trigger, and
+   * by the original trigger.
+   */
   readonly #triggers: ReadonlyMap<Exchange, readonly Map<Trigger, Trigger>[]>;
-  /** The steps that were stored and not compared yet. */
+  /**
+   * The steps of processes that the search has computed, and that haven't been compared with their permutations yet.
+   */
   readonly #taken: ProcessStep[] = [];
   readonly #heard: MonitorStep[] = [];
-  /** The same for the answers about obsolete messages, and for the local states in which they were verified. */
+  /** The answers of `obsolete` that haven't been compared with their permutations yet. */
   readonly #answered: MessageAt[] = [];
   readonly #followed: DroppedAt[] = [];
   /** For each process, the number of local states whose enabled actions were compared. */
@@ -74,17 +81,21 @@ export class Interchangeability {
       stateSlots.obsolete.orbitOf = (asked) => this.#orbitOf(asked);
       stateSlots.obsolete.onFollow = (reached) => this.#followed.push(reached);
     }
-    // The shapes with a name treat all processes alike.
+    // Only partitions that list processes need a check. A shape that is given by its name treats all processes alike.
     if (model.faults.partition?.shapes?.some((shape) => typeof shape !== 'string') !== true) return;
     for (const exchange of this.#exchanges) {
       for (const at of stateSlots.partitions.keys()) exchange.partition(at + 1);
     }
   }
 
-  /** Compares the steps stored since the last call. @throws FaultlineError `FL404` for one that distinguishes processes. */
+  /**
+   * Compares each step that was computed since the last call with its permutations.
+   *
+   * @throws FaultlineError `FL404` for a step that distinguishes interchangeable processes.
+   */
   verify(): void {
     this.#verifyObsolete();
-    // The lists grow during the loops, and images are new local states.
+    // A comparison computes permuted steps and local states, which must be compared in turn, until none is new.
     do {
       for (const step of this.#taken) {
         for (const exchange of this.#exchanges) this.#compare(step, exchange);
@@ -97,7 +108,10 @@ export class Interchangeability {
     this.#heard.length = 0;
   }
 
-  /** Compares the enabled actions of new local states. Returns whether there were any. */
+  /**
+   * Checks that each new local state enables the same actions as its permutations. Returns whether any local state was
+   * new.
+   */
   #verifyNewLocals(): boolean {
     let isAnyNew = false;
     for (const [process, table] of this.#stateSlots.processes.entries()) {
@@ -111,7 +125,10 @@ export class Interchangeability {
     return isAnyNew;
   }
 
-  /** An exchange undoes itself, so the other direction is compared when the image has its turn. */
+  /**
+   * Checks that each action which a local state enables is also enabled, permuted, in the permuted local state. The
+   * reverse is checked when that state has its turn, because an exchange is its own inverse.
+   */
   #compareOffers(process: number, local: number, exchange: Exchange): void {
     const { processes } = this.#stateSlots;
     const table = processes[process]!;
@@ -119,7 +136,8 @@ export class Interchangeability {
     if (!alive || paused) return;
     const there = processes[exchange.permutation.places[process]!]!;
     const offered = new Set(there.offersIn(exchange.local(process, local)));
-    // A function `stimuli` can write the keys of equal events in several orders.
+    // A `stimuli` function can give equal events with their keys in different orders, so triggers are also compared by
+    // value.
     const isOffered = (image: Trigger) =>
       offered.has(image) || [...offered].some((other) => there.triggerLike(other) === image);
     for (const trigger of table.offersIn(local)) {
@@ -135,7 +153,7 @@ export class Interchangeability {
     }
   }
 
-  /** The trigger that the image of a process gets in place of one that is no message. */
+  /** Permutes a trigger other than a message: the result is the trigger that the process's counterpart would get. */
   #triggerImage(process: number, trigger: Trigger, exchange: Exchange): Trigger {
     const { names, places } = exchange.permutation;
     const there = places[process]!;
@@ -149,7 +167,8 @@ export class Interchangeability {
       for (const exchange of this.#exchanges) this.#compareObsolete(asked, exchange);
     }
     this.#answered.length = 0;
-    // A representative can have another process in the place of the receiver, so a dropped message follows that one, too.
+    // In a representative, another process may take the receiver's place. So a dropped message has to stay obsolete in
+    // the permuted local states, too.
     for (const earlier of this.#followed) {
       const after = { earlier, action: undefined };
       const images = this.#exchanges.map((exchange) => ({ ...exchange.messageAt(earlier), after }));
@@ -161,7 +180,7 @@ export class Interchangeability {
   #orbitOf(asked: MessageAt): readonly MessageAt[] {
     const keyOf = ({ process, local, message }: MessageAt) => `${process} ${local} ${message}`;
     const orbit = new Map([[keyOf(asked), asked]]);
-    // The map grows during the loop.
+    // This loop also visits the entries that it adds, until the orbit is closed under all exchanges.
     for (const known of orbit.values()) {
       for (const exchange of this.#exchanges) {
         const image = exchange.messageAt(known);
@@ -186,11 +205,11 @@ export class Interchangeability {
     if (image !== undefined && this.#isImage(own, image, exchange)) return;
     for (const { outcome } of image === undefined ? [] : [own, image]) {
       const { next, emissions } = outcome.step;
-      // With actors, each one's context is a part of its data: see `withData`.
+      // If the process has actors, the context of each actor is in its `data`: see `withData`.
       const contexts: readonly unknown[] = next.actors?.actors.map(({ data }) => data) ?? [
         next.snapshot.context,
       ];
-      this.#noteQueues([...contexts, ...emissions.map(({ event }) => event)]);
+      this.#noteOrderedLists([...contexts, ...emissions.map(({ event }) => event)]);
     }
     const table = this.#stateSlots.processes[own.process]!;
     const action = table.actionOn(own.trigger);
@@ -198,7 +217,10 @@ export class Interchangeability {
     throw differentStep(table.declaration, labelOf(action), request);
   }
 
-  /** The image of a step. Undefined if the other process can't take it. */
+  /**
+   * The step that the counterpart of a process takes in the permuted local state, on the permuted trigger. Undefined if
+   * that throws an error.
+   */
   #imageOf(own: ProcessStep, exchange: Exchange): ProcessStep | undefined {
     const process = exchange.permutation.places[own.process]!;
     const there = this.#stateSlots.processes[process]!;
@@ -211,7 +233,7 @@ export class Interchangeability {
     try {
       return { process, local, trigger, outcome: there.take(local, trigger) };
     } catch {
-      // The step itself caused no error.
+      // The original step threw no error, so the caller reports this as a difference between the processes.
       return undefined;
     }
   }
@@ -238,21 +260,22 @@ export class Interchangeability {
     const image = exchange.value(slot, state);
     const observation = table.observation(there);
     const after = table.hear(image, observation);
-    // A monitor stays in a violation that it passes through, and notes that it has left a hot state.
+    // Also compares `hearAll`, in which a monitor stays in a violation that it passes through, and records that it has
+    // left a hot state.
     const staying = table.hearAll(state, [table.observation(event)]);
     const staysAlike = table.hearAll(image, [observation]) === exchange.value(slot, staying);
     if (staysAlike && after === exchange.value(slot, next)) return;
-    this.#noteQueues([next, after].map((one): unknown => table.state(one).snapshot.context));
+    this.#noteOrderedLists([next, after].map((one): unknown => table.state(one).snapshot.context));
     throw notInterchangeable(
       `the monitor "${table.declaration.id}" treats "${event.type}" differently when the processes are exchanged`,
     );
   }
 
-  #noteQueues(data: readonly unknown[]): void {
+  #noteOrderedLists(data: readonly unknown[]): void {
     const { names } = this.#exchanges[0]!.permutation;
     for (const one of data) {
-      for (const path of queuesIn(one, names)) {
-        if (names.queues?.has(path) !== true) this.newQueues.add(path);
+      for (const path of orderedListsIn(one, names)) {
+        if (names.orderedLists?.has(path) !== true) this.newOrderedLists.add(path);
       }
     }
   }
@@ -278,7 +301,10 @@ export class Interchangeability {
     });
   }
 
-  /** Whether the timers of both processes await corresponding processes. */
+  /**
+   * Whether the timers after permutation await the permuted processes. That matters for accurate timeouts and for
+   * sessions.
+   */
   #areAwaitedAlike(own: ProcessStep, image: ProcessStep, { permutation }: Exchange): boolean {
     const { model, processes } = this.#stateSlots;
     const hasFailures = model.processes[own.process]!.failures !== undefined;
@@ -314,9 +340,12 @@ function triggerWith(trigger: Trigger, names: ProcessNames): Trigger {
   }
 }
 
-/** An emission of a step. */
+/** A message or an observation that a step emits, in a form that can be compared with that of a permuted step. */
 interface Emitted {
-  /** Emissions of the same stage to different receivers can be in any order. */
+  /**
+   * Numbers the parts of a step that a crash can tell apart. Within one stage, the order of messages to different
+   * receivers doesn't matter.
+   */
   readonly stage: number;
   /** The index of the receiver; -1 for an observation. */
   readonly to: number;

@@ -10,21 +10,21 @@ export interface ProcessPermutation {
 
 /** For each process, by name, the name of the process that it replaces, in the order of the processes. */
 export interface ProcessNames extends ReadonlyMap<string, string> {
-  /** The paths of lists in which the order of processes matters: see {@link queuesIn}. Default: none. */
-  readonly queues?: ReadonlySet<string>;
+  /** The paths of lists in which the order of processes matters: see {@link orderedListsIn}. Default: none. */
+  readonly orderedLists?: ReadonlySet<string>;
 }
 
 /**
- * Applies a permutation of processes to plain data: replaces their names in values and in the keys
- * of records. Values without names stay the same objects. A list of distinct process names counts as a set, unless it is one of the `queues`: it is put
- * into the order of the processes again.
+ * Applies a permutation of processes to plain data: replaces their names in values and in the keys of records. Values
+ * without names stay the same objects. A list of distinct process names counts as a set, unless it is one of the
+ * `orderedLists`: it is put into the order of the processes again.
  */
 export function renamed(value: unknown, names: ProcessNames, path = ''): unknown {
   if (typeof value === 'string') return names.get(value) ?? value;
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) {
     const inside = value.map((one) => renamed(one, names, `${path}[]`));
-    const isSet = isListOfProcesses(value, names) && names.queues?.has(path) !== true;
+    const isSet = isListOfProcesses(value, names) && names.orderedLists?.has(path) !== true;
     const list = isSet ? inOrder(inside, names) : inside;
     return list.some((one, at) => one !== value[at]) ? list : value;
   }
@@ -37,22 +37,25 @@ export function renamed(value: unknown, names: ProcessNames, path = ''): unknown
     const there = renamed(one, names, name === undefined ? `${path}.${key}` : `${path}.*`);
     return { key: name ?? key, there, isSame: there === one && (name ?? key) === key };
   });
-  // A chart may distinguish its own constants from equal objects.
+  // An unchanged object is returned as it is, because a chart may compare it with one of its constants by identity.
   if (parts.every(({ isSame }) => isSame)) return value;
   return Object.fromEntries(parts.map(({ key, there }) => [key, there]));
 }
 
-/** The paths of lists of distinct process names that are not in the order of the processes. */
-export function* queuesIn(value: unknown, names: ProcessNames, path = ''): Generator<string> {
+/**
+ * Yields the path of each list of distinct process names that isn't sorted in the order of the processes. Such a list
+ * is no set: its order matters.
+ */
+export function* orderedListsIn(value: unknown, names: ProcessNames, path = ''): Generator<string> {
   if (typeof value !== 'object' || value === null) return;
   if (Array.isArray(value)) {
     if (isListOfProcesses(value, names)) {
       if (inOrder(value, names).some((one, at) => one !== value[at])) yield path;
-    } else for (const one of value) yield* queuesIn(one, names, `${path}[]`);
+    } else for (const one of value) yield* orderedListsIn(one, names, `${path}[]`);
     return;
   }
   for (const [key, one] of Object.entries(value)) {
-    yield* queuesIn(one, names, names.has(key) ? `${path}.*` : `${path}.${key}`);
+    yield* orderedListsIn(one, names, names.has(key) ? `${path}.*` : `${path}.${key}`);
   }
 }
 

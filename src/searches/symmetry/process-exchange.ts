@@ -13,41 +13,47 @@ import type { MessageAt } from '../../engine/system/obsolete-messages.ts';
 import type { ChannelSlot, StateSlots } from '../../engine/system/state-slots.ts';
 
 /**
- * The exchange of two interchangeable processes: its effect on states, and on their parts. Every permutation
- * of processes is a sequence of exchanges.
+ * A transposition of two interchangeable processes. It maps each state, and each part of one, to its *image*, in which
+ * the two processes have swapped places and names. Every permutation of processes is a sequence of exchanges.
  *
  * Cost: one table read per slot. Each image of a value is computed once.
  */
 export class Exchange {
   readonly permutation: ProcessPermutation;
   readonly #stateSlots: StateSlots;
-  /** For each slot, the slot that takes its value. */
+  /** For each slot, the slot to which the exchange moves its value. */
   #targets = new Int32Array(0);
-  /** For each slot, the image of each value plus one, or 0 if it isn't computed. */
+  /** For each slot and value, the value after the exchange plus one, or 0 if it isn't computed yet. */
   readonly images: SlotLists;
-  /** Called when `images` has got lists for more slots. */
+  /** Called when `images` has grown to cover more slots, so that the kernel can be given the new addresses. */
   onMoreSlots: (() => void) | undefined;
-  /** Where `apply` builds an image. */
+  /** A scratch buffer in which `apply` builds the permuted state. */
   #image = new Int32Array(0);
-  /** For each process, the image of each local state. */
+  /** For each process and each of its local states, the number of the permuted local state, once it is computed. */
   readonly #locals: number[][] = [];
   readonly #inboxes = new PairMap();
   readonly #items: number[] = [];
 
   /**
-   * @param one - The index of a process.
-   * @param queues - See `ProcessNames`.
+   * @param one - The index of one process to exchange.
+   * @param other - The index of the other process.
+   * @param orderedLists - The paths of the lists in which the order of process names matters.
    */
-  constructor(stateSlots: StateSlots, one: number, other: number, queues: ReadonlySet<string>) {
+  constructor(
+    stateSlots: StateSlots,
+    one: number,
+    other: number,
+    orderedLists: ReadonlySet<string>,
+  ) {
     const ids = stateSlots.processes.map(({ declaration }) => declaration.id);
     const places = ids.map((_, index) => (index === one ? other : index === other ? one : index));
     const names = new Map(ids.map((id, index) => [id, ids[places[index]!]!]));
     this.#stateSlots = stateSlots;
     this.images = new SlotLists(stateSlots.tables.memory, 1);
-    this.permutation = { places, names: Object.assign(names, { queues }) };
+    this.permutation = { places, names: Object.assign(names, { orderedLists }) };
   }
 
-  /** The image of a state. */
+  /** A copy of a state with the two processes exchanged. */
   of(slots: Int32Array): Int32Array {
     const image = new Int32Array(this.#stateSlots.tables.slotCount);
     image.set(slots);
@@ -55,7 +61,7 @@ export class Exchange {
     return image;
   }
 
-  /** Replaces a state by its image. */
+  /** Exchanges the two processes in a state, in place. */
   apply(slots: Int32Array): void {
     const { length } = slots;
     const targets = this.#targetsOf(length);
@@ -66,7 +72,7 @@ export class Exchange {
     for (let slot = 0; slot < length; slot += 1) slots[slot] = image[slot]!;
   }
 
-  /** Whether a state is its own image. */
+  /** Whether exchanging the two processes leaves a state unchanged. */
   keeps(slots: Int32Array): boolean {
     const targets = this.#targetsOf(slots.length);
     for (let slot = 0; slot < slots.length; slot += 1) {
@@ -75,13 +81,16 @@ export class Exchange {
     return true;
   }
 
-  /** The image of a value, which belongs to the slot of the other process if its own is exchanged. */
+  /**
+   * The value that a slot's value becomes under the exchange. If the exchange moves the slot, the result is a value of
+   * the target slot.
+   */
   value(slot: number, value: number): number {
     this.#targetsOf(slot + 1);
     return this.#valueIn(slot, value);
   }
 
-  /** Like {@link value}, for a slot that has its target. */
+  /** Like {@link value}, but the caller must have made sure that `#targets` covers the slot. */
   #valueIn(slot: number, value: number): number {
     const images = this.images.lists[slot]!;
     const known = value < images.length ? images[value]! : 0;
@@ -94,9 +103,15 @@ export class Exchange {
     return image;
   }
 
-  /** The image of a local state of the process at this index. */
+  /**
+   * Permutes a local state of the process at the index `process`. The result is a local state of that process's
+   * counterpart.
+   */
   local(process: number, local: number): number {
-    return ((this.#locals[process] ??= [])[local] ??= this.#localImage(process, local));
+    this.#locals[process] ??= [];
+    const images = this.#locals[process];
+    images[local] ??= this.#localImage(process, local);
+    return images[local];
   }
 
   #localImage(process: number, local: number): number {
@@ -109,7 +124,7 @@ export class Exchange {
       indices.map((index) => places[index]!).sort((one, other) => one - other);
     return there.numberOf({
       ...others,
-      // While a process is down, only what it recovers counts.
+      // For a process that is down, only the durable data is renamed, because its restart discards the rest.
       state: wake === undefined ? this.#renamedIn(there.declaration, state) : state,
       wake: wake && { ...wake, recovered: this.#renamed(wake.recovered) },
       blockedSenders: placesOf(blockedSenders),
@@ -128,24 +143,29 @@ export class Exchange {
     return data === emptyDisk ? data : (renamed(data, this.permutation.names) as Data);
   }
 
-  /** The actors of the image answer what its owner declares, which need not be the image of their answers. */
+  /**
+   * Renames the processes in the data of a local state. The answers of its actors come from the declaration of `owner`,
+   * and need not be the renamed answers of the original.
+   */
   #renamedIn(
     owner: Pick<ProcessDeclaration, 'chart'> & DeclaredEnvironment,
     state: LocalState,
   ): LocalState {
     const image = withData(owner.chart, state, (data) => this.#renamed(data), owner);
-    // Its objects are those of the state, or new ones.
+    // Renaming only keeps objects or makes new ones, so the result can be rebuilt exactly if the original can.
     image.isRebuildable = state.isRebuildable;
     return image;
   }
 
-  /** The image of a message. */
+  /**
+   * The number of the message that results from exchanging the two processes in a message's sender, receiver and data.
+   */
   message(message: number): number {
     const { messageTable } = this.#stateSlots;
     return messageTable.messageOf(this.#item(messageTable.itemOf(message)));
   }
 
-  /** The image of a message and of a local state of its receiver. */
+  /** Exchanges the two processes in a message, and in the local state of its receiver. */
   messageAt({ process, local, message }: MessageAt): MessageAt {
     return {
       process: this.permutation.places[process]!,
@@ -155,7 +175,8 @@ export class Exchange {
   }
 
   #item(item: number): number {
-    return (this.#items[item] ??= this.#itemImage(item));
+    this.#items[item] ??= this.#itemImage(item);
+    return this.#items[item];
   }
 
   #itemImage(item: number): number {
@@ -165,11 +186,11 @@ export class Exchange {
     const { event, from, to } = messageTable.message(message);
     const sent = { ...this.#renamed(event), to: processes[places[to]!]!.declaration.id };
     const image = messageTable.number(places[from]!, sent);
-    // Both are due at the same time.
+    // An item encodes a message and its remaining delay. Only the message changes.
     return item - messageTable.itemOf(message) + messageTable.itemOf(image);
   }
 
-  /** The targets of at least this many slots. */
+  /** For each slot, the slot to which the exchange moves its value. The array covers at least `slotCount` slots. */
   #targetsOf(slotCount: number): Int32Array {
     if (slotCount > this.#targets.length) this.#addSlots(slotCount);
     return this.#targets;
@@ -250,9 +271,9 @@ export class Exchange {
   }
 
   /**
-   * The image of a partition, both counted from 1.
+   * The number of the partition that results from exchanging the two processes. Partitions are numbered from 1.
    *
-   * @throws FaultlineError `FL404` if it is not among the partitions of the model.
+   * @throws FaultlineError `FL404` if the model doesn't have the resulting partition.
    */
   partition(partition: number): number {
     const { partitions, processes } = this.#stateSlots;
@@ -282,24 +303,27 @@ export class Exchanges {
   readonly groups: readonly (readonly number[])[];
   readonly #stateSlots: StateSlots;
   readonly #known: readonly (Exchange | undefined)[][];
-  /** For each slot, the number of values whose images are computed. */
+  /** For each slot, how many of its values {@link complete} has permuted with all exchanges. */
   readonly #completeCounts: number[] = [];
-  /** The number of channels whose counterparts exist. */
+  /** How many channels the system had when {@link addChannels} last added their permuted counterparts. */
   #channelCount = 0;
-  /** Grows whenever an exchange gets lists of images for more slots. */
+  /**
+   * Rises whenever an exchange's table of permuted values grows to more slots, which invalidates the kernel's
+   * addresses.
+   */
   changeCount = 0;
 
   /**
    * The paths of lists in which the order of processes matters: see `ProcessNames`.
    */
-  readonly queues: ReadonlySet<string>;
+  readonly orderedLists: ReadonlySet<string>;
 
   /** @throws FaultlineError `FL404` if no processes are interchangeable. */
-  constructor(stateSlots: StateSlots, queues: ReadonlySet<string> = new Set()) {
+  constructor(stateSlots: StateSlots, orderedLists: ReadonlySet<string> = new Set()) {
     const { model } = stateSlots;
     const roles = model.protocol.rolesFor(model.parameters);
     this.#stateSlots = stateSlots;
-    this.queues = queues;
+    this.orderedLists = orderedLists;
     this.#known = model.processes.map(() => model.processes.map(() => undefined));
     this.groups = Object.entries(roles)
       .filter(([, { symmetric }]) => symmetric)
@@ -324,12 +348,16 @@ export class Exchanges {
   between(one: number, other: number): Exchange {
     const low = Math.min(one, other);
     const high = Math.max(one, other);
-    return (this.#known[low]![high] ??= this.#newExchange(low, high));
+    const withLow = this.#known[low]!;
+    withLow[high] ??= this.#newExchange(low, high);
+    return withLow[high];
   }
 
   #newExchange(low: number, high: number): Exchange {
-    const exchange = new Exchange(this.#stateSlots, low, high, this.queues);
-    exchange.onMoreSlots = () => (this.changeCount += 1);
+    const exchange = new Exchange(this.#stateSlots, low, high, this.orderedLists);
+    exchange.onMoreSlots = () => {
+      this.changeCount += 1;
+    };
     return exchange;
   }
 
@@ -339,13 +367,13 @@ export class Exchanges {
   }
 
   /**
-   * Adds the channels that correspond to the known ones. Call this when a state may use new channels, before
-   * you compute its images.
+   * Adds the permuted counterpart of each known channel. Call this before you permute a state that may use new
+   * channels.
    */
   addChannels(): void {
     const { channels } = this.#stateSlots;
     if (channels.length === this.#channelCount) return;
-    // The list grows during the loop.
+    // This loop also visits the channels that it adds.
     for (const { from, to, stream } of channels) {
       for (const { permutation } of this.ofNeighbors) {
         this.#stateSlots.channelFrom(permutation.places[from]!, permutation.places[to]!, stream);
@@ -354,14 +382,14 @@ export class Exchanges {
     this.#channelCount = channels.length;
   }
 
-  /** Computes the images of all values, so that no exchange adds a value later. */
+  /** Permutes all known values of all slots, so that no exchange has to add a value later. */
   complete(): void {
     const { tables } = this.#stateSlots;
     const exchanges = this.groups.flatMap((group) =>
       group.flatMap((one, at) => group.slice(at + 1).map((other) => this.between(one, other))),
     );
     this.addChannels();
-    // Images are new values, which have images in turn.
+    // A permuted value may be new, and then has to be permuted in turn.
     for (let isNew = true; isNew;) {
       isNew = false;
       for (let slot = 0; slot < tables.slotCount; slot += 1) {
@@ -378,7 +406,7 @@ export class Exchanges {
     }
   }
 
-  /** The exchanges of neighbors. Every permutation is a sequence of these. */
+  /** The exchanges of processes that are adjacent in their group. Every permutation is a sequence of these. */
   get ofNeighbors(): readonly Exchange[] {
     return this.groups.flatMap((group) =>
       group.slice(1).map((process, at) => this.between(group[at]!, process)),

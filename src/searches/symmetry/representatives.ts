@@ -21,7 +21,7 @@ import { CanonicalOrder } from './canonical-order.ts';
 import { ImageSearch } from './image-search.ts';
 import { Interchangeability } from './interchangeable.ts';
 import { Exchanges, type Exchange } from './process-exchange.ts';
-import { differentStart } from './refusals.ts';
+import { differentStart } from './asymmetry-errors.ts';
 import { initialStates, slotKey, slotsNow, successorsOf } from '../../engine/system/steps.ts';
 
 /**
@@ -30,14 +30,17 @@ import { initialStates, slotKey, slotsNow, successorsOf } from '../../engine/sys
  */
 export function symmetryReduction(): (system: System) => CanonicalForm {
   let last: Representatives | undefined;
-  return (system) => (last = new Representatives(system, last?.queues));
+  return (system) => {
+    last = new Representatives(system, last?.orderedLists);
+    return last;
+  };
 }
 
 /**
  * A system that merges states that differ only by a permutation of symmetric processes. A search stores one
  * representative of each class: see {@link CanonicalOrder}.
  *
- * The author declares that processes are interchangeable, and this is verified: see {@link Interchangeability}.
+ * The user declares that processes are interchangeable, and this is verified: see {@link Interchangeability}.
  * Properties may single out a process: see {@link ImageSearch}.
  *
  * Cost: a few table reads per generated state, process and slot.
@@ -45,8 +48,8 @@ export function symmetryReduction(): (system: System) => CanonicalForm {
  */
 class Representatives implements CanonicalForm {
   /**
-   * The packing of the stored states. The system's own layout can change during a check, to fit permuted states that
-   * are never stored. This layout adopts that change when the system next computes something.
+   * The packing of the stored states into words. The system's own layout can change during a check, to fit permuted
+   * states that are never stored. This layout adopts that change when the system next computes something.
    */
   layout: Layout;
   readonly #system: System;
@@ -60,14 +63,14 @@ class Representatives implements CanonicalForm {
   #verified = -1;
 
   /**
-   * @param queues - The lists in which the order of processes matters, as found by earlier searches.
+   * @param orderedLists - The lists in which the order of processes matters, as found by earlier searches.
    * @throws FaultlineError `FL404` if no processes are interchangeable, or if only some of them can be affected
    * by a fault.
    */
-  constructor(system: System, queues?: ReadonlySet<string>) {
+  constructor(system: System, orderedLists?: ReadonlySet<string>) {
     const { stateSlots } = system;
     this.#system = system;
-    this.#exchanges = new Exchanges(stateSlots, queues);
+    this.#exchanges = new Exchanges(stateSlots, orderedLists);
     this.#order = new CanonicalOrder(stateSlots, this.#exchanges);
     this.#charts = new Interchangeability(stateSlots, this.#exchanges);
     this.layout = system.layout;
@@ -78,14 +81,17 @@ class Representatives implements CanonicalForm {
     return this.#exchanges.permutationCount;
   }
 
-  /** Whether a list was treated as a set although the order of processes in it matters: see {@link queues}. */
+  /**
+   * Whether a list of process names was treated as a set, although its order matters. The search then has to start
+   * again.
+   */
   get isMistaken(): boolean {
-    return this.#charts.newQueues.size > 0;
+    return this.#charts.newOrderedLists.size > 0;
   }
 
-  /** The lists in which the order of processes matters, as far as they are known. */
-  get queues(): ReadonlySet<string> {
-    return new Set([...this.#exchanges.queues, ...this.#charts.newQueues]);
+  /** The paths of all lists in which the order of process names is known to matter. */
+  get orderedLists(): ReadonlySet<string> {
+    return new Set([...this.#exchanges.orderedLists, ...this.#charts.newOrderedLists]);
   }
 
   get memory(): System['memory'] {
@@ -118,7 +124,11 @@ class Representatives implements CanonicalForm {
     return this.#hash(this.#read(words, offset, 0));
   }
 
-  /** @throws FaultlineError `FL404` if interchangeable processes start differently. */
+  /**
+   * Writes the representative of each initial state to `sink`.
+   *
+   * @throws FaultlineError `FL404` if interchangeable processes start differently.
+   */
   initial(sink: Successors): void {
     const states = initialStates(this.#system);
     this.#exchanges.addChannels();
@@ -136,6 +146,8 @@ class Representatives implements CanonicalForm {
   }
 
   /**
+   * Writes the successors of a state to `sink`. {@link represent} later replaces them by their representatives.
+   *
    * @throws FaultlineError `FL404` for a step that interchangeable processes don't take in the same way.
    */
   expand(words: Int32Array, offset: number, sink: Successors): void {
@@ -150,7 +162,7 @@ class Representatives implements CanonicalForm {
       this.#charts.verify();
       this.#verified = system.computed;
     }
-    // A state that was expanded before must leave the layout as it is.
+    // Only an expansion that has computed something new may make this class adopt the system's new layout.
     isValid &&= system.computed === computed || this.isTableNow;
     // This tries the representatives without writing them, so that `represent` never meets a value that the layout has
     // no room for.
@@ -159,7 +171,10 @@ class Representatives implements CanonicalForm {
     this.#adoptLayout();
   }
 
-  /** Expands a state although the system has another layout. Returns whether all successors fit into this one. */
+  /**
+   * Expands a stored state while the system uses a different layout than the store. Returns whether all successors fit
+   * into the store's layout.
+   */
   #expandRepacked(words: Int32Array, offset: number, sink: Successors): boolean {
     const steps = this.#steps;
     // Permuting states has added values to the tables that the system reads.
@@ -181,7 +196,7 @@ class Representatives implements CanonicalForm {
     return this.#system.bytes;
   }
 
-  /** Whether the stored states are packed as the tables of the system need it. */
+  /** Whether the stored states use the system's current layout, so that its tables can expand them directly. */
   get isTableNow(): boolean {
     return this.layout === this.#system.layout;
   }
@@ -197,9 +212,9 @@ class Representatives implements CanonicalForm {
   }
 
   /**
-   * Finds the representatives of the successors from `first` on. Returns whether all fit into the layout.
+   * Finds the representatives of the successors from the index `first` on. Returns whether all fit into the layout.
    *
-   * @param writes - Whether to replace the successors by them.
+   * @param writes - Whether to replace the successors by their representatives.
    */
   #arrangeAll(sink: Successors, first: number, writes: boolean): boolean {
     const { layout } = this;
@@ -225,9 +240,9 @@ class Representatives implements CanonicalForm {
   }
 
   /**
-   * The representative of a state.
+   * The representative of a state: a copy with its interchangeable processes in canonical order.
    *
-   * @param taken - Receives the exchanges that lead to it.
+   * @param taken - Receives the exchanges that lead from the state to its representative.
    */
   arrange(slots: Int32Array, taken?: Exchange[]): Int32Array {
     this.#exchanges.addChannels();
@@ -238,7 +253,7 @@ class Representatives implements CanonicalForm {
   }
 
   /**
-   * Extends a check to all states and steps that the stored ones represent.
+   * Extends the check of a property to all permutations of the stored states and steps.
    *
    * @param name - The name of the property, for errors.
    * @param make - Compiles the check.
@@ -273,9 +288,9 @@ class Representatives implements CanonicalForm {
   }
 
   /**
-   * Extends a constraint to classes of states.
+   * Makes the test of the constraint for representatives. All permutations of a state must give the same result.
    *
-   * @throws FaultlineError `FL404` for a class that is only partly inside.
+   * @throws FaultlineError `FL404`, from the test, if they don't.
    */
   constraint(make: () => StateTest): StateTest {
     const [isInside, isOutside] = [true, false].map((wanted) => {
@@ -296,13 +311,20 @@ class Representatives implements CanonicalForm {
     };
   }
 
-  /** The exchanges that lead from a path to one that a check from {@link everywhere} finds. */
+  /**
+   * The exchanges that permute a path so that `check` finds its last state or step. `check` must come from
+   * {@link everywhere}.
+   */
   #exchangesFor(check: Check, path: readonly Int32Array[]): readonly Exchange[] | undefined {
     const states = path.slice(check.kind === 'step' ? -2 : -1);
     return this.#images.get(check)?.find(states);
   }
 
-  /** Cost: one expansion for each step. */
+  /**
+   * Turns a path of representatives into a real path of the system, permuted so that it ends in the finding.
+   *
+   * Cost: one expansion for each step.
+   */
   realPath({ path, last, check }: FoundPath): readonly Int32Array[] {
     const system = this.#system;
     const way: Int32Array[] = [];
@@ -316,7 +338,8 @@ class Representatives implements CanonicalForm {
       return states.filter((slots) => sameSlots(this.arrange(slots), wanted));
     };
     for (const state of path) way.push(nextLike(state)[0]!);
-    // Any path to a stored state will do. The finding after it may need a specific step.
+    // Any real path to the last stored state will do. But the finding may depend on the step after it, so each such
+    // step is tried.
     const ways = last === undefined ? [way] : nextLike(last).map((end) => [...way, end]);
     const end = last ?? path.at(-1)!;
     for (const found of ways) {
@@ -330,13 +353,13 @@ class Representatives implements CanonicalForm {
     return [];
   }
 
-  /** The exchanges that lead from a state to another one of the same class. */
+  /** The exchanges that turn the state `from` into `to`. Both must have the same representative. */
   #exchangesBetween(from: Int32Array, to: Int32Array): readonly Exchange[] {
     const there: Exchange[] = [];
     const back: Exchange[] = [];
     this.arrange(from, there);
     this.arrange(to, back);
-    // An exchange undoes itself.
+    // Each exchange is its own inverse, so the reversed list leads from the representative back to `to`.
     return [...there, ...back.toReversed()];
   }
 
@@ -385,7 +408,9 @@ class Representatives implements CanonicalForm {
 /** The work for each process: to sort one state, and to permute one entry of a table. See `workOf` for the unit. */
 const workPer = { state: 0.12, tableEntry: 3 };
 
-/** The work that the reduction adds to a search that has generated some states, and has filled the tables of a system. */
+/**
+ * The work that the reduction adds to a search that has generated some states, and has filled the tables of a system.
+ */
 export function workOfSymmetry({ stateSlots, computed }: System, generated: number): number {
   return stateSlots.processes.length * (generated * workPer.state + computed * workPer.tableEntry);
 }

@@ -4,10 +4,13 @@ import { none, type Diagrams } from './diagrams.ts';
 /** Up to this many values, insertion sort is faster than the built-in one. */
 const fewValuesMax = 24;
 
-/** A node whose edges arrive in any order, with a queue of the values whose child has grown. It can be reused. */
+/**
+ * Builds a node of a decision diagram from edges that arrive in any order. It also queues each value whose child has
+ * grown. After {@link finish}, it can build the next node.
+ */
 export class NodeDraft {
   readonly #diagrams: Diagrams;
-  /** By value. */
+  /** For each value, the child that its edge has so far, or the empty set. */
   #children = new Int32Array(64);
   #isQueued = new Int32Array(64);
   /** The values that have a child. */
@@ -39,12 +42,12 @@ export class NodeDraft {
     this.#queue[this.#tail++] = value;
   }
 
-  /** The child for a value so far. */
+  /** The child that the edge for a value has so far, or the empty set. */
   child(value: number): number {
     return value < this.#children.length ? this.#children[value]! : none;
   }
 
-  /** All children so far. */
+  /** The children of all edges that have been added so far. */
   get children(): readonly number[] {
     return Array.from(this.#values.subarray(0, this.#count), (value) => this.child(value));
   }
@@ -57,7 +60,7 @@ export class NodeDraft {
     return value;
   }
 
-  /** Returns the node, and empties the draft. */
+  /** Makes the node with the edges that were added, and empties the draft. */
   finish(): number {
     const diagrams = this.#diagrams;
     const base = diagrams.begin();
@@ -65,9 +68,12 @@ export class NodeDraft {
     for (let at = 0; at < this.#count; at += 1) {
       const value = this.#values[at]!;
       diagrams.push(value, this.#children[value]!);
-      this.#children[value] = this.#isQueued[value] = 0;
+      this.#children[value] = 0;
+      this.#isQueued[value] = 0;
     }
-    this.#count = this.#head = this.#tail = 0;
+    this.#count = 0;
+    this.#head = 0;
+    this.#tail = 0;
     return diagrams.make(base);
   }
 

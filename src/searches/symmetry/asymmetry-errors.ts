@@ -82,7 +82,8 @@ function asymmetriesOf(
 ): readonly Asymmetry[] {
   const { role, server, inputs } = process;
   const all = ids.join(', ');
-  // Renaming puts a list of processes in order, so the other side is renamed twice, which changes nothing else.
+  // `renamed` also sorts lists of processes. So `other` is renamed twice, which sorts its lists and changes nothing
+  // else.
   const isImage = (one: unknown, other: unknown) =>
     isSameData(renamed(one, names), renamed(renamed(other, names), names));
   if (server === undefined) {

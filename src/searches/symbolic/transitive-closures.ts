@@ -1,11 +1,12 @@
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import { none, type Diagrams } from './diagrams.ts';
-import { NodeDraft } from './draft.ts';
+import { NodeDraft } from './node-draft.ts';
 import { keyOffsets, type Relation, type Relations } from './relation.ts';
 
 /**
- * Follows known moves as far as they lead inside a set, backward or forward. Like `Saturation`, it closes each node from the
- * bottom up. It pauses, but garbage must not be collected before it has ended.
+ * Computes forward and backward reachability inside a set of states, with moves that are already known. Like
+ * `Saturation`, it closes each node from the bottom up. It pauses, but garbage must not be collected before it has
+ * ended.
  */
 export class Closures {
   readonly #diagrams: Diagrams;
@@ -26,7 +27,7 @@ export class Closures {
     this.#lookupsPerSlice = lookupsPerSlice;
   }
 
-  /** Whether a slice of work has been done since this was last true. */
+  /** Whether it is time to pause: true once for every `lookupsPerSlice` lookups in the cache of the diagrams. */
   isPauseDue(): boolean {
     const { lookups } = this.#diagrams;
     if (lookups < this.#pauseAt) return false;
@@ -35,9 +36,10 @@ export class Closures {
   }
 
   /**
-   * The states of `within` from which a path inside it leads to `target`, which is a part of it.
+   * Backward reachability: the states of `within` that can reach `target` without leaving `within`. `target` must be a
+   * subset of `within`.
    *
-   * @param roots - From `Relations.byLevel`.
+   * @param roots - The moves, from `Relations.byLevel`.
    */
   *reaching(
     within: number,
@@ -63,7 +65,7 @@ export class Closures {
     }
     for (let hasGrown = true; hasGrown;) {
       hasGrown = false;
-      // Moves tend to lead to greater values, which were found later.
+      // Going from the last edge to the first converges faster, because moves tend to lead to greater values.
       for (let at = end - 2; at >= start; at -= 2) {
         const value = edges[at]!;
         const most = edges[at + 1]!;
@@ -77,7 +79,10 @@ export class Closures {
     return diagrams.store(key, within, target, draft.finish());
   }
 
-  /** The child of a draft for a value, and the tuples of `most` that have a step into the draft. */
+  /**
+   * Extends the draft's child for `value` by the tuples of `most` that have a step into the draft, and returns that
+   * set.
+   */
   #withSources(draft: NodeDraft, root: Relation, value: number, most: number): number {
     let found = draft.child(value);
     if (found === most) return found;
@@ -88,7 +93,10 @@ export class Closures {
     return found;
   }
 
-  /** The states of `within` to which a path inside it leads from `start`, which is a part of it. */
+  /**
+   * Forward reachability: the states of `within` that `start` can reach without leaving `within`. `start` must be a
+   * subset of `within`.
+   */
   *reachable(
     within: number,
     start: number,

@@ -1,10 +1,13 @@
-import { Closures } from './closures.ts';
+import { Closures } from './transitive-closures.ts';
 import { Diagrams, none, unit, type DiagramLimits } from './diagrams.ts';
 import type { Encoding } from './encoding.ts';
 import { Relations } from './relation.ts';
 
-/** The diagrams for one choice of variables. Sets of different universes can't be combined. */
-export class Universe {
+/** A new result of an operator counts as `lookups`, and one more for every `bytesPerLookup` bytes of new inboxes. */
+const resultCost = { lookups: 2, bytesPerLookup: 10 };
+
+/** Owns the decision diagrams and their operations for one encoding. Sets from different managers can't be combined. */
+export class DiagramManager {
   readonly encoding: Encoding;
   readonly diagrams: Diagrams;
   readonly relations: Relations;
@@ -17,11 +20,12 @@ export class Universe {
     this.lookupsPerSlice = lookupsPerSlice;
     this.encoding = encoding;
     this.diagrams = new Diagrams(limits);
-    // A slice ends after a number of lookups, so other work has to count as lookups, too.
+    // A slice ends after a number of lookups, so computing the result of an operator has to count as lookups, too.
     const { sizes } = encoding.slots.inboxes;
     let counted = sizes.bytes;
     encoding.costs.onResult = () => {
-      this.diagrams.lookups += 2 + Math.ceil((sizes.bytes - counted) / 10);
+      this.diagrams.lookups +=
+        resultCost.lookups + Math.ceil((sizes.bytes - counted) / resultCost.bytesPerLookup);
       counted = sizes.bytes;
     };
     this.relations = new Relations(this.diagrams, encoding.variables.length);

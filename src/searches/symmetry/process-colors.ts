@@ -5,25 +5,35 @@ import type { Exchanges } from './process-exchange.ts';
 import { SlotLists } from './slot-lists.ts';
 import { combinedHash } from '../../base/random.ts';
 
-/** How a process occurs in data: as itself, or as another process of its group. */
+/**
+ * In the hash for one process, these numbers replace its own name and the name of any other interchangeable process.
+ */
 const itself = 1;
 const another = 2;
 
+/** These numbers go into the hash of a record and of a Set or Map, so that the two kinds get different hashes. */
+const hashTags = { record: 3, collection: 5 };
+
 /**
- * Describes how each process occurs in each slot value, by a hash that doesn't depend on the names of
- * interchangeable processes. Two processes with equal hashes may still differ.
+ * Computes the color of each interchangeable process in a state: a hash of how the process occurs in each slot, which
+ * doesn't depend on the names of these processes. Two processes with equal colors may still differ.
  */
-export class Marks {
+export class ProcessColors {
   readonly #stateSlots: StateSlots;
   /** The group of each interchangeable process, by name. */
   readonly #groupOf: ReadonlyMap<string, number>;
   readonly #ids: ReadonlySet<unknown>;
   readonly #groups: Exchanges['groups'];
-  /** The interchangeable processes. */
+  /** The indices of all interchangeable processes. */
   readonly #indices: Int32Array;
-  /** For each slot and value, 1 if it is known, and then the hash for each of these processes. */
+  /**
+   * The cached hashes. For each slot and value, it holds 1 if they are computed, followed by one hash for each
+   * interchangeable process.
+   */
   readonly known: SlotLists;
-  /** The hashes for the local states of each process, and for items in flight. */
+  /**
+   * The cached hashes of each local state, by process and by local state. `#items` holds those of messages in flight.
+   */
   readonly #locals: Int32Array[][] = [];
   readonly #items: Int32Array[] = [];
   readonly #colors: Int32Array;
@@ -56,7 +66,10 @@ export class Marks {
     return colors;
   }
 
-  /** Adds to each color the colors of related processes, until that separates no more processes. */
+  /**
+   * Color refinement: mixes into each color the colors of the processes that occur in the same slots, until that
+   * separates no more processes.
+   */
   refined(slots: Int32Array, before: Int32Array): Int32Array {
     let colors = before;
     for (let count = 0, next = this.#countOf(colors); next > count;) {
@@ -97,7 +110,7 @@ export class Marks {
     return count;
   }
 
-  /** Where the hashes of a value start in the table of its slot. They are computed if they are new. */
+  /** The position in `known.lists[slot]` of the first hash for a value. The hashes are computed if the value is new. */
   #startOf(slot: number, value: number): number {
     const start = value * (this.#indices.length + 1) + 1;
     const marks = this.known.lists[slot]!;
@@ -113,12 +126,18 @@ export class Marks {
     marks[start - 1] = 1;
   }
 
-  /** Adds up the hashes of the parts, because many values share them. */
+  /**
+   * Passes the hashes of each part of a slot's value to `add`, such as its local state and each message. Parts are
+   * hashed separately because many values share them.
+   */
   #compute(slot: number, value: number, add: (part: Int32Array) => void): void {
     const { processes, monitors, channels, inboxes, environmentSlot } = this.#stateSlots;
     if (slot < processes.length) {
       const { local, inbox } = this.#stateSlots.pair(slot, value);
-      add(((this.#locals[slot] ??= [])[local] ??= this.#hashAll(this.#processData(slot, local))));
+      this.#locals[slot] ??= [];
+      const byLocal = this.#locals[slot];
+      byLocal[local] ??= this.#hashAll(this.#processData(slot, local));
+      add(byLocal[local]);
       for (const item of inboxes.items(inbox)) add(this.#ofItem(item));
       return;
     }
@@ -146,7 +165,8 @@ export class Marks {
       const { event, to } = messageTable.message(messageTable.messageOf(item));
       return { event, to: this.#idOf(to), due: messageTable.ticksLeft(item) };
     };
-    return (this.#items[item] ??= this.#hashAll(dataOfItem()));
+    this.#items[item] ??= this.#hashAll(dataOfItem());
+    return this.#items[item];
   }
 
   #processData(index: number, local: number): unknown {
@@ -169,7 +189,10 @@ export class Marks {
     return this.#indices.map((index) => this.#hash(data, this.#idOf(index)));
   }
 
-  /** The hash of plain data, as one process sees it. */
+  /**
+   * Hashes data from the viewpoint of the process `self`: the names of other interchangeable processes only count by
+   * their group.
+   */
   #hash(data: unknown, self: string): number {
     if (typeof data === 'string') {
       const group = this.#groupOf.get(data);
@@ -191,12 +214,12 @@ export class Marks {
     if (isCollection(data)) {
       if (isDate(data)) return hashText(String(data.getTime()));
       for (const part of membersOf(data)) hash = (hash + this.#hash(part, self)) | 0;
-      return combinedHash(hash, 5);
+      return combinedHash(hash, hashTags.collection);
     }
     for (const [key, part] of Object.entries(data)) {
       hash = (hash + combinedHash(this.#hash(key, self), this.#hash(part, self))) | 0;
     }
-    return combinedHash(hash, 3);
+    return combinedHash(hash, hashTags.record);
   }
 }
 
@@ -206,7 +229,7 @@ function dataOf({ snapshot, timers }: LocalState): unknown {
 }
 
 const textHashes = new Map<string, number>();
-/** Texts can be data, and then their number is unbounded. */
+/** The most strings whose hashes are cached. Strings can come from the model's data, so their number is unbounded. */
 const textHashesMax = 100_000;
 
 function hashText(text: string): number {

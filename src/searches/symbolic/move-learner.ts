@@ -6,10 +6,10 @@ import type { Variable } from './variables.ts';
 
 /**
  * Finds the moves of sets of states. A chart is asked only about a local state and a message that occur together in one
- * state, so it computes the same steps as in the explicit search.
+ * state, so it computes the same steps as in the plain search.
  *
- * A delivery depends on two variables, a channel and its receiver. It is learned at the upper one, from the values of the
- * lower one in the nodes below.
+ * A delivery depends on two variables, a channel and its receiver. It is learned at the upper one, from the values of
+ * the lower one in the nodes below.
  */
 export class Learner {
   /** All moves so far, including those that change nothing. */
@@ -20,12 +20,12 @@ export class Learner {
   messageCount = 0;
   readonly #diagrams: Diagrams;
   readonly #encoding: Encoding;
-  /** By level and value. */
+  /** For each level and each value, whether the moves that depend only on that value have been learned. */
   readonly #hasOwnMoves: readonly boolean[][];
   readonly #offered: readonly (readonly number[])[][];
-  /** For each process, the values and items whose deliveries are known. */
+  /** For each process, the pairs of its value and a message for which the delivery has been learned. */
   readonly #hasDeliveries: readonly PairMap[];
-  /** For each process, the lowest level with messages to it. */
+  /** For each process, the lowest level that holds messages to it, or -1 if it receives none. */
   readonly #lastChannels: readonly number[];
   readonly #keys: Readonly<Record<'items' | 'ofValue' | 'ofItem' | 'all', number>>;
 
@@ -54,7 +54,10 @@ export class Learner {
     diagrams.store(this.#keys.all, set, 0, unit);
   }
 
-  /** Learns the moves of an edge: those of its value, and the deliveries between it and the levels below. */
+  /**
+   * Learns the moves that one edge of a diagram enables: those of its value alone, and the deliveries that involve this
+   * value and a level below.
+   */
   learn(level: number, value: number, child: number): void {
     const variable = this.#encoding.variables[level]!;
     if (this.#hasOwnMoves[level]![value] !== true) {
@@ -112,7 +115,9 @@ export class Learner {
   }
 
   #offeredBy(channel: Variable, value: number): readonly number[] {
-    return (this.#offered[channel.level]![value] ??= this.#encoding.offered(channel, value));
+    const byValue = this.#offered[channel.level]!;
+    byValue[value] ??= this.#encoding.offered(channel, value);
+    return byValue[value];
   }
 
   #add(moves: readonly SymbolicMove[]): void {
