@@ -4,7 +4,7 @@ import { Climb } from '../searches/climb/climb.ts';
 import { machineStatesMax } from './machine/findings.ts';
 import { symmetryReduction, workOfSymmetry } from '../searches/symmetry/representatives.ts';
 
-/** The options of a check, as a search needs them. */
+/** Adds {@link aids} to the options of a check, so that they can be passed to a search. */
 export function withAids<Options extends AsyncCheckOptions>(
   options: Options,
 ): Options & { readonly aids: SearchAids } {

@@ -3,7 +3,7 @@ import { FaultlineError, requireKeys, requireKind, type Keys } from '../base/err
 import { choiceKeys, modelOf, type Model } from '../protocol/model.ts';
 import { didYouMean } from '../protocol/nearest.ts';
 import { withProperties, type Protocol } from '../protocol/protocol.ts';
-import { auditOutcome } from './audited.ts';
+import { auditOutcome } from './audit-outcome.ts';
 import { conclude } from './conclude.ts';
 import { ledgerOf } from './entries.ts';
 import { climbForWaits, entriesOfClimb } from '../searches/climb/adapter.ts';

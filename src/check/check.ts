@@ -11,7 +11,7 @@ import { runSchedule } from './schedule/schedule.ts';
 import { allAttempts } from './schedule/zones.ts';
 import { ignoredModes, modesIn, searchModes } from '../searches/modes.ts';
 import { SymbolicSearch } from '../searches/symbolic/adapter.ts';
-import { perform, wait, type Waiting } from './waiting.ts';
+import { perform, wait, type Waiting } from './maybe-async.ts';
 import type { CheckOutcome, Search, CheckResult } from './result.ts';
 import type { AsyncCheckOptions, CheckOptions, InternalCheckOption } from '../searches/options.ts';
 import { withAids } from './aids.ts';

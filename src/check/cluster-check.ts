@@ -36,7 +36,7 @@ export async function searchTogether(model: Model, options: ClusterOptions): Pro
   const run = new ClusterRun(probed, withAids(options));
   await run.run();
   const outcome = run.outcome();
-  // The user has asked for the ticks up to a horizon, so what they show is the answer.
+  // The user has set a horizon, so the search up to that horizon is the whole answer.
   if (model.time.horizon !== undefined) return { ...outcome, ledger: entriesOf(outcome, 'plain') };
   if (probed.time.horizon === undefined || outcome.ending === 'interrupted') return outcome;
   // The model reads the clock. Each process runs the searches for all time by itself, so that all reach the same

@@ -12,7 +12,7 @@ import {
 import type { MachineFindings } from './machine/finding.ts';
 import { declaredOf, notAskedIn } from '../protocol/model.ts';
 import { showsWitness } from '../protocol/property-scopes.ts';
-import type { AuditedOutcome } from './audited.ts';
+import type { AuditedOutcome } from './audit-outcome.ts';
 import { ledgerOf } from './entries.ts';
 import { whySkipping } from './hard-histories.ts';
 import { resultsFrom } from './ledger.ts';
@@ -21,7 +21,9 @@ import type { FindingOptions } from '../searches/options.ts';
 import type { CheckResult, CheckOutcome } from './result.ts';
 import type { Ledger, LedgerEntry } from '../searches/ledger-entry.ts';
 
-/** Turns the outcome of any search into the result of the check. No other function makes a result or sets its verdict. */
+/**
+ * Turns the outcome of any search into the result of the check. No other function makes a result or sets its verdict.
+ */
 export function conclude(
   outcome: CheckOutcome,
   audited: AuditedOutcome,
@@ -47,7 +49,8 @@ export function conclude(
     return { ...result, ...(missing && { missing }), ...(constants && { constants }) };
   });
   const verdict = verdictOf({ ...outcome, properties, machine }, options);
-  // The rest of the check could still find an error in a chart, or states that must not be merged.
+  // A check that was cut short is `unknown`: the rest could still find an error in a chart, or states that must not be
+  // merged.
   const isUnfinished = machine === undefined && isCutShort(outcome.ending);
   const fields = {
     ...found,
@@ -124,7 +127,7 @@ function verdictOf(outcome: CheckOutcome, { ignored }: FindingOptions): Verdict 
     outcome.measureCoverage().items.some(({ ignoredIn = [] }) => ignoredIn.length > 0);
   if (isIgnored) return 'violated';
   if (ofProperties !== 'violated' && skipsMutation(model)) return 'unknown';
-  // The protocol has properties, but none for these parameters.
+  // If the protocol has properties, but none applies to these parameters, then nothing was checked.
   return properties.length === 0 && notAskedIn(model).length > 0 ? 'unknown' : ofProperties;
 }
 
@@ -137,8 +140,8 @@ function skipsMutation({ protocol, mutation = '', ruledOut = [] }: CheckOutcome[
  * The worst verdict of all properties. A violation that the protocol declares is ignored. The violation that a mutation
  * causes does count, because the broken protocol is the one that was checked.
  *
- * A search that hasn't explored the model may have missed an error in a chart, so its verdict is `unknown` at best. Without a
- * property that counts, the verdict is about such errors.
+ * A search that hasn't explored the model may have missed an error in a chart, so its verdict is `unknown` at best.
+ * Without a property that counts, the verdict is about such errors.
  */
 export function verdictOnProperties({
   model,

@@ -20,8 +20,8 @@ export function ledgerOf(outcome: CheckOutcome): Ledger {
 }
 
 /**
- * The ledger entries for the results of a search. They claim all moments, although the search knows only its ticks, so
- * pass each entry through {@link onGrid}.
+ * The ledger entries for the results of a search. They claim all moments in time, although the search has only tried
+ * whole ticks, so pass each entry through {@link onGrid}.
  *
  * @param first - The search to credit, unless the outcome names another.
  */
@@ -78,15 +78,16 @@ function scopeOf(outcome: CheckOutcome, { verdict, copiesMax }: PropertyResult):
 }
 
 /**
- * Limits an entry to the moments that the ticks of a model reach. A cycle, a deadlock or an unreached goal is a claim about
- * all moments, so on a grid it may only be a suspicion.
+ * Limits an entry to the moments that the ticks of a model reach. A cycle, a deadlock or an unreached goal is a claim
+ * about all moments, so on a grid it may only be a suspicion.
  */
 export function onGrid(entry: LedgerEntry, model: Model): LedgerEntry {
   if (!('property' in entry)) return entry;
   const { property: name, by } = entry;
   const property = model.properties[name]!;
   if (!missesMoments(model, [property])) return entry;
-  // A run stays within the constraint and the budgets, so a search within them can dismiss it.
+  // A counterexample lies within the constraint and the budgets, so a finer search within the same bounds can refute
+  // it.
   const ofRun: Scope = {
     ...(model.protocol.constraint && { constraint: true }),
     ...(model.budgets && { budgets: model.budgets }),
@@ -100,7 +101,8 @@ export function onGrid(entry: LedgerEntry, model: Model): LedgerEntry {
     const needsLaterTimes = hasClocks(model) && trace!.cycle === undefined;
     const needsAllMoments = reliance === 'all moments';
     const violation = { trace, isShortest, needsAllMoments, needsLaterTimes };
-    // Without a horizon, only ages can show that time changes nothing any more. The climb tests them with samples, too.
+    // Without a horizon, only aging can show that time no longer changes anything. The climb also tests that with
+    // samples, so the entry is marked as sampled.
     const isSampled = hasClocks(model) && model.time.horizon === undefined;
     const grid = { ...(isSampled && { sampledAfterMs: 0 }), ...within.grid };
     return { ...suspicion, within: { ...within, grid }, violation };
@@ -126,10 +128,11 @@ function gridOf({ time: { tick: tickMs = 1, horizon }, clocks }: Model) {
 /**
  * Whether a search in ticks may miss a run that decides one of some properties.
  *
- * Ticks cover all of time only if no code reads a clock, no clock drifts, and no timer is strongly fair. Then each run can
- * be rounded to whole ticks (Henzinger, Manna and Pnueli, "What Good Are Digital Clocks?", 1992). Strong fairness differs,
- * because ticks can make a timer due that a step between two ticks would always restart in time. And `alwaysReachable` isn't
- * about single runs: two timers that tie in whole ticks may keep one order forever if one starts between two ticks.
+ * Ticks cover all of time only if no code reads a clock, no clock drifts, and no timer is strongly fair. Then each run
+ * can be rounded to whole ticks (Henzinger, Manna and Pnueli, "What Good Are Digital Clocks?", 1992). Strong fairness
+ * differs, because ticks can make a timer due that a step between two ticks would always restart in time. And
+ * `alwaysReachable` isn't about single runs: two timers that tie in whole ticks may keep one order forever if one
+ * starts between two ticks.
  */
 export function missesMoments(
   model: Model,
@@ -154,8 +157,8 @@ function isStronglyFair(property: Property, kinds: readonly string[]): boolean {
 }
 
 /**
- * What a run in ticks needs to decide a property: nothing, that its grid is fine enough, or that it also is a
- * counterexample at all moments between its ticks.
+ * What a trace in whole ticks needs to be a real counterexample or witness: `nothing`, a `grid` that is fine enough, or
+ * that it also is one at `all moments` between its ticks.
  */
 function relianceOf(
   name: string,
@@ -168,10 +171,10 @@ function relianceOf(
   if (isTrap && drifts(model)) return 'grid';
   if (!hasClocks(model)) return 'nothing';
   const readers = timeReadersAfter(trace, name, property);
-  // A cycle may only wait for the horizon.
+  // With a horizon, a cycle may only exist because time has stopped there.
   if (trace.cycle !== undefined && model.time.horizon !== undefined) return 'all moments';
   if (!readers.steps && !readers.property) return 'nothing';
-  // A formula with `next` is about the ticks themselves.
+  // A formula with `next` counts the ticks themselves as steps, so the moments between them don't matter.
   if (trace.cycle === undefined || countsSteps(property)) return 'grid';
   // A guard may enable a strongly fair stimulus or answer only between two ticks, which would make the cycle unfair.
   const isFragile = readers.property || isStronglyFair(property, ['stimulus', 'answer']);

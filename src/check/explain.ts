@@ -20,17 +20,20 @@ import {
 import { doubtsAbout, doubtsAboutViolation, doubtsAboutWalks, type Doubt } from './doubts.ts';
 import { missesMoments } from './entries.ts';
 import { hasLongerRuns } from '../searches/outcome.ts';
-import { withoutTurnedOff, type UnexplainedParts } from './turned-off.ts';
+import { withoutTurnedOff, type UnexplainedParts } from './unexplained-parts.ts';
 import type { WalkedProperty, WalkResult } from './walk.ts';
 import { passesByChosenBudgets, type CheckResult } from './result.ts';
 
 /** What a caller will show of a result. Each part takes time to compute, and some as long as the search. */
 export interface Shown {
-  /** The text of the most important violation or of all violations, or all traces as files. By default, none. */
+  /**
+   * Which traces the caller shows: the `worst` violation or all `violations` as text, or all traces as `files`. By
+   * default, none.
+   */
   readonly traces?: 'worst' | 'violations' | 'files';
   /**
-   * The whole coverage, its unexercised parts, or those of them that other parameters wouldn't exercise either. By default,
-   * none.
+   * How much coverage the caller shows: `all` of it, the `unexercised` parts, or only the `unexplained` ones, which
+   * other parameters wouldn't exercise either. By default, none.
    */
   readonly coverage?: 'all' | 'unexercised' | 'unexplained';
 }
@@ -45,9 +48,11 @@ export interface ExplainedCheck extends Omit<CheckResult, 'coverage' | 'audited'
   readonly coverage: SpecCoverage | null;
   /** The unexercised parts that are worth reporting. A transition is left out if its state is listed, for example. */
   readonly unexercised: readonly CoverageItem[];
-  /** The unexercised parts of the charts that other parameters wouldn't exercise either. Only after a complete search. */
+  /**
+   * The unexercised parts of the charts that other parameters wouldn't exercise either. Only after a complete search.
+   */
   readonly unexplained?: UnexplainedParts | undefined;
-  /** Whether the counts are those of whole ticks, which miss some moments. */
+  /** Whether the counts of states come from a search in whole ticks that misses some moments in time. */
   readonly skipsMoments: boolean;
   /** Whether the search of a single machine never left the initial state, although more may be possible. */
   readonly isUntried: boolean;
@@ -66,7 +71,7 @@ export type Explained<Property> = Property & { readonly explanation?: TraceExpla
 export function explainCheck(result: CheckResult, shown: Shown): ExplainedCheck {
   const properties = explainProperties(result, shown);
   const worst = worstViolation({ model: result.model, properties });
-  // The summary of a violation has room for little but its trace.
+  // The summary of a violation shows little but its trace, so it needs no coverage.
   const isOnlyTrace =
     shown.traces === 'worst' && result.verdict === 'violated' && worst?.trace !== undefined;
   const isWanted =
@@ -75,14 +80,15 @@ export function explainCheck(result: CheckResult, shown: Shown): ExplainedCheck 
   const coverage = isWanted && !isCoverageCostly(result) ? result.coverage : null;
   const unexercised =
     coverage === null || result.ending === 'stopped' ? [] : unexercisedParts(result, coverage);
-  // The verdict names the observations and premises.
+  // Unexercised observations and premises are left out here, because the verdict already names them.
   const inCharts = unexercised.filter(({ kind }) => kind !== 'observation' && kind !== 'premise');
-  // An interrupted check may have explored a budget, but it has no time for further searches.
+  // An interrupted check may have explored all states within a budget, but it has no time for searches with other
+  // parameters.
   const isCompared =
     shown.coverage === 'unexplained' && result.isExplored && result.ending !== 'interrupted';
   return {
     ...withoutCoverage(result),
-    // The budgets say more than the bound that they imply.
+    // If the check has passed within budgets that it chose, the report names these, and not the bound that they imply.
     ...(passesByChosenBudgets(result) && { bound: undefined }),
     properties,
     worst,
@@ -143,7 +149,9 @@ function unexercisedParts(result: CheckResult, { items }: SpecCoverage): readonl
     .filter(({ kind, name }) => kind !== 'premise' || !told.some((known) => known.name === name));
 }
 
-/** Whether a part is unexercised only because another part is, such as a transition of a state that is never entered. */
+/**
+ * Whether a part is unexercised only because another part is, such as a transition of a state that is never entered.
+ */
 function follows({ kind, role, name }: CoverageItem, never: readonly CoverageItem[]): boolean {
   return never.some((other) => {
     if (other.role !== role) return false;

@@ -1,9 +1,11 @@
-/** Finds out how many faults a protocol survives, by repeating a check with a rising limit on faults (`--faults-up-to`). */
+/**
+ * Finds out how many faults a protocol survives, by repeating a check with a rising limit on faults (`--faults-up-to`).
+ */
 import { allFaultKinds, budgetOf, limitOf } from '../protocol/faults.ts';
 import { declaredOf, type Model } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import type { PropertyResult, Verdict } from '../engine/verdict/verdict.ts';
-import { auditOutcome } from './audited.ts';
+import { auditOutcome } from './audit-outcome.ts';
 import { modelToCheck } from './check-run.ts';
 import { searchAsChosen } from './check.ts';
 import { conclude } from './conclude.ts';
@@ -17,7 +19,7 @@ import type { CheckResult, CheckOutcome, FaultLevel } from './result.ts';
 
 /** The results of checks with at most 0, 1, 2 … faults. */
 export interface FaultLevels {
-  /** One entry for each limit, up to the last one that was checked. */
+  /** One entry for each limit on faults, from 0 up to the last one that was checked. */
   readonly levels: readonly FaultLevel[];
   /** The maximum number of faults that the model allows. Infinity if one kind is unbounded. */
   readonly faultsPossible: number;
@@ -26,9 +28,12 @@ export interface FaultLevels {
    * `holds`, or `holds in bounds` if more faults are possible or something else is bounded.
    */
   readonly verdict: Verdict;
-  /** The model of the last level. */
+  /** The model that was checked with the highest limit on faults. */
   readonly model: Model;
-  /** The results of the last level. They hold in bounds if more faults are possible. */
+  /**
+   * The result of each property at the last limit on faults. A property only holds in bounds if more faults are
+   * possible.
+   */
   readonly properties: readonly PropertyResult[];
   /** The check of the last level, with what it assumes. @internal */
   readonly last?: CheckResult;
@@ -38,7 +43,7 @@ export interface FaultLevels {
 export interface FaultLevelOptions extends AsyncCheckOptions {
   /** The maximum number of faults of all kinds. The protocol's own limits still apply. */
   readonly faultsMax: number;
-  /** Called before each level. */
+  /** Called before each check, with its limit on faults. */
   readonly onLevel?: ((faults: number) => void) | undefined;
 }
 
@@ -85,7 +90,7 @@ export async function searchByLevels(
   options: FaultLevelOptions,
 ): Promise<CheckOutcome> {
   const { faultsMax, onLevel, ...asked } = options;
-  // Each level reports the counts of the plain search.
+  // The automatic choice of searches is turned off, so that each level reports the counts of the plain search.
   const search = asked.search === 'auto' ? undefined : asked.search;
   const faultsPossible = possibleIn(model);
   const earlier: FaultLevel[] = [];
@@ -122,7 +127,7 @@ export function explainLevels({ last, ...levels }: FaultLevels, shown: Shown): E
   };
 }
 
-/** All levels, from the result of {@link searchByLevels}. */
+/** Builds the result for all limits on faults from the last check, which carries the summaries of the earlier ones. */
 export function levelsUpTo(last: Omit<CheckResult, 'coverage'>): FaultLevels {
   const { verdict, model, properties } = last;
   const { earlier, faultsPossible } = last.faultLevels!;

@@ -10,7 +10,7 @@ import type { Model } from '../protocol/model.ts';
 import { monitorRules } from '../protocol/observer.ts';
 
 /**
- * The model for the second search.
+ * The model for a second search, in which the `linearizable` monitors skip the histories that are too hard to decide.
  *
  * @param error - What the first search has thrown.
  * @throws The same error, unless it is the limit of a monitor whose property the model has.
@@ -34,7 +34,7 @@ export function skippingHardHistories(model: Model, error: unknown): Model {
   return {
     ...model,
     monitors: monitors.map((declared) => change(declared.id, declared)),
-    // Some searches make models of their own from the protocol.
+    // The protocol gets the new monitors, too, because some searches make their own models from it.
     protocol: {
       ...protocol,
       monitorsFor: (parameters) =>
@@ -48,7 +48,9 @@ export function skippingHardHistories(model: Model, error: unknown): Model {
   };
 }
 
-/** Why the monitor with this name can't show that its property holds. Undefined unless the monitor skips hard histories. */
+/**
+ * Why the monitor with this name can't show that its property holds. Undefined unless the monitor skips hard histories.
+ */
 export function whySkipping({ monitors }: Model, name: string): string | undefined {
   const chart = monitors.find(({ id }) => id === name)?.chart;
   const rules = chart && monitorRules.get(chart.config);

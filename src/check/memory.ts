@@ -1,6 +1,11 @@
-/** Tells a check when memory runs low, so that it can stop with a result before V8 or the container kills the process. */
+/**
+ * Tells a check when memory runs low, so that it can stop with a result before V8 or the container kills the process.
+ */
 
-/** What this file needs from Node. It imports nothing, so that it also loads and compiles for a browser. */
+/**
+ * The parts of Node's `process` that this file uses. They are declared and not imported, so that the file also compiles
+ * for a browser.
+ */
 declare const process: {
   readonly versions: { readonly bun?: string; readonly deno?: string };
   readonly memoryUsage: { rss(): number };
@@ -33,16 +38,16 @@ const fullShare = 0.8;
  */
 const fullHeapShare = 0.7;
 /**
- * A garbage collection takes up to a second, so memory counts as full unless the collection leaves this much room below
- * the limits of the process and of the heap.
+ * How much room a garbage collection must leave below the limits of the process and of the heap. With less, memory
+ * counts as full, because each further collection takes up to a second.
  */
 const collectedMin = { bytes: 2 ** 25, heapShare: 0.07 };
 /** The shortest time between two tests of the memory. The heap can't grow much in this time. */
 const heapTestMs = 25;
 
 /**
- * Creates a function that reports whether memory is low: V8's heap, or all memory of the process. Garbage doesn't count.
- * Outside Node, the function always returns false.
+ * Creates a function that reports whether memory is low: V8's heap, or all memory of the process. Garbage doesn't
+ * count. Outside Node, the function always returns false.
  *
  * States and tables are outside the heap, but the results of XState are in it, and a context may grow forever. Together
  * they can exceed the limit of a container, which would kill the process.
@@ -55,7 +60,8 @@ export function heapTest(available?: number, allowed = Infinity): () => boolean 
   const residentMax = residentMaxOf(available, allowed);
   let lastMs = -Infinity;
   return () => {
-    // To ask the operating system takes as long as to expand a hundred states. Fake timers leave `uptime` alone.
+    // Asking the operating system takes as long as expanding a hundred states, so it is throttled. Fake timers don't
+    // affect `uptime`.
     const nowMs = 1000 * process.uptime();
     if (nowMs < lastMs + heapTestMs) return false;
     lastMs = nowMs;
@@ -84,7 +90,7 @@ function usedHeapShare(): number {
   const v8 = process.getBuiltinModule('node:v8');
   const { heap_size_limit: limit, used_heap_size: used } = v8.getHeapStatistics();
   const young = v8.getHeapSpaceStatistics().find(({ space_name: name }) => name === 'new_space');
-  // The limit includes young objects: both halves of their space, and half as much for large ones.
+  // V8's limit includes the space for young objects: both of its halves, and half as much again for large ones.
   youngBytesMax = Math.max(youngBytesMax, 1.5 * (young?.space_size ?? 0));
   return (used - (young?.space_used_size ?? 0)) / (limit - youngBytesMax);
 }
@@ -95,7 +101,9 @@ function collectGarbage(): void {
   process.getBuiltinModule('node:vm').runInNewContext('gc(); gc()');
 }
 
-/** The memory available to this process, in bytes: that of the container (cgroup v1 or v2) or the machine. Needs Node. */
+/**
+ * The memory available to this process, in bytes: that of the container (cgroup v1 or v2) or the machine. Needs Node.
+ */
 export function availableMemory(read = readIfPossible): number {
   const total = process.getBuiltinModule('node:os').totalmem();
   // Without a limit, a value is 0, NaN or more than the machine has.

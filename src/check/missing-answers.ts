@@ -25,7 +25,8 @@ export function assumingMissingAnswers(
     const missing = found?.findings.flatMap(({ answers }) => (answers ? [answers] : [])) ?? [];
     const { machine, title } = model.protocol;
     if (missing.length === 0 || machine === undefined || ending === 'interrupted') return undefined;
-    if ((rounds += 1) > roundsMax) return undefined;
+    rounds += 1;
+    if (rounds > roundsMax) return undefined;
     const known = { ...notes, name: title, unloaded: machine.unloaded };
     return modelOf(protocolAssuming(machine, known, missing), choices);
   };

@@ -1,6 +1,6 @@
 /**
- * The plan of every check: audit, search, audit, conclude, explain. The command, `check`, `expectHolds`, the lab and the
- * pages differ only in the limits and the abilities that they pass.
+ * The plan of every check: audit, search, audit, conclude, explain. The command, `check`, `expectHolds`, the lab and
+ * the pages differ only in the limits and the abilities that they pass.
  */
 import type { VariableAudit, VariableFindings } from '../engine/audit/variable-audit.ts';
 import { savedClocksOf, watchSavedClocks } from '../engine/functions/saved-clock.ts';
@@ -8,27 +8,32 @@ import type { ProcessTable } from '../engine/system/process-table.ts';
 import { isRealDate, latestTimeIn } from '../protocol/clock-time.ts';
 import { hasTrait } from '../protocol/property-scopes.ts';
 import type { Model } from '../protocol/model.ts';
-import { auditOutcome } from './audited.ts';
+import { auditOutcome } from './audit-outcome.ts';
 import { conclude } from './conclude.ts';
 import { explainCheck, type ExplainedCheck, type Shown } from './explain.ts';
 import { skippingHardHistories } from './hard-histories.ts';
 import { heapTest } from './memory.ts';
 import { unknownCoverage } from '../searches/outcome.ts';
-import { perform, wait, type Waiting } from './waiting.ts';
+import { perform, wait, type Waiting } from './maybe-async.ts';
 import type { AsyncCheckOptions } from '../searches/options.ts';
 import { withBoundOfBudgets, type CheckResult, type CheckOutcome, type Search } from './result.ts';
 
-/** What the caller of a check can do. */
+/** The parts of a check that its caller supplies, because they differ between the command, the API and the lab. */
 export interface Abilities {
-  /** Usually `chooseSearch(options)`. The lab loads fewer searches, and the command shows their progress. */
+  /**
+   * The search to run, usually `chooseSearch(options)`. The lab loads fewer searches, and the command shows their
+   * progress.
+   */
   readonly search: Search;
   /** Whether other processes take part in the search, so that it can't start again after an error. */
   readonly isShared?: boolean;
-  /** Watches the variables outside the charts. That needs Node. */
+  /** Watches for changes to variables outside the charts during the search. That needs Node. */
   readonly variables?: VariableAudit | undefined;
-  /** Returns another model to check if the result shows that this model lacks something. Undefined if the result stands. */
+  /**
+   * Returns another model to check if the result shows that this model lacks something. Undefined if the result stands.
+   */
   readonly revise?: ((result: CheckResult) => Model | undefined) | undefined;
-  /** Gets the result before it is explained, which can take as long as the search. */
+  /** Called with the result before its traces and coverage are explained, which can take as long as the search. */
   readonly onConcluded?: ((result: CheckResult) => unknown) | undefined;
 }
 
@@ -59,7 +64,7 @@ export function runPlan(
   return perform(stages());
 }
 
-/** {@link runPlan} without the last stage, for a caller that may never show the result. */
+/** Runs a check like {@link runPlan}, but doesn't explain the result. For a caller that may never show it. */
 export function runCheck(
   model: Model,
   options: AsyncCheckOptions,
@@ -79,7 +84,8 @@ function* decide(
   try {
     searched = yield* watchingVariables(model, abilities, search);
   } catch (error) {
-    // A later check that resumes the checkpoint would trust the hard histories that the second search has skipped.
+    // No second search with a checkpoint: a later check that resumes it would trust the hard histories that were
+    // skipped.
     if (options.checkpoint !== undefined || abilities.isShared === true) throw error;
     return yield* decide(skippingHardHistories(model, error), options, abilities);
   }
@@ -150,7 +156,10 @@ function mayReadClock({ model, knownSteps }: CheckOutcome): boolean {
   return model.time.timeouts === 'timed' || tables.some(hasRealDate);
 }
 
-/** Notes the variables outside the charts, runs a search or random walks, and compares the variables. */
+/**
+ * Runs a search or random walks, and compares the variables outside the charts before and after, to find those that
+ * steps have changed.
+ */
 export function* watchingVariables<
   Found extends Pick<CheckOutcome, 'model' | 'distinctStates' | 'ending' | 'knownSteps'>,
 >(

@@ -27,12 +27,12 @@ import {
 } from '../engine/verdict/verdict.ts';
 import { withDefaultHorizon } from '../engine/system/time/horizon.ts';
 import { horizonMax } from '../protocol/faults.ts';
-import { auditKnownSteps } from './audited.ts';
+import { auditKnownSteps } from './audit-outcome.ts';
 import { assumptions, ofTime, type Doubt } from './doubts.ts';
 import { withPauses } from './given-options.ts';
 import { skippingHardHistories, unlessSkipping, whySkipping } from './hard-histories.ts';
 import { watchingVariables, type Abilities } from './plan.ts';
-import { perform, wait, type Waiting } from './waiting.ts';
+import { perform, wait, type Waiting } from './maybe-async.ts';
 import type { CheckOutcome } from './result.ts';
 import { WalkedModel } from '../searches/walks/walked-model.ts';
 

@@ -8,7 +8,7 @@ import {
 } from 'xstate';
 import { describe, expect, it } from 'vitest';
 import type { MachineNotes } from '../../protocol/machine.ts';
-import { machineFromJson } from './json.ts';
+import { machineFromJson } from './machine-from-json.ts';
 import { protocolOfMachine } from './protocol-of-machine.ts';
 import { checkSync } from '../check.ts';
 

@@ -1,14 +1,14 @@
 import type { MachineTypes } from '../../protocol/machine.ts';
 
-/** What the TypeScript compiler says about a machine. A part that is left out is not known. */
+/** The types of a machine, as the TypeScript compiler reports them. A missing field means that the type isn't known. */
 export interface DeclaredTypes {
   readonly events?: readonly DeclaredEvent[] | undefined;
   readonly context?: DeclaredData | undefined;
   readonly input?: DeclaredData | undefined;
   readonly output?: DeclaredData | undefined;
-  /** The same types in the form from which a check makes values. */
+  /** The same types in the structured form from which a check generates example values. */
   readonly values?: MachineTypes | undefined;
-  /** Why parts are not known, as a clause. */
+  /** Why some types aren't known, as a clause for the reader of the machine's page. */
   readonly whyUnknown: string;
 }
 
@@ -17,7 +17,7 @@ export interface DeclaredEvent {
   readonly type: string;
   /** The fields besides `type`, for each member of the union that has this type. Undefined if they are not known. */
   readonly payloads: readonly (readonly DeclaredField[])[] | undefined;
-  /** Its doc comment. */
+  /** The doc comment on the event's type in the user's source. */
   readonly about?: string | undefined;
 }
 
@@ -26,10 +26,10 @@ export type DeclaredData = readonly DeclaredField[] | string;
 
 /** A field of an object type. */
 export interface DeclaredField {
-  /** With `?` at the end if the field is optional. */
+  /** The name of the field, with `?` at the end if it is optional. */
   readonly name: string;
-  /** Undefined if it is not known. */
+  /** The type of the field as TypeScript text. Undefined if it isn't known. */
   readonly type?: string | undefined;
-  /** Its doc comment. */
+  /** The doc comment on the field in the user's source. */
   readonly about?: string | undefined;
 }

@@ -18,26 +18,32 @@ import { groupedBy } from '../../base/maps.ts';
 /** An actor that a machine invokes, spawns, or only names. */
 export interface DescribedActor {
   readonly name: string;
-  /** Undefined if the program provides it, or if its logic is the author's own. */
+  /**
+   * The kind of the actor's logic, such as a promise. Undefined if the application provides the logic, or if it is
+   * custom logic.
+   */
   readonly kind?: ActorKind | undefined;
   /** The paths of the states that invoke it. */
   readonly states: readonly string[];
-  /** Whether an action or the first context spawns it. Code that computes its name may do so, too. */
+  /**
+   * Whether an action or the initial context is known to spawn the actor. Code that computes the actor's name may do so
+   * unnoticed.
+   */
   readonly isSpawned: boolean;
-  /** The key of its description, if it is a machine. */
+  /** If the actor is a machine, the `key` of that machine's description. */
   readonly machine?: string | undefined;
 }
 
 /**
- * The value of a variable that a function uses, such as `child` or `machines.child`.
+ * Looks up the value of a variable that a function uses, such as `child` or `machines.child`.
  *
- * @param isCalled - Whether the machine that this function makes is wanted instead.
+ * @param isCalled - Whether the variable is a factory, so that the machine which it makes is wanted instead.
  */
 export type FindLogic = (code: object, variable: string, isCalled: boolean) => unknown;
 
-/** What else is known about the actors of a machine. */
+/** What the user's source files reveal about the actors of a machine, beyond its configuration. */
 interface ActorSources {
-  /** For each `invoke` of a state, by its path: the variable that is the `src`. */
+  /** For each state, by its path: the name of the variable that each of its `invoke`s has as `src`, if any. */
   readonly invoked: ReadonlyMap<string, readonly (string | undefined)[]>;
   readonly identifyChild: (
     machine: AnyStateMachine,
@@ -118,10 +124,13 @@ export function describeActors(
   };
 }
 
-/** An `invoke`, or an action `spawnChild`. */
+/** The fields that name the actor in an `invoke` or in a `spawnChild` action. */
 type Declared = Partial<Record<'type' | 'src' | 'id' | 'systemId', unknown>>;
 
-/** All actions of a machine and the function for its first context, each with the name of its state or its own. */
+/**
+ * All actions of a machine and its `context` function. Each comes with its own name or that of its state, which serves
+ * to name an anonymous actor.
+ */
 function actionsIn(
   machine: AnyStateMachine,
   stateName: (node: AnyStateNode) => string,
@@ -139,7 +148,10 @@ function actionsIn(
   ];
 }
 
-/** What a function passes to `spawn` or `enqueue.spawnChild`, and the variable that holds it. */
+/**
+ * The actors that a function passes to `spawn` or `enqueue.spawnChild`, each with the name of the variable that holds
+ * it.
+ */
 function spawnedIn(code: object, findLogic: FindLogic) {
   const parsed = parseFunction(code);
   return (parsed?.nodes ?? []).flatMap((node): { source: unknown; name?: string | undefined }[] => {
@@ -151,7 +163,7 @@ function spawnedIn(code: object, findLogic: FindLogic) {
     const isCalled = logic.type === 'CallExpression';
     const variable = dottedName(isCalled ? logic.callee : logic);
     const source = variable === undefined ? undefined : findLogic(code, variable, isCalled);
-    // Node's own `spawn` starts a program.
+    // Only actor logic counts, because Node also has a function `spawn`, which starts a program.
     const isLogic = typeof source === 'object' && source !== null && 'transition' in source;
     // The bundler names a default export after its file: `cabin_default`.
     const name = variable

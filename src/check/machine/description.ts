@@ -18,21 +18,24 @@ import { describeCode, findCompiled, type CodePart, type FindWritten } from './i
 
 /** What a page says about a machine, as plain data. None of it comes from running the machine. */
 export interface MachineDescription {
-  /** Identifies the machine, also if several files import it. */
+  /** Identifies the machine. It is the same however many files import that machine. */
   readonly key: string;
-  /** Its id, or its name if it has none. */
+  /** The machine's id, or the name under which it was found if it has no id. */
   readonly title: string;
   readonly outline: ChartOutline;
-  /** The event types and wildcards that it handles. */
+  /** The event types and wildcards that the machine handles. */
   readonly events: readonly string[];
   readonly actors: readonly DescribedActor[];
-  /** Its guards and actions, by where they stand: `guard form.on.send`, `actions form.on.send`, `entry form`, `exit form`. */
+  /**
+   * The machine's guards and actions, under keys such as `guard form.on.send`, `actions form.on.send`, `entry form` and
+   * `exit form`.
+   */
   readonly code: Readonly<Record<string, readonly CodePart[]>>;
-  /** The data that it has, with the fields that its configuration shows. */
+  /** Whether the machine has a context, an input and an output, each with the fields that its configuration shows. */
   readonly data: Partial<Record<'context' | 'input' | 'output', readonly string[]>>;
-  /** Undefined if nothing has asked the compiler. */
+  /** The machine's types according to the TypeScript compiler. Undefined if the compiler wasn't run. */
   readonly types?: DeclaredTypes | undefined;
-  /** The keys of XState 4 that XState 5 ignores, as sentences without a period. */
+  /** A sentence, without a period, for each key of XState 4 that the machine still has and XState 5 ignores. */
   readonly leftovers: readonly string[];
   readonly notes: Pick<AuthorNotes, 'about' | 'comments'>;
 }
@@ -41,18 +44,27 @@ export interface MachineDescription {
 export interface AuthorNotes {
   /** The doc comment of the machine. */
   readonly about?: string | undefined;
-  /** The doc comments of its parts, by kind and name: `state form.editing`, `transition form.on.send`, `guard isPaid`. */
+  /**
+   * The doc comments on the machine's parts, by kind and name: `state form.editing`, `transition form.on.send`,
+   * `guard isPaid`.
+   */
   readonly comments: Readonly<Record<string, string>>;
-  /** The keys of each `after`, by the path of its state. A computed one has its brackets, as in `[timeoutMs]`, and a spread is `...`. */
+  /**
+   * The keys of each `after`, by the path of its state. A computed one has its brackets, as in `[timeoutMs]`, and a
+   * spread is `...`.
+   */
   readonly delays: ReadonlyMap<string, readonly string[]>;
-  /** For each `invoke` of a state, by its path: the variable that is the `src`. */
+  /** For each state, by its path: the name of the variable that each of its `invoke`s has as `src`, if any. */
   readonly invoked: ReadonlyMap<string, readonly (string | undefined)[]>;
 }
 
-/** What is known of a machine besides the machine itself. */
+/** The name and the origin of a machine, which the machine object itself doesn't tell. */
 export interface MachineIdentity extends Pick<MachineDescription, 'key' | 'title'> {
   readonly notes?: AuthorNotes | undefined;
-  /** Whether it was made with arguments or environment variables that were generated. */
+  /**
+   * Whether the machine was created with generated arguments or environment variables, so that its delays may not be
+   * real.
+   */
   readonly isMadeUp?: boolean;
 }
 
@@ -76,7 +88,7 @@ export function describeMachines(
   identify: (machine: AnyStateMachine, actor: string | undefined) => MachineIdentity,
   { findWritten, findLogic }: CodeReader = withoutFiles,
 ): readonly MachineDescription[] {
-  // The map grows while it is visited.
+  // The loop below also visits the child machines that `identifyChild` adds to this map.
   const family = new Map([[first.config, { machine: first, ...identify(first, undefined) }]]);
   const identifyChild = (machine: AnyStateMachine, actor: string) => {
     const child = family.get(machine.config) ?? { machine, ...identify(machine, actor) };
@@ -163,7 +175,10 @@ function dataIn({ config }: AnyStateMachine): MachineDescription['data'] {
 /** The trigger of a delayed transition whose delay is not known. */
 export const unknownDelay = '(not known)';
 
-/** Replaces each delay that is not written in the source by its expression: `timeoutMs`. */
+/**
+ * For a machine that was created with generated arguments: replaces each computed delay by its expression in the
+ * source, such as `timeoutMs`.
+ */
 function withoutMadeUpDelays(
   outline: ChartOutline,
   { implementations }: AnyStateMachine,

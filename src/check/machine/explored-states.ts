@@ -7,24 +7,24 @@ import { isMachine } from '../../engine/xstate.ts';
 import type { MachineQuestion } from './finding.ts';
 import type { ProcessTable } from '../../engine/system/process-table.ts';
 import type { System } from '../../engine/system/system.ts';
-import { FirstValueQuestions } from './question.ts';
+import { FirstValueQuestions } from './first-value-questions.ts';
 import type { ChartPlaces } from '../../engine/system/chart-states.ts';
 import { memoize } from '../../base/maps.ts';
 import { RestoredStates } from './restored-states.ts';
 import { activeLeaves, hasTransitions, stateName } from './structure.ts';
 
-/** The findings about a configuration of states. */
+/** What a search has found about one configuration, which is a set of a machine's states that are active together. */
 export interface Configuration {
   readonly text: string;
   readonly leaves: readonly string[];
   readonly isDone: boolean;
-  /** Whether it has any transition. */
+  /** Whether any of the active states has a transition. */
   readonly reacts: boolean;
   /** The number of the first stored state with this configuration. */
   readonly first: number;
-  /** The event types that it has handled. */
+  /** The event types that the machine has handled in this configuration. */
   readonly handled: Set<string>;
-  /** The first stored state from which nothing can change; -1 if there is none. */
+  /** The number of the first stored state with this configuration in which nothing can change any more, or -1. */
   dead: number;
 }
 
@@ -32,22 +32,25 @@ export interface Configuration {
 export interface ExploredStates {
   readonly start: LocalState;
   readonly configurations: readonly Configuration[];
-  /** The states without states inside that were left at least once. */
+  /** The names of the leaf states that the machine has left at least once. */
   readonly left: ReadonlySet<string>;
-  /** The first stored state with a local state, by the key of the local state. */
+  /** For the key of each local state, the number of the first stored state that contains it. */
   readonly firstOf: ReadonlyMap<number, number>;
-  /** The steps on events that have changed the active states without states inside. */
+  /** The steps in which an event has changed the active leaf states. */
   readonly moves: readonly Moved[];
   /** Whether another machine has run as an actor of this one. */
   readonly runsMachines: boolean;
   /** Whether all visited states pass a test. */
   readonly inAllStates: (test: (state: LocalState) => boolean) => boolean;
   readonly question: MachineQuestion | undefined;
-  /** Undefined if the check doesn't restore states. */
+  /** What the visited states lose when they are persisted and restored. Undefined if the check doesn't test that. */
   readonly restored: RestoredStates | undefined;
 }
 
-/** A step on an event that has changed the active states without states inside. */
+/**
+ * A step in which an event has changed the active leaf states: `before` lists those that were left, and `after` all
+ * that are then active.
+ */
 export interface Moved {
   readonly event: string;
   readonly before: readonly string[];
@@ -55,7 +58,7 @@ export interface Moved {
 }
 
 /**
- * Visits the states of a finished search again.
+ * Goes through the states of a finished search again, and collects the facts that the findings need.
  *
  * @param restore - Whether to find out what each state loses when it is restored.
  *

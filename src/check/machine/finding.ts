@@ -4,26 +4,32 @@ import type { MachineNotes } from '../../protocol/machine.ts';
 export interface MachineFindings {
   /** How many states and transitions of the machine were reached. */
   readonly reached: Readonly<Record<'states' | 'transitions', Share>>;
-  /** The worst first. */
+  /** All findings, sorted by severity: errors, then warnings, then notes. */
   readonly findings: readonly MachineFinding[];
   /**
-   * The payloads that were generated because the machine reads them and nobody declares them. Findings that may be
-   * due to one of them are left out.
+   * The payloads that were generated because the machine reads them and the user hasn't declared them. Findings that
+   * may be due to one of them are left out.
    */
   readonly assumed: MachineNotes;
-  /** What the author may want to rule out. Undefined if the context has nothing to ask about. */
+  /**
+   * A combination of a state and a value in the context that the author may want to rule out. Undefined if none was
+   * found.
+   */
   readonly question?: MachineQuestion | undefined;
   /** Whether the check has restored each visited state: see `CheckOptions.restore`. */
   readonly isRestored?: true;
 }
 
-/** A part of a number. */
+/** A count out of a total, such as 7 of 9 states reached. */
 export interface Share {
   readonly count: number;
   readonly all: number;
 }
 
-/** A part of a context that has its first value in a state, as in `expectNever`. */
+/**
+ * A state, and a field of the context with its initial value. The report suggests ruling this combination out with
+ * `expectNever`.
+ */
 export interface MachineQuestion {
   readonly state: string;
   readonly part: string;
@@ -34,7 +40,9 @@ export interface MachineQuestion {
 export interface MachineFinding {
   readonly kind: MachineFindingKind;
   readonly severity: 'error' | 'warning' | 'note';
-  /** The state, as the author wrote it: `form.editing`. Null if it isn't about a state. */
+  /**
+   * The state that the finding is about, as the author wrote it: `form.editing`. Null if it is about no single state.
+   */
   readonly state: string | null;
   /** The event types or transitions concerned, the name of an actor, or what grows. */
   readonly names: readonly string[];
@@ -42,17 +50,17 @@ export interface MachineFinding {
   readonly detail?: string;
   /** What threw the error: `guard isPaid`, or the file and line `cart.ts:41`. */
   readonly place?: string;
-  /** How to make the machine explorable, or how to reach more of it. */
+  /** Advice on how to make the machine explorable, or how to reach more of it. */
   readonly fix?: string;
-  /** The contents of an events file that `fix` names. */
+  /** The JSON that `fix` tells the user to write to an events file. */
   readonly line?: MachineNotes;
-  /** The answer of an actor that is missing, by the name of the actor. */
+  /** An example of the missing answer of an actor, by the actor's name. A repeated check can assume it. */
   readonly answers?: NonNullable<MachineNotes['actors']>;
   /** For a state that was not reached: the nearest transitions toward it, which were never taken. */
   readonly transitions?: readonly string[];
-  /** The guards of these transitions. */
+  /** For a state that was not reached: the names of the guards on `transitions`. */
   readonly guards?: readonly string[];
-  /** The events on a shortest path there, if it matters how it is reached. */
+  /** The events on a shortest path to the finding, if it matters how the machine gets there. */
   readonly path?: readonly string[];
 }
 
@@ -68,7 +76,7 @@ export type MachineFindingKind =
   | 'mayThrow'
   /** Nothing can change any more, but the state isn't final. */
   | 'stuck'
-  /** The same, but perhaps only because of what the check assumes: `detail` says what. */
+  /** Nothing can change any more, but perhaps only because of an assumption of the check, which `detail` names. */
   | 'mayBeStuck'
   /** A machine that was stored and restored differs: a timer, the history or a part of the context is lost. */
   | 'notRestored'
@@ -79,7 +87,10 @@ export type MachineFindingKind =
   /** An invoked actor has no `onError`. If it fails, the machine stops. */
   | 'unhandledFailure'
   | 'unreachable'
-  /** The state was not reached, but perhaps it can be: `detail` says why. */
+  /**
+   * The state was not reached, but may be reachable: `detail` names the limit or the assumption that may have hidden
+   * it.
+   */
   | 'notReached'
   | 'neverTaken'
   /** The state is never left, although it isn't final. It still handles events. */
@@ -90,7 +101,10 @@ export type MachineFindingKind =
   | 'ignores'
   /** Parts of the machine's file could not be loaded: `names` have stubs, and `detail` says why. */
   | 'notLoaded'
-  /** XState ignores something in the machine, such as a misspelled key: `detail` says what, unless it is left over from XState 4. */
+  /**
+   * XState ignores something in the machine, such as a misspelled key: `detail` says what, unless it is left over from
+   * XState 4.
+   */
   | 'ignoredOption'
-  /** A fact that may be a mistake, or intended: `detail` says it. */
+  /** An observation about the machine that may be a mistake or intended. `detail` describes it. */
   | 'hint';

@@ -41,17 +41,24 @@ import {
 import { fixedSourcesOf, writersOf } from './machine-policy.ts';
 import type { FindingOptions } from '../../searches/options.ts';
 
+/** How many states of a machine can be checked in a few seconds. Actors and child machines make each state costlier. */
+const usualStatesMax = { alone: 2000, withActors: 500, withChildMachines: 200 };
+
 /**
- * The default limit on the states of a machine: enough to try everything, few enough for a few seconds. A step
- * takes ten times as long if the machine invokes actors, and child machines multiply the steps of a state. A large chart
- * gets enough to enter each of its states.
+ * The default limit on the states of a machine: enough to try everything, few enough for a few seconds. A step takes
+ * ten times as long if the machine invokes actors, and child machines multiply the steps of a state. A large chart gets
+ * enough to enter each of its states.
  */
 export function machineStatesMax({ chart }: SingleMachine): number {
-  const usual = runsReceivers(chart) ? 200 : invokesActors(chart) ? 500 : 2000;
+  const usual = runsReceivers(chart)
+    ? usualStatesMax.withChildMachines
+    : invokesActors(chart)
+      ? usualStatesMax.withActors
+      : usualStatesMax.alone;
   return Math.max(usual, 2 * nodesOf(chart).length);
 }
 
-/** What the search of a machine has found. */
+/** The result of the search of a single machine, with its findings. */
 type MachineResult = SearchResult &
   Pick<Measured, 'growth'> & { readonly machine: MachineFindings };
 
@@ -103,7 +110,7 @@ export function failedStart(model: Model, error: FaultlineError): MachineResult 
 }
 
 /**
- * Reads the findings off a finished search.
+ * Computes the findings about a single machine from its finished search.
  *
  * Cost: one expansion of each state, from tables.
  */
@@ -114,14 +121,14 @@ export function machineFindings(
   const { machine } = searched;
   const explored = exploredStates(searched, restore);
   const { events = [] } = machine.assumed;
-  const surroundings = {
+  const findingContext = {
     ...searched,
     explored,
     assumedTypes: new Set([
       ...events.filter(hasPayload).map(({ type }) => type),
       ...machine.guessedTypes,
     ]),
-    whyOpen: whyOpen(searched),
+    assumptionsText: assumptionsText(searched),
   };
   const isError = ({ kind }: MachineFinding) =>
     (kind === 'stuck' && stuck === 'error') || (kind === 'ignores' && ignored === 'error');
@@ -132,20 +139,20 @@ export function machineFindings(
     ...(explored.restored !== undefined && { isRestored: true }),
     findings: [
       ...unloadedParts(machine),
-      ...thrownErrors(surroundings),
-      ...stuckStates(surroundings),
-      ...restoreFindings(surroundings),
+      ...thrownErrors(findingContext),
+      ...stuckStates(findingContext),
+      ...restoreFindings(findingContext),
       ...unhandledFailures(machine.chart).map(({ state, actor, isLikely }) => ({
         ...about('unhandledFailure', isLikely ? 'warning' : 'note', stateName(state)),
         names: [actor],
       })),
       ...ignoredConfig(machine.chart),
-      ...resetRegions(surroundings),
-      ...neverExercised(surroundings),
-      ...neverLeft(surroundings),
-      ...growingParts(surroundings),
-      ...ignoredEvents(surroundings),
-      ...hints(surroundings),
+      ...resetRegions(findingContext),
+      ...neverExercised(findingContext),
+      ...neverLeft(findingContext),
+      ...growingParts(findingContext),
+      ...ignoredEvents(findingContext),
+      ...hints(findingContext),
     ]
       .toSorted((one, other) => ranks.indexOf(one.severity) - ranks.indexOf(other.severity))
       .map((one) => (isError(one) ? { ...one, severity: 'error' } : one)),
@@ -153,8 +160,11 @@ export function machineFindings(
   };
 }
 
-/** What the check had to assume, so that more may be possible than it has found. Undefined if nothing. */
-function whyOpen({ machine, system }: SearchedMachine): string | undefined {
+/**
+ * Describes the assumptions that may have hidden some behavior of the machine, such as "with generated payloads".
+ * Undefined if there are none.
+ */
+function assumptionsText({ machine, system }: SearchedMachine): string | undefined {
   const { chart, assumed, guessedTypes, lacks } = machine;
   const { events = [] } = assumed;
   const areEventsMadeUp = events.some(hasPayload) || dependsOnAssumedActors(machine);
@@ -177,7 +187,10 @@ function whyOpen({ machine, system }: SearchedMachine): string | undefined {
   return reasons.length === 0 ? undefined : reasons.join(' and ');
 }
 
-/** Events without a payload don't count if the child that receives them can't tell them apart. */
+/**
+ * Whether the results may depend on generated answers of actors, or on generated events for child machines. Events
+ * without a payload don't count if the child can't tell them apart.
+ */
 function dependsOnAssumedActors({ chart, assumed }: SingleMachine): boolean {
   return Object.entries(assumed.actors ?? {}).some(([name, { receives = [] }]) => {
     const child: unknown = chart.implementations.actors[name];
@@ -186,12 +199,12 @@ function dependsOnAssumedActors({ chart, assumed }: SingleMachine): boolean {
   });
 }
 
-/** An action may store the type of an event, and an eventless transition may ask for the type. */
+/** Whether a machine's code reads `event.type`. Then it matters which type the check has invented for a wildcard. */
 function readsEventType(chart: SingleMachine['chart']): boolean {
   return [...namesInCode(chart, (node) => (isEventType(node) ? 'type' : undefined))].length > 0;
 }
 
-/** How many of the errors of a file are shown. The later ones often follow from the first. */
+/** How many errors from loading the machine's file are shown. The later ones often follow from the first. */
 const reasonsMax = 3;
 
 function unloadedParts({ unloaded }: SingleMachine): readonly MachineFinding[] {
@@ -208,11 +221,11 @@ function reachedIn(items: SpecCoverage['items']): MachineFindings['reached'] {
   return { states: shareOf('state'), transitions: shareOf('transition') };
 }
 
-function stuckStates(surroundings: FindingContext): readonly MachineFinding[] {
-  const { explored, machine, whyOpen: detail } = surroundings;
-  // A machine with a single state has nowhere to go.
+function stuckStates(findingContext: FindingContext): readonly MachineFinding[] {
+  const { explored, machine, assumptionsText: detail } = findingContext;
+  // A machine with a single state has nowhere to go, so it doesn't count as stuck.
   if (!hasSeveralStates(machine)) return [];
-  // Neither has one that only hosts other machines, which get their events from the program.
+  // A machine that only hosts other machines isn't stuck either: the application sends events to its children.
   if (explored.runsMachines && lacksTransitions(machine.chart)) return [];
   return explored.configurations
     .filter(({ dead, isDone }) => dead >= 0 && !isDone)
@@ -222,20 +235,23 @@ function stuckStates(surroundings: FindingContext): readonly MachineFinding[] {
         ? about('stuck', 'warning', text)
         : { ...about('mayBeStuck', 'note', text), detail }),
       names: [],
-      path: eventsTo(surroundings, dead).map((event) => event.text),
+      path: eventsTo(findingContext, dead).map((event) => event.text),
     }));
 }
 
-/** What differs after the machine was stored and restored, with the shortest path to a state where it does. */
-function restoreFindings(surroundings: FindingContext): readonly MachineFinding[] {
-  const { restored } = surroundings.explored;
+/**
+ * The findings about persisting and restoring the machine: each loss, with a shortest path to it, and each actor that
+ * starts again.
+ */
+function restoreFindings(findingContext: FindingContext): readonly MachineFinding[] {
+  const { restored } = findingContext.explored;
   if (restored === undefined) return [];
   return [
     ...restored.losses.slice(0, pathsMax).map(({ state, what, why, at }) => ({
       ...about('notRestored', 'error', state),
       names: [what],
       detail: why,
-      path: eventsTo(surroundings, at).map(({ text }) => text),
+      path: eventsTo(findingContext, at).map(({ text }) => text),
     })),
     ...restored.restarts.map(({ state, actor }) => {
       return { ...about('startsAgain', 'note', state), names: [actor] };
@@ -252,7 +268,7 @@ function hasSeveralStates({ chart }: SingleMachine): boolean {
 
 /** The transitions into one region of a parallel state that have changed another one, too. */
 function resetRegions({ explored, machine }: FindingContext): readonly MachineFinding[] {
-  // Several states may have such a transition for the same event.
+  // Several states may reset the same region on the same event, which is reported only once.
   const resets = new Map(
     siblingResets(machine.chart).map((one) => [`${one.type} ${one.region.id}`, one]),
   );
@@ -306,10 +322,7 @@ function growingParts({ machine, system, growth }: FindingContext): readonly Mac
   });
 }
 
-/**
- * The event types that each state ignores: with the state active, no transition for them was ever taken, in any
- * region.
- */
+/** For each leaf state, the event types that the machine never handled while that state was active, in any region. */
 function ignoredEvents({ explored, model }: FindingContext): readonly MachineFinding[] {
   const types = [...new Set((model.processes[0]?.stimuli ?? []).map(({ type }) => type))];
   const going = explored.configurations.filter(
@@ -322,9 +335,9 @@ function ignoredEvents({ explored, model }: FindingContext): readonly MachineFin
   });
 }
 
-/** What may be a mistake, or intended. */
-function hints(surroundings: FindingContext): readonly MachineFinding[] {
-  const { machine, system, coverage, explored } = surroundings;
+/** The findings of the kind `hint`: observations that may be mistakes, or intended. */
+function hints(findingContext: FindingContext): readonly MachineFinding[] {
+  const { machine, system, coverage, explored } = findingContext;
   if (explored.firstOf.size === 0) return [];
   const taken = new Set(coverage.items.flatMap(({ name, exercised }) => (exercised ? [name] : [])));
   const seen = { ...explored, isTaken: (name: string) => taken.has(name) };

@@ -19,9 +19,9 @@ import {
 /** A fact about a machine that may be a mistake, or intended. */
 export interface Hint {
   readonly state: string | null;
-  /** The event types concerned. */
+  /** The event types that the hint is about, if any. */
   readonly names: readonly string[];
-  /** A sentence without a capital and a period. */
+  /** The hint as a sentence, without a capital letter at the start or a period at the end. */
   readonly text: string;
 }
 
@@ -30,7 +30,7 @@ export interface VisitedMachine {
   readonly start: LocalState;
   /** Whether all visited states pass a test. */
   readonly inAllStates: (test: (state: LocalState) => boolean) => boolean;
-  /** Whether a transition was taken, by its position. */
+  /** Whether the search has taken the transition with this name, such as `prepared.on.commit[1]`. */
   readonly isTaken: (name: string) => boolean;
 }
 
@@ -50,7 +50,10 @@ export function hintsAbout(chart: AnyStateMachine, seen: VisitedMachine): readon
   return [...new Map(hints.map((hint) => [hint.text, hint])).values()];
 }
 
-/** More unused names than this belong to a collection that several machines share. */
+/**
+ * With more unused names than this, the hint is left out: they probably belong to a collection that several machines
+ * share.
+ */
 const unusedMax = 2;
 
 /** Guards and actions that are implemented but never named, and history states to which nothing leads. */
@@ -73,10 +76,13 @@ function unusedNames(chart: AnyStateMachine, moves: readonly Transition[]): read
   return [{ state: null, names: [], text: `nothing uses ${listed(unused)}` }];
 }
 
-/** The texts in some values, and those in the code of their functions: `enqueue('notify')` uses an action, too. */
+/**
+ * All strings in some values, including those in the code of their functions, because `enqueue('notify')` also uses an
+ * action.
+ */
 function textsIn(values: readonly unknown[]): ReadonlySet<string> {
   const texts = new Set<string>();
-  // The set grows while it is visited.
+  // The loop also visits the nested values that it adds to this set.
   const parts = new Set(values);
   for (const part of parts) {
     if (typeof part === 'string') texts.add(part);
@@ -99,10 +105,13 @@ function isEmpty(value: unknown): boolean {
   return Array.isArray(value) ? value.length === 0 : (value ?? '') === '';
 }
 
-/** More empty parts than this belong to a sketch of a machine. */
+/** With more fields of the context that stay empty, the hint is left out: the machine is probably just a sketch. */
 const emptyMax = 2;
 
-/** Parts of the context that are empty in every visited state, although no action that fills them was left out. */
+/**
+ * A hint about the fields of the context that are empty in every visited state, unless a transition that wasn't taken
+ * may fill them.
+ */
 function neverFilled(
   chart: AnyStateMachine,
   moves: readonly Transition[],
@@ -124,7 +133,10 @@ function neverFilled(
   return [{ state: null, names: [], text }];
 }
 
-/** A transition to the state that it starts in. XState 4 entered the state again, and XState 5 doesn't. */
+/**
+ * A hint about a transition from a state to itself without `reenter`. XState 4 entered the state again, and XState 5
+ * doesn't.
+ */
 function notEnteredAgain(move: Transition): readonly Hint[] {
   const { source, target, reenters, type } = move;
   if (reenters || type === '' || !target.includes(source) || source.path.length === 0) return [];
@@ -141,8 +153,8 @@ function notEnteredAgain(move: Transition): readonly Hint[] {
 }
 
 /**
- * Transitions that lack one action of all others with the same event and target. If all others agree, the exception is
- * often a mistake (Engler et al., "Bugs as Deviant Behavior", 2001).
+ * Hints about a transition that lacks one action which all others with the same event and target have. Such an
+ * exception is often a mistake (Engler et al., "Bugs as Deviant Behavior", 2001).
  */
 function unlikeOthers(
   chart: AnyStateMachine,
@@ -163,7 +175,7 @@ function unlikeOthers(
     const move = group.find(({ effects }) => !operationsOf(effects).includes(missing))!;
     const others = group.filter((other) => other !== move);
     const isAlike = operationsOf(move.effects).every((one) => users.get(one)!.length > 1);
-    // Alternatives differ on purpose.
+    // Transitions from the same state are guarded alternatives, which differ on purpose.
     const isAlternative = others.some(({ source }) => source === move.source);
     if (!isAlike || isAlternative || mayHappenAnyway(chart, move, missing, seen)) return [];
     const places = others.map(transitionPlace);
@@ -181,7 +193,10 @@ function operationsOf(effects: readonly ChartAction[]): readonly string[] {
   );
 }
 
-/** Whether a transition may do something by leaving or entering a state, or has nothing to reset. */
+/**
+ * Whether it is harmless that a transition lacks an operation: an entry or exit action may perform it, or the field
+ * that it would set still has its initial value.
+ */
 function mayHappenAnyway(
   chart: AnyStateMachine,
   { source, target, effects }: Transition,

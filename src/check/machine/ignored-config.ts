@@ -26,7 +26,7 @@ const misplacedInOn: ReadonlyMap<string, string> = new Map([
   ['always', 'a transition without an event'],
 ]);
 
-/** What the author has written in a machine, and XState ignores without a word. */
+/** Finds the parts of a machine's configuration that XState silently ignores, such as a misspelled key. */
 export function ignoredConfig(chart: AnyStateMachine): readonly MachineFinding[] {
   const leftovers = leftoverOptions(chart.config);
   return [
@@ -80,7 +80,7 @@ function unknownKeys(node: AnyStateNode): readonly MachineFinding[] {
   ];
 }
 
-/** The objects in a value that is one, a list of them, or the name of a target. */
+/** The objects in a value of the configuration, which may be one object, a list, or just the name of a target. */
 function recordsIn(value: unknown): readonly Config[] {
   return [value].flat().filter((one): one is Config => typeof one === 'object' && one !== null);
 }

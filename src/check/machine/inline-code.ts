@@ -4,27 +4,30 @@ import { parseFunction } from '../../engine/functions/function-source.ts';
 import { isPlainObject } from '../../protocol/records.ts';
 import { expressionsOf } from '../../protocol/send.ts';
 
-/** A guard or an action in a table. */
+/** A guard or an action as the table of transitions on a machine's page shows it. */
 export interface CodePart {
-  /** Its name, or what it does. Code in it is a whole expression. Empty for a function that is too long for that. */
+  /**
+   * The name of the guard or action, or a summary with whole expressions of its code. Empty for a function that is too
+   * long to show.
+   */
   readonly label: string;
   /** The inline functions that the label doesn't show. */
   readonly hidden: readonly WrittenFunction[];
 }
 
-/** The body of a function, complete. */
+/** The complete source text of a function's body, as the user wrote it. */
 export interface WrittenFunction {
-  /** It has one line if it is an expression. */
+  /** The code of the body. An expression is on one line. */
   readonly text: string;
   readonly isExpression: boolean;
-  /** The absolute path of its file, and its first line, from 1. */
+  /** Where the function is written: the absolute path of its file, and its first line, counting from 1. */
   readonly place?: { readonly file: string; readonly line: number } | undefined;
 }
 
 /** Finds a function in the user's files. Undefined if it comes from a package. */
 export type FindWritten = (code: object) => WrittenFunction | undefined;
 
-/** An expression with more characters is behind a link. */
+/** An inline function whose expression has more characters than this isn't shown in the table, but behind a link. */
 const expressionLengthMax = 80;
 
 /** Describes a guard or an action without cutting off any code. */
@@ -62,7 +65,7 @@ const keysOfFunctions =
 export function listInlineFunctions(value: unknown): readonly object[] {
   if (typeof value !== 'function' && !isPlainObject(value)) return [];
   const isOwn = typeof value === 'function' && !('resolve' in value) && !('check' in value);
-  // The code of `send` and `reply` is ours, and tells the reader nothing.
+  // Faultline's own `send` and `reply` are left out, because their code tells the reader nothing.
   if (isOwn) return expressionsOf(value) === undefined ? [value] : [];
   return keysOfFunctions.split(' ').flatMap((key) => {
     const part = (value as Readonly<Record<string, unknown>>)[key];
@@ -72,7 +75,7 @@ export function listInlineFunctions(value: unknown): readonly object[] {
   });
 }
 
-/** A function as it runs, for machines whose files are not at hand. */
+/** Reads a function's body from its `toString()`, for a machine whose source files aren't available. */
 export const findCompiled: FindWritten = (code) => {
   const parsed = parseFunction(code);
   if (parsed === undefined || !('params' in parsed.root)) return undefined;

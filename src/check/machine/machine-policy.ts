@@ -7,39 +7,50 @@ import type { TrialNotes } from '../../protocol/machine.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { ProcessPolicy } from '../../protocol/policy.ts';
 import { standInForGlobals, withoutClock, type Outcome } from '../../protocol/without-clock.ts';
-import { emptyBrowser } from './browser.ts';
+import { emptyBrowser } from './empty-browser.ts';
 import { guardResultOf } from './program-answers.ts';
 import { steadyValue } from './steady-data.ts';
 
 /**
- * The policy of a machine that is checked on its own. Such a machine was written for a program and not for a check, so
- * the policy accepts what a role may not do, and notes it for the findings.
+ * The policy of a machine that is checked on its own. Such a machine was written for an application and not for a
+ * check, so the policy accepts what a role may not do, and records it for the findings.
  */
 export class MachinePolicy implements ProcessPolicy, TrialNotes {
-  /** What the steps have read and what always returned the same, such as `Date.now()` and `localStorage`. */
+  /**
+   * The outside sources that steps have read and that the check has held constant, such as `Date.now()` and
+   * `localStorage`.
+   */
   readonly fixedSources = new Set<string>();
-  /** The types of the events on which the machine has changed its data in place. XState's observers don't notice that. */
+  /**
+   * The types of the events on which the machine has changed its data in place. XState's observers don't notice that.
+   */
   readonly writers = new Set<string>();
   readonly snapshotReaders: Set<object>;
   readonly globals: TrialNotes['globals'];
   readonly orderOmitters = new Set<object>();
   readonly madeUpIds = new Set<string>();
-  /** Objects of a class that show no data count as equal, which makes the class a fixed source. */
+  /**
+   * Collects the classes whose instances show no data. Such instances count as equal, so the class is reported like a
+   * source that was held constant.
+   */
   readonly classes = this.fixedSources;
   readonly guardResult = guardResultOf;
   readonly steadyValue = steadyValue;
   readonly outsideActor = outsideActor;
   readonly emissions = 'dropped';
-  /** What the machine sends to itself can arrive at any moment anyway, and most other actors are outside it. */
+  /**
+   * Events that a machine sends needn't be followed: its own events can arrive at any moment anyway, and most other
+   * actors are outside the check.
+   */
   readonly unseenSends = 'assumed';
-  /** The findings name all that was generated. */
+  /** Omitted events need no separate list, because the findings already name all generated data. */
   readonly listsOmittedEvents = false;
-  /** Its stimuli come from the chart itself, and keys that XState ignores are findings. */
+  /** Names need no check: the stimuli come from the chart itself, and keys that XState ignores become findings. */
   readonly checksNames = false;
-  /** The author waits for the result, and one step can be slow. */
+  /** Merged states are compared as cheaply as possible, because the author is waiting and one step can be slow. */
   readonly comparison = { extraStepsMax: 0, joinsStimuli: false, usesProof: false };
 
-  /** @param trial - What the runs before the check have shown. */
+  /** @param trial - What the trial runs that generated the payloads have found out. */
   constructor(trial?: TrialNotes) {
     this.snapshotReaders = new Set(trial?.snapshotReaders);
     this.globals = trial?.globals ?? emptyBrowser();
@@ -74,7 +85,7 @@ export class MachinePolicy implements ProcessPolicy, TrialNotes {
     );
   }
 
-  /** The program can send a child any event that the child handles, as a user interface does. */
+  /** The events that the application may send to a child: any that the child handles, as a user interface could. */
   childEvents(child: AnyMachineSnapshot, declared: readonly EventObject[]): readonly EventObject[] {
     return typesForChild(child.machine, declared)
       .filter((type) => hearsIn(child, type))
@@ -85,7 +96,10 @@ export class MachinePolicy implements ProcessPolicy, TrialNotes {
   }
 }
 
-/** The event types that a child handles. Declared events that only a wildcard matches replace the guesses for that wildcard. */
+/**
+ * The event types that a child handles. Declared events that only a wildcard matches replace the guesses for that
+ * wildcard.
+ */
 function typesForChild(
   machine: AnyStateMachine,
   declared: readonly EventObject[],
@@ -98,7 +112,10 @@ function typesForChild(
     : eventTypesOf(machine, unnamedTypes).all;
 }
 
-/** What always returned the same for a single machine, in its check or in the runs before. Empty for other models. */
+/**
+ * The outside sources, such as `Date.now()`, that were held constant for a single machine in its check or its trial
+ * runs. Empty for other models.
+ */
 export function fixedSourcesOf(model: Model): readonly string[] {
   const before = model.protocol.machine?.trial.fixedSources ?? [];
   return [...new Set([...before, ...(policyIn(model)?.fixedSources ?? [])])];

@@ -7,8 +7,8 @@ import {
 } from '../../engine/functions/function-source.ts';
 
 /**
- * Whether the code of a function shows that its promise can be rejected: outside `try`, it throws, rejects, or waits for
- * a call other than a pause. This only ranks a finding: the missing `onError` is reported either way.
+ * Whether the code of a function shows that its promise can be rejected: outside `try`, it throws, rejects, or waits
+ * for a call other than a pause. This only ranks a finding: the missing `onError` is reported either way.
  */
 export function mayReject(parsed: ParsedFunction | undefined): boolean {
   if (parsed === undefined) return false;
@@ -32,7 +32,7 @@ export function mayReject(parsed: ParsedFunction | undefined): boolean {
   });
 }
 
-/** Whether a node throws, calls `reject`, or passes it on. */
+/** Whether a syntax node throws, calls `reject`, or passes `reject` to another function. */
 function rejects(node: SyntaxNode): boolean {
   if (node.type === 'ThrowStatement' || isCallOf(node, 'reject', 'rej')) return true;
   if (node.type === 'MemberExpression') return refersTo(node.object, 'reject');

@@ -6,8 +6,8 @@ import { payloadOf } from './payload.ts';
 
 /**
  * Implements the names that a machine leaves to its program, which calls `machine.provide(…)`: actions that do nothing,
- * and actors that can answer at any moment, or only run. The length of a delay makes no difference, because timers can fire in any
- * order. Both results of a guard are explored, except when a timer fires: a check leaves out such steps.
+ * and actors that can answer at any moment, or only run. The length of a delay makes no difference, because timers can
+ * fire in any order. Both results of a guard are explored, except when a timer fires: a check leaves out such steps.
  *
  * @param parents - The machines that run this one. A machine can run itself.
  * @returns The machine itself if nothing is missing.
@@ -43,7 +43,10 @@ export function implementMissing(
   } as never) as AnyStateMachine;
 }
 
-/** The names that stand for an empty object, which only has a type: `actors: { load: {} as PromiseActorLogic<User> }`. */
+/**
+ * The guards, actions and actors whose implementation is only an empty object with a type:
+ * `actors: { load: {} as PromiseActorLogic<User> }`.
+ */
 function placeholders({ implementations }: AnyStateMachine): readonly MissingName[] {
   return (['actions', 'guards', 'actors'] as const).flatMap((section) =>
     Object.entries(implementations[section] as Readonly<Record<string, unknown>>).flatMap(
@@ -68,7 +71,8 @@ function isLogic(value: unknown): value is AnyActorLogic {
 
 const replacements = {
   actions: () => () => undefined,
-  // Without parameters, it asks the program: see `resultOf`. The event of a timer can't say what it answers.
+  // A guard without parameters isn't called: the event supplies its result (see `guardResultOf`). A timer's event
+  // can't, so this throws.
   guards: (name) => () => {
     throw new Error(`Guard '${name}' is not implemented.`);
   },

@@ -31,26 +31,28 @@ import {
 import { keyOfInvoke } from './structure.ts';
 import { isRecord } from '../../protocol/records.ts';
 import { actorEvents, isMachine } from '../../engine/xstate.ts';
-import { OpenGuards } from './open-guards.ts';
+import { TrialGuards } from './trial-guards.ts';
 import { runProbe, type ProbeResult } from './probe-run.ts';
 import { strictPolicy } from '../../protocol/policy.ts';
 
 /** Examples of undeclared data that a machine reads. */
 export interface ExamplePayloads {
   readonly events: readonly MachineEvent[];
-  /** Undefined if the machine doesn't read its input, or if the input is declared. */
+  /**
+   * An example of the machine's input. Undefined if the machine doesn't read its input, or if the user has declared it.
+   */
   readonly input?: unknown;
   readonly actors: Readonly<Record<string, ActorAnswers>>;
 }
 
-/** What {@link examplePayloads} finds out. */
+/** The result of {@link examplePayloads}: the examples, and what the trial runs have shown about the machine. */
 export interface Probed extends Pick<ProbeResult, 'sizes' | 'missesValue'> {
   readonly examples: ExamplePayloads;
-  /** Whether the machine gets to its first state. */
+  /** Whether the machine reaches its initial state without an error. */
   readonly starts: boolean;
 }
 
-/** The maximum number of steps. */
+/** The most steps of one trial run. */
 const stepsMax = 4000;
 
 /** The number of steps with which each example of the input is tried. */
@@ -90,8 +92,10 @@ function completed(declared: unknown, example: unknown): unknown {
   return { ...declared, ...Object.fromEntries(fields) };
 }
 
-/** How often a machine is run again because its errors have told more about a payload. */
-const lessonsMax = 4;
+/**
+ * How often a trial run is repeated because its errors have revealed more about a payload, such as a missing method.
+ */
+const repeatsMax = 4;
 
 function probe(
   { chart, policy }: ChartRun,
@@ -105,7 +109,7 @@ function probe(
   }: MachineNotes,
   parents: readonly AnyStateMachine[],
 ): Probed {
-  const guards = new OpenGuards();
+  const guards = new TrialGuards();
   const machine = readyToExplore(chart, undefined, (call) => guards.resultOf(call));
   const payloads = new Map<string, Payload>();
   const payloadFor = (kind: 'event' | 'output' | 'error', of: string): Payload => {
@@ -168,7 +172,7 @@ function probe(
   };
   lateLists.clear();
   let explored = run(firstInput, { events, actors });
-  for (let lesson = 0; explored.hasLearned && lesson < lessonsMax; lesson += 1) {
+  for (let repeat = 0; explored.hasLearned && repeat < repeatsMax; repeat += 1) {
     guards.tryAgain();
     explored = run(firstInput, { events, actors });
   }
@@ -185,9 +189,10 @@ function probe(
     const payload = payloads.get(`${kind} ${name}`);
     if (payload?.isUsed !== true) return undefined;
     const found = payload.examples();
-    // An event that is only passed on needs no payload.
+    // If the machine only passes the event on and reads no field, the event needs no payload.
     if (kind === 'event' && Object.keys(found[0] as object).length === 0) return undefined;
-    // A list may refuse the same id twice.
+    // If the machine adds the payload to a list, make several with different ids, because it may refuse the same id
+    // twice.
     const hasId = listed.has(name) && idIn(found[0]) !== undefined;
     if (kind !== 'event' || found.length > 1 || !hasId) return found;
     return Array.from({ length: itemsNeeded(machine) }, (_, index) =>
@@ -233,18 +238,19 @@ function probe(
     missesValue,
   });
   if (payloads.size === 0 && !inputPayload.isUsed) return { examples, ...resultOfRun(explored) };
-  // An example can select more data than the payload that it stands for.
+  // Run once more with the examples, because a real value can select more data than the unknown payload did.
   const known = {
     events: [...events, ...examples.events],
     actors: { ...examples.actors, ...actors },
   };
   if (!inputPayload.isUsed) return { examples, ...resultOfRun(run(input, known)) };
-  // A check has one input, so take one that gets far: not `{ disabled: true }`.
+  // A check has only one input, so take the example that reaches the most states, and not `{ disabled: true }`.
   const inputs = inputPayload.examples();
   const reach = (one: unknown, steps: number) =>
     guards.asWritten(() => run(one, known, steps).reached);
   const reached = inputs.map((one) => reach(one, inputs.length > 1 ? stepsPerInput : 0));
-  // A part that has methods can't be generated, but it may be optional.
+  // If no example lets the machine start, try an empty input: a field with methods can't be generated, but may be
+  // optional.
   const isEmptyBetter = Math.max(...reached) === 0 && reach({}, 0) > 0;
   const best = isEmptyBetter ? {} : inputs[reached.indexOf(Math.max(...reached))];
   return { examples: { ...examples, input: best }, ...resultOfRun(run(best, known)) };
@@ -259,14 +265,17 @@ function partsRead(chart: AnyStateMachine): readonly string[] {
   });
 }
 
-/** The different names that a function finds in the nodes of a machine's guards and actions. */
+/**
+ * Calls `nameIn` for each syntax node in a machine's guards and actions, and returns the distinct names that it finds.
+ */
 export function namesInCode(
   { config, implementations }: AnyStateMachine,
   nameIn: (node: SyntaxNode, parsed: ParsedFunction) => string | undefined,
 ): readonly string[] {
   const parts = new Set<unknown>([config, implementations.guards, implementations.actions]);
   const names = new Set<string>();
-  // The set grows while it is visited. XState keeps the author's functions in fields of its own.
+  // The loop also visits the nested values that it adds. XState keeps the user's functions in fields of its own
+  // objects.
   for (const part of parts) {
     if (Object(part) !== part || payloadOf(part) !== undefined || isMachine(part)) continue;
     for (const inside of Object.values(part as object)) parts.add(inside);
@@ -285,7 +294,7 @@ function idIn(payload: unknown, depth = 1): unknown {
   return fields.map(([, part]) => idIn(part, 0)).find((id) => id !== undefined);
 }
 
-/** Lets events such as `{ type: 'ready', playerId }` name the items that other events add to a list. */
+/** Gives events such as `{ type: 'ready', playerId }` the ids of the items that other events add to a list. */
 function withListedIds(
   events: readonly MachineEvent[],
   listed: ReadonlySet<string>,
@@ -302,7 +311,9 @@ function withListedIds(
   return [...new Map(all.map((event) => [JSON.stringify(event), event])).values()];
 }
 
-/** Examples for the machines that a machine invokes or spawns, by name: their events, and the answers of their actors. */
+/**
+ * Examples for the machines that a machine invokes or spawns, by name: their events, and the answers of their actors.
+ */
 function actorsOfChildren(
   children: ReadonlyMap<string, unknown>,
   notes: MachineNotes,
@@ -336,7 +347,7 @@ interface Invocation {
   readonly id: string;
   /** The name by which the notes declare the actor's answers. */
   readonly key: string;
-  /** Computes the input of the actor. */
+  /** The `input` of the `invoke`: a value, or a function that computes it. */
   readonly input: unknown;
   readonly logic: unknown;
 }
@@ -380,10 +391,16 @@ function itemsNeeded({ implementations, root }: AnyStateMachine): number {
     if (node.type !== 'BinaryExpression' || !/^(?:>=?|<|===?)$/.test(node.operator)) return [];
     if (keyOf(unwrap(node.left)) !== 'length') return [];
     const count = node.right.type === 'Literal' ? node.right.value : undefined;
-    return typeof count === 'number' ? count + Number(node.operator === '>') : 3;
+    return typeof count === 'number' ? count + Number(node.operator === '>') : itemsIfComputed;
   });
   return Math.min(itemsMax, Math.max(2, ...needed));
 }
 
-/** More players than this have too many orders to join in. */
+/**
+ * The most different items that are generated for a list, such as players of a game. More could be added in too many
+ * orders.
+ */
 const itemsMax = 4;
+
+/** How many items a list gets if a guard compares its length with something other than a literal. */
+const itemsIfComputed = 3;

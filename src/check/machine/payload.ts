@@ -5,10 +5,12 @@ import { searchedBy } from './searched-values.ts';
 
 type Kind = 'text' | 'number' | 'list' | 'record' | 'actor' | 'function';
 
-/** The payload of each value from {@link Payload.asValue}. */
+/** Maps each proxy that a payload has handed out back to that payload. */
 const payloads = new WeakMap<object, Payload>();
 
-/** The payload that a value stands for. Undefined for any other value. */
+/**
+ * The payload behind a proxy from {@link Payload.asValue} or {@link Payload.asEvent}. Undefined for any other value.
+ */
 export function payloadOf(value: unknown): Payload | undefined {
   return payloads.get(value as object);
 }
@@ -18,12 +20,15 @@ function isOnlyIn(name: string, prototype: object, other: object): boolean {
   return name in prototype && !(name in other);
 }
 
-/** Whether a field holds the id of something. */
+/** Whether the name of a field suggests that it holds an id, such as `id`, `user_id` or `playerId`. */
 export function isId(field: string): boolean {
   return /^(?:uu)?id$|_id$|[a-z]I[Dd]$/.test(field);
 }
 
-/** The text of a payload, until its choices are known. It fits the position in a list, too. */
+/**
+ * The string that an unknown payload converts to, until its possible values are known. It also works as an index of a
+ * list.
+ */
 export const unnamedKey = '0';
 
 /** The payloads that the current step has used as the name of a field. */
@@ -32,7 +37,10 @@ export const keysRead: Payload[] = [];
 /** The payloads whose fields the current step has copied, as in `{ ...form, ...event.changes }`. */
 export const spreadNow: Payload[] = [];
 
-/** The payloads that were read as texts before they turned out to be lists, so that no guard has seen a list yet. */
+/**
+ * The payloads that were first treated as strings and then turned out to be lists. No guard has seen them as lists, so
+ * the trial run is repeated.
+ */
 export const lateLists = new Set<Payload>();
 
 /** The names of the fields that the machine has tried to call. Payloads have methods with these names. */
@@ -44,56 +52,68 @@ export const typesRead: Payload[] = [];
 /** The payloads that were read since {@link tryValues} began to evaluate a guard. */
 const read = new Set<Payload>();
 
-/** Unlike a plain object, a value with this prototype isn't frozen or copied before the machine uses it. */
+/**
+ * The prototype of the target of a payload's proxy. Unlike a plain object, such a value isn't frozen or copied before
+ * the machine uses it.
+ */
 const unknownValue = Object.create(Object.prototype) as object;
 
-/** The maximum number of fields that a payload can copy. */
+/** The most fields that a payload takes over from a record into which it was spread. */
 const copiedMax = 12;
 
 /** The maximum number of examples of one payload. */
 const examplesMax = 16;
+
+/** A number in a guard that is below this may be the length of a string, so a string of that length is tried. */
+const textLengthLimit = 100;
 /** How deep the fields of an example are nested at most. */
 const depthMax = 12;
 
 /** The keys by which XState recognizes actors and references to them. */
 const marksOfActors: ReadonlySet<string | symbol> = new Set(['sessionId', 'xstate$$type']);
 
-/** Whether JavaScript itself looks for a method, to await a value or to write it as JSON. */
+/** Whether JavaScript itself looks this method up on any object, to await it or to write it as JSON. */
 function isAskedByPrograms(name: string): boolean {
   return name === 'then' || name === 'toJSON';
 }
 
-/** A value that isn't known yet: it records how a machine uses it, and makes examples that can be used in the same way. */
+/**
+ * A value that isn't known yet, such as the payload of an event. Its proxy records how a machine uses it, and it then
+ * makes examples that can be used in the same way.
+ */
 export class Payload {
   readonly #name: string;
   readonly #fields = new Map<string, Payload>();
   #kind: Kind | undefined;
 
   #isRead = false;
-  /** Whether it was converted to a number. */
+  /** Whether the machine has converted the value to a number. */
   #isNumeric = false;
-  /** Whether it was converted to a text, for example as the key of a field. */
+  /** Whether the machine has converted the value to a string, for example to use it as a key. */
   #isKey = false;
-  /** What the text was expected to begin and to end with: `includes('@')`. */
+  /** The start and the end that the machine expects of the string. After `includes('@')`, the example ends with `@`. */
   readonly #expected = { start: '', end: '' };
 
-  /** The only values that make a difference, if they are known. */
+  /** The only values worth trying for this payload, such as the keys of a record. Empty if they aren't known. */
   #choices: readonly unknown[] = [];
   #chosen = 0;
-  /** Further values that change what a guard returns. A payload stands for its examples. */
+  /**
+   * Further values for this payload that change what a guard returns. An entry that is itself a payload stands for its
+   * examples.
+   */
   readonly #compared = new Set<unknown>();
-  /** Further lengths of a list that change what a guard returns. */
+  /** If the value is a list, further lengths that change what a guard returns. */
   readonly #lengths = new Set<number>();
   #isListing = false;
   #settled: unknown;
-  /** What the machine gets instead, while {@link tryValues} tries it. */
+  /** The candidate value that the machine gets in place of the proxy, while {@link tryValues} tries it. */
   #tried: { readonly value: unknown } | undefined;
 
-  /** What it returns. Undefined if it isn't called. */
+  /** The payload for the result of calling this value. Undefined unless the machine has called it. */
   #result: Payload | undefined;
   readonly #isCallable: boolean;
 
-  /** @param isCallable - Whether it or a part of it may be a function. Then its examples are no JSON. */
+  /** @param isCallable - Whether the value, or a field of it, may be a function. Its examples then aren't JSON. */
   constructor(name: string, isCallable = false) {
     this.#name = name.replace(calledSuffix, '');
     this.#isCallable = isCallable;
@@ -104,7 +124,7 @@ export class Payload {
     return this.#isRead || this.#kind !== undefined;
   }
 
-  /** Adds the value to an event, as a field that records when it is read. */
+  /** Adds this value to an event as the field `name`, with a getter that records when the machine reads it. */
   asField(event: object, name: string): object {
     const get = () => {
       this.#isRead = true;
@@ -118,20 +138,25 @@ export class Payload {
     this.#kind = kind;
   }
 
-  /** Records which values make a difference, and returns the next of them. */
+  /**
+   * Records the only values that are worth trying for this payload. Each call returns the next of them, in rotation.
+   */
   choose(choices: readonly unknown[]): unknown {
     this.#choices = choices;
     this.#chosen += 1;
     return choices[this.#chosen % choices.length];
   }
 
-  /** Makes the payload stand for one of some values from now on, such as the name of a state. */
+  /**
+   * Fixes the possible values of the payload, such as the name of a state. From now on, the machine gets the first of
+   * them in place of a proxy.
+   */
   settle(...values: readonly unknown[]): void {
     this.#choices = values;
     this.#settled = values[0];
   }
 
-  /** Gives the payload the fields of a record into which they were copied, with values of the same types. */
+  /** Gives the payload the fields of the record into which the machine has spread it, with values of the same types. */
   copyFields(record: object): void {
     if (this.#kind !== 'record' || this.#fields.size > 0) return;
     for (const [name, value] of Object.entries(record).slice(0, copiedMax)) {
@@ -147,20 +172,24 @@ export class Payload {
     this.#child(name);
   }
 
-  /** Lets one of the fields say something. Undefined if the value can't have fields. */
+  /**
+   * Adds a field with the given possible values, such as `isOnline()` with true and false, and returns the next of
+   * them. Undefined if the value can't have fields.
+   */
   say(name: string, choices: readonly unknown[]): unknown {
     if (this.#kind !== undefined && this.#kind !== 'record') return undefined;
     return this.#child(name).choose(choices);
   }
 
-  /** A value that records each use, unless it is settled. */
+  /** A proxy that records how the machine uses it. After {@link settle}, the fixed value instead. */
   asValue(): unknown {
     if (this.#settled !== undefined) return this.#settled;
     const target = this.#isCallable ? () => undefined : (Object.create(unknownValue) as object);
     const value = new Proxy<object>(target, {
       apply: () => {
         this.#kind = 'function';
-        return (this.#result ??= new Payload(this.#name, true)).#value();
+        this.#result ??= new Payload(this.#name, true);
+        return this.#result.#value();
       },
       get: (_, key) => (typeof key === 'symbol' ? this.#symbol(key) : this.#field(key)),
       has: (target, key) => key in target || this.#has(key),
@@ -171,7 +200,7 @@ export class Payload {
     return value;
   }
 
-  /** An event whose fields record each use. */
+  /** A proxy for an event that has the fields of `known`, and records how the machine uses any other field. */
   asEvent<Event extends object>(known: Event): Event {
     const event = new Proxy(known, {
       get: (target, key) =>
@@ -189,17 +218,18 @@ export class Payload {
 
   /** Examples of the value, with all choices of its fields. The first one is the simplest. */
   examples(depth = 0): readonly unknown[] {
-    // A loop may have followed a field such as `parent` thousands of times.
+    // The depth is limited, because a loop in the machine may have followed a field such as `parent` thousands of
+    // times.
     if (depth > depthMax) return [null];
     // A tree ends with an empty list, which any code can handle.
     if (this.#kind === 'list' && depth > depthMax / 2) return [[]];
     if (this.#choices.length > 0) return this.#choices;
-    // Two payloads may be compared with each other.
+    // This guards against endless recursion, because two payloads may be compared with each other.
     if (this.#isListing) return [];
     this.#isListing = true;
     const compared = [...this.#compared].flatMap((value) => {
       const payload = payloadOf(value);
-      // The guard may also want them to differ.
+      // If the guard compares two fields with the same name, their examples are equal, so add one that differs.
       const other = payload !== undefined && payload.#name === this.#name ? [`${this.#name}2`] : [];
       const values = [...(payload?.examples(depth + 1) ?? [value]), ...other];
       return values.filter((one) => this.#fits(one));
@@ -250,7 +280,7 @@ export class Payload {
       case 'text':
         return [this.#isNumeric ? '1' : this.#expected.start + this.#name + this.#expected.end];
       default:
-        // A number can be part of a text and the position in a list, so it fits more uses.
+        // A key of unknown type gets a number, which works both in a string and as an index of a list.
         if (this.#isKey) return [0];
         return [this.#compared.has(false) ? true : this.#name];
     }
@@ -263,32 +293,32 @@ export class Payload {
   }
 
   /**
-   * Looks for a value that makes a guard do something that it has not done before. The guard keeps getting this value
-   * until {@link forget}.
+   * Tries candidate values for this payload, until a guard does something new: it returns another result, or reads more
+   * payloads. The guard keeps getting that value until {@link forget}.
    *
-   * @param known - What the guard has done so far.
-   * @param evaluate - Describes what the guard does.
-   * @returns Whether there is such a value.
+   * @param known - The descriptions of what the guard has done so far.
+   * @param evaluate - Runs the guard, and describes what it does.
+   * @returns Whether such a value was found.
    */
   tryEach({ texts, numbers, others }: Literals, known: Set<string>, evaluate: () => string) {
     const candidates = {
       text: [
         '',
         ...texts,
-        ...numbers.filter((size) => size < 100).map((size) => 'x'.repeat(size)),
+        ...numbers.filter((size) => size < textLengthLimit).map((size) => 'x'.repeat(size)),
         ...others.filter((one) => payloadOf(one) !== undefined),
       ],
       number: [
         0,
         ...numbers.flatMap((number) => [number, number + 1, number - 1]),
-        // A counter in the context may be compared with it.
+        // If the context holds a 1, also try 2: the guard may compare the payload with a counter.
         ...others.flatMap((one) => (one === 1 ? [2] : [])),
       ],
       list: [[], ...(this.#kind === 'list' ? this.#listsOf(lengthsIn(numbers)) : [])],
       record: [],
       actor: [],
       function: [],
-      // An id is first tried as the text that it will be.
+      // For a field such as `id`, the first candidate is the string that its example will have.
       unknown: [
         ...(isId(this.#name) ? [this.#name] : []),
         false,
@@ -306,14 +336,15 @@ export class Payload {
     const resultIn = (did: string) => did.split(' ')[0];
     const results = new Set([...known].map(resultIn));
     const changing = found.filter(({ did }) => !results.has(resultIn(did)));
-    // Whether two payloads are equal matters, whatever else does.
+    // If another payload as the candidate changes the result, the guard compares the two. That is always recorded.
     for (const { value } of changing) if (payloadOf(value) !== undefined) this.#compared.add(value);
     const best = changing[0] ?? found.find(({ did }) => !known.has(did));
     if (best !== undefined) {
       const { value, did } = best;
       this.#tried = { value };
       known.add(did);
-      // The caller goes on with the payloads that the guard reads with this value.
+      // Evaluate once more, so that `read` holds the payloads that the guard reads with this value. The caller tries
+      // those next.
       evaluate();
       if (Array.isArray(value) && value.length > 0) this.#lengths.add(value.length);
       else this.#compared.add(value);
@@ -323,12 +354,14 @@ export class Payload {
     return false;
   }
 
-  /** Stops {@link tryEach}. */
+  /** Discards the candidate value from {@link tryEach}, so that the machine gets the proxy again. */
   forget(): void {
     this.#tried = undefined;
   }
 
-  /** A copy of the context of a machine with the values that are being tried. */
+  /**
+   * A copy of a value, such as a context, in which each payload that is being tried is replaced by its candidate value.
+   */
   static triedIn(value: unknown, depth = 3): unknown {
     const payload = payloadOf(value);
     if (payload !== undefined) return payload.#tried === undefined ? value : payload.#tried.value;
@@ -339,7 +372,7 @@ export class Payload {
     return Array.isArray(value) ? parts.map(([, part]) => part) : Object.fromEntries(parts);
   }
 
-  /** The value has each field that the machine asks for with `in`. */
+  /** Answers the operator `in`: the value claims to have any field, except those by which XState recognizes actors. */
   #has(key: string | symbol): boolean {
     if (marksOfActors.has(key)) return false;
     if (typeof key === 'string') read.add(this.#child(key));
@@ -359,7 +392,9 @@ export class Payload {
     return { value: this.#child(key).#value(), enumerable: true, configurable: true };
   }
 
-  /** What the machine reads. */
+  /**
+   * The value that the machine gets when it reads this payload: the candidate that is being tried, or else the proxy.
+   */
   #value(): unknown {
     read.add(this);
     return this.#tried === undefined ? this.asValue() : this.#tried.value;
@@ -380,12 +415,15 @@ export class Payload {
     if (isOnlyIn(name, Number.prototype, Object.prototype)) return this.#as('number', 1, name);
     if (name in Object.prototype) return Reflect.get({}, name) as unknown;
     if (name === 'includes') return this.#expect('end');
-    // Lists and texts have these in common.
+    // Arrays and strings both have the remaining members, such as `length` and `slice`. Assume a string.
     if (name in Array.prototype) return this.#as('text', 'text', name);
     return this.#member(name);
   }
 
-  /** A field or a method of the payload's own. The result of a method is a field such as `accepts()`. */
+  /**
+   * Reads a field or a method that no built-in type has. The result of a method is stored as a field such as
+   * `accepts ()`.
+   */
   #member(name: string): unknown {
     if (calledNames.has(name)) {
       this.#fields.delete(name);
@@ -397,7 +435,10 @@ export class Payload {
     return field.#value();
   }
 
-  /** A method that looks for a part of the text, and finds it. The example will have the part. */
+  /**
+   * Stands in for `startsWith`, `endsWith` or `includes`: it returns true, and records the argument so that the example
+   * string contains it.
+   */
   #expect(place: 'start' | 'end'): (part: unknown) => boolean {
     this.#as('text', 'text', 'length');
     return (part) => {
@@ -430,7 +471,10 @@ export class Payload {
     return payload;
   }
 
-  /** A member of an example, such as the method `trim` of a text. */
+  /**
+   * Records that the value is a string or a number, and returns the member `name` of an example, such as the method
+   * `trim`.
+   */
   #as(kind: Kind, example: string | number, name: string): unknown {
     if (this.#kind === undefined || this.#kind === 'number') this.#kind = kind;
     const member = Reflect.get(Object(example) as object, name) as unknown;
@@ -460,7 +504,10 @@ export class Payload {
   }
 }
 
-/** Marks a field for the result of a method. Answers of the program, such as `isOnline()`, have no space. */
+/**
+ * The suffix of the field that holds the result of a method. Its space tells it from a call such as `isOnline()`, whose
+ * result an event supplies.
+ */
 const calledSuffix = ' ()';
 
 function memberOf(field: string, example: unknown): object {
@@ -477,7 +524,8 @@ const functions = new Map<string, () => unknown>();
 export function withFunctions<Value>(example: Value): Value {
   if (!isPlain(example)) return example;
   if (!Object.hasOwn(example, resultKey)) return withParts(example, withFunctions) as Value;
-  // States are compared by the texts of their functions.
+  // Equal examples must give the same function with the same text, because states are compared by the texts of their
+  // functions.
   const text = JSON.stringify(example);
   const result = withFunctions(example[resultKey]);
   const made =
@@ -523,7 +571,7 @@ export function tryValues(
   const searched = searchedBy(() => known.add(describe()));
   const inContext = given.flatMap((one) => valuesIn(one));
   const literals = literalsIn(guard, inContext, searched);
-  // The set grows while it is visited.
+  // The loop also visits the payloads that it adds, which the guard only reads with some candidate value.
   const open = new Set([...read, ...inContext.flatMap((value) => payloadOf(value) ?? [])]);
   let depends = read.size > 0;
   for (const payload of open) {
@@ -535,7 +583,10 @@ export function tryValues(
   return depends;
 }
 
-/** The texts and numbers in the code of a function, and the values in a context or in a list that it searches. */
+/**
+ * The candidate values for a guard's payloads: the strings and numbers in its code and in the collections that it
+ * searches, and the values in its context.
+ */
 function literalsIn(
   guard: object,
   others: readonly unknown[],
@@ -562,9 +613,13 @@ function lengthsIn(numbers: readonly number[]): readonly number[] {
   return [...new Set(lengths)].filter((length) => length > 1 && length <= listMax);
 }
 
+/** The longest list that is tried as the value of a payload. */
 const listMax = 12;
 
-/** The same example with other texts and numbers: `{ name: 'name2' }`. */
+/**
+ * A variant of an example that differs from it: for the index 1, `{ name: 'name' }` becomes `{ name: 'name2' }`, and
+ * numbers grow by 1.
+ */
 export function numbered(example: unknown, index: number, depth = 1): unknown {
   if (typeof example === 'string') return `${example}${index + 1}`;
   if (typeof example === 'number') return example + index;

@@ -7,9 +7,9 @@ import { keysRead, calledNames, payloadOf, spreadNow, typesRead, unnamedKey } fr
 import type { Executable } from '../../engine/statechart/repeated-step.ts';
 import { selfOf } from '../../engine/statechart/sandbox.ts';
 import { actionTypes, errorTexts, placesIn, startType } from '../../engine/xstate.ts';
-import { type OpenGuards, shapeOf, type ProbedContext } from './open-guards.ts';
+import { type TrialGuards, shapeOf, type ProbedContext } from './trial-guards.ts';
 
-/** How often a configuration of states is explored regardless of the context. */
+/** A trial run continues from a configuration of states this many times, even if the context has nothing new. */
 const visitsMax = 4;
 
 /** The events with which a machine is run, and for how long. */
@@ -20,37 +20,40 @@ interface ProbeContext {
   readonly inputsFor: (node: AnyStateNode) => readonly unknown[];
 }
 
-/** What running a machine has shown. */
+/** What one trial run of a machine has shown about its payloads and its context. */
 export interface ProbeResult {
-  /** For each part of the context, how many items it has first, and how many more one step can add. */
+  /** For each field of the context, its initial number of items plus the most that one step has added. */
   readonly sizes: ReadonlyMap<string, number>;
   /** Whether a step has failed because it read a field of `undefined`. */
   readonly missesValue: boolean;
-  /** Whether an error has told something new about a payload. */
+  /** Whether an error has revealed something new about a payload, such as a method. The run is then worth repeating. */
   readonly hasLearned: boolean;
-  /** The number of items at which a part of the context stops growing. Undefined if it doesn't. */
+  /**
+   * The number of items at which a field of the context stops growing. Undefined if it keeps growing, or never grows.
+   */
   readonly boundOf: (part: string) => number | undefined;
   /** The events whose payloads the machine adds to a list. */
   readonly listed: ReadonlySet<string>;
-  /** The number of configurations that were reached. */
+  /** How many different configurations of states the run has reached. */
   readonly reached: number;
   /** Whether the first context has copied all fields of the input, as in `{ ...input }`. */
   readonly copiesInput: boolean;
 }
 
 /**
- * Runs a machine with all events in each configuration of states that it reaches, and again whenever a part of the
- * context has a new shape there: a guard may wait for the third attempt, or for an address.
+ * Makes a trial run: sends all events in each configuration of states that the machine reaches. It does so again
+ * whenever a field of the context has a new shape there, because a guard may wait for the third attempt, or for an
+ * address.
  */
 export function runProbe(
   { chart: machine, policy }: ChartRun,
   input: unknown,
-  guards: OpenGuards,
+  guards: TrialGuards,
   { isOver, eventsFor, inputsFor }: ProbeContext,
 ): ProbeResult {
   const self = selfOf(machine, machine.id, { policy, parent: outsideActor('parent') });
   const visits = new Map<string, number>();
-  /** Each part of a context with its shape, and the configuration in which it had this shape. */
+  /** The combinations of a configuration, a field of the context and its shape that the run has seen. */
   const known = new Set<string>();
   const open: AnyMachineSnapshot[] = [];
   const later: AnyMachineSnapshot[] = [];
@@ -107,13 +110,14 @@ export function runProbe(
     const isNovel = novel.some((one) => !known.has(one));
     novel.forEach((one) => known.add(one));
     if (isNovel || visited < visitsMax) open.push(snapshot);
-    // A guard may compare two parts with each other. There can be many combinations, so they come last.
+    // A guard may compare two fields, so new combinations of shapes are explored, too. There can be many, so they come
+    // last.
     const combined = `${text} ${parts.map(([, value]) => shapeOf(value)).join()}`;
     if (!known.has(combined) && !isNovel && visited >= visitsMax) later.push(snapshot);
     known.add(combined);
   };
   const noteEffect = ({ type, params }: Executable): void => {
-    // What `stopChild` stops: an actor or its id.
+    // If the parameter itself is a payload, the action is `stopChild`, and the payload is taken to be an actor's id.
     const stopped = payloadOf(params);
     if (stopped !== undefined) return stopped.useAs('text');
     const { to, delay } = (params ?? {}) as Readonly<Record<'to' | 'delay', unknown>>;
@@ -126,7 +130,8 @@ export function runProbe(
   const copiesInput = spreadNow.some((one) => one === payloadOf(input));
   for (const snapshot of open) {
     for (const event of eventsFor(activeNodes(snapshot))) {
-      // First as the guards say, and then as if each one that depends on a payload were the only true one.
+      // The event is first sent with the real results of the guards. Then each guard that reads a payload is forced to
+      // be the only true one.
       for (let chosen = 0; chosen <= guards.count; chosen += 1) {
         if (isOver(steps)) break;
         guards.choose(chosen);
@@ -157,7 +162,10 @@ export function runProbe(
   };
 }
 
-/** Gives payloads the method that a step has missed, or the type that it has asserted. Returns whether that is new. */
+/**
+ * Learns from the error of a step: payloads get the method that was missing, or the type that `assertEvent` expected.
+ * Returns whether the run should be repeated.
+ */
 function learnFrom({ message }: Error): boolean {
   const method = /([\w$]+) is not a function/.exec(message)?.[1];
   if (method !== undefined) return calledNames.size < calledNames.add(method).size;
@@ -169,7 +177,7 @@ function learnFrom({ message }: Error): boolean {
   return true;
 }
 
-/** How far {@link boundOf} lets a part grow, and how many steps it tries for that. */
+/** The limits of {@link boundOf}: how many items a field may gain, and how many steps it tries. */
 const growthMax = { items: 400, steps: 3000 };
 
 /**
@@ -187,7 +195,8 @@ function boundOf(
   const first = sizeIn(start);
   let size = first;
   let steps = 0;
-  // One snapshot for each configuration, all of the present size. The map changes while it is visited.
+  // Holds one snapshot for each configuration, all with the largest size so far. The loop refills it whenever the size
+  // grows.
   const open = new Map([[stateText(start.value), start]]);
   for (const snapshot of open.values()) {
     for (const next of successorsOf(snapshot)) {
@@ -205,7 +214,10 @@ function boundOf(
   return size;
 }
 
-/** Finds the record into which a payload was copied. From then on, the payload has the same fields. */
+/**
+ * Finds the record of the context into which the last step has spread a payload, and gives the payload that record's
+ * fields.
+ */
 function noteCopies(context: ProbedContext, before: ProbedContext | undefined): void {
   const [copied] = spreadNow;
   if (copied === undefined || before === undefined) return;
@@ -213,11 +225,15 @@ function noteCopies(context: ProbedContext, before: ProbedContext | undefined): 
     .filter((part) => context[part] !== before[part])
     .map((part) => before[part])
     .find((value) => typeof value === 'object' && value !== null && !Array.isArray(value));
-  // Otherwise it may be the context itself, as in `assign(({ event: { type, ...changes } }) => changes)`.
+  // Without such a record, the payload may have been spread into the context itself: `assign(({ event: { type,
+  // ...changes } }) => changes)`.
   if (context !== before) copied.copyFields(record ?? before);
 }
 
-/** Enough positions for three in a row, and few enough for a quick check. */
+/**
+ * The most indices that are tried for a payload that selects a cell of a list. Five allow three in a row in
+ * tic-tac-toe, and keep the check quick.
+ */
 const positionsMax = 5;
 
 /** Whether a list has gained an item with a payload. */
@@ -233,7 +249,10 @@ function isLonger(value: unknown, before: unknown): boolean {
   return typeof item === 'object' && item !== null && Object.values(item).some(payloadOf);
 }
 
-/** The number of items in a part of a context, apart from payloads and actors. An object that contains itself is refused later. */
+/**
+ * The number of items in a part of a context, apart from payloads and actors. An object that contains itself is refused
+ * later.
+ */
 function sizeOf(value: unknown, around: readonly unknown[] = []): number {
   const isData = typeof value === 'object' && value !== null && payloadOf(value) === undefined;
   if (!isData || isActor(value) || around.includes(value)) return 0;
@@ -242,15 +261,15 @@ function sizeOf(value: unknown, around: readonly unknown[] = []): number {
 }
 
 /**
- * Finds the record in which a payload has named a field, as in `{ ...form, [event.field]: event.value }`. From then on,
- * the payload names the fields that the record has.
+ * Finds the record in which a payload was used as a key, as in `{ ...form, [event.field]: event.value }`. The record's
+ * keys become the payload's possible values.
  */
 function noteSelection(value: unknown, depth: number): void {
   const key = keysRead.at(-1);
   if (key === undefined || depth === 0 || typeof value !== 'object' || value === null) return;
   if (payloadOf(value) !== undefined || isActor(value)) return;
   if (Array.isArray(value)) {
-    // The cells of a board: a payload names one of them.
+    // A list of primitives may be the board of a game, so the payload gets the indices of its cells.
     const isBoard = value.length > 1 && value.every((cell) => typeof cell !== 'object' || !cell);
     if (isBoard) key.choose([...value.keys()].slice(0, positionsMax));
     return;

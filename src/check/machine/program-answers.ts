@@ -4,13 +4,13 @@ import { isObject } from '../../protocol/records.ts';
 import { parseFunction, type SyntaxNode } from '../../engine/functions/function-source.ts';
 import type { GuardCall } from '../../protocol/policy.ts';
 
-/** The event that a guard sees. */
+/** The fields of the event that a guard gets. */
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
- * Asks what the program answers in a step. Undefined if the event doesn't say it.
+ * Looks up in an event what a call into the application returns during this step. Undefined if the event doesn't say.
  *
- * @param name - The name of a call, as in {@link isAnswer}.
+ * @param name - The name of the call, such as `isOnline()`: see {@link isAnswer}.
  */
 export type Ask = (event: Fields, name: string, choices: readonly unknown[]) => unknown;
 
@@ -22,9 +22,12 @@ export function isAnswer(field: string): boolean {
   return field.endsWith(')');
 }
 
-/** What an event says that the program answers. */
+/**
+ * Reads the result of a call such as `isOnline()` from the field of an event with that name, with or without the
+ * parentheses.
+ */
 export const answerIn: Ask = (event, name) => {
-  // The events of actors have no fields of their own.
+  // The events of actors can't have extra fields, so the result may be in their output, error or input.
   const holders = [event, event.output, event.error, event.input];
   const names = [name, name.replace(/\(\)$/, '')];
   for (const holder of holders.filter(isObject)) {
@@ -35,8 +38,9 @@ export const answerIn: Ask = (event, name) => {
 };
 
 /**
- * What a guard returns. In a machine that is checked alone, a guard without parameters asks the program, which may say
- * yes or no, and a guard that reads the clock may be evaluated at any time. The event says which.
+ * Evaluates a guard. In a machine that is checked alone, a guard without parameters depends on the application, so it
+ * may be true or false. And a guard that reads the clock may run at any time. The event supplies that result or that
+ * time.
  */
 export function guardResultOf({ guard, name, given }: GuardCall, ask = answerIn): unknown {
   if (!clocksStandStill()) return guard(...given);
@@ -56,7 +60,10 @@ export function guardResultOf({ guard, name, given }: GuardCall, ask = answerIn)
   return at === undefined ? value : standingAt(at, () => guard(...given)).value;
 }
 
-/** Whether a guard takes no parameters and isn't a constant. One whose code can't be read may give either answer. */
+/**
+ * Whether a guard depends on the application: it takes no parameters and isn't a constant. That includes a guard whose
+ * code can't be parsed.
+ */
 const asksProgram = memoize((guard: GuardCall['guard']): boolean => {
   if (guard.length > 0) return false;
   const { parameters = [], results = [] } = parseFunction(guard) ?? {};

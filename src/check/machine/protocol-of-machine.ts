@@ -12,8 +12,8 @@ import {
 import { descriptorsOf, eventTypesOf } from '../../engine/functions/event-types.ts';
 import { defineProtocol, type Protocol } from '../../protocol/protocol.ts';
 import { role, type RoleOptions } from '../../protocol/role.ts';
-import { transitionsLost } from './json.ts';
-import { madeUpArguments, readWhileMade } from './made-machine.ts';
+import { transitionsLost } from './machine-from-json.ts';
+import { madeUpArguments, readWhileMade } from './machine-factories.ts';
 import { withFunctions } from './payload.ts';
 import { examplePayloads, namesInCode } from './payload-probe.ts';
 import { requireXStateInside, routeType } from '../../engine/xstate.ts';
@@ -56,13 +56,16 @@ export function protocolOfMachine(chart: AnyStateMachine, notes: MachineNotes = 
   return probeMachine(machine, notes, origin, read);
 }
 
-/** Where a machine comes from. */
+/**
+ * How a machine was obtained: the generated arguments of its factory, and the transitions that it may have lost as
+ * JSON.
+ */
 type Origin = Pick<SingleMachine, 'madeWith' | 'lacks'>;
 
 /**
  * Generates the payloads that a machine reads, and declares its protocol.
  *
- * @param read - The fixed sources that the machine is known to read.
+ * @param read - The outside sources, such as `Date.now()`, that the machine is already known to read.
  */
 function probeMachine(
   chart: AnyStateMachine,
@@ -83,7 +86,7 @@ function probeMachine(
  * Declares the machine of a protocol again, with more answers of actors. Its payloads aren't generated a second time,
  * which can take seconds.
  *
- * @param answers - Each by the name of the actor.
+ * @param answers - The further answers, in records by the name of the actor.
  */
 export function protocolAssuming(
   { chart, assumed, ...probed }: SingleMachine,
@@ -123,7 +126,7 @@ function withRoutes(chart: AnyStateMachine, notes: MachineNotes): MachineNotes {
   return { ...notes, events: [...routes, ...(notes.events ?? [])] };
 }
 
-/** How many items a list of the context may gain, including the items in them. */
+/** How many items a field of the context may gain before the check stops following it. Nested items count, too. */
 const itemsToGrow = 16;
 
 type Context = Readonly<Record<string, unknown>>;
@@ -209,8 +212,8 @@ function declareMachine(
 }
 
 /**
- * The number of items in each part of the context with which the check starts. The probe can count fewer: it doesn't
- * run the machine's actors, and it fails to start a machine that needs them.
+ * The number of items in each field of the machine's initial context. The trial runs can count fewer: they don't run
+ * the machine's actors, and fail to start a machine that needs them.
  */
 function initialSizes(
   machine: AnyStateMachine,
@@ -250,13 +253,13 @@ export function processName(name: string): string {
   return words === '' ? 'machine' : words;
 }
 
-/** `fetchUser` as `fetch-user`. */
+/** Converts a name to the kebab case of a protocol's id: `fetchUser` becomes `fetch-user`. */
 export function protocolId(name: string): string {
   const words = name.replaceAll(/([a-z0-9])([A-Z])/g, '$1-$2').toLowerCase();
   return words.replaceAll(/[^a-z0-9]+/g, '-').replaceAll(/^-+|-+$/g, '');
 }
 
-/** The text of a node such as `process.env.PORT`. */
+/** If a syntax node reads an environment variable, its text, such as `process.env.PORT`. */
 function environmentVariableIn(node: SyntaxNode): string | undefined {
   return /\bprocess\.env\.\w+$/.exec(dottedName(node) ?? '')?.[0];
 }

@@ -11,7 +11,7 @@ import { isNamed, placesIn } from '../../engine/xstate.ts';
 export interface RestoreLoss {
   /** What differs: `after 1000`, `history of form`, `context.openedAt`, or the name of an actor. */
   readonly what: string;
-  /** What has become of it. */
+  /** What happens to that part when the machine is restored, such as "JSON turns a Date into text". */
   readonly why: string;
 }
 
@@ -60,7 +60,7 @@ function runningActors([, ...others]: readonly RestingActor[]): readonly Resting
   return others.filter(({ isRunning }) => isRunning);
 }
 
-/** Lets XState store and restore the active states and the history. */
+/** Persists and restores a snapshot with XState, and lists the active states and the history that don't survive. */
 function lostPlaces(snapshot: AnyMachineSnapshot): readonly RestoreLoss[] {
   const { machine } = snapshot;
   const stored = machine.getPersistedSnapshot({ ...snapshot, context: {} });
@@ -86,7 +86,10 @@ function lostPlaces(snapshot: AnyMachineSnapshot): readonly RestoreLoss[] {
   ];
 }
 
-/** What JSON makes of a value, if a program can notice it. Keys that are undefined are left out, which is the same to most. */
+/**
+ * Describes how a round trip through JSON changes a value. Undefined if it doesn't. Keys whose value is undefined also
+ * vanish, but few programs notice that.
+ */
 function changedByJson(value: unknown): string | undefined {
   if (typeof value === 'bigint') return "JSON can't store a bigint";
   if (typeof value === 'number' && !Number.isFinite(value)) return `JSON turns ${value} into null`;

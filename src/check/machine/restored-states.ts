@@ -7,7 +7,9 @@ export class RestoredStates {
   readonly #restarts = new Map<string, { readonly state: string; readonly actor: string }>();
 
   /**
-   * @param name - The active states, for people.
+   * Records what one state loses when it is restored.
+   *
+   * @param name - The active states, as the report shows them.
    * @param at - The number of the stored state. Call this in ascending order, so that the paths are the shortest.
    */
   add(local: LocalState, name: string, at: number): void {
@@ -24,7 +26,7 @@ export class RestoredStates {
     return [...this.#losses.values()];
   }
 
-  /** The actors that do their work again. */
+  /** The actors that start again when the machine is restored, each with the first state in which that happens. */
   get restarts(): readonly { readonly state: string; readonly actor: string }[] {
     return [...this.#restarts.values()];
   }

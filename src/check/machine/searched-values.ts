@@ -7,7 +7,7 @@ const searches: readonly (readonly [prototype: object, names: readonly string[]]
   [Set.prototype, ['has']],
 ];
 
-/** The maximum number of values. */
+/** The most values that {@link searchedBy} collects. */
 const valuesMax = 50;
 
 /**

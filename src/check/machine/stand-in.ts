@@ -3,17 +3,17 @@ import { clocksStandStill, refusal } from '../../protocol/without-clock.ts';
 
 const standIns = new WeakSet<object>();
 
-/** What XState and Faultline ask any function in a machine. */
+/** The properties that XState and Faultline read from any function in a machine. A stub must answer them normally. */
 const askedOfFunctions: ReadonlySet<string | symbol> = new Set(['name', 'length']);
 
-/** A step doesn't depend on what it writes to a log. */
+/** The methods of a logger. A step may call them on a stub, because its result doesn't depend on what it logs. */
 const logMethods: ReadonlySet<string | symbol> = new Set(['debug', 'error', 'info', 'log', 'warn']);
 
 /**
  * A value in place of one that could not be loaded, such as the client of a database.
  *
- * While the file loads, its fields and results are stubs too, but it refuses to become a text or a list of keys:
- * the structure of a machine must not come from it. Later it is an idle function, and a step that uses it is not explored.
+ * While the file loads, its fields and results are stubs too, but it refuses to become a text or a list of keys: the
+ * structure of a machine must not come from it. Later it is an idle function, and a step that uses it is not explored.
  *
  * @param name - The name of its variable.
  */
@@ -31,7 +31,7 @@ export function standIn(name: string, isLoading: () => boolean): object {
   const self = (): object => value;
   const value: object = new Proxy(idle, {
     apply: () => use(self, idle),
-    // Whatever the class, the result is an object.
+    // `new stub()` must give an object, so it gives the stub itself.
     construct: self,
     set: () => use(() => true, true),
     ownKeys: () => use<string[]>(unknown, []),
@@ -51,7 +51,7 @@ export function standIn(name: string, isLoading: () => boolean): object {
 /** Whether a stub is a part of a machine, such as an action that may really change the context. */
 export function hasStandIn({ config, implementations }: AnyStateMachine): boolean {
   const parts = new Set<unknown>([config, implementations.actions, implementations.guards]);
-  // The set grows while it is visited.
+  // The loop also visits the nested values that it adds to `parts`.
   for (const part of parts) {
     if (standIns.has(part as object)) return true;
     if (typeof part === 'object' && part !== null) {

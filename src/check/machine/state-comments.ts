@@ -4,19 +4,21 @@ import type { ChartOutline } from '../../engine/statechart/chart-outline.ts';
 
 /** A chart as it is written in a source file. */
 export interface CommentedChart {
-  /** Its id, or XState's default if it has none. Undefined if it is computed. */
+  /** The chart's id, or XState's default if it has none. Undefined if the id is computed. */
   readonly id: string | undefined;
-  /** Whether some of its states are in another file, or computed. The chart can then only be recognized by its id. */
+  /**
+   * Whether some of the chart's states are computed, or are in another file. The chart can then only be recognized by
+   * its id.
+   */
   readonly isOpaque: boolean;
   /** For each state, by its path: the comment above it, or an empty text. */
   readonly comments: Readonly<Record<string, string>>;
 }
 
 /**
- * The comments on the states of a chart, by their paths. They come from the written chart with the same id that has the most
- * of its states, and no others. So a chart that `alterChart` has extended keeps its comments. Without such an id, the states must
- * be the same. A comment on which two such
- * charts disagree is left out.
+ * The comments on the states of a chart, by their paths. They come from the written chart with the same id that has the
+ * most of its states, and no others. So a chart that `alterChart` has extended keeps its comments. Without such an id,
+ * the states must be the same. A comment on which two such charts disagree is left out.
  */
 export function stateComments(
   { id, states }: ChartOutline,

@@ -3,8 +3,8 @@ import { collectionWith, withParts } from '../../protocol/values/copies.ts';
 import { isCollection, membersOf } from '../../protocol/values/object-kinds.ts';
 
 /**
- * Data without what a machine generates anew each time, such as ids from a counter in its module. Each such value becomes
- * a constant, like the ids of `crypto.randomUUID()`.
+ * Replaces the values that a machine generates anew each time, such as ids from a counter in its module, by constants.
+ * It finds them by comparing two results of the same step.
  *
  * @param other - The result of the same step, computed a second time.
  * @param name - The constant for texts that have nothing in common.
@@ -31,7 +31,10 @@ export function steadyValue(one: unknown, other: unknown, name = 'value'): unkno
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** A record in which each key that is generated anew is a constant. */
+/**
+ * A copy of the record `one` in which each key that differs from those of `other`, such as a generated id, is replaced
+ * by a constant.
+ */
 function withSteadyKeys(one: Fields, other: Fields): Fields {
   const newIn = (record: Fields, known: Fields) =>
     Object.keys(record).filter((key) => !Object.hasOwn(known, key));

@@ -32,9 +32,15 @@ export function isActive({ id }: AnyStateNode, snapshot: AnyMachineSnapshot): bo
 
 /** The effect of a chart's structure on a transition, regardless of guards. */
 export interface TransitionStructure {
-  /** It only forbids an event that a parent state handles: `{ cancel: {} }`. */
+  /**
+   * Whether the transition has no target and no actions, so that it only blocks a parent's transition:
+   * `{ cancel: {} }`.
+   */
   readonly isForbidding: boolean;
-  /** The source is left at once, or an earlier alternative for the same event has no guard: XState never gets to this one. */
+  /**
+   * Whether XState never gets to the transition, because its source is left at once, or an earlier alternative for the
+   * event has no guard.
+   */
   readonly isShadowed: boolean;
 }
 
@@ -84,7 +90,7 @@ export function lacksTransitions(chart: AnyStateMachine): boolean {
 /**
  * Whether a step can enter a cycle of `always` transitions without guards, which no payload can end.
  *
- * @param type - That of the step's event. If undefined, any transition of the active states counts.
+ * @param type - The type of the step's event. If undefined, any transition of the active states counts.
  */
 export function leadsToUnguardedCycle(snapshot: AnyMachineSnapshot, type?: string): boolean {
   const taken = placesIn(snapshot).active.flatMap(({ transitions }) =>
@@ -92,7 +98,7 @@ export function leadsToUnguardedCycle(snapshot: AnyMachineSnapshot, type?: strin
   );
   const leavesOf = ({ target = [] }: { readonly target?: readonly AnyStateNode[] | undefined }) =>
     target.map(firstLeaf);
-  // The set grows while it is visited.
+  // The loop also visits the states that it adds, and so follows chains of `always` transitions.
   const entered = new Set(taken.flatMap(leavesOf));
   for (const leaf of entered) {
     for (const next of alwaysAround(leaf).flatMap(leavesOf)) entered.add(next);
@@ -122,9 +128,9 @@ function firstLeaf(node: AnyStateNode): AnyStateNode {
   return inside === undefined ? node : firstLeaf(inside);
 }
 
-/** The states that can be active if every guard is true at some time. */
+/** The states that the chart's transitions can reach if all guards are ignored. */
 export function enterableStates(chart: AnyStateMachine): ReadonlySet<AnyStateNode> {
-  // Both sets grow while they are visited. Recursion would be as deep as the longest path.
+  // `entered` is a worklist that grows during the loop. Recursion would be as deep as the longest path.
   const entered = new Set([chart.root as AnyStateNode]);
   const active = new Set<AnyStateNode>();
   const enter = (node: AnyStateNode) => entered.add(node);
@@ -192,7 +198,7 @@ export interface UnhandledFailure {
   readonly state: AnyStateNode;
   /** The actor's name, as in the declaration of its answers. */
   readonly actor: string;
-  /** Whether its code shows a way to fail. */
+  /** Whether the actor's code shows a way to fail, such as a `throw`. */
   readonly isLikely: boolean;
 }
 
@@ -214,7 +220,7 @@ export function unhandledFailures(chart: AnyStateMachine): readonly UnhandledFai
   );
 }
 
-/** Whether a transition for any event has a guard, which may ask for the type. */
+/** Whether a chart has a wildcard transition with a guard. Such a guard may test the type of the event. */
 export function hasGuardedWildcard(chart: AnyStateMachine): boolean {
   return nodesOf(chart).some(({ transitions }) =>
     [...transitions].some(
@@ -250,7 +256,8 @@ export function siblingResets(chart: AnyStateMachine): readonly SiblingReset[] {
     return [...parallel].flatMap((parent) => {
       const regions = Object.values(parent.states as Record<string, AnyStateNode>);
       const named = regions.filter((region) => target.some((node) => isInside(node, region)));
-      // A transition within a region leaves the others alone, and one for the same event comes first.
+      // A transition from inside the target's region resets nothing. Nor is a region reset that handles the same event
+      // itself.
       if (named.some((region) => isInside(source, region))) return [];
       return regions
         .filter((region) => region.type === 'compound' && !named.includes(region))

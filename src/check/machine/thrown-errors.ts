@@ -8,7 +8,7 @@ import { memoize } from '../../base/maps.ts';
 import { leadsToUnguardedCycle } from './structure.ts';
 import { UndeclaredError } from '../../engine/statechart/undeclared.ts';
 import type { ProcessTable } from '../../engine/system/process-table.ts';
-import { emptyBrowser, isOfPlatform } from './browser.ts';
+import { emptyBrowser, isOfPlatform } from './empty-browser.ts';
 import type { MachineFinding, MachineFindingKind } from './finding.ts';
 import {
   about,
@@ -25,19 +25,19 @@ import { fixedSourcesOf } from './machine-policy.ts';
  * The errors that guards and actions threw, one for each event and message. If a payload on the path was generated,
  * the error may be due to that.
  */
-export function thrownErrors(surroundings: FindingContext): readonly MachineFinding[] {
-  const { system, explored, machine } = surroundings;
+export function thrownErrors(findingContext: FindingContext): readonly MachineFinding[] {
+  const { system, explored, machine } = findingContext;
   const process = system.stateSlots.processes[0] as ProcessTable;
   const { model } = system.stateSlots;
   const found = new Map<string, MachineFinding>();
   const isMadeUp = isAllMadeUp(machine) || readsBrowser(model);
   const failures = process.errors.map((failed) => {
-    const event = pathEvent(surroundings, process.actionOn(failed.trigger));
+    const event = pathEvent(findingContext, process.actionOn(failed.trigger));
     const isCertain = isUnavoidable(failed) || assertsOtherEvent(failed.error, machine.chart);
     return { failed, event, isCertain, isAssumed: !isCertain && (isMadeUp || event.isAssumed) };
   });
   let pathCount = 0;
-  // Certain errors first, so that possible ones don't take their places.
+  // Errors that don't depend on generated data come first, so that doubtful ones don't use up the limit on paths.
   for (const { failed, event, isCertain, isAssumed } of failures.toSorted(
     (one, other) => Number(one.isAssumed) - Number(other.isAssumed),
   )) {
@@ -47,10 +47,10 @@ export function thrownErrors(surroundings: FindingContext): readonly MachineFind
     const known = found.get(key);
     // An error that may be due to a generated payload can be certain in another state.
     if (known !== undefined && (isAssumed || known.kind !== 'mayThrow')) continue;
-    const limit = isAssumed ? pathsMax : 5 * pathsMax;
+    const limit = isAssumed ? pathsMax : certainPathsFactor * pathsMax;
     if (pathCount >= limit || at === undefined) continue;
     pathCount += 1;
-    const events = [...eventsTo(surroundings, at), event];
+    const events = [...eventsTo(findingContext, at), event];
     const isOpen = !isCertain && (isAssumed || events.some((one) => one.isAssumed));
     if (known !== undefined && isOpen) continue;
     const state = stateText(failed.state.snapshot.value) || machine.chart.id;
@@ -73,11 +73,16 @@ export function thrownErrors(surroundings: FindingContext): readonly MachineFind
   return errors.slice(0, pathsMax);
 }
 
+/** Errors that don't depend on generated data may use this many times the usual number of searches for a path. */
+const certainPathsFactor = 5;
+
 /** Matches the mistakes in the use of a variable, which no value causes. */
 const misusedVariable =
   /^(?:[\w$]+ is not defined|Assignment to constant variable\.|Cannot access '[\w$]+' before initialization)$/;
 
-/** Whether a step that gets to this error fails with any payload. */
+/**
+ * Whether an error would occur with any payload: a misused variable, or a cycle of `always` transitions without guards.
+ */
 function isUnavoidable({ error, state, trigger }: ProcessTable['errors'][number]): boolean {
   if (error.code !== 'FL209') return misusedVariable.test(causeOf(error).detail);
   const type = trigger.kind === 'event' ? trigger.event.type : undefined;
@@ -85,8 +90,8 @@ function isUnavoidable({ error, state, trigger }: ProcessTable['errors'][number]
 }
 
 /**
- * Whether `assertEvent` has rejected an event that XState or the chart names. It compares only the type, so no payload
- * would pass. Any other type may be generated: for a wildcard, or as a part of a payload.
+ * Whether `assertEvent` has rejected an event whose type XState or the chart names. It compares only the type, so no
+ * payload would pass. Any other type may have been generated, for a wildcard or as part of a payload.
  */
 function assertsOtherEvent(error: FaultlineError, chart: AnyStateMachine): boolean {
   const json = errorTexts.assertedEvent.exec(causeOf(error).detail)?.[1];
@@ -111,7 +116,10 @@ const namedEvents = memoize((chart: AnyStateMachine): ReadonlySet<string> => {
   );
 });
 
-/** Whether an error after generated payloads is probably real. A loop may only wait for a clock that stands still. */
+/**
+ * Whether an error that follows generated payloads is probably real. An endless loop isn't if the machine reads a
+ * source that the check holds constant, such as the clock.
+ */
 function isProbable(error: FaultlineError, model: Model): boolean {
   if (error.code !== 'FL209') return isNull.test(causeOf(error).detail);
   return fixedSourcesOf(model).every((name) => onlyIds.includes(name));
@@ -178,7 +186,9 @@ export function isFailedStart(error: unknown, model: Model): error is FaultlineE
   return isReal(error) && !isAllMadeUp(machine) && !readsBrowser(model);
 }
 
-/** Whether XState raises an error too when the machine runs in its application. */
+/**
+ * Whether an error would also occur when the machine runs in its application, as opposed to being a limit of the check.
+ */
 export function isReal(error: FaultlineError): boolean {
   return (error.code === 'FL203' || error.code === 'FL209') && platformNameIn(error) === undefined;
 }
@@ -191,7 +201,10 @@ function platformNameIn(error: FaultlineError): string | undefined {
   return name !== undefined && isOfPlatform(name) ? name : undefined;
 }
 
-/** Whether a machine has seen the empty page, where it may miss an element that the real one has. */
+/**
+ * Whether a machine has read the stubs for the browser's globals. An error may then be due to an element that only the
+ * real page has.
+ */
 function readsBrowser(model: Model): boolean {
   return fixedSourcesOf(model).some((name) => name in emptyBrowser());
 }

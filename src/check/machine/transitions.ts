@@ -9,16 +9,16 @@ import { partsOf } from '../../engine/statechart/parts.ts';
 import { actionTypes, handlerOf, ownCodeFields } from '../../engine/xstate.ts';
 import { stateName } from './structure.ts';
 
-/** A transition, and what can be read off its code. */
+/** A transition of a chart, with the facts that its code shows without being run. */
 export interface Transition {
-  /** Its position in the chart: `prepared.on.commit[1]`. */
+  /** The position of the transition in the chart, such as `prepared.on.commit[1]`. */
   readonly name: string;
   readonly source: AnyStateNode;
-  /** What XState calls its event. Empty for `always`. */
+  /** XState's type for the transition's event. Empty for `always`. */
   readonly type: string;
-  /** What people call it: `SUBMIT`, `after 450`, `onDone`. */
+  /** The transition's event as a report names it: `SUBMIT`, `after 450`, `onDone`. */
   readonly event: string;
-  /** The states that it names. Empty if it only runs its effects. */
+  /** The target states. Empty if the transition only runs its actions. */
   readonly target: readonly AnyStateNode[];
   readonly reenters: boolean;
   readonly guard: unknown;
@@ -27,12 +27,12 @@ export interface Transition {
 
 type Code = (...given: never[]) => unknown;
 
-/** An action. */
+/** An action of a chart, with its implementation and the fields of the context that it assigns. */
 export interface ChartAction {
-  /** Undefined for a function without a name. */
+  /** The name under which the chart refers to the action. Undefined for an inline function. */
   readonly name: string | undefined;
   readonly code: Code;
-  /** The parts of the context that it assigns, as far as its code says. */
+  /** The fields of the context that the action assigns, as far as its code shows them. */
   readonly assigns: readonly string[];
 }
 
@@ -65,14 +65,16 @@ export function transitionsOf(chart: AnyStateMachine): readonly Transition[] {
   });
 }
 
-/** What people call an event. */
+/** The name of an event for a report, such as `after 450` or `onDone` in place of XState's internal type. */
 function eventName(node: AnyStateNode, type: string): string {
   const timer = node.after.find(({ eventType }) => eventType === type);
   if (timer !== undefined) return `after ${String(timer.delay)}`;
   return handlerOf(type) ?? type;
 }
 
-/** Finds the code of actions that may be named. */
+/**
+ * Resolves a list of actions, each given by name or inline, to their implementations. Actions without one are left out.
+ */
 export function effectsIn(
   chart: AnyStateMachine,
   actions: readonly unknown[],
@@ -100,7 +102,8 @@ function assignedBy(code: Code): readonly string[] {
   const { type, assignment } = code as BuiltIn;
   if (type !== actionTypes.assign) return [];
   if (typeof assignment !== 'function') return Object.keys(assignment as object);
-  // With several results, or one that copies other fields, the keys of one object aren't all.
+  // The assigned keys are only certain if the function returns a single object literal, which has no computed keys and
+  // spreads only `context`.
   const { results = [] } = parseFunction(assignment) ?? {};
   const [result] = results;
   const isClosed =
@@ -132,10 +135,10 @@ export function functionsIn(effect: Pick<ChartAction, 'code'>): readonly ParsedF
   return values.flatMap((value) => parseFunction(value) ?? []);
 }
 
-/** The function of a guard, with those of the guards in it and of their parameters. */
+/** The user's functions in a guard, including those of nested guards and of computed parameters. */
 export function guardFunctions(chart: AnyStateMachine, guard: unknown): readonly ParsedFunction[] {
   const known = chart.implementations.guards as Readonly<Record<string, unknown>>;
-  // The set grows while it is visited.
+  // The loop also visits the nested guards that it adds to this set.
   const all = new Set([guard]);
   for (const one of all) {
     const { guards = [], params } = (one ?? {}) as BuiltIn;
@@ -145,7 +148,7 @@ export function guardFunctions(chart: AnyStateMachine, guard: unknown): readonly
   return [...all].filter(isOwn).flatMap((code) => parseFunction(code) ?? []);
 }
 
-/** `a, b and c`. */
+/** Joins distinct names for a sentence: `a, b and c`. */
 export function listed(names: readonly string[]): string {
   const all = [...new Set(names)];
   return all.length < 2 ? all.join('') : `${all.slice(0, -1).join(', ')} and ${all.at(-1)}`;

@@ -7,8 +7,8 @@ import type {
 import { isRecord } from '../../protocol/records.ts';
 
 /**
- * Makes the generated values of a check fit the types that the machine declares. A value that fits stays, because a guard
- * may ask for it. A field with few possible values gets each of them.
+ * Makes the generated values of a check fit the types that the machine declares. A value that fits stays, because a
+ * guard may ask for it. A field with few possible values gets each of them.
  *
  * @param notes - What the user declares, which stays as it is.
  */
@@ -52,12 +52,12 @@ const membersMax = 8;
 
 function fitAll(values: readonly unknown[], type: ValueType, name: string): readonly unknown[] {
   const fitted = values.map((value) => fit(value, type, name));
-  // Each example is there for a reason, so none gives way to the variants of another.
+  // The closest fit of each example comes first, so that the limit never drops an example for a variant of another.
   const all = distinct([...fitted.map(([first]) => first), ...fitted.flat()]);
   return all.slice(0, Math.max(valuesMax, values.length));
 }
 
-/** The values of a type that stand for an example, the most similar one first. There is at least one. */
+/** Converts an example to values of a declared type, the most similar one first. It returns at least one value. */
 function fit(value: unknown, type: ValueType, name: string): readonly unknown[] {
   // A reference to an actor, or a function: see `withFunctions`.
   const isOpaque = isRecord(value) && ('()' in value || 'xstate$$type' in value);
@@ -76,7 +76,7 @@ function fit(value: unknown, type: ValueType, name: string): readonly unknown[] 
   const others = members.slice(0, membersMax).map((member) => exampleOf(member, name, value));
   const isFinite = members.every(({ kind }) => kind === 'literal' || kind === 'undefined');
   if (similar.length > 0) return distinct([value, ...(isFinite ? others : [])]);
-  // A guard has asked whether there is a value at all.
+  // Prefer values that are truthy or falsy like the example, because a guard may have tested just that.
   const hasSameTruth = (other: unknown) => Boolean(other) === Boolean(value);
   const sorted = [...others.filter(hasSameTruth), ...(isFinite ? others : [])];
   return sorted.length > 0 ? distinct(sorted) : others.length > 0 ? others : [value];
@@ -106,7 +106,10 @@ function closestRecords(value: object, members: readonly ValueType[]): readonly 
   return records.filter((_, index) => scores[index] === Math.max(...scores)).slice(0, membersMax);
 }
 
-/** A field that the type lacks stays: the machine reads it, perhaps through a cast. */
+/**
+ * Converts an example of a record to a declared type, and adds its required fields. A field that the type lacks stays,
+ * because the machine reads it, perhaps through a cast.
+ */
 function fitRecord(value: Readonly<Record<string, unknown>>, fields: Fields): readonly object[] {
   const keys = Object.keys(value);
   const choices = keys.map((key) =>
@@ -119,7 +122,10 @@ function fitRecord(value: Readonly<Record<string, unknown>>, fields: Fields): re
   });
 }
 
-/** All combinations of some choices or, if there are too many, each choice once. */
+/**
+ * The Cartesian product of some lists of choices. If that is too large, just enough combinations to use each choice
+ * once.
+ */
 function combinations(choices: readonly (readonly unknown[])[]): readonly (readonly unknown[])[] {
   const count = choices.reduce((product, { length }) => product * length, 1);
   if (count > valuesMax) return sideBySide(choices);
@@ -129,7 +135,7 @@ function combinations(choices: readonly (readonly unknown[])[]): readonly (reado
   );
 }
 
-/** The first of all choices, then the second of all, and so on. */
+/** Zips lists of choices: the first choice of each list, then the second of each, and so on. Shorter lists repeat. */
 function sideBySide(choices: readonly (readonly unknown[])[]): readonly (readonly unknown[])[] {
   const length = Math.max(1, ...choices.map((own) => own.length));
   return Array.from({ length }, (_, index) => choices.map((own) => own[index % own.length]));
@@ -138,7 +144,8 @@ function sideBySide(choices: readonly (readonly unknown[])[]): readonly (readonl
 /**
  * A simple value of a type.
  *
- * @param replaced - The example that doesn't fit. Examples that differ, such as `id` and `id2`, still do.
+ * @param replaced - The example that didn't fit the type. Examples that differ, such as `id` and `id2`, give different
+ * values.
  */
 function exampleOf(type: ValueType, name: string, replaced: unknown = name): unknown {
   const suffix = typeof replaced === 'string' ? (/\d+$/.exec(replaced)?.[0] ?? '') : '';

@@ -25,15 +25,21 @@ import {
 } from './structure.ts';
 import { about, hasPayload, type FindingContext } from './finding-context.ts';
 
-/** Matches a state that has the name of an option of its parent. */
+/**
+ * Matches the path of a state that is named like an option, such as `onDone`, and so was probably put into `states` by
+ * mistake.
+ */
 const misplaced = /(?:^|\.)(?:onDone|after|always|invoke)$/;
 
-/** How many states that weren't reached come with the transitions toward them. Each takes a search of the chart. */
+/**
+ * For at most this many unreached states, the finding lists the transitions toward them. Each takes a search of the
+ * chart.
+ */
 const explainedMax = 100;
 
 /** States that were never entered and transitions that were never taken. */
-export function neverExercised(surroundings: FindingContext): readonly MachineFinding[] {
-  const { machine, coverage, whyOpen: assumed } = surroundings;
+export function neverExercised(findingContext: FindingContext): readonly MachineFinding[] {
+  const { machine, coverage, assumptionsText: assumed } = findingContext;
   const enterable = new Set([...enterableStates(machine.chart)].map(stateName));
   const detail = coverage.complete
     ? assumed
@@ -44,7 +50,7 @@ export function neverExercised(surroundings: FindingContext): readonly MachineFi
   const unreached = never.flatMap(({ kind, name }) => (kind === 'state' ? [name] : []));
   const missed = new Set(unreached);
   const structures = transitionStructures(machine.chart);
-  const failing = failingTransitions(surroundings);
+  const failing = failingTransitions(findingContext);
   const guards = new Map(never.map(({ name, guard }) => [name, guard]));
   const moves = transitionsOf(machine.chart);
   const untaken = moves.filter(({ name }) => guards.has(name) && !structures.get(name)?.isShadowed);
@@ -75,7 +81,7 @@ export function neverExercised(surroundings: FindingContext): readonly MachineFi
       return {
         ...about('notReached', 'note', state),
         ...(detail !== undefined && { detail }),
-        ...howToGetFurther(surroundings, barriers, moves),
+        ...howToGetFurther(findingContext, barriers, moves),
         transitions: barriers.map(({ name, guard }) =>
           guards.get(name) === 'a function'
             ? `${name} (${codeText(guard as () => unknown)?.text})`
@@ -95,7 +101,9 @@ export function neverExercised(surroundings: FindingContext): readonly MachineFi
   ];
 }
 
-/** The outermost of some states that contains a state or a transition. */
+/**
+ * The outermost state among `states` that contains the state or the transition with this name. Undefined if none does.
+ */
 function outermostAround(name: string, states: ReadonlySet<string>): string | undefined {
   for (let end = name.indexOf('.'); end >= 0; end = name.indexOf('.', end + 1)) {
     if (states.has(name.slice(0, end))) return name.slice(0, end);
@@ -109,7 +117,8 @@ function outermost(states: readonly string[]): readonly string[] {
 }
 
 /**
- * The nearest transitions on the way to a state that start in states that were reached.
+ * The untaken transitions that keep the machine from reaching a state: the nearest ones on the way there that start in
+ * a reached state.
  *
  * @param unreached - The states that were not reached.
  */
@@ -125,7 +134,7 @@ function barriersOf(
       .map((node) => ({ area: areaOf(node), move })),
   );
   const waysInto = groupedBy(ways, ({ area }) => area);
-  // The set grows while it is visited.
+  // A search backward through unreached states: the loop also visits those that it adds.
   const areas = new Set([state]);
   for (const area of areas) {
     const entering = [...new Set(waysInto.get(area)?.map(({ move }) => move))];
@@ -136,15 +145,18 @@ function barriersOf(
   return [];
 }
 
-/** The line of the events file on which the first of these transitions depends, or another way to get past them. */
+/**
+ * Advice on how to get past the transitions that were never taken: the generated values to replace in an events file,
+ * or a limit to raise.
+ */
 function howToGetFurther(
-  surroundings: FindingContext,
+  findingContext: FindingContext,
   barriers: readonly Transition[],
   moves: readonly Transition[],
 ): Pick<MachineFinding, 'names' | 'fix' | 'line'> {
-  const { machine, coverage } = surroundings;
+  const { machine, coverage } = findingContext;
   const lines = barriers.flatMap((barrier) =>
-    linesBehind(surroundings, barrier, moves).map((line) => ({ line, barrier })),
+    linesBehind(findingContext, barrier, moves).map((line) => ({ line, barrier })),
   );
   const [first] = lines;
   const ways = [
@@ -152,7 +164,7 @@ function howToGetFurther(
       `write ${JSON.stringify(first.line)} to the events file, with values for which ${first.barrier.name} is taken`,
     machine.madeWith?.length && 'export the machine with real arguments from another file',
     !coverage.complete &&
-      (surroundings.system.stateSlots.model.budgets
+      (findingContext.system.stateSlots.model.budgets
         ? 'raise --budget'
         : 'allow more states with --states-max'),
   ].filter((way) => typeof way === 'string');
@@ -163,7 +175,10 @@ function howToGetFurther(
   };
 }
 
-/** The generated values on which it depends whether a transition is taken, the nearest first. */
+/**
+ * The generated values that may decide whether a transition is taken, each as the contents of an events file. The most
+ * direct cause comes first.
+ */
 function linesBehind(
   { machine: { chart, assumed }, explored, system }: FindingContext,
   barrier: Transition,
@@ -177,7 +192,7 @@ function linesBehind(
       isActive(barrier.source, state.snapshot) &&
       (trigger.kind === 'event' ? trigger.event.type === barrier.type : isOwnType(barrier.type)),
   );
-  // An alternative is also left out if an earlier one is taken.
+  // The guards of earlier alternatives matter, too: if one of them is true, this transition isn't taken.
   const alternatives = moves
     .slice(0, moves.indexOf(barrier) + 1)
     .filter(({ source, type }) => source === barrier.source && type === barrier.type);
@@ -198,7 +213,7 @@ function linesBehind(
   return fails ? [...own, ...ofGuards, ...input] : ofGuards;
 }
 
-/** Whether an action may put something of its event into one of these parts of the context. */
+/** Whether an action may store data from its event in one of these fields of the context. */
 function storesEvent(effect: ChartAction, parts: readonly string[]): boolean {
   const { assigns } = effect;
   const mayAssign = (part: string) => assigns.includes(part) || isOpaque(effect);
@@ -210,7 +225,10 @@ function readsEvent({ parameters, nodes }: ParsedFunction): boolean {
   return parameters.length > 1 || nodes.some((node) => refersTo(node, 'event', 'params'));
 }
 
-/** What was generated for the event of a transition, if anything, as the contents of an events file. */
+/**
+ * The generated payload or answer for a transition's event, as the contents of an events file. Empty if none was
+ * generated.
+ */
 function lineFor({ source, type }: Transition, assumed: MachineNotes): readonly MachineNotes[] {
   const event = assumed.events?.find((one) => one.type === type && hasPayload(one));
   if (event !== undefined) return [{ events: [event] }];
@@ -224,7 +242,9 @@ function lineFor({ source, type }: Transition, assumed: MachineNotes): readonly 
   return values === undefined ? [] : [{ actors: { [name]: { [outcome]: values.slice(0, 1) } } }];
 }
 
-/** The transitions that an error may have prevented, by their position without an index. The error is reported already. */
+/**
+ * The transitions that an error may have prevented, by their position without an index. The error is reported already.
+ */
 function failingTransitions({ system }: FindingContext): ReadonlySet<string> {
   const process = system.stateSlots.processes[0] as ProcessTable;
   return new Set(

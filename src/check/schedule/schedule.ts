@@ -14,7 +14,7 @@ import { eventsMaxOf } from '../../searches/modes.ts';
 import { isCutShort, type SearchOutcome } from '../../searches/outcome.ts';
 import { noProgress, type SlicedSearch } from '../../searches/sliced-search.ts';
 import { workOf } from '../../searches/work.ts';
-import { perform, wait, type Waiting } from '../waiting.ts';
+import { perform, wait, type Waiting } from '../maybe-async.ts';
 import { CheckLedger, mayProve, type Account, type Attempt, type Variant } from './accounts.ts';
 import { outcomeOf } from './counts.ts';
 import { isSettled } from './outlook.ts';

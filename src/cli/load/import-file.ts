@@ -78,7 +78,7 @@ export async function importFile(
 
 async function partialBundle(path: string): Promise<Bundle> {
   const { withEachStatementTried } = await import('./partial-load.ts');
-  const { emptyBrowser } = await import('../../check/machine/browser.ts');
+  const { emptyBrowser } = await import('../../check/machine/empty-browser.ts');
   const globals = Object.keys(emptyBrowser()).map(
     (name) => [name, `$load.browser.${name}`] as const,
   );

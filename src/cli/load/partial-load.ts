@@ -8,7 +8,7 @@ import {
 import { standIn } from '../../check/machine/stand-in.ts';
 import type { Unloaded } from '../../protocol/machine.ts';
 import { noteFixedSource } from '../../protocol/without-clock.ts';
-import { emptyBrowser } from '../../check/machine/browser.ts';
+import { emptyBrowser } from '../../check/machine/empty-browser.ts';
 import { unlessBlocked } from './interference.ts';
 
 /**

@@ -5,8 +5,12 @@ import type { MachineNotes } from '../../protocol/machine.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { isObject } from '../../protocol/records.ts';
 import { decodeText } from '../../report/decode-text.ts';
-import { machineFromConfig } from '../../check/machine/json.ts';
-import { machineMadeBy, machineMethodOf, makesMachine } from '../../check/machine/made-machine.ts';
+import { machineFromConfig } from '../../check/machine/machine-from-json.ts';
+import {
+  machineMadeBy,
+  machineMethodOf,
+  makesMachine,
+} from '../../check/machine/machine-factories.ts';
 import { protocolOfMachine } from '../../check/machine/protocol-of-machine.ts';
 import { refuseRenamedKeys, requireXState5 } from '../../engine/statechart/xstate4.ts';
 import { guarded } from './guard.ts';

@@ -298,7 +298,8 @@ export async function importExports(path: string, how?: 'partly'): Promise<Expor
 }
 
 async function importJson(path: string): Promise<Exports> {
-  const { machineFromJson, missingInJson } = await import('../../check/machine/json.ts');
+  const { machineFromJson, missingInJson } =
+    await import('../../check/machine/machine-from-json.ts');
   try {
     const json = parseLenientJson(decodeText(readFileSync(path)));
     const machine = machineFromJson(json);

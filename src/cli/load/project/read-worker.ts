@@ -7,15 +7,15 @@ import { FaultlineError } from '../../../base/errors.ts';
 import { unnamed } from '../../../engine/statechart/chart.ts';
 import { chartName } from '../../../report/pictures/chart/layout.ts';
 import { chartOutline } from '../../../engine/statechart/chart-outline.ts';
-import { onNewMachines } from '../../../check/machine/new-machines.ts';
+import { onNewMachines } from '../../../check/machine/on-new-machines.ts';
 import {
   describeMachines,
   type AuthorNotes,
   type MachineIdentity,
 } from '../../../check/machine/description.ts';
 import { stateComments } from '../../../check/machine/state-comments.ts';
-import { machineFromConfig } from '../../../check/machine/json.ts';
-import { madeUpArguments } from '../../../check/machine/made-machine.ts';
+import { machineFromConfig } from '../../../check/machine/machine-from-json.ts';
+import { madeUpArguments } from '../../../check/machine/machine-factories.ts';
 import { modelOf } from '../../../protocol/model.ts';
 import { declarationStack, type Protocol } from '../../../protocol/protocol.ts';
 import { monitorChart } from '../../../report/pictures/chart/graph.ts';

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { createActor, createMachine, type AnyStateMachine } from 'xstate';
 import { checkSync } from '../check.ts';
 import { chartOutline } from '../../engine/statechart/chart-outline.ts';
-import { machineFromJson, missingInJson } from './json.ts';
+import { machineFromJson, missingInJson } from './machine-from-json.ts';
 import { protocolOfMachine } from './protocol-of-machine.ts';
 
 const order = createMachine({

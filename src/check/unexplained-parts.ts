@@ -12,14 +12,26 @@ import { withDefaultHorizon } from '../engine/system/time/horizon.ts';
 /** Unexercised parts that the chosen parameters don't explain. */
 export interface UnexplainedParts {
   readonly parts: readonly CoverageItem[];
-  /** False if the searches with other parameters were cut short or failed. Some of `parts` may then be turned off, too. */
+  /**
+   * False if the searches with other parameters were cut short or failed. Some of `parts` may then be turned off, too.
+   */
   readonly isCertain: boolean;
 }
 
-/** The limits of each search with other parameters, and of all together. They keep the delay below about half a second. */
+/**
+ * The most states of one search with other parameters. With the limits on local steps, it keeps the delay below about
+ * half a second.
+ */
 const statesMax = 20_000;
+
+/** The most local steps of one search with other parameters. */
 const localStepsMax = 1500;
+
+/** The most local steps of all searches with other parameters together. */
 const totalStepsMax = 6000;
+
+/** A search's limits are tested after expanding this many states. */
+const statesPerAdvance = 50;
 
 /**
  * Leaves out the unexercised parts that a short search exercises with another value of one parameter.
@@ -30,7 +42,8 @@ export function withoutTurnedOff(
   { model, localSteps, zones }: Pick<SearchResult, 'model' | 'localSteps' | 'zones'>,
   parts: readonly CoverageItem[],
 ): UnexplainedParts {
-  // The short searches would take their whole time, and still be cut off. The summary then names no part but a durable key.
+  // Skip the searches with other parameters if they would only hit their limits. An uncertain summary names only
+  // durable keys, so those are still checked.
   const isEndless = (zones?.counters.length ?? 0) > 0 && Object.keys(model.parameters).length > 0;
   if ((isEndless || localSteps > localStepsMax) && parts.every(({ kind }) => kind !== 'durable'))
     return { parts, isCertain: false };
@@ -56,8 +69,9 @@ function search(model: Model) {
       run = new CheckRun(tried);
       const isShort = ({ search, system }: CheckRun) =>
         search.store.count < statesMax && system.localSteps < localStepsMax;
-      while (run.search.ending === undefined && isShort(run)) run.advance(50);
-      // Stop it from outside: a search that reaches its own limit would take time to find out what grows.
+      while (run.search.ending === undefined && isShort(run)) run.advance(statesPerAdvance);
+      // The search is stopped from outside, because one that reaches its own limit would spend time on finding out what
+      // grows.
       run.stop('stopped');
       const { measureCoverage, isExplored, localSteps } = run.outcome();
       return { items: measureCoverage().items, isExplored, localSteps };

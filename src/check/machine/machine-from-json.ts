@@ -38,14 +38,19 @@ export function transitionsLost({ config }: AnyStateMachine): string | undefined
   return lacking.get(config);
 }
 
-/** Makes a machine of what `createMachine` takes. Undefined for anything else. */
+/**
+ * Creates a machine if a value looks like the configuration that `createMachine` takes. Undefined for any other value.
+ */
 export function machineFromConfig(value: unknown): AnyStateMachine | undefined {
   if (!isRecord(value) || !isRecord(value.states)) return undefined;
   const isConfig = typeof value.initial === 'string' || value.type === 'parallel';
   return isConfig ? (xstate.createMachine(value as never) as AnyStateMachine) : undefined;
 }
 
-/** Whether XState has written a state: only then it has its place in the document. */
+/**
+ * Whether JSON comes from `JSON.stringify(machine)` instead of being a configuration. Only XState's output has `order`
+ * and `transitions`.
+ */
 function isWritten(state: Json): boolean {
   return 'order' in state && Array.isArray(state.transitions);
 }
@@ -103,16 +108,19 @@ function transitionConfig({ target, guard, actions, reenter, ...rest }: WrittenT
   return { target, guard, actions: actionsOf(actions), reenter, description, meta };
 }
 
-/** Without the actions that XState adds to start and cancel the timers of a state. */
+/** The user's own actions in a list, without those that XState adds to start and cancel the timers of a state. */
 function actionsOf(actions: unknown): readonly unknown[] {
   const own: readonly string[] = [actionTypes.raise, actionTypes.cancel];
   return (actions as readonly unknown[]).filter((action) => !own.includes(typeOf(action)));
 }
 
-/** JSON has `null` for actions that are functions, and nothing for guards. */
+/**
+ * Gives the name `function` to the actions and guards that were functions before the machine became JSON. JSON has
+ * `null` for such an action, and nothing for a guard.
+ */
 function named(config: unknown): unknown {
   if (Array.isArray(config)) {
-    // Without a guard, a transition would hide the next ones.
+    // A transition that isn't the last alternative must have had a guard, or it would hide those after it.
     const isGuarded = (one: unknown, index: number) =>
       isRecord(one) && !('src' in one) && one.guard === undefined && index < config.length - 1;
     return config.map((one: unknown, index) =>

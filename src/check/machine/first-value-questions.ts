@@ -2,12 +2,18 @@ import type { MachineQuestion } from './finding.ts';
 
 type Context = Readonly<Record<string, unknown>>;
 
-/** Finds out in which states a part of the context still has its first value. */
+/**
+ * Finds out in which states a field of the context still has its initial value, to suggest a property that rules this
+ * out.
+ */
 export class FirstValueQuestions {
   #first: Context | undefined;
-  /** The states in which the machine starts. They say little. */
+  /** The leaf states in which the machine starts. They are skipped, because initial values are expected there. */
   #start: readonly string[] | undefined;
-  /** For each state and part, whether it has had its first value and another one. */
+  /**
+   * For each state and field of the context, whether the field has had its initial value there, and whether it has had
+   * another.
+   */
   readonly #seen = new Map<string, MachineQuestion & { first: boolean; other: boolean }>();
 
   add(leaves: readonly string[], context: Context): void {
@@ -28,7 +34,10 @@ export class FirstValueQuestions {
     }
   }
 
-  /** A state in which a part has usually changed, but not always; otherwise one in which it always has. */
+  /**
+   * The most promising suggestion: a state in which a field that starts as null is sometimes set and sometimes still
+   * null. Otherwise, the last one in which a field has changed.
+   */
   best(): MachineQuestion | undefined {
     const changed = [...this.#seen.values()].filter(({ other }) => other);
     const best = changed.find(({ first, value }) => first && value === null) ?? changed.at(-1);

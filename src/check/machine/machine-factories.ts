@@ -8,10 +8,10 @@ import { nodesOf } from '../../engine/statechart/chart.ts';
 import { Payload, payloadOf } from './payload.ts';
 import { MachinePolicy } from './machine-policy.ts';
 
-/** The generated arguments of the calls that made machines. */
+/** For each machine that a factory has made, the generated arguments of that call. */
 const made = new WeakMap<AnyStateMachine, readonly unknown[]>();
 
-/** What these calls have read, such as `Date.now()`. */
+/** For each machine that a factory has made, the outside sources that the factory has read, such as `Date.now()`. */
 const sourcesRead = new WeakMap<AnyStateMachine, ReadonlySet<string>>();
 
 /** The arguments that were generated for the function that made a machine. Undefined for any other machine. */
@@ -27,7 +27,8 @@ export function readWhileMade(machine: AnyStateMachine): Iterable<string> {
 /**
  * Calls a function that makes a machine, with arguments that fit how the machine uses them.
  *
- * @param factory - Returns the machine, or an object with it, or is a class with it in a field. May throw any error if an argument doesn't fit.
+ * @param factory - Returns the machine, or an object with it, or is a class with it in a field. May throw any error if
+ * an argument doesn't fit.
  */
 export function machineMadeBy(
   factory: (...given: unknown[]) => AnyStateMachine,
@@ -42,7 +43,7 @@ export function machineMadeBy(
   const guesses = [
     ...(notes.madeWith === undefined ? [] : [() => notes.madeWith!]),
     () => fittingArguments(make, names, notes, false),
-    // Options may all have defaults, such as a logger.
+    // An empty object may do as well, because all options may have defaults, such as a logger.
     () => names.map(() => ({})),
     () => fittingArguments(make, names, notes, true),
   ];
@@ -63,13 +64,18 @@ export function machineMadeBy(
   return first;
 }
 
-/** The number of steps in which arguments are found. The time that is left goes to the payloads. */
+/**
+ * The most steps that are spent on finding a factory's arguments. The remaining time goes to the payloads of events.
+ */
 const stepsMax = 600;
 
 function probed(machine: AnyStateMachine, notes: MachineNotes, steps: number): Probed {
   const whole = implementMissing(machine);
   let left = steps;
-  const isOutOfTime = () => (left -= 1) < 0 || notes.isOutOfTime?.() === true;
+  const isOutOfTime = () => {
+    left -= 1;
+    return left < 0 || notes.isOutOfTime?.() === true;
+  };
   const run = { chart: whole, policy: new MachinePolicy() };
   return examplePayloads(run, eventTypesOf(whole).all, { ...notes, isOutOfTime });
 }
@@ -93,13 +99,16 @@ function isClass(code: object): boolean {
   return parseFunction(code)?.root.type === 'ClassExpression';
 }
 
-/** The fields of a new object of a class, and the static ones. */
+/** Instantiates a class, and returns the fields of the instance together with the static ones. */
 function fieldsOf(made: Method, given: readonly unknown[]): object {
   const own: unknown = Reflect.construct(made, given);
   return Object.assign({}, made, own);
 }
 
-/** Makes a machine with the time, the random numbers and the browser that its steps get, so that it is the same each time. */
+/**
+ * Makes a machine with the time, the random numbers and the browser that its steps get, so that it is the same each
+ * time.
+ */
 function withStoppedClocks(make: () => AnyStateMachine): AnyStateMachine {
   const policy = new MachinePolicy();
   const { value, failure } = policy.run(make);
@@ -111,8 +120,8 @@ function withStoppedClocks(make: () => AnyStateMachine): AnyStateMachine {
 type Method = (...given: unknown[]) => unknown;
 
 /**
- * The method with which objects of a class make their machines, as a function that takes the fields of such an object
- * first. Undefined for any other function.
+ * Finds a method of a class that creates a machine, and returns it as a function whose first argument stands for
+ * `this`. Undefined if the value is no class, or has no such method.
  */
 export function machineMethodOf({
   prototype,
@@ -141,7 +150,7 @@ export function makesMachine(code: object): boolean {
 
 /** The machine in the result of a function, such as `{ machine, selectors }`. */
 function machineIn(result: object): AnyStateMachine {
-  // An async function returns no machine. If it fails, the generated arguments are to blame.
+  // An async factory gives no machine. Its rejection is ignored, because the generated arguments may have caused it.
   if (result instanceof Promise) result.catch(() => undefined);
   const parts: readonly unknown[] = Object.values(result);
   const isMachine = (part: unknown): part is AnyStateMachine =>
@@ -149,7 +158,7 @@ function machineIn(result: object): AnyStateMachine {
   return [result, ...parts].find(isMachine) ?? (result as AnyStateMachine);
 }
 
-/** The names of the required parameters. One that is taken apart is called `options`. */
+/** The names of a function's required parameters. A destructured parameter is called `options`. */
 function parameterNames(make: (...given: unknown[]) => unknown): readonly string[] {
   const { parameters = [] } = parseFunction(make) ?? {};
   const names = parameters.map((node) => (node.type === 'Identifier' ? node.name : undefined));

@@ -3,13 +3,19 @@ import { payloadOf, tryValues } from './payload.ts';
 import { answerIn, guardResultOf, type Ask } from './program-answers.ts';
 import type { GuardCall } from '../../protocol/policy.ts';
 
-/** The guards of a machine whose payloads aren't known yet, so that each result is possible. */
-export class OpenGuards {
-  /** The number of the only guard that is true in this step. 0 if each has its own result. */
+/**
+ * Evaluates guards during the trial runs of a machine. Payloads aren't known yet, so a guard that reads one can be
+ * forced to be true or false.
+ */
+export class TrialGuards {
+  /**
+   * Which of the guards that read a payload is forced to be the only true one in this step, counting from 1. With 0, no
+   * guard is forced.
+   */
   #chosen = 0;
-  /** The number of guards so far that depend on a payload. */
+  /** How many guards that read a payload have been evaluated in this step. */
   #passed = 0;
-  /** The number of guards that can be chosen for the current event. */
+  /** How many guards that read a payload can be forced for the current event. */
   count = 0;
   #evaluations = 0;
   #isAsWritten = false;
@@ -42,7 +48,7 @@ export class OpenGuards {
     return guardResultOf(call, askPayload);
   }
 
-  /** Runs a function while each guard has its own result. */
+  /** Runs a function while all guards return their real results, without being forced or tried with other values. */
   asWritten<Value>(run: () => Value): Value {
     this.#isAsWritten = true;
     const value = run();
@@ -50,12 +56,14 @@ export class OpenGuards {
     return value;
   }
 
-  /** Tries values again, now that more is known about the payloads. */
+  /** Makes each guard be tried with candidate values again, now that more is known about the payloads. */
   tryAgain(): void {
     this.#trials.clear();
   }
 
-  /** Begins a step in which this guard is the only true one. */
+  /**
+   * Begins a step in which the `guard`-th guard that reads a payload is the only true one. With 0, no guard is forced.
+   */
   choose(guard: number): void {
     this.#chosen = guard;
     this.#passed = 0;
@@ -63,7 +71,10 @@ export class OpenGuards {
   }
 }
 
-/** Lets an event say what the program answers, if a payload has room for it. */
+/**
+ * Gets the result of a call such as `isOnline()` from an event. If the event is a payload that is still unknown, it
+ * gets a field for that result.
+ */
 const askPayload: Ask = (event, name, choices) => {
   const own = payloadOf(event);
   if (own !== undefined) return own.say(name, choices);
@@ -71,26 +82,39 @@ const askPayload: Ask = (event, name, choices) => {
   return inside[0]?.say(name, choices) ?? answerIn(event, name, choices);
 };
 
-/** How often values are tried for the payloads that a guard reads: in the first contexts, and in those of another shape. */
+/**
+ * How often a guard is tried with candidate values for its payloads: in each of its first `all` contexts, and up to
+ * `shapes` times in contexts with a new shape.
+ */
 const trialsMax = { all: 4, shapes: 16 };
 
-/** How often all guards together are evaluated for that. Some search a dictionary, which takes milliseconds. */
+/**
+ * The most evaluations of guards with candidate values, for all guards together. Some guards search a dictionary, which
+ * takes milliseconds.
+ */
 const evaluationsMax = 4000;
 
-/** How many guards are tried for one event. */
+/** The most guards that are forced to be true, one after the other, for one event. */
 const guardsMax = 8;
 
-/** The context of a machine, by its parts. */
+/** The context of a machine during a trial run. Its values may be payloads that are still unknown. */
 export type ProbedContext = Readonly<Record<string, unknown>>;
 
-/** What a guard may ask about a part of the context, roughly: large numbers and long lists count as equal. */
+/**
+ * A rough summary of a value in the context, for telling whether a trial run has met something new. Large numbers count
+ * as equal, and so do long lists.
+ */
 export function shapeOf(value: unknown): string {
   if (typeof value === 'number') return String(Math.min(value, shapesMax));
   if (typeof value === 'string') return value.slice(0, shapesMax);
   if (typeof value !== 'object' || value === null) return String(value);
   if (payloadOf(value) !== undefined) return 'payload';
-  if (Array.isArray(value)) return `list ${Math.min(value.length, 3)}`;
-  return isActor(value) ? 'actor' : `record ${Math.min(Object.keys(value).length, 3)}`;
+  if (Array.isArray(value)) return `list ${Math.min(value.length, shapeItemsMax)}`;
+  return isActor(value) ? 'actor' : `record ${Math.min(Object.keys(value).length, shapeItemsMax)}`;
 }
 
+/** In a shape, numbers are capped at this value, and strings are cut to this length. */
 const shapesMax = 10;
+
+/** In a shape, all lists and records with at least this many items count as equal. */
+const shapeItemsMax = 3;

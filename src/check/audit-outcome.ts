@@ -44,7 +44,10 @@ export function auditOutcome(
   return { ...audited, machine: machineFindings(searched, options) };
 }
 
-/** Audits each property in the tables of the search that has decided it, and adds the findings about shared variables. */
+/**
+ * Audits each property with the steps that its search has computed, and adds the findings about variables outside the
+ * charts.
+ */
 export function auditKnownSteps(
   searched: WatchedSearch,
   variables?: VariableFindings,

@@ -7,7 +7,7 @@ const listeners = {
   dispatchEvent: () => true,
 };
 
-/** An element that is not on the page. */
+/** A stub for a DOM element. Its methods do nothing. */
 class Element {
   readonly style = {};
   readonly dataset = {};
@@ -48,7 +48,7 @@ export function emptyBrowser(): Readonly<Record<string, unknown>> {
   return { ...objects, window: { ...objects, ...listeners, ...size } };
 }
 
-/** What a page without content looks like to a program. */
+/** A stub for `document`: a page without content, in which every query finds nothing. */
 function emptyPage(): object {
   return {
     ...listeners,

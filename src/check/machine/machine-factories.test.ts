@@ -2,7 +2,7 @@ import { assign, createMachine, setup, type AnyActorLogic } from 'xstate';
 import { expect, test } from 'vitest';
 import { checkSync } from '../check.ts';
 import { protocolOfMachine } from './protocol-of-machine.ts';
-import { machineMadeBy, machineMethodOf, madeUpArguments } from './made-machine.ts';
+import { machineMadeBy, machineMethodOf, madeUpArguments } from './machine-factories.ts';
 
 const createEditor = (lines: readonly string[], { max }: { readonly max: number }) =>
   createMachine({
