@@ -9,7 +9,7 @@ import { symbolicAlonePolicy } from './schedule/policies/symbolic.ts';
 import { runSchedule } from './schedule/schedule.ts';
 import { allPolicies } from './schedule/all-policies.ts';
 import { ignoredModes, modesIn, searchModes } from '../searches/modes.ts';
-import { perform, wait, type Waiting } from './waiting.ts';
+import { perform, wait, type Waiting } from './maybe-async.ts';
 import type { CheckOutcome, Search, CheckResult } from './result.ts';
 import type { AsyncCheckOptions, CheckOptions, InternalCheckOption } from '../searches/options.ts';
 

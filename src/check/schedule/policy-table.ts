@@ -1,5 +1,5 @@
 /** The policies of one check. Most checks end in their first turn, so the lab loads the other policies only after it. */
-import { wait, type Waiting } from '../waiting.ts';
+import { wait, type Waiting } from '../maybe-async.ts';
 import { plainPolicy } from './policies/plain.ts';
 import type { SchedulerSettings } from './schedule.ts';
 import type { SearchPolicy } from './search-policy.ts';

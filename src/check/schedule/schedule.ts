@@ -15,7 +15,7 @@ import { isCutShort, type SearchOutcome } from '../../searches/outcome.ts';
 import type { SlicedSearch } from '../../searches/sliced-search.ts';
 import { workOf } from '../../searches/work.ts';
 import type { CheckOutcome } from '../result.ts';
-import { perform, wait, type Waiting } from '../waiting.ts';
+import { perform, wait, type Waiting } from '../maybe-async.ts';
 import { CheckLedger } from './check-ledger.ts';
 import { outcomeOf } from './check-outcome.ts';
 import { firstVariant, variantsAfter } from './create-variants.ts';
