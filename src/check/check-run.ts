@@ -5,7 +5,7 @@ import { didYouMean } from '../protocol/nearest.ts';
 import { withProperties, type Protocol } from '../protocol/protocol.ts';
 import { auditOutcome } from './audit-outcome.ts';
 import { conclude } from './conclude.ts';
-import { ledgerOf } from './entries.ts';
+import { ledgerOf } from './outcome-entries.ts';
 import { climbForWaits, entriesOfClimb } from '../searches/climb/adapter.ts';
 import { modesIn, requireCompatible } from '../searches/modes.ts';
 import type { AsyncCheckOptions, CheckOptions, FindingOptions } from '../searches/options.ts';

@@ -5,7 +5,7 @@ import { finishedSearch } from '../searches/sliced-search.ts';
 import { portablePolicies } from './schedule/portable-policies.ts';
 import { plainPolicy } from './schedule/policies/plain.ts';
 import { runSchedule } from './schedule/schedule.ts';
-import { entriesOf } from './entries.ts';
+import { entriesOf } from './outcome-entries.ts';
 import { withPauses } from './given-options.ts';
 import { runCheck } from './plan.ts';
 import { withProbedHorizon } from '../engine/system/time/clock-probe.ts';

@@ -13,7 +13,7 @@ import type { MachineFindings } from './machine/finding.ts';
 import { declaredOf, notAskedIn } from '../protocol/model.ts';
 import { showsWitness } from '../protocol/property-scopes.ts';
 import type { AuditedOutcome } from './audit-outcome.ts';
-import { ledgerOf } from './entries.ts';
+import { ledgerOf } from './outcome-entries.ts';
 import { whySkipping } from './hard-histories.ts';
 import { resultsFrom } from './ledger.ts';
 import { isCutShort, unknownCoverage } from '../searches/outcome.ts';

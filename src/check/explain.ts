@@ -18,7 +18,7 @@ import {
   type TraceExplanation,
 } from '../traces/simulation/explain-trace.ts';
 import { doubtsAbout, doubtsAboutViolation, doubtsAboutWalks, type Doubt } from './doubts.ts';
-import { missesMoments } from './entries.ts';
+import { missesMoments } from './outcome-entries.ts';
 import { hasLongerRuns } from '../searches/outcome.ts';
 import { withoutTurnedOff, type UnexplainedParts } from './unexplained-parts.ts';
 import type { WalkedProperty, WalkResult } from './run-walks.ts';

@@ -3,7 +3,7 @@
  * searched for a violation, and the runs of a surviving mutant are compared with those of the original.
  */
 import { verdictsOf } from '../conclude.ts';
-import { drifts } from '../entries.ts';
+import { drifts } from '../outcome-entries.ts';
 import type { CheckLedger } from '../schedule/check-ledger.ts';
 import { allPolicies } from '../schedule/all-policies.ts';
 import { heapTest } from '../memory.ts';

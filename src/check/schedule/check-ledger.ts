@@ -8,7 +8,7 @@ import type { FactOf, ModelFact } from '../../searches/model-facts.ts';
 import type { AsyncCheckOptions } from '../../searches/options.ts';
 import type { EarlyEnding } from '../../searches/outcome.ts';
 import { Reached } from '../../searches/reached.ts';
-import { missesMoments } from '../entries.ts';
+import { missesMoments } from '../outcome-entries.ts';
 import { isWhole, ofKind, resultsFrom, wrongProofsIn } from '../ledger.ts';
 import { PolicyTable } from './policy-table.ts';
 import type { SchedulerSettings } from './schedule.ts';

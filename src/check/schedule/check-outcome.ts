@@ -12,7 +12,7 @@ import { groupedBy } from '../../base/maps.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import { verdictOnProperties } from '../conclude.ts';
 import { endlessWait, type Doubt } from '../doubts.ts';
-import { missesMoments } from '../entries.ts';
+import { missesMoments } from '../outcome-entries.ts';
 import {
   budgetMin,
   confirmationsOf,

@@ -12,7 +12,7 @@ import { inRealTime } from '../../searches/aging/real-time.ts';
 import { longestWaitIn } from '../../engine/verdict/time.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
-import { entriesOf, onGrid } from '../entries.ts';
+import { entriesOf, onGrid } from '../outcome-entries.ts';
 import { isFullScope } from '../ledger.ts';
 import {
   isCutShort,

@@ -1,4 +1,4 @@
-import { ledgerOf, onGrid } from '../../check/entries.ts';
+import { ledgerOf, onGrid } from '../../check/outcome-entries.ts';
 import type { CheckOutcome } from '../../check/result.ts';
 import { declaredOf, type Model } from '../../protocol/model.ts';
 import { eventsMaxOf } from '../../searches/modes.ts';

@@ -12,7 +12,7 @@ import { isLiveness } from '../../../protocol/property.ts';
 import type { SearchOutcome } from '../../../searches/outcome.ts';
 import { askingOnly } from '../../../searches/sliced-search.ts';
 import { workOf } from '../../../searches/work.ts';
-import { missesMoments } from '../../entries.ts';
+import { missesMoments } from '../../outcome-entries.ts';
 import { ofKind, undismissedViolationsIn } from '../../ledger.ts';
 import type { CheckLedger } from '../check-ledger.ts';
 import { furtherVariant } from '../create-variants.ts';

@@ -6,7 +6,7 @@ import { scriptsOfFunctions } from '../../../engine/functions/function-internals
 import { hasLeftConstraint } from '../../../engine/system/time/horizon.ts';
 import { ZoneSearch } from '../../../searches/zones/adapter.ts';
 import { isZoneProperty } from '../../../searches/zones/scope.ts';
-import { missesMoments } from '../../entries.ts';
+import { missesMoments } from '../../outcome-entries.ts';
 import { hasManyTicks, resultsFrom } from '../../ledger.ts';
 import type { CheckLedger } from '../check-ledger.ts';
 import { allowsZones, furtherVariant } from '../create-variants.ts';
