@@ -157,7 +157,7 @@ export function doubtsAboutWalks(result: WalkResult): readonly Doubt[] {
   ];
 }
 
-/** The kinds of those doubts that have the given field, such as `names`. */
+/** The kinds of doubts that have a given field, such as `names`. */
 type KindWith<Field> = Extract<Doubt, Field>['kind'];
 
 /** One doubt about some properties, or none if there are none. */
@@ -260,10 +260,10 @@ export function ofTime({
   const { longest, between, realDate } = waits ?? {};
   const ofDate: Doubt[] =
     realDate === undefined ? [] : [{ kind: 'real date', what: realDate.what }];
-  // A real date may have caused the violation.
+  // The violation may only come from mixing a real date with the model's clock.
   if (verdict === 'violated') return ofDate;
   const doubts = [...ofDate];
-  // If aging was tried, the schedule knows more waits than `longest`, and reports this doubt itself.
+  // If aging was tried, the schedule has seen the waits of all searches, and reports a wait beyond the horizon itself.
   if (aging === undefined && longest !== undefined && longest.ticks >= horizon)
     doubts.unshift(endlessWait(model, { ...longest, from: 0 }));
   if (between !== undefined && verdict !== 'holds')

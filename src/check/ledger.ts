@@ -64,7 +64,7 @@ export function judge(ledger: Ledger, property: string, isGoal: boolean): Judgme
     : { verdict: 'holds in bounds', entry: widest };
 }
 
-/** The result for each property of a model. */
+/** The result for each property of a model: its verdict from {@link judge}, with the trace, the scope or the reason. */
 export function resultsFrom(ledger: Ledger, model: Model): readonly PropertyResult[] {
   const hasClimbed = factsIn(ledger, 'climbed').length > 0;
   return Object.entries(model.properties).map(([name, { kind, says, source }]) => {
@@ -101,7 +101,7 @@ export function confirmationsOf(ledger: Ledger): readonly FoundRun[] {
   });
 }
 
-/** The violations on a grid that no search has dismissed, whether or not they are certain. */
+/** The violations that were found in whole ticks, and that no search with shorter ticks or more time has ruled out. */
 export function undismissedViolationsIn(ledger: Ledger): readonly Suspicion[] {
   return ofKind(ledger, 'suspicion').filter(
     (one) => one.violation && undismissed(claimsOn(ledger, one.property)).includes(one),
@@ -109,14 +109,14 @@ export function undismissedViolationsIn(ledger: Ledger): readonly Suspicion[] {
 }
 
 /**
- * Whether a violation on a grid is one at all moments. Samples may have missed the age at which it ends, unless the
- * thresholds of the code are known, and all lie on the grid.
+ * Whether a violation that was found in whole ticks remains one in real time. If high ages were only sampled, a
+ * timeout between two samples might end it, unless all durations of the code are known and are multiples of the tick.
  */
 function isCertain(ledger: Ledger, { violation, within: { grid } }: Suspicion): boolean {
   if (violation === undefined || grid === undefined) return false;
   const { tickMs, sampledAfterMs } = grid;
   if (violation.needsAllMoments && tickMs > 1) return false;
-  // A strict comparison has a threshold that is off by 1 ms.
+  // `age > 1000` changes its answer at 1001 ms, so a duration may be off by 1 ms.
   const isOnGrid = (ms: number) => [ms - 1, ms, ms + 1].some((near) => near % tickMs === 0);
   const isKnown = factsIn(ledger, 'thresholds').some(({ allMs }) => allMs.every(isOnGrid));
   return isKnown || (sampledAfterMs === undefined && violation.needsLaterTimes !== true);
@@ -133,7 +133,7 @@ export function wrongProofsIn(ledger: Ledger): readonly NoRun[] {
   );
 }
 
-/** Whether a scope leaves out no run. */
+/** Whether a scope has no limit at all, so that a property without a counterexample in it is proved. */
 export function isFullScope(scope: Scope): boolean {
   return Object.keys(scope).length === 0;
 }
@@ -175,7 +175,7 @@ export function shortfallOf(ledger: Ledger, entry: NoRun): Shortfall | undefined
   return last && { kind: 'endless wait', wait: last.wait };
 }
 
-/** The entries of one kind. */
+/** The entries of one kind, such as all counterexamples and witnesses for `'run'`, with the type of that kind. */
 export function ofKind<Kind extends LedgerEntry['kind']>(ledger: Ledger, kind: Kind) {
   return ledger.filter((one): one is Extract<LedgerEntry, { kind: Kind }> => one.kind === kind);
 }
@@ -199,7 +199,8 @@ function claimsOn(ledger: Ledger, property: string): Ledger {
 
 /**
  * The suspicions about one property that remain. A search dismisses a suspicion if it covers the same scope and finds
- * no run. Samples may have missed any run, so they only dismiss a suspicion that rests on samples, too.
+ * no run. A search that has only sampled high ages may have missed any run, so it only dismisses a suspicion
+ * from another such search.
  */
 function undismissed(own: Ledger): readonly Suspicion[] {
   const isSampled = ({ grid }: Scope) => grid?.sampledAfterMs !== undefined;

@@ -29,7 +29,7 @@ export interface FoundRun extends Claim {
   readonly isShortest: boolean;
 }
 
-/** A scope that contains no counterexample, or no witness. */
+/** A search has covered all runs in the scope `within`, and has found no counterexample or, for a goal, no witness. */
 export interface NoRun extends Claim {
   readonly kind: 'no run';
   readonly within: Scope;
@@ -73,19 +73,19 @@ export interface Undecided extends Claim {
   readonly notes?: ResultNotes;
 }
 
-/** What a result says beside its verdict. */
+/** The explanations that an entry passes on to the result of its property, such as why the verdict is unknown. */
 export type ResultNotes = Pick<PropertyResult, 'why' | 'cutOff' | 'copiesMax'>;
 
-/** What a search has learned about the model. Waits are in the declared ticks. */
+/** What a search has learned that can change a verdict. A `ModelFact`, in contrast, only guides the schedule. */
 export type LedgerFact =
-  /** A chosen horizon has to reach `endMs`. */
+  /** The model has this wait, in the declared ticks. A horizon that Faultline has chosen only passes if it reaches `endMs`. */
   | { readonly kind: 'wait'; readonly wait: StartedWait; readonly endMs: number }
   /**
    * The climb has followed the runs that a bound cut off while they waited for a goal, and has raised a counter to
    * `most`.
    */
   | { readonly kind: 'climbed'; readonly most: number }
-  /** Zones have followed all code that they have met, so it only compares times with these durations. */
+  /** The code only compares times with these durations. Zones know that if they could follow all code that they have met. */
   | { readonly kind: 'thresholds'; readonly allMs: readonly number[] };
 
 /** All entries of a check. A single entry decides nothing, because another entry may overrule it. */

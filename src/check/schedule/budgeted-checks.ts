@@ -65,7 +65,7 @@ export class BudgetedChecks implements SlicedSearch {
   #completed: Completed | undefined;
   #running: CheckLedger | undefined;
   #progress = noProgress;
-  /** The work for the short runs, which doesn't count against raising the budgets. */
+  /** The work of the extra check with a much higher budget. It doesn't count toward the limits for raising the budget. */
   #shortRunsWork = 0;
   #shortRunsStart: number | undefined;
 
@@ -97,7 +97,7 @@ export class BudgetedChecks implements SlicedSearch {
       const ending = yield* this.#raiseBudget(sources);
       if (ending.kind === 'checked' || this.#completed?.isPassing === true) return;
       if (ending.kind === 'grows') {
-        // A result for these sources would advise a budget that can't be checked.
+        // The model still grows with these sources, so their result would advise a higher budget that no check can finish.
         this.#completed = undefined;
         choice.addRun(ending.growth.sources(), sources);
       }
@@ -202,11 +202,12 @@ export class BudgetedChecks implements SlicedSearch {
       ...listBudgets(model.budgets),
       ...sources.map(({ role, name }) => ({ role, name, max })),
     ]);
-    // The check itself tries random runs and other bounds. Further grids would only delay the choice of the sources.
+    // The outer check runs the walks and `cheapest` itself. With a budget of 1, further grids would only delay the
+    // choice of the sources.
     const isUsed = (policy: SearchPolicy) =>
       !['budgets', 'cheapest', 'walks'].includes(policy.name) &&
       (max > 1 || policy !== gridsPolicy);
-    // Zones have decided the last budget, so ticks would only delay them. But zones would look beyond a constraint.
+    // If zones have decided the last budget, they start at once, unless they would look beyond the user's constraint.
     const byZones = this.#completed?.scopes.every(({ by }) => by === 'zones') === true;
     const prefersZones = byZones && open.length > 0 && model.protocol.constraint === undefined;
     return new Scheduler(
@@ -250,7 +251,7 @@ export class BudgetedChecks implements SlicedSearch {
   }
 
   outcome(): SearchOutcome | undefined {
-    // The running check hands over its runs, and frees its states.
+    // Closing the generator makes the running check hand over its counterexamples, and free its states.
     if (this.#running !== undefined) this.#rest.return();
     if (this.#completed === undefined || !this.#mayPass()) return undefined;
     const { outcome, scopes } = this.#completed;
@@ -263,7 +264,7 @@ export class BudgetedChecks implements SlicedSearch {
   }
 }
 
-/** Low budgets are all tried. Higher ones rise faster, but never skip the lowest one that passes. */
+/** The budget to try after `max`. It doubles up to `least`, the lowest one that passes, and then rises by a quarter. */
 function nextBudget(max: number, least: number): number {
   return max < least ? Math.min(2 * max, least) : max + Math.ceil(max / 4);
 }
@@ -275,12 +276,12 @@ function growthOf(ledger: CheckLedger): ConfirmedGrowth | undefined {
   return ledger.fact(isEndless ? 'growth' : 'growing list')?.growth;
 }
 
-/** A run is a shortest one only within its budgets. */
+/** The counterexamples and witnesses among some entries. None counts as shortest, since higher budgets may allow a shorter one. */
 function runsIn(entries: Ledger): readonly FoundRun[] {
   return ofKind(entries, 'run').map((run) => ({ ...run, isShortest: false }));
 }
 
-/** The scopes in which a check has found no run. */
+/** The entries for the properties that hold in a check with budgets, marked as resting on budgets that Faultline has chosen. */
 function scopesIn(
   { ledger = [], properties }: CheckOutcome,
   budget: NonNullable<NoRun['budget']>,

@@ -46,7 +46,7 @@ interface Judged {
   readonly properties: readonly PropertyResult[];
   /** The worst verdict of the properties. */
   readonly verdict: Verdict;
-  /** The runs and scopes that the verdicts rest on, each with its search. */
+  /** For each decided property, the entry that its verdict rests on, and the search that has contributed that entry. */
   readonly grounds: readonly {
     readonly entry: FoundRun | NoRun;
     readonly from?: ScheduledSearch;
@@ -83,7 +83,7 @@ export function outcomeOf(ledger: CheckLedger): CheckOutcome {
     doubts: doubtsOf(ledger, counted, own, found),
     ...searchesOf(ledger, counted, found),
     ...(isBeyond && ledger.stop === undefined && { climbed: ledger.fact('trend')!.highest }),
-    // A check with chosen budgets has its own zones and aging.
+    // The outcome of a check with chosen budgets already has the fields `zones` and `aging` of that inner check.
     ...(counted.timing !== 'budgets' && {
       ...zonesOf(ledger, counted, found),
       ...agingOf(ledger, counted, found),
@@ -97,7 +97,7 @@ function requireResult(ledger: CheckLedger): void {
     violations.length > 0 && primary.first?.state === 'finished' && primary.isViolated;
   if (error !== undefined && !hasStopped) throw error;
   const zones = ledger.last('zones')?.first;
-  // If a delay doesn't fit the tick, the climb can't look beyond any budgets, so these don't pass.
+  // If a delay doesn't fit the tick, only zones can give a result. Budgets can't pass, because the climb needs ticks.
   const hasRun = violations.length > 0;
   if (!oddDelay || (zones?.outcome && (hasRun || ledger.isFinal || (stop ?? zones.limit)))) return;
   const why = zones?.outcome?.zones!.why ?? zones?.status.unsuited ?? 'some properties need ticks';
@@ -115,7 +115,7 @@ function judged(ledger: CheckLedger, preferred?: Variant): Judged {
   const { model, searches, stop, options } = ledger;
   const first = preferred?.searches.flatMap((one) => one.entries) ?? [];
   const all = [...new Set([...first, ...ledger.entries])];
-  // If the check has ended early, the search that might have dismissed a violation on a grid hasn't run.
+  // A violation in whole ticks counts once no finer grid has dismissed it. After an early end, no finer grid was tried.
   const isEarly = stop !== undefined || (!options.keepGoing && ledger.violations.length > 0);
   const shown = ofKind(all, 'run').map(({ property }) => property);
   const confirmed = confirmationsOf(all).filter((one) => !isEarly || shown.includes(one.property));
@@ -139,13 +139,13 @@ function isMaybeLonger(entry: FoundRun | NoRun): boolean {
   return entry.kind === 'run' && !entry.isShortest;
 }
 
-/** Whether ticks miss some moments, and zones haven't covered them. */
+/** Whether the model can act between two ticks or after the horizon, and no search has covered those moments. */
 function hasOnlyGrids(ledger: CheckLedger): boolean {
   const hasGrid = ledger.readsClock || missesMoments(ledger.model);
   return hasGrid && !ledger.knows('all runs covered');
 }
 
-/** Whether the checks with chosen budgets have all the scopes of the result, apart from proofs. */
+/** Whether every property that neither has a trace nor is proved got its scope from the checks with chosen budgets. */
 function restsOnBudgets(ledger: CheckLedger, { grounds, verdict }: Judged): boolean {
   const budgets = ledger.last('budgets');
   if (budgets?.outcomes[0] === undefined || ledger.isFinal || verdict === 'violated') return false;
@@ -156,7 +156,7 @@ function restsOnBudgets(ledger: CheckLedger, { grounds, verdict }: Judged): bool
   );
 }
 
-/** The variant whose counts the check reports: the first one that agrees with the verdict. */
+/** The variant whose counts the check reports. Its searches must agree with the verdict, and ticks go before zones. */
 function countedVariant(ledger: CheckLedger, found: Judged): Variant {
   if (restsOnBudgets(ledger, found)) return ledger.last('budgets')!;
   const best = bestInTicks(ledger, found);
@@ -235,13 +235,13 @@ function withDeadlocksOf(covered: CheckOutcome, other: CheckOutcome): CheckOutco
   return { ...covered, endStates: other.endStates, measureCoverage, ...ofBound };
 }
 
-/** The outcome of all searches of a variant together. */
+/** The outcome of the search that has come furthest on a variant, with the ending and the tables of all its searches. */
 function outcomeOn(ledger: CheckLedger, variant: Variant, { grounds }: Judged): CheckOutcome {
   const main = mainOf(variant)!;
   const searches = variant.searches;
   if (variant.timing === 'zones') return main;
   if (variant.timing === 'budgets') return withChosenBound(ledger, [], main);
-  // A single search keeps its limit as its ending, even if it has found a cycle afterward.
+  // If a limit has ended the only search, the result names that limit, even if the states so far contain a violating cycle.
   const hasOwnEnding = ({ state }: ScheduledSearch) =>
     state === 'finished' || isCutShort(main.ending);
   if (searches.length === 1 && searches.every(hasOwnEnding)) return main;
@@ -268,7 +268,7 @@ function outcomeOn(ledger: CheckLedger, variant: Variant, { grounds }: Judged): 
   return hasBound ? withChosenBound(ledger, searches, outcome) : outcome;
 }
 
-/** The ending of a variant whose verdicts are final. */
+/** How a variant with final verdicts has ended: `complete` if all its states are covered, and otherwise `stopped`. */
 function settledEnding(variant: Variant, main: CheckOutcome): CheckOutcome['ending'] {
   const { searches, ledger, isViolated, isOver } = variant;
   const isFinished = searches.some((one) => one.outcome === main && one.state === 'finished');
@@ -296,7 +296,7 @@ function withChosenBound(
 ) {
   const completed = searches.find((one) => one.knows('completed bound'))?.fact('completed bound');
   const { transitions } = ledger.reached;
-  // The bound of a timed model has only served to look for bugs.
+  // In a timed model, a chosen bound on runs only serves to find bugs, so the result doesn't report it.
   const bound =
     ledger.model.time.timeouts === 'timed' ? undefined : (completed?.bound ?? outcome.bound);
   const main = confirmedGrowth(ledger, outcome.model, bound);
@@ -339,7 +339,7 @@ function exercisedIn(counted: Variant, main: CheckOutcome, { grounds }: Judged) 
   return { knownSteps, measureCoverage };
 }
 
-/** The ending of the counted search, unless a limit has kept a later search from its work. */
+/** How the check has ended: as the search whose counts it reports, unless a limit has cut short another search that was needed. */
 function endingOf(ledger: CheckLedger, main: CheckOutcome, { entries, verdict }: Judged) {
   const { ending, hasGivenUp } = main;
   if (verdict === 'violated') return hasGivenUp ? 'stopped' : ending;
@@ -387,8 +387,8 @@ function doubtsOf(ledger: CheckLedger, counted: Variant, main: CheckOutcome, fou
 }
 
 /**
- * If neither zones nor ticks can cover a long wait, one doubt about zones replaces the doubts about the limits on
- * ticks.
+ * The doubt that says why zones have failed, for a model that is also too large for ticks. It replaces the advice to
+ * raise a bound or the horizon, which wouldn't help.
  */
 function undecidedDoubt(ledger: CheckLedger, main: CheckOutcome, isShort: boolean) {
   const zones = ledger.last('zones')?.first;
@@ -396,7 +396,7 @@ function undecidedDoubt(ledger: CheckLedger, main: CheckOutcome, isShort: boolea
   const isCut = ledger.variants.some(({ limit, isOver }) => limit && !isOver);
   const isHeldBack = zones?.fact('no proof by zones')?.isBoundTheCause === true;
   if (why === undefined || ledger.stop || isCut || isHeldBack) return undefined;
-  // A higher bound is no help if ticks have too many states already.
+  // A higher bound is no help if a search in ticks has given up already.
   const hasGivenUp = (one: Variant | undefined) => one && !one.whyUnsearchable && !one.isOver;
   const aged = ledger.last('aging');
   const isTooLarge =
@@ -449,7 +449,7 @@ function statesInBudgets(ledger: CheckLedger, name: SearchName): number {
   return searches.find((one) => one.name === name)?.states ?? 0;
 }
 
-/** What zones have found, unless ticks have covered everything without them. */
+/** The fields `zones` and `hindrance` of the result. They are left out if a search in ticks has covered all runs. */
 function zonesOf(ledger: CheckLedger, counted: Variant, { entries }: Judged) {
   const { zones, hindrance } = ledger.last('zones')?.first?.outcome ?? {};
   const isNeedless =

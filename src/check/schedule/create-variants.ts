@@ -54,7 +54,7 @@ export function furtherVariant(
   const { keepGoing, compareAll, ignored, isPauseDue, mutant } = ledger.options;
   const options: AsyncCheckOptions = {
     search: agesFirst === true ? 'auto' : undefined,
-    // The grids end within seconds anyway. A limit on their states would only keep the check from passing.
+    // Further grids end within seconds anyway. A limit on their states would only keep the check from passing.
     statesMax: timing === 'aging' ? statesMax : undefined,
     ...{ eventsMax, depthMax, bytesMax, keepGoing, compareAll, ignored, isPauseDue, mutant },
   };
@@ -65,7 +65,7 @@ export function furtherVariant(
   return variant;
 }
 
-/** The clocks of a further variant, with the probes that look for long waits and for the effect of half a tick. */
+/** The clock settings of a further variant. `onBetweenTicks` is called if a step gives another result half a tick later. */
 function clocksFor(
   ledger: CheckLedger,
   timing: Timing,
@@ -74,7 +74,7 @@ function clocksFor(
 ): Model['clocks'] {
   if (timing === 'aging') return { ages, onBetweenTicks };
   if (ages !== undefined) return { ages, skipsWaits: ledger.options.eventsMax === undefined };
-  // Aging has probed every step already, if it has come to its end.
+  // If aging has finished, it has already repeated every step half a tick later, so a longer grid needn't.
   return timing === 'longer grid' && !ledger.isDecidedByAging ? { onBetweenTicks } : undefined;
 }
 
@@ -109,7 +109,7 @@ function variantsAfterErrorInTicks(
   const isUnfit = asked !== undefined || isOddDelay(error) || error.code === 'FL109';
   const why = `the search for all time has met an error (${error.problem.replace(/\.$/, '')})`;
   if (timing === 'aging') {
-    // The search up to a horizon reports the error, with real times.
+    // A trace of aging has no real times. So a search with a long enough horizon finds the error again, and reports it.
     const steps = error instanceof SpecError ? error.trace.steps : [];
     const tickCount = steps.filter(({ action }) => action.kind === 'tick').length;
     return [...giveUp(variant, why), ...longer(tickCount + 1)];

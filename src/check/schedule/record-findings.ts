@@ -1,6 +1,6 @@
 /**
- * Turns what a search has found into entries of the ledger. A search knows only its own ticks and
- * horizon, so its claims are limited to that grid here.
+ * Turns what a search has found into entries of the ledger. A search only knows its own tick and horizon, so this file
+ * limits each of its claims to the moments that the search has tried.
  */
 import { judges } from '../../engine/refinement.ts';
 import type { ProcessTable } from '../../engine/system/process-table.ts';
@@ -37,8 +37,8 @@ export function addTraces(search: ScheduledSearch, sliced: SlicedSearch): void {
   const { name: by } = search;
   if (by === 'budgets' || (searches.length === 1 && by === 'plain')) return;
   for (const { name, trace: found, isShortest } of sliced.newTraces?.() ?? []) {
-    // The trace gets the model of the variant, since its search may have had fewer properties. It keeps its own time,
-    // clocks and drift, which is counted in its own ticks.
+    // The search may have run on a model with fewer properties, so the trace gets the model of the variant. Only the
+    // settings for time stay, because the steps of the trace count ticks of that length.
     const { time, clocks, faults, ticksPerError } = found.model;
     const own = {
       ...withoutBudgets(model),
@@ -62,14 +62,14 @@ export function addOutcome(search: ScheduledSearch, found: SearchOutcome): void 
   const isAlone = variant.searches.length === 1;
   const isKept = (entry: LedgerEntry) => {
     if (entry.kind === 'no run')
-      // What one search couldn't decide doesn't pass within the bound of another.
+      // If one search couldn't decide a property, another search can still prove it, but can't pass it within a bound.
       return (
         isFullScope(entry.within) ||
         !scopes.some(({ kind, property }) => kind === 'undecided' && property === entry.property)
       );
     if (entry.kind !== 'undecided' || isAlone) return true;
     const property = variant.model.properties[entry.property]!;
-    // Diagrams follow fewer states beyond the constraint than an explicit search does.
+    // The symbolic search looks less far for a goal beyond the constraint, so the property stays open for other searches.
     const isTooMany =
       policy.stores === 'sets of states' &&
       hasTrait(property, 'needsGoalSearch') &&
@@ -83,11 +83,11 @@ export function addOutcome(search: ScheduledSearch, found: SearchOutcome): void 
       .filter(isKept)
       .flatMap((entry) => restated(search, entry, outcome));
   search.outcome = outcome;
-  // Of two traces that are equally good, the one that belongs to the counts is shown.
+  // Of two equally good traces, the earlier entry is shown. The outcome's own trace fits its counts, so it goes first.
   search.entries = [...entries, ...startedWaitsIn(variant, outcome), ...search.entries];
 }
 
-/** Restates a search's entry for the model of the check. Empty if the entry says nothing about that model. */
+/** Restates an entry about a variant as an entry about the model of the check. Empty if it says nothing about that model. */
 function restated(
   { variant, policy }: ScheduledSearch,
   found: LedgerEntry,
@@ -99,13 +99,14 @@ function restated(
     const isOfDeadlock = hasTrait(model.properties[entry.property], 'readsDeadlocks');
     entry = { ...entry, isShortest: entry.isShortest && !isOfDeadlock };
   }
-  // A constraint is no limit if only the horizon has cut off states. A saved search may have met the constraint earlier.
+  // If only the horizon has cut off states, the scope needn't mention the constraint. After a checkpoint that is not
+  // known, because the constraint may have cut off states before the search was saved.
   const isKnown = model.time.horizon !== undefined && options.checkpoint === undefined;
   if ('within' in entry && entry.within.grid && isKnown && !hasLeftConstraint(model)) {
     const { constraint: _, ...within } = entry.within;
     entry = { ...entry, within };
   }
-  // The user has asked for the ticks up to a horizon, so what they show is the answer.
+  // Zones have no grid. And a user who declares a horizon asks only about whole ticks up to it.
   if (ledger.model.time.horizon !== undefined || timing === 'zones') return [entry];
   return onOwnGrid(variant, entry, outcome);
 }
@@ -122,12 +123,13 @@ function onOwnGrid(
     const cutOff = { ...entry.notes.cutOff, trace: undefined, stepsToBounds: undefined };
     entry = { ...entry, notes: { ...entry.notes, cutOff } };
   }
-  // A bound on steps or ticks allows less time on a finer grid, so such a grid only adds its violations and its clear passes.
+  // With shorter ticks, a bound on steps or ticks covers less time. So a finer grid only contributes its violations,
+  // and its passes without such a bound.
   if (timing === 'finer grid' && entry.kind === 'undecided') return [];
   if (entry.kind !== 'no run') return [entry];
   if (timing === 'finer grid' && (entry.within.events ?? entry.within.depth) !== undefined)
     return [];
-  // A bound of the user may end all runs before the horizon.
+  // The horizon only counts as a limit if some run has reached it. A bound of the user may end all runs earlier.
   const tables = exploredTables(outcome!);
   const isCut = model.time.horizon !== undefined && (tables.length === 0 || tables.some(isAtEnd));
   return [isCut ? { ...entry, chosen: [...(entry.chosen ?? []), 'grid'] } : entry];
@@ -165,7 +167,7 @@ export function addWaits(search: ScheduledSearch, tables: StateSlots): void {
   search.entries = [...search.entries, ...facts];
 }
 
-/** The fact about a wait that begins at time 0. A horizon has to leave one tick after the wait. */
+/** The entry that says how far a horizon must reach for a wait that begins at time 0: one tick beyond the wait's end. */
 function waitFromStart(wait: Wait | undefined, tickMs: number): Ledger {
   if (wait === undefined) return [];
   const endMs = (Math.floor(wait.ticks) + 1) * tickMs;
@@ -183,7 +185,7 @@ export function needsCounts(search: ScheduledSearch): boolean {
   if (policy.stateCost === undefined || isProved || ledger.oddDelay) return false;
   const [plain, ...others] = variant.searches;
   if (others.length === 0) return true;
-  // The covering search has counts, but only a search of single states can tell what grows.
+  // A search that has explored the variant has better counts. Covering is an exception, since it can't tell what grows.
   if (variant.isExplored && !others.some(({ outcome }) => outcome?.covering)) return false;
   if (variant.wantsPlainResult && plain!.state === 'running') return search === plain;
   const hasCounts = others.some((one) => one.outcome && one.policy.stateCost !== undefined);
@@ -210,7 +212,7 @@ export function freeStates(variant: Variant): void {
   for (const search of variant.searches) {
     const { outcome } = search;
     if (outcome?.run === undefined || outcome.ending === 'statesMax') continue;
-    // Until it is computed, the coverage keeps all states in memory.
+    // The function `measureCoverage` keeps all states in memory until it is called, so call it now or drop it.
     const needsCoverage = !isCutShort(outcome.ending) || variant.options.ignored === 'error';
     const measureCoverage = needsCoverage ? outcome.measureCoverage : unknownCoverage;
     measureCoverage();
