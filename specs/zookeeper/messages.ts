@@ -2,6 +2,7 @@
 export interface Path {
   /** The path of the parent, such as `lock` or `locks/orders`; empty for the root. */
   readonly directory: string;
+  /** The name in that directory, without the number of a sequential node. */
   readonly name: string;
   /** The number in its directory, starting with 0; `null` for a node that is not sequential. */
   readonly sequence: number | null;

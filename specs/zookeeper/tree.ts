@@ -3,7 +3,9 @@ import type * as api from './messages.ts';
 
 /** A node of the tree. */
 export interface Znode<Value = string> {
+  /** Where the node is in the tree. */
   readonly path: api.Path;
+  /** The value that the node stores. */
   readonly data: Value;
   /** The transaction that created the node. */
   readonly czxid: number;

@@ -55,6 +55,7 @@ export interface WalkResult {
   readonly seed: number;
   /** The number of walks started. */
   readonly walks: number;
+  /** The number of steps in all walks. */
   readonly steps: number;
   /** The number of steps that were faults. */
   readonly faultSteps: number;
@@ -72,7 +73,9 @@ export interface WalkResult {
 
 /** What has happened in all runs of a model with programs or connections. */
 export interface LiveFigures {
+  /** How many faults of each kind have occurred. */
   readonly faults: FaultCounts;
+  /** The number of stimuli. */
   readonly stimuli: number;
   /** The number of uncaught errors. */
   readonly errors: number;

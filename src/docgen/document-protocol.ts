@@ -44,6 +44,7 @@ import { readUtf8 } from './text-files.ts';
 
 /** The protocol to document, and the output folder. */
 export interface DocumentOptions extends Omit<StudyOptions, 'known' | 'recorded'> {
+  /** The protocol to document. */
   readonly protocol: Protocol;
   /** Absolute path of the file that exports the protocol. */
   readonly file: string;

@@ -113,6 +113,7 @@ export interface StudyOptions extends Pick<
   readonly known?: Found;
   /** The valid recorded results of a bundled protocol. The study doesn't search for them again. @internal */
   readonly recorded?: RecordedResults | undefined;
+  /** The sizes and mutations to check. Default: all. */
   readonly selection?: Selection | undefined;
   /** Runs the checks side by side. Its workers call `performDocsTask`. @internal */
   readonly pool?: JobPool<ProtocolTask> | undefined;

@@ -276,6 +276,7 @@ export interface AbstractStep {
 
 /** The steps of the abstract protocol along a trace. */
 export interface AbstractTrace {
+  /** The id of the abstract protocol. */
   readonly protocol: string;
   /** Its state at the start. Null if the mapping describes no reachable state. */
   readonly start: StateRecord | null;

@@ -15,8 +15,11 @@ import {
 
 /** Changes to the declared faults. */
 export type FaultChoices = {
-  readonly [Fault in Exclude<keyof Faults, 'total'>]?: Partial<NonNullable<Faults[Fault]>>;
-} & { readonly total?: number | undefined };
+  readonly [Fault in keyof Omit<Faults, 'total'>]?: Partial<NonNullable<Faults[Fault]>>;
+} & {
+  /** The maximum number of faults of all kinds. */
+  readonly total?: number | undefined;
+};
 
 /**
  * The starting point for an option that changes a fault that the protocol doesn't declare: a fault that never

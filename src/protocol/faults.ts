@@ -30,6 +30,10 @@ export interface Budget extends FaultScope {
  *   `faultline walk` support it.
  */
 export interface Network {
+  /**
+   * Which message can arrive next: any (`unordered`), or the oldest from each sender (`fifo`). A `set` is unordered, and merges
+   * equal messages. `connections` are like `fifo`, but can break.
+   */
   readonly order: 'unordered' | 'fifo' | 'set' | 'connections';
   /**
    * Whether delivery removes a message. `consumes` (the default) removes it. `keeps`, for `set` only, leaves it in
@@ -128,9 +132,13 @@ export interface DriftFault extends FaultScope {
 
 /** The faults that a check allows, in addition to those of the network. */
 export interface Faults {
+  /** Lets processes crash. */
   readonly crash?: CrashFault;
+  /** Lets processes pause, and continue later. */
   readonly pause?: PauseFault;
+  /** Lets the network split. */
   readonly partition?: PartitionFault;
+  /** Lets clocks drift. Needs `timed` timeouts. */
   readonly drift?: DriftFault;
   /** The maximum number of faults of all kinds, including network faults. Repairs don't count. */
   readonly total?: number;
@@ -525,7 +533,9 @@ export function isInScope(
  * groups: messages from the first to the second are blocked, and all others pass.
  */
 export interface Partition {
+  /** The groups of processes. Two processes in these groups can reach each other if they share a group. */
   readonly groups: readonly (readonly ProcessId[])[];
+  /** Whether only the messages from the first group to the second are blocked. */
   readonly oneWay: boolean;
 }
 

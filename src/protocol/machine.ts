@@ -88,6 +88,7 @@ export interface Unloaded {
 
 /** An event with its payload. */
 export interface MachineEvent {
+  /** The type of the event. The payload stands beside it. */
   readonly type: string;
   readonly [field: string]: unknown;
 }

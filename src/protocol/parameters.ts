@@ -3,10 +3,15 @@ import type { Fixed } from './records.ts';
 
 /** A whole number in a range. */
 export interface IntegerParameter {
+  /** A whole number. */
   readonly kind: 'integer';
+  /** The smallest value. */
   readonly min: number;
+  /** The largest value. */
   readonly max: number;
+  /** The value if none is chosen. */
   readonly default: number;
+  /** A description for `--help`. */
   readonly says?: string;
   /** The title of the option that the parameter belongs to, such as `Pre-votes`. Leave it out for the protocol's core. */
   readonly group?: string;
@@ -14,8 +19,11 @@ export interface IntegerParameter {
 
 /** A boolean option. */
 export interface BooleanParameter {
+  /** True or false. */
   readonly kind: 'boolean';
+  /** The value if none is chosen. False unless you give it. */
   readonly default: boolean;
+  /** A description for `--help`. */
   readonly says?: string;
   /** The title of the option that the parameter belongs to, such as `Pre-votes`. Leave it out for the protocol's core. */
   readonly group?: string;
@@ -23,14 +31,18 @@ export interface BooleanParameter {
 
 /** One of several strings. */
 export interface ChoiceParameter<Choice extends string = string> {
+  /** One of several strings. */
   readonly kind: 'choice';
+  /** The possible values. */
   readonly choices: readonly Choice[];
+  /** The value if none is chosen. */
   readonly default: Choice;
   /**
    * The value for traces and links that were stored before the protocol had this parameter. Set it when a new
    * parameter changes the default behavior, so that old traces still open.
    */
   readonly legacy?: Choice;
+  /** A description for `--help`. */
   readonly says?: string;
   /** The title of the option that the parameter belongs to, such as `Pre-votes`. Leave it out for the protocol's core. */
   readonly group?: string;
@@ -65,7 +77,10 @@ export type ParameterValues = Readonly<Record<string, number | boolean | string>
  * @throws FaultlineError `FL102` if the default isn't a whole number in the range.
  */
 export function integer(
-  range: Omit<IntegerParameter, 'kind' | 'default'> & { readonly default?: number },
+  range: Omit<IntegerParameter, 'kind' | 'default'> & {
+    /** The value if none is chosen. By default, `min`. */
+    readonly default?: number;
+  },
 ): IntegerParameter {
   const parameter: IntegerParameter = { kind: 'integer', default: range.min, ...range };
   checkedValue('The default', parameter, parameter.default);
@@ -100,9 +115,13 @@ export function boolean(options: Partial<Omit<BooleanParameter, 'kind'>> = {}): 
 export function choice<const Choice extends string>(
   choices: readonly [Choice, ...Choice[]],
   options: {
+    /** The value if none is chosen. By default, the first choice. */
     readonly default?: Fixed<Choice>;
+    /** The value for traces and links that were stored before the protocol had this parameter. */
     readonly legacy?: Fixed<Choice>;
+    /** A description for `--help`. */
     readonly says?: string;
+    /** The title of the option that the parameter belongs to. Leave it out for the protocol's core. */
     readonly group?: string;
   } = {},
 ): ChoiceParameter<Choice> {

@@ -167,7 +167,10 @@ export interface PropertyTools<Roles extends RoleRecord, Parameters extends Para
     says: string,
     holds: StatePredicate<View<Roles, Parameters>>,
     notes?: PropertyNotes<Parameters> &
-      UnlessFault & { readonly when?: StatePredicate<View<Roles, Parameters>> },
+      UnlessFault & {
+        /** Limits the invariant to the states in which this is true. A check warns you if it is never true. */
+        readonly when?: StatePredicate<View<Roles, Parameters>>;
+      },
   ) => Invariant;
   /** A condition that must be true of every step that changes the state (safety). */
   readonly stepInvariant: (
@@ -193,7 +196,10 @@ export interface PropertyTools<Roles extends RoleRecord, Parameters extends Para
   readonly deadlockFree: (
     says: string,
     notes?: PropertyNotes<Parameters> &
-      UnlessFault & { readonly ends?: StatePredicate<View<Roles, Parameters>> },
+      UnlessFault & {
+        /** The states in which the system may stop. By default, those in which every process that is up is in a final state. */
+        readonly ends?: StatePredicate<View<Roles, Parameters>>;
+      },
   ) => DeadlockFree;
   /**
    * Requires that this protocol refines a more abstract one: each initial state maps to an initial state of
@@ -304,6 +310,7 @@ export interface PropertyNotes<
 > extends Premises {
   /** What a violation means, in a few words: `two clients hold the lock`. The lab makes it the headline. */
   readonly harm?: string;
+  /** Where the protocol's publication states the property. */
   readonly source?: string;
   /**
    * Whether the property applies to these parameters. It always does by default. Use it for a property that
@@ -480,6 +487,7 @@ export interface AbstractProtocol {
  */
 export type ActionClass =
   | {
+      /** A message is delivered. */
       readonly kind: 'deliver';
       /** The receiver. */
       readonly process?: ProcessId;
@@ -488,9 +496,18 @@ export type ActionClass =
       /** The type of the message. */
       readonly message?: string;
     }
-  | { readonly kind: 'timeout'; readonly process?: ProcessId; readonly timer?: string }
   | {
+      /** A timer fires. */
+      readonly kind: 'timeout';
+      /** The process that has the timer. */
+      readonly process?: ProcessId;
+      /** The name of the timer. */
+      readonly timer?: string;
+    }
+  | {
+      /** A stimulus arrives. */
       readonly kind: 'stimulus';
+      /** The process that gets it. */
       readonly process?: ProcessId;
       /** The type of the event. */
       readonly event?: string;
@@ -503,15 +520,25 @@ export type ActionClass =
   | {
       /** A promise or an observable that the process has invoked does something. Each is a class of its own. */
       readonly kind: 'answer';
+      /** The process that has invoked it. */
       readonly process?: ProcessId;
       /** The name of the promise or observable. */
       readonly actor?: string;
     }
-  | { readonly kind: 'restart' | 'resume'; readonly process?: ProcessId }
-  /** A partition heals. */
-  | { readonly kind: 'heal' }
-  /** Time passes. */
-  | { readonly kind: 'tick' };
+  | {
+      /** A process restarts after a crash, or continues after a pause. */
+      readonly kind: 'restart' | 'resume';
+      /** The name of the process. */
+      readonly process?: ProcessId;
+    }
+  | {
+      /** A partition heals. */
+      readonly kind: 'heal';
+    }
+  | {
+      /** Time passes. */
+      readonly kind: 'tick';
+    };
 
 /** The kinds of actions that can be fair. Faults can't be: they may never occur. */
 export type FairKind = ActionClass['kind'];
@@ -534,7 +561,9 @@ export type FairKind = ActionClass['kind'];
  * Source: Lamport, "The temporal logic of actions", TOPLAS 16(3), 1994, §5 (WF and SF).
  */
 export interface Fairness {
+  /** `weak`: an action eventually occurs if it stays enabled. `strong`: also if it is enabled again and again. */
   readonly kind: 'weak' | 'strong';
+  /** The actions that the assumption is about. */
   readonly of: ActionClass;
 }
 

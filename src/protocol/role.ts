@@ -96,7 +96,13 @@ type KeepsLiterals = { readonly type: ''; readonly impossible: never };
 type InferredFrom<Type> = [Type] extends [unknown]
   ? never
   : ListOfTypes<Type> | ((process: never) => ListOfTypes<Type>);
-type ListOfTypes<Type> = readonly (Type | { readonly type: Type })[];
+type ListOfTypes<Type> = readonly (
+  | Type
+  | {
+      /** The type of the event. */
+      readonly type: Type;
+    }
+)[];
 
 /** The types of the events that need no other fields. */
 type BareType<Event extends EventObject> = Event extends unknown
@@ -531,7 +537,10 @@ export interface NonceEvent {
 
 /** A message in flight, as a property sees it. */
 export interface Envelope {
+  /** The type of the message. Its other fields stand beside it. */
   readonly type: string;
+  /** The sender. */
   readonly from: ProcessId;
+  /** The receiver. */
   readonly to: ProcessId;
 }

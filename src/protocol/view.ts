@@ -132,14 +132,21 @@ export interface View<
 
 /** How many faults of each kind have occurred. Reading the number of faults without a limit is an error. */
 export interface FaultCounts {
+  /** Lost messages. */
   readonly drops: number;
+  /** Extra deliveries of messages. */
   readonly duplicates: number;
+  /** Messages that overtook others in a `fifo` network. */
   readonly reorders: number;
+  /** Crashes of processes. */
   readonly crashes: number;
   /** Restarts that lost the durable data. */
   readonly amnesias: number;
+  /** Pauses of processes. */
   readonly pauses: number;
+  /** Partitions of the network. */
   readonly partitions: number;
+  /** Errors of clocks. */
   readonly drifts: number;
 }
 

@@ -21,6 +21,7 @@ export interface TextOptions {
   readonly columns: number;
   /** Whether the terminal shows characters outside ASCII. */
   readonly unicode: boolean;
+  /** The colors. Pass `plainPalette` for none. */
   readonly palette: Palette;
 }
 

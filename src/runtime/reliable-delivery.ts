@@ -25,7 +25,9 @@ export interface DeliveryChange {
 
 /** How much may wait for one receiver. */
 export interface WaitingLimit {
+  /** The maximum number of messages. */
   readonly messages: number;
+  /** Their maximum size in bytes. */
   readonly bytes: number;
 }
 

@@ -31,9 +31,11 @@ type Context = Readonly<Record<string, unknown>>;
 
 /** The options of {@link runProcess}. */
 export interface RunOptions extends Pick<ModelChoices, 'size' | 'parameters' | 'mutation'> {
+  /** The protocol that the process belongs to. */
   readonly protocol: Protocol;
   /** The name of the process, such as `server1`. */
   readonly process: ProcessId;
+  /** Carries the messages, such as a `tcpTransport`. */
   readonly transport: Transport;
   /** Where durable data survives a crash. Required if the role has any. */
   readonly storage?: Storage;

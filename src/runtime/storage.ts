@@ -15,6 +15,7 @@ export interface Storage {
   append(record: unknown): Promise<void>;
   /** Replaces all records by one, atomically. */
   replace(record: unknown): Promise<void>;
+  /** Releases the file or connection. */
   close(): Promise<void>;
   /** Optional methods for records that are larger together than a text or the memory may be. */
   readonly large?: LargeStorage;

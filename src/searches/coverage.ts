@@ -58,6 +58,7 @@ export interface SpecCoverage {
 
 /** A part of a spec, and whether the check exercised it. */
 export interface CoverageItem {
+  /** The kind of part. */
   readonly kind: CoverageKind;
   /** The role that it belongs to. Null for network faults and premises. */
   readonly role: string | null;
@@ -66,6 +67,7 @@ export interface CoverageItem {
    * premise, or the name of anything else.
    */
   readonly name: string;
+  /** Whether any explored run uses the part. */
   readonly exercised: boolean;
   /** The name of a transition's guard. */
   readonly guard?: string;

@@ -72,6 +72,7 @@ export const searchNames = [
 
 /** What one of the searches that took turns has done. */
 export interface SearchReport {
+  /** Which search it is. */
   readonly name: SearchName;
   /** The number of states that it found. For random walks, the number of steps. */
   readonly states: number;

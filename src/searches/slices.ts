@@ -3,7 +3,12 @@ export interface SliceOptions<Progress> {
   /** Called regularly with the progress. */
   readonly onProgress?: ((progress: Progress) => void) | undefined;
   /** An AbortSignal that stops the search. The result then contains what has been established so far. */
-  readonly signal?: { readonly aborted: boolean } | undefined;
+  readonly signal?:
+    | {
+        /** Whether the search must stop. */
+        readonly aborted: boolean;
+      }
+    | undefined;
   /** Asked often, also within a slice: whether it is time to call `pause`. By default, slices have a fixed size. */
   readonly isPauseDue?: (() => boolean) | undefined;
   /** Called and awaited regularly, to let other tasks run: `() => setImmediate()`. */

@@ -51,13 +51,19 @@ export type Operation<Value = number> =
 export interface RangeFilters {
   /** By default, `createRevision`; etcd's own default is `key`. Keys that are equal in it are sorted by name. */
   readonly sortBy?: 'key' | 'createRevision' | 'modRevision' | 'version' | 'value';
+  /** Whether the order is descending. False by default. */
   readonly descending?: boolean;
+  /** The maximum number of entries. By default, or with 0, there is no limit. */
   readonly limit?: number;
   /** Short for a limit of 1, in ascending or descending order. */
   readonly only?: 'first' | 'last';
+  /** Leaves out the keys that were created before this revision. */
   readonly minCreateRevision?: number;
+  /** Leaves out the keys that were created after this revision. */
   readonly maxCreateRevision?: number;
+  /** Leaves out the keys that were last written before this revision. */
   readonly minModRevision?: number;
+  /** Leaves out the keys that were last written after this revision. */
   readonly maxModRevision?: number;
 }
 

@@ -10,17 +10,31 @@ import {
 import { specCoverage } from '../../searches/coverage.ts';
 import { searchedRun } from '../../traces/simulation/state-graph.ts';
 
+/** A value for the check, and one for each other source of coverage. */
+interface BySource<Value> extends Readonly<Record<CoverageSource, Value>> {
+  /** In the check. */
+  readonly checked: Value;
+  /** In tests. */
+  readonly tests: Value;
+  /** In the runs of `faultline run`. */
+  readonly runs: Value;
+  /** In the logs that `faultline validate` has read. */
+  readonly production: Value;
+}
+
 /** A state or transition of a protocol, and where it was visited. */
-export interface CoverageRow extends Readonly<Record<'checked' | CoverageSource, boolean>> {
+export interface CoverageRow extends BySource<boolean> {
+  /** The role whose chart has this part. */
   readonly role: string;
+  /** Whether the part is a state or a transition. */
   readonly kind: 'state' | 'transition';
+  /** The path of the state, or the position of the transition, such as `prepared.on.commit`. */
   readonly name: string;
 }
 
 /** How many local states of a role were visited. Null if there are more than 10 000. */
-export interface LocalStateCounts extends Readonly<
-  Record<'checked' | CoverageSource, number | null>
-> {
+export interface LocalStateCounts extends BySource<number | null> {
+  /** The name of the role. */
   readonly role: string;
   /** How many were visited somewhere, but not by the check. Null if this isn't known. */
   readonly unchecked: number | null;
@@ -33,6 +47,7 @@ export interface CoverageOverview {
   readonly complete: boolean;
   /** Those that the check reaches and nothing else has visited come first, transitions before states. */
   readonly rows: readonly CoverageRow[];
+  /** For each role, how many of its local states were visited. */
   readonly localStates: readonly LocalStateCounts[];
   /** The visited states and transitions that the charts don't have, because they have changed since. */
   readonly unknown: readonly string[];

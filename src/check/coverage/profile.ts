@@ -26,6 +26,7 @@ export interface StateProfile {
 
 /** The messages to a role that stay in flight without any effect. */
 export interface IdleMessages {
+  /** The role that receives the messages. */
   readonly role: string;
   /** The type with the most such cases comes first. */
   readonly types: readonly IdleType[];
@@ -35,7 +36,9 @@ export interface IdleMessages {
 
 /** How often the messages of one type have no effect. A case is a message in flight, with a state of its receiver. */
 export interface IdleType {
+  /** The type of the messages. */
   readonly type: string;
+  /** The number of cases. */
   readonly cases: number;
   /** The cases in which the message has no effect, then or in any later state that the search has found. */
   readonly idleCases: number;

@@ -3,7 +3,12 @@ import type { MachineNotes } from '../../protocol/machine.ts';
 /** The findings about a machine without any declared properties. */
 export interface MachineFindings {
   /** How many states and transitions of the machine were reached. */
-  readonly reached: Readonly<Record<'states' | 'transitions', Share>>;
+  readonly reached: {
+    /** The states. */
+    readonly states: Share;
+    /** The transitions. */
+    readonly transitions: Share;
+  };
   /** The worst first. */
   readonly findings: readonly MachineFinding[];
   /**
@@ -19,20 +24,27 @@ export interface MachineFindings {
 
 /** A part of a number. */
 export interface Share {
+  /** How many were reached. */
   readonly count: number;
+  /** How many the machine has. */
   readonly all: number;
 }
 
 /** A part of a context that has its first value in a state, as in `expectNever`. */
 export interface MachineQuestion {
+  /** The state of the machine. */
   readonly state: string;
+  /** The part of the context. */
   readonly part: string;
+  /** The first value of that part. */
   readonly value: string | number | boolean | null;
 }
 
 /** Something that the author of a machine may want to change. */
 export interface MachineFinding {
+  /** The kind of problem, such as `throws`, `stuck` or `unreachable`. */
   readonly kind: MachineFindingKind;
+  /** How serious the finding is. */
   readonly severity: 'error' | 'warning' | 'note';
   /** The state, as the author wrote it: `form.editing`. Null if it isn't about a state. */
   readonly state: string | null;

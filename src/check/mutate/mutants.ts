@@ -11,7 +11,9 @@ import { expressionsOf } from '../../protocol/send.ts';
 export interface Mutant {
   /** Identifies it, in one word: `participant:working.voting.on.chooseYes:without-logYes`. */
   readonly name: string;
+  /** The role whose chart or durable data is changed. */
   readonly role: string;
+  /** The change: a guard is forced to true or false, or an action, a transition, a timer or a durable key is removed. */
   readonly kind: MutantKind;
   /** The change in the words of the chart: `action logYes removed (transition on chooseYes in working.voting)`. */
   readonly says: string;

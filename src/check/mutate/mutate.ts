@@ -102,7 +102,12 @@ export interface MutateResult {
   /** The model of the first size. */
   readonly model: Model;
   /** Its check. Undefined if that was interrupted. No mutant is checked unless it is explored. */
-  readonly original: (SearchResult & { readonly verdict: Verdict }) | undefined;
+  readonly original:
+    | (SearchResult & {
+        /** The verdict of the unchanged protocol. */
+        readonly verdict: Verdict;
+      })
+    | undefined;
   readonly mutants: readonly MutantResult[];
   /** The properties that hold in the original. The others can't catch a mutant. */
   readonly properties: readonly PropertyCatches[];
@@ -114,6 +119,7 @@ export interface MutateResult {
   readonly comparedCopiesMax?: number | undefined;
   /** If the original has a bound on runs: the bound up to which survivors were compared with it. */
   readonly comparedRunsMax?: number | undefined;
+  /** Whether the command has finished, or was interrupted. */
   readonly ending: 'complete' | 'interrupted';
 }
 
@@ -132,6 +138,7 @@ export interface MutantResult extends Mutant {
 
 /** What a property has caught. */
 export interface PropertyCatches {
+  /** The name of the property. */
   readonly name: string;
   /** The number of mutants that are known to violate it. More may do so after their first violation. */
   readonly caught: number;

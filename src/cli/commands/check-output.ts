@@ -1,5 +1,5 @@
 import type { Protocol } from '../../protocol/protocol.ts';
-import { formatCheck } from '../../report/formats/check-json.ts';
+import { formatCheck, type CheckJson, type LevelsJson } from '../../report/formats/check-json.ts';
 import { checkSummary } from '../../report/text/check-summary.ts';
 import { wordCheck } from '../../report/text/check-text.ts';
 import { profileSections } from '../../report/text/profile-text.ts';
@@ -94,7 +94,8 @@ async function printResult(
   hint: string | undefined,
 ): Promise<void> {
   if (output.format === 'json') {
-    await printText(jsonText(withSkipped(formatCheck(result, { seconds, spec }), skipped)));
+    const json: PrintedCheckJson = withSkipped(formatCheck(result, { seconds, spec }), skipped);
+    await printText(jsonText(json));
     return;
   }
   const stream = reportStream(output);
@@ -125,8 +126,23 @@ async function printResult(
   }
 }
 
+/** The field that the command adds to the JSON of the library. */
+interface Skipped {
+  /** The names of the properties that `--only` leaves out. Present only if there are some. */
+  readonly skipped?: readonly string[];
+}
+
+/** The result for a protocol or a single machine. Only a single machine has the field `machine`. */
+interface PrintedCheckJson extends CheckJson, Skipped {}
+
+/** The result of checks with more and more faults. */
+export interface PrintedLevelsJson extends LevelsJson, Skipped {}
+
 /** Adds the properties that `--only` leaves out to a result in JSON. */
-export function withSkipped(json: object, skipped: readonly string[]): object {
+export function withSkipped<Json extends object>(
+  json: Json,
+  skipped: readonly string[],
+): Json & Skipped {
   return skipped.length === 0 ? json : { ...json, skipped };
 }
 

@@ -39,6 +39,7 @@ import {
   shownFor,
   skippedLines,
   withSkipped,
+  type PrintedLevelsJson,
   writeLine,
   type CheckRequest,
   type FinishedCheck,
@@ -286,7 +287,7 @@ async function checkLevels(
     spec,
     json:
       format === 'json'
-        ? () => withSkipped(formatLevels(levels, { spec, seconds }), skipped)
+        ? (): PrintedLevelsJson => withSkipped(formatLevels(levels, { spec, seconds }), skipped)
         : undefined,
     text: () => [wordLevels(levels, layout), ...skippedLines(skipped, layout)].join('\n'),
   });

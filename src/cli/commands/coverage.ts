@@ -1,5 +1,6 @@
 import { groupedBy } from '../../base/maps.ts';
 import { modelOf } from '../../protocol/model.ts';
+import type { ModelJson } from '../../report/formats/check-json.ts';
 import { coverageText } from '../../report/text/coverage-text.ts';
 import { jsonText } from '../../report/text-layout.ts';
 import { compareCoverage, type CoverageOverview } from '../../check/coverage/compare-coverage.ts';
@@ -61,7 +62,22 @@ function grouped(
   return [...groups.values()];
 }
 
-function overviewJson({ model, complete, rows, localStates, unknown }: CoverageOverview) {
+/** The output is a list with one such object for each model in the file. */
+interface CoverageJson
+  extends
+    Pick<ModelJson, 'protocol' | 'size' | 'parameters' | 'mutation'>,
+    Pick<CoverageOverview, 'complete' | 'localStates' | 'unknown'> {
+  /** The states and transitions of the charts. Those that only the check has reached come first. */
+  readonly parts: CoverageOverview['rows'];
+}
+
+function overviewJson({
+  model,
+  complete,
+  rows,
+  localStates,
+  unknown,
+}: CoverageOverview): CoverageJson {
   return {
     protocol: model.protocol.id,
     size: model.size ?? null,

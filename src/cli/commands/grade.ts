@@ -26,14 +26,19 @@ import type { GradeInput } from './grade-options.ts';
 
 /** The graded work of a student. */
 interface GradedStudent {
+  /** The path of the student's file. */
   readonly file: string;
+  /** The name that the student has entered. */
   readonly name: string;
+  /** The grade for each question and task. */
   readonly stages: readonly StageGrade[];
 }
 
 /** A file that can't be graded, and why. */
 interface RejectedFile {
+  /** The path of the file. */
   readonly file: string;
+  /** What is wrong with the file. */
   readonly problem: string;
 }
 
@@ -55,7 +60,8 @@ export const gradeCommand: CommandRun<GradeInput> = async (given) => {
   const { id, title } = found.lesson;
   if (given.options.json === true) {
     const lesson = { id, title, protocol: found.protocol.id };
-    writeOut(`${JSON.stringify({ lesson, ...grades }, undefined, 2)}\n`);
+    const json: GradesJson = { lesson, ...grades };
+    writeOut(`${JSON.stringify(json, undefined, 2)}\n`);
   } else if (given.options.csv === true) {
     writeOut(gradesCsv(students));
     const left = ungradedLines(grades, textOptions(given, process.stderr)).slice(1);
@@ -87,19 +93,41 @@ function filesIn(path: string): Readonly<Record<'files' | 'notRead', readonly st
 interface AskedStage {
   /** Counted from 1, as in the lab. */
   readonly stage: number;
+  /** The text of the stage. */
   readonly says: string;
   /** The wrong answers, the most frequent first. */
-  readonly wrong: readonly { readonly answer: string; readonly students: number }[];
+  readonly wrong: readonly {
+    /** The text of the answer. */
+    readonly answer: string;
+    /** How many students gave this answer. */
+    readonly students: number;
+  }[];
 }
 
 interface Grades {
+  /** The grades, with an entry for each file that could be read. */
   readonly students: readonly GradedStudent[];
+  /** The questions and tasks of the lesson. */
   readonly stages: readonly AskedStage[];
+  /** The files that aren't homework, or whose steps don't solve a task. */
   readonly rejected: readonly RejectedFile[];
   /** The files that have no work for this lesson. */
   readonly unanswered: readonly string[];
   /** The entries of folders that aren't JSON files. */
   readonly notRead: readonly string[];
+}
+
+/** The grades of a class for one lesson. */
+interface GradesJson extends Grades {
+  /** The lesson that was graded. */
+  readonly lesson: {
+    /** The lesson's id. */
+    readonly id: string;
+    /** The lesson's title. */
+    readonly title: string;
+    /** The id of the lesson's protocol. */
+    readonly protocol: string;
+  };
 }
 
 function gradedFiles(

@@ -2,6 +2,7 @@ import { coreOf, groupsOf, type Core } from '../../protocol/groups.ts';
 import { modelForRuns, needsLiveRuns } from '../../protocol/model.ts';
 import { resolveParameters, type Parameter } from '../../protocol/parameters.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
+import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import { propertyText } from '../../report/text/check-text.ts';
 import { hang, onOneLine, type TextOptions } from '../../report/text-layout.ts';
 import { flagOf, type CommandRun } from '../options/options.ts';
@@ -23,8 +24,43 @@ export const listCommand: CommandRun<ListInput> = async (given) => {
   return exitCodes.holds;
 };
 
-/** A spec in the output of `list --json`, with its declared parameters and sizes. */
-function listed({ id, title, source, parameters, sizes, ...declared }: Protocol) {
+/** The output is a list with one such object for each spec. */
+interface ListedSpecJson {
+  /** The name of the protocol in commands, files and links. */
+  readonly id: string;
+  /** The display name of the protocol. */
+  readonly title: string;
+  /** The publication that describes the protocol. */
+  readonly source?: string | undefined;
+  /** The parameters by name. */
+  readonly parameters: Readonly<Record<string, Parameter>>;
+  /** The parameter values of each size, by the size's name. */
+  readonly sizes: Protocol['sizes'];
+  /** The descriptions of sizes, by the size's name. */
+  readonly sizeDescriptions: NonNullable<Protocol['sizeDescriptions']>;
+  /** The properties of the protocol. */
+  readonly properties: readonly (Pick<PropertyResult, 'name' | 'kind' | 'says'> & {
+    /** Where the protocol's publication states the property. */
+    readonly source?: string | undefined;
+    /** The verdict that the spec expects with the default parameters. */
+    readonly expected: PropertyResult['expected'];
+  })[];
+  /** The deliberate bugs of the protocol. */
+  readonly mutations: readonly {
+    /** The name to pass as `--mutation`. */
+    readonly name: string;
+    /** A description of the bug. */
+    readonly says: string;
+    /** The property that must catch the bug. */
+    readonly violates: string;
+    /** The length of the shortest counterexample. */
+    readonly steps?: number | undefined;
+    /** The option of the protocol that the mutation belongs to. */
+    readonly group?: string | undefined;
+  }[];
+}
+
+function listed({ id, title, source, parameters, sizes, ...declared }: Protocol): ListedSpecJson {
   const expectations = declared.expectationsFor(resolveParameters(parameters, {}));
   return {
     id,

@@ -33,7 +33,18 @@ interface Replayed {
   /** Whether it has decided nothing, although it should have. */
   readonly isEmpty?: boolean;
   /** For a trace of another tool: the number of its states, and its variables that name nothing in the model. */
-  readonly matched?: { readonly states: number; readonly notCompared: readonly string[] };
+  readonly matched?: ReplayJson['matched'];
+}
+
+/** The replayed trace, as a trace file. */
+interface ReplayJson extends TraceFile {
+  /** What was compared with the spec. Present only for a trace of another tool. */
+  readonly matched?: {
+    /** The number of states in the other tool's trace. */
+    readonly states: number;
+    /** The variables of that trace that weren't compared. */
+    readonly notCompared: readonly string[];
+  };
 }
 
 /** `faultline replay`. */
@@ -48,7 +59,8 @@ export const replayCommand: CommandRun<ReplayInput> = async (given) => {
   const notes = [...replayed.notes, ...earlierServerNotes(trace.model)];
   const text = textOptions(given);
   if (format === 'json' && matched !== undefined) {
-    await printText(jsonText({ ...traceToJson(trace, about), matched }));
+    const json: ReplayJson = { ...traceToJson(trace, about), matched };
+    await printText(jsonText(json));
   } else {
     await printText(await traceFormats[format].write(trace, about, { theme, text }));
     const lines = notes.flatMap((note) => wrap(onOneLine(note), text.columns)).join('\n');

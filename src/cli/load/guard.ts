@@ -9,6 +9,7 @@ export interface BlockedAttempt {
   readonly place: string;
   /** The file that was being loaded, if it is another one. */
   readonly loaded?: string;
+  /** What the code tried to use. */
   readonly kind: 'file' | 'process' | 'network' | 'addon';
   /** Completes "tried to", such as `write "orders.json"`. */
   readonly action: string;

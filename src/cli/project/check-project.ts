@@ -13,7 +13,7 @@ import {
   shellWord,
 } from '../../report/text-layout.ts';
 import type { CheckInput } from '../commands/check-options.ts';
-import { blockedAttempts } from '../load/guard.ts';
+import { blockedAttempts, type BlockedAttempt } from '../load/guard.ts';
 import {
   findOtherOption,
   flagOf,
@@ -31,12 +31,23 @@ import { runProcesses } from '../load/processes/process-jobs.ts';
 import { progressLine } from '../progress.ts';
 import { isFolderOrGlob, makesCharts, nothingIn, sourceFiles } from './source-files.ts';
 
+/** The result for a folder, a glob or several files. */
+interface ProjectJson {
+  /** An entry for each machine and protocol, and for each file that couldn't be read. */
+  readonly checks: readonly ProjectEntry[];
+  /** The side effects of your files that Faultline has blocked. Present only if there are some. */
+  readonly blocked?: readonly BlockedAttempt[];
+}
+
 /** The check of one machine or protocol, or why there is none. */
-interface Line {
-  /** The argument with which to repeat it. */
+interface ProjectEntry {
+  /** The argument of `faultline check` that repeats this check. */
   readonly spec: string;
+  /** The exit code of this check. */
   readonly code: number;
+  /** The result, if the check has one. */
   readonly check?: CheckJson | undefined;
+  /** Why there is no result. */
   readonly problem?: string | undefined;
 }
 
@@ -79,7 +90,7 @@ export async function checkProject(given: CheckInput): Promise<ExitCode> {
   const protocols = new Map(
     files.flatMap(({ path, protocols }) => protocols.map(({ key, id }) => [key, `${path}#${id}`])),
   );
-  const left: readonly Line[] = [
+  const left: readonly ProjectEntry[] = [
     ...files.flatMap(({ path, problems }) =>
       problems.map((problem) => ({
         spec: path,
@@ -102,7 +113,7 @@ export async function checkProject(given: CheckInput): Promise<ExitCode> {
   ];
   if (tasks.length + left.length === 0) throw nothingIn(given.arguments);
   const isJson = given.options.json === true;
-  const lines: Line[] = [];
+  const lines: ProjectEntry[] = [];
   // People get the search that they get for a single file.
   const search = isJson || given.written.search !== undefined ? [] : ['--option:search', 'auto'];
   const jobs = tasks.map(({ spec, omitted }) => {
@@ -119,7 +130,8 @@ export async function checkProject(given: CheckInput): Promise<ExitCode> {
     if (!isJson) writeOut(lineText(lines.at(-1)!, given));
   }
   const blocked = blockedAttempts();
-  if (isJson) await printText(jsonText({ checks: lines, ...(blocked.length > 0 && { blocked }) }));
+  const json: ProjectJson = { checks: lines, ...(blocked.length > 0 && { blocked }) };
+  if (isJson) await printText(jsonText(json));
   else writeOut(lastLines(lines));
   if (signal.aborted) return exitCodes.interrupted;
   const worst = [exitCodes.violated, exitCodes.refused, exitCodes.unknown] as const;
@@ -144,7 +156,7 @@ export async function checkApart(
   spec: string,
   argv: readonly string[],
   options: ProcessOptions,
-): Promise<Line> {
+): Promise<ProjectEntry> {
   const { code, stdout, stderr } = await runModule(
     'cli/project/check-worker',
     ['check', spec, '--option:json', ...argv],
@@ -169,7 +181,7 @@ export async function checkApart(
   };
 }
 
-function lineText({ spec, code, check, problem = '' }: Line, given: CheckInput): string {
+function lineText({ spec, code, check, problem = '' }: ProjectEntry, given: CheckInput): string {
   const options = textOptions(given);
   const { columns, unicode, palette } = options;
   const glyphs = glyphsFor(unicode);
@@ -228,7 +240,7 @@ function resultText(check: CheckJson): string {
   return `${verdict}${names}${moments}${covered}, ${size}${doubts}`;
 }
 
-function lastLines(lines: readonly Line[]): string {
+function lastLines(lines: readonly ProjectEntry[]): string {
   const checked = lines.filter(({ check }) => check !== undefined);
   const left = lines.length - checked.length;
   const cut = checked.filter(({ code }) => code === exitCodes.interrupted).length;
@@ -238,7 +250,7 @@ function lastLines(lines: readonly Line[]): string {
     ...(left === 0 ? [] : [`${left} not checked`]),
   ];
   const count = `\n${counts.join(', ')}.`;
-  const hasProblem = ({ check }: Line) =>
+  const hasProblem = ({ check }: ProjectEntry) =>
     check?.machine?.findings.some(({ severity }) => severity !== 'note');
   const example =
     checked.find(({ code }) => code !== exitCodes.holds) ?? checked.find(hasProblem) ?? checked[0];

@@ -14,6 +14,7 @@ import { Spelling } from './spelling.ts';
 
 /** A role whose function `stimuli` may offer less than its author thinks. */
 export interface UnofferedStimuli {
+  /** The name of the role. */
   readonly role: string;
   /** Whether it has returned any event. */
   readonly hasOffered: boolean;
@@ -23,6 +24,7 @@ export interface UnofferedStimuli {
 
 /** A key that the context, or the argument of the function, never has. */
 interface MissingKey {
+  /** Where the function looks for the key. */
   readonly of: 'context' | 'argument';
   /** With its path: `disk.term`. */
   readonly name: string;

@@ -13,6 +13,7 @@ import { withTimeLabels, withTimeTexts, exactDurationText } from '../../protocol
 
 /** The type and fields of a message or an event. */
 export interface EventData {
+  /** The type. The other fields stand beside it. */
   readonly type: string;
   readonly [field: string]: unknown;
 }
@@ -20,10 +21,13 @@ export interface EventData {
 /** One atomic action that may change the state. */
 export type Action =
   | {
+      /** A message is delivered, lost or duplicated, or overtakes others. */
       readonly kind: 'deliver' | FaultKindOn<'message'>;
       /** The receiver. */
       readonly process: ProcessId;
+      /** The sender. */
       readonly from: ProcessId;
+      /** The message as it was sent. */
       readonly message: EventData;
       /**
        * The position in the queue, counted from 1, of the message that is dropped, duplicated or
@@ -39,30 +43,59 @@ export type Action =
       readonly inCrash?: CrashLoss;
     }
   | {
+      /** A timer fires. */
       readonly kind: 'timeout';
+      /** The process that has the timer. */
       readonly process: ProcessId;
       /** The timer's name in the chart. */
       readonly timer: string;
     }
-  | { readonly kind: 'stimulus'; readonly process: ProcessId; readonly event: EventData }
-  /** A promise, an observable or a callback that the process has invoked does something. */
-  | ({ readonly kind: 'answer'; readonly process: ProcessId } & Answer)
   | {
+      /** An event arrives from outside. */
+      readonly kind: 'stimulus';
+      /** The process that gets the event. */
+      readonly process: ProcessId;
+      /** The stimulus. */
+      readonly event: EventData;
+    }
+  | ({
+      /** A promise, an observable or a callback that the process has invoked does something. */
+      readonly kind: 'answer';
+      /** The process that has invoked the actor. */
+      readonly process: ProcessId;
+    } & Answer)
+  | {
+      /** A process crashes. */
       readonly kind: 'crash';
+      /** The process that crashes. */
       readonly process: ProcessId;
       /** The step that the crash interrupts. Omitted for a crash between two steps. */
       readonly during?: CutStep;
     }
   | {
+      /** A crashed process restarts. */
       readonly kind: 'restart';
+      /** The process that restarts. */
       readonly process: ProcessId;
       /** Present when the process has lost its durable context too. */
       readonly amnesia?: true;
     }
-  | { readonly kind: 'pause' | 'resume'; readonly process: ProcessId }
-  | ({ readonly kind: 'partition' } & Partition)
-  | { readonly kind: 'heal' }
   | {
+      /** A process is paused, or continues after a pause. */
+      readonly kind: 'pause' | 'resume';
+      /** The process that pauses or continues. */
+      readonly process: ProcessId;
+    }
+  | ({
+      /** A partition begins. */
+      readonly kind: 'partition';
+    } & Partition)
+  | {
+      /** The partition ends. */
+      readonly kind: 'heal';
+    }
+  | {
+      /** Time passes. */
       readonly kind: 'tick';
       /** The time that passes, if the step is a stretch of time. Otherwise, one tick passes. */
       readonly ms?: number;

@@ -12,8 +12,11 @@ import { viewOf } from './view.ts';
 
 /** One process in a state record. */
 export interface ProcessRecord {
+  /** The name of the process. */
   readonly id: string;
+  /** The name of its role. */
   readonly role: string;
+  /** False while the process is down. */
   readonly alive: boolean;
   /** XState's state value; null for a crashed process. */
   readonly state: unknown;
@@ -37,9 +40,11 @@ export interface ProcessRecord {
 
 /** The state of a monitor as plain data. */
 export interface MonitorRecord {
+  /** The name of the monitor. */
   readonly id: string;
   /** XState's state value. */
   readonly state: unknown;
+  /** The context as JSON. */
   readonly context: unknown;
 }
 
@@ -47,6 +52,7 @@ export interface MonitorRecord {
 export interface StateRecord {
   /** The true time, in milliseconds since 1970. Present only if the model reads the clock. */
   readonly now?: number;
+  /** The state of each process. */
   readonly processes: readonly ProcessRecord[];
   /** The messages in flight, by receiver. In a fifo network, each queue starts with its head. */
   readonly messages: readonly Envelope[];

@@ -15,10 +15,20 @@ import { wrongDeclaration } from './wrong-obsolete.ts';
 
 /** What became of obsolete messages. */
 export type ObsoleteUse =
-  /** The search dropped them, and verified that they are obsolete. `messages` counts the different ones. */
-  | { readonly kind: 'dropped'; readonly messages: number; readonly isInferred?: true }
-  /** The search kept them in flight, because dropping them could change the result. */
-  | { readonly kind: 'kept'; readonly because: string };
+  | {
+      /** The search dropped the messages, and verified that they are obsolete. */
+      readonly kind: 'dropped';
+      /** The number of different messages that were dropped. */
+      readonly messages: number;
+      /** Present if Faultline has detected the obsolete messages itself. */
+      readonly isInferred?: true;
+    }
+  | {
+      /** The search kept the messages in flight, because dropping them could change the result. */
+      readonly kind: 'kept';
+      /** The reason. */
+      readonly because: string;
+    };
 
 /** A search with a wrong inference goes on until it has this many times the states of the largest one before, to learn more. */
 const roundGrowth = 2;

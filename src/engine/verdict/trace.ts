@@ -24,6 +24,7 @@ import { withoutBudgets } from '../../protocol/budgets.ts';
 
 /** An action and its effects. */
 export interface TraceStep {
+  /** What happens in the step. */
   readonly action: Action;
   /** The action on one line: `deliver voteYes participant2 → coordinator`. */
   readonly label: string;
@@ -31,6 +32,7 @@ export interface TraceStep {
   readonly says?: string;
   /** The action's message, if it goes to or comes from a ready-made server: `range waiters: 3 keys`. */
   readonly command?: string;
+  /** The differences between the states before and after the step. */
   readonly changes: readonly Change[];
   /** The state after the step. */
   readonly state: StateRecord;
@@ -295,26 +297,37 @@ function actionBetween(
 
 /** A difference between two states. */
 export type Change =
-  /**
-   * A field of a process changed: its chart state, its clock, whether it is up, or a context value.
-   */
   | {
+      /** A field of a process changed: its chart state, its clock, whether it is up, or a context value. */
       readonly kind: 'process';
+      /** The name of the process. */
       readonly process: string;
+      /** The field that changed. A key of the context is written as `context.key`. */
       readonly field:
         'state' | 'alive' | 'timers' | 'ticks' | 'paused' | 'ahead' | `context.${string}`;
+      /** The value before the step. */
       readonly before: unknown;
+      /** The value after the step. */
       readonly after: unknown;
       /** How a ready-made server describes this change of its context. */
       readonly texts?: readonly string[];
     }
-  /** A message was sent, or is no longer in flight. */
-  | { readonly kind: 'sent' | 'gone'; readonly message: Envelope; readonly command?: string }
-  /** A monitor changed its state. */
   | {
+      /** A message was sent, or is no longer in flight. */
+      readonly kind: 'sent' | 'gone';
+      /** The message, with its sender and receiver. */
+      readonly message: Envelope;
+      /** How a ready-made server describes the message. */
+      readonly command?: string;
+    }
+  | {
+      /** A monitor changed its state. */
       readonly kind: 'monitor';
+      /** The name of the monitor. */
       readonly monitor: string;
+      /** Its state before the step. */
       readonly before: unknown;
+      /** Its state after the step. */
       readonly after: unknown;
     };
 

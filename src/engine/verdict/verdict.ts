@@ -65,10 +65,14 @@ export interface Completeness {
 
 /** The result for one property. */
 export interface PropertyResult {
+  /** The name of the property. */
   readonly name: string;
+  /** The function that declares the property. */
   readonly kind: PropertyKind;
+  /** The property as a sentence. */
   readonly says: string;
   readonly source: string | undefined;
+  /** The verdict on this property. */
   readonly verdict: Verdict;
   /** The outcome that the protocol declares. A mutation must violate its property. */
   readonly expected: 'holds' | 'violated';
@@ -152,7 +156,12 @@ export interface Livelock {
   /** Whether a number was counting down, or a timer is longer than the whole wait. It may then be a long job. */
   readonly mayEnd: boolean;
   /** The numbers that keep changing, such as `term of node`, with their last values. */
-  readonly rising: readonly { readonly what: string; readonly most: number }[];
+  readonly rising: readonly {
+    /** The name of the number. */
+    readonly what: string;
+    /** Its last value. */
+    readonly most: number;
+  }[];
 }
 
 /** The actions of a run, from the initial state with an index. @internal */
@@ -255,6 +264,10 @@ export interface SearchResult {
    * `needed`, the verdict assumes it of the rest: `compareAll` compares that, too.
    */
   readonly merging: Comparison;
+  /**
+   * The order in which states are explored: `depth-first` if you ask for it or for `--low-memory`, and otherwise
+   * `breadth-first`, even if another search decides. The `decided` lists of `searches` name the search behind each verdict.
+   */
   readonly search: SearchOrder;
   /** The number of permutations that symmetry reduction used, or 1 without symmetry. */
   readonly symmetry: number;
@@ -347,7 +360,12 @@ export interface SymbolicResult {
   /** The number of nodes of the diagrams at the end. */
   readonly nodes: number;
   /** The properties that read so much that their function ran 10,000 times or more, the most first. */
-  readonly costly: readonly { readonly property: string; readonly runs: number }[];
+  readonly costly: readonly {
+    /** The name of the property. */
+    readonly property: string;
+    /** How often its function ran. */
+    readonly runs: number;
+  }[];
 }
 
 /** The progress of a symbolic search. */

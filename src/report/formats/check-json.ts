@@ -30,14 +30,20 @@ export interface CheckJsonProperty extends Pick<
   readonly steps: number | null;
   /** The counterexample or witness, as it would stand in a file of its own; null when there is none. */
   readonly trace: TraceFile | null;
-  /** Present if the bounds cut off behaviors that were waiting for the goal: see `CutOff`. */
+  /** Present if the bounds cut off behaviors that were waiting for the goal. */
   readonly cutOff?: {
+    /** A run that doesn't reach the goal within the bounds; null when there is none. */
     readonly trace: TraceFile | null;
+    /** The fewest further steps until a run leaves the bounds. If they are many, the bounds aren't the likely cause. */
     readonly stepsToBounds: number | null;
+    /** Present if the trace ends with one round of a wait that seems endless. */
     readonly livelock?: Livelock;
   };
   /** Present if the property is violated at the moments that were tried, but may hold at others. `trace` is that run. */
-  readonly unconfirmed?: { readonly trace: TraceFile | null };
+  readonly unconfirmed?: {
+    /** The run that violates the property at those moments. */
+    readonly trace: TraceFile | null;
+  };
 }
 
 /** A model in JSON. */
@@ -46,12 +52,13 @@ export interface ModelJson {
   readonly protocol: string;
   /** The size that was asked for; null when there was none. */
   readonly size: string | null;
+  /** The value of each parameter. */
   readonly parameters: ParameterValues;
   /** The mutation; null for the protocol as its author declared it. */
   readonly mutation: string | null;
-  /** The network, complete: nothing is left to the protocol's default. */
+  /** The network of the model, after all options were applied. */
   readonly network: Network;
-  /** The faults, complete. */
+  /** The faults that the model allows, after all options were applied. */
   readonly faults: Faults;
 }
 
@@ -63,11 +70,11 @@ export function modelJson(model: Model): ModelJson {
 
 /** What is checked, in JSON. */
 interface Checked extends ModelJson {
-  /** Raised whenever a reader of the version before would misunderstand the object. */
+  /** The version of this format. New fields don't increase it. */
   readonly schemaVersion: 1;
   /** How the protocol was found: the name of a spec or the path of its file. */
   readonly spec: string;
-  /** How long it took. */
+  /** How long the command took. */
   readonly seconds: number;
   /** The names of the properties that are not asked with these parameters and faults. */
   readonly notAsked: readonly string[];
@@ -134,8 +141,9 @@ export interface CheckJson
     > {
   /** When timers fire. */
   readonly time: Time;
+  /** The result for each property. */
   readonly properties: readonly CheckJsonProperty[];
-  /** What of the spec was exercised, and what never; null when memory ran out, and of a search that kept not all states. */
+  /** The parts of the spec, and whether each was exercised. Null if memory ran out, or if you interrupted a search of over 100,000 states. */
   readonly coverage: SpecCoverage | null;
   /** What qualifies the verdict. Present only if something does. */
   readonly doubts?: readonly WordedDoubt[];
@@ -219,13 +227,15 @@ function propertyJson(property: Explained<PropertyResult>, spec: string): CheckJ
 
 /** What checks with more and more faults established, as one JSON object. */
 export interface LevelsJson extends Checked, Pick<CheckJson, 'doubts' | 'bound'> {
+  /** The result for each property, at the last level. */
   readonly properties: readonly CheckJsonProperty[];
-  /** Of the last level; `holds in bounds` when more faults could happen than were let happen. */
+  /** The verdict of the last level. It is `holds in bounds` if the model allows more faults. */
   readonly verdict: ExplainedLevels['verdict'];
   /** The least number of faults with which a property is violated; null when there is none. */
   readonly faultsThatBreak: number | null;
   /** How many faults can happen at all; null when one of them has no bound. */
   readonly faultsPossible: number | null;
+  /** The check with each number of faults, from 0 up. */
   readonly levels: readonly FaultLevel[];
 }
 
@@ -265,12 +275,13 @@ const walkFields = [
   'ending',
 ] as const;
 
-/** What random walks established, as one JSON object. */
+/** The result of random walks, as one JSON object. */
 export interface WalkJson
   extends
     Checked,
     Pick<CheckJson, 'doubts'>,
     Pick<WalkResult, (typeof walkFields)[number] | 'live'> {
+  /** The result for each property. */
   readonly properties: readonly WalkJsonProperty[];
 }
 

@@ -142,6 +142,7 @@ export interface GraphJsonState {
   readonly initial: boolean;
   /** The state in a few lines, for people. */
   readonly label: string;
+  /** The state of each process. */
   readonly processes: readonly ProcessRecord[];
   /** Messages in flight, by receiver; in a fifo network each queue from its head. */
   readonly messages: readonly Envelope[];
@@ -151,10 +152,11 @@ export interface GraphJsonState {
 export interface GraphJson extends ModelJson {
   /** Says what kind of object this is. */
   readonly format: 'faultline-graph';
-  /** Raised whenever a reader of the version before would misunderstand the object. */
+  /** The version of this format. New fields don't increase it. */
   readonly version: 1;
   /** Whether every reachable state and every transition is there. */
   readonly complete: boolean;
+  /** The states that were found. */
   readonly states: readonly GraphJsonState[];
   /** Every enabled action of every state, those that change nothing included. */
   readonly edges: readonly GraphEdge[];

@@ -8,15 +8,23 @@ import { modelJson, type AboutCheck, type ModelJson } from './check-json.ts';
 /** The result of `mutate`, as one JSON object. */
 export interface MutateJson
   extends ModelJson, AboutCheck, Pick<MutateResult, 'ending' | 'properties' | 'stepsReused'> {
+  /** The version of this format. */
   readonly schemaVersion: 1;
   /** The check of the protocol itself. Null if it was interrupted. */
   readonly original: OriginalJson | null;
+  /** The number of mutants with each outcome. */
   readonly counts: MutantCounts;
+  /** The result for each mutant. */
   readonly mutants: readonly MutantJson[];
+  /** The larger sizes at which survivors were tried again. Empty if there was nothing to retry. */
   readonly retries: readonly {
+    /** The name of the size. */
     readonly size: string;
+    /** The number of mutants to try at this size. */
     readonly waiting: number;
+    /** How many of them were tried. */
     readonly tried: number;
+    /** Why the others weren't tried, or null. */
     readonly why: string | null;
   }[];
 }
@@ -24,6 +32,7 @@ export interface MutateJson
 type OriginalResult = NonNullable<MutateResult['original']>;
 
 interface OriginalJson extends Pick<OriginalResult, 'verdict' | 'ending' | 'distinctStates'> {
+  /** The result for each property. */
   readonly properties: readonly Pick<PropertyResult, 'name' | 'verdict' | 'expected'>[];
 }
 
@@ -31,25 +40,49 @@ interface MutantJson extends Pick<
   MutantResult,
   'name' | 'role' | 'kind' | 'says' | 'states' | 'survived'
 > {
+  /**
+   * A survivor is `unexercised` (the changed code never runs), `unchanged` (same behavior) or `unnoticed` (different
+   * behavior). A limit has left a mutant `cut off`, and an interruption `unchecked`. A `refused` chart can't be checked.
+   */
   readonly outcome: MutantResult['outcome']['kind'];
   /** The size that showed the outcome. */
   readonly size: string | null;
-  /** The property that catches it, and the length of the counterexample. */
+  /** The property that catches the mutant, or null. */
   readonly property: string | null;
+  /** The length of the counterexample, or null. */
   readonly steps: number | null;
   /** Why it was cut off, or its error. */
   readonly why: string | null;
+  /** The reason that the spec's `survivors` give for this mutant, or null. */
   readonly allowed: string | null;
   /** A shortest run that differs. The mutant's trace can be replayed once the entry is in the spec. */
-  readonly difference: { readonly original: TraceFile; readonly mutant: TraceFile } | null;
+  readonly difference: {
+    /** The run of the unchanged protocol. */
+    readonly original: TraceFile;
+    /** The run of the mutant. */
+    readonly mutant: TraceFile;
+  } | null;
   /** The entry for `mutations`, as TypeScript. */
   readonly entry: string;
 }
 
 /** The number of mutants, and of those with each outcome. The other numbers add up to the first. */
-export type MutantCounts = Readonly<
-  Record<'mutants' | 'caught' | 'survive' | 'cutOff' | 'throw' | 'refused' | 'unchecked', number>
->;
+export type MutantCounts = Readonly<{
+  /** All mutants. */
+  mutants: number;
+  /** Those that violate a property. */
+  caught: number;
+  /** Those that violate no property. */
+  survive: number;
+  /** Those for which a limit has left a property undecided. */
+  cutOff: number;
+  /** Those in which a step or a property throws an error. */
+  throw: number;
+  /** Those whose chart can't be checked. */
+  refused: number;
+  /** Those that an interruption has left unchecked. */
+  unchecked: number;
+}>;
 
 /** Counts the mutants by their outcome. */
 export function mutantCounts({ mutants }: Pick<MutateResult, 'mutants'>): MutantCounts {

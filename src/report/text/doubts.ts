@@ -6,6 +6,10 @@ import { budgetOptionText, keepsGrowingText } from './growth-text.ts';
 
 /** A doubt in words, as `--json` has it. */
 export interface WordedDoubt {
+  /**
+   * `vacuous`: a property can't fail. `empty`: little was checked. `condition`: the verdict relies on an unverified
+   * assumption. `unexplored`: the search left something out.
+   */
   readonly kind: DoubtGroup;
   /** One or more sentences. */
   readonly text: string;

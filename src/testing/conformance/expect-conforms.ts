@@ -59,10 +59,13 @@ export interface ConformanceOptions<Chart extends AnyChart = never> extends Path
 
 /** The tested steps of a process. */
 export interface Conformance {
+  /** The name of the process. */
   readonly process: ProcessId;
+  /** The name of its role. */
   readonly role: string;
   /** The number of distinct steps, each of which is on at least one path. */
   readonly steps: number;
+  /** The number of paths that were run. */
   readonly paths: number;
   /** False if some steps may be missing: the search was cut at `statesMax`, or an invoked actor answers. Otherwise absent. */
   readonly complete?: false;

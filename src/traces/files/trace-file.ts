@@ -22,15 +22,21 @@ import { isRecord } from '../../protocol/records.ts';
 
 /** A trace as JSON. It contains the complete model and all actions, so that the trace can be replayed. */
 export type TraceFile = Readonly<{
+  /** Marks the object as a trace file. */
   format: 'faultline-trace';
+  /** 2 if the trace has an answer of an actor, `undefined` or `-0`, and otherwise 1. */
   version: (typeof traceFormatVersions)[number];
   /** The id of the protocol. */
   protocol: string;
   /** Where the protocol is found: a name or the path of a file. */
   spec: string;
+  /** The value of each parameter. */
   parameters: Record<string, number | boolean | string>;
+  /** The name of the mutation, if the model has one. */
   mutation?: string | undefined;
+  /** The network of the model. */
   network: Network;
+  /** The faults that the model allows. */
   faults: Faults;
   /** Left out where timers may fire at any moment. */
   time?: Time | undefined;
@@ -38,12 +44,15 @@ export type TraceFile = Readonly<{
   ticksPerError?: number | undefined;
   /** What the trace shows; null for a trace that leads to an error in the spec. */
   property: TraceProperty | null;
+  /** `violated` for a counterexample, `holds` for a trace that satisfies a `reachable` property, or null. */
   verdict: Verdict | null;
   /** Which initial state the trace begins in, from 0. */
   initial: number;
   /** The inputs from which the processes start. Only for processes that have several. */
   inputs?: readonly ChosenInput[] | undefined;
+  /** The first state. */
   start: StateRecord;
+  /** The steps in order. */
   steps: readonly TraceFileStep[];
   /** The number of steps before the cycle, which repeats forever. */
   cycleStart?: number | undefined;
@@ -72,7 +81,12 @@ export interface AboutTrace {
   /** The name of the spec or the path of its file. */
   readonly spec: string;
   /** The property that the trace is about. You can pass a `PropertyResult`. */
-  readonly property?: (TraceProperty & { readonly verdict: Verdict }) | undefined;
+  readonly property?:
+    | (TraceProperty & {
+        /** The verdict on the property. */
+        readonly verdict: Verdict;
+      })
+    | undefined;
 }
 
 /**

@@ -19,8 +19,14 @@ export type StageResult = 'solved' | 'shown' | 'wrong' | 'open' | 'invalid';
 export interface StageGrade {
   /** Counted from 1, as in the lab. */
   readonly stage: number;
+  /**
+   * `shown` means that the lab has shown the solution, `open` that there is no answer, and `invalid` that the saved
+   * steps don't complete the task.
+   */
   readonly result: StageResult;
+  /** The number of the student's attempts. */
   readonly attempts: number;
+  /** The number of hints that the student has seen. */
   readonly hints: number;
 }
 

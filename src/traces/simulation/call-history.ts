@@ -17,15 +17,20 @@ export interface CallMoment {
 
 /** A call of a client, from its start to its answer. */
 export interface CallInterval {
+  /** The name of the client. */
   readonly client: string;
+  /** The operation that the client has called. */
   readonly call?: unknown;
+  /** When the call began. */
   readonly called: CallMoment;
   /**
    * `unexplained` is the first answer that no order explains, and `secondAnswer` is another answer to the client's last
    * call. A call without an answer is `pending`, or `abandoned` if the client has called again.
    */
   readonly status: 'answered' | 'unexplained' | 'secondAnswer' | 'pending' | 'abandoned';
+  /** The answer, if there is one. */
   readonly answer?: unknown;
+  /** When the answer arrived. */
   readonly answered?: CallMoment | undefined;
 }
 

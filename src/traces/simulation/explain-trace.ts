@@ -138,7 +138,9 @@ export function explainForFile(
 
 /** The property that a trace is about. */
 export type TraceProperty = Readonly<{
+  /** The name of the property. */
   name: string;
+  /** The function that declares the property. */
   kind: PropertyKind;
   /** The property as a sentence. */
   says: string;

@@ -5,6 +5,7 @@ import type { Trace } from '../../engine/verdict/trace.ts';
 
 /** The one of its role's `inputs` from which a process starts. It gets the same one when it restarts. */
 export interface ChosenInput {
+  /** The name of the process. */
   readonly process: string;
   /** The position in `inputs`, from 0. */
   readonly index: number;

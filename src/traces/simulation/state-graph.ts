@@ -43,7 +43,9 @@ export interface GraphState {
 
 /** A transition of a state graph. */
 export interface GraphEdge {
+  /** The number of the state before the transition. */
   readonly from: number;
+  /** The number of the state after it. */
   readonly to: number;
   /** The label of the action: `deliver voteYes participant2 → coordinator`. */
   readonly label: string;

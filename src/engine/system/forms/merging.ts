@@ -8,7 +8,9 @@ export interface Form {
 
 /** How many steps must be compared to justify merging, and how many have been. */
 export interface Comparison {
+  /** The number of comparisons that were made. */
   readonly made: number;
+  /** The number of comparisons that would cover all merged states. */
   readonly needed: number;
 }
 
